@@ -1,4 +1,5 @@
 import type { Files } from '../ports/files.ts';
+import { readInt32, writeInt32 } from '../protocol/big-endian.ts';
 import { IndexFile } from './index-file.ts';
 
 /**
@@ -22,25 +23,25 @@ export class OffsetIndex {
   /** `lastOffset` of the batch that begins at `position`. */
   append(lastOffset: number, position: number): void {
     const { buffer, at } = this.entries.next();
-    buffer.writeInt32BE(lastOffset - this.baseOffset, at);
-    buffer.writeInt32BE(position, at + 4);
+    writeInt32(buffer, lastOffset - this.baseOffset, at);
+    writeInt32(buffer, position, at + 4);
   }
 
   /** A position from which a walk over batch headers meets the batch with `offset`: 0 when no entry is low enough. */
   positionFor(offset: number): number {
     const relative = offset - this.baseOffset;
-    return this.positionOfLast(this.entries.countWhile((buffer, at) => buffer.readInt32BE(at) <= relative));
+    return this.positionOfLast(this.entries.countWhile((buffer, at) => readInt32(buffer, at) <= relative));
   }
 
   /** The largest batch start in the index that is not above `position`. */
   batchStartAtOrBelow(position: number): number {
-    return this.positionOfLast(this.entries.countWhile((buffer, at) => buffer.readInt32BE(at + 4) <= position));
+    return this.positionOfLast(this.entries.countWhile((buffer, at) => readInt32(buffer, at + 4) <= position));
   }
 
   private positionOfLast(count: number): number {
     if (count === 0) return 0;
     const { buffer, at } = this.entries.entry(count - 1);
-    return buffer.readInt32BE(at + 4);
+    return readInt32(buffer, at + 4);
   }
 
   /** The offset of the last entry, or the base offset when there is none. */
@@ -48,7 +49,7 @@ export class OffsetIndex {
     const count = this.entries.count;
     if (count === 0) return this.baseOffset;
     const { buffer, at } = this.entries.entry(count - 1);
-    return this.baseOffset + buffer.readInt32BE(at);
+    return this.baseOffset + readInt32(buffer, at);
   }
 
   get lastPosition(): number {
@@ -58,7 +59,7 @@ export class OffsetIndex {
   /** Drops every entry of `offset` and above. */
   truncateTo(offset: number): void {
     const relative = offset - this.baseOffset;
-    this.entries.truncate(this.entries.countWhile((buffer, at) => buffer.readInt32BE(at) < relative));
+    this.entries.truncate(this.entries.countWhile((buffer, at) => readInt32(buffer, at) < relative));
   }
 
   /** What a sound index of a segment with `logBytes` looks like; null, or what is wrong. */

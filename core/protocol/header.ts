@@ -47,12 +47,11 @@ export function readRequestHeader(
   reader: Reader,
   versionOf: (apiKey: number, apiVersion: number) => RequestHeaderVersion | undefined,
 ): RequestHeader {
-  const start = readRequestHeaderStart(reader);
-  const version = versionOf(start.apiKey, start.apiVersion);
-  if (version === undefined) return { ...start, clientId: null };
-  const clientId = reader.nullableString();
+  const { apiKey, apiVersion, correlationId } = readRequestHeaderStart(reader);
+  const version = versionOf(apiKey, apiVersion);
+  const clientId = version === undefined ? null : reader.nullableString();
   if (version === 2) skipTags(reader);
-  return { ...start, clientId };
+  return { apiKey, apiVersion, correlationId, clientId };
 }
 
 export function writeRequestHeader(writer: Writer, version: RequestHeaderVersion, header: RequestHeader): void {

@@ -1,3 +1,4 @@
+import { readInt16, readInt32, readInt64 } from './big-endian.ts';
 import { readText } from './short-text.ts';
 import { readUuid } from './uuid-text.ts';
 import { WireError } from './wire-error.ts';
@@ -29,11 +30,18 @@ export class Reader {
 
   private take(bytes: number): number {
     const position = this.position;
-    if (bytes < 0 || bytes > this.limit - position) {
-      throw new WireError(`${bytes} bytes wanted at ${position}, ${this.limit - position} left`);
-    }
+    if (bytes < 0 || bytes > this.limit - position) throw this.shortOf(bytes);
     this.position = position + bytes;
     return position;
+  }
+
+  private shortOf(bytes: number): WireError {
+    return new WireError(`${bytes} bytes wanted at ${this.position}, ${this.remaining} left`);
+  }
+
+  /** For a field that was just read and may not be null. */
+  refuseNull(): never {
+    throw new WireError(`null where none is allowed before ${this.position}`);
   }
 
   skip(bytes: number): void {
@@ -49,7 +57,7 @@ export class Reader {
   }
 
   int16(): number {
-    return this.buffer.readInt16BE(this.take(2));
+    return readInt16(this.buffer, this.take(2));
   }
 
   uint16(): number {
@@ -57,7 +65,7 @@ export class Reader {
   }
 
   int32(): number {
-    return this.buffer.readInt32BE(this.take(4));
+    return readInt32(this.buffer, this.take(4));
   }
 
   uint32(): number {
@@ -66,8 +74,7 @@ export class Reader {
 
   int64(): number {
     const position = this.take(8);
-    const high = this.buffer.readInt32BE(position);
-    const value = high * 0x1_0000_0000 + this.buffer.readUInt32BE(position + 4);
+    const value = readInt64(this.buffer, position);
     if (!Number.isSafeInteger(value)) throw new WireError(`int64 outside ±2^53 at ${position}`);
     return value;
   }
@@ -87,6 +94,14 @@ export class Reader {
 
   /** Unsigned LEB128 of at most 32 bits. */
   unsignedVarint(): number {
+    const at = this.position;
+    // Nearly all have one byte: so short a function is inlined wherever it is called.
+    if (at >= this.limit || this.buffer[at]! >= 0x80) return this.longUnsignedVarint();
+    this.position = at + 1;
+    return this.buffer[at]!;
+  }
+
+  private longUnsignedVarint(): number {
     let at = this.position;
     let value = 0;
     for (let shift = 0; shift < 28; shift += 7) {

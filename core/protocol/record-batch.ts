@@ -1,5 +1,6 @@
-import { crc32c } from '@node-rs/crc32';
+import { readInt16, readInt32, readInt64, writeInt16, writeInt32, writeInt64 } from './big-endian.ts';
 import type { CompressionType } from './compression.ts';
+import { crc32c } from './crc32c.ts';
 import { WireError } from './wire-error.ts';
 
 /**
@@ -56,23 +57,10 @@ export const NO_SEQUENCE = -1;
 
 /** The whole size in bytes of the batch that begins at `position`; only its first 12 bytes need to be there. */
 export function batchBytesAt(buffer: Buffer, position: number): number {
-  return LOG_OVERHEAD_BYTES + buffer.readInt32BE(position + BATCH_LENGTH_OFFSET);
+  return LOG_OVERHEAD_BYTES + readInt32(buffer, position + BATCH_LENGTH_OFFSET);
 }
 
-/**
- * i64 that may hold more than 53 bits in hostile input. Saturates at ±2^53: callers compare with offsets and times,
- * and every such value is outside all bounds.
- */
-function readInt64(buffer: Buffer, position: number): number {
-  return buffer.readInt32BE(position) * 0x1_0000_0000 + buffer.readUInt32BE(position + 4);
-}
-
-function writeInt64(buffer: Buffer, value: number, position: number): void {
-  const high = Math.floor(value / 0x1_0000_0000);
-  buffer.writeInt32BE(high, position);
-  buffer.writeUInt32BE(value - high * 0x1_0000_0000, position + 4);
-}
-
+/** An i64 of hostile input may have more than 53 bits, and is rounded then: callers compare with offsets and times, and every such value is outside all bounds. */
 export class RecordBatch {
   /** The bytes that hold the batch; shared with whoever made the view. */
   readonly buffer: Buffer;
@@ -98,11 +86,11 @@ export class RecordBatch {
   }
 
   get partitionLeaderEpoch(): number {
-    return this.buffer.readInt32BE(this.position + PARTITION_LEADER_EPOCH_OFFSET);
+    return readInt32(this.buffer, this.position + PARTITION_LEADER_EPOCH_OFFSET);
   }
 
   set partitionLeaderEpoch(value: number) {
-    this.buffer.writeInt32BE(value, this.position + PARTITION_LEADER_EPOCH_OFFSET);
+    writeInt32(this.buffer, value, this.position + PARTITION_LEADER_EPOCH_OFFSET);
   }
 
   get magic(): number {
@@ -114,7 +102,7 @@ export class RecordBatch {
   }
 
   get attributes(): number {
-    return this.buffer.readInt16BE(this.position + ATTRIBUTES_OFFSET);
+    return readInt16(this.buffer, this.position + ATTRIBUTES_OFFSET);
   }
 
   /** undefined when the codec number is none of the five. */
@@ -139,7 +127,7 @@ export class RecordBatch {
   }
 
   get lastOffsetDelta(): number {
-    return this.buffer.readInt32BE(this.position + LAST_OFFSET_DELTA_OFFSET);
+    return readInt32(this.buffer, this.position + LAST_OFFSET_DELTA_OFFSET);
   }
 
   get lastOffset(): number {
@@ -164,11 +152,11 @@ export class RecordBatch {
   }
 
   get producerEpoch(): number {
-    return this.buffer.readInt16BE(this.position + PRODUCER_EPOCH_OFFSET);
+    return readInt16(this.buffer, this.position + PRODUCER_EPOCH_OFFSET);
   }
 
   get baseSequence(): number {
-    return this.buffer.readInt32BE(this.position + BASE_SEQUENCE_OFFSET);
+    return readInt32(this.buffer, this.position + BASE_SEQUENCE_OFFSET);
   }
 
   /** Wraps from 2^31−1 to 0. */
@@ -178,7 +166,7 @@ export class RecordBatch {
   }
 
   get recordCount(): number {
-    return this.buffer.readInt32BE(this.position + RECORD_COUNT_OFFSET);
+    return readInt32(this.buffer, this.position + RECORD_COUNT_OFFSET);
   }
 
   get hasProducerId(): boolean {
@@ -192,7 +180,8 @@ export class RecordBatch {
 
   /** The batch as a Buffer over the same memory. */
   get view(): Buffer {
-    return this.buffer.subarray(this.position, this.position + this.bytes);
+    const { buffer, position, bytes } = this;
+    return position === 0 && bytes === buffer.length ? buffer : buffer.subarray(position, position + bytes);
   }
 
   computeCrc(): number {
@@ -211,7 +200,7 @@ export class RecordBatch {
 
   /** Sets the timestamp type and, for log append time, the largest timestamp; writes the CRC anew. */
   setLogAppendTime(timestampMs: number): void {
-    this.buffer.writeInt16BE(this.attributes | LOG_APPEND_TIME_FLAG, this.position + ATTRIBUTES_OFFSET);
+    writeInt16(this.buffer, this.attributes | LOG_APPEND_TIME_FLAG, this.position + ATTRIBUTES_OFFSET);
     writeInt64(this.buffer, timestampMs, this.position + MAX_TIMESTAMP_OFFSET);
     this.buffer.writeUInt32BE(this.computeCrc(), this.position + CRC_OFFSET);
   }
@@ -245,8 +234,8 @@ export function writeBatchHeader(
   header: BatchHeader,
 ): RecordBatch {
   writeInt64(buffer, header.baseOffset, position);
-  buffer.writeInt32BE(RECORDS_OFFSET - LOG_OVERHEAD_BYTES + recordBytes, position + BATCH_LENGTH_OFFSET);
-  buffer.writeInt32BE(header.partitionLeaderEpoch, position + PARTITION_LEADER_EPOCH_OFFSET);
+  writeInt32(buffer, RECORDS_OFFSET - LOG_OVERHEAD_BYTES + recordBytes, position + BATCH_LENGTH_OFFSET);
+  writeInt32(buffer, header.partitionLeaderEpoch, position + PARTITION_LEADER_EPOCH_OFFSET);
   buffer.writeInt8(MAGIC_V2, position + MAGIC_OFFSET);
   const attributes =
     CODECS.indexOf(header.compression) |
@@ -254,14 +243,14 @@ export function writeBatchHeader(
     (header.isTransactional ? TRANSACTIONAL_FLAG : 0) |
     (header.isControl ? CONTROL_FLAG : 0) |
     (header.hasDeleteHorizon ? DELETE_HORIZON_FLAG : 0);
-  buffer.writeInt16BE(attributes, position + ATTRIBUTES_OFFSET);
-  buffer.writeInt32BE(header.lastOffsetDelta, position + LAST_OFFSET_DELTA_OFFSET);
+  writeInt16(buffer, attributes, position + ATTRIBUTES_OFFSET);
+  writeInt32(buffer, header.lastOffsetDelta, position + LAST_OFFSET_DELTA_OFFSET);
   writeInt64(buffer, header.baseTimestamp, position + BASE_TIMESTAMP_OFFSET);
   writeInt64(buffer, header.maxTimestamp, position + MAX_TIMESTAMP_OFFSET);
   writeInt64(buffer, header.producerId, position + PRODUCER_ID_OFFSET);
-  buffer.writeInt16BE(header.producerEpoch, position + PRODUCER_EPOCH_OFFSET);
-  buffer.writeInt32BE(header.baseSequence, position + BASE_SEQUENCE_OFFSET);
-  buffer.writeInt32BE(header.recordCount, position + RECORD_COUNT_OFFSET);
+  writeInt16(buffer, header.producerEpoch, position + PRODUCER_EPOCH_OFFSET);
+  writeInt32(buffer, header.baseSequence, position + BASE_SEQUENCE_OFFSET);
+  writeInt32(buffer, header.recordCount, position + RECORD_COUNT_OFFSET);
   const batch = new RecordBatch(buffer, position);
   buffer.writeUInt32BE(batch.computeCrc(), position + CRC_OFFSET);
   return batch;

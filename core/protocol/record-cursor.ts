@@ -52,6 +52,47 @@ export class RecordCursor {
       return false;
     }
     this.done += 1;
+    if (!this.readCommon()) this.readAny();
+    return true;
+  }
+
+  /**
+   * A sound record without headers whose varints have one or two bytes, as nearly all are: in a few steps, and one check at the end.
+   * False for any other, and nothing has changed then.
+   */
+  private readCommon(): boolean {
+    const { buffer, position, limit } = this.reader;
+    const length = shortVarint(buffer, position);
+    const attributesAt = position + (length & WIDTH_MASK);
+    const end = attributesAt + (length >> WIDTH_BITS);
+    const timestampDelta = shortVarint(buffer, attributesAt + 1);
+    const offsetAt = attributesAt + 1 + (timestampDelta & WIDTH_MASK);
+    const offsetDelta = shortVarint(buffer, offsetAt);
+    const keyLengthAt = offsetAt + (offsetDelta & WIDTH_MASK);
+    const key = shortVarint(buffer, keyLengthAt);
+    const keyAt = keyLengthAt + (key & WIDTH_MASK);
+    const keyBytes = key >> WIDTH_BITS;
+    const valueLengthAt = keyAt + Math.max(0, keyBytes);
+    const value = shortVarint(buffer, valueLengthAt);
+    const valueAt = valueLengthAt + (value & WIDTH_MASK);
+    const valueBytes = value >> WIDTH_BITS;
+    const headerCountAt = valueAt + Math.max(0, valueBytes);
+    // A varint that is not short has no width: those behind it are read at the same place, and the value's length is not short either.
+    if (length === NOT_SHORT || value === NOT_SHORT || keyBytes < -1 || valueBytes < -1) return false;
+    if (headerCountAt + 1 !== end || end > limit || buffer[headerCountAt] !== 0) return false;
+    this.timestampDelta = timestampDelta >> WIDTH_BITS;
+    this.offsetDelta = offsetDelta >> WIDTH_BITS;
+    this.keyBytes = keyBytes;
+    this.keyPosition = keyAt;
+    this.valueBytes = valueBytes;
+    this.valuePosition = valueAt;
+    this.headerCount = 0;
+    this.reader.position = end;
+    return true;
+  }
+
+  private readAny(): void {
+    const reader = this.reader;
     const length = reader.varint();
     const end = reader.position + length;
     if (length < 0 || length > reader.remaining) throw new WireError(`a record of ${length} bytes`);
@@ -68,7 +109,6 @@ export class RecordCursor {
     this.headerPosition = reader.position;
     if (this.headerCount !== 0) this.skipHeaders(end);
     if (reader.position !== end) throw new WireError(`a record that ends at ${reader.position} instead of ${end}`);
-    return true;
   }
 
   private skipHeaders(end: number): void {
@@ -113,6 +153,22 @@ export class RecordCursor {
     }
     return headers;
   }
+}
+
+const WIDTH_BITS = 2;
+const WIDTH_MASK = 3;
+const NOT_SHORT = 0;
+
+/** A zigzag varint of one or two bytes, and in the low bits how many it has. */
+function shortVarint(buffer: Buffer, at: number): number {
+  if (at + 1 >= buffer.length) return NOT_SHORT;
+  let raw = buffer[at]!;
+  let width = 1;
+  if (raw >= 0x80) {
+    raw = (raw & 0x7f) | (buffer[at + 1]! << 7);
+    width = 2;
+  }
+  return raw >= 0x4000 ? NOT_SHORT : (((raw >> 1) ^ -(raw & 1)) << WIDTH_BITS) | width;
 }
 
 function nullableLength(reader: Reader): number {

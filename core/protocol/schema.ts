@@ -127,33 +127,24 @@ function fixed<T>(
 }
 
 /** A type with a length in front, in the plain and the compact form; null is refused where the version does not allow it. */
-function sized<T>(
-  name: PrimitiveName,
-  zero: T,
-  plainBytesMin: number,
-  write: (w: Writer, v: T | null) => void,
-  read: (r: Reader) => T | null,
-  writeCompact: (w: Writer, v: T | null) => void,
-  readCompact: (r: Reader) => T | null,
-) {
-  const strict = (codec: Codec<T | null>): Codec<T | null> => ({
-    bytesMin: codec.bytesMin,
-    write: (w, v) => codec.write(w, v === null ? zero : v),
-    read: (r) => {
-      const value = codec.read(r);
-      if (value === null) throw new WireError(`null where none is allowed before ${r.position}`);
-      return value;
-    },
-  });
-  const plain: Codec<T | null> = { write, read, bytesMin: plainBytesMin };
-  const compact: Codec<T | null> = { write: writeCompact, read: readCompact, bytesMin: 1 };
-  const plainStrict = strict(plain);
-  const compactStrict = strict(compact);
+function sized<T>(name: PrimitiveName, zero: T, plainBytesMin: number, plain: SizedMethod, compact: SizedMethod) {
   return primitive<T>(name, zero, (nullable, flexible) => {
-    if (flexible) return nullable ? compact : compactStrict;
-    return nullable ? plain : plainStrict;
+    const method = flexible ? compact : plain;
+    return {
+      bytesMin: flexible ? 1 : plainBytesMin,
+      write: (w, v) => w[method]((v === null && !nullable ? zero : v) as never),
+      read: (r) => (r[method]() ?? (nullable ? null : r.refuseNull())) as T | null,
+      source: nullable
+        ? { read: `r.${method}()`, write: `w.${method}(v)` }
+        : {
+            read: `(r.${method}() ?? r.refuseNull())`,
+            write: `w.${method}(v === null ? ${name === 'string' ? '""' : 'new Uint8Array(0)'} : v)`,
+          },
+    };
   });
 }
+
+type SizedMethod = `${'nullable' | 'compactNullable'}${'String' | 'Bytes'}`;
 
 // biome-ignore format: one line a type
 export const bool = fixed<boolean>('bool', 1, false, (w, v) => w.bool(v), (r) => r.bool());
@@ -177,26 +168,10 @@ export const float64 = fixed<number>('float64', 8, 0, (w, v) => w.float64(v), (r
 // biome-ignore format: one line a type
 export const uuid = fixed<string>('uuid', 16, ZERO_UUID, (w, v) => w.uuid(v), (r) => r.uuid());
 
-export const string = sized<string>(
-  'string',
-  '',
-  2,
-  (w, v) => w.nullableString(v),
-  (r) => r.nullableString(),
-  (w, v) => w.compactNullableString(v),
-  (r) => r.compactNullableString(),
-);
+export const string = sized<string>('string', '', 2, 'nullableString', 'compactNullableString');
 
 /** Decoded as a view of the frame. */
-export const bytes = sized<Buffer>(
-  'bytes',
-  Buffer.alloc(0),
-  4,
-  (w, v) => w.nullableBytes(v),
-  (r) => r.nullableBytes(),
-  (w, v) => w.compactNullableBytes(v),
-  (r) => r.compactNullableBytes(),
-);
+export const bytes = sized<Buffer>('bytes', Buffer.alloc(0), 4, 'nullableBytes', 'compactNullableBytes');
 
 type RecordsField = Field<Buffer | null, RecordsInput, false>;
 
@@ -338,7 +313,8 @@ export class Message<S extends Fields> {
   readonly versionMax: number;
   private readonly flexibleMin: number;
   private readonly flexibleMax: number;
-  private readonly codecs = new Map<number, Codec<Record<string, unknown>>>();
+  /** By version. */
+  private readonly codecs: (Codec<Record<string, unknown>> | undefined)[] = [];
 
   constructor(name: string, versions: Versions, flexible: Versions, fields: S) {
     this.name = name;
@@ -352,13 +328,13 @@ export class Message<S extends Fields> {
   }
 
   private codec(version: number): Codec<Record<string, unknown>> {
-    let codec = this.codecs.get(version);
+    let codec = this.codecs[version];
     if (codec === undefined) {
       if (version < this.versionMin || version > this.versionMax) {
         throw new RangeError(`${this.name} has versions ${this.versionMin}–${this.versionMax}, not ${version}`);
       }
       codec = structCodec(this.fields, version, this.isFlexible(version));
-      this.codecs.set(version, codec);
+      this.codecs[version] = codec;
     }
     return codec;
   }

@@ -1,6 +1,6 @@
 import { Reader } from './reader.ts';
 import { WireError } from './wire-error.ts';
-import { Writer } from './writer.ts';
+import type { Writer } from './writer.ts';
 
 /**
  * The codec of a struct at one version, as a function made for it alone.
@@ -78,22 +78,33 @@ function writerOf(
     const step = codec.source?.write ?? `codec${at}.write(w, v)`;
     return `v = value[${JSON.stringify(name)}]; if (v === undefined) v = default${at}; ${step};`;
   });
+  const fields = [...plain, ...tagged];
   const text = `
-    ${constantsOf(plain)}
+    ${constantsOf(fields)}
     return (w, value) => {
       let v;
       ${steps.join('\n')}
-      ${flexible ? `if (${allLeftOut(tagged)}) w.unsignedVarint(0); else writeTags(w, tagged, value);` : ''}
+      ${flexible ? tagsOf(tagged, plain.length) : ''}
     };`;
-  return new Function('fields', 'tagged', 'writeTags', text)(plain, tagged, writeTags);
+  return new Function('fields', 'isDefault', text)(fields, isDefault);
 }
 
-/** No tagged field has to be written: what nearly every message says. */
-function allLeftOut(tagged: readonly Tagged[]): string {
-  const tests = tagged.map(
-    ({ name }, at) => `((v = value[${JSON.stringify(name)}]) === undefined || v === tagged[${at}].defaultValue)`,
-  );
-  return tests.join(' && ') || 'true';
+/** How many tagged fields differ from their default, then those. `first`: the number of the first one's constants. */
+function tagsOf(tagged: readonly Tagged[], first: number): string {
+  const steps = tagged.map(({ name, tag, codec }, index) => {
+    const at = first + index;
+    const take = `v = value[${JSON.stringify(name)}];`;
+    const write = codec.source?.write ?? `codec${at}.write(w, v)`;
+    return {
+      count: `${take} const has${at} = v !== undefined && !isDefault(v, default${at}); if (has${at}) count++;`,
+      write: `if (has${at}) { ${take} w.unsignedVarint(${tag}); const begin = w.beginSized(); ${write}; w.endSized(begin); }`,
+    };
+  });
+  return `
+    let count = 0;
+    ${steps.map(({ count }) => count).join('\n')}
+    w.unsignedVarint(count);
+    ${steps.map(({ write }) => write).join('\n')}`;
 }
 
 /** A name for each field's codec and default. */
@@ -120,14 +131,17 @@ export function arrayCodec(item: Codec<unknown>, nullable: boolean, flexible: bo
       codec.write(writer, value);
     },
     read(reader) {
+      // Most lists have one element, and the first push to an empty one makes room for seventeen.
+      const readItem = item.source?.read ?? 'item.read(r)';
       codec.read = new Function(
         'item',
         'nullOf',
         `return (r) => {
           const count = r.${count}(item.bytesMin);
           if (count === -1) return nullOf(r);
-          const list = [];
-          for (let i = 0; i < count; i++) list.push(${item.source?.read ?? 'item.read(r)'});
+          if (count === 0) return [];
+          const list = [${readItem}];
+          for (let i = 1; i < count; i++) list.push(${readItem});
           return list;
         };`,
       )(item, nullable ? () => null : refuseNull);
@@ -153,21 +167,6 @@ function isDefault(value: unknown, fallback: unknown): boolean {
   return false;
 }
 
-function writeTags(w: Writer, tagged: readonly Tagged[], value: Struct): void {
-  let count = 0;
-  for (const field of tagged) if (!isDefault(value[field.name], field.defaultValue)) count += 1;
-  w.unsignedVarint(count);
-  if (count === 0) return;
-  for (const field of tagged) {
-    if (isDefault(value[field.name], field.defaultValue)) continue;
-    const inner = new Writer(64);
-    field.codec.write(inner, value[field.name]);
-    w.unsignedVarint(field.tag);
-    w.unsignedVarint(inner.length);
-    w.external(inner.parts());
-  }
-}
-
 function readTags(r: Reader, count: number, tagged: ReadonlyMap<number, Tagged>, value: Struct): void {
   let previous = -1;
   for (let i = 0; i < count; i++) {
@@ -176,11 +175,9 @@ function readTags(r: Reader, count: number, tagged: ReadonlyMap<number, Tagged>,
     previous = tag;
     const length = r.unsignedVarint();
     const field = tagged.get(tag);
-    if (field === undefined) {
-      r.skip(length);
-      continue;
-    }
-    const body = new Reader(r.view(length));
+    r.skip(length);
+    if (field === undefined) continue;
+    const body = new Reader(r.buffer, r.position - length, r.position);
     body.elementsLeft = r.elementsLeft;
     value[field.name] = field.codec.read(body);
     r.elementsLeft = body.elementsLeft;

@@ -1,3 +1,5 @@
+import { readInt32, writeInt32 } from './big-endian.ts';
+
 /**
  * Ids as text and as bytes: 16 bytes on the wire, 22 characters of base64url in memory, the form in which Kafka prints them and in which Maps can hold them.
  *
@@ -14,10 +16,10 @@ const texts: string[] = new Array(SLOTS).fill('');
 
 /** The id at `position`. */
 export function readUuid(buffer: Buffer, position: number): string {
-  const a = buffer.readInt32LE(position);
-  const b = buffer.readInt32LE(position + 4);
-  const c = buffer.readInt32LE(position + 8);
-  const d = buffer.readInt32LE(position + 12);
+  const a = readInt32(buffer, position);
+  const b = readInt32(buffer, position + 4);
+  const c = readInt32(buffer, position + 8);
+  const d = readInt32(buffer, position + 12);
   const slot = (a ^ (b >>> 7) ^ c ^ (d >>> 13)) & (SLOTS - 1);
   const at = slot * WORDS;
   const isKnown = words[at] === a && words[at + 1] === b && words[at + 2] === c && words[at + 3] === d;
@@ -37,7 +39,7 @@ const written = new Map<string, Int32Array>();
 export function writeUuid(buffer: Buffer, value: string, position: number): void {
   const known = written.get(value);
   if (known !== undefined) {
-    for (let i = 0; i < WORDS; i++) buffer.writeInt32LE(known[i]!, position + 4 * i);
+    for (let i = 0; i < WORDS; i++) writeInt32(buffer, known[i]!, position + 4 * i);
     return;
   }
   const bytes = buffer.write(value, position, 16, 'base64url');
@@ -45,6 +47,6 @@ export function writeUuid(buffer: Buffer, value: string, position: number): void
   if (written.size >= SLOTS) written.clear();
   written.set(
     value,
-    Int32Array.from({ length: WORDS }, (_, i) => buffer.readInt32LE(position + 4 * i)),
+    Int32Array.from({ length: WORDS }, (_, i) => readInt32(buffer, position + 4 * i)),
   );
 }

@@ -1,3 +1,4 @@
+import { writeInt16, writeInt32, writeInt64 } from './big-endian.ts';
 import { writeUuid } from './uuid-text.ts';
 
 /** A range of bytes that lies elsewhere (in a file) and is sent behind what was written so far. Only its length matters here. */
@@ -6,16 +7,23 @@ export interface ExternalBytes {
 }
 
 const INITIAL_BYTES = 512;
+/** Taken at a time: some fifty answers to a producer. */
+const BLOCK_BYTES = 4096;
+const NO_MEMORY = Buffer.alloc(0);
 /** Names of topics and clients: a loop over so few is over before the runtime's own encoder has begun. */
 const SHORT_BYTES_MAX = 32;
 const ZERO_UUID = 'AAAAAAAAAAAAAAAAAAAAAA';
+
+/** What the last writer left of its memory, from `spareFrom` on; nothing while a writer has it. */
+let spare: Buffer = NO_MEMORY;
+let spareFrom = 0;
 
 /**
  * Writes Kafka's primitive types into a growing buffer, and notes where external parts (record data, file slices) belong, so that
  * a response is a list of parts and record bytes are never copied.
  *
- * Invariant: `length` is the number of bytes that the parts hold together. Each Writer makes its own memory: what `parts()` returns
- * belongs to the caller, and the writer is not used after it.
+ * Invariant: `length` is the number of bytes that the parts hold together. What `parts()` returns belongs to the caller and is never written again:
+ * the next writer goes on behind it.
  */
 export class Writer {
   private buffer: Buffer;
@@ -26,7 +34,13 @@ export class Writer {
   private doneBytes = 0;
 
   constructor(initialBytes = INITIAL_BYTES) {
-    this.buffer = Buffer.allocUnsafe(initialBytes);
+    if (spare.length - spareFrom >= initialBytes) {
+      this.buffer = spare;
+      this.start = spareFrom;
+      this.position = spareFrom;
+      spare = NO_MEMORY;
+      spareFrom = 0;
+    } else this.buffer = Buffer.allocUnsafe(Math.max(initialBytes, BLOCK_BYTES));
   }
 
   get length(): number {
@@ -61,7 +75,7 @@ export class Writer {
 
   int16(value: number): void {
     const at = this.reserve(2);
-    this.buffer.writeInt16BE(value, at);
+    writeInt16(this.buffer, value, at);
   }
 
   uint16(value: number): void {
@@ -71,7 +85,7 @@ export class Writer {
 
   int32(value: number): void {
     const at = this.reserve(4);
-    this.buffer.writeInt32BE(value, at);
+    writeInt32(this.buffer, value, at);
   }
 
   uint32(value: number): void {
@@ -81,9 +95,7 @@ export class Writer {
 
   int64(value: number): void {
     const at = this.reserve(8);
-    const high = Math.floor(value / 0x1_0000_0000);
-    this.buffer.writeInt32BE(high, at);
-    this.buffer.writeUInt32BE(value - high * 0x1_0000_0000, at + 4);
+    writeInt64(this.buffer, value, at);
   }
 
   bigInt64(value: bigint): void {
@@ -186,6 +198,39 @@ export class Writer {
     this.unsignedVarint(count + 1);
   }
 
+  /** Begins a field that has its size in front, as an unsigned varint. Returns what `endSized` wants. */
+  beginSized(): number {
+    this.reserve(1);
+    return this.length;
+  }
+
+  /** Puts the size of what was written since `beginSized` into the byte that was left for it; a size of several bytes moves the rest back. */
+  endSized(begin: number): void {
+    const bytes = this.length - begin;
+    if (begin <= this.doneBytes) return this.endSizedParts(begin, bytes);
+    const from = this.position - bytes;
+    if (bytes <= 0x7f) {
+      this.buffer[from - 1] = bytes;
+      return;
+    }
+    const field = Buffer.from(this.buffer.subarray(from, this.position));
+    this.position = from - 1;
+    this.unsignedVarint(bytes);
+    this.raw(field);
+  }
+
+  /** The field holds external parts, so its first byte lies in a part that is done: the size becomes a part in that byte's place. */
+  private endSizedParts(begin: number, bytes: number): void {
+    let index = 0;
+    let at = begin - 1;
+    while (at >= this.done[index]!.length) at -= this.done[index++]!.length;
+    const own = this.done[index] as Buffer;
+    const size = new Writer();
+    size.unsignedVarint(bytes);
+    this.done.splice(index, 1, own.subarray(0, at), size.toBuffer(), own.subarray(at + 1));
+    this.doneBytes += size.length - 1;
+  }
+
   /** Appends parts without copying them. */
   external(parts: readonly (Uint8Array | ExternalBytes)[]): void {
     for (const part of parts) {
@@ -206,12 +251,20 @@ export class Writer {
   /** What was written, in order. */
   parts(): (Uint8Array | ExternalBytes)[] {
     this.cut();
+    // A few bytes that somebody keeps must not hold on to a large buffer.
+    if (this.buffer.length === BLOCK_BYTES) {
+      spare = this.buffer;
+      spareFrom = this.position;
+    }
+    this.buffer = NO_MEMORY;
+    this.start = 0;
+    this.position = 0;
     return this.done;
   }
 
   /** What was written as one buffer; throws when an external part is not in memory. */
   toBuffer(): Buffer {
-    if (this.done.length === 0) return this.buffer.subarray(this.start, this.position);
+    if (this.done.length === 0) return (this.parts()[0] as Buffer | undefined) ?? Buffer.alloc(0);
     return Buffer.concat(
       this.parts().map((part) => {
         if (part instanceof Uint8Array) return part;

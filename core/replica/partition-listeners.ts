@@ -23,6 +23,7 @@ export class PartitionListeners {
   }
 
   changed(): void {
+    if (this.changes.size === 0) return;
     for (const listener of [...this.changes]) listener();
   }
 

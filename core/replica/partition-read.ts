@@ -92,18 +92,27 @@ export function readLog(log: Log, request: ReadRequest, end: number): PartitionR
         ? []
         : log.abortedTransactions(offset, read.endOffset);
   return {
-    ...positionOf(log),
     errorCode: ErrorCode.NONE,
+    highWatermark: log.highWatermark,
+    lastStableOffset: log.lastStableOffset,
+    logStartOffset: log.logStartOffset,
     slice: read.slice,
     abortedTransactions,
     divergingEpoch: null,
   };
 }
 
-export function divergingRead(log: Log, divergingEpoch: DivergingEpoch): PartitionRead {
-  return { ...positionOf(log), errorCode: ErrorCode.NONE, slice: null, abortedTransactions: null, divergingEpoch };
-}
-
-function positionOf({ highWatermark, lastStableOffset, logStartOffset }: Log) {
-  return { highWatermark, lastStableOffset, logStartOffset };
+export function divergingRead(
+  { highWatermark, lastStableOffset, logStartOffset }: Log,
+  divergingEpoch: DivergingEpoch,
+): PartitionRead {
+  return {
+    errorCode: ErrorCode.NONE,
+    highWatermark,
+    lastStableOffset,
+    logStartOffset,
+    slice: null,
+    abortedTransactions: null,
+    divergingEpoch,
+  };
 }

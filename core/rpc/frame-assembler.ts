@@ -12,6 +12,7 @@
  * With `ownership: 'borrowed'` (the server) a frame is valid only during `onFrame`: its memory is used again. With `'owned'` (the client,
  * whose users keep views of fetched records) it belongs to the receiver for good.
  */
+import { readInt32 } from '../protocol/big-endian.ts';
 import { giveMemoryBack, takeMemory } from './frame-memory.ts';
 
 const GROW_BYTES_FIRST = 4 * 1024;
@@ -128,7 +129,7 @@ export class FrameAssembler {
     let next = at;
     let size: number;
     if (this.sizeFieldBytes === 0 && chunk.length - at >= SIZE_BYTES) {
-      size = chunk.readInt32BE(at);
+      size = readInt32(chunk, at);
       next += SIZE_BYTES;
     } else {
       const taken = Math.min(SIZE_BYTES - this.sizeFieldBytes, chunk.length - at);

@@ -1,4 +1,5 @@
 import type { Part } from '../ports/network.ts';
+import { readInt32, writeInt32 } from '../protocol/big-endian.ts';
 import {
   readResponseHeader,
   requestHeaderVersion,
@@ -59,12 +60,12 @@ export function encodeResponse<Req extends Fields, Res extends Fields>(
 function sealed(writer: Writer): Part[] {
   const bytes = writer.length - SIZE_BYTES;
   const parts = writer.parts() as Part[];
-  (parts[0] as Buffer).writeInt32BE(bytes, 0);
+  writeInt32(parts[0] as Buffer, bytes, 0);
   return parts;
 }
 
 export function readCorrelationId(frame: Buffer): number {
-  return frame.readInt32BE(0);
+  return readInt32(frame, 0);
 }
 
 /** Decodes a response frame (without its size). Throws WireError, also for bytes behind the message. */

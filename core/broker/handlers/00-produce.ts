@@ -42,7 +42,6 @@ interface TopicOutcome {
   readonly partitions: PartitionOutcome[];
 }
 
-const NO_ENDPOINTS: ReturnType<typeof nodeEndpoints> = [];
 const ZSTD_SINCE = 7;
 const TOPIC_IDS_SINCE = 13;
 /** Errors with which Kafka returns no log start offset. */
@@ -244,7 +243,7 @@ function response(
         };
       }),
     })),
-    nodeEndpoints: newLeaders === null ? NO_ENDPOINTS : nodeEndpoints(broker, call, newLeaders),
+    nodeEndpoints: newLeaders === null ? undefined : nodeEndpoints(broker, call, newLeaders),
   };
 }
 

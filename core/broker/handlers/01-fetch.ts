@@ -15,6 +15,7 @@ import {
   tellPositions,
 } from '../fetch/fetch-reads.ts';
 import { type FetchContext, type FetchPartition, NO_SESSION } from '../fetch/fetch-sessions.ts';
+import type { Watched } from '../requests/purgatory.ts';
 import type { RequestCall } from '../requests/request-call.ts';
 import type { BrokerServices } from '../services.ts';
 import { topicMetrics } from '../telemetry/metrics.ts';
@@ -61,10 +62,7 @@ export const fetchHandler = handlerOf(Fetch, (broker, request, call) => {
   let latest = first;
   return broker.purgatory
     .park({
-      partitions: items.flatMap(({ partition }) => {
-        if (partition === null) return [];
-        return [origin.kind === 'follower' ? partition.appends : partition];
-      }),
+      partitions: watchedBy(fetch),
       timeoutMs: request.maxWaitMs,
       connection: call.connection,
       isSatisfied: () => {
@@ -75,6 +73,13 @@ export const fetchHandler = handlerOf(Fetch, (broker, request, call) => {
     })
     .then((released) => answer(broker, fetch, context, released === 'condition' ? latest : readAll(fetch)));
 });
+
+function watchedBy({ items, origin }: FetchCall): Watched[] {
+  const watched: Watched[] = [];
+  for (const { partition } of items)
+    if (partition !== null) watched.push(origin.kind === 'follower' ? partition.appends : partition);
+  return watched;
+}
 
 function clientBytesMax(broker: BrokerServices, maxBytes: number, { throttle }: RequestCall): number {
   return Math.min(maxBytes, broker.config.number('fetch.max.bytes'), broker.quotas.fetch.windowMax(throttle.holder));
@@ -164,7 +169,7 @@ function answer(
     return { errorCode: ErrorCode.NONE, sessionId, responses: [] };
   }
   const responses: TopicAnswer[] = [];
-  const newLeaders = new Set<number>();
+  let newLeaders: Set<number> | null = null;
   items.forEach(({ wanted, partition }, i) => {
     const read = reads[i]!;
     if (origin.kind === 'follower' && read.errorCode === ErrorCode.NONE && read.divergingEpoch === null) {
@@ -186,7 +191,7 @@ function answer(
       if (context.kind === 'incremental' && !isTold) return;
     }
     const told = partitionAnswer(broker, call, wanted, partition, read);
-    if (told.currentLeader !== undefined) newLeaders.add(told.currentLeader.leaderId);
+    if (told.currentLeader !== undefined) (newLeaders ??= new Set()).add(told.currentLeader.leaderId);
     // Adjacent partitions of a topic share an entry; the order of the request is kept.
     const last = responses.at(-1);
     if (last !== undefined && last.topic === wanted.topic && last.topicId === wanted.topicId)
@@ -198,7 +203,7 @@ function answer(
     errorCode: ErrorCode.NONE,
     sessionId: session?.id ?? 0,
     responses,
-    nodeEndpoints: nodeEndpoints(broker, call, newLeaders),
+    nodeEndpoints: newLeaders === null ? undefined : nodeEndpoints(broker, call, newLeaders),
   };
 }
 
