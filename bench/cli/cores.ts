@@ -27,8 +27,11 @@ async function run(flags: CoresFlags): Promise<void> {
     batchBytes: wholeNumber('--batch', flags.batch, 1100, 900_000),
   };
   const { COST_RATIO_MAX, measureCores } = await import('../cores/cores.ts');
+  const { withMemoryReserve } = await import('../load/memory-reserve.ts');
   const progress = new Progress();
-  const measured = await measureCores({ ...options, progress: (text) => progress.show('bench cores', 0, 0, text) });
+  const measured = await withMemoryReserve(() =>
+    measureCores({ ...options, progress: (text) => progress.show('bench cores', 0, 0, text) }),
+  );
   progress.clear();
   if (flags.json) {
     console.log(JSON.stringify(measured));

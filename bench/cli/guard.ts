@@ -2,6 +2,7 @@ import { needSources } from '@mqlab/core/cli/kit/checkout.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { Command } from 'commander';
+import { commitOf } from './against.ts';
 
 /**
  * `mqlab bench guard --against REV`: this checkout's broker beside the one of another revision, in pairs. Ratios, not times; no part of the tests.
@@ -37,12 +38,8 @@ async function guard(flags: GuardFlags): Promise<void> {
     throw new UsageError(`--fail-below ${flags.failBelow}: a number above 0, such as 0.9, is wanted`);
   const pairs = wholeNumber('--pairs', flags.pairs, 1, 100);
   const seconds = wholeNumber('--seconds', flags.seconds, 1, 60);
-  const { resolveRevision, runGuard } = await import('../guard/guard.ts');
-  const commit = resolveRevision(flags.against);
-  if (commit === null)
-    throw new UsageError(
-      `--against ${flags.against}: not a revision of this repository (a branch, tag or commit is wanted)`,
-    );
+  const commit = await commitOf(flags.against);
+  const { runGuard } = await import('../guard/guard.ts');
   const progress = new Progress();
   try {
     const ratios = await runGuard({

@@ -6,10 +6,11 @@
 
 import { loadPeer } from '../load/peer-load.ts';
 import { type Payload, randomTextPayload } from '../payload.ts';
-import { kafkaToolsMissing, producerPerformance } from '../peers/kafka/tools.ts';
+import { kafkaToolsMissing } from '../peers/kafka/tools.ts';
 import { mqlabBroker } from '../peers/mqlab/mqlab.ts';
-import { startNullRelay, startNullSink } from '../peers/mqlab/server-process.ts';
-import { NEUTRAL, TOOL_PRODUCERS } from './neutral.ts';
+import { type ServerProcess, startNullRelay, startNullSink } from '../peers/mqlab/server-process.ts';
+import type { RunningPeer } from '../peers/peer.ts';
+import { measureNeutral } from './neutral.ts';
 import type { Recorder } from './recorder.ts';
 import type { System } from './session.ts';
 import type { CompareWorkload } from './workload.ts';
@@ -24,8 +25,10 @@ export const nullSink: System = {
     name: 'null-sink',
     title: 'a sink that keeps nothing',
     settings: ['answers every produce at once'],
+    start: () => running(() => startNullSink(1)),
   },
   version: '1',
+  isSink: true,
 };
 
 export const nullRelay: System = {
@@ -34,21 +37,23 @@ export const nullRelay: System = {
     name: 'null-relay',
     title: 'a relay that keeps nothing',
     settings: ['answers every produce at once, and every fetch out of memory'],
-    async start() {
-      const began = performance.now();
-      const { bootstrap, pid, stop } = await startNullRelay();
-      return { address: bootstrap, pids: [pid], startMs: performance.now() - began, stop };
-    },
+    start: () => running(startNullRelay),
   },
   version: '1',
 };
+
+async function running(start: () => Promise<ServerProcess>): Promise<RunningPeer> {
+  const began = performance.now();
+  const { bootstrap, pid, stop } = await start();
+  return { address: bootstrap, pids: [pid], startMs: performance.now() - began, stop };
+}
 
 export async function measureCeilings(
   options: {
     readonly workloads: readonly CompareWorkload[];
     readonly pairs: number;
-    /** Of Kafka's own tool; 0: it is not run. */
-    readonly toolRecords: number;
+    /** Of Kafka's own tool against the sink alone. For ratios, give `nullSink` to `measureNeutral` among the other systems instead. */
+    readonly toolRecords?: number;
     readonly progress: (text: string) => void;
   },
   recorder: Recorder,
@@ -79,33 +84,8 @@ export async function measureCeilings(
       await sink.stop();
     }
   }
-  if (options.toolRecords > 0 && kafkaToolsMissing() === null) await toolCeiling(options, recorder, failures);
-}
-
-async function toolCeiling(
-  options: { readonly pairs: number; readonly toolRecords: number; readonly progress: (text: string) => void },
-  recorder: Recorder,
-  failures: string[],
-): Promise<void> {
-  const sink = await startNullSink(1);
-  try {
-    for (let pair = 0; pair < options.pairs; pair++)
-      for (const { workload, settings } of TOOL_PRODUCERS) {
-        options.progress(`${workload}: ProducerPerformance alone, round ${pair + 1} of ${options.pairs}`);
-        const result = await producerPerformance({
-          address: sink.bootstrap,
-          topic: 'null',
-          records: options.toolRecords,
-          warmupRecords: Math.round(options.toolRecords * 0.2),
-          recordBytes: 1024,
-          settings,
-        });
-        recorder.add(GROUP, workload, 'produce throughput', nullSink, pair, result.bytesPerSecond);
-        recorder.add(GROUP, workload, 'produce rate', nullSink, pair, result.recordsPerSecond);
-      }
-  } catch (error) {
-    failures.push(`${NEUTRAL}, ProducerPerformance alone: ${(error as Error).message}`);
-  } finally {
-    await sink.stop();
-  }
+  const { pairs, progress, toolRecords: records = 0 } = options;
+  if (records === 0 || kafkaToolsMissing() !== null) return;
+  const setting = { pairs, records, recordBytes: 1024, endToEndRecords: 0, progress };
+  await measureNeutral({ systems: [nullSink], ...setting }, recorder, failures);
 }

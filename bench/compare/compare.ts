@@ -148,12 +148,17 @@ class WorkloadComparison {
   }
 
   private async warmUp(session: Session): Promise<void> {
-    const { systemWarmupMs, backlogBytes, consumers } = this.workload;
+    const { systemWarmupMs, backlogBytes, consumers, recordsPerSecond } = this.workload;
     if (systemWarmupMs === 0) return;
     await this.withTopics(session, async (topics) => {
       const result = await this.load(session, topics, 'max', 0, { warmupMs: 0, measureMs: systemWarmupMs });
       const wanted = this.backlogRecords(result);
       if (backlogBytes > 0 && consumers > 0) await drainPeer(session.target, topics, consumers, wanted);
+    });
+    if (recordsPerSecond === 'max') return;
+    // Fetches that wait and small requests are other code: compiling it would be the tail of the first rounds.
+    await this.withTopics(session, async (topics) => {
+      await this.load(session, topics, recordsPerSecond, consumers, { warmupMs: 0, measureMs: systemWarmupMs });
     });
   }
 

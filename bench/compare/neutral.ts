@@ -3,12 +3,14 @@
  *
  * Method: two rounds of warm-up, in which a JVM server compiles most of what it will need; each tool is a new JVM, and the first part of the producer's records is warm-up
  * to it; processor time of the server is taken around the whole call and divided by all bytes of it. Before a round all that was written goes to the device. The consumer
- * reads what the producer has just written: it lies in the page cache.
+ * reads what the producer has just written, from the page cache; what a server read from the device all the same is a figure.
+ * Systems take turns at each step of a round, so that the two sides of a ratio lie seconds apart.
  */
 import { inRound } from '../load/interleave.ts';
-import { writeBack } from '../load/page-cache.ts';
+import { withMemoryAtHand } from '../load/memory-reserve.ts';
+import { cacheSegments, writeBack } from '../load/page-cache.ts';
 import { cpuPer } from '../load/peer-load.ts';
-import { usageOfAll } from '../load/process-usage.ts';
+import { deviceBytesRead, usageOfAll } from '../load/process-usage.ts';
 import { consumerPerformance, endToEndLatency, producerPerformance } from '../peers/kafka/tools.ts';
 import type { Recorder } from './recorder.ts';
 import { Session, type System } from './session.ts';
@@ -55,19 +57,24 @@ export async function measureNeutral(options: NeutralOptions, recorder: Recorder
       sessions.set(system, await Session.open(system, false));
     // Rounds below 0 are the warm-up: their figures are thrown away.
     for (let pair = -WARMUP_ROUNDS; pair < options.pairs; pair++)
-      for (const [system, session] of inRound([...sessions], Math.abs(pair))) {
-        const round = pair < 0 ? 'warm-up' : `round ${pair + 1} of ${options.pairs}`;
-        options.progress(`${NEUTRAL}: ${system.peer.name}, ${round}`);
-        try {
-          await oneRound(options, session, pair < 0 ? null : recorder, pair);
-        } catch (error) {
-          failures.push(`${NEUTRAL}, ${system.peer.name}: ${(error as Error).message}`);
-          sessions.delete(system);
-          await session.close().catch(() => {});
+      for (const step of STEPS)
+        for (const [system, session] of inRound([...sessions], Math.abs(pair))) {
+          if (system.isSink && pair < -1) continue; // It has little to compile.
+          const round = pair < 0 ? 'warm-up' : `round ${pair + 1} of ${options.pairs}`;
+          options.progress(`${NEUTRAL}: ${system.peer.name}, ${round}`);
+          try {
+            await step(options, session, (workload, metric, value) => {
+              if (pair >= 0) recorder.add(GROUP, workload, metric, system, pair, value);
+            });
+          } catch (error) {
+            failures.push(`${NEUTRAL}, ${system.peer.name}: ${(error as Error).message}`);
+            sessions.delete(system);
+            await session.close().catch(() => {});
+          }
         }
-      }
     for (const [system, session] of sessions)
-      recorder.add(GROUP, NEUTRAL, 'memory peak', system, 0, usageOfAll(session.running.pids)?.rssBytesPeak ?? null);
+      if (!system.isSink)
+        recorder.add(GROUP, NEUTRAL, 'memory peak', system, 0, usageOfAll(session.running.pids)?.rssBytesPeak ?? null);
   } finally {
     for (const [system, session] of sessions) {
       await session.close();
@@ -78,11 +85,23 @@ export async function measureNeutral(options: NeutralOptions, recorder: Recorder
   }
 }
 
-async function oneRound(
-  { records, recordBytes, endToEndRecords }: NeutralOptions,
+type Add = (workload: string, metric: string, value: number | null) => void;
+type Step = (options: NeutralOptions, session: Session, add: Add) => Promise<void>;
+
+const STEPS: readonly Step[] = [
+  ...TOOL_PRODUCERS.map(
+    (producer): Step =>
+      (options, session, add) =>
+        produceAndDrain(producer, options, session, add),
+  ),
+  endToEnd,
+];
+
+async function produceAndDrain(
+  { workload, settings }: (typeof TOOL_PRODUCERS)[number],
+  { records, recordBytes }: NeutralOptions,
   session: Session,
-  recorder: Recorder | null,
-  pair: number,
+  addTo: Add,
 ): Promise<void> {
   const { running, system } = session;
   const { address, pids } = running;
@@ -91,37 +110,41 @@ async function oneRound(
     const result = await use();
     return [result, cpuPer(before, usageOfAll(pids), records * recordBytes, records)];
   };
-  for (const { workload, settings } of TOOL_PRODUCERS) {
-    const add = (metric: string, value: number | null): void =>
-      recorder?.add(GROUP, workload, metric, system, pair, value);
-    await writeBack();
-    await withTopic(session, async (topic) => {
-      const warmupRecords = Math.round(records * WARMUP_SHARE);
-      const setting = { address, topic, records, warmupRecords, recordBytes, settings };
-      const [produced, produceCpu] = await measured(() => producerPerformance(setting));
-      add('produce throughput', produced.bytesPerSecond);
-      add('produce rate', produced.recordsPerSecond);
-      add('produce processor time per GB', produceCpu.cpuSecondsPerGb);
-      add('produce processor time per record', produceCpu.cpuUsPerRecord);
-      // In a closed loop a record waits for those before it in the producer's memory: what the tool prints, not what the server takes.
-      add('acknowledged p50 by ProducerPerformance', produced.p50Ms);
-      add('acknowledged p99 by ProducerPerformance', produced.p99Ms);
-      add('acknowledged p99.9 by ProducerPerformance', produced.p999Ms);
-      if (workload !== NEUTRAL) return;
-      const [consumed, drainCpu] = await measured(() => consumerPerformance({ address, topic, records }));
-      add('drain throughput', consumed.bytesPerSecond);
-      add('drain rate', consumed.recordsPerSecond);
-      add('drain processor time per GB', drainCpu.cpuSecondsPerGb);
-      add('drain processor time per record', drainCpu.cpuUsPerRecord);
-    });
-  }
-  if (endToEndRecords === 0) return;
+  const add = (metric: string, value: number | null): void => addTo(workload, metric, value);
+  await writeBack();
+  await withTopic(session, async (topic) => {
+    const warmupRecords = Math.round(records * WARMUP_SHARE);
+    const setting = { address, topic, records, warmupRecords, recordBytes, settings };
+    const [produced, produceCpu] = await withMemoryAtHand(() => measured(() => producerPerformance(setting)));
+    add('produce throughput', produced.bytesPerSecond);
+    add('produce rate', produced.recordsPerSecond);
+    add('produce processor time per GB', produceCpu.cpuSecondsPerGb);
+    add('produce processor time per record', produceCpu.cpuUsPerRecord);
+    // In a closed loop a record waits for those before it in the producer's memory: what the tool prints, not what the server takes.
+    add('acknowledged p50 by ProducerPerformance', produced.p50Ms);
+    add('acknowledged p99 by ProducerPerformance', produced.p99Ms);
+    add('acknowledged p99.9 by ProducerPerformance', produced.p999Ms);
+    if (workload !== NEUTRAL || system.isSink) return;
+    cacheSegments(session.dataDir);
+    const readBefore = deviceBytesRead(pids);
+    const [consumed, drainCpu] = await measured(() => consumerPerformance({ address, topic, records }));
+    add('drain throughput', consumed.bytesPerSecond);
+    add('drain rate', consumed.recordsPerSecond);
+    add('drain processor time per GB', drainCpu.cpuSecondsPerGb);
+    add('drain processor time per record', drainCpu.cpuUsPerRecord);
+    const readAfter = deviceBytesRead(pids);
+    add('drain read from the device', readBefore === null || readAfter === null ? null : readAfter - readBefore);
+  });
+}
+
+async function endToEnd({ recordBytes, endToEndRecords }: NeutralOptions, session: Session, add: Add): Promise<void> {
+  if (endToEndRecords === 0 || session.system.isSink) return;
+  const { address } = session.running;
   await withTopic(session, async (topic) => {
     const latency = await endToEndLatency({ address, topic, records: endToEndRecords, recordBytes });
-    const add = (metric: string, value: number): void => recorder?.add(GROUP, NEUTRAL, metric, system, pair, value);
-    add('end to end p50 by EndToEndLatency', latency.p50Ms);
-    add('end to end p99 by EndToEndLatency', latency.p99Ms);
-    add('end to end p99.9 by EndToEndLatency', latency.p999Ms);
+    add(NEUTRAL, 'end to end p50 by EndToEndLatency', latency.p50Ms);
+    add(NEUTRAL, 'end to end p99 by EndToEndLatency', latency.p99Ms);
+    add(NEUTRAL, 'end to end p99.9 by EndToEndLatency', latency.p999Ms);
   });
 }
 

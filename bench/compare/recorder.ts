@@ -20,6 +20,7 @@ const METRICS: readonly (readonly [name: string, metric: Metric])[] = [
   ['produce processor time per record', LOWER('us')],
   ['drain processor time per GB', LOWER('s')],
   ['drain processor time per record', LOWER('us')],
+  ['drain read from the device', LOWER('bytes')],
   ['throughput kept', HIGHER('%')],
   ['acknowledged', LOWER('ms')],
   ['simulated events', HIGHER('events/s')],

@@ -1,15 +1,15 @@
 /** `mqlab bench compare`: finds the systems, measures, and hands over run data. */
 import type { BenchRunData } from '@mqlab/reports/run-data.ts';
+import { withMemoryReserve } from '../load/memory-reserve.ts';
 import { thisMachine } from '../machine.ts';
 import { kafkaToolsMissing } from '../peers/kafka/tools.ts';
 import type { Peer } from '../peers/peer.ts';
-import { measureCeilings } from './ceiling.ts';
+import { measureCeilings, nullSink } from './ceiling.ts';
 import { measureComparison } from './compare.ts';
 import { measureNeutral, toolSettings } from './neutral.ts';
 import { Recorder } from './recorder.ts';
 import { compareRunData } from './report.ts';
 import { findSystems, type Skipped } from './session.ts';
-import { touchFreeMemory } from './touch-memory.ts';
 import { type CompareWorkload, shortened } from './workload.ts';
 
 export interface RunCompareOptions {
@@ -24,12 +24,15 @@ export interface RunCompareOptions {
   readonly onSkipped: (skipped: Skipped) => void;
 }
 
-const GIB = 1024 ** 3;
 const NEUTRAL_RECORDS = { full: 1_500_000, quick: 100_000 };
 const END_TO_END_RECORDS = { full: 5_000, quick: 500 };
 const IDLE_MS = { full: 2_000, quick: 200 };
 
-export async function runCompare(options: RunCompareOptions): Promise<BenchRunData> {
+export function runCompare(options: RunCompareOptions): Promise<BenchRunData> {
+  return options.quick ? compare(options, 'none') : withMemoryReserve((touched) => compare(options, touched));
+}
+
+async function compare(options: RunCompareOptions, touched: string): Promise<BenchRunData> {
   const startedAt = new Date();
   const began = performance.now();
   const size = options.quick ? 'quick' : 'full';
@@ -37,7 +40,6 @@ export async function runCompare(options: RunCompareOptions): Promise<BenchRunDa
   const { pairs, progress } = options;
   const { systems, skipped } = await findSystems(options.peers);
   for (const each of skipped) options.onSkipped(each);
-  const touched = options.quick ? 0 : touchFreeMemory();
   const compared = await measureComparison({ workloads, systems, pairs, idleMs: IDLE_MS[size], progress });
   const recorder = new Recorder();
   const failures: string[] = [];
@@ -49,11 +51,10 @@ export async function runCompare(options: RunCompareOptions): Promise<BenchRunDa
       skipped.push(why);
     } else {
       const records = NEUTRAL_RECORDS[size];
-      const setting = { systems, pairs, records, recordBytes: 1024, endToEndRecords: END_TO_END_RECORDS[size] };
-      await measureNeutral({ ...setting, progress }, recorder, failures);
+      const setting = { pairs, records, recordBytes: 1024, endToEndRecords: END_TO_END_RECORDS[size] };
+      await measureNeutral({ systems: [nullSink, ...systems], ...setting, progress }, recorder, failures);
     }
-    const toolRecords = NEUTRAL_RECORDS[size];
-    await measureCeilings({ workloads, pairs: Math.min(pairs, 3), toolRecords, progress }, recorder, failures);
+    await measureCeilings({ workloads, pairs: Math.min(pairs, 3), progress }, recorder, failures);
   }
   return compareRunData({
     machine: thisMachine(),
@@ -69,7 +70,7 @@ export async function runCompare(options: RunCompareOptions): Promise<BenchRunDa
     settings: {
       size,
       ...(options.neutral ? toolSettings() : {}),
-      'memory touched before': touched === 0 ? 'none' : `${(touched / GIB).toFixed(1)} GiB`,
+      'memory touched before': touched,
       compression: 'none',
       'client of what speaks Kafka': 'the project’s own, in threads',
     },

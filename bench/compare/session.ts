@@ -10,6 +10,10 @@ import type { Peer, PeerDriver, PeerTopic, RunningPeer } from '../peers/peer.ts'
 export interface System {
   readonly peer: Peer;
   readonly version: string;
+  /** It has every topic that is asked for, and nothing can be read from it. */
+  readonly isSink?: boolean;
+  /** Of another revision of mqlab, which is measured wherever this one is: its `core/cli/mqlab.js`. */
+  readonly otherLauncher?: string;
 }
 
 export interface Skipped {
@@ -74,12 +78,12 @@ export class Session {
       name: `bench-${process.pid}-${run}-${index}`,
       partitions,
     }));
-    await this.driver.createTopics(this.running.address, topics);
+    if (!this.system.isSink) await this.driver.createTopics(this.running.address, topics);
     return topics;
   }
 
   async dropTopics(topics: readonly PeerTopic[]): Promise<void> {
-    await this.driver.deleteTopics?.(this.running.address, topics);
+    if (!this.system.isSink) await this.driver.deleteTopics?.(this.running.address, topics);
   }
 
   /** One record in the topic's first partition, acknowledged. */

@@ -4,6 +4,7 @@
  * The time runs from the start of the process until the record is acknowledged; the making of the topic is in it, what a system does once before its first start (formatting) is not.
  */
 import { monotonicMs } from '../load/monotonic.ts';
+import { writeBack } from '../load/page-cache.ts';
 import { usageOfAll } from '../load/process-usage.ts';
 import { Session, type System } from './session.ts';
 
@@ -20,6 +21,7 @@ export interface StartUp {
 const SETTLE_MS = 1_000;
 
 export async function measureStartUp(system: System, idleMs: number): Promise<StartUp> {
+  await rehearseStart(system);
   const session = await Session.open(system, false);
   try {
     const readyMs = monotonicMs();
@@ -39,6 +41,16 @@ export async function measureStartUp(system: System, idleMs: number): Promise<St
   } finally {
     await session.close();
   }
+}
+
+/**
+ * A start that does not count, right before one that does: the program's files, and those of `dataDir`, are in the page cache then, which some machines empty within seconds.
+ * All that was written goes to the device as well, since the flushes of a start would wait for it.
+ */
+export async function rehearseStart(system: System, dataDir?: string): Promise<void> {
+  const session = await Session.open(system, false, dataDir);
+  await session.close(dataDir !== undefined);
+  await writeBack();
 }
 
 function sleep(ms: number): Promise<void> {

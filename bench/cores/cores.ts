@@ -15,6 +15,7 @@ import { Worker } from 'node:worker_threads';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { interleaved, type Pair } from '../load/interleave.ts';
+import { withMemoryAtHand } from '../load/memory-reserve.ts';
 import { usageOfAll } from '../load/process-usage.ts';
 import { type CoreBroker, type CoresProcess, startCores } from '../peers/mqlab/cores-process.ts';
 import { type Spread, spreadOf } from '../statistics.ts';
@@ -66,7 +67,7 @@ export async function measureCores(options: CoresOptions): Promise<CoresMeasured
     const { brokers } = cores;
     const run = async (on: readonly CoreBroker[], text: string): Promise<Run> => {
       options.progress(text);
-      return produce(cores, on, options);
+      return withMemoryAtHand(() => produce(cores, on, options));
     };
     await run(brokers, 'warming up');
     const pairs = await interleaved(

@@ -6,7 +6,7 @@ import { type Goal, judge } from './goal.ts';
 import { GOALS } from './goals.ts';
 import { beyondSession } from './parts/failover.ts';
 import { eventsPerSecond } from './parts/simulation.ts';
-import { goalsRunData, goalWords } from './report.ts';
+import { goalsRunData, goalWords, lostWords } from './report.ts';
 
 const goal: Goal = {
   what: 'start',
@@ -36,6 +36,23 @@ test('what was not measured is never reached; what fails already, fails', () => 
   expect(judge(goal, []).reached).toBe('not measured');
   expect(judge(goal, of('mqlab', [100])).reached).toBe('not measured');
   expect(judge(goal, of('mqlab', [300])).reached).toBe('not reached');
+});
+
+test('a goal is lost only where the other revision reaches it in the same rounds', () => {
+  const beside = (ours: number[], theirs: number[]) =>
+    judge(goal, [...of('mqlab', ours), ...of('abc1234', theirs), ...of('kafka', [2000])], 'abc1234');
+  const [lost, won, slowMachine, alone] = [
+    beside([300], [200]),
+    beside([200], [300]),
+    beside([300], [300]),
+    beside([300], []),
+  ];
+  expect(lost.against).toEqual({ system: 'abc1234', reached: 'reached', isLost: true });
+  expect(lostWords([lost, won])).toBe(
+    'Goals measured for both revisions: 2. This one reaches 1, abc1234 reaches 1. Lost: start.',
+  );
+  expect(lostWords([won, slowMachine, alone])).toMatch(/: 2\. This one reaches 1, abc1234 reaches 0\. Lost: none/);
+  expect(lostWords([alone, judge(goal, of('mqlab', [1]))])).toBeNull();
 });
 
 test('a ratio to another peer than Kafka', () => {

@@ -39,16 +39,29 @@ export interface GoalLine {
   readonly peers: readonly { readonly system: string; readonly value: Spread }[];
   readonly demands: readonly { readonly words: string; readonly reached: Reached }[];
   readonly reached: Reached;
+  /** Another revision, judged by the same goal in the same rounds. `isLost`: it reaches the goal, and this one does not. */
+  readonly against?: { readonly system: string; readonly reached: Reached; readonly isLost: boolean };
 }
 
 export const OURS = 'mqlab';
 
-export function judge(goal: Goal, all: readonly Sample[]): GoalLine {
+/** `against`: the name of another revision among the systems. */
+export function judge(goal: Goal, all: readonly Sample[], against?: string): GoalLine {
+  const line = lineOf(OURS, goal, all);
+  if (against === undefined) return line;
+  const { reached } = lineOf(against, goal, all);
+  return {
+    ...line,
+    against: { system: against, reached, isLost: reached === 'reached' && line.reached === 'not reached' },
+  };
+}
+
+function lineOf(judged: string, goal: Goal, all: readonly Sample[]): GoalLine {
   const { workload, metric } = goal.samples;
   const own = all.filter((each) => each.workload === workload && each.metric === metric);
-  const ours = own.filter(({ system }) => system === OURS);
+  const ours = own.filter(({ system }) => system === judged);
   const value = ours.length === 0 ? null : spreadOf(ours.map((each) => each.value));
-  const others = [...new Set(own.map(({ system }) => system))].filter((system) => system !== OURS);
+  const others = [...new Set(own.map(({ system }) => system))].filter((system) => system !== judged);
   const ratios = [
     ...new Set(goal.demands.flatMap(({ of }) => (of === 'value' ? [] : [of.ratioTo])).concat(others)),
   ].map((to) => ({ to, ratio: ours.length === 0 ? null : ratioOf(ours, all, to) }));

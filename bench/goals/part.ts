@@ -24,6 +24,7 @@ export interface Part {
   run(context: PartContext): Promise<void>;
 }
 
+/** `mqlab` stands for its other revision too, which comes behind it. */
 export function only(systems: readonly System[], ...names: readonly string[]): System[] {
-  return systems.filter(({ peer }) => names.includes(peer.name));
+  return systems.filter(({ peer, otherLauncher }) => names.includes(otherLauncher === undefined ? peer.name : 'mqlab'));
 }

@@ -29,12 +29,13 @@ export function goalsRunData(report: GoalsReport): BenchRunData {
   const settings: Record<string, string> = { rounds: String(report.pairs), ...report.settings };
   for (const { peer } of systems) settings[`system ${peer.name}`] = peer.settings.join('; ');
   const chart = ratioChart(lines);
+  const lost = lostWords(lines);
   return {
     schema: benchRunSchema,
     kind: 'compare',
     bench: 'goals',
     title: 'Goals of performance',
-    about: ABOUT,
+    about: lost === null ? ABOUT : `${ABOUT}\n\n${lost}`,
     replay: report.replay,
     machine: report.machine,
     versions: versionsOf(systems),
@@ -68,22 +69,38 @@ const TONES: Readonly<Record<Reached, 'good' | 'bad' | 'warn'>> = {
 };
 
 function goalTable(lines: readonly GoalLine[]): Table {
+  const against = lines[0]?.against?.system;
   return {
     title: 'Goals',
+    // Verdicts first: the table is wider than a page.
     columns: [
       { name: 'what' },
-      { name: 'workload' },
+      { name: 'reached' },
+      ...(against === undefined ? [] : [{ name: `by ${against}` }]),
       { name: 'goal' },
       { name: 'mqlab', align: 'right' },
-      { name: 'others', align: 'right' },
       { name: 'ratio, pair by pair', align: 'right' },
-      { name: 'reached' },
+      { name: 'others', align: 'right' },
+      { name: 'workload' },
     ],
     rows: lines.map((line): TableCell[] => {
       const { what, workload, goal, ours, others, ratios } = goalWords(line);
-      return [what, workload, goal, ours, others, ratios, { text: line.reached, tone: TONES[line.reached] }];
+      const verdicts = line.against === undefined ? [line.reached] : [line.reached, line.against.reached];
+      return [what, ...verdicts.map((text) => ({ text, tone: TONES[text] })), goal, ours, ratios, others, workload];
     }),
   };
+}
+
+/** Whether a goal was lost against the other revision; null where none was measured. */
+export function lostWords(lines: readonly GoalLine[]): string | null {
+  const both = lines.filter(
+    ({ reached, against }) => against !== undefined && ![reached, against.reached].includes('not measured'),
+  );
+  if (both.length === 0) return null;
+  const ours = both.filter(({ reached }) => reached === 'reached').length;
+  const theirs = both.filter(({ against }) => against!.reached === 'reached').length;
+  const lost = both.filter(({ against }) => against!.isLost).map(({ goal }) => goal.what);
+  return `Goals measured for both revisions: ${both.length}. This one reaches ${ours}, ${both[0]!.against!.system} reaches ${theirs}. Lost: ${lost.join('; ') || 'none'}.`;
 }
 
 export interface GoalWords {

@@ -1,11 +1,14 @@
 /** `mqlab bench goals`: one command, one run: the table of performance.md's goals. */
+
+import { join } from 'node:path';
 import type { BenchRunData } from '@mqlab/reports/run-data.ts';
 import { toolSettings } from '../compare/neutral.ts';
 import { Recorder } from '../compare/recorder.ts';
-import { findSystems, type Skipped } from '../compare/session.ts';
-import { touchFreeMemory } from '../compare/touch-memory.ts';
+import { findSystems, type Skipped, type System } from '../compare/session.ts';
+import { checkOut, type Revision } from '../guard/revision.ts';
+import { withMemoryReserve } from '../load/memory-reserve.ts';
 import { thisMachine } from '../machine.ts';
-import { mqlabBroker } from '../peers/mqlab/mqlab.ts';
+import { mqlabBroker, mqlabPeer } from '../peers/mqlab/mqlab.ts';
 import type { Peer } from '../peers/peer.ts';
 import { type GoalLine, judge } from './goal.ts';
 import { FLUSH_PEER, GOALS } from './goals.ts';
@@ -17,6 +20,8 @@ export interface RunGoalsOptions {
   readonly parts: readonly Part[];
   readonly pairs: number;
   readonly quick: boolean;
+  /** A commit whose broker takes turns with the systems, and is judged as well. */
+  readonly against?: string | undefined;
   readonly replay: string;
   readonly progress: (text: string) => void;
   readonly onSkipped: (skipped: Skipped) => void;
@@ -29,17 +34,36 @@ export interface GoalsRun {
 }
 
 const SYSTEMS = ['mqlab', 'kafka', FLUSH_PEER];
-const GIB = 1024 ** 3;
 
 export async function runGoals(options: RunGoalsOptions): Promise<GoalsRun> {
+  const revision = options.against === undefined ? undefined : checkOut(options.against);
+  const measure = (touched: string) => measureGoals(options, touched, revision && systemOf(revision));
+  try {
+    return await (options.quick ? measure('none') : withMemoryReserve(measure));
+  } finally {
+    revision?.remove();
+  }
+}
+
+function systemOf({ commit, directory }: Revision): System {
+  const name = commit.slice(0, 7);
+  const launcher = join(directory, 'core/cli/mqlab.js');
+  return {
+    peer: mqlabPeer({ name, title: `mqlab at ${name}`, version: name, launcher }),
+    version: name,
+    otherLauncher: launcher,
+  };
+}
+
+async function measureGoals(options: RunGoalsOptions, touched: string, other?: System): Promise<GoalsRun> {
   const startedAt = new Date();
   const began = performance.now();
   const { pairs, quick, progress, onSkipped } = options;
   // The goals are those of one broker, which has one core; `bench cores` says what more cores bring.
   const peers = options.peers.map((peer) => (peer.name === mqlabBroker.name ? mqlabBroker : peer));
   const { systems, skipped } = await findSystems(peers.filter(({ name }) => SYSTEMS.includes(name)));
+  if (other !== undefined) systems.splice(systems.findIndex(({ peer }) => peer === mqlabBroker) + 1, 0, other);
   for (const each of skipped) onSkipped(each);
-  const touched = quick ? 0 : touchFreeMemory();
   const recorder = new Recorder();
   const failures: string[] = [];
   for (const part of options.parts)
@@ -48,7 +72,7 @@ export async function runGoals(options: RunGoalsOptions): Promise<GoalsRun> {
     } catch (error) {
       failures.push(`${part.name}: ${(error as Error).message}`);
     }
-  const lines = GOALS.map((goal) => judge(goal, recorder.samples));
+  const lines = GOALS.map((goal) => judge(goal, recorder.samples, other?.peer.name));
   const data = goalsRunData({
     machine: thisMachine(),
     startedAt,
@@ -64,7 +88,7 @@ export async function runGoals(options: RunGoalsOptions): Promise<GoalsRun> {
       size: quick ? 'quick' : 'full',
       parts: options.parts.map(({ name }) => name).join(', '),
       ...toolSettings(),
-      'memory touched before': touched === 0 ? 'none' : `${(touched / GIB).toFixed(1)} GiB`,
+      'memory touched before': touched,
     },
   });
   return { lines, data, failures };

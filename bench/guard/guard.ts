@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Session, type System } from '../compare/session.ts';
 import { inRound } from '../load/interleave.ts';
+import { withMemoryReserve } from '../load/memory-reserve.ts';
 import { drainPeer, loadPeer, type PeerLoadSetting } from '../load/peer-load.ts';
 import { type Payload, randomTextPayload } from '../payload.ts';
 import { mqlabPeer } from '../peers/mqlab/mqlab.ts';
@@ -44,7 +45,11 @@ const RATE = 10_000;
 const DRAIN_BYTES_MAX = 500_000_000;
 const OWN_CLIENT = 'produce 100 B, records/s';
 
-export async function runGuard(options: GuardOptions): Promise<GuardRatio[]> {
+export function runGuard(options: GuardOptions): Promise<GuardRatio[]> {
+  return withMemoryReserve(() => guard(options));
+}
+
+async function guard(options: GuardOptions): Promise<GuardRatio[]> {
   const { commit, pairs, measureMs, progress } = options;
   progress(`checking out ${commit.slice(0, 10)}`);
   const revision = checkOut(commit);

@@ -9,6 +9,7 @@ import type { Payload } from '../payload.ts';
 import type { PeerTopic } from '../peers/peer.ts';
 import { Latencies, type LatencySummary } from './latency.ts';
 import { LoadThread } from './load-thread.ts';
+import { withMemoryAtHand } from './memory-reserve.ts';
 import { monotonicMs } from './monotonic.ts';
 import type { Keys } from './partition-chooser.ts';
 import { type ProcessUsage, usageOfAll } from './process-usage.ts';
@@ -61,11 +62,11 @@ const LEAD_MS = 50;
 const SILENCE_MS_MAX = 10_000;
 const WATCH_MS = 5;
 
-export async function loadPeer(
-  target: LoadTarget,
-  setting: PeerLoadSetting,
-  payload: Payload,
-): Promise<PeerLoadResult> {
+export function loadPeer(target: LoadTarget, setting: PeerLoadSetting, payload: Payload): Promise<PeerLoadResult> {
+  return withMemoryAtHand(() => load(target, setting, payload));
+}
+
+async function load(target: LoadTarget, setting: PeerLoadSetting, payload: Payload): Promise<PeerLoadResult> {
   const { producers: count, recordsPerSecond, warmupMs, measureMs } = setting;
   const carriesTime = setting.consumers > 0 && recordsPerSecond !== 'max';
   const consumers = consumerTasks(target, setting.topics, setting.consumers, 'follow', carriesTime).map((task) =>

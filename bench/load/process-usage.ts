@@ -1,5 +1,5 @@
 /** What a process has used so far, from /proc. null where there is no /proc, or the process is gone. */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 
 export interface ProcessUsage {
   /** User and system time. */
@@ -26,6 +26,28 @@ export function processUsage(pid: number | undefined): ProcessUsage | null {
       rssBytesPeak: kib('VmHWM') * 1024,
     };
     return Object.values(usage).every(Number.isFinite) ? usage : null;
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Processor seconds of the threads that a process has now, to the nanosecond: `cpuSeconds` counts in steps of 10 ms, too coarse for a short window. What a thread that has ended
+ * took is missing, so not for a server whose threads come and go.
+ */
+export function threadSeconds(pid: number): number {
+  let nanoseconds = 0;
+  for (const thread of readdirSync(`/proc/${pid}/task`))
+    nanoseconds += Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'), 10);
+  return nanoseconds / 1e9;
+}
+
+/** What these processes had to read from the device so far, since the page cache did not have it; null where that cannot be seen. */
+export function deviceBytesRead(pids: readonly number[]): number | null {
+  try {
+    const of = (pid: number): number =>
+      Number(/^read_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'latin1'))![1]);
+    return pids.reduce((sum, pid) => sum + of(pid), 0);
   } catch {
     return null;
   }

@@ -13,8 +13,6 @@ const OWN = /^(core|labs|bench|reports)\//;
 const MODULE_URL = /(readFile(?:Sync)?\(\s*)?new URL\(\s*(['"])([^'"]+\.ts)\2\s*,\s*import\.meta\.url,?\s*\)/g;
 const OWN_PACKAGE = /import\.meta\.resolve\(\s*'@mqlab\/([^']+)'\s*\)/g;
 const PLACE = /__place\("([^"]+)"\)/g;
-/** The package depends on koffi's binaries alone: koffi itself would run a script at every install. */
-const KOFFI = /createRequire\(import\.meta\.url\)\('koffi'\)/g;
 /** Modules of the runtime of which an older one lacks something: `older-node/` has it. */
 const YOUNG = ['module', 'zlib', 'sqlite'];
 
@@ -46,7 +44,6 @@ export function placesPlugin(top: string, format: 'esm' | 'cjs', modules: Set<st
       const isProgram = format === 'esm' && (this.getModuleInfo(id)?.isEntry ?? false);
       if (!isProgram && !code.includes('import.meta')) return null;
       const placed = code
-        .replace(KOFFI, "createRequire(import.meta.url)('@koromix/koffi-' + process.platform + '-' + process.arch)")
         .replace(MODULE_URL, (whole, isText: string | undefined, _quote, target: string) => {
           if (isText !== undefined) return whole;
           emit(this, resolve(dirname(id), target));

@@ -5,8 +5,8 @@
  */
 import { rmSync } from 'node:fs';
 import { findSystems, newDataDir, Session, type System } from '@mqlab/bench/compare/session.ts';
-import { touchFreeMemory } from '@mqlab/bench/compare/touch-memory.ts';
 import { inRound } from '@mqlab/bench/load/interleave.ts';
+import { withMemoryReserve } from '@mqlab/bench/load/memory-reserve.ts';
 import type { PeerLoadResult } from '@mqlab/bench/load/peer-load.ts';
 import { usageOfAll } from '@mqlab/bench/load/process-usage.ts';
 import type { Peer } from '@mqlab/bench/peers/peer.ts';
@@ -74,10 +74,11 @@ const QUICK_ONLY =
 const PART_MS_MAX = 120_000;
 const OUT_BEFORE = 'the system fell out before';
 
-export async function measureWhichQueue(
-  profile: Profile,
-  progress: (text: string) => void,
-): Promise<WhichQueueMeasured> {
+export function measureWhichQueue(profile: Profile, progress: (text: string) => void): Promise<WhichQueueMeasured> {
+  return profile === 'full' ? withMemoryReserve(() => measure(profile, progress)) : measure(profile, progress);
+}
+
+async function measure(profile: Profile, progress: (text: string) => void): Promise<WhichQueueMeasured> {
   const plan = PLANS[profile];
   const wanted = PEERS.filter(({ name }) => !plan.ownOnly || name === OWN);
   const { systems, skipped } = await findSystems(wanted);
@@ -85,7 +86,6 @@ export async function measureWhichQueue(
     ...PEERS.filter((peer) => !wanted.includes(peer)).map((peer) => ({ ...nameOf(peer), why: QUICK_ONLY })),
     ...skipped.map(({ name, why }) => ({ ...nameOf(PEERS.find((peer) => peer.name === name)!), why })),
   ];
-  if (profile === 'full') touchFreeMemory();
   const runs = systems.map((system) => new SystemRun(system, plan, progress));
   try {
     for (const run of runs) await run.part('start', () => run.start());

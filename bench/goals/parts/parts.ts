@@ -1,5 +1,5 @@
 /** The parts of the goals' run, in its order: what needs a calm machine most comes first. */
-import { measureCeilings, nullRelay } from '../../compare/ceiling.ts';
+import { measureCeilings, nullRelay, nullSink } from '../../compare/ceiling.ts';
 import { measureStartUps, measureWorkload } from '../../compare/compare.ts';
 import { measureNeutral } from '../../compare/neutral.ts';
 import type { System } from '../../compare/session.ts';
@@ -41,7 +41,7 @@ function workloadPart(
 
 const tools: Part = {
   name: 'tools',
-  about: 'ProducerPerformance and ConsumerPerformance against mqlab and Kafka',
+  about: 'ProducerPerformance and ConsumerPerformance against mqlab, Kafka and a sink that keeps nothing',
   run: async ({ systems, pairs, isQuick, progress, recorder, failures }) => {
     const missing = kafkaToolsMissing();
     if (missing !== null) {
@@ -50,7 +50,7 @@ const tools: Part = {
     }
     const records = TOOL_RECORDS[isQuick ? 'quick' : 'full'];
     const setting = { pairs, records, recordBytes: 1024, endToEndRecords: 0, progress };
-    await measureNeutral({ systems: only(systems, 'mqlab', 'kafka'), ...setting }, recorder, failures);
+    await measureNeutral({ systems: [nullSink, ...only(systems, 'mqlab', 'kafka')], ...setting }, recorder, failures);
   },
 };
 
@@ -66,12 +66,11 @@ const startUp: Part = {
 
 const ceilings: Part = {
   name: 'ceilings',
-  about: 'what the load generators reach against a sink that keeps nothing',
+  about: 'what the own client reaches against a sink that keeps nothing',
   run: async ({ pairs, isQuick, progress, recorder, failures }: PartContext) => {
     const asked = loadWorkload('records-100b');
     const workloads = [isQuick ? shortened(asked) : asked];
-    const toolRecords = TOOL_RECORDS[isQuick ? 'quick' : 'full'];
-    await measureCeilings({ workloads, pairs: Math.min(pairs, 3), toolRecords, progress }, recorder, failures);
+    await measureCeilings({ workloads, pairs: Math.min(pairs, 3), progress }, recorder, failures);
   },
 };
 

@@ -1,6 +1,7 @@
 /** A start over a data folder with 1,000 partitions that a clean shutdown left, until a record to one of them is acknowledged. */
 import { rmSync } from 'node:fs';
 import { newDataDir, Session, type System } from '../../compare/session.ts';
+import { rehearseStart } from '../../compare/start-up.ts';
 import { inRound } from '../../load/interleave.ts';
 import { monotonicMs } from '../../load/monotonic.ts';
 import type { PeerTopic } from '../../peers/peer.ts';
@@ -40,6 +41,7 @@ export const startWithPartitions: Part = {
       for (let pair = 0; pair < pairs; pair++)
         for (const { system, dataDir, topic } of inRound(folders, pair)) {
           progress(`${START_WITH_PARTITIONS}: ${system.peer.name}, round ${pair + 1} of ${pairs}`);
+          await rehearseStart(system, dataDir);
           const session = await Session.open(system, false, dataDir);
           try {
             const readyMs = monotonicMs();
