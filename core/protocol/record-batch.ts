@@ -1,6 +1,6 @@
+import { crc32c } from '@node-rs/crc32';
 import { readInt16, readInt32, readInt64, writeInt16, writeInt32, writeInt64 } from './big-endian.ts';
 import type { CompressionType } from './compression.ts';
-import { crc32c } from './crc32c.ts';
 import { WireError } from './wire-error.ts';
 
 /**

@@ -28,7 +28,7 @@ export class PartitionQueue {
   }
 
   get last(): ProducerBatch | undefined {
-    return this.batches[this.batches.length - 1];
+    return this.batches.at(-1);
   }
 
   /** Puts a batch back for a retry: to the front, or by its sequence where it has one. */
