@@ -34,6 +34,8 @@ export interface FlushedAtOpening {
 }
 
 const SHORTAGE_RETRY_MS = 100;
+/** A busy log takes hundreds of megabytes while its last segment is flushed. Nobody has asked for those, and their flush would hold up the appends to the same file. */
+export const ALONG_BYTES_MAX = 1024 * 1024;
 
 export class LogFlush {
   private readonly files: Files;
@@ -121,12 +123,7 @@ export class LogFlush {
 
   /** Everything that was appended before the call, to the device. Rejects when the disk fails. */
   flush(): Promise<void> {
-    if (this.running === null) {
-      this.running = this.run().finally(() => {
-        this.running = null;
-      });
-      return this.running;
-    }
+    if (this.running === null) return this.begin(Number.POSITIVE_INFINITY);
     this.waiting ??= this.running
       .catch(() => {})
       .then(() => {
@@ -136,10 +133,24 @@ export class LogFlush {
     return this.waiting;
   }
 
-  private async run(): Promise<void> {
+  /** After a roll: the sealed segments, to the device. What has been appended meanwhile goes along only if it is little. */
+  flushRolled(): Promise<void> {
+    return this.running === null ? this.begin(ALONG_BYTES_MAX) : this.flush();
+  }
+
+  private begin(activeBytesMax: number): Promise<void> {
+    this.running = this.run(activeBytesMax).finally(() => {
+      this.running = null;
+    });
+    return this.running;
+  }
+
+  private async run(activeBytesMax: number): Promise<void> {
     for (;;) {
       try {
-        return await (this.turns === null ? this.runNow() : this.turns.run(() => this.runNow()));
+        return await (this.turns === null
+          ? this.runNow(activeBytesMax)
+          : this.turns.run(() => this.runNow(activeBytesMax)));
       } catch (error) {
         if (!isPassing(error)) throw error;
         // Nothing is lost: what was not flushed is still marked so.
@@ -148,17 +159,18 @@ export class LogFlush {
     }
   }
 
-  private async runNow(): Promise<void> {
+  private async runNow(activeBytesMax: number): Promise<void> {
     const { log } = this;
     const instead = this.elsewhere();
     if (instead !== null) return instead;
-    const endOffset = log.logEndOffset;
+    let endOffset = log.logEndOffset;
     const sealed = new Set(this.unflushedSealed);
     const active = log.segments.at(-1)!;
     this.startedMs = this.clock.monotonic();
     try {
       for (const segment of sealed) await segment.flush();
-      await active.flushLog();
+      if (active.size <= activeBytesMax) await active.flushLog();
+      else endOffset = active.baseOffset;
       if (this.isFolderDirty) await this.flushFolder();
       await log.epochs.settled();
     } catch (error) {

@@ -7,6 +7,7 @@ import { SimWorld } from '../ports/sim/world.ts';
 import { ErrorCode } from '../protocol/errors.ts';
 import { buildBatch } from '../protocol/record-batch-builder.ts';
 import { DEFAULT_LOG_CONFIG } from './log-config.ts';
+import { ALONG_BYTES_MAX } from './log-flush.ts';
 import { LogManager } from './log-manager.ts';
 import { batch, readAll, T0, TestFolder } from './test/fixture.ts';
 
@@ -27,6 +28,23 @@ test('preallocate takes a segment’s disk space at once, and gives back at roll
   await log.close();
   expect(files().map(({ blocks }) => blocks * 512 < (reserves ? 16_384 : 1 << 20))).toEqual([true, true]);
   expect(readAll(folder.log()).map(({ value }) => value.length)).toEqual([5000, 1]);
+});
+
+test('a roll flushes the sealed segment; the recovery point passes a busy active one only when that is asked for', async () => {
+  using folder = new TestFolder();
+  const log = folder.log();
+  const rollAndGoOn = (): void => {
+    log.roll();
+    for (let i = 0; i < 5; i++) log.append(batch(['b'.repeat(ALONG_BYTES_MAX / 4)]), 0);
+  };
+  log.append(batch(['a']), 0);
+  rollAndGoOn();
+  await expect.poll(() => log.isQuiet, { timeout: 20_000 }).toBe(true);
+  expect([log.recoveryPoint, log.logEndOffset]).toEqual([1, 6]);
+  rollAndGoOn();
+  await log.flush();
+  expect(log.recoveryPoint).toBe(11);
+  await log.close();
 });
 
 test('what was appended is read back, across segments and after a clean restart', async () => {

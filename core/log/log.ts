@@ -233,7 +233,7 @@ export class Log {
     this.flushed.folderChanged();
     this.rollJitterMs = drawRollJitterMs(this.config, this.random);
     this.flushed.sealed(sealed);
-    this.flush().catch(() => {}); // A failure took the log offline and was reported.
+    this.flushed.flushRolled().catch(() => {}); // A failure took the log offline and was reported.
     return segment;
   }
 

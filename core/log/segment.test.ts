@@ -20,33 +20,28 @@ function replacing<T extends object>(whole: T, methods: Partial<T>): T {
 }
 
 /** A segment whose reservations are noted: up to where, and 'trim'. */
-function segmentWith(config: Partial<LogConfig> = {}): { segment: Segment; noted: (number | 'trim')[] } {
+function segmentWith(config: Partial<LogConfig> = {}, found = 0): { segment: Segment; noted: (number | 'trim')[] } {
   const noted: (number | 'trim')[] = [];
   const { files } = new SimWorld({ seed: 1 }).process('p').ports;
   files.makeDirectory('/d');
+  if (found > 0) files.open('/d/00000000000000000000.log', 'create').append(Array(found).fill(records));
   const watched = (file: File): File =>
     replacing(file, { reserve: (bytes) => noted.push(bytes), trim: () => noted.push('trim') });
   const watching = replacing<Files>(files, { open: (path, mode) => watched(files.open(path, mode)) });
   return { segment: new Segment(watching, '/d', 0, { ...DEFAULT_LOG_CONFIG, ...config }, 0), noted };
 }
 
-test('a log that grows takes disk space ahead, and gives back what it did not need', () => {
+test('no append asks for disk space ahead, which can wait for the device', () => {
   const { segment, noted } = segmentWith();
-  for (let i = 0; i < 4; i++) segment.append(records);
-  expect(noted).toEqual([]);
-  for (let i = 4; i < 12; i++) segment.append(records);
-  // As much again as there is, each time the log has come to the end of what was taken.
-  const taken = [10 * records.length, 22 * records.length];
-  expect(noted).toEqual(taken);
+  for (let i = 0; i < 12; i++) segment.append(records);
   segment.seal();
-  expect(noted).toEqual([...taken, 'trim']);
+  expect(noted).toEqual([]);
 });
 
-test('a small log reserves nothing and is not trimmed', () => {
-  const { segment, noted } = segmentWith();
-  segment.append(records);
+test('what an earlier life may have reserved behind a segment is given back', () => {
+  const { segment, noted } = segmentWith({}, 6);
   segment.seal();
-  expect(noted).toEqual([]);
+  expect(noted).toEqual(['trim']);
 });
 
 test('preallocate reserves the whole segment at once', () => {

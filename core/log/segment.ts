@@ -52,9 +52,8 @@ export interface SealedSegment {
   readonly bytesSinceIndexEntry: number;
 }
 
-/** A log that has grown to this takes disk space ahead: as much again, and at most so much at a time. A small one costs nothing. */
-const RESERVE_BYTES_MIN = 1024 * 1024;
-const RESERVE_BYTES_MAX = 64 * 1024 * 1024;
+/** Behind a segment that is found with so much, a broker that ended uncleanly may have left reserved disk space. */
+const RESERVED_BEHIND_BYTES_MIN = 1024 * 1024;
 
 export class Segment implements HandleHolder {
   readonly baseOffset: number;
@@ -81,8 +80,8 @@ export class Segment implements HandleHolder {
   private isRemoved = false;
   /** Batches changed since the last flush began. */
   private isDirty = true;
-  /** Up to where disk space was taken ahead; 0 = nowhere. */
-  private reservedBytes = 0;
+  /** Only log.preallocate takes disk space ahead: finding it can wait a second for a busy device, and no append may. */
+  private mayHaveReserve: boolean;
 
   constructor(
     files: Files,
@@ -119,7 +118,8 @@ export class Segment implements HandleHolder {
     this.abortedIndex = new AbortedIndex(files, abortedPath, sealed?.abortedIndexBytes ?? found(abortedPath));
     this.maxTimestampSoFar = maxTimestamp ?? this.timeIndex.last();
     this.bytesSinceIndexEntry = sealed?.bytesSinceIndexEntry ?? 0;
-    if (isNew && config.preallocate) this.reserve(config.segmentBytes);
+    this.mayHaveReserve = config.preallocate || this.size >= RESERVED_BEHIND_BYTES_MIN;
+    if (isNew && config.preallocate) this.log.reserve(config.segmentBytes);
   }
 
   /** Once it is sealed and flushed. */
@@ -208,9 +208,6 @@ export class Segment implements HandleHolder {
   /** Writes `records`, whole batches, in one gathered write, and notes them in the indexes. */
   append(records: Buffer): void {
     let position = this.log.append([records]);
-    if (this.size > this.reservedBytes && this.size >= RESERVE_BYTES_MIN) {
-      this.reserve(this.size + Math.min(this.size, RESERVE_BYTES_MAX));
-    }
     this.isDirty = true;
     for (let at = 0; at < records.length; ) {
       const batch = new RecordBatch(records, at);
@@ -219,12 +216,6 @@ export class Segment implements HandleHolder {
       at += bytes;
       position += bytes;
     }
-  }
-
-  /** Appending to space that was taken ahead costs a fifth less than space found block by block. */
-  private reserve(bytes: number): void {
-    this.log.reserve(bytes);
-    this.reservedBytes = bytes;
   }
 
   /** Index upkeep for a batch that lies at `position`: on append, and when the indexes are rebuilt. */
@@ -359,7 +350,7 @@ export class Segment implements HandleHolder {
     this.abortedIndex.truncateTo(offset);
     if (batch !== null) {
       this.log.truncate(batch.position);
-      this.reservedBytes = 0;
+      this.mayHaveReserve = false;
     }
     this.isDirty = true;
     if (this.size === 0) this.firstBatchTimestamp = undefined;
@@ -380,9 +371,8 @@ export class Segment implements HandleHolder {
 
   /** No append will follow: the time index gets its last entry, both indexes go to their files, and disk space that was not needed is given back. */
   seal(): void {
-    // Also what a life of this broker that ended uncleanly had reserved.
-    if (this.reservedBytes > 0 || this.size >= RESERVE_BYTES_MIN) this.log.trim();
-    this.reservedBytes = 0;
+    if (this.mayHaveReserve) this.log.trim();
+    this.mayHaveReserve = false;
     this.noteMaxTimestamp();
     this.offsetIndex.entries.release();
     this.timeIndex.entries.release();

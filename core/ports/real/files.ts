@@ -11,6 +11,8 @@ import { dirname, resolve } from 'node:path';
 import type { DirectoryEntry, File, FileLock, Files, OpenMode } from '../files.ts';
 import { FilesError } from '../files.ts';
 import { lockFile } from './file-lock.ts';
+import { withLateClose } from './late-close.ts';
+import { writeBackInPieces } from './paced-writeback.ts';
 import { posix } from './posix.ts';
 import { hasRoom, refillSpares, shortage, whenRoom, withHandle } from './spare-handles.ts';
 
@@ -30,12 +32,15 @@ export class RealFile implements File {
   readonly path: string;
   #fd: number;
   #size: number;
+  /** Its length when it was opened, or the last flush began. */
+  #flushedSize: number;
   #holders = 1;
   #closed = false;
 
   constructor(path: string, fd: number, size: number) {
     this.path = path;
     this.#fd = fd;
+    this.#flushedSize = size;
     this.#size = size;
   }
 
@@ -95,11 +100,18 @@ export class RealFile implements File {
     return new Promise((resolve, reject) => {
       this.#open('flush');
       const fd = this.retain();
-      fs.fdatasync(fd, (error) => {
+      const done = (error: Error | null): void => {
         this.release();
         if (error === null) resolve();
         else reject(failure(error, this.path, 'flush'));
-      });
+      };
+      const pieces = writeBackInPieces(fd, this.#flushedSize, this.#size);
+      this.#flushedSize = this.#size;
+      if (pieces === null) fs.fdatasync(fd, done);
+      else
+        void pieces.then((isWritten) =>
+          isWritten ? fs.fdatasync(fd, done) : done(new FilesError('EIO', this.path, 'flush')),
+        );
     });
   }
 
@@ -269,7 +281,7 @@ function makeDirectory(path: string): void {
 }
 
 function rename(from: string, to: string): void {
-  attempt(from, 'rename', () => fs.renameSync(from, to));
+  withLateClose(to, () => attempt(from, 'rename', () => fs.renameSync(from, to)));
 }
 
 /** What unlink says of a folder. */
@@ -277,16 +289,18 @@ const IS_FOLDER: ReadonlySet<string> = new Set(['EISDIR', 'EPERM']);
 
 /** A file goes without a descriptor, so that room can be made where there are none left; a folder must be read. */
 function remove(path: string): void {
-  attempt(path, 'remove', () => {
-    try {
-      fs.unlinkSync(path);
-    } catch (error) {
-      const { code = '' } = error as NodeJS.ErrnoException;
-      if (code === 'ENOENT') return;
-      if (!IS_FOLDER.has(code)) throw error;
-      fs.rmSync(path, { recursive: true, force: true });
-    }
-  });
+  withLateClose(path, () => attempt(path, 'remove', () => unlink(path)));
+}
+
+function unlink(path: string): void {
+  try {
+    fs.unlinkSync(path);
+  } catch (error) {
+    const { code = '' } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT') return;
+    if (!IS_FOLDER.has(code)) throw error;
+    fs.rmSync(path, { recursive: true, force: true });
+  }
 }
 
 let folderFlushes = 0;

@@ -1,5 +1,5 @@
 /**
- * The system calls that the runtime does not offer, or offers only behind a stream, through koffi: sendfile, send, fallocate and fcntl record locks.
+ * The system calls that the runtime does not offer, or offers only behind a stream, through koffi: sendfile, send, fallocate, sync_file_range and fcntl record locks.
  *
  * `posix()` is null, or lacks a call, wherever koffi cannot load or the platform has no such call: every user of this file has
  * another way. Nothing is loaded before the first question, and a failure to load is never an error.
@@ -14,6 +14,8 @@ export interface Posix {
   readonly send: ((socketFd: number, bytes: Uint8Array, hasMore: boolean) => number) | null;
   /** Reserves `bytes` from `position` without changing the file's length. Returns 0 or a negated errno. */
   readonly reserve: ((fd: number, position: number, bytes: number) => number) | null;
+  /** For a file that allows it: writes a range to the device in one of the runtime's threads. Resolves with false when writing failed. */
+  readonly writeBackOf: ((fd: number) => ((position: number, bytes: number) => Promise<boolean>) | null) | null;
   /** Takes (or drops) the exclusive lock of the whole file without waiting. Returns 0 or a negated errno. */
   readonly lock: ((fd: number, exclusive: boolean) => number) | null;
 }
@@ -22,6 +24,8 @@ export const EAGAIN = constants.errno.EAGAIN;
 export const EINTR = constants.errno.EINTR;
 
 const FALLOC_FL_KEEP_SIZE = 1;
+/** SYNC_FILE_RANGE_WAIT_BEFORE, _WRITE and _WAIT_AFTER. */
+const WRITE_AND_WAIT = 7;
 const MSG_DONTWAIT = 0x40;
 const MSG_NOSIGNAL = 0x4000;
 const MSG_MORE = 0x8000;
@@ -51,6 +55,7 @@ function load(): Posix | null {
       sendfile: LINUX_64 ? loadSendfile(koffi, libc) : null,
       send: LINUX_64 ? loadSend(koffi, libc) : null,
       reserve: LINUX_64 ? loadReserve(koffi, libc) : null,
+      writeBackOf: LINUX_64 ? loadWriteBack(libc) : null,
       lock: loadLock(koffi, libc),
     };
   } catch {
@@ -93,6 +98,22 @@ function loadSend(koffi: Koffi, libc: Library): Posix['send'] {
 function loadReserve(koffi: Koffi, libc: Library): Posix['reserve'] {
   const call = libc.func('int fallocate(int fd, int mode, int64_t offset, int64_t len)');
   return (fd, position, bytes) => (call(fd, FALLOC_FL_KEEP_SIZE, position, bytes) === 0 ? 0 : -koffi.errno());
+}
+
+function loadWriteBack(libc: Library): Posix['writeBackOf'] {
+  const call = libc.func('int sync_file_range(int fd, int64_t offset, int64_t bytes, unsigned int flags)');
+  return (fd) => {
+    // Without flags it does nothing, but fails where it is not to be had.
+    if (call(fd, 0, 0, 0) !== 0) return null;
+    return (position, bytes) =>
+      new Promise((resolve) => {
+        try {
+          call.async(fd, position, bytes, WRITE_AND_WAIT, (_error: unknown, result: number) => resolve(result === 0));
+        } catch {
+          resolve(true); // Too many calls are under way: nothing was tried, and nothing failed.
+        }
+      });
+  };
 }
 
 /**

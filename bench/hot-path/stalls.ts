@@ -1,0 +1,76 @@
+// How long a broker answers nobody while a log rolls and when it is deleted, of this tree against another checkout, interleaved:
+//   node bench/hot-path/stalls.ts [--against DIR] [--pairs 5] [--megabytes 1800] [--rate 200]
+// One connection writes at the rate (MB/s), past the end of a segment; another asks for the API versions again and again. Prints one JSON object a line for each metric.
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { ApiVersions } from '@mqlab/core/protocol/messages/18-api-versions.ts';
+import { RpcClient } from '@mqlab/core/rpc/rpc-client.ts';
+import { compared, interleaved } from '../load/interleave.ts';
+import { writeBack } from '../load/page-cache.ts';
+import driver from '../peers/kafka-driver.ts';
+import { startBroker } from '../peers/mqlab/server-process.ts';
+import { prebuiltBatch, produceFrames } from './prebuilt-frames.ts';
+
+const { values: flags } = parseArgs({
+  options: {
+    against: { type: 'string' },
+    pairs: { type: 'string', default: '5' },
+    megabytes: { type: 'string', default: '1800' },
+    rate: { type: 'string', default: '200' },
+  },
+});
+const TOPIC = { name: 'stalls', partitions: 1 };
+const STEP_MEGABYTES = 10;
+const IN_FLIGHT = 5;
+const ASK_MS = 5;
+const DELETION_MS = 2_000;
+const batch = prebuiltBatch(65_536, 1024);
+
+async function longestWaitMs(client: RpcClient, work: Promise<unknown>): Promise<number> {
+  const ended = work.then(() => true);
+  let longest = 0;
+  do {
+    const began = performance.now();
+    await client.send(ApiVersions, { clientSoftwareName: 'stalls', clientSoftwareVersion: '1' });
+    longest = Math.max(longest, performance.now() - began);
+  } while (!(await Promise.race([ended, sleep(ASK_MS, false)])));
+  return longest;
+}
+
+async function write(port: number): Promise<void> {
+  const count = Math.ceil((STEP_MEGABYTES * 1e6) / batch.bytes.length);
+  const stepMs = (STEP_MEGABYTES / Number(flags.rate)) * 1000;
+  for (let written = 0; written < Number(flags.megabytes); written += STEP_MEGABYTES)
+    await Promise.all([produceFrames(port, TOPIC.name, batch, count, IN_FLIGHT), sleep(stepMs)]);
+}
+
+async function measure(folder: string) {
+  await writeBack();
+  const server = await startBroker({ 'log.segment.delete.delay.ms': '0' }, resolve(folder, 'core/cli/mqlab.js'));
+  try {
+    const port = Number(server.bootstrap.split(':').at(-1));
+    await driver.createTopics(server.bootstrap, [TOPIC]);
+    const client = await RpcClient.connect(realPorts(), { host: '127.0.0.1', port });
+    const longestWhileWritingMs = await longestWaitMs(client, write(port));
+    const deleted = driver.deleteTopics!(server.bootstrap, [TOPIC]).then(() => sleep(DELETION_MS));
+    const longestWhileDeletingMs = await longestWaitMs(client, deleted);
+    client.close();
+    return { longestWhileWritingMs, longestWhileDeletingMs };
+  } finally {
+    await server.stop();
+  }
+}
+
+const here = fileURLToPath(new URL('../../', import.meta.url));
+const pairs = await interleaved(
+  Number(flags.pairs),
+  () => measure(flags.against ?? here),
+  () => measure(here),
+);
+for (const metric of ['longestWhileWritingMs', 'longestWhileDeletingMs'] as const) {
+  const { a, b, ratio } = compared(pairs, (figures) => figures[metric]);
+  console.log(JSON.stringify({ metric, against: flags.against ?? 'itself', other: a, here: b, ratio }));
+}

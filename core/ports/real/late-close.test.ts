@@ -1,0 +1,56 @@
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { realFiles } from './files.ts';
+import { HELD_MAX, LARGE_BYTES_MIN } from './late-close.ts';
+import { shortage } from './spare-handles.ts';
+
+const files = realFiles();
+let folder: string;
+
+beforeEach((context) => {
+  folder = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'mqlab-late-')));
+  if (process.platform !== 'linux') context.skip('only /proc shows what a process holds');
+  shortage.ask(true);
+});
+afterEach(() => fs.rmSync(folder, { recursive: true, force: true }));
+
+function make(name: string, bytes: number): string {
+  const path = join(folder, name);
+  fs.writeFileSync(path, name);
+  fs.truncateSync(path, bytes);
+  return path;
+}
+
+function held(): string[] {
+  return fs.readdirSync('/proc/self/fd').flatMap((fd) => {
+    try {
+      const path = fs.readlinkSync(`/proc/self/fd/${fd}`);
+      return path.startsWith(folder) ? [path.slice(folder.length + 1)] : [];
+    } catch {
+      return []; // Closed meanwhile.
+    }
+  });
+}
+
+test('names go at once, and what was removed or replaced is let go of later', async () => {
+  files.remove(make('first', 5));
+  files.remove(make('segment', LARGE_BYTES_MIN));
+  files.rename(make('new', 3), make('checkpoint', 10));
+  expect(fs.readdirSync(folder)).toEqual(['checkpoint']);
+  expect(fs.readFileSync(join(folder, 'checkpoint'), 'utf8')).toBe('new');
+  expect(held()).toEqual(expect.arrayContaining(['segment (deleted)', 'checkpoint (deleted)']));
+  await expect.poll(held, { timeout: 20_000 }).toEqual([]);
+});
+
+test('of a folder only so many are held, small ones leave room for large ones, and a shortage gets them back', () => {
+  for (let i = 0; i < 2 * HELD_MAX; i++) make(`a-index-${i}`, 8);
+  for (let i = 0; i < 2 * HELD_MAX; i++) make(`b-segment-${i}`, LARGE_BYTES_MIN);
+  files.remove(folder);
+  expect(fs.existsSync(folder)).toBe(false);
+  expect(held().length).toBeLessThanOrEqual(HELD_MAX);
+  expect(held().filter((name) => name.includes('segment')).length).toBeGreaterThanOrEqual(HELD_MAX / 2);
+  expect(shortage.ask(true)).toBe(true);
+  expect(held().length).toBeLessThanOrEqual(1);
+});
