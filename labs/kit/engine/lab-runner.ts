@@ -101,7 +101,8 @@ export class LabRunner {
     this.#targets = options.targets ?? (options.bootstrap === undefined ? ['sim', 'local'] : ['external']);
     this.#workers = options.workers ?? Math.max(1, os.availableParallelism());
     this.#budgetMs = options.budgetMs ?? BUDGET_MS[options.profile];
-    this.#jobs = jobsOf(lab, this.#targets, options);
+    const jobs = jobsOf(lab, this.#targets, options);
+    this.#jobs = [...scoutsFor(jobs), ...jobs];
   }
 
   static async open(name: string, options: RunLabOptions): Promise<LabRunner> {
@@ -114,6 +115,10 @@ export class LabRunner {
   get realJobs(): number {
     if (this.lab.waitsLong === true) return Number.POSITIVE_INFINITY;
     return this.#jobsOn((target) => target !== 'sim').length;
+  }
+
+  get searches(): boolean {
+    return this.#targets.includes('sim') || this.#jobs.some(({ isScout }) => isScout);
   }
 
   /** The scenarios in the simulator, `before` ahead of `after`, and what the figures need of it: on all cores. */
@@ -201,7 +206,10 @@ export class LabRunner {
   async result(): Promise<LabRun> {
     const { lab } = this;
     const taken = this.#taken;
-    const results = [...this.#done.entries()].sort(([a], [b]) => a - b).map(([, result]) => result);
+    const results = [...this.#done.entries()]
+      .filter(([at]) => !this.#jobs[at]!.isScout)
+      .sort(([a], [b]) => a - b)
+      .map(([, result]) => result);
     const inputOptions = this.#options.input ?? {};
     const flags = inputFlags(inputOptions);
     const example = results.find((result) => result.witness !== null);
@@ -258,8 +266,9 @@ export class LabRunner {
   }
 
   async #run(at: number, deadline: number, lateDeadline: number, pool?: CampaignPool): Promise<void> {
-    const { scenario, target, client } = this.#jobs[at]!;
-    const { profile, runs } = this.#options;
+    const { scenario, target, client, isScout } = this.#jobs[at]!;
+    const { profile } = this.#options;
+    const runs = isScout ? undefined : this.#options.runs;
     const part = `${scenario.id} on ${target} with ${client}`;
     const result = await runScenario(scenario, {
       ...environmentOf(this.#options),
@@ -291,6 +300,8 @@ interface Job {
   readonly scenario: Scenario;
   readonly target: TargetKind;
   readonly client: ClientName;
+  /** It only finds a plan for another job, and has no verdict. */
+  readonly isScout?: boolean;
 }
 
 /** Shares of the time: a campaign that is to find nothing runs all its plans, a search ends at its first find, real processes run few. */
@@ -320,6 +331,16 @@ function jobsOf(lab: Lab, targets: readonly TargetKind[], options: RunLabOptions
     }
   }
   return jobs;
+}
+
+/** Real processes run too few random plans to meet a counterexample: the simulator looks for it first, also where its own verdict is not asked for. */
+function scoutsFor(jobs: readonly Job[]): Job[] {
+  return [...Map.groupBy(jobs, ({ scenario }) => scenario)]
+    .filter(([{ expected, targets, clients }, own]) => {
+      const isFindable = expected === 'violated' && targets.includes('sim') && clients.includes('mqlab');
+      return isFindable && own.every(({ target }) => target !== 'sim');
+    })
+    .map(([scenario]) => ({ scenario, target: 'sim', client: 'mqlab', isScout: true }));
 }
 
 /** On the user's cluster a scenario runs only when everything that it does to nodes and links is possible there. */

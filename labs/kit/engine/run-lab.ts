@@ -39,7 +39,7 @@ export async function runLabs(
   const runners: LabRunner[] = [];
   for (const name of names) runners.push(await LabRunner.open(name, shared));
   const workers = options.workers ?? Math.max(1, os.availableParallelism());
-  const simulates = options.targets?.includes('sim') ?? options.bootstrap === undefined;
+  const simulates = runners.some(({ searches }) => searches);
   const pool = workers > 1 && simulates ? new CampaignPool(workers) : undefined;
   const searching = new Lanes(pool === undefined ? 1 : SEARCH_LANES);
   // A cluster that is somebody's own is not asked for more than one thing at a time.

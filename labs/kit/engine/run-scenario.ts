@@ -26,8 +26,8 @@ export const RUNS_DEFAULT: Readonly<Record<Profile, Readonly<Record<TargetKind, 
 };
 /** In the quick profile a simulated scenario promises so many; more are run while there is time. */
 const QUICK_RUNS_PROMISED = 60;
-/** How often real processes get the chance to show what the simulator found: they are not deterministic. */
 const BATCH_PLANS_SEARCHED = 2;
+/** How often real processes get the chance to show what the simulator found: they are not deterministic. */
 const REPRODUCTIONS_MAX = 6;
 /** Of a plan that breaks nothing, on real processes, while a goal is missing: there timing decides whether one is met. */
 const REPETITIONS_MAX = 3;
