@@ -212,6 +212,8 @@ describe('changes', () => {
     expect(rows.map(({ end }) => end)).toEqual([0, 1]);
     expect((await change({ kind: 'delete-topic', topic: 'new' })).done.status).toBe(400);
     expect((await change({ kind: 'delete-topic', topic: 'new' }, 'new')).done.answer).toMatchObject({ error: null });
+    // A producer that remembered it would ask for it along with the next topic, and so create it again.
+    await change({ kind: 'send-record', topic: 'slow', key: 'k', value: 'v' });
     expect(await admin.listTopics()).not.toContain('new');
     expect(logged).toContain('change: create topic new');
     expect(logged).toContain('change: send a record to new: partition 1, offset 0');

@@ -1,4 +1,4 @@
-/** Sends single records by one producer, made when the first one is sent. */
+/** Sends single records, each by a producer of its own: one that stayed would go on asking for its topics, and so create again those that were deleted. */
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { RealPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { Sender } from './plans.ts';
@@ -7,13 +7,19 @@ export function recordSender(
   ports: RealPorts,
   settings: Readonly<Record<string, string>>,
 ): { readonly send: Sender; close(): Promise<void> } {
-  let producer: Producer | null = null;
+  const open = new Set<Producer>();
   return {
     send: async ({ topic, partition, key, value }) => {
-      producer ??= new Producer(ports, { ...settings, 'client.id': 'mqlab-console', acks: 'all' });
+      const producer = new Producer(ports, { ...settings, 'client.id': 'mqlab-console', acks: 'all' });
       const record = { topic, key: key === null ? null : Buffer.from(key), value: Buffer.from(value) };
-      return producer.send(partition === undefined ? record : { ...record, partition });
+      open.add(producer);
+      try {
+        return await producer.send(partition === undefined ? record : { ...record, partition });
+      } finally {
+        open.delete(producer);
+        await producer.close();
+      }
     },
-    close: async () => producer?.close(),
+    close: async () => void (await Promise.all([...open].map((producer) => producer.close()))),
   };
 }
