@@ -4,7 +4,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statfsSyn
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
-import { forgetSegments } from './page-cache.ts';
+import { cacheSegments, forgetSegments } from './page-cache.ts';
 
 const KIB = 1024;
 /** EXT4_SUPER_MAGIC, as statfs says it. */
@@ -21,7 +21,7 @@ function residentBytes(path: string): number | null {
   return status === 0 ? Number(stdout) : null;
 }
 
-test('segments leave the page cache but for their ends, other files stay, and nothing is lost', async (context) => {
+test('segments leave the page cache but for their ends and come back, other files stay, and nothing is lost', async (context) => {
   mkdirSync(join(folder, 't-0'));
   const bytes = randomFillSync(Buffer.alloc(1024 * KIB + 1));
   const [segment, index] = ['0.log', '0.index'].map((name) => join(folder, 't-0', name)) as [string, string];
@@ -29,10 +29,13 @@ test('segments leave the page cache but for their ends, other files stay, and no
     for (let at = 0; at < bytes.length; at += 16 * KIB) appendFileSync(path, bytes.subarray(at, at + 16 * KIB));
   await forgetSegments(folder);
   const resident = [residentBytes(segment), residentBytes(index)];
+  cacheSegments(folder);
+  const cached = residentBytes(segment);
   expect(readFileSync(segment).equals(bytes)).toBe(true);
   await expect(forgetSegments(null)).resolves.toBeUndefined();
   if (resident[0] === null) context.skip('no fincore program says what is in the page cache');
   if (statfsSync(folder).type !== EXT4) context.skip('only on ext4 is it known how much of a file goes');
   expect(resident[0]).toBeLessThan(200 * KIB);
+  expect(cached).toBeGreaterThan(1000 * KIB);
   expect(resident[1]).toBeGreaterThan(1000 * KIB);
 });
