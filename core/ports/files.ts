@@ -32,7 +32,7 @@ export interface Files {
   makeDirectory(path: string): void;
   /** Atomic within one file system; replaces an existing file. */
   rename(from: string, to: string): void;
-  /** Removes a file or a whole folder; no error when absent. The name is gone at once; disk space may be free a moment later. */
+  /** Removes a file or a whole folder; no error when absent. The name is gone at once; where disk space is ample, it may be free a moment later. */
   remove(path: string): void;
   /** Makes the folder's entries (creations, renames, removals) survive a power cut. */
   flushDirectory(path: string): Promise<void>;

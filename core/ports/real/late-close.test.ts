@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { realFiles } from './files.ts';
 import { HELD_MAX, LARGE_BYTES_MIN } from './late-close.ts';
 import { shortage } from './spare-handles.ts';
@@ -13,8 +13,16 @@ beforeEach((context) => {
   folder = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'mqlab-late-')));
   if (process.platform !== 'linux') context.skip('only /proc shows what a process holds');
   shortage.ask(true);
+  diskHas(1e12);
 });
-afterEach(() => fs.rmSync(folder, { recursive: true, force: true }));
+afterEach(() => {
+  vi.restoreAllMocks();
+  fs.rmSync(folder, { recursive: true, force: true });
+});
+
+function diskHas(freeBytes: number): void {
+  vi.spyOn(fs, 'statfsSync').mockReturnValue({ bavail: freeBytes, bsize: 1 } as fs.StatsFs);
+}
 
 function make(name: string, bytes: number): string {
   const path = join(folder, name);
@@ -42,6 +50,12 @@ test('names go at once, and what was removed or replaced is let go of later', as
   expect(fs.readFileSync(join(folder, 'checkpoint'), 'utf8')).toBe('new');
   expect(held()).toEqual(expect.arrayContaining(['segment (deleted)', 'checkpoint (deleted)']));
   await expect.poll(held, { timeout: 20_000 }).toEqual([]);
+});
+
+test('a disk that is nearly full has its space back at once, for the next write', () => {
+  diskHas(0);
+  for (const name of ['first', 'second']) files.remove(make(name, LARGE_BYTES_MIN));
+  expect(held()).toEqual([]);
 });
 
 test('of a folder only so many are held, small ones leave room for large ones, and a shortage gets them back', () => {
