@@ -1,10 +1,8 @@
 /** A peer that runs for a while, on a data folder of its own that goes away with it. */
 import { randomFillSync } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { LoadTarget } from '../load/peer-load.ts';
 import type { Peer, PeerDriver, PeerTopic, RunningPeer } from '../peers/peer.ts';
+import { removeScratch, scratchFolder } from '../scratch-folder.ts';
 
 /** A peer that was found on this machine. */
 export interface System {
@@ -46,15 +44,12 @@ export class Session {
   readonly driver: PeerDriver;
   readonly dataDir: string;
   private isStopped = false;
-  /** An interrupted run leaves no gigabytes behind. */
-  private readonly removeData = (): void => rmSync(this.dataDir, { recursive: true, force: true });
 
   private constructor(system: System, running: RunningPeer, driver: PeerDriver, dataDir: string) {
     this.system = system;
     this.running = running;
     this.driver = driver;
     this.dataDir = dataDir;
-    process.once('exit', this.removeData);
   }
 
   /** `dataDir`: one that the caller keeps over several sessions. */
@@ -63,7 +58,7 @@ export class Session {
     try {
       return new Session(system, await system.peer.start({ dataDir, flushBeforeAck }), driver, dataDir);
     } catch (error) {
-      rmSync(dataDir, { recursive: true, force: true });
+      removeScratch(dataDir);
       throw error;
     }
   }
@@ -130,12 +125,11 @@ export class Session {
     try {
       await this.running.stop();
     } finally {
-      process.off('exit', this.removeData);
-      if (!keepData) this.removeData();
+      if (!keepData) removeScratch(this.dataDir);
     }
   }
 }
 
 export function newDataDir(name: string): string {
-  return mkdtempSync(join(tmpdir(), `mqlab-bench-${name}-`));
+  return scratchFolder(`bench-${name}`);
 }

@@ -8,8 +8,6 @@
  * (memory bandwidth, caches, locks of the system).
  */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
@@ -18,6 +16,7 @@ import { interleaved, type Pair } from '../load/interleave.ts';
 import { withMemoryAtHand } from '../load/memory-reserve.ts';
 import { usageOfAll } from '../load/process-usage.ts';
 import { type CoreBroker, type CoresProcess, startCores } from '../peers/mqlab/cores-process.ts';
+import { removeScratch, scratchFolder } from '../scratch-folder.ts';
 import { type Spread, spreadOf } from '../statistics.ts';
 import type { FramesReport, FramesTask } from './frames-worker.ts';
 
@@ -58,9 +57,7 @@ const TOGETHER = 16;
 const RECORD_BYTES = 1024;
 
 export async function measureCores(options: CoresOptions): Promise<CoresMeasured> {
-  const dataDir = mkdtempSync(join(tmpdir(), 'mqlab-cores-'));
-  const remove = (): void => rmSync(dataDir, { recursive: true, force: true });
-  process.once('exit', remove);
+  const dataDir = scratchFolder('cores');
   options.progress('starting a broker for each core');
   const cores = await startCores(join(dataDir, 'data'), { 'log.segment.delete.delay.ms': '0' });
   try {
@@ -91,7 +88,7 @@ export async function measureCores(options: CoresOptions): Promise<CoresMeasured
     };
   } finally {
     await cores.server.stop();
-    remove();
+    removeScratch(dataDir);
   }
 }
 

@@ -2,7 +2,7 @@
 //   node bench/hot-path/start.ts [--against DIR] [--partitions 1000] [--pairs 5]
 // Without partitions over an empty folder, the making of a topic included; else over a folder that a clean end left, of its own for each checkout. Prints one JSON object a line for
 // each metric. As in run.ts the main thread's processor time says most, and of the samples the least (Linux only).
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -44,7 +44,6 @@ function systemOf(name: string, checkout: string): System {
 async function placeOf(system: System): Promise<Place> {
   if (topicCount === 0) return { system, folder: null, topic: null };
   const folder = newDataDir(system.peer.name);
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
   const session = await Session.open(system, false, folder);
   const topics = await session.newTopics(topicCount, PARTITIONS_PER_TOPIC);
   await session.close(true);

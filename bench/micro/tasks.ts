@@ -1,5 +1,3 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Log } from '@mqlab/core/log/log.ts';
 import { DEFAULT_LOG_CONFIG } from '@mqlab/core/log/log-config.ts';
@@ -12,6 +10,7 @@ import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import { batchesIn, CODECS, RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
 import { RecordBatchBuilder } from '@mqlab/core/protocol/record-batch-builder.ts';
 import { crc32c } from '@node-rs/crc32';
+import { removeScratch, scratchFolder } from '../scratch-folder.ts';
 
 /** One operation that is timed. */
 export interface MicroTask {
@@ -138,7 +137,7 @@ const APPEND_SEGMENT_BYTES = 64 * 1024 * 1024;
 
 /** Appends to one log in a temporary folder, lookups in another. */
 function logTasks(batch: Buffer): { readonly list: readonly MicroTask[]; close(): void } {
-  const directory = mkdtempSync(join(tmpdir(), 'mqlab-micro-'));
+  const directory = scratchFolder('micro');
   const ports = realPorts();
   const open = (name: string): Log =>
     new Log({
@@ -200,7 +199,7 @@ function logTasks(batch: Buffer): { readonly list: readonly MicroTask[]; close()
     close() {
       written.closeFiles();
       searched.closeFiles();
-      rmSync(directory, { recursive: true, force: true });
+      removeScratch(directory);
     },
   };
 }

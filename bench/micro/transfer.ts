@@ -1,9 +1,9 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { removeScratch, scratchFolder } from '../scratch-folder.ts';
 import type { Usage } from './transfer-server.ts';
 
 /**
@@ -39,7 +39,7 @@ export async function measureTransfer(
   options: TransferOptions,
   progress: (text: string) => void,
 ): Promise<TransferPair[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'mqlab-transfer-'));
+  const folder = scratchFolder('transfer');
   const path = join(folder, 'random.bytes');
   writeFileSync(path, randomBytesOf(options.fileBytes));
   const servers: TransferServer[] = [];
@@ -63,7 +63,7 @@ export async function measureTransfer(
     return pairs;
   } finally {
     for (const server of servers) server.stop();
-    rmSync(folder, { recursive: true, force: true });
+    removeScratch(folder);
   }
 }
 

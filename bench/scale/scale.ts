@@ -4,10 +4,9 @@
  * Method: samples of all sizes in rounds, so that what else the machine does hits all alike; throughput of each number of topics is compared with the fewest
  * of the same round. Of a server that runs already (`bootstrap`) only the throughput is measured, while its topics grow: it cannot be had in several sizes at once.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { processUsage } from '../load/process-usage.ts';
+import { removeScratch, scratchFolder } from '../scratch-folder.ts';
 import { QuietConnections } from './connections.ts';
 import { makeTopics, topicNames } from './many-partitions.ts';
 import type { ScalePlan } from './scale-plan.ts';
@@ -77,7 +76,7 @@ async function measureStarts(plan: ScalePlan, progress: (text: string) => void):
 
 /** A node for each number of topics, all running, one under load at a time. */
 async function measureThroughput(plan: ScalePlan, progress: (text: string) => void): Promise<ScaleData['throughput']> {
-  const folder = mkdtempSync(join(tmpdir(), 'mqlab-scale-'));
+  const folder = scratchFolder('scale');
   const nodes = new Map<number, TimedNode>();
   const load = new SpreadLoad();
   const samples = new Map<number, SpreadSample[]>();
@@ -100,7 +99,7 @@ async function measureThroughput(plan: ScalePlan, progress: (text: string) => vo
   } finally {
     await load.close();
     for (const node of nodes.values()) await node.kill();
-    rmSync(folder, { recursive: true, force: true });
+    removeScratch(folder);
   }
   return samples;
 }
@@ -133,7 +132,7 @@ async function measureGrowing(
 }
 
 async function measureConnections(plan: ScalePlan, progress: (text: string) => void): Promise<ConnectionsSample[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'mqlab-scale-'));
+  const folder = scratchFolder('scale');
   const load = new SpreadLoad();
   const quiet = new QuietConnections();
   const samples: ConnectionsSample[] = [];
@@ -164,7 +163,7 @@ async function measureConnections(plan: ScalePlan, progress: (text: string) => v
     await quiet.close();
     await load.close();
     await node.kill();
-    rmSync(folder, { recursive: true, force: true });
+    removeScratch(folder);
   }
   return samples;
 }

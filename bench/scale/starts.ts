@@ -3,9 +3,9 @@
  *
  * The folder is made once and used again: its partitions hold as many records as there were kills.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { removeScratch, scratchFolder } from '../scratch-folder.ts';
 import { acknowledgeOne, countRecords, makeTopics, topicNames, topicsFor, writeToEach } from './many-partitions.ts';
 import { PARTITIONS_PER_TOPIC, type ScalePlan } from './scale-plan.ts';
 import { type IdleCost, idleCost, startTimed, type TimedNode } from './timed-node.ts';
@@ -35,7 +35,7 @@ export class ManyPartitions {
   private constructor(partitions: number) {
     this.partitions = partitions;
     this.topics = topicNames(topicsFor(partitions));
-    this.folder = mkdtempSync(join(tmpdir(), 'mqlab-scale-'));
+    this.folder = scratchFolder('scale');
   }
 
   static async make(partitions: number): Promise<ManyPartitions> {
@@ -79,7 +79,7 @@ export class ManyPartitions {
   }
 
   remove(): void {
-    rmSync(this.folder, { recursive: true, force: true });
+    removeScratch(this.folder);
   }
 
   private async acknowledged(node: TimedNode): Promise<StartSample> {

@@ -3,7 +3,6 @@
  *
  * Invariants: one system is under load at a time. A part that fails is named in the system's `problems`, and the other parts and systems go on.
  */
-import { rmSync } from 'node:fs';
 import { findSystems, newDataDir, Session, type System } from '@mqlab/bench/compare/session.ts';
 import { inRound } from '@mqlab/bench/load/interleave.ts';
 import { withMemoryReserve } from '@mqlab/bench/load/memory-reserve.ts';
@@ -11,6 +10,7 @@ import type { PeerLoadResult } from '@mqlab/bench/load/peer-load.ts';
 import { usageOfAll } from '@mqlab/bench/load/process-usage.ts';
 import type { Peer } from '@mqlab/bench/peers/peer.ts';
 import { PEERS } from '@mqlab/bench/peers/peers.ts';
+import { removeScratch } from '@mqlab/bench/scratch-folder.ts';
 import { spreadOf } from '@mqlab/bench/statistics.ts';
 import type { Profile } from '../kit/lab.ts';
 import { within } from './bound.ts';
@@ -192,7 +192,7 @@ class SystemRun {
         settleMs: this.plan.crashSettleMs,
       });
     } finally {
-      rmSync(dataDir, { recursive: true, force: true });
+      removeScratch(dataDir);
     }
   }
 

@@ -2,10 +2,10 @@
  * The leader killed under load, three brokers, 1,000 partitions: how long the slowest partition of each kill took no writes, beyond the session timeout. The
  * campaign itself is `core/test/failover/run.ts`.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { removeScratch, scratchFolder } from '../../scratch-folder.ts';
 import { FAILOVER } from '../goals.ts';
 import { only, type Part } from '../part.ts';
 import { runNode } from './own-process.ts';
@@ -25,7 +25,7 @@ export const failover: Part = {
   async run({ systems, isQuick, recorder, failures, progress }) {
     const size = isQuick ? 'quick' : 'full';
     const [mqlab] = only(systems, 'mqlab');
-    const directory = mkdtempSync(join(tmpdir(), 'mqlab-goals-'));
+    const directory = scratchFolder('goals');
     const out = join(directory, 'failover.json');
     progress(`${FAILOVER}: ${MINUTES[size]} minutes of kills, ${PARTITIONS[size]} partitions`);
     try {
@@ -45,7 +45,7 @@ export const failover: Part = {
     } catch (error) {
       failures.push(`${FAILOVER}: ${(error as Error).message}`);
     } finally {
-      rmSync(directory, { recursive: true, force: true });
+      removeScratch(directory);
     }
   },
 };

@@ -1,10 +1,10 @@
 /** A start over a data folder with 1,000 partitions that a clean shutdown left, until a record to one of them is acknowledged. */
-import { rmSync } from 'node:fs';
 import { newDataDir, Session, type System } from '../../compare/session.ts';
 import { rehearseStart } from '../../compare/start-up.ts';
 import { inRound } from '../../load/interleave.ts';
 import { monotonicMs } from '../../load/monotonic.ts';
 import type { PeerTopic } from '../../peers/peer.ts';
+import { removeScratch } from '../../scratch-folder.ts';
 import { START_WITH_PARTITIONS } from '../goals.ts';
 import { only, type Part } from '../part.ts';
 
@@ -55,7 +55,7 @@ export const startWithPartitions: Part = {
     } catch (error) {
       failures.push(`${START_WITH_PARTITIONS}: ${(error as Error).message}`);
     } finally {
-      for (const dir of dirs) rmSync(dir, { recursive: true, force: true });
+      for (const dir of dirs) removeScratch(dir);
     }
   },
 };

@@ -1,9 +1,9 @@
 /** Kafka's own performance tools as load generators: nobody's client but theirs. One JVM a call, with the heap of their start scripts. */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { randomTextPayload, valuesOf } from '../../payload.ts';
+import { removeScratch, scratchFolder } from '../../scratch-folder.ts';
 import { kafkaClasspath } from './classpath.ts';
 
 export interface ProducerPerformance {
@@ -49,7 +49,7 @@ export async function producerPerformance(options: {
   readonly settings: Readonly<Record<string, string>>;
 }): Promise<ProducerPerformance> {
   const { address, topic, records, warmupRecords, recordBytes, settings } = options;
-  const folder = mkdtempSync(join(tmpdir(), 'mqlab-payload-'));
+  const folder = scratchFolder('payload');
   try {
     const file = join(folder, 'records.txt');
     writeFileSync(file, valuesOf(randomTextPayload(recordBytes, PAYLOAD_SEED)).join('\n'));
@@ -61,7 +61,7 @@ export async function producerPerformance(options: {
     ]);
     return parseProducerPerformance(output);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    removeScratch(folder);
   }
 }
 

@@ -2,11 +2,9 @@
  * A server under load in a process of its own: the broker with a data folder of its own, the null sink or the null relay. `stop` ends the process and takes the
  * folder away.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { removeScratch, scratchFolder } from '../../scratch-folder.ts';
 import { type ServerCommand, startServer } from '../../start-server.ts';
 
 export interface ServerProcess {
@@ -41,8 +39,8 @@ export async function startBroker(
   settings: Readonly<Record<string, string>> = {},
   launcher = MQLAB_LAUNCHER,
 ): Promise<ServerProcess> {
-  const dataDir = mkdtempSync(join(tmpdir(), 'mqlab-load-'));
-  const remove = (): void => rmSync(dataDir, { recursive: true, force: true });
+  const dataDir = scratchFolder('load');
+  const remove = (): void => removeScratch(dataDir);
   try {
     const server = await startUnderLoad({ name: 'mqlab', ...brokerCommand(dataDir, settings, launcher) });
     return { ...server, dataDir, stop: () => server.stop().finally(remove) };
