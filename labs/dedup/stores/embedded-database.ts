@@ -4,7 +4,8 @@
  * Invariant: as in SQLite itself there is one writer at a time: while a session has a transaction open, the others wait (readers too: they
  * share one connection here, and must not see what is not committed). A session that disconnects rolls back and lets the next one go on.
  */
-import { DatabaseSync, type StatementSync } from 'node:sqlite';
+import type { DatabaseSync, StatementSync } from 'node:sqlite';
+import { openSqlite } from './sqlite-file.ts';
 import type { DatabaseServer, DatabaseSession, SqlResult, SqlValue } from './store.ts';
 
 export class SessionEnded extends Error {
@@ -23,8 +24,7 @@ export class EmbeddedDatabase implements DatabaseServer {
 
   /** `:memory:`, or a file that is written as SQLite does by default for a server: WAL, a flush for each commit. */
   constructor(schema: readonly string[], path = ':memory:') {
-    this.#database = new DatabaseSync(path);
-    if (path !== ':memory:') this.#database.exec('PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL');
+    this.#database = openSqlite(path, 'FULL');
     for (const statement of schema) this.#database.exec(statement);
   }
 

@@ -4,8 +4,9 @@
  * Invariant: each command is atomic, as in Redis, which runs one at a time. A key is gone once the given clock reaches its expiry, whoever asks.
  * A plain SET takes an expiry away, as Redis's does.
  */
-import { DatabaseSync, type StatementSync } from 'node:sqlite';
+import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { Clock } from '@mqlab/core/ports/clock.ts';
+import { openSqlite } from './sqlite-file.ts';
 import type { KeyValueServer, KeyValueSession, SetOptions } from './store.ts';
 
 interface Entry {
@@ -26,8 +27,7 @@ export class EmbeddedRedis implements KeyValueServer {
 
   constructor(clock: Pick<Clock, 'monotonic'>, path = ':memory:') {
     this.#clock = clock;
-    this.#database = new DatabaseSync(path);
-    if (path !== ':memory:') this.#database.exec('PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL');
+    this.#database = openSqlite(path, 'NORMAL');
     this.#database.exec(SCHEMA);
   }
 

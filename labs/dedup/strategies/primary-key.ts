@@ -7,6 +7,8 @@ import { countDepartures, countIds, type Flight, type Stores, type Strategy } fr
 /** A row number is the table's key, as often: the flight is a column like others. */
 export const DEPARTURES =
   'CREATE TABLE departures (flight TEXT NOT NULL, airport TEXT NOT NULL, miles INTEGER NOT NULL)';
+/** Finds a flight without reading all rows. It is not unique: it refuses nothing. */
+const INDEX_OF_FLIGHTS = 'CREATE INDEX departures_of_flight ON departures (flight)';
 /** The flight is the table's key. */
 export const DEPARTURES_BY_FLIGHT =
   'CREATE TABLE departures (flight TEXT PRIMARY KEY, airport TEXT NOT NULL, miles INTEGER NOT NULL)';
@@ -69,7 +71,7 @@ export const INSERT: Strategy = {
 export const LOOK_UP_THEN_INSERT: Strategy = {
   id: 'look-up-then-insert',
   title: 'look up, then insert',
-  tables: [DEPARTURES],
+  tables: [DEPARTURES, INDEX_OF_FLIGHTS],
   handle: lookUpThenInsert,
   effects: countDepartures,
 };
