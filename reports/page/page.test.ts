@@ -122,6 +122,19 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     await chinese.page.close();
   });
 
+  test.each([
+    ['en', '', 'To the text'],
+    ['zh', 'zh.', '跳到正文'],
+  ] as const)('%s: the link past the header stays with the question', async (language, prefix, words) => {
+    const { page } = await open();
+    await page.goto(`${url}#${prefix}${written[0]!.id}`);
+    expect(await shown(page, '.skip')).toEqual([words]);
+    await page.locator('.skip:visible').press('Enter');
+    expect(await shown(page, 'h1')).toEqual([titles(language)[0]]);
+    expect(await page.evaluate('document.activeElement.id')).toBe('main');
+    await page.close();
+  });
+
   test.each(['en', 'zh'])('%s: short before anything is unfolded', async (language) => {
     const { page } = await open({ locale: language === 'zh' ? 'zh-CN' : 'en-US' });
     let all = await visibleWords(page);

@@ -94,6 +94,7 @@ function studyTools(language: Language, words: Words): string {
 function headerHtml(language: Language, home: string): string {
   const words = wordsOf(language);
   return `<div class="bar" lang="${language}">
+<a class="skip" href="#main">${escapeXml(words.skip)}</a>
 <a class="brand" href="#${home}">mqlab</a>
 ${home === 'claims' ? '' : studyTools(language, words)}
 <button type="button" class="scripted" data-do="theme" data-words="${escapeXml(words.theme.join('|'))}" title="${escapeXml(words.theme[0])}" aria-label="${escapeXml(words.theme[0])}">◐</button>
@@ -141,7 +142,6 @@ ${darkStyle()}
 </style>
 </head>
 <body>
-<a class="skip" href="#main">${escapeXml(wordsOf(language).skip)}</a>
 <header>
 ${(hasQuestions ? inOrder : [language]).map((each) => headerHtml(each, homeOf(each))).join('\n')}
 </header>

@@ -73,6 +73,17 @@ document.addEventListener('click', (event) => {
   if (button?.dataset.go) location.hash = anchorOf(button.dataset.go);
 });
 
+// The address stays: it says which part is shown.
+for (const link of document.querySelectorAll('.skip'))
+  link.addEventListener('click', (event) => {
+    event.preventDefault();
+    const main = document.getElementById('main');
+    // For this once: a click into the text is to leave the keys' place where it was clicked.
+    main.tabIndex = -1;
+    main.addEventListener('blur', () => main.removeAttribute('tabindex'), { once: true });
+    main.focus({ preventScroll: true });
+  });
+
 // The cards are in the page, so that a file that was mailed has them too.
 for (const link of document.querySelectorAll('[data-anki]')) {
   const cards = document.getElementById(`anki-${link.dataset.anki}`);
