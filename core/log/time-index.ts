@@ -1,4 +1,5 @@
 import type { Files } from '../ports/files.ts';
+import { readInt64, writeInt64 } from '../protocol/big-endian.ts';
 import { IndexFile } from './index-file.ts';
 
 /**
@@ -40,15 +41,13 @@ export class TimeIndex {
     if (timestamp <= this.lastTimestamp) return;
     this.lastTimestamp = timestamp;
     const { buffer, at } = this.entries.next();
-    const high = Math.floor(timestamp / 0x1_0000_0000);
-    buffer.writeInt32BE(high, at);
-    buffer.writeUInt32BE(timestamp - high * 0x1_0000_0000, at + 4);
+    writeInt64(buffer, timestamp, at);
     buffer.writeInt32BE(offset - this.baseOffset, at + 8);
   }
 
   /** An offset at or before the first record with `timestamp` or later: the base offset when no entry is low enough. */
   offsetFor(timestamp: number): number {
-    const count = this.entries.countWhile((buffer, at) => timestampAt(buffer, at) < timestamp);
+    const count = this.entries.countWhile((buffer, at) => readInt64(buffer, at) < timestamp);
     return count === 0 ? this.baseOffset : this.entryAt(count - 1).offset;
   }
 
@@ -60,7 +59,7 @@ export class TimeIndex {
 
   private entryAt(index: number): TimestampOffset {
     const { buffer, at } = this.entries.entry(index);
-    return { timestamp: timestampAt(buffer, at), offset: this.baseOffset + buffer.readInt32BE(at + 8) };
+    return { timestamp: readInt64(buffer, at), offset: this.baseOffset + buffer.readInt32BE(at + 8) };
   }
 
   /** Drops every entry of `offset` and above. */
@@ -85,8 +84,4 @@ export class TimeIndex {
     if (this.last().timestamp < this.entryAt(0).timestamp) return 'its last timestamp is below its first';
     return null;
   }
-}
-
-function timestampAt(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at) * 0x1_0000_0000 + buffer.readUInt32BE(at + 4);
 }
