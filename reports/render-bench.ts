@@ -56,7 +56,7 @@ function resultTable(results: readonly BenchResult[]): string {
   const rows = results.map((result) => [
     markdownText(result.workload),
     markdownText(result.metric),
-    markdownText(`${result.system} ${result.version}`),
+    markdownText(result.system === result.version ? result.system : `${result.system} ${result.version}`),
     formatQuantity(result.median, result.unit),
     formatSpread({ ...result, value: result.median }),
     ...(isCompared

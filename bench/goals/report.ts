@@ -57,9 +57,7 @@ export function goalsRunData(report: GoalsReport): BenchRunData {
 
 function whereLimit({ goal, reached }: GoalLine): string[] {
   if (reached !== 'not reached') return [];
-  return [
-    `Not reached: ${goal.what}. Where the time goes, what was tried and what the limit is: \`${goal.evidence}\`.`,
-  ];
+  return [`Not reached: ${goal.what}. Where the time goes, what was tried and what the limit is: ${goal.evidence}.`];
 }
 
 const TONES: Readonly<Record<Reached, 'good' | 'bad' | 'warn'>> = {
