@@ -13,7 +13,7 @@ import { RecordBatchBuilder } from '../protocol/record-batch-builder.ts';
 import { RpcClient } from '../rpc/rpc-client.ts';
 import { withBroker } from '../sim-cluster/test-cluster.ts';
 import { Broker } from './broker.ts';
-import { brokerConfig } from './testing.ts';
+import { brokerConfig } from './config/testing.ts';
 
 /** What goes wrong around a broker: folders, ports, disks, readers. */
 function batchOf(bytes: number): Buffer {

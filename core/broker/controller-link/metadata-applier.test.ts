@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ClusterImage } from '../../controller/image.ts';
 import { SimWorld } from '../../ports/sim/world.ts';
 import { Settings } from '../config/settings.ts';
-import { brokerConfig } from '../testing.ts';
+import { brokerConfig } from '../config/testing.ts';
 import { ControlledPartition } from '../testing-partition.ts';
 import { MetadataApplier } from './metadata-applier.ts';
 

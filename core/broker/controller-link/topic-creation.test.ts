@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ClusterImage } from '../../controller/image.ts';
 import type { TopicToCreate } from '../../controller/topic-decisions.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
-import { brokerConfig } from '../testing.ts';
+import { brokerConfig } from '../config/testing.ts';
 import { TopicCreation } from './topic-creation.ts';
 
 const FACTORS_OF_2 = {

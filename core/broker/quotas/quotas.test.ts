@@ -6,7 +6,7 @@ import type { MetadataRecord } from '../../controller/records/metadata-record.ts
 import type { Clock } from '../../ports/clock.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { ANONYMOUS } from '../../rpc/principal.ts';
-import { brokerConfig } from '../testing.ts';
+import { brokerConfig } from '../config/testing.ts';
 import { BoundedMeters } from './bounded-meters.ts';
 import { ConnectionQuota } from './connection-quota.ts';
 import { QuotaLimits } from './quota-limits.ts';

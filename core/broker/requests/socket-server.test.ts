@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { ClientQuotas } from '../../controller/client-quotas.ts';
 import { realPorts } from '../../ports/real/ports.ts';
 import { ANONYMOUS } from '../../rpc/principal.ts';
+import { brokerConfig } from '../config/testing.ts';
 import { ConnectionQuota } from '../quotas/connection-quota.ts';
 import { newBrokerMetrics } from '../telemetry/metrics.ts';
-import { brokerConfig } from '../testing.ts';
 import { SocketServer } from './socket-server.ts';
 
 const NONE = Number.MAX_SAFE_INTEGER;

@@ -9,7 +9,7 @@ import { forHosts, testAuthority, tlsSettings } from '../../ports/contract/tls-s
 import { secured } from '../../ports/network.ts';
 import { realPorts } from '../../ports/real/ports.ts';
 import { Broker } from '../broker.ts';
-import { brokerConfig } from '../testing.ts';
+import { brokerConfig } from '../config/testing.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'mqlab-altered-'));
 const authority = testAuthority();

@@ -12,7 +12,7 @@ import { AUTHENTICATION_FAILED } from '../../client/client-error.ts';
 import { realPorts } from '../../ports/real/ports.ts';
 import { unsecuredToken } from '../../security/token-login.ts';
 import { Broker } from '../broker.ts';
-import { brokerConfig } from '../testing.ts';
+import { brokerConfig } from '../config/testing.ts';
 import { checkClaims, checkSignature, type KeySet, parseToken, TokenError } from './jwt.ts';
 
 const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');

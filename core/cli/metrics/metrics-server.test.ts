@@ -1,7 +1,7 @@
 import { request } from 'node:http';
 import { expect, test } from 'vitest';
 import { Broker } from '../../broker/broker.ts';
-import { brokerConfig } from '../../broker/testing.ts';
+import { brokerConfig } from '../../broker/config/testing.ts';
 import { realPorts } from '../../ports/real/ports.ts';
 import { makeTestFolder } from '../../testing/test-folder.ts';
 import { metricsAddress } from './metrics-address.ts';

@@ -1,4 +1,5 @@
 import { Settings } from '../../broker/config/settings.ts';
+import { brokerConfig } from '../../broker/config/testing.ts';
 import { Dispatch } from '../../broker/dispatch/dispatch.ts';
 import type { Handler } from '../../broker/dispatch/handler.ts';
 import { FetchSessions } from '../../broker/fetch/fetch-sessions.ts';
@@ -14,7 +15,6 @@ import { Purgatory } from '../../broker/requests/purgatory.ts';
 import type { BrokerServices } from '../../broker/services.ts';
 import { ClientInformation } from '../../broker/telemetry/client-information.ts';
 import { newBrokerMetrics } from '../../broker/telemetry/metrics.ts';
-import { brokerConfig } from '../../broker/testing.ts';
 import { ClusterImage } from '../../controller/image.ts';
 import type { MetadataRecord } from '../../controller/records/metadata-record.ts';
 import type { LogConfig } from '../../log/log-config.ts';

@@ -1,4 +1,4 @@
-import { BrokerConfig } from './config/broker-config.ts';
+import { BrokerConfig } from './broker-config.ts';
 
 /** For tests: the settings of a broker, with as many of them given as matter. A whole broker: `core/sim-cluster`. */
 export function brokerConfig(settings: Readonly<Record<string, string>> = {}): BrokerConfig {

@@ -1,0 +1,43 @@
+import { Producer } from '@mqlab/core';
+import { withCluster } from '@mqlab/core/broker/cluster-testing.ts';
+import { BROKER_ADDRESS, withBroker } from '@mqlab/core/broker/testing.ts';
+import { expect, test } from 'vitest';
+
+const broker = (seed: number): Promise<string> =>
+  withBroker(
+    {},
+    async ({ ports, connect, restart }) => {
+      (await connect({ clientId: 'released' })).close();
+      const producer = new Producer(ports, { 'bootstrap.servers': `${BROKER_ADDRESS.host}:${BROKER_ADDRESS.port}` });
+      await producer.send({ topic: 'orders', value: Buffer.from('first') });
+      await restart();
+      expect((await producer.send({ topic: 'orders', value: Buffer.from('second') })).offset).toBe(1);
+      await producer.close();
+    },
+    seed,
+  );
+
+const cluster = (seed: number): Promise<string> =>
+  withCluster(
+    3,
+    { 'default.replication.factor': '3' },
+    async ({ ports, ids, bootstrap, kill, stop, start }) => {
+      const producer = new Producer(ports, { 'bootstrap.servers': bootstrap() });
+      await producer.send({ topic: 'orders', value: Buffer.from('first') });
+      kill(ids[0]!);
+      await start(ids[0]!);
+      await stop(ids[1]!);
+      expect((await producer.send({ topic: 'orders', value: Buffer.from('second') })).offset).toBe(1);
+      await producer.close();
+    },
+    seed,
+  );
+
+test.each(Object.entries({ broker, cluster }))(
+  'a test for the simulated %s of b5f3c82 runs, by its seed',
+  async (_, run) => {
+    const hash = await run(7);
+    expect(await run(7)).toBe(hash);
+    expect(await run(8)).not.toBe(hash);
+  },
+);
