@@ -1,8 +1,10 @@
 /**
  * For programs that import `broker/testing.ts` or `broker/cluster-testing.ts`: the package's `exports` lead here. The cluster of `test-cluster.ts` with their
- * arguments: the seed is a number, and every method can be taken apart.
+ * arguments: the seed is a number, and every method can be taken apart. Nothing is checked or healed: such a test may lose records on purpose.
  */
-import { type TestCluster, withCluster as withTestCluster } from './test-cluster.ts';
+import { runAs } from '../ports/sim/run-as.ts';
+import { SimWorld } from '../ports/sim/world.ts';
+import { TestCluster } from './test-cluster.ts';
 
 export { brokerConfig } from '../broker/config/testing.ts';
 export { BROKER_ADDRESS } from './test-cluster.ts';
@@ -20,11 +22,26 @@ export interface SimCluster
   bootstrap(): string;
 }
 
+async function runBeside(
+  brokers: number,
+  settings: Settings,
+  use: (cluster: TestCluster) => Promise<void>,
+  seed: number,
+): Promise<string> {
+  const world = new SimWorld({ seed });
+  const cluster = new TestCluster(world, { brokers, settings });
+  await runAs(world, world.process('client'), async () => {
+    await cluster.startAll();
+    await use(cluster);
+  });
+  return world.hash();
+}
+
 /** Runs `use` as a process beside a broker; returns the world's hash. */
 export function withBroker(settings: Settings, use: (cluster: SoleBroker) => Promise<void>, seed = 1): Promise<string> {
   const beside = (cluster: TestCluster): Promise<void> =>
     use({ ...cluster, connect: (options) => cluster.connect(undefined, options) });
-  return withTestCluster(1, settings, beside, { seed });
+  return runBeside(1, settings, beside, seed);
 }
 
 export function withCluster(
@@ -42,5 +59,5 @@ export function withCluster(
       start: (id) => cluster.start(id),
       stop: (id) => cluster.stop(id),
     });
-  return withTestCluster(count, settings, beside, { seed });
+  return runBeside(count, settings, beside, seed);
 }

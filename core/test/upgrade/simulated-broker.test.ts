@@ -41,3 +41,14 @@ test.each(Object.entries({ broker, cluster }))(
     expect(await run(8)).not.toBe(hash);
   },
 );
+
+test('the cluster ends as such a test left it: nobody starts its nodes again', async () => {
+  let told: readonly string[] = [];
+  let linesAtEnd = 0;
+  await withCluster(3, {}, async ({ ids, kill, logged }) => {
+    for (const id of ids) kill(id);
+    told = logged;
+    linesAtEnd = logged.length;
+  });
+  expect(told.slice(linesAtEnd)).toEqual([]);
+});
