@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, rmdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 
 test('a run that ends early takes its folders along', () => {
@@ -14,4 +14,17 @@ test('a run that ends early takes its folders along', () => {
   const { status, stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' });
   expect(status).toBe(130);
   expect(stdout.trim().split('\n').map(existsSync)).toEqual([false, false]);
+});
+
+test("a session's folder that is left to the caller outlives the run", () => {
+  const program = `
+    import { newDataDir, Session } from ${JSON.stringify(new URL('compare/session.ts', import.meta.url))};
+    const peer = { name: 'kept', driver: new URL('data:text/javascript,'), start: () => ({ stop() {} }) };
+    const [kept, open] = [await Session.open({ peer }, false), await Session.open({ peer }, false)];
+    await kept.close(true);
+    console.log([newDataDir('kept'), kept.dataDir, open.dataDir].join('\\n'));`;
+  const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' });
+  const folders = stdout.trim().split('\n');
+  expect(folders.map(existsSync)).toEqual([true, true, false]);
+  for (const folder of folders.slice(0, 2)) rmdirSync(folder);
 });

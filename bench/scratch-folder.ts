@@ -17,6 +17,12 @@ export function scratchFolder(name: string): string {
   return folder;
 }
 
+/** From now on it outlives this process. */
+export function keepScratch(folder: string): string {
+  folders.delete(folder);
+  return folder;
+}
+
 export function removeScratch(folder: string): void {
   folders.delete(folder);
   // A server that was just killed may still make a file.

@@ -2,7 +2,7 @@
 import { randomFillSync } from 'node:crypto';
 import type { LoadTarget } from '../load/peer-load.ts';
 import type { Peer, PeerDriver, PeerTopic, RunningPeer } from '../peers/peer.ts';
-import { removeScratch, scratchFolder } from '../scratch-folder.ts';
+import { keepScratch, removeScratch, scratchFolder } from '../scratch-folder.ts';
 
 /** A peer that was found on this machine. */
 export interface System {
@@ -43,20 +43,24 @@ export class Session {
   readonly running: RunningPeer;
   readonly driver: PeerDriver;
   readonly dataDir: string;
+  private readonly madeDataDir: boolean;
   private isStopped = false;
 
-  private constructor(system: System, running: RunningPeer, driver: PeerDriver, dataDir: string) {
+  private constructor(system: System, running: RunningPeer, driver: PeerDriver, dataDir: string, madeDataDir: boolean) {
     this.system = system;
     this.running = running;
     this.driver = driver;
     this.dataDir = dataDir;
+    this.madeDataDir = madeDataDir;
   }
 
-  /** `dataDir`: one that the caller keeps over several sessions. */
-  static async open(system: System, flushBeforeAck: boolean, dataDir = newDataDir(system.peer.name)): Promise<Session> {
+  /** `givenDir`: a data folder that the caller keeps over several sessions. */
+  static async open(system: System, flushBeforeAck: boolean, givenDir?: string): Promise<Session> {
+    const dataDir = givenDir ?? scratchFolder(`bench-${system.peer.name}`);
     const { default: driver } = (await import(system.peer.driver.href)) as { default: PeerDriver };
     try {
-      return new Session(system, await system.peer.start({ dataDir, flushBeforeAck }), driver, dataDir);
+      const running = await system.peer.start({ dataDir, flushBeforeAck });
+      return new Session(system, running, driver, dataDir, givenDir === undefined);
     } catch (error) {
       removeScratch(dataDir);
       throw error;
@@ -126,10 +130,12 @@ export class Session {
       await this.running.stop();
     } finally {
       if (!keepData) removeScratch(this.dataDir);
+      else if (this.madeDataDir) keepScratch(this.dataDir);
     }
   }
 }
 
+/** It stays until the caller removes it; a `scratchFolder` goes with the process. */
 export function newDataDir(name: string): string {
-  return scratchFolder(`bench-${name}`);
+  return keepScratch(scratchFolder(`bench-${name}`));
 }

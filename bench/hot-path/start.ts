@@ -6,12 +6,13 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { newDataDir, Session, type System } from '../compare/session.ts';
+import { Session, type System } from '../compare/session.ts';
 import { compared, interleaved } from '../load/interleave.ts';
 import { monotonicMs } from '../load/monotonic.ts';
 import { processUsage } from '../load/process-usage.ts';
 import { mqlabPeer } from '../peers/mqlab/mqlab.ts';
 import type { PeerTopic } from '../peers/peer.ts';
+import { scratchFolder } from '../scratch-folder.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -43,7 +44,7 @@ function systemOf(name: string, checkout: string): System {
 
 async function placeOf(system: System): Promise<Place> {
   if (topicCount === 0) return { system, folder: null, topic: null };
-  const folder = newDataDir(system.peer.name);
+  const folder = scratchFolder(`bench-${system.peer.name}`);
   const session = await Session.open(system, false, folder);
   const topics = await session.newTopics(topicCount, PARTITIONS_PER_TOPIC);
   await session.close(true);

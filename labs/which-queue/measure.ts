@@ -3,14 +3,14 @@
  *
  * Invariants: one system is under load at a time. A part that fails is named in the system's `problems`, and the other parts and systems go on.
  */
-import { findSystems, newDataDir, Session, type System } from '@mqlab/bench/compare/session.ts';
+import { findSystems, Session, type System } from '@mqlab/bench/compare/session.ts';
 import { inRound } from '@mqlab/bench/load/interleave.ts';
 import { withMemoryReserve } from '@mqlab/bench/load/memory-reserve.ts';
 import type { PeerLoadResult } from '@mqlab/bench/load/peer-load.ts';
 import { usageOfAll } from '@mqlab/bench/load/process-usage.ts';
 import type { Peer } from '@mqlab/bench/peers/peer.ts';
 import { PEERS } from '@mqlab/bench/peers/peers.ts';
-import { removeScratch } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 import { spreadOf } from '@mqlab/bench/statistics.ts';
 import type { Profile } from '../kit/lab.ts';
 import { within } from './bound.ts';
@@ -183,7 +183,7 @@ class SystemRun {
   }
 
   async crash(): Promise<void> {
-    const dataDir = newDataDir(this.system.peer.name);
+    const dataDir = scratchFolder(`bench-${this.system.peer.name}`);
     try {
       this.crashed = await measureCrash({
         peer: this.system.peer,

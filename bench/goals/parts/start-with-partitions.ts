@@ -1,10 +1,10 @@
 /** A start over a data folder with 1,000 partitions that a clean shutdown left, until a record to one of them is acknowledged. */
-import { newDataDir, Session, type System } from '../../compare/session.ts';
+import { Session, type System } from '../../compare/session.ts';
 import { rehearseStart } from '../../compare/start-up.ts';
 import { inRound } from '../../load/interleave.ts';
 import { monotonicMs } from '../../load/monotonic.ts';
 import type { PeerTopic } from '../../peers/peer.ts';
-import { removeScratch } from '../../scratch-folder.ts';
+import { removeScratch, scratchFolder } from '../../scratch-folder.ts';
 import { START_WITH_PARTITIONS } from '../goals.ts';
 import { only, type Part } from '../part.ts';
 
@@ -27,7 +27,7 @@ export const startWithPartitions: Part = {
     try {
       for (const system of only(systems, 'mqlab', 'kafka')) {
         progress(`${START_WITH_PARTITIONS}: ${system.peer.name}, making the partitions`);
-        const dataDir = newDataDir(system.peer.name);
+        const dataDir = scratchFolder(`bench-${system.peer.name}`);
         dirs.push(dataDir);
         const session = await Session.open(system, false, dataDir);
         try {
