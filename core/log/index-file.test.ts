@@ -1,5 +1,5 @@
 import { fc, test as property } from '@fast-check/vitest';
-import { expect } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { SimWorld } from '../ports/sim/world.ts';
 import { IndexFile } from './index-file.ts';
 
@@ -39,4 +39,20 @@ property.prop([fc.array(step, { maxLength: 40 })])('a search finds its entry whe
     expect(index.countWhile(() => false)).toBe(0);
     expect(index.countWhile(() => true)).toBe(index.count);
   }
+});
+
+test('a reader that goes on reads each page once', () => {
+  const pages = 16;
+  const entries = pages * PAGE_ENTRIES;
+  const { files } = new SimWorld({ seed: 1 }).process('p').ports;
+  const index = new IndexFile(files, '/a', ENTRY_BYTES, entries * ENTRY_BYTES, 0);
+  append(index, entries);
+  index.release();
+  const file = files.open('/a', 'create');
+  vi.spyOn(files, 'open').mockReturnValue(file);
+  const reads = vi.spyOn(file, 'readInto');
+  index.entry(0);
+  for (let near = 10; near < entries; near += 64)
+    expect(index.countWhile((buffer, at) => buffer.readInt32BE(at) <= near * 10)).toBe(near + 1);
+  expect(reads).toHaveBeenCalledTimes(pages);
 });

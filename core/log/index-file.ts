@@ -114,22 +114,22 @@ export class IndexFile {
   countWhile(holds: (buffer: Buffer, at: number) => boolean): number {
     let low = 0;
     let high = this.count;
+    const narrow = (index: number): void => {
+      if (index < low || index >= high) return;
+      const { buffer, at } = this.entry(index);
+      if (holds(buffer, at)) low = index + 1;
+      else high = index;
+    };
     // Most lookups want the end of the log: look at the tail alone first.
     if (this.tailCount > 0 && this.writtenCount > 0 && holds(this.tail!, 0)) low = this.writtenCount + 1;
     else if (pageOwner === this) {
-      // A reader that goes on from where it was finds its entry in the page at hand.
+      // A reader that goes on from where it was finds its entry in the page at hand, or in the next.
       const first = pageNumber * this.entriesPerPage;
-      const last = Math.min(first + this.entriesPerPage, this.writtenCount) - 1;
-      if (!holds(page!, 0)) high = first;
-      else if (holds(page!, (last - first) * this.entryBytes)) low = last + 1;
-      else [low, high] = [first + 1, last];
+      narrow(first);
+      narrow(Math.min(first + this.entriesPerPage, this.writtenCount) - 1);
+      narrow(first + 2 * this.entriesPerPage - 1);
     }
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const { buffer, at } = this.entry(middle);
-      if (holds(buffer, at)) low = middle + 1;
-      else high = middle;
-    }
+    while (low < high) narrow((low + high) >>> 1);
     return low;
   }
 

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { File, Files } from '../ports/files.ts';
 import { SimWorld } from '../ports/sim/world.ts';
 import { buildBatch } from '../protocol/record-batch-builder.ts';
@@ -80,4 +80,20 @@ test('records without a timestamp are as old as their file, however often the br
     log = open();
     expect(log.applyRetention()).toBe(hour < 3 ? 0 : 2);
   }
+});
+
+test('among large batches, one look at the log finds where a read ends', () => {
+  const { files } = new SimWorld({ seed: 1 }).process('p').ports;
+  files.makeDirectory('/d');
+  const segment = new Segment(files, '/d', 0, DEFAULT_LOG_CONFIG, 0);
+  for (let offset = 0; offset < 5; offset++) {
+    const batch = Buffer.from(records);
+    batch.writeBigInt64BE(BigInt(offset));
+    segment.append(batch);
+  }
+  const reads = vi.spyOn(segment.file, 'readInto');
+  const bytes = records.length;
+  expect(segment.batchBoundaryAtOrBelow(3 * bytes - 1, 0)).toEqual({ position: 2 * bytes, nextOffset: 2 });
+  expect(segment.batchBoundaryAtOrBelow(3 * bytes, 0)).toEqual({ position: 3 * bytes, nextOffset: 3 });
+  expect(reads).toHaveBeenCalledTimes(2);
 });

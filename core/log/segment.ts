@@ -3,7 +3,7 @@ import { recordsOf } from '../protocol/record.ts';
 import { BATCH_HEADER_BYTES, batchBytesAt, RecordBatch } from '../protocol/record-batch.ts';
 import { WireError } from '../protocol/wire-error.ts';
 import { AbortedIndex } from './aborted-index.ts';
-import { type BatchSource, isBatchStart, readBatch, scanHeaders } from './batch-scan.ts';
+import { type BatchSource, headerAt, isBatchStart, readBatch, scanHeaders } from './batch-scan.ts';
 import {
   ABORTED_INDEX_SUFFIX,
   DELETED_SUFFIX,
@@ -284,7 +284,10 @@ export class Segment implements HandleHolder {
   /** The last batch start at or below `position`, which lies inside the segment: where a read of the bytes before `position` must end. */
   batchBoundaryAtOrBelow(position: number, from: number): BatchBoundary {
     const indexed = this.offsetIndex.batchStartAtOrBelow(position);
-    const isUseful = indexed > from && isBatchStart(this.log, indexed, Number.MAX_SAFE_INTEGER);
+    const header = indexed > from ? headerAt(this.log, indexed) : null;
+    const isUseful = header !== null && header.baseOffset <= Number.MAX_SAFE_INTEGER;
+    // Batches above index.interval.bytes have an entry each: no walk is needed.
+    if (isUseful && indexed + header.bytes > position) return { position: indexed, nextOffset: header.baseOffset };
     const start = isUseful ? indexed : from;
     let boundary: BatchBoundary = { position: start, nextOffset: -1 };
     scanHeaders(this.log, start, this.size, (batch, at, bytes) => {
