@@ -3,9 +3,10 @@
  *
  * Method: two rounds of warm-up, in which a JVM server compiles most of what it will need; each tool is a new JVM, and the first part of the producer's records is warm-up
  * to it; processor time of the server is taken around the whole call and divided by all bytes of it. Before a round all that was written goes to the device. The consumer
- * reads what the producer has just written, from the page cache; what a server read from the device all the same is a figure.
+ * reads what the producer has just written, from the page cache (`cached-window.ts`); what a server read from the device all the same is a figure.
  * Systems take turns at each step of a round, so that the two sides of a ratio lie seconds apart.
  */
+import { cachedWindow } from '../load/cached-window.ts';
 import { inRound } from '../load/interleave.ts';
 import { withMemoryAtHand } from '../load/memory-reserve.ts';
 import { cacheSegments, writeBack } from '../load/page-cache.ts';
@@ -125,15 +126,21 @@ async function produceAndDrain(
     add('acknowledged p99 by ProducerPerformance', produced.p99Ms);
     add('acknowledged p99.9 by ProducerPerformance', produced.p999Ms);
     if (workload !== NEUTRAL || system.isSink) return;
-    cacheSegments(session.dataDir);
-    const readBefore = deviceBytesRead(pids);
-    const [consumed, drainCpu] = await measured(() => consumerPerformance({ address, topic, records }));
+    const drain = await cachedWindow(
+      {
+        bytes: records * recordBytes,
+        cache: () => cacheSegments(session.dataDir),
+        deviceBytes: () => deviceBytesRead(pids),
+      },
+      () => measured(() => consumerPerformance({ address, topic, records })),
+    );
+    const [consumed, drainCpu] = drain.result;
     add('drain throughput', consumed.bytesPerSecond);
     add('drain rate', consumed.recordsPerSecond);
     add('drain processor time per GB', drainCpu.cpuSecondsPerGb);
     add('drain processor time per record', drainCpu.cpuUsPerRecord);
-    const readAfter = deviceBytesRead(pids);
-    add('drain read from the device', readBefore === null || readAfter === null ? null : readAfter - readBefore);
+    add('drain read from the device', drain.deviceBytes);
+    add('drain run again', drain.repeats);
   });
 }
 

@@ -21,6 +21,7 @@ const METRICS: readonly (readonly [name: string, metric: Metric])[] = [
   ['drain processor time per GB', LOWER('s')],
   ['drain processor time per record', LOWER('us')],
   ['drain read from the device', LOWER('bytes')],
+  ['drain run again', LOWER('count')],
   ['throughput kept', HIGHER('%')],
   ['acknowledged', LOWER('ms')],
   ['simulated events', HIGHER('events/s')],
