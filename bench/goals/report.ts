@@ -22,7 +22,7 @@ what it got to who waits for it.`;
 const LIMITS = [
   'Clients and servers share the cores of one machine; the network is loopback.',
   'The generator’s timers are no finer than a millisecond; its own lateness is contained in the latencies.',
-  'With many topics one system has all its rounds before the next, and the sink of the own client runs last. Those ratios between systems contain the machine’s change of pace; no goal is judged by them.',
+  'With many topics Kafka has its rounds after those of mqlab, and the sink of the own client runs last. Those ratios between systems contain the machine’s change of pace; no goal is judged by them.',
 ];
 
 export function goalsRunData(report: GoalsReport): BenchRunData {

@@ -2,13 +2,14 @@
  * How much of the throughput is left when the same load goes to more topics: 64 and 1,000, of eight partitions each.
  *
  * Method: one server with all topics, each partition with a few records in it; the load goes to 64 or all of them, in rounds, up and down, and what is kept is taken
- * within a round. Before each window all that was written goes to the device and leaves the page cache.
+ * within a round. After each window all that was written goes to the device and leaves the page cache. Two revisions of mqlab take turns, since one is judged by the other;
+ * Kafka has the machine's memory to itself.
  *
  * Why not a server for each number: they share the memory, and Kafka maps two index files of 10 MiB a partition, which are holes that the system's read-ahead fills its page
  * cache with (20 GB for three servers with 10,560 partitions: Kafka then wrote 6 MB/s where one server alone with 8,000 wrote 110 to 180). Why not topics that become more: after some
  * fifteen gigabytes of page cache every write slows down (memory that the virtual machine has not had yet), and that befalls the later windows alone.
  */
-import { Session } from '../../compare/session.ts';
+import { Session, type System } from '../../compare/session.ts';
 import { type CompareWorkload, loadWorkload, shortened } from '../../compare/workload.ts';
 import { inRound } from '../../load/interleave.ts';
 import { forgetSegments } from '../../load/page-cache.ts';
@@ -27,41 +28,69 @@ export const topics: Part = {
   name: 'topics',
   about: 'the same load over 64 and 1,000 topics',
   async run(context) {
-    const asked = loadWorkload(topicsWorkload(TOPIC_COUNTS[0]));
-    const workload = context.isQuick ? shortened(asked) : asked;
-    for (const system of only(context.systems, 'mqlab', 'kafka')) {
-      const session = await Session.open(system, false);
-      try {
-        await rounds(context, workload, session);
-      } catch (error) {
-        context.failures.push(`topics, ${system.peer.name}: ${(error as Error).message}`);
-      } finally {
-        await session.close();
-      }
-    }
+    await inTurn(context, only(context.systems, 'mqlab'));
+    await inTurn(context, only(context.systems, 'kafka'));
   },
 };
 
-async function rounds(context: PartContext, workload: CompareWorkload, session: Session): Promise<void> {
-  const { pairs, recorder, progress, isQuick } = context;
-  const { system } = session;
+interface Server {
+  readonly session: Session;
+  readonly topics: readonly PeerTopic[];
+}
+
+/** A system that fails is out, with its reason; the others go on. */
+async function inTurn(context: PartContext, systems: readonly System[]): Promise<void> {
+  const { pairs, progress, failures, isQuick } = context;
+  const asked = loadWorkload(topicsWorkload(TOPIC_COUNTS[0]));
+  const workload = isQuick ? shortened(asked) : asked;
   const counts = isQuick ? QUICK_COUNTS : TOPIC_COUNTS;
-  progress(`topics: ${system.peer.name}, making ${counts.at(-1)} × ${workload.partitions}`);
-  const topics = await session.newTopics(counts.at(-1)!, workload.partitions);
-  await session.touch(topics);
-  for (let pair = -1; pair < pairs; pair++) {
-    const rates = new Map<number, number>();
-    for (const count of inRound(counts, Math.abs(pair))) {
-      progress(`topics: ${system.peer.name}, ${count}, ${pair < 0 ? 'warm-up' : `round ${pair + 1} of ${pairs}`}`);
-      rates.set(count, await rateOver(topics.slice(0, count), session, workload));
-    }
-    if (pair < 0) continue;
-    for (const [count, rate] of rates) {
-      recorder.add(GROUP, topicsWorkload(count), 'produce throughput', system, pair, rate);
-      if (count === TOPIC_COUNTS[0]) continue;
-      const kept = (rate / rates.get(TOPIC_COUNTS[0])!) * 100;
-      recorder.add(GROUP, topicsWorkload(count), 'throughput kept', system, pair, kept);
-    }
+  const sessions: Session[] = [];
+  const servers = new Map<System, Server>();
+  const leave = (system: System, error: unknown): void => {
+    failures.push(`topics, ${system.peer.name}: ${(error as Error).message}`);
+    servers.delete(system);
+  };
+  try {
+    for (const system of systems)
+      try {
+        progress(`topics: ${system.peer.name}, making ${counts.at(-1)} × ${workload.partitions}`);
+        const session = await Session.open(system, false);
+        sessions.push(session);
+        const topics = await session.newTopics(counts.at(-1)!, workload.partitions);
+        await session.touch(topics);
+        servers.set(system, { session, topics });
+      } catch (error) {
+        leave(system, error);
+      }
+    // The round below 0 is the warm-up.
+    for (let pair = -1; pair < pairs; pair++)
+      for (const [system, server] of inRound([...servers], Math.abs(pair)))
+        await round(context, workload, counts, server, pair).catch((error) => leave(system, error));
+  } finally {
+    await Promise.all(sessions.map((session) => session.close()));
+  }
+}
+
+async function round(
+  { pairs, recorder, progress }: PartContext,
+  workload: CompareWorkload,
+  counts: readonly number[],
+  { session, topics }: Server,
+  pair: number,
+): Promise<void> {
+  const { system } = session;
+  const rates = new Map<number, number>();
+  for (const count of inRound(counts, Math.abs(pair))) {
+    progress(`topics: ${system.peer.name}, ${count}, ${pair < 0 ? 'warm-up' : `round ${pair + 1} of ${pairs}`}`);
+    rates.set(count, await rateOver(topics.slice(0, count), session, workload));
+    await forgetSegments(session.dataDir);
+  }
+  if (pair < 0) return;
+  for (const [count, rate] of rates) {
+    recorder.add(GROUP, topicsWorkload(count), 'produce throughput', system, pair, rate);
+    if (count === TOPIC_COUNTS[0]) continue;
+    const kept = (rate / rates.get(TOPIC_COUNTS[0])!) * 100;
+    recorder.add(GROUP, topicsWorkload(count), 'throughput kept', system, pair, kept);
   }
 }
 
@@ -69,7 +98,6 @@ async function rounds(context: PartContext, workload: CompareWorkload, session: 
 async function rateOver(topics: readonly PeerTopic[], session: Session, workload: CompareWorkload): Promise<number> {
   const { acks, keys, batchBytes, lingerMs, producers, outstandingBytesMax, drainMsMax, warmupMs, measureMs } =
     workload;
-  await forgetSegments(session.dataDir);
   const result = await loadPeer(
     session.target,
     {
