@@ -4,6 +4,7 @@ import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { oneOf } from '@mqlab/core/cli/kit/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
 import { Command } from 'commander';
+import { cleanUpOnSignals } from '../cleanup/with-cleanup.ts';
 import { benchCompareCommand, benchInstallCommand } from './compare.ts';
 import { benchCoresCommand } from './cores.ts';
 import { benchGoalsCommand } from './goals.ts';
@@ -16,6 +17,7 @@ const EXIT_INTERRUPTED = 130;
 const EXIT_LISTENERS_MAX = 100;
 
 const SCALE_RULES = {
+  '--topic-prefix': { with: ['--bootstrap-server'] },
   '--system': { with: ['--bootstrap-server'] },
   '--command-config': { with: ['--bootstrap-server'] },
 };
@@ -60,7 +62,7 @@ export function benchCommand(writeReports: ReportWriter, more: readonly Command[
   // Servers, their folders and checkouts are taken away at the process's end: an interruption is to be one.
   bench.hook('preAction', () => {
     process.setMaxListeners(EXIT_LISTENERS_MAX);
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(EXIT_INTERRUPTED));
+    cleanUpOnSignals({ interruptedExitCode: EXIT_INTERRUPTED });
   });
   return bench;
 }

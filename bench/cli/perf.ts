@@ -12,6 +12,7 @@ import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { tellIfUnreachable } from '@mqlab/core/cli/kit/unreachable.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Command } from 'commander';
+import { withCleanup } from '../cleanup/with-cleanup.ts';
 
 /**
  * `mqlab perf`: one producer, one consumer, or both in turn, against any cluster. Flags of Kafka's kafka-producer-perf-test,
@@ -71,7 +72,7 @@ export function perfCommand(): Command {
     refused('--warmup-records <n>', 'mqlab bench compare measures behind a warm-up'),
   ]).action((flags: ProduceFlags) => produce(flags));
   add('consume', 'read records, from the beginning', 'consumer', [
-    flag('--group <id>', 'the group (default: one of its own)'),
+    flag('--group <id>', 'the group (default: a temporary one, deleted afterwards)'),
     flag('--from-latest', 'only what comes from now on'),
     flag('--fetch-size <bytes>', 'of a partition in one answer'),
     flag('--timeout <ms>', 'end when no record came for so long').default('10000'),
@@ -81,7 +82,7 @@ export function perfCommand(): Command {
     refused('--hide-header', 'there is none; --json is for scripts'),
     refused('--date-format <format>', 'no dates are printed'),
     refused('--socket-buffer-size <bytes>', SOCKETS),
-  ]).action((flags: ConsumeFlags) => consume(flags));
+  ]).action((flags: ConsumeFlags) => withCleanup(() => consume(flags)));
   add('end-to-end', 'one record at a time, from send to receipt', 'client', [
     size(),
     flag('--producer-acks <acks>', 'all, 1 or 0').default('1'),
@@ -203,7 +204,6 @@ async function consume(flags: ConsumeFlags): Promise<void> {
       timeoutMs: wholeNumber('--timeout', flags.timeout, 1),
       settings: {
         'auto.offset.reset': flags.fromLatest ? 'latest' : 'earliest',
-        'group.id': `perf-consumer-${process.pid}-${Date.now()}`,
         ...settings,
         ...(flags.group === undefined ? {} : { 'group.id': flags.group }),
         ...(flags.fetchSize === undefined

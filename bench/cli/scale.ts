@@ -4,6 +4,8 @@ import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
 import { Command } from 'commander';
+import { checkedTopicPrefix, TOPIC_PREFIX_HELP } from '../cleanup/topic-prefix.ts';
+import { withCleanup } from '../cleanup/with-cleanup.ts';
 import type { ReportWriter } from './report-writer.ts';
 
 const PARTS = ['starts', 'throughput', 'connections'] as const;
@@ -13,6 +15,7 @@ interface ScaleFlags {
   readonly only?: string;
   readonly bootstrapServer?: string;
   readonly commandConfig?: string;
+  readonly topicPrefix?: string;
   readonly system?: string;
   readonly out: string;
   readonly json?: boolean;
@@ -24,7 +27,8 @@ export function benchScaleCommand(writeReports: ReportWriter): Command {
     .description('what many partitions, topics and connections cost a node')
     .option('--quick', 'fewer sizes, shorter runs')
     .option('--only <parts>', `some of ${PARTS.join(', ')}`)
-    .option('--bootstrap-server <host:port>', 'throughput against a server that runs already; its topics stay there')
+    .option('--bootstrap-server <host:port>', 'measure throughput on an existing cluster')
+    .option('--topic-prefix <prefix>', TOPIC_PREFIX_HELP)
     .option(
       '--command-config <file>',
       "a properties file with that server's security: security.protocol, sasl.*, ssl.*",
@@ -32,7 +36,7 @@ export function benchScaleCommand(writeReports: ReportWriter): Command {
     .option('--system <name>', 'what that server is, for the report')
     .option('--out <dir>', 'where the report is written', REPORTS_OUT)
     .option('--json', 'one JSON object a line for each result')
-    .action((flags: ScaleFlags) => run(flags, writeReports));
+    .action((flags: ScaleFlags) => withCleanup(() => run(flags, writeReports)));
 }
 
 async function run(flags: ScaleFlags, writeReports: ReportWriter): Promise<void> {
@@ -48,6 +52,8 @@ async function run(flags: ScaleFlags, writeReports: ReportWriter): Promise<void>
     profile: flags.quick === true ? 'quick' : 'full',
     parts: parts as Set<(typeof PARTS)[number]>,
     bootstrap: flags.bootstrapServer,
+    commandConfig: flags.commandConfig,
+    topicPrefix: flags.topicPrefix === undefined ? undefined : checkedTopicPrefix(flags.topicPrefix),
     system: flags.system,
     replay: `npx mqlab bench scale${flags.quick === true ? ' --quick' : ''}${flags.only === undefined ? '' : ` --only ${flags.only}`}`,
     progress: (text) => progress.show('bench scale', 0, 0, text),

@@ -3,8 +3,8 @@
  * everything that there is as fast as it comes. Every record is decoded: this is what an application gets, and the processing is nothing.
  */
 import { parentPort } from 'node:worker_threads';
+import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
-import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { Latencies } from './latency.ts';
 import { monotonicMs } from './monotonic.ts';
 import type { ConsumerReport, ConsumerTask, Start, ToWorker } from './worker-messages.ts';
@@ -21,7 +21,7 @@ interface Run {
 }
 
 function open(task: ConsumerTask): Run {
-  const consumer = new Consumer(realPorts(), {
+  const consumer = new Consumer(commandPorts(task.commandConfig), {
     'bootstrap.servers': task.bootstrap,
     'auto.offset.reset': task.mode === 'drain' ? 'earliest' : 'latest',
     'max.poll.records': 5_000,

@@ -1,7 +1,8 @@
 /** Fetch throughput: consumers read a topic that is there from its beginning to its end. What was just written lies in the page cache; the result says so. */
+
+import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
-import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { LoadThread } from './load-thread.ts';
+import { LoadThread, stopOnExit } from './load-thread.ts';
 import { monotonicMs } from './monotonic.ts';
 import { usageOfAll } from './process-usage.ts';
 import type { ServerUnderLoad } from './run-load.ts';
@@ -17,14 +18,16 @@ export interface DrainResult {
 }
 
 export async function drainTopic(server: ServerUnderLoad, topic: string, consumers: number): Promise<DrainResult> {
-  const admin = new Admin(realPorts(), { 'bootstrap.servers': server.bootstrap });
+  const admin = new Admin(commandPorts(server.commandConfig), { 'bootstrap.servers': server.bootstrap });
   const described = await admin.describeTopics([topic]);
   await admin.close();
   const partitions = described[0]!.partitions.map((each) => each.index);
   const count = Math.min(consumers, partitions.length);
+  const stopThreads = stopOnExit(() => threads);
   const threads = Array.from({ length: count }, (_, index) =>
     LoadThread.take('consumer', {
       bootstrap: server.bootstrap,
+      commandConfig: server.commandConfig,
       topic,
       mode: 'drain',
       partitions: partitions.filter((_, at) => at % count === index),
@@ -51,6 +54,6 @@ export async function drainTopic(server: ServerUnderLoad, topic: string, consume
       cpuSecondsPerGb: cpuSeconds === null || bytes === 0 ? null : cpuSeconds / (bytes / 1e9),
     };
   } finally {
-    await Promise.all(threads.map((thread) => thread.end()));
+    await stopThreads.run();
   }
 }

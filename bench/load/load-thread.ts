@@ -5,6 +5,7 @@
  * Invariant: one task at a time; a thread whose task failed, or did not end, is not used again. Idle threads keep no process alive.
  */
 import { Worker } from 'node:worker_threads';
+import { type RegisteredCleanup, registerCleanup } from '../cleanup/cleanups.ts';
 import type {
   ConsumerReport,
   ConsumerTask,
@@ -36,6 +37,14 @@ function newWorker(kind: Kind): Worker {
   });
   worker.setMaxListeners(20);
   return worker;
+}
+
+/** Stops the threads before their topic is deleted. A running client would auto-create the topic again. */
+export function stopOnExit(threads: () => readonly LoadThread[]): RegisteredCleanup {
+  return registerCleanup({
+    run: async () => void (await Promise.all(threads().map((thread) => thread.end()))),
+    leftovers: () => null,
+  });
 }
 
 /** A thread from the beginning of a task to its report. What it throws rejects whatever is awaited. */

@@ -1,8 +1,8 @@
 /** One producer thread of a load: the project's own client, in an open loop at a rate or in a closed loop as fast as answers come (`producer-loops.ts`). */
 import { parentPort } from 'node:worker_threads';
+import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { ProducerRecord } from '@mqlab/core/client/producer/record.ts';
-import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { meanBytes, valuesOf } from '../payload.ts';
 import { runLoop } from './producer-loops.ts';
 import type { ProducerReport, ProducerTask, Start, ToWorker } from './worker-messages.ts';
@@ -24,7 +24,7 @@ function open(task: ProducerTask): Run {
     1,
     Math.min(OUTSTANDING_MAX, Math.floor(workload.outstandingBytesMax / workload.producers / recordBytes)),
   );
-  const producer = new Producer(realPorts(), {
+  const producer = new Producer(commandPorts(task.commandConfig), {
     'bootstrap.servers': task.bootstrap,
     'client.id': `load-${task.index}`,
     acks: workload.acks,

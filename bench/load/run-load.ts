@@ -6,11 +6,10 @@
  *
  * Left to others: what to run in which order (`interleave.ts`, the labs), and what it means.
  */
-import { Admin } from '@mqlab/core/client/admin/admin.ts';
-import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { ClusterResources } from '../cleanup/cluster-resources.ts';
 import type { Payload } from '../payload.ts';
 import { Latencies, type LatencySummary } from './latency.ts';
-import { LoadThread } from './load-thread.ts';
+import { LoadThread, stopOnExit } from './load-thread.ts';
 import { monotonicMs } from './monotonic.ts';
 import { type ProcessUsage, usageOfAll } from './process-usage.ts';
 import type { ConsumerReport, ConsumerTask, ProducerReport, ProducerTask, Start } from './worker-messages.ts';
@@ -18,6 +17,9 @@ import type { Workload } from './workload.ts';
 
 export interface ServerUnderLoad {
   readonly bootstrap: string;
+  /** The file of `--command-config`. */
+  readonly commandConfig?: string | undefined;
+  readonly topicPrefix?: string | undefined;
   /** Its processes, where they run on this machine. */
   readonly pids?: readonly number[];
   /** It makes topics by itself when asked for them, and keeps nothing. */
@@ -56,24 +58,37 @@ export interface RunLoadOptions {
   readonly server: ServerUnderLoad;
   /** Keeps the topic, under this name, for whoever reads it next; the caller deletes it. */
   readonly keepTopic?: string;
+  /** With `keepTopic`: records the topic, so that the caller or an interrupt can remove it. */
+  readonly resources?: ClusterResources;
   readonly topicConfigs?: Readonly<Record<string, string>>;
 }
 
 /** From "all are ready" to the first record due. */
 const LEAD_MS = 20;
-let runs = 0;
 
 export async function runLoad(options: RunLoadOptions): Promise<LoadResult> {
-  const { workload, payload, server } = options;
-  const topic = options.keepTopic ?? `load-${process.pid}-${runs++}`;
-  const isSink = server.isSink ?? false;
-  const admin = isSink ? null : new Admin(realPorts(), { 'bootstrap.servers': server.bootstrap });
+  const { workload, server, keepTopic, topicConfigs: configs } = options;
+  if (server.isSink === true) return runOnTopic(options, keepTopic ?? 'load');
+  const resources = options.resources ?? new ClusterResources(server);
+  const name = keepTopic ?? `${resources.prefix}load`;
   const { partitions, replicationFactor } = workload;
-  await admin?.createTopics([{ name: topic, partitions, replicationFactor, configs: options.topicConfigs ?? {} }]);
-  const consumers = consumerTasks(workload, server.bootstrap, topic).map((task) => LoadThread.take('consumer', task));
+  try {
+    await resources.createTopics([{ name, partitions, replicationFactor, configs }]);
+    return await runOnTopic(options, name);
+  } finally {
+    if (keepTopic === undefined) await resources.remove();
+    else if (options.resources === undefined) resources.keep();
+  }
+}
+
+async function runOnTopic(options: RunLoadOptions, topic: string): Promise<LoadResult> {
+  const { workload, payload, server } = options;
+  const { bootstrap, commandConfig } = server;
+  const stopThreads = stopOnExit(() => threads);
+  const consumers = consumerTasks(workload, server, topic).map((task) => LoadThread.take('consumer', task));
   const producers = Array.from({ length: workload.producers }, (_, index) => {
     const carriesTime = workload.consumers > 0 && workload.recordsPerSecond !== 'max';
-    const task: ProducerTask = { bootstrap: server.bootstrap, topic, workload, payload, index, carriesTime };
+    const task: ProducerTask = { bootstrap, commandConfig, topic, workload, payload, index, carriesTime };
     return LoadThread.take('producer', task);
   });
   const threads = [...consumers, ...producers];
@@ -90,16 +105,19 @@ export async function runLoad(options: RunLoadOptions): Promise<LoadResult> {
     const consumed = (await Promise.all(consumers.map((thread) => thread.report))) as ConsumerReport[];
     return resultOf(options, produced, consumed, await usage);
   } finally {
-    await Promise.all(threads.map((thread) => thread.end()));
-    if (options.keepTopic === undefined) await admin?.deleteTopics([topic]);
-    await admin?.close();
+    await stopThreads.run();
   }
 }
 
-function consumerTasks(workload: Workload, bootstrap: string, topic: string): ConsumerTask[] {
+function consumerTasks(
+  workload: Workload,
+  { bootstrap, commandConfig }: ServerUnderLoad,
+  topic: string,
+): ConsumerTask[] {
   const count = Math.min(workload.consumers, workload.partitions);
   return Array.from({ length: count }, (_, index) => ({
     bootstrap,
+    commandConfig,
     topic,
     mode: 'follow',
     partitions: Array.from({ length: workload.partitions }, (_, partition) => partition).filter(

@@ -7,6 +7,7 @@ import type { Workload } from './workload.ts';
 
 export interface ProducerTask {
   readonly bootstrap: string;
+  readonly commandConfig?: string | undefined;
   readonly topic: string;
   readonly workload: Workload;
   readonly payload: Payload;
@@ -18,6 +19,7 @@ export interface ProducerTask {
 
 export interface ConsumerTask {
   readonly bootstrap: string;
+  readonly commandConfig?: string | undefined;
   readonly topic: string;
   readonly partitions: readonly number[];
   /** `follow` reads along from the end; `drain` from the beginning to the end that there is. */

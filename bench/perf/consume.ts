@@ -1,11 +1,15 @@
 /** `mqlab perf consume`: how fast one consumer in this process reads. The time before the first record (joining, finding) is told apart. */
+import { securitySettings } from '@mqlab/core/client/client-security.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { registerCleanup } from '../cleanup/cleanups.ts';
+import { ClusterResources } from '../cleanup/cluster-resources.ts';
 import { monotonicMs } from '../load/monotonic.ts';
 
 export interface ConsumePerfOptions {
   readonly topic: string;
   readonly records: number;
+  /** Without `group.id` the consumer joins a temporary group. */
   readonly settings: Readonly<Record<string, string>>;
   /** Without a record for so long it ends. */
   readonly timeoutMs: number;
@@ -28,10 +32,30 @@ export interface ConsumePerfReport {
 const POLL_MS_MAX = 100;
 
 export async function consumePerf(options: ConsumePerfOptions): Promise<ConsumePerfReport> {
+  const { settings } = options;
+  if (settings['group.id'] !== undefined) return consumeInGroup(options);
+  const resources = new ClusterResources({
+    bootstrap: settings['bootstrap.servers']!,
+    security: Object.fromEntries(Object.entries(settings).filter(([name]) => Object.hasOwn(securitySettings, name))),
+    topicPrefix: 'perf-consumer-',
+  });
+  const groupId = `${resources.prefix}group`;
+  try {
+    const joining = (): void => resources.trackGroup(groupId);
+    return await consumeInGroup({ ...options, settings: { ...settings, 'group.id': groupId } }, joining);
+  } finally {
+    // The measurement is valid without the permission to delete groups. What is left is printed at exit.
+    await resources.remove().catch(() => {});
+  }
+}
+
+async function consumeInGroup(options: ConsumePerfOptions, onJoining = (): void => {}): Promise<ConsumePerfReport> {
   const consumer = new Consumer(realPorts(), { 'client.id': 'perf-consumer', ...options.settings });
+  const leave = registerCleanup({ run: () => consumer.close(), leftovers: () => null });
   const beganMs = monotonicMs();
   let [records, bytes, firstMs, lastMs] = [0, 0, 0, beganMs];
   try {
+    onJoining();
     consumer.subscribe([options.topic]);
     while (records < options.records && monotonicMs() - lastMs < options.timeoutMs) {
       const polled = await consumer.poll(POLL_MS_MAX);
@@ -42,7 +66,7 @@ export async function consumePerf(options: ConsumePerfOptions): Promise<ConsumeP
       for (const { key, value } of polled) bytes += (key?.length ?? 0) + (value?.length ?? 0);
     }
   } finally {
-    await consumer.close();
+    await leave.run();
   }
   const seconds = (lastMs - beganMs) / 1000;
   const waitedSeconds = records === 0 ? seconds : (firstMs - beganMs) / 1000;

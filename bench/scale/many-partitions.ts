@@ -4,6 +4,7 @@ import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
+import type { ClusterResources } from '../cleanup/cluster-resources.ts';
 import { PARTITIONS_PER_TOPIC } from './scale-plan.ts';
 
 const TOPICS_AT_ONCE = 50;
@@ -28,6 +29,18 @@ export async function makeTopics(bootstrap: string, count: number, from = 0): Pr
     );
   }
   await admin.close();
+}
+
+/** The same on an external cluster. Returns the names, which have the run's prefix. */
+export async function createOwnTopics(resources: ClusterResources, count: number, from: number): Promise<string[]> {
+  const names = topicNames(count, from).map((name) => resources.prefix + name);
+  for (let at = 0; at < names.length; at += TOPICS_AT_ONCE) {
+    const some = names.slice(at, at + TOPICS_AT_ONCE);
+    await resources.createTopics(
+      some.map((name) => ({ name, partitions: PARTITIONS_PER_TOPIC, replicationFactor: 1 })),
+    );
+  }
+  return names;
 }
 
 /** One acknowledged record more in each partition. */

@@ -11,6 +11,8 @@ export interface ScaleRunOptions {
   readonly profile: 'quick' | 'full';
   readonly parts: ScaleParts['parts'];
   readonly bootstrap?: string | undefined;
+  readonly commandConfig?: string | undefined;
+  readonly topicPrefix?: string | undefined;
   /** What runs there, by name. */
   readonly system?: string | undefined;
   readonly replay: string;

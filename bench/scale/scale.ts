@@ -5,10 +5,12 @@
  * of the same round. Of a server that runs already (`bootstrap`) only the throughput is measured, while its topics grow: it cannot be had in several sizes at once.
  */
 import { join } from 'node:path';
+import { registerCleanup } from '../cleanup/cleanups.ts';
+import { type ClusterAccess, ClusterResources } from '../cleanup/cluster-resources.ts';
 import { processUsage } from '../load/process-usage.ts';
 import { removeScratch, scratchFolder } from '../scratch-folder.ts';
 import { QuietConnections } from './connections.ts';
-import { makeTopics, topicNames } from './many-partitions.ts';
+import { createOwnTopics, makeTopics, topicNames } from './many-partitions.ts';
 import type { ScalePlan } from './scale-plan.ts';
 import { SpreadLoad, type SpreadSample } from './spread-load.ts';
 import { ManyPartitions, type PartitionsSample } from './starts.ts';
@@ -35,10 +37,13 @@ export interface ScaleParts {
   readonly parts: ReadonlySet<'starts' | 'throughput' | 'connections'>;
   /** A server that runs already. */
   readonly bootstrap?: string | undefined;
+  readonly commandConfig?: string | undefined;
+  readonly topicPrefix?: string | undefined;
   readonly progress: (text: string) => void;
 }
 
-export async function measureScale({ plan, parts, bootstrap, progress }: ScaleParts): Promise<ScaleData> {
+export async function measureScale(options: ScaleParts): Promise<ScaleData> {
+  const { plan, parts, bootstrap, commandConfig, topicPrefix, progress } = options;
   const isOurs = bootstrap === undefined;
   return {
     starts: isOurs && parts.has('starts') ? await measureStarts(plan, progress) : new Map(),
@@ -46,7 +51,7 @@ export async function measureScale({ plan, parts, bootstrap, progress }: ScalePa
       ? new Map()
       : isOurs
         ? await measureThroughput(plan, progress)
-        : await measureGrowing(plan, bootstrap, progress),
+        : await measureGrowing(plan, { bootstrap, commandConfig, topicPrefix }, progress),
     connections: isOurs && parts.has('connections') ? await measureConnections(plan, progress) : [],
   };
 }
@@ -107,26 +112,29 @@ async function measureThroughput(plan: ScalePlan, progress: (text: string) => vo
 /** One server whose topics become more. */
 async function measureGrowing(
   plan: ScalePlan,
-  bootstrap: string,
+  cluster: ClusterAccess,
   progress: (text: string) => void,
 ): Promise<ScaleData['throughput']> {
+  const resources = new ClusterResources(cluster);
   const load = new SpreadLoad();
+  // The producer stops first, or it would auto-create the deleted topics.
+  const stopLoad = registerCleanup({ run: () => load.close(), leftovers: () => null });
   const samples = new Map<number, SpreadSample[]>();
+  const names: string[] = [];
   try {
-    let made = 0;
     for (const topics of plan.topics) {
-      progress(`making ${topics} topics`);
-      await makeTopics(bootstrap, topics, made);
-      made = topics;
-      await load.run({ bootstrap }, topicNames(topics), plan);
+      progress(`creating ${topics} topics`);
+      names.push(...(await createOwnTopics(resources, topics, names.length)));
+      await load.run(cluster, names, plan);
       samples.set(topics, []);
       for (let round = 0; round < plan.rounds; round++) {
         progress(`throughput over ${topics} topics, ${round + 1} of ${plan.rounds}`);
-        samples.get(topics)!.push(await load.run({ bootstrap }, topicNames(topics), plan));
+        samples.get(topics)!.push(await load.run(cluster, names, plan));
       }
     }
   } finally {
-    await load.close();
+    await stopLoad.run();
+    await resources.remove();
   }
   return samples;
 }

@@ -7,7 +7,6 @@
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { finalRead, healAll } from '../kit/application/finish-run.ts';
 import { flightsOf, type PlannedFlight } from '../kit/application/flights.ts';
-import { makeAfresh } from '../kit/application/send-flights.ts';
 import type { ProducerDriver } from '../kit/drivers/driver.ts';
 import { FaultSchedule } from '../kit/faults/schedule.ts';
 import type { RunContext } from '../kit/lab.ts';
@@ -59,7 +58,7 @@ export async function runAcks(
   const { answerMs = ANSWER_MS[target.kind], settleMs = SETTLE_MS, isWatched = true } = options;
   const app = target.app('p1');
   const driver = app.client(client);
-  for (const setup of setups) await makeAfresh(app, target, setup.topic, () => makeTopic(app, target.bootstrap, setup));
+  for (const setup of setups) await makeTopic(app, target.bootstrap, setup);
   const writers: Writer[] = [];
   for (const setup of setups) {
     const watch = isWatched ? new ReplicaWatch(target, setup.topic, setups.length === 1 ? recorder : null) : null;

@@ -25,12 +25,14 @@ const QUICK_MS = 5_000;
 
 async function takeFigures(context: FigureContext): Promise<LabFigures> {
   const isExternal = context.targets.includes('external');
-  const bootstrap = isExternal ? await externalBootstrap(context) : undefined;
+  const { bootstrap, commandConfig, topicPrefix } = context;
+  // Fails early if the cluster cannot be reached. The load itself bypasses the target's proxy.
+  if (isExternal) await (await context.open('external')).close();
   const taken = await measureCapacity({
     plan: MEASURE_PLANS[context.profile],
     records: context.input.map(({ value }) => value),
     recordsName: 'records of the input',
-    ...(bootstrap === undefined ? {} : { bootstrap }),
+    ...(isExternal ? { bootstrap, commandConfig, topicPrefix } : {}),
     deadline: context.profile === 'quick' ? performance.now() + QUICK_MS : context.deadline,
     progress: context.progress,
   });
@@ -74,12 +76,6 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
       ...(taken.leftOut.length === 0 ? [] : [`Left out, because the machine was slow: ${taken.leftOut.join('; ')}.`]),
     ],
   };
-}
-
-async function externalBootstrap(context: FigureContext): Promise<string> {
-  const target = await context.open('external');
-  await target.close();
-  return target.bootstrap;
 }
 
 function notesFigures(): Figures {

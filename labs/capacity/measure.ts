@@ -8,6 +8,7 @@
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
+import { ClusterResources } from '@mqlab/bench/cleanup/cluster-resources.ts';
 import { type DrainResult, drainTopic } from '@mqlab/bench/load/drain.ts';
 import { generatorCeiling } from '@mqlab/bench/load/generator-ceiling.ts';
 import { interleaved, type Pair } from '@mqlab/bench/load/interleave.ts';
@@ -17,8 +18,6 @@ import { namedWorkload, type Workload } from '@mqlab/bench/load/workload.ts';
 import { recordPayload } from '@mqlab/bench/payload.ts';
 import { type CoresProcess, startCores } from '@mqlab/bench/peers/mqlab/cores-process.ts';
 import { startNullSink } from '@mqlab/bench/peers/mqlab/server-process.ts';
-import { Admin } from '@mqlab/core/client/admin/admin.ts';
-import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { watchOthers } from './others-at-work.ts';
 
 export interface MeasurePlan {
@@ -90,6 +89,8 @@ export interface MeasureOptions {
   readonly recordsName: string;
   /** A cluster that runs already; a broker for each core of this machine otherwise. */
   readonly bootstrap?: string;
+  readonly commandConfig?: string | undefined;
+  readonly topicPrefix?: string | undefined;
   /** On performance.now()'s scale: after it, what is not needed for a verdict is left out, and named. */
   readonly deadline?: number;
   readonly progress: (text: string) => void;
@@ -105,7 +106,7 @@ const PARTITIONS_PER_CORE = 2;
 const PRODUCERS_MAX = 16;
 
 export async function measureCapacity(options: MeasureOptions): Promise<CapacityMeasured> {
-  const { plan, progress } = options;
+  const { plan, progress, commandConfig, topicPrefix } = options;
   const loadAverage = os.loadavg()[0] ?? 0;
   progress('starting a broker for each core');
   const othersBusy = watchOthers();
@@ -115,7 +116,7 @@ export async function measureCapacity(options: MeasureOptions): Promise<Capacity
   };
   process.once('exit', removeData);
   const own: CoresProcess | null = dataDir === null ? null : await startCores(dataDir);
-  const server: ServerUnderLoad = own ?? { bootstrap: options.bootstrap! };
+  const server: ServerUnderLoad = own ?? { bootstrap: options.bootstrap!, commandConfig, topicPrefix };
   const sink = await startNullSink(1);
   try {
     const rssBytesIdle = usageOfAll(own?.pids ?? [])?.rssBytes ?? null;
@@ -264,15 +265,19 @@ async function measureDrains(options: MeasureOptions, base: Workload, server: Se
   const drains: { consumers: number; result: DrainResult }[] = [];
   if (plan.consumers.length === 0) return drains;
   progress('filling a topic to be read');
-  const topic = `capacity-drain-${process.pid}`;
+  const resources = new ClusterResources(server);
+  const topic = `${resources.prefix}drain`;
   const workload = { ...base, partitions: DRAIN_PARTITIONS };
   const payload = payloadOf(options, base.recordBytes as number);
-  await runLoad({ workload, payload, server, keepTopic: topic });
-  for (const consumers of plan.consumers) {
-    progress(`reading with ${consumers} consumers`);
-    drains.push({ consumers, result: await drainTopic(server, topic, consumers) });
+  try {
+    await runLoad({ workload, payload, server, keepTopic: topic, resources });
+    for (const consumers of plan.consumers) {
+      progress(`reading with ${consumers} consumers`);
+      drains.push({ consumers, result: await drainTopic(server, topic, consumers) });
+    }
+  } finally {
+    await resources.remove();
   }
-  await deleteTopic(server, topic);
   return drains;
 }
 
@@ -284,7 +289,8 @@ async function weigh(
 ): Promise<DiskMeasured> {
   const { recordBytes } = options.plan.sizes[0]!;
   options.progress(`bytes on disk, ${compression}`);
-  const topic = `capacity-disk-${compression}-${process.pid}`;
+  const resources = new ClusterResources(server);
+  const topic = `${resources.prefix}disk`;
   const workload: Workload = {
     ...baseOf(options.plan, recordBytes),
     compression,
@@ -292,16 +298,20 @@ async function weigh(
     warmupMs: 0,
     measureMs: DISK_MS,
   };
-  const { acknowledged } = await runLoad({
-    workload,
-    payload: payloadOf(options, recordBytes),
-    server,
-    keepTopic: topic,
-    topicConfigs: { 'segment.bytes': String(WEIGHED_SEGMENT_BYTES) },
-  });
-  const files = filesOf(dataDir, topic);
-  await deleteTopic(server, topic);
-  return { compression, records: acknowledged, valueBytes: acknowledged * recordBytes, ...files };
+  try {
+    const { acknowledged } = await runLoad({
+      workload,
+      payload: payloadOf(options, recordBytes),
+      server,
+      keepTopic: topic,
+      resources,
+      topicConfigs: { 'segment.bytes': String(WEIGHED_SEGMENT_BYTES) },
+    });
+    const files = filesOf(dataDir, topic);
+    return { compression, records: acknowledged, valueBytes: acknowledged * recordBytes, ...files };
+  } finally {
+    await resources.remove();
+  }
 }
 
 function wordsOf(change: SweepChange): string {
@@ -334,10 +344,4 @@ function filesOf(dataDir: string, topic: string): Pick<DiskMeasured, 'logBytes' 
     });
   }
   return { logBytes, indexBytes: closedLogBytes === 0 ? 0 : (closedIndexBytes / closedLogBytes) * logBytes };
-}
-
-async function deleteTopic(server: ServerUnderLoad, topic: string): Promise<void> {
-  const admin = new Admin(realPorts(), { 'bootstrap.servers': server.bootstrap });
-  await admin.deleteTopics([topic]);
-  await admin.close();
 }

@@ -1,5 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { checkedTopicPrefix, TOPIC_PREFIX_DEFAULT, TOPIC_PREFIX_HELP } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { messageOf, withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { checkedCommandConfig } from '@mqlab/core/cli/kit/command-ports.ts';
 import { type FlagRules, ruled } from '@mqlab/core/cli/kit/flags.ts';
@@ -10,10 +12,11 @@ import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
 import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
 import type { LabRunData } from '@mqlab/reports/run-data.ts';
 import { Command } from 'commander';
-import type { LabProgress } from '../kit/engine/lab-runner.ts';
+import type { LabProgress, LabRun } from '../kit/engine/lab-runner.ts';
 import type { Environment, NodeCommands } from '../kit/environment.ts';
 import { mutationsCommand } from './lab-mutations.ts';
 import { labResult, lessonOf } from './lab-result.ts';
+import { skippedLines } from './skipped-lines.ts';
 import { writeReports } from './write-reports.ts';
 
 /**
@@ -24,6 +27,7 @@ interface RunFlags {
   readonly target?: string[];
   readonly bootstrapServer?: string;
   readonly commandConfig?: string;
+  readonly topicPrefix?: string;
   readonly killBroker?: string;
   readonly startBroker?: string;
   readonly pauseBroker?: string;
@@ -70,6 +74,7 @@ export function labCommand(): Command {
       '--command-config <file>',
       "a properties file with that cluster's security: security.protocol, sasl.*, ssl.*",
     )
+    .option('--topic-prefix <prefix>', TOPIC_PREFIX_HELP)
     .option('--kill-broker <command>', 'kills a broker of that cluster; {id} stands for its id. With it --start-broker')
     .option('--start-broker <command>', 'starts it again')
     .option('--pause-broker <command>', 'stops a broker of that cluster in its tracks. With it --resume-broker')
@@ -92,7 +97,15 @@ export function labCommand(): Command {
     .option('--json', 'one JSON object a line for each verdict')
     .action(async (names: string[], flags: RunFlags) => {
       const run = names.includes(PLAYGROUND) ? replayPlayground : flags.replay === undefined ? runLabs : replay;
-      const code = await run(names, flags);
+      let hasUncaught = false;
+      // It cannot be traced to one lab while several are running. They finish, and the command fails.
+      const onUncaught = (error: unknown): void => {
+        hasUncaught = true;
+        note(`mqlab: uncaught error: ${error instanceof Error ? error.stack : error}`);
+      };
+      const isSeveral = flags.all === true || names.length > 1;
+      const ended = await withCleanup(() => run(names, flags), isSeveral ? { onUncaught } : {});
+      const code = hasUncaught ? EXIT_FAILED : ended;
       // Connections cut by reset may leave requests that the runtime waits for at its own end, for ever: everything is written by now.
       process.stdout.write('', () => process.exit(code));
     });
@@ -101,10 +114,13 @@ export function labCommand(): Command {
   return lab;
 }
 
+const EXIT_FAILED = 1;
+
 /** A token says all of what is run. */
 const RUN_RULES: FlagRules = {
   '--replay': { not: ['--all', '--target', '--client', '--profile', '--seed', '--runs', '--out'] },
   '--command-config': { with: ['--bootstrap-server'] },
+  '--topic-prefix': { with: ['--bootstrap-server'] },
   '--history': { with: ['--replay'] },
   '--key': { with: ['--input'] },
   '--encoding': { with: ['--input'] },
@@ -142,6 +158,7 @@ async function environmentOf(flags: RunFlags): Promise<Environment> {
   return {
     bootstrap: flags.bootstrapServer,
     commandConfig: flags.commandConfig === undefined ? undefined : checkedCommandConfig(flags.commandConfig),
+    topicPrefix: flags.topicPrefix === undefined ? undefined : checkedTopicPrefix(flags.topicPrefix),
     nodeCommands: nodeCommandsOf(flags),
     options: serversOf(flags),
     input: await inputOf(flags),
@@ -195,6 +212,12 @@ async function runLabs(named: readonly string[], flags: RunFlags): Promise<numbe
     runs: flags.runs === undefined ? undefined : wholeNumber('--runs', flags.runs, 1),
     ...(await environmentOf(flags)),
   };
+  if (flags.bootstrapServer !== undefined && (targets?.includes('external') ?? true)) {
+    const prefix = options.topicPrefix ?? TOPIC_PREFIX_DEFAULT;
+    note(
+      `Topics and groups on ${flags.bootstrapServer} get the prefix ${prefix}<run id>- and are deleted after each run.`,
+    );
+  }
   const progress = new Progress();
   progress.show(names.join(', '), 0, 0, 'starts');
   const began = performance.now();
@@ -206,26 +229,40 @@ async function runLabs(named: readonly string[], flags: RunFlags): Promise<numbe
       of,
       note,
     );
-  try {
-    await runLabs(names, { ...options, onProgress }, ({ data }) => {
-      progress.clear();
-      runs.push(data);
-      if (flags.json) for (const row of data.verdicts) console.log(verdictLine(row));
-      else say(`${labResult(data)}\n`);
-    });
-  } finally {
+  const failed = new Map<string, unknown>();
+  const onRun = ({ data, skipped }: LabRun): void => {
     progress.clear();
-  }
+    runs.push(data);
+    if (flags.json) for (const row of data.verdicts) console.log(verdictLine(row));
+    else say(`${labResult(data)}\n`);
+    // A scenario that needs an external cluster is not worth a line in every default run.
+    const isNarrowed = flags.bootstrapServer !== undefined || targets !== undefined || flags.client !== undefined;
+    const lines = skippedLines(data, isNarrowed ? skipped : [], flags.bootstrapServer !== undefined);
+    if (lines.length > 0) (flags.json ? note : say)(`${lines.join('\n')}\n`);
+  };
+  const onError = (lab: string, error: unknown): void => {
+    progress.clear();
+    failed.set(lab, error);
+    if (names.length > 1) note(`mqlab: lab ${lab} failed: ${messageOf(error)}`);
+  };
+  await runLabs(names, { ...options, onProgress }, onRun, onError).finally(() => progress.clear());
+  if (names.length === 1 && failed.size > 0) throw failed.get(names[0]!);
+  if (runs.length > 0) await writeReports(flags.out, { runs });
   const rows = runs.flatMap((run) => run.verdicts);
-  await writeReports(flags.out, { runs });
   const code = exitCodeOf(rows);
-  if (!flags.json) {
+  if (!flags.json && runs.length > 0) {
     const seconds = ((performance.now() - began) / 1000).toFixed(0);
-    say(`${rows.length} verdicts in ${seconds} s: ${OUTCOMES[code]}`);
-    if (names.length === 1) printLesson(names[0]!, flags.out);
-    else say(`Read ${relative('.', join(flags.out, 'index.html'))}, or: ${called('report serve')}`);
+    say(
+      rows.length === 0
+        ? 'No verdicts: no scenario ran.'
+        : `${rows.length} verdicts in ${seconds} s: ${OUTCOMES[code]}`,
+    );
+    if (names.length > 1) say(`Read ${relative('.', join(flags.out, 'index.html'))}, or: ${called('report serve')}`);
+    else if (rows.length > 0) printLesson(names[0]!, flags.out);
   }
-  return code;
+  if (failed.size === 0) return code;
+  note(`mqlab: ${failed.size} of ${names.length} labs failed and have no new report: ${[...failed.keys()].join(', ')}`);
+  return EXIT_FAILED;
 }
 
 const OUTCOMES: Readonly<Record<number, string>> = {

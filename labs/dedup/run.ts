@@ -46,8 +46,7 @@ export async function runDedup(plan: DedupPlan, settings: RunSettings, context: 
     await runWith(stores, connections, plan, settings, context);
   } finally {
     connections.end();
-    await stores.database.close();
-    await stores.redis.close();
+    await stores.database.close().finally(() => stores.redis.close());
   }
 }
 

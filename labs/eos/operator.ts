@@ -8,6 +8,7 @@ import { addressOf } from '@mqlab/core/client/client-config.ts';
 import type { ClientPorts } from '@mqlab/core/client/connections.ts';
 import { errorOf } from '@mqlab/core/protocol/errors.ts';
 import { ListOffsets } from '@mqlab/core/protocol/messages/02-list-offsets.ts';
+import { FindCoordinator } from '@mqlab/core/protocol/messages/10-find-coordinator.ts';
 import { InitProducerId } from '@mqlab/core/protocol/messages/22-init-producer-id.ts';
 import { EndTxn } from '@mqlab/core/protocol/messages/26-end-txn.ts';
 import { DescribeTransactions } from '@mqlab/core/protocol/messages/65-describe-transactions.ts';
@@ -24,22 +25,38 @@ export interface KnownTransaction {
 /** Before KIP-890 an end left the epoch as it was: version 4 says that it is meant so. */
 const END_BEFORE_KIP_890 = 4;
 
-export class Operator {
-  readonly #client: RpcClient;
+const TRANSACTION_KEY = 1;
 
-  private constructor(client: RpcClient) {
-    this.#client = client;
+export class Operator {
+  readonly #clients: readonly RpcClient[];
+
+  private constructor(clients: readonly RpcClient[]) {
+    this.#clients = clients;
   }
 
-  /** One broker: it coordinates every id. */
+  /** `bootstrap` lists every broker. */
   static async connect(ports: ClientPorts, bootstrap: string): Promise<Operator> {
-    return new Operator(await RpcClient.connect(ports, addressOf(bootstrap), { clientId: 'operator' }));
+    const clients: RpcClient[] = [];
+    for (const server of bootstrap.split(',')) {
+      clients.push(await RpcClient.connect(ports, addressOf(server), { clientId: 'operator' }));
+    }
+    return new Operator(clients);
+  }
+
+  /** Sends a request to the coordinator of a transactional id. */
+  #atCoordinator<T>(transactionalId: string, send: (client: RpcClient) => Promise<T>): Promise<T> {
+    const first = this.#clients[0]!;
+    if (this.#clients.length === 1) return send(first);
+    const request = { key: transactionalId, keyType: TRANSACTION_KEY };
+    return first
+      .send(FindCoordinator, request, { versionMax: 3 })
+      .then(({ port }) => send(this.#clients.find(({ address }) => address.port === port) ?? first));
   }
 
   async describe(transactionalId: string): Promise<KnownTransaction | null> {
-    const { transactionStates } = await this.#client.send(DescribeTransactions, {
-      transactionalIds: [transactionalId],
-    });
+    const { transactionStates } = await this.#atCoordinator(transactionalId, (client) =>
+      client.send(DescribeTransactions, { transactionalIds: [transactionalId] }),
+    );
     const [state] = transactionStates;
     if (state === undefined || state.errorCode !== 0) return null;
     return { transactionalId, producerId: state.producerId, producerEpoch: state.producerEpoch };
@@ -47,41 +64,46 @@ export class Operator {
 
   /** Ids whose transaction has been open for longer than this. */
   async openFor(ms: number): Promise<readonly string[]> {
-    const { transactionStates } = await this.#client.send(ListTransactions, {
-      stateFilters: ['Ongoing'],
-      producerIdFilters: [],
-      durationFilter: ms,
-    });
-    return transactionStates.map(({ transactionalId }) => transactionalId);
+    const request = { stateFilters: ['Ongoing'], producerIdFilters: [], durationFilter: ms };
+    const ids: string[] = [];
+    for (const client of this.#clients) {
+      const { transactionStates } = await client.send(ListTransactions, request);
+      ids.push(...transactionStates.map(({ transactionalId }) => transactionalId));
+    }
+    return ids;
   }
 
   /** Takes the id over, which aborts what is open under it: Kafka's fenceProducers. */
   async abort(transactionalId: string): Promise<void> {
-    await this.#client.send(InitProducerId, {
-      transactionalId,
-      transactionTimeoutMs: 60_000,
-      producerId: -1,
-      producerEpoch: -1,
-    });
+    await this.#atCoordinator(transactionalId, (client) =>
+      client.send(InitProducerId, {
+        transactionalId,
+        transactionTimeoutMs: 60_000,
+        producerId: -1,
+        producerEpoch: -1,
+      }),
+    );
   }
 
   /** The late commit. Resolves with Kafka's name for the answer. */
   async commitLate(transaction: KnownTransaction, isBeforeKip890: boolean): Promise<string> {
-    const { errorCode } = await this.#client.send(
-      EndTxn,
-      { ...transaction, committed: true },
-      isBeforeKip890 ? { versionMax: END_BEFORE_KIP_890 } : {},
+    const { errorCode } = await this.#atCoordinator(transaction.transactionalId, (client) =>
+      client.send(
+        EndTxn,
+        { ...transaction, committed: true },
+        isBeforeKip890 ? { versionMax: END_BEFORE_KIP_890 } : {},
+      ),
     );
     return errorOf(errorCode).name;
   }
 
-  /** High watermark and last stable offset of a partition. */
+  /** High watermark and last stable offset of a partition that the first broker leads. */
   async ends(
     topic: string,
     partition: number,
   ): Promise<{ readonly highWatermark: number; readonly lastStable: number }> {
     const latest = async (isolationLevel: number): Promise<number> => {
-      const { topics } = await this.#client.send(ListOffsets, {
+      const { topics } = await this.#clients[0]!.send(ListOffsets, {
         replicaId: -1,
         isolationLevel,
         topics: [{ name: topic, partitions: [{ partitionIndex: partition, timestamp: -1 }] }],
@@ -95,6 +117,6 @@ export class Operator {
   }
 
   close(): void {
-    this.#client.close();
+    for (const client of this.#clients) client.close();
   }
 }

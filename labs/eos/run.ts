@@ -59,8 +59,6 @@ class EosRun {
   /** Commits that were asked for, the last two: who the producer was by then. */
   #asked: { readonly transaction: string; readonly known: KnownTransaction }[] = [];
   #operator: Operator | null = null;
-  /** Members of an earlier run may still be in the group, on a cluster that outlives it. */
-  readonly #group: string;
   #transactions = 0;
   #attempts = 0;
   #lives = 0;
@@ -70,7 +68,6 @@ class EosRun {
     this.#plan = plan;
     this.#context = context;
     this.#setup = setup;
-    this.#group = context.target.kind === 'external' ? `${GROUP}-${context.seed}` : GROUP;
   }
 
   async play(): Promise<void> {
@@ -108,7 +105,7 @@ class EosRun {
     const isDone = async (): Promise<boolean> => {
       // A send with an unknown outcome or a lost one: everything that was sent must come out.
       if (!flights.every(({ value }) => this.#effects.has(value))) return false;
-      const [committed] = await admin.committed(this.#group, SOURCE);
+      const [committed] = await admin.committed(GROUP, SOURCE);
       return (committed?.offset ?? 0) >= flights.length;
     };
     const [quietMs, drainMs] = WAIT_MS[target.kind];
@@ -142,7 +139,7 @@ class EosRun {
     const openOne = (): Promise<TransactionalDriver> => this.#openProducer(life);
     const open = (): Promise<TransactionalDriver> => (producer ??= openOne());
     const consumer = await joinGroup(life, this.#context, {
-      ...memberOf(this.#group, [SOURCE], SESSION_MS[target.kind]),
+      ...memberOf(GROUP, [SOURCE], SESSION_MS[target.kind]),
       maxPollRecords: this.#plan.pollRecords,
       onAssigned: async (partitions) => {
         if (ids !== 'by-partition' || takeOver !== 'before-position' || partitions.length === 0) return;
@@ -183,7 +180,7 @@ class EosRun {
     });
     return linkTransactional(opened, life, {
       recorder,
-      group: this.#group,
+      group: GROUP,
       nextTransaction: () => `tx${this.#transactions++}`,
       ending: (transaction, action) => this.#ending(transactionalId, transaction, action),
     });
@@ -195,10 +192,10 @@ class EosRun {
     const { ids } = this.#setup;
     const made =
       ids === 'by-partition'
-        ? `${this.#group}-partition-0`
+        ? `${GROUP}-partition-0`
         : ids === 'by-process'
-          ? `${this.#group}-${life.name}`
-          : `${this.#group}-${this.#lives++}`;
+          ? `${GROUP}-${life.name}`
+          : `${GROUP}-${this.#lives++}`;
     this.#ids.set(life, made);
     return made;
   }

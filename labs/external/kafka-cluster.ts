@@ -3,18 +3,29 @@
  *
  *   node labs/external/kafka-cluster.ts up DIR [BROKERS]     formats and starts them, prints how the labs reach them
  *   node labs/external/kafka-cluster.ts start DIR ID         one that was killed
- *   node labs/external/kafka-cluster.ts down DIR             ends all of them
+ *   node labs/external/kafka-cluster.ts down DIR             stops all of them and deletes their files
  *
  * Invariant: a signal goes only to a pid that this program wrote to DIR and that still runs the configuration of that node. Nodes outlive this program: `down` ends them.
  * The jars are those of the tests with Kafka's own tools (`core/test/foreign/java.ts`).
  */
 import { spawn, spawnSync } from 'node:child_process';
-import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { kafkaClasspath } from '@mqlab/core/test/foreign/java.ts';
+import {
+  CLUSTER_ID,
+  configOf,
+  createNodes,
+  dataOf,
+  deleteNodes,
+  logOf,
+  ownNodes,
+  pidFileOf,
+} from './cluster-directory.ts';
 
 const BROKERS_DEFAULT = 3;
 /** Before the lab's patience with a command is over. */
@@ -22,8 +33,6 @@ const START_MS_MAX = 110_000;
 const END_MS_MAX = 60_000;
 const LOOK_MS = 50;
 const STARTED = 'Kafka Server started';
-/** Any 16 bytes in base64url. */
-const CLUSTER_ID = 'bXFsYWItZXh0ZXJuYWwtMA';
 const JVM = ['-Xms128m', '-Xmx384m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 
 /** Sessions are shorter than Kafka's defaults, so that a leader that was killed is replaced soon; and long enough for processes that share a few cores. */
@@ -46,17 +55,11 @@ const SETTINGS: Readonly<Record<string, string>> = {
   'auto.create.topics.enable': 'false',
 };
 
-class UsageError extends Error {}
-
 function classpath(): string {
   const found = kafkaClasspath();
   if ('missing' in found) throw new UsageError(found.missing);
   return found.classpath;
 }
-
-const configOf = (dir: string, id: number): string => join(dir, `node-${id}.properties`);
-const pidFileOf = (dir: string, id: number): string => join(dir, `node-${id}.pid`);
-const logOf = (dir: string, id: number): string => join(dir, `node-${id}.log`);
 
 /** null: not ours, or gone. */
 function pidOf(dir: string, id: number): number | null {
@@ -68,29 +71,27 @@ function pidOf(dir: string, id: number): number | null {
 }
 
 function nodesIn(dir: string): readonly number[] {
-  const names = existsSync(dir) ? readdirSync(dir) : [];
-  const ids = names.flatMap((name) => /^node-(\d+)\.properties$/.exec(name)?.[1] ?? []);
-  if (ids.length === 0) throw new UsageError(`no cluster in ${dir}: \`up\` makes one`);
-  return ids.map(Number).sort((a, b) => a - b);
+  const ids = ownNodes(dir);
+  if (ids.length === 0) throw new UsageError(`${dir} holds no cluster of this program. Create one with \`up\`.`);
+  return ids;
 }
 
 async function configure(dir: string, brokers: number): Promise<readonly number[]> {
   const ids = Array.from({ length: brokers }, (_, at) => at + 1);
   const ports = await freePorts(2 * brokers);
   const voters = ids.map((id, at) => `${id}@127.0.0.1:${ports[brokers + at]}`).join(',');
-  mkdirSync(dir, { recursive: true });
-  for (const [at, id] of ids.entries()) {
-    const properties = {
-      'node.id': String(id),
-      listeners: `PLAINTEXT://127.0.0.1:${ports[at]},CONTROLLER://127.0.0.1:${ports[brokers + at]}`,
-      'controller.quorum.voters': voters,
-      'log.dirs': join(dir, `data-${id}`),
-      ...SETTINGS,
-    };
-    const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`);
-    writeFileSync(configOf(dir, id), lines.join(''));
+  const jars = classpath();
+  const propertiesOf = (id: number, at: number): Record<string, string> => ({
+    'node.id': String(id),
+    listeners: `PLAINTEXT://127.0.0.1:${ports[at]},CONTROLLER://127.0.0.1:${ports[brokers + at]}`,
+    'controller.quorum.voters': voters,
+    'log.dirs': dataOf(dir, id),
+    ...SETTINGS,
+  });
+  createNodes(dir, new Map(ids.map((id, at) => [id, propertiesOf(id, at)])));
+  for (const id of ids) {
     const format = ['kafka.tools.StorageTool', 'format', '-t', CLUSTER_ID, '-c', configOf(dir, id)];
-    const { status, stdout, stderr } = spawnSync('java', [...JVM, '-cp', classpath(), ...format], { encoding: 'utf8' });
+    const { status, stdout, stderr } = spawnSync('java', [...JVM, '-cp', jars, ...format], { encoding: 'utf8' });
     if (status !== 0) throw new Error(`node ${id} was not formatted: ${stdout}${stderr}`);
   }
   return ids;
@@ -161,7 +162,7 @@ async function main([command, folder, argument]: readonly string[]): Promise<voi
     case 'up': {
       const brokers = Number(argument ?? BROKERS_DEFAULT);
       if (!Number.isInteger(brokers) || brokers < 3) throw new UsageError(`${argument}: brokers, 3 or more`);
-      const isNew = !existsSync(configOf(dir, 1));
+      const isNew = ownNodes(dir).length === 0;
       const ids = isNew ? await configure(dir, brokers) : nodesIn(dir);
       // Together: none is ready before a majority is there.
       await Promise.all(ids.map((id) => start(dir, id)));
@@ -174,7 +175,7 @@ async function main([command, folder, argument]: readonly string[]): Promise<voi
       return;
     case 'down':
       await Promise.all(nodesIn(dir).map((id) => end(dir, id)));
-      rmSync(dir, { recursive: true });
+      deleteNodes(dir);
       return;
     default:
       throw new UsageError(`${command}: allowed are up, start and down`);

@@ -21,6 +21,8 @@ export interface Environment {
   readonly bootstrap?: string;
   /** external: a properties file with the cluster's security. */
   readonly commandConfig?: string;
+  /** external: the start of every topic name, group id and transactional id. Default: `mqlab-`. */
+  readonly topicPrefix?: string;
   /** external: the user's commands for its nodes. */
   readonly nodeCommands?: NodeCommands;
   /** Servers that a lab may use: `redis`, `postgres`… */
@@ -48,6 +50,7 @@ export async function withRecords<Settings extends Environment>(settings: Settin
 const FIELDS: Readonly<Record<keyof Environment, true>> = {
   bootstrap: true,
   commandConfig: true,
+  topicPrefix: true,
   nodeCommands: true,
   options: true,
   input: true,

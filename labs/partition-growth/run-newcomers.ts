@@ -39,8 +39,7 @@ export async function runNewcomers(
     app.ports,
     {
       'bootstrap.servers': app.bootstrap,
-      // The user's cluster remembers what the last run committed.
-      'group.id': target.kind === 'external' ? `billing-${context.seed}` : 'billing',
+      'group.id': 'billing',
       'auto.offset.reset': reset,
       'enable.auto.commit': false,
       'metadata.max.age.ms': METADATA_AGE_MS[target.kind],

@@ -61,21 +61,17 @@ export interface RunSettings {
   readonly byHand?: boolean;
 }
 
-let externalRuns = 0;
-
 export async function runRebalance(plan: RebalancePlan, settings: RunSettings, context: RunContext): Promise<void> {
   const { target, recorder, client, input } = context;
   const pace = PACES[target.kind];
-  // The user's cluster keeps what earlier runs left behind.
-  const own = target.kind === 'external' ? `-${process.pid}-${externalRuns++}` : '';
-  const topic = TOPIC + own;
+  const topic = TOPIC;
   const flights = flightsOf(plan.records, input).map((flight, at) => {
     return { topic, partition: plan.records[at]!.partition, ...flight };
   });
   const ends = await fillTopic(context, topic, PARTITIONS, flights);
 
   const workMs = new Map(flights.map(({ value }, at) => [value, plan.records[at]!.units * pace.unitMs]));
-  const group = new Group(context, { topic, group: GROUP + own, plan, byHand: settings.byHand === true });
+  const group = new Group(context, { topic, group: GROUP, plan, byHand: settings.byHand === true });
   let hangMs = (plan.hangUnits ?? 0) * pace.unitMs;
   const members = new Members(context, {
     names: ['c1', 'c2', 'c3'],

@@ -28,11 +28,15 @@ function kindOf(context: FigureContext): TargetKind {
 /** What waits for the clients' intervals of five seconds. */
 export async function observeCommits(context: FigureContext): Promise<Observed> {
   const target = await context.open(kindOf(context), QUICK_GROUPS);
+  let watched = target;
   try {
+    // The first commit is read from __consumer_offsets. On an external cluster that topic holds other users' data.
+    if (target.kind === 'external') watched = await context.open('local', QUICK_GROUPS);
     context.progress('truth table, and each client’s first commit');
-    const [rows, first] = await Promise.all([measureTable(target, context.input), measureFirstCommits(target)]);
+    const [rows, first] = await Promise.all([measureTable(target, context.input), measureFirstCommits(watched)]);
     return { rows, first };
   } finally {
+    if (watched !== target) await watched.close();
     await target.close();
   }
 }

@@ -14,6 +14,7 @@ import { flightsOf } from '../../kit/application/flights.ts';
 import type { InputRecord } from '../../kit/records-file/input.ts';
 import { EmbeddedDatabase } from '../stores/embedded-database.ts';
 import { EmbeddedRedis } from '../stores/embedded-redis.ts';
+import { uniqueStoreName } from '../stores/open-stores.ts';
 import { type DatabaseServer, inTransaction, type KeyValueServer } from '../stores/store.ts';
 import { CHECK_PROCESS_SET, SET_NX_LEASE } from '../strategies/global-id.ts';
 import { INSERT, LOOK_UP_THEN_INSERT, UPSERT } from '../strategies/primary-key.ts';
@@ -105,7 +106,7 @@ async function openBench(
 ): Promise<{ bench: Bench; storesName: string }> {
   const clock = { monotonic: () => performance.now() };
   const { postgres, redis } = options;
-  const own = `mqlab_price_${process.pid}_${strategy.id.replaceAll('-', '_')}`;
+  const own = uniqueStoreName();
   const database: DatabaseServer =
     postgres === undefined
       ? new EmbeddedDatabase(strategy.tables, join(folder, `${strategy.id}.db`))

@@ -14,7 +14,10 @@ export interface OpenStores {
   readonly redis: KeyValueServer;
 }
 
-let opened = 0;
+/** A name for the schema and the key prefix of one run. Runs on many machines may share a server. */
+export function uniqueStoreName(): string {
+  return `mqlab_${crypto.randomUUID().replaceAll('-', '')}`;
+}
 
 export async function openStores(
   target: TargetKind,
@@ -23,8 +26,7 @@ export async function openStores(
   options: Readonly<Record<string, string>>,
 ): Promise<OpenStores> {
   const { postgres, redis } = target === 'sim' ? {} : (options as { postgres?: string; redis?: string });
-  // Runs of several processes may share one server.
-  const name = `mqlab_${process.pid}_${Date.now().toString(36)}_${opened++}`;
+  const name = postgres === undefined && redis === undefined ? '' : uniqueStoreName();
   const database =
     postgres === undefined
       ? new EmbeddedDatabase(tables)

@@ -1,40 +1,71 @@
 /**
  * A real PostgreSQL behind the same interface, by pg.
  *
- * Invariant: the tables of a run stand in a schema of its own that is dropped at the end. One connection an application process; breaking it
+ * Invariant: a run creates its tables in a new schema, which is dropped at the end or after an interrupt. An existing
+ * schema is an error and is never dropped. One connection an application process; breaking it
  * rolls back what was open, by the server's own doing. Isolation is what server and URL say; a statement or transaction that the server gives up
  * for another one's sake, as it does from repeatable read on, is made again.
  */
+import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import pg from 'pg';
 import { type DatabaseServer, type DatabaseSession, untilKept } from './store.ts';
+
+const CONNECT_MS_MAX = 30_000;
 
 export async function openPostgres(
   url: string,
   schemaName: string,
   tables: readonly string[],
 ): Promise<DatabaseServer> {
-  const admin = await connect(url, schemaName);
-  const { rows } = await admin.query('SHOW server_version');
-  await admin.query(`CREATE SCHEMA "${schemaName}"`);
-  for (const statement of tables) await admin.query(statement);
+  const drop = `DROP SCHEMA IF EXISTS "${schemaName}" CASCADE`;
   const sessions = new Set<pg.Client>();
+  let isCreated = false;
+  let isClosed = false;
+  const cleanup = registerCleanup({
+    run: async () => {
+      isClosed = true;
+      await creating.catch(() => {});
+      // Their open transactions hold locks on the tables.
+      for (const client of sessions) breakOff(client);
+      if (isCreated) await connected(url, schemaName, (admin) => admin.query(drop));
+    },
+    leftovers: () => `The schema ${schemaName} may be left in PostgreSQL. To drop it:\n  ${drop};`,
+  });
+  const creating = connected(url, schemaName, async (admin) => {
+    const { rows } = await admin.query('SHOW server_version');
+    await admin.query(`CREATE SCHEMA "${schemaName}"`);
+    isCreated = true;
+    for (const statement of tables) await admin.query(statement);
+    return String((rows[0] as { server_version: string }).server_version).split(' ')[0];
+  });
+  const version = await creating.catch(async (error) => {
+    await cleanup.run();
+    throw error;
+  });
   return {
-    name: `PostgreSQL ${String((rows[0] as { server_version: string }).server_version).split(' ')[0]}`,
+    name: `PostgreSQL ${version}`,
     connect: async () => {
       const client = await connect(url, schemaName);
+      if (isClosed) breakOff(client);
       sessions.add(client);
       return session(client, () => sessions.delete(client));
     },
-    close: async () => {
-      for (const client of sessions) breakOff(client);
-      await admin.query(`DROP SCHEMA "${schemaName}" CASCADE`);
-      await admin.end();
-    },
+    close: () => cleanup.run(),
   };
 }
 
+/** Uses a new connection, because the server may have closed an idle one. */
+async function connected<T>(url: string, schemaName: string, use: (client: pg.Client) => Promise<T>): Promise<T> {
+  const client = await connect(url, schemaName);
+  try {
+    return await use(client);
+  } finally {
+    await client.end();
+  }
+}
+
 async function connect(url: string, schemaName: string): Promise<pg.Client> {
-  const client = new pg.Client({ connectionString: url });
+  const client = new pg.Client({ connectionString: url, connectionTimeoutMillis: CONNECT_MS_MAX });
   client.on('error', () => {});
   await client.connect();
   // Not in the connection's options: those that the URL has would take their place.

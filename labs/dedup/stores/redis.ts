@@ -1,9 +1,13 @@
 /**
  * A real Redis behind the same interface, by ioredis.
  *
- * Invariant: all keys of a run stand below a prefix of its own and are deleted at the end. One connection an application process,
- * no retries: a request whose connection broke has an unknown outcome, and the caller is told so.
+ * Invariants:
+ * - Every key of a run starts with the run's prefix. A prefix that is already in use is an error.
+ * - Only keys that the run wrote are deleted, at the end or after an interrupt.
+ * - One connection per application process, without retries. If it breaks, the request's outcome is unknown.
  */
+import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { Redis } from 'ioredis';
 import type { KeyValueServer, KeyValueSession } from './store.ts';
 
@@ -14,41 +18,85 @@ if known and tonumber(known) >= tonumber(ARGV[1]) then return 0 end
 redis.call('HSET', KEYS[1], 'version', ARGV[1], 'value', ARGV[2])
 return 1`;
 
+const KEYS_PER_REQUEST = 1000;
+const COMMAND_MS_MAX = 30_000;
+
 function open(url: string): Redis {
   const client = new Redis(url, {
     lazyConnect: true,
     maxRetriesPerRequest: 0,
     retryStrategy: () => null,
     enableOfflineQueue: false,
+    commandTimeout: COMMAND_MS_MAX,
   });
   client.on('error', () => {});
   return client;
 }
 
+/** Uses a new connection, because the server may have closed an idle one. */
+async function connected<T>(url: string, use: (client: Redis) => Promise<T>): Promise<T> {
+  const client = open(url);
+  try {
+    await client.connect();
+    return await use(client);
+  } finally {
+    client.disconnect();
+  }
+}
+
 export async function openRedis(url: string, prefix: string): Promise<KeyValueServer> {
-  const admin = open(url);
-  await admin.connect();
-  const version = /redis_version:(\S+)/.exec(await admin.info('server'))?.[1] ?? '';
+  // Claims the prefix atomically, without scanning the user's keys.
+  const marker = `${prefix}mqlab-run`;
+  const written = new Set<string>();
+  const clients = new Set<Redis>();
+  let isClosed = false;
+  const claiming = Promise.withResolvers<void>();
+  const cleanup = registerCleanup({
+    run: async () => {
+      isClosed = true;
+      await claiming.promise;
+      // QUIT returns after the connection's earlier writes.
+      await Promise.allSettled([...clients].map((client) => client.quit().finally(() => client.disconnect())));
+      if (written.size > 0) await connected(url, (admin) => deleteKeys(admin, [...written]));
+    },
+    leftovers: () =>
+      `Keys that start with ${prefix} may be left in Redis. To delete them, with the URL of --redis:\n` +
+      `  redis-cli -u URL --scan --pattern ${shellWord(`${prefix}*`)} | xargs -d '\\n' redis-cli -u URL del`,
+  });
+  const claim = async (admin: Redis): Promise<string> => {
+    const info = await admin.info('server');
+    if ((await admin.set(marker, '', 'NX')) === null) throw new Error(`The Redis key prefix ${prefix} is in use`);
+    written.add(marker);
+    return /redis_version:(\S+)/.exec(info)?.[1] ?? '';
+  };
+  const version = await connected(url, claim)
+    .catch((error) => {
+      cleanup.cancel();
+      throw error;
+    })
+    .finally(claiming.resolve);
   return {
     name: `Redis ${version}`.trim(),
     connect: async () => {
       const client = open(url);
       await client.connect();
-      return session(client, prefix);
+      if (isClosed) client.disconnect();
+      clients.add(client);
+      return session(client, prefix, (key) => {
+        written.add(prefix + key);
+        return prefix + key;
+      });
     },
-    close: async () => {
-      let cursor = '0';
-      do {
-        const [next, keys] = await admin.scan(cursor, 'MATCH', `${prefix}*`, 'COUNT', 1000);
-        if (keys.length > 0) await admin.del(...keys);
-        cursor = next;
-      } while (cursor !== '0');
-      admin.disconnect();
-    },
+    close: () => cleanup.run(),
   };
 }
 
-function session(client: Redis, prefix: string): KeyValueSession {
+async function deleteKeys(admin: Redis, keys: readonly string[]): Promise<void> {
+  for (let at = 0; at < keys.length; at += KEYS_PER_REQUEST) await admin.del(keys.slice(at, at + KEYS_PER_REQUEST));
+}
+
+/** `toWrite` records a key for cleanup and returns its full name. */
+function session(client: Redis, prefix: string, toWrite: (key: string) => string): KeyValueSession {
   return {
     get: async (key) => {
       // `setIfNewer` keeps a hash, everything else a string.
@@ -56,15 +104,15 @@ function session(client: Redis, prefix: string): KeyValueSession {
       return client.hget(prefix + key, 'value');
     },
     set: async (key, value, { onlyIfAbsent = false, expireMs } = {}) => {
-      const name = prefix + key;
+      const name = toWrite(key);
       if (onlyIfAbsent && expireMs !== undefined) return (await client.set(name, value, 'PX', expireMs, 'NX')) === 'OK';
       if (onlyIfAbsent) return (await client.set(name, value, 'NX')) === 'OK';
       if (expireMs !== undefined) return (await client.set(name, value, 'PX', expireMs)) === 'OK';
       return (await client.set(name, value)) === 'OK';
     },
-    append: (key, value) => client.rpush(prefix + key, value),
+    append: (key, value) => client.rpush(toWrite(key), value),
     setIfNewer: async (key, version, value) =>
-      (await client.eval(SET_IF_NEWER, 1, prefix + key, String(version), value)) === 1,
+      (await client.eval(SET_IF_NEWER, 1, toWrite(key), String(version), value)) === 1,
     list: (key) => client.lrange(prefix + key, 0, -1),
     disconnect: () => client.disconnect(),
   };

@@ -11,8 +11,6 @@ import type { AppProcess, Target } from '../targets/target.ts';
 import { flightsOf, type PlannedFlight } from './flights.ts';
 import { sendInOrder } from './recorded-send.ts';
 
-const ATTEMPT_MS = 200;
-const ATTEMPTS_MAX = 25;
 const IN_SYNC_MS_MAX = 60_000;
 const LOOK_MS = 50;
 
@@ -22,7 +20,7 @@ export interface TopicShape {
   readonly replicas?: number;
 }
 
-/** A topic that nobody has used: on the user's cluster the one of the last run goes first, and its group offsets with it. */
+/** Creates a topic. On an external cluster it also waits until every partition has a leader and a full ISR. */
 export async function freshTopic(
   admin: AdminDriver,
   { target }: Pick<RunContext, 'target'>,
@@ -30,41 +28,24 @@ export async function freshTopic(
   partitions: number,
   { configs, replicas }: TopicShape = {},
 ): Promise<void> {
-  const make = (): Promise<void> => admin.createTopic(topic, partitions, configs, replicas);
-  if (target.kind !== 'external') return make();
-  await afterDeletion(admin, target, topic, make);
-  // A cluster that is under way tells its nodes one by one.
+  const created = admin.createTopic(topic, partitions, configs, replicas);
+  if (target.kind !== 'external') return created;
+  await created;
+  await whenAllInSync(target, topic, partitions);
+}
+
+async function whenAllInSync(target: Target, topic: string, partitions: number): Promise<void> {
   for (let partition = 0; partition < partitions; partition++) await whenInSync(target, topic, partition);
 }
 
-/** As `freshTopic`, for who makes the topic in a way of their own. */
+/** @deprecated Call `make` directly. Every run starts without topics, also on an external cluster. */
 export async function makeAfresh(
-  app: AppProcess,
-  target: Target,
-  topic: string,
+  _app: AppProcess,
+  _target: Target,
+  _topic: string,
   make: () => Promise<void>,
 ): Promise<void> {
-  if (target.kind !== 'external') return make();
-  const admin = await app.client('mqlab').admin();
-  await afterDeletion(admin, target, topic, make);
-  await admin.close();
-}
-
-async function afterDeletion(
-  admin: AdminDriver,
-  target: Target,
-  topic: string,
-  make: () => Promise<void>,
-): Promise<void> {
-  await admin.deleteTopic(topic).catch(() => {});
-  for (let attempt = 1; ; attempt++) {
-    await sleep(target.clock, ATTEMPT_MS);
-    try {
-      return await make();
-    } catch (error) {
-      if (attempt === ATTEMPTS_MAX) throw error;
-    }
-  }
+  return make();
 }
 
 /** Until a partition has a leader, and all its replicas are in sync. */
@@ -93,6 +74,7 @@ export async function fillTopic(
   const driver = target.app('p1').client(client);
   const admin = await driver.admin();
   await admin.createTopic(topic, partitions);
+  if (target.kind === 'external') await whenAllInSync(target, topic, partitions);
   await prepare?.(admin);
   await admin.close();
   const producer = await driver.producer({ lingerMs: 0 });

@@ -11,7 +11,7 @@ import os from 'node:os';
 import { thisMachine } from '@mqlab/bench/machine.ts';
 import type { LabRunData } from '@mqlab/reports/run-data.ts';
 import { claim } from '../claims.ts';
-import { CLIENT_NAMES, type ClientName } from '../drivers/driver.ts';
+import type { ClientName } from '../drivers/driver.ts';
 import { clientVersion } from '../drivers/versions.ts';
 import { type Environment, environmentOf, type LoadedEnvironment, withRecords } from '../environment.ts';
 import type { FigureContext, Lab, LabFigures, Profile, Scenario } from '../lab.ts';
@@ -19,9 +19,10 @@ import { nameInput } from '../records-file/input.ts';
 import { labModule, loadLabModule } from '../registry.ts';
 import { excerptOf } from '../story/story.ts';
 import { openTarget } from '../targets/open-target.ts';
-import { externalAbilities, type TargetKind } from '../targets/target.ts';
+import type { TargetKind } from '../targets/target.ts';
 import type { CampaignPool } from './campaign.ts';
 import { simulate } from './campaign-worker.ts';
+import { type Job, jobsOf, type SkippedScenario, scoutsFor } from './jobs.ts';
 import type { Lanes } from './lanes.ts';
 import { curesOf, inputFlags, rowsOf, witnessesOf } from './rows.ts';
 import { runScenario, type ScenarioResult, type SeededPlan } from './run-scenario.ts';
@@ -58,6 +59,8 @@ export interface RunLabOptions extends Environment {
 export interface LabRun {
   readonly data: LabRunData;
   readonly results: readonly ScenarioResult[];
+  /** Scenarios that ran on none of the requested targets, or not on the requested external cluster. */
+  readonly skipped: readonly SkippedScenario[];
 }
 
 export const SEED_DEFAULT = 20_260_101;
@@ -72,6 +75,9 @@ const EXTERNAL_LATE_MS = 900_000;
 const REAL_MS_MIN = 10_000;
 const REAL_LATE_MS = 60_000;
 
+const PROXY_LIMIT =
+  'On the external cluster, clients connect through a local proxy that prefixes their topics and groups. It adds latency. The capacity lab connects directly.';
+
 /** One lab from its first plan to its report. The phases go in order; between phases of different labs the caller decides. */
 export class LabRunner {
   readonly lab: Lab;
@@ -84,6 +90,7 @@ export class LabRunner {
   readonly #workers: number;
   readonly #budgetMs: number;
   readonly #jobs: readonly Job[];
+  readonly #skipped: readonly SkippedScenario[];
   readonly #done = new Map<number, ScenarioResult>();
   readonly #startedAt = new Date();
   #taken: LabFigures = { figures: {} };
@@ -101,7 +108,8 @@ export class LabRunner {
     this.#targets = options.targets ?? (options.bootstrap === undefined ? ['sim', 'local'] : ['external']);
     this.#workers = options.workers ?? Math.max(1, os.availableParallelism());
     this.#budgetMs = options.budgetMs ?? BUDGET_MS[options.profile];
-    const jobs = jobsOf(lab, this.#targets, options);
+    const { jobs, skipped } = jobsOf(lab, this.#targets, options);
+    this.#skipped = skipped;
     this.#jobs = [...scoutsFor(jobs), ...jobs];
   }
 
@@ -125,6 +133,8 @@ export class LabRunner {
   search(pool: CampaignPool | undefined): Promise<void> {
     return this.#phase(async (began) => {
       const simulated = pool === undefined ? undefined : this.#simulate(pool);
+      // It is awaited after the searches, and may fail before that.
+      simulated?.catch(() => {});
       const jobs = this.#jobsOn((target) => target === 'sim');
       const searchMs = Math.min(this.#budgetMs * SHARES.search, this.#options.searchMsMax ?? Number.POSITIVE_INFINITY);
       for (const [done, at] of jobs.entries()) {
@@ -142,11 +152,20 @@ export class LabRunner {
   reproduce(lanes: Lanes): Promise<void> {
     const jobs = this.#jobsOn((target) => target !== 'sim');
     const realMs = Math.max(REAL_MS_MIN, (this.#budgetMs * SHARES.real) / Math.max(1, jobs.length));
+    let hasFailed = false;
+    const inLane = (job: () => Promise<void>): Promise<void> =>
+      lanes.run(async () => {
+        if (hasFailed) return;
+        await job().catch((error) => {
+          hasFailed = true;
+          throw error;
+        });
+      });
     const runAll = async (): Promise<void> => {
-      await Promise.all([
-        lanes.run(() => this.#observe()),
+      await allOrFirstError([
+        inLane(() => this.#observe()),
         ...jobs.map((at) =>
-          lanes.run(() => {
+          inLane(() => {
             const deadline = performance.now() + realMs;
             const isOthers = this.#jobs[at]!.target === 'external';
             const late = deadline + (isOthers ? EXTERNAL_LATE_MS : REAL_LATE_MS);
@@ -250,9 +269,9 @@ export class LabRunner {
       figures: taken.figures,
       charts: taken.charts ?? {},
       tables: taken.tables ?? {},
-      limits: [...lab.limits, ...(taken.limits ?? [])],
+      limits: [...lab.limits, ...(taken.limits ?? []), ...(this.#targets.includes('external') ? [PROXY_LIMIT] : [])],
     };
-    return { data, results };
+    return { data, results, skipped: this.#skipped };
   }
 
   #jobsOn(wanted: (target: TargetKind) => boolean): number[] {
@@ -296,57 +315,15 @@ export class LabRunner {
   }
 }
 
-interface Job {
-  readonly scenario: Scenario;
-  readonly target: TargetKind;
-  readonly client: ClientName;
-  /** It only finds a plan for another job, and has no verdict. */
-  readonly isScout?: boolean;
+/** Waits for all, so that a lab that failed does not run beside the next lab's measurements. */
+async function allOrFirstError(jobs: readonly Promise<void>[]): Promise<void> {
+  for (const result of await Promise.allSettled(jobs)) if (result.status === 'rejected') throw result.reason;
 }
 
 /** Shares of the time: a campaign that is to find nothing runs all its plans, a search ends at its first find, real processes run few. */
 function weightOf({ scenario, target }: Job): number {
   if (target !== 'sim') return 2;
   return scenario.expected === 'violated' ? 1 : 4;
-}
-
-/** The simulator first, then by the lab's own order; in the simulator there is only the own client. */
-function jobsOf(lab: Lab, targets: readonly TargetKind[], options: RunLabOptions): Job[] {
-  const clients = options.clients ?? CLIENT_NAMES;
-  const servers = options.options ?? {};
-  const jobs: Job[] = [];
-  for (const target of targets.toSorted((a, b) => Number(b === 'sim') - Number(a === 'sim'))) {
-    for (const scenario of lab.scenarios as readonly Scenario[]) {
-      if (!scenario.targets.includes(target)) continue;
-      const { localWith } = scenario;
-      if (target !== 'sim' && localWith !== undefined && !localWith.some((name) => name in servers)) continue;
-      for (const client of scenario.clients) {
-        if (!clients.includes(client) || (target === 'sim' && client !== 'mqlab')) continue;
-        if (target === 'external' && !canAll(scenario, client, options)) continue;
-        // What breaks is shown with every client; that the cure holds, with one, unless there is time or somebody asks.
-        const isRepeat = scenario.variant === 'after' && client !== scenario.clients[0];
-        if (target === 'local' && isRepeat && options.profile === 'quick' && options.clients === undefined) continue;
-        jobs.push({ scenario, target, client });
-      }
-    }
-  }
-  return jobs;
-}
-
-/** Real processes run too few random plans to meet a counterexample: the simulator looks for it first, also where its own verdict is not asked for. */
-function scoutsFor(jobs: readonly Job[]): Job[] {
-  return [...Map.groupBy(jobs, ({ scenario }) => scenario)]
-    .filter(([{ expected, targets, clients }, own]) => {
-      const isFindable = expected === 'violated' && targets.includes('sim') && clients.includes('mqlab');
-      return isFindable && own.every(({ target }) => target !== 'sim');
-    })
-    .map(([scenario]) => ({ scenario, target: 'sim', client: 'mqlab', isScout: true }));
-}
-
-/** On the user's cluster a scenario runs only when everything that it does to nodes and links is possible there. */
-function canAll({ needs = [] }: Scenario, client: ClientName, { nodeCommands = {} }: RunLabOptions): boolean {
-  const abilities = externalAbilities(nodeCommands, client);
-  return needs.every((ability) => abilities.includes(ability));
 }
 
 /** What the same scenario showed in the simulator, or else the counterexamples that this one is the cure of. */

@@ -24,12 +24,28 @@ export async function runLab(name: string, options: RunLabOptions): Promise<LabR
   return only!;
 }
 
-/** Each lab's run goes to `onRun` as soon as its figures are taken, in the order of the names. */
+/**
+ * Runs labs and passes each result to `onRun`, in the order of the names.
+ *
+ * @param onError Receives the error of a lab that failed, and the other labs continue. Without it the first error is
+ * thrown after the other labs have finished.
+ */
 export async function runLabs(
   names: readonly string[],
   options: RunLabOptions,
   onRun: (run: LabRun) => void,
+  onError?: (lab: string, error: unknown) => void,
 ): Promise<void> {
+  const failed = new Map<string, unknown>();
+  const attempt = async (lab: string, phase: () => Promise<unknown>): Promise<void> => {
+    if (failed.has(lab)) return;
+    try {
+      await phase();
+    } catch (error) {
+      failed.set(lab, error);
+      onError?.(lab, error);
+    }
+  };
   const shared = {
     ...options,
     ...(names.length > 1 && options.profile === 'quick'
@@ -37,7 +53,7 @@ export async function runLabs(
       : {}),
   };
   const runners: LabRunner[] = [];
-  for (const name of names) runners.push(await LabRunner.open(name, shared));
+  for (const name of names) await attempt(name, async () => runners.push(await LabRunner.open(name, shared)));
   const workers = options.workers ?? Math.max(1, os.availableParallelism());
   const simulates = runners.some(({ searches }) => searches);
   const pool = workers > 1 && simulates ? new CampaignPool(workers) : undefined;
@@ -48,16 +64,28 @@ export async function runLabs(
     // Those with the most to do on real processes search first: what only waits is then done beside the others' searches.
     const inOrder = runners.toSorted((a, b) => (a.realJobs === b.realJobs ? 0 : b.realJobs - a.realJobs));
     await Promise.all(
-      inOrder.map(async (runner) => {
-        await searching.run(() => runner.search(pool));
-        await runner.reproduce(real);
-      }),
+      inOrder.map((runner) =>
+        attempt(runner.lab.name, async () => {
+          await searching.run(() => runner.search(pool));
+          await runner.reproduce(real);
+        }),
+      ),
     );
   } finally {
     await pool?.close();
   }
   for (const runner of runners) {
-    await runner.measure();
-    onRun(await runner.result());
+    await attempt(runner.lab.name, async () => {
+      await (onError === undefined ? runner.measure() : untilUncaught(runner.measure()));
+      onRun(await runner.result());
+    });
   }
+  if (onError === undefined && failed.size > 0) throw [...failed.values()][0];
+}
+
+/** Measurements run alone, so an uncaught error belongs to the lab that is measuring. It may never finish after one. */
+function untilUncaught(measuring: Promise<void>): Promise<void> {
+  const uncaught = Promise.withResolvers<never>();
+  process.on('uncaughtException', uncaught.reject);
+  return Promise.race([measuring, uncaught.promise]).finally(() => process.off('uncaughtException', uncaught.reject));
 }

@@ -1,75 +1,101 @@
 /**
  * The external target: a cluster that the user already runs.
  *
- * Invariant: nothing of it is started, stopped or paused but by commands that the user gave, and no link between its nodes is touched. What is cut, lost or killed besides is this
- * side: the application's own link to it (`app-link.ts`), where the client under test is the project's own. Foreign clients open their own sockets to the addresses that the
- * cluster advertises, and no fault of a link is possible with them.
+ * Invariants:
+ * - A lab sees only the addresses of the namespace proxy (`namespace-proxy.ts`). It starts with no topics and no
+ *   groups, as on the other targets, and cannot reach those of the user.
+ * - Closing the target, or interrupting the process, restores the brokers and removes what the lab created.
+ * - Brokers are killed and paused only through the user's commands. Links between brokers are never touched.
+ *
+ * Link faults apply between the application and the proxy (`app-link.ts`). They need mqlab's own client.
  */
-import { commandPorts, commandSecurity } from '@mqlab/core/cli/kit/command-ports.ts';
+import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { ClusterResources } from '@mqlab/bench/cleanup/cluster-resources.ts';
+import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { addressOf } from '@mqlab/core/client/client-config.ts';
-import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
+import { addressText } from '@mqlab/core/ports/address.ts';
+import type { Clock } from '@mqlab/core/ports/clock.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { ClientName } from '../drivers/driver.ts';
-import { foreignSecurity } from '../drivers/foreign-security.ts';
 import { DriverGuard } from '../drivers/guarded-driver.ts';
 import { openDriver } from '../drivers/open-driver.ts';
 import { AppLink, type LinkDirection } from './app-link.ts';
-import { ClusterView } from './cluster-view.ts';
+import { type ExternalNode, ExternalNodes } from './external-nodes.ts';
 import { externalVersion } from './external-version.ts';
-import { runNodeCommand } from './node-command.ts';
+import { NamespaceProxy } from './namespace-proxy.ts';
+import { RunFailure } from './run-failure.ts';
 import {
   type Ability,
   type AppProcess,
   externalAbilities,
-  type NodeCommands,
   nodeMeant,
   type PartitionState,
   type Target,
-  type TargetNode,
   type TargetSettings,
   UnsupportedByTarget,
 } from './target.ts';
 
 const RUN_MS_MAX = 300_000;
 const REQUEST_MS_MAX = 10_000;
-const LIVE_MS_MAX = 60_000;
-const LOOK_MS = 50;
 
 interface ExternalApp extends AppProcess {
   readonly guard: DriverGuard;
   readonly link: AppLink;
 }
 
-interface ExternalNode extends TargetNode {
-  readonly address: Address;
-  isDown: boolean;
-  isPaused: boolean;
+interface ExternalCluster {
+  readonly version: string;
+  readonly brokers: readonly { readonly id: number; readonly address: Address }[];
+}
+
+interface Parts {
+  readonly bootstrap: string;
+  readonly version: string;
+  readonly nodes: ExternalNodes;
+  readonly proxy: NamespaceProxy;
+  readonly resources: ClusterResources;
+  readonly failure: RunFailure;
 }
 
 export async function openExternalTarget(settings: TargetSettings): Promise<Target> {
-  const { bootstrap, brokers = 1 } = settings;
+  const { bootstrap, commandConfig, topicPrefix, brokers: wanted = 1 } = settings;
   if (bootstrap === undefined) throw new Error('target external needs --bootstrap-server HOST:PORT');
-  const ports = commandPorts(settings.commandConfig);
-  if (settings.withoutBroker === true) return new ExternalTarget(ports, bootstrap, settings, 'unknown', []);
-  const admin = new Admin(ports, { 'bootstrap.servers': bootstrap, 'default.api.timeout.ms': REQUEST_MS_MAX });
-  try {
-    const described = await admin.describeCluster();
-    const nodes = described.brokers.map(({ nodeId, host, port }): ExternalNode => {
-      // Who is active controller is told by the quorum, not by the list of brokers.
-      const parts = { isBroker: true, isController: false };
-      return { id: nodeId, ...parts, address: { host, port }, isDown: false, isPaused: false };
-    });
-    if (nodes.length < brokers) {
-      throw new Error(`the scenario wants ${brokers} brokers, the cluster at ${bootstrap} has ${nodes.length}`);
-    }
-    nodes.sort((a, b) => a.id - b.id);
-    const version = await externalVersion(ports, addressOf(bootstrap.split(',')[0]!));
-    return new ExternalTarget(ports, bootstrap, settings, version, nodes);
-  } finally {
-    await admin.close();
+  const clusterPorts = commandPorts(commandConfig);
+  const { version, brokers } =
+    settings.withoutBroker === true ? { version: 'unknown', brokers: [] } : await describe(clusterPorts, bootstrap);
+  if (settings.withoutBroker !== true && brokers.length < wanted) {
+    throw new Error(`the scenario wants ${wanted} brokers, the cluster at ${bootstrap} has ${brokers.length}`);
   }
+  const ports = realPorts();
+  const failure = new RunFailure();
+  const resources = new ClusterResources({ bootstrap, commandConfig, topicPrefix });
+  const proxy = new NamespaceProxy({ clusterPorts, network: ports.network, resources, onRejected: failure.fail });
+  const nodes = await Promise.all(
+    brokers.map(async ({ id, address }): Promise<ExternalNode> => {
+      const proxyAddress = await proxy.addressFor(address);
+      // The quorum knows the active controller. The list of brokers does not.
+      return { id, isBroker: true, isController: false, address, proxyAddress, isDown: false, isPaused: false };
+    }),
+  );
+  return new ExternalTarget(ports, settings, {
+    bootstrap: nodes.map(({ proxyAddress }) => addressText(proxyAddress)).join(','),
+    version,
+    nodes: new ExternalNodes(clusterPorts, nodes, settings.nodeCommands ?? {}),
+    proxy,
+    resources,
+    failure,
+  });
+}
+
+async function describe(ports: Ports, bootstrap: string): Promise<ExternalCluster> {
+  const admin = new Admin(ports, { 'bootstrap.servers': bootstrap, 'default.api.timeout.ms': REQUEST_MS_MAX });
+  const described = await admin.describeCluster().finally(() => admin.close());
+  const brokers = described.brokers.map(({ nodeId, host, port }) => ({ id: nodeId, address: { host, port } }));
+  const version = await externalVersion(ports, addressOf(bootstrap.split(',')[0]!));
+  return { version, brokers: brokers.sort((a, b) => a.id - b.id) };
 }
 
 class ExternalTarget implements Target {
@@ -79,45 +105,37 @@ class ExternalTarget implements Target {
   readonly clock: Clock;
   readonly nodes: readonly ExternalNode[];
   readonly #ports: Ports;
-  readonly #settings: TargetSettings;
-  readonly #commands: NodeCommands;
   readonly #abilities: readonly Ability[];
-  readonly #view: ClusterView;
+  readonly #brokers: ExternalNodes;
+  readonly #resources: ClusterResources;
+  readonly #failure: RunFailure;
+  readonly #disconnect: RegisteredCleanup;
   readonly #apps = new Map<string, ExternalApp>();
   readonly #lives: ExternalApp[] = [];
 
-  constructor(
-    ports: Ports,
-    bootstrap: string,
-    settings: TargetSettings,
-    version: string,
-    nodes: readonly ExternalNode[],
-  ) {
+  constructor(ports: Ports, settings: TargetSettings, { bootstrap, version, nodes, proxy, resources, failure }: Parts) {
     this.#ports = ports;
     this.bootstrap = bootstrap;
     this.version = version;
-    this.nodes = nodes;
-    this.#settings = settings;
-    this.#commands = settings.nodeCommands ?? {};
-    this.#abilities = externalAbilities(this.#commands, settings.client);
+    this.nodes = nodes.all;
+    this.#abilities = externalAbilities(settings.nodeCommands ?? {}, settings.client);
     this.clock = ports.clock;
-    this.#view = new ClusterView(
-      ports,
-      (id) => nodes.find((node) => node.id === id)?.address ?? null,
-      () => nodes.filter((node) => !node.isDown && !node.isPaused).map((node) => node.id),
-    );
+    this.#brokers = nodes;
+    this.#resources = resources;
+    this.#failure = failure;
+    // Registered after the resources, so it runs first: deleting topics needs stopped clients and running brokers.
+    this.#disconnect = registerCleanup({
+      run: async () => void (await Promise.all([proxy.close(), nodes.close()])),
+      leftovers: () => nodes.leftovers(),
+    });
   }
 
   can(ability: Ability): boolean {
     return this.#abilities.includes(ability);
   }
 
-  async run<T>(body: () => Promise<T>, msMax = RUN_MS_MAX): Promise<T> {
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(new Error(`the run did not end in ${msMax} ms`)), msMax);
-    });
-    return Promise.race([body(), late]).finally(() => clearTimeout(timer));
+  run<T>(body: () => Promise<T>, msMax = RUN_MS_MAX): Promise<T> {
+    return this.#failure.run(body, msMax);
   }
 
   app(name: string): AppProcess {
@@ -125,7 +143,6 @@ class ExternalTarget implements Target {
     if (known?.alive === true) return known;
     const guard = new DriverGuard();
     const { bootstrap } = this;
-    const { commandConfig } = this.#settings;
     const link = new AppLink(this.#ports.network);
     const ports = { ...this.#ports, network: link.network };
     const app: ExternalApp = {
@@ -137,16 +154,8 @@ class ExternalTarget implements Target {
       get alive() {
         return guard.alive;
       },
-      client: (client: ClientName) =>
-        guard.wrap(
-          openDriver(
-            client,
-            ports,
-            bootstrap,
-            client === 'mqlab' ? {} : foreignSecurity(commandSecurity(commandConfig)),
-          ),
-        ),
-      spawn: (body) => void Promise.resolve(body(ports)),
+      client: (client: ClientName) => guard.wrap(openDriver(client, ports, bootstrap)),
+      spawn: (body) => void Promise.resolve(body(ports)).catch(this.#failure.fail),
     };
     this.#apps.set(name, app);
     this.#lives.push(app);
@@ -169,10 +178,7 @@ class ExternalTarget implements Target {
 
   async killBroker(id?: number): Promise<void> {
     if (!this.can('kill-broker')) throw new UnsupportedByTarget('external', 'kill-broker');
-    const node = nodeMeant(this.nodes, id);
-    if (node.isDown) return;
-    node.isDown = true;
-    await runNodeCommand(this.#commands.kill!, node.id);
+    await this.#brokers.kill(nodeMeant(this.nodes, id));
   }
 
   async stopBroker(): Promise<void> {
@@ -185,23 +191,16 @@ class ExternalTarget implements Target {
 
   async startBroker(id?: number): Promise<void> {
     if (id === undefined && this.nodes.every((node) => !node.isDown)) return;
-    const node = nodeMeant(this.nodes, id);
-    if (!node.isDown) return;
-    await runNodeCommand(this.#commands.start!, node.id);
-    this.#view.drop(node.id);
-    await this.#whenLive(node);
-    node.isDown = false;
+    await this.#brokers.start(nodeMeant(this.nodes, id));
   }
 
   async pauseBroker(id?: number): Promise<void> {
     if (!this.can('pause-broker')) throw new UnsupportedByTarget('external', 'pause-broker');
-    const node = nodeMeant(this.nodes, id);
-    await runNodeCommand(this.#commands.pause!, node.id);
-    node.isPaused = true;
+    await this.#brokers.pause(nodeMeant(this.nodes, id));
   }
 
   resumeBroker(id?: number): Promise<void> {
-    return this.#resume(nodeMeant(this.nodes, id));
+    return this.#brokers.resume(nodeMeant(this.nodes, id));
   }
 
   cutNodes(): void {
@@ -249,41 +248,26 @@ class ExternalTarget implements Target {
   }
 
   partitionOf(topic: string, partition: number): Promise<PartitionState | null> {
-    return this.#view.partition(topic, partition);
+    return this.#brokers.view.partition(this.#resources.prefix + topic, partition);
   }
 
   controller(): Promise<number | null> {
-    return this.#view.controller();
+    return this.#brokers.view.controller();
   }
 
   async heal(): Promise<void> {
     for (const { link } of this.#lives) link.heal();
-    await Promise.all(this.nodes.map((node) => this.#resume(node)));
-    await Promise.all(this.nodes.map((node) => this.startBroker(node.id)));
+    await this.#brokers.restore();
   }
 
   async close(): Promise<void> {
     await Promise.all(this.#lives.map((app) => app.guard.close()));
     await Promise.all(this.#lives.map((app) => app.link.close()));
-    // A run that failed must not leave the user's cluster down.
-    await this.heal().finally(() => this.#view.close());
-  }
-
-  /** The command ended; the broker has yet to catch up and to be let in. */
-  async #whenLive({ id }: ExternalNode): Promise<void> {
-    const began = this.clock.monotonic();
-    while (!(await this.#view.isLive(id))) {
-      if (this.clock.monotonic() - began > LIVE_MS_MAX) {
-        throw new Error(
-          `broker ${id} was started, and does not count itself among the live ones after ${LIVE_MS_MAX} ms`,
-        );
-      }
-      await sleep(this.clock, LOOK_MS);
-    }
+    await this.#disconnect.run().finally(() => this.#resources.remove());
   }
 
   #addressOf(id: number | undefined): Address | undefined {
-    return id === undefined ? undefined : nodeMeant(this.nodes, id).address;
+    return id === undefined ? undefined : nodeMeant(this.nodes, id).proxyAddress;
   }
 
   #linked(name: string, ability: Ability): ExternalApp {
@@ -291,11 +275,5 @@ class ExternalTarget implements Target {
     const app = this.#apps.get(name);
     if (app === undefined) throw new Error(`no application process ${name}`);
     return app;
-  }
-
-  async #resume(node: ExternalNode): Promise<void> {
-    if (!node.isPaused) return;
-    await runNodeCommand(this.#commands.resume!, node.id);
-    node.isPaused = false;
   }
 }

@@ -7,8 +7,12 @@ import { exec } from 'node:child_process';
 
 const COMMAND_MS_MAX = 120_000;
 
+export function nodeCommandText(command: string, id: number): string {
+  return command.replaceAll('{id}', String(id));
+}
+
 export function runNodeCommand(command: string, id: number): Promise<void> {
-  const text = command.replaceAll('{id}', String(id));
+  const text = nodeCommandText(command, id);
   return new Promise((resolve, reject) => {
     exec(text, { timeout: COMMAND_MS_MAX }, (error, stdout, stderr) => {
       if (error === null) resolve();

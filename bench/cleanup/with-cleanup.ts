@@ -1,0 +1,69 @@
+/** Runs a command so that its cleanups run on success, on an error, and after a signal. For the command line only. */
+import { constants } from 'node:os';
+import { onNpxEnd } from '@mqlab/core/cli/kit/npx-end.ts';
+import { note } from '@mqlab/core/cli/kit/output.ts';
+import { hasCleanups, runCleanups } from './cleanups.ts';
+
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+type Signal = (typeof SIGNALS)[number];
+/** One Ctrl-C can arrive twice: from the terminal, and forwarded by npm. */
+const REPEAT_MS_MIN = 1000;
+const EXIT_FAILED = 1;
+
+export interface CleanupOptions {
+  /** Receives uncaught errors, and the command continues. By default they stop it. */
+  readonly onUncaught?: (error: unknown) => void;
+  /** The exit code after a signal. Default: 128 plus the signal's number. */
+  readonly interruptedExitCode?: number;
+}
+
+let isListening = false;
+let stoppedAtMs: number | null = null;
+
+/**
+ * Runs the command, then the cleanups that it left. After a signal the returned promise never settles, so that an
+ * error of the interrupted command cannot end the process before the cleanups have run.
+ */
+export async function withCleanup<T>(command: () => Promise<T>, options: CleanupOptions = {}): Promise<T> {
+  cleanUpOnSignals(options);
+  const outcome = command();
+  await outcome.catch(() => {});
+  if (stoppedAtMs === null) await runCleanups();
+  return stoppedAtMs === null ? outcome : new Promise(() => {});
+}
+
+/**
+ * After a signal or an uncaught error, runs the cleanups and exits. A second Ctrl-C exits at once and prints what is
+ * left. Only the first call has an effect.
+ */
+export function cleanUpOnSignals(options: CleanupOptions = {}): void {
+  if (isListening) return;
+  isListening = true;
+  const stop = (exitCode: number): void => {
+    stoppedAtMs = performance.now();
+    if (hasCleanups()) note('\nmqlab: cleaning up. Press Ctrl-C again to exit immediately.');
+    void runCleanups().then((errors) => {
+      for (const error of errors) note(`mqlab: ${messageOf(error)}`);
+      process.exit(exitCode);
+    });
+  };
+  const onSignal = (signal: Signal): void => {
+    const exitCode = options.interruptedExitCode ?? 128 + constants.signals[signal];
+    if (stoppedAtMs === null) stop(exitCode);
+    else if (signal === 'SIGINT' && performance.now() - stoppedAtMs > REPEAT_MS_MIN) process.exit(exitCode);
+  };
+  for (const signal of SIGNALS) process.on(signal, () => onSignal(signal));
+  onNpxEnd(() => onSignal('SIGTERM'));
+  process.on('uncaughtException', (error) => {
+    // The command is still running, and fails in many ways once its topics and connections are gone.
+    if (stoppedAtMs !== null) return;
+    if (options.onUncaught !== undefined) return options.onUncaught(error);
+    note(`mqlab: ${error instanceof Error ? error.stack : error}`);
+    stop(EXIT_FAILED);
+  });
+}
+
+export function messageOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return (process.env.MQLAB_DEBUG && error.stack) || error.message;
+}

@@ -1,0 +1,93 @@
+/** Decides which scenarios of a lab run on which target with which client, and why the others are skipped. */
+import { CLIENT_NAMES, type ClientName } from '../drivers/driver.ts';
+import type { Environment } from '../environment.ts';
+import type { Lab, Profile, Scenario } from '../lab.ts';
+import { type Ability, externalAbilities, type TargetKind } from '../targets/target.ts';
+
+export interface Job {
+  readonly scenario: Scenario;
+  readonly target: TargetKind;
+  readonly client: ClientName;
+  /** It only finds a plan for another job, and has no verdict. */
+  readonly isScout?: boolean;
+}
+
+export interface SkippedScenario {
+  readonly scenario: string;
+  /** Completes the sentence "Skipped because it …". */
+  readonly reason: string;
+}
+
+export interface JobOptions extends Environment {
+  readonly profile: Profile;
+  readonly clients?: readonly ClientName[];
+}
+
+const FLAGS_FOR: Partial<Record<Ability, string>> = {
+  'kill-broker': '--kill-broker and --start-broker',
+  'pause-broker': '--pause-broker and --resume-broker',
+};
+
+/** The simulator's jobs come first, then the lab's own order. */
+export function jobsOf(
+  lab: Lab,
+  targets: readonly TargetKind[],
+  options: JobOptions,
+): { readonly jobs: readonly Job[]; readonly skipped: readonly SkippedScenario[] } {
+  const scenarios = lab.scenarios as readonly Scenario[];
+  const jobs = targets
+    .toSorted((a, b) => Number(b === 'sim') - Number(a === 'sim'))
+    .flatMap((target) =>
+      scenarios.flatMap((scenario) => scenario.clients.map((client): Job => ({ scenario, target, client }))),
+    )
+    .filter((job) => obstacleOf(job, options) === null && !isRepeat(job, options));
+  // With an external cluster, the user wants to know what did not run there.
+  const asked: readonly TargetKind[] = targets.includes('external') ? ['external'] : targets;
+  const skipped = scenarios
+    .filter((scenario) => !jobs.some((job) => job.scenario === scenario && asked.includes(job.target)))
+    .map((scenario): SkippedScenario => {
+      const target = asked.find((each) => scenario.targets.includes(each)) ?? asked[0]!;
+      const client = scenario.clients.find((each) => options.clients?.includes(each)) ?? scenario.clients[0]!;
+      return { scenario: scenario.id, reason: obstacleOf({ scenario, target, client }, options)! };
+    });
+  return { jobs, skipped };
+}
+
+/** Why the job cannot run, or null if it can. */
+function obstacleOf({ scenario, target, client }: Job, options: JobOptions): string | null {
+  const { targets, clients, localWith, needs = [] } = scenario;
+  if (!targets.includes(target)) return `runs only with --target ${targets.join(' or ')}`;
+  if (target !== 'sim' && localWith !== undefined && !localWith.some((name) => name in (options.options ?? {}))) {
+    return `needs ${localWith.map((name) => `--${name}`).join(' or ')}`;
+  }
+  if (!(options.clients ?? CLIENT_NAMES).includes(client)) return `runs only with --client ${clients.join(' or ')}`;
+  if (target === 'sim' && client !== 'mqlab') return 'runs in the simulator only with --client mqlab';
+  if (target !== 'external') return null;
+  const abilities = externalAbilities(options.nodeCommands ?? {}, client);
+  const missing = needs.filter((ability) => !abilities.includes(ability));
+  if (missing.length === 0) return null;
+  const withOwnClient = externalAbilities({}, 'mqlab');
+  const remedies = missing.map(
+    (ability) =>
+      FLAGS_FOR[ability] ??
+      (withOwnClient.includes(ability) ? '--client mqlab' : `the fault ${ability}, which external clusters lack`),
+  );
+  return `needs ${[...new Set(remedies)].join(', and ')}`;
+}
+
+/** The quick profile shows a violation with every client, but the fix only with the first. */
+function isRepeat({ scenario, target, client }: Job, { profile, clients }: JobOptions): boolean {
+  const isSecondFix = scenario.variant === 'after' && client !== scenario.clients[0];
+  return target === 'local' && isSecondFix && profile === 'quick' && clients === undefined;
+}
+
+/** Real processes run too few plans to find a counterexample, so the simulator searches for one first. */
+export function scoutsFor(jobs: readonly Job[]): Job[] {
+  return [...new Set(jobs.map(({ scenario }) => scenario))]
+    .filter(
+      ({ expected, targets, clients }) =>
+        expected === 'violated' && targets.includes('sim') && clients.includes('mqlab'),
+    )
+    .filter((scenario) => !jobs.some((job) => job.scenario === scenario && job.target === 'sim'))
+    .map((scenario) => ({ scenario, target: 'sim', client: 'mqlab', isScout: true }));
+}
