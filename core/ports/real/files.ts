@@ -2,7 +2,7 @@
  * The real files: node:fs, synchronous for data, a promise for what waits for the device.
  *
  * Invariant: the descriptor stays open while the owner has not closed the file, or a flush or a slice in flight still needs it
- * (`retain` and `release`); a number that the system could give to another file is never used.
+ * (`retain` and `release`); a number that the system could give to another file is never read or written.
  * Appends are written at the length known here, so a failed one leaves at most bytes beyond it, and these are cut off.
  * Whatever needs a descriptor gets it before connections do (`spare-handles.ts`).
  */
@@ -13,7 +13,9 @@ import { FilesError } from '../files.ts';
 import { lockFile } from './file-lock.ts';
 import { withLateClose } from './late-close.ts';
 import { writeBackInPieces } from './paced-writeback.ts';
+import { platformHas } from './platform.ts';
 import { posix } from './posix.ts';
+import { identityOf, openFiles, type Reopenable, renameOpenFiles } from './rename.ts';
 import { hasRoom, refillSpares, shortage, whenRoom, withHandle } from './spare-handles.ts';
 
 /** Below the system's limit of 1024 buffers in one gathered write. */
@@ -28,7 +30,7 @@ const OPEN_FLAGS: Readonly<Record<OpenMode, number>> = {
   createNew: fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_EXCL,
 };
 
-export class RealFile implements File {
+export class RealFile implements File, Reopenable {
   readonly path: string;
   #fd: number;
   #size: number;
@@ -36,8 +38,14 @@ export class RealFile implements File {
   #flushedSize: number;
   #holders = 1;
   #closed = false;
+  readonly #isWritable: boolean;
+  #identity: string | null = null;
+  /** Each flush in flight, as the function that completes it. */
+  readonly #flushes = new Set<(error: Error | null) => void>();
 
-  constructor(path: string, fd: number, size: number) {
+  constructor(path: string, fd: number, size: number, isWritable = true) {
+    this.#isWritable = isWritable;
+    openFiles.add(this);
     this.path = path;
     this.#fd = fd;
     this.#flushedSize = size;
@@ -46,6 +54,42 @@ export class RealFile implements File {
 
   get size(): number {
     return this.#size;
+  }
+
+  /** The current descriptor. It can change in a rename, so do not keep it across turns of the event loop. */
+  get fd(): number {
+    return this.#fd;
+  }
+
+  get identity(): string {
+    this.#identity ??= identityOf(fs.fstatSync(this.#fd, { bigint: true }));
+    return this.#identity;
+  }
+
+  /** Closes the descriptor for a rename. Flushes in flight would lose it, so they are completed here. */
+  suspend(): void {
+    if (this.#flushes.size > 0) {
+      let failed: Error | null = null;
+      try {
+        fs.fdatasyncSync(this.#fd);
+      } catch (error) {
+        failed = error as Error;
+      }
+      for (const complete of this.#flushes) complete(failed);
+      this.#flushes.clear();
+    }
+    fs.closeSync(this.#fd);
+    this.#fd = -1;
+  }
+
+  /** If the file cannot be opened again, every later operation fails with EBADF. */
+  resume(path: string): void {
+    if (this.#fd >= 0) return;
+    try {
+      this.#fd = withHandle(() => fs.openSync(path, OPEN_FLAGS[this.#isWritable ? 'write' : 'read']));
+    } catch {
+      openFiles.delete(this);
+    }
   }
 
   /** Keeps the descriptor open, also beyond `close`, until as many calls of `release`. */
@@ -60,7 +104,8 @@ export class RealFile implements File {
     if (this.#holders > 0) return;
     const fd = this.#fd;
     this.#fd = -1;
-    fs.closeSync(fd);
+    openFiles.delete(this);
+    if (fd >= 0) fs.closeSync(fd);
     refillSpares();
   }
 
@@ -100,10 +145,14 @@ export class RealFile implements File {
     return new Promise((resolve, reject) => {
       this.#open('flush');
       const fd = this.retain();
-      const done = (error: Error | null): void => {
-        this.release();
+      const complete = (error: Error | null): void => {
         if (error === null) resolve();
         else reject(failure(error, this.path, 'flush'));
+      };
+      this.#flushes.add(complete);
+      const done = (error: Error | null): void => {
+        this.release();
+        if (this.#flushes.delete(complete)) complete(error);
       };
       const pieces = writeBackInPieces(fd, this.#flushedSize, this.#size);
       this.#flushedSize = this.#size;
@@ -144,7 +193,7 @@ export class RealFile implements File {
   }
 
   #open(operation: string): number {
-    if (this.#closed) throw new FilesError('EBADF', this.path, operation);
+    if (this.#closed || this.#fd < 0) throw new FilesError('EBADF', this.path, operation);
     return this.#fd;
   }
 
@@ -247,7 +296,7 @@ function open(path: string, mode: OpenMode): File {
       fs.closeSync(fd);
       throw new FilesError('EISDIR', path, 'open');
     }
-    return new RealFile(path, fd, stat.size);
+    return new RealFile(path, fd, stat.size, mode !== 'read');
   });
 }
 
@@ -281,7 +330,7 @@ function makeDirectory(path: string): void {
 }
 
 function rename(from: string, to: string): void {
-  withLateClose(to, () => attempt(from, 'rename', () => fs.renameSync(from, to)));
+  withLateClose(to, () => attempt(from, 'rename', () => renameOpenFiles(from, to)));
 }
 
 /** What unlink says of a folder. */
@@ -308,7 +357,7 @@ const waitingFolderFlushes: (() => void)[] = [];
 
 async function flushDirectory(path: string): Promise<void> {
   // Windows cannot flush a folder; its file system journals the entries by itself.
-  if (process.platform === 'win32') return;
+  if (!platformHas('directory-fsync')) return;
   if (folderFlushes < FOLDER_FLUSHES_MAX) folderFlushes++;
   else await new Promise<void>((resolve) => waitingFolderFlushes.push(resolve));
   try {
@@ -349,6 +398,7 @@ function spaceOf(path: string, bytesOf: (stat: fs.StatsFs) => number): number | 
 
 /** The soft limit, which the runtime has raised as far as it may. */
 function handlesMax(): number | null {
+  if (!platformHas('proc')) return null;
   try {
     const limit = /^Max open files\s+(\d+)/m.exec(fs.readFileSync('/proc/self/limits', 'utf8'));
     return limit === null ? null : Number(limit[1]);

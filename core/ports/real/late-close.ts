@@ -7,6 +7,7 @@
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { platformHas } from './platform.ts';
 import { hasRoom, refillSpares, shortage } from './spare-handles.ts';
 
 export const HELD_MAX = 32;
@@ -28,7 +29,7 @@ shortage.join(() => {
 export function withLateClose(path: string, remove: () => void): void {
   try {
     // On Windows a file that is open keeps its folder from going.
-    if (process.platform !== 'win32') hold(path);
+    if (platformHas('open-file-renames')) hold(path);
   } catch {
     // If it matters, `remove` meets it too.
   }

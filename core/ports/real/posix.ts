@@ -16,6 +16,8 @@ export interface Posix {
   readonly reserve: ((fd: number, position: number, bytes: number) => number) | null;
   /** For a file that allows it: writes a range to the device in one of the runtime's threads. Resolves with false when writing failed. */
   readonly writeBackOf: ((fd: number) => ((position: number, bytes: number) => Promise<boolean>) | null) | null;
+  /** Evicts the clean pages of a range from the page cache. 0 bytes means up to the end of the file. */
+  readonly evict: ((fd: number, position: number, bytes: number) => void) | null;
   /** Takes (or drops) the exclusive lock of the whole file without waiting. Returns 0 or a negated errno. */
   readonly lock: ((fd: number, exclusive: boolean) => number) | null;
 }
@@ -26,6 +28,7 @@ export const EINTR = constants.errno.EINTR;
 const FALLOC_FL_KEEP_SIZE = 1;
 /** SYNC_FILE_RANGE_WAIT_BEFORE, _WRITE and _WAIT_AFTER. */
 const WRITE_AND_WAIT = 7;
+const POSIX_FADV_DONTNEED = 4;
 const MSG_DONTWAIT = 0x40;
 const MSG_NOSIGNAL = 0x4000;
 const MSG_MORE = 0x8000;
@@ -56,6 +59,7 @@ function load(): Posix | null {
       send: LINUX_64 ? loadSend(koffi, libc) : null,
       reserve: LINUX_64 ? loadReserve(koffi, libc) : null,
       writeBackOf: LINUX_64 ? loadWriteBack(libc) : null,
+      evict: LINUX_64 ? loadEvict(libc) : null,
       lock: loadLock(koffi, libc),
     };
   } catch {
@@ -93,6 +97,11 @@ function loadSend(koffi: Koffi, libc: Library): Posix['send'] {
     const sent = Number(call(socketFd, bytes, bytes.byteLength, hasMore ? flags | MSG_MORE : flags));
     return sent >= 0 ? sent : -koffi.errno();
   };
+}
+
+function loadEvict(libc: Library): Posix['evict'] {
+  const call = libc.func('int posix_fadvise(int fd, int64_t offset, int64_t len, int advice)');
+  return (fd, position, bytes) => void call(fd, position, bytes, POSIX_FADV_DONTNEED);
 }
 
 function loadReserve(koffi: Koffi, libc: Library): Posix['reserve'] {

@@ -39,7 +39,8 @@ export interface SendCounters {
 
 interface PendingSlice {
   readonly slice: FileSlice;
-  readonly fd: number;
+  /** Null for a file of another adapter. */
+  readonly file: RealFile | null;
   position: number;
   remaining: number;
   copied: boolean;
@@ -160,9 +161,10 @@ export class SendQueue {
 
   /** True when it must wait for a callback. */
   #sendSlice(item: PendingSlice, bytesMax: number): boolean {
-    const socketFd = this.#sendfile === null || item.copied || item.fd < 0 ? -1 : descriptorOf(this.#socket);
+    const fd = item.file?.fd ?? -1;
+    const socketFd = this.#sendfile === null || item.copied || fd < 0 ? -1 : descriptorOf(this.#socket);
     if (socketFd < 0 || this.#sendfile === null) return this.#copySlice(item, COPY_BYTES);
-    const result = this.#sendfile(socketFd, item.fd, item.position, Math.min(item.remaining, bytesMax));
+    const result = this.#sendfile(socketFd, fd, item.position, Math.min(item.remaining, bytesMax));
     switch (result.kind) {
       case 'sent':
         this.#counters.bytesSentBySendfile += result.bytes;
@@ -297,8 +299,8 @@ export class SendQueue {
 
   #read(item: PendingSlice, target: Uint8Array): boolean {
     try {
-      const read =
-        item.fd >= 0 ? readAll(item.fd, target, item.position) : item.slice.file.readInto(target, item.position);
+      const fd = item.file?.fd ?? -1;
+      const read = fd >= 0 ? readAll(fd, target, item.position) : item.slice.file.readInto(target, item.position);
       if (read === target.byteLength) return true;
       this.#owner.onFailure('EIO');
     } catch (error) {
@@ -329,12 +331,13 @@ function isSlice(item: Item): item is PendingSlice {
 
 function holdSlice(slice: FileSlice): PendingSlice {
   // A file of another adapter is read through its own interface.
-  const fd = slice.file instanceof RealFile ? slice.file.retain() : -1;
-  return { slice, fd, position: slice.position, remaining: slice.length, copied: false };
+  const file = slice.file instanceof RealFile ? slice.file : null;
+  file?.retain();
+  return { slice, file, position: slice.position, remaining: slice.length, copied: false };
 }
 
 function releaseSlice(item: PendingSlice): void {
-  if (item.slice.file instanceof RealFile) item.slice.file.release();
+  item.file?.release();
 }
 
 /** Buffers for copied pieces, given back when the system has taken the bytes: touching new memory costs more than the copy. */
