@@ -150,6 +150,7 @@ export class Broker {
       await this.listen();
       if (this.config.isBroker) await this.startBroker();
       else await this.startController();
+      await this.openClientListeners();
     } catch (error) {
       await this.shutdown();
       throw error;
@@ -160,10 +161,17 @@ export class Broker {
     return this.address;
   }
 
+  /** Runs in order with dynamic listener changes. Controller listeners open earlier, for the quorum. */
+  private openClientListeners(): Promise<void> {
+    const opened = this.listenersChange.then(() => this.sockets.openDeferred());
+    this.listenersChange = opened.catch(() => {});
+    return opened;
+  }
+
   private listenForClients(endPoint: EndPoint): Promise<EndPoint> {
     const { name } = endPoint;
     this.quota ??= this.connectionQuota();
-    return this.sockets.listen({
+    return this.sockets.listenDeferred({
       endPoint,
       advertised: this.config.advertised.get(name),
       whenReady: () => this.whenBrokerReady.wait,

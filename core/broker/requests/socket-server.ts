@@ -68,6 +68,8 @@ export class SocketServer {
   private throttledConnections = 0;
   private nextConnectionId = 0;
   private isStopped = false;
+  /** The listeners that `openDeferred` opens. Null after that. */
+  private deferred: ListenerRole[] | null = [];
 
   constructor(parts: SocketServerParts) {
     this.parts = parts;
@@ -75,20 +77,36 @@ export class SocketServer {
 
   /** Returns the advertised address. Rejects with NetworkError when the port is taken. */
   async listen(role: ListenerRole): Promise<EndPoint> {
-    const { name, host, port } = role.endPoint;
     const binding: Binding = { role, waiting: [] };
-    const accept = (connection: Connection): void => this.accept(connection, binding);
-    const network = role.security.network();
-    const listener = isWildcard(host)
-      ? await this.listenEverywhere(network, port, accept)
-      : await network.listen({ host, port }, accept);
+    const listener = await this.bind(role, (connection) => this.accept(connection, binding));
     this.bindings.set(binding, listener);
-    const { advertised } = role;
-    return {
-      name,
-      host: advertised?.host ?? (isWildcard(host) ? LOCALHOST : host),
-      port: advertised?.port || listener.address.port,
-    };
+    if (this.isStopped) await listener.close();
+    return advertisedAddress(role, listener);
+  }
+
+  /**
+   * Like `listen`, but connections are refused until `openDeferred`, so that clients try another broker. The port is
+   * bound once now, to report a port that is in use early. As in Kafka, port 0 stays open: binding chooses its number.
+   */
+  async listenDeferred(role: ListenerRole): Promise<EndPoint> {
+    if (this.deferred === null || role.endPoint.port === 0) return this.listen(role);
+    const probe = await this.bind(role, (connection) => connection.destroy());
+    await probe.close();
+    this.deferred.push(role);
+    return advertisedAddress(role, probe);
+  }
+
+  /** Must not overlap with `listenDeferred`. Rejects with NetworkError when a port has been taken in the meantime. */
+  async openDeferred(): Promise<void> {
+    const roles = this.deferred ?? [];
+    this.deferred = null;
+    for (const role of roles) if (!this.isStopped) await this.listen(role);
+  }
+
+  private bind(role: ListenerRole, accept: (connection: Connection) => void): Promise<Listener> {
+    const { host, port } = role.endPoint;
+    const network = role.security.network();
+    return isWildcard(host) ? this.listenEverywhere(network, port, accept) : network.listen({ host, port }, accept);
   }
 
   /** One socket for IPv6 and IPv4, as in Kafka for a wildcard address; IPv4 only on machines without IPv6. */
@@ -226,6 +244,7 @@ export class SocketServer {
 
   /** Closes a listener and its connections. */
   async close(name: string): Promise<void> {
+    this.deferred &&= this.deferred.filter(({ endPoint }) => endPoint.name !== name);
     for (const [binding, listener] of [...this.bindings]) {
       if (binding.role.endPoint.name !== name) continue;
       await listener.close();
@@ -251,6 +270,14 @@ export class SocketServer {
     }
     for (const connection of [...this.connections.keys()]) connection.end(STOPPING);
   }
+}
+
+function advertisedAddress({ endPoint: { name, host }, advertised }: ListenerRole, listener: Listener): EndPoint {
+  return {
+    name,
+    host: advertised?.host ?? (isWildcard(host) ? LOCALHOST : host),
+    port: advertised?.port || listener.address.port,
+  };
 }
 
 function isOrdinary(reason: string): boolean {
