@@ -17,6 +17,7 @@ const withProcesses = [
   'core/testing/',
   'labs/package/',
   'core/test/bad-input/',
+  'core/test/platform/',
   'core/test/upgrade/',
   'core/test/behaviours/',
   'bench/',

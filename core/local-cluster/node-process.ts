@@ -1,10 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { LIFELINE } from './lifeline.ts';
+import { platformHas, platformLacks } from '../ports/real/platform.ts';
+import { LIFELINE, requestShutdown } from './lifeline.ts';
 
 /**
- * A real node: `mqlab broker` on a data folder as a process of its own, started, killed, stopped and continued by signals.
+ * A real node: `mqlab broker` as a child process that can be started, shut down, killed, paused and resumed.
  *
  * Invariant: at most one process; `start` resolves when it printed `ready`. The data folder outlives the process. What it logs last is told when it fails to start.
  */
@@ -70,6 +71,7 @@ export class NodeProcess {
       stdio: ['pipe', 'pipe', 'pipe'],
       env: { ...process.env, ...environment, [LIFELINE]: 'stdin' },
       detached: ownGroup,
+      windowsHide: true,
     });
     this.#child = child;
     living.add(child);
@@ -112,25 +114,27 @@ export class NodeProcess {
 
   /** kill −9; also of a stopped process. */
   async kill(): Promise<void> {
-    await this.#end('SIGKILL');
+    await this.#end((child) => child.kill('SIGKILL'));
   }
 
   /** A clean shutdown; killed when it takes longer than `msMax`. True when it ended cleanly, or did not run. */
   async stop(msMax?: number): Promise<boolean> {
-    return this.#end('SIGTERM', msMax);
+    return this.#end((child) => requestShutdown(child.stdin!), msMax);
   }
 
-  /** SIGSTOP. */
+  /** Sends SIGSTOP. Throws on a system without that signal. */
   pause(): void {
+    const reason = platformLacks('pause-signals');
+    if (reason !== null) throw new Error(`Cannot pause the node: ${reason}`);
     this.#child?.kill('SIGSTOP');
   }
 
   /** SIGCONT. */
   resume(): void {
-    this.#child?.kill('SIGCONT');
+    if (platformHas('pause-signals')) this.#child?.kill('SIGCONT');
   }
 
-  async #end(signal: NodeJS.Signals, msMax?: number): Promise<boolean> {
+  async #end(request: (child: ChildProcess) => void, msMax?: number): Promise<boolean> {
     const child = this.#child;
     if (child === null) return true;
     this.#child = null;
@@ -139,7 +143,7 @@ export class NodeProcess {
       if (child.exitCode !== null || child.signalCode !== null) resolve(child.exitCode);
       else child.once('exit', resolve);
     });
-    child.kill(signal);
+    request(child);
     const timer = msMax === undefined ? null : setTimeout(() => child.kill('SIGKILL'), msMax);
     const code = await exited;
     if (timer !== null) clearTimeout(timer);

@@ -3,11 +3,12 @@ import { flushCompileCache } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { LIFELINE, onLifelineEnd } from '../../local-cluster/lifeline.ts';
+import { canStdinClose, LIFELINE, onLifelineEnd, onShutdownRequest } from '../../local-cluster/lifeline.ts';
 import { addressText } from '../../ports/address.ts';
+import { SHUTDOWN_SIGNALS } from '../../ports/real/platform.ts';
 import { brokerReady } from '../broker-ready.ts';
 import { command, flag } from '../kit/flags.ts';
-import { onNpxEnd } from '../kit/npx-end.ts';
+import { onNpxEnd, onParentExit } from '../kit/npx-end.ts';
 import { note } from '../kit/output.ts';
 import { readProperties } from '../kit/text-file.ts';
 import { UsageError, wholeNumber } from '../kit/usage-error.ts';
@@ -35,23 +36,37 @@ export function brokerCommand(): Command {
       flag('--data <dir>', 'where its data is kept: log.dirs (default: ./data)'),
       flag('--port <n>', 'where clients connect on this machine, 0 for a free one: listeners (default: 9092)'),
       flag('--metrics <[host:]port>', 'serve /metrics for Prometheus there; without a host on this machine alone'),
-      flag('--temporary', 'for tests: a free port, data that go away, an end with its standard input').not('--data'),
+      flag(
+        '--temporary',
+        'for tests: use a free port and a temporary directory, and exit when stdin closes ' +
+          '(if stdin is /dev/null or a file: when the parent process exits)',
+      ).not('--data'),
       flag('--set <key=value>', 'one setting, over those of the file; may be repeated').also('--override').many(),
     ],
   })
     .argument('[file]', 'the same as --config')
     .action(async (file: string | undefined, flags: Flags) => {
       const metrics = flags.metrics === undefined ? null : metricsAddress('--metrics', flags.metrics);
-      await run(settingsOf(file, flags.temporary ? temporary(flags) : flags), metrics);
+      const settings = settingsOf(file, flags);
+      const isTemporary = flags.temporary === true;
+      if (isTemporary) makeTemporary(settings, flags);
+      await run(settings, metrics, isTemporary);
     });
 }
 
-function temporary(flags: Flags): Flags {
+/** Overrides the settings of the configuration file, so that a test never touches the ports or the data named there. */
+function makeTemporary(settings: Map<string, string>, flags: Flags): void {
+  const explicit = new Set((flags.set ?? []).map((each) => each.slice(0, each.indexOf('=')).trim()));
+  for (const name of ['log.dirs', 'log.dir']) {
+    if (explicit.has(name)) throw new UsageError(`--temporary creates its own data directory: remove --set ${name}`);
+  }
   const data = mkdtempSync(join(tmpdir(), 'mqlab-temporary-'));
-  process.once('exit', () => rmSync(data, { recursive: true, force: true }));
-  process.env[LIFELINE] = '1';
-  const set = ['group.initial.rebalance.delay.ms=0', ...(flags.set ?? [])];
-  return { ...flags, data, set, port: flags.port ?? '0' };
+  process.once('exit', () => rmSync(data, { recursive: true, force: true, maxRetries: 3 }));
+  settings.set('log.dirs', data);
+  settings.delete('log.dir');
+  if (!explicit.has('metadata.log.dir')) settings.delete('metadata.log.dir');
+  if (flags.port === undefined && !explicit.has('listeners')) settings.set('listeners', 'PLAINTEXT://127.0.0.1:0');
+  if (!explicit.has('group.initial.rebalance.delay.ms')) settings.set('group.initial.rebalance.delay.ms', '0');
 }
 
 function settingsOf(file: string | undefined, flags: Flags): Map<string, string> {
@@ -85,6 +100,7 @@ const ORPHAN_MS_MAX = 3_000;
 async function run(
   given: ReadonlyMap<string, string>,
   metrics: ReturnType<typeof metricsAddress> | null,
+  isTemporary: boolean,
 ): Promise<void> {
   const { BrokerConfig } = await import('../../broker/config/broker-config.ts');
   const { Broker } = await import('../../broker/broker.ts');
@@ -126,14 +142,23 @@ async function run(
       },
     );
   };
-  for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => stop(signal));
+  for (const signal of SHUTDOWN_SIGNALS) process.on(signal, () => stop(signal));
   onNpxEnd(() => {
     if (!isStopping) stop('npx is gone');
   });
-  if (process.env[LIFELINE] !== undefined) {
-    onLifelineEnd(() => {
-      setTimeout(() => process.exit(1), ORPHAN_MS_MAX).unref();
-      if (!isStopping) stop('who started it is gone');
+  const orphaned = (why: string) => (): void => {
+    setTimeout(() => process.exit(1), ORPHAN_MS_MAX).unref();
+    if (!isStopping) stop(why);
+  };
+  if (isTemporary && !canStdinClose()) {
+    log('stdin is not a pipe or a terminal: the broker runs until it gets a signal or its parent process exits');
+    onParentExit(orphaned('the parent process exited'));
+  } else if (isTemporary) {
+    onLifelineEnd(orphaned('stdin closed'));
+  } else if (process.env[LIFELINE] !== undefined) {
+    onLifelineEnd(orphaned('stdin closed'));
+    onShutdownRequest(() => {
+      if (!isStopping) stop('request of the parent process');
     });
   }
   const address = await broker.start();

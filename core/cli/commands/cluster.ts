@@ -18,6 +18,7 @@ import {
 import { freePorts } from '../../local-cluster/free-ports.ts';
 import { LocalCluster } from '../../local-cluster/local-cluster.ts';
 import { addressText } from '../../ports/address.ts';
+import { SHUTDOWN_SIGNALS } from '../../ports/real/platform.ts';
 import { properties } from '../kit/client-options.ts';
 import { command, flag } from '../kit/flags.ts';
 import { onNpxEnd } from '../kit/npx-end.ts';
@@ -205,7 +206,7 @@ async function run(data: string, layout: ClusterLayout, settings: Readonly<Recor
     note(`${signal}: ending the cluster`);
     void cluster.end().then((isClean) => process.exit(isClean ? 0 : 1));
   };
-  for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => stop(signal));
+  for (const signal of SHUTDOWN_SIGNALS) process.on(signal, () => stop(signal));
   onNpxEnd(() => {
     if (!isEnding) stop('npx is gone');
   });

@@ -1,26 +1,44 @@
-/** npx passes no signal on: when it is killed, what it started would go on for ever. */
+/** Detects that the process that started this one has exited. npx forwards no signals when it is killed. */
 import { readFileSync } from 'node:fs';
+import { platformHas } from '../../ports/real/platform.ts';
 
-const LOOK_MS = 500;
+const POLL_MS = 500;
 
-export function onNpxEnd(end: () => void): void {
-  if (process.env.npm_command !== 'exec' || process.platform === 'win32') return;
-  const npx = above();
+export function onNpxEnd(callback: () => void): void {
+  if (process.env.npm_command === 'exec') onChange(npxAncestors, callback);
+}
+
+export function onParentExit(callback: () => void): void {
+  onChange(parent, callback);
+}
+
+function onChange(read: () => string, callback: () => void): void {
+  const initial = read();
   const timer = setInterval(() => {
-    if (above() === npx) return;
+    if (read() === initial) return;
     clearInterval(timer);
-    end();
-  }, LOOK_MS);
+    callback();
+  }, POLL_MS);
   timer.unref();
 }
 
-/** Who started this process, and who started that: npx may have a shell in between. Whose parent ends gets another one. */
-function above(): string {
-  const parent = process.ppid;
+/** An orphan gets a new parent on POSIX systems. On Windows it keeps the pid of the parent that exited. */
+function parent(): string {
   try {
-    const [, grandparent] = /\) \S (\d+)/.exec(readFileSync(`/proc/${parent}/stat`, 'utf8')) ?? [];
-    return `${parent} ${grandparent}`;
+    process.kill(process.ppid, 0);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ESRCH') return 'exited';
+  }
+  return String(process.ppid);
+}
+
+/** The parent and, where it can be read, the grandparent: npx may start a shell in between. */
+function npxAncestors(): string {
+  if (!platformHas('proc')) return parent();
+  try {
+    const [, grandparent] = /\) \S (\d+)/.exec(readFileSync(`/proc/${process.ppid}/stat`, 'utf8')) ?? [];
+    return `${parent()} ${grandparent}`;
   } catch {
-    return String(parent);
+    return parent();
   }
 }
