@@ -20,7 +20,8 @@ class CompiledStatement {
   }
 
   get(...values: readonly (Value | Named)[]): unknown {
-    return this.#statement.get(bound(values)) ?? undefined;
+    // The library's `get` leaves the statement running, which blocks VACUUM, DROP TABLE and checkpoints.
+    return this.all(...values)[0];
   }
 
   all(...values: readonly (Value | Named)[]): unknown[] {

@@ -43,7 +43,11 @@ export function writeTypes(face: string, top: string, made: string): void {
     );
     writeFileSync(join(types, path), text);
   };
-  reach(relative(top, face).split(sep).join('/').replace(/\.ts$/, '.d.ts'));
+  const entry = relative(top, face).split(sep).join('/').replace(/\.ts$/, '');
+  reach(`${entry}.d.ts`);
+  // Like the code, the declarations are CommonJS with an ES module on top. Both module systems see the same classes.
+  writeFileSync(join(types, 'package.json'), JSON.stringify({ type: 'commonjs' }));
+  writeFileSync(join(made, 'index.d.ts'), `export * from './types/${entry}.js';\n`);
   for (const path of readdirSync(types, { recursive: true, encoding: 'utf8' })) {
     if (path.endsWith('.d.ts') && !reached.has(path.split(sep).join('/'))) rmSync(join(types, path));
   }

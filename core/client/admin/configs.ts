@@ -83,7 +83,12 @@ export function describeConfigsEach(
 ): Promise<PartResults<readonly ConfigEntry[]>> {
   const byKey = new Map(resources.map((resource) => [`${resource.type}:${resource.name}`, resource]));
   return calls.each<readonly ConfigEntry[]>(byKey.keys(), options, async (left, settle) => {
-    const byOwner = Map.groupBy(left, (key) => ownerOf(byKey.get(key)!));
+    const byOwner = new Map<number | null, string[]>();
+    for (const key of left) {
+      const owner = ownerOf(byKey.get(key)!);
+      if (!byOwner.has(owner)) byOwner.set(owner, []);
+      byOwner.get(owner)!.push(key);
+    }
     const ask = async (owner: number | null, own: readonly string[]): Promise<void> => {
       const configurationKeys = options.names ?? null;
       const asked = own.map((key) => {

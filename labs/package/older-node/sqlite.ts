@@ -13,16 +13,20 @@ function runtimes(): typeof import('node:sqlite') | undefined {
   const { emitWarning } = process;
   process.emitWarning = () => {};
   try {
-    return process.getBuiltinModule?.('node:sqlite');
+    const builtin = process.getBuiltinModule?.('node:sqlite') as typeof import('node:sqlite') | undefined;
+    // `columns` was added in Node 22.16.
+    return builtin?.StatementSync.prototype.columns === undefined ? undefined : builtin;
   } finally {
     process.emitWarning = emitWarning;
   }
 }
 
-class WasmDatabase extends CompiledDatabase {
+export class WasmDatabase extends CompiledDatabase {
   constructor(path: string) {
     const module = join(packageFolder('node-sqlite3-wasm'), 'dist', 'node-sqlite3-wasm.js');
     super(createRequire(module)(module) as typeof Wasm, path);
+    // This build has no shared memory. Without an exclusive lock it would silently ignore journal_mode=WAL.
+    this.exec('PRAGMA locking_mode=EXCLUSIVE');
   }
 }
 
