@@ -5,8 +5,10 @@
  * its input ends with this process, and it kills those of the last line. It is in a session of its own: no Ctrl-C ends it. Where there is no POSIX shell,
  * there is only the first.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 
 const SHELL_PROGRAM = 'while read -r pids; do living=$pids; done; [ -z "$living" ] || kill -9 $living';
 
@@ -28,6 +30,7 @@ export function endWithThisProcess(child: ChildProcess): void {
 }
 
 function tell(): void {
+  if (!platformHas('posix-shell')) return;
   toldBy ??= startShell();
   toldBy.write(`${[...living].map(({ pid }) => pid).join(' ')}\n`);
 }

@@ -6,10 +6,13 @@
  *
  * Left to others: its configuration, its data folder, its ports (`core/local-cluster/free-ports.ts`).
  */
+
 import { spawn } from 'node:child_process';
 import { connect } from 'node:net';
 import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
+import { LIFELINE, requestShutdown } from '@mqlab/core/local-cluster/lifeline.ts';
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { endWithThisProcess } from './end-with-this-process.ts';
 
 export interface ServerCommand {
@@ -25,6 +28,8 @@ export interface ServerCommand {
   readonly startMsMax: number;
   /** A clean end may take this long; then it is killed. */
   readonly stopMsMax: number;
+  /** It is an mqlab broker. Where SIGTERM would kill it, the shutdown is requested through its stdin. */
+  readonly hasLifeline?: boolean;
 }
 
 /** It serves once it has written a line of stdout or stderr in which `line` is found, and then all of `ports` accept connections on 127.0.0.1. */
@@ -57,11 +62,12 @@ const LINE_CHARS_MAX = 2_000;
 /** Rejects when it cannot be started, ends before it serves, or does not serve in time; it is gone then. The error has what was expected and what it said. */
 export async function startServer(server: ServerCommand): Promise<RunningServer> {
   const startedAtMs = performance.now();
+  const usesLifeline = server.hasLifeline === true && !platformHas('sigterm');
   const child = spawn(server.command, server.args, {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, ...server.env },
+    env: { ...process.env, ...server.env, ...(usesLifeline ? { [LIFELINE]: 'stdin' } : {}) },
     cwd: server.cwd,
   });
+  if (!usesLifeline) child.stdin.destroy();
   endWithThisProcess(child);
   const output = new Output([child.stdout, child.stderr]);
   const closed = new Promise((resolve) => child.once('close', resolve));
@@ -70,7 +76,8 @@ export async function startServer(server: ServerCommand): Promise<RunningServer>
     child.once('exit', (code, signal) => resolve(`ended with ${signal ?? `code ${code}`} before it was ready`));
   });
   const end = async (first: NodeJS.Signals): Promise<void> => {
-    child.kill(first);
+    if (usesLifeline && first === 'SIGTERM') requestShutdown(child.stdin);
+    else child.kill(first);
     const timer = setTimeout(() => child.kill('SIGKILL'), server.stopMsMax);
     await ended;
     clearTimeout(timer);

@@ -37,6 +37,8 @@ const kinds = ['figure', 'verdict', 'claim', 'runs', 'version', 'setting', 'give
 function fillOne(run: LabRunData, kind: string, name: string, form: string | undefined, alone: boolean): Filled {
   if (blockKinds.includes(kind) && !alone) return { problem: 'a block stands alone on its line' };
   if (form !== undefined && kind !== 'figure') return { problem: `|${form} is for figures only` };
+  if ((kind === 'figure' || kind === 'chart') && Object.hasOwn(run.notMeasured ?? {}, name))
+    return alone ? `_Not measured: ${markdownText(run.notMeasured![name]!)}._` : '(not measured)';
   const claims = Object.fromEntries(run.claims.map((claim) => [claim.id, claim]));
   const rows = run.verdicts.filter((row) => row.claim === name);
   const judged = Object.fromEntries(run.verdicts.map((row) => [row.claim, row]));

@@ -295,6 +295,8 @@ export const labRunShape = objectOf(
     durationMs: aNumber,
     /** Scenarios of the lab without a witness in this run: another target, another client, or nothing was broken. A text may name them all the same. */
     witnessesAbsent: listOf(aName),
+    /** Measurements and charts that this run skipped, each with the reason. A text may still name them. */
+    notMeasured: mapOf(aWord, aName),
     /** By the scenario that cures. */
     cures: mapOf(cure, aName),
     price: listOf(priceRow),

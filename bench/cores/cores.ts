@@ -7,10 +7,12 @@
  * generates its own load takes cores / (broker's + generator's seconds a GB). `costRatio` above `COST_RATIO_MAX` refutes it: then cores share what there is only once
  * (memory bandwidth, caches, locks of the system).
  */
+
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
+import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { interleaved, type Pair } from '../load/interleave.ts';
 import { withMemoryAtHand } from '../load/memory-reserve.ts';
@@ -57,6 +59,8 @@ const TOGETHER = 16;
 const RECORD_BYTES = 1024;
 
 export async function measureCores(options: CoresOptions): Promise<CoresMeasured> {
+  const missing = platformLacks('proc');
+  if (missing !== null) throw new Error(`Cannot compare the CPU time of brokers: ${missing}`);
   const dataDir = scratchFolder('cores');
   options.progress('starting a broker for each core');
   const cores = await startCores(join(dataDir, 'data'), { 'log.segment.delete.delay.ms': '0' });

@@ -8,8 +8,10 @@
  * Invariants: at most a quarter of the available memory is held, and only during `withMemoryReserve`. A window that writes more goes on in whatever memory there is.
  * Linux only; elsewhere free memory is touched once.
  */
+
 import { readFileSync } from 'node:fs';
 import { freemem } from 'node:os';
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { libcFunction } from './libc.ts';
 import { touchFreeMemory } from './touch-memory.ts';
 
@@ -114,6 +116,7 @@ const MADV_HUGEPAGE = 14;
 
 /** Not Buffers: freeing large pages takes nothing from the window, and no collector decides when. */
 function systemMemory(): Memory | null {
+  if (!platformHas('proc')) return null;
   const mmap = libcFunction('intptr_t mmap(intptr_t at, size_t bytes, int prot, int flags, int fd, int64_t offset)');
   const madvise = libcFunction('int madvise(intptr_t at, size_t bytes, int advice)');
   const memset = libcFunction('intptr_t memset(intptr_t at, int value, size_t bytes)');

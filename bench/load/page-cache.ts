@@ -10,10 +10,8 @@
 import { spawn } from 'node:child_process';
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { libcFunction } from './libc.ts';
+import { posix } from '@mqlab/core/ports/real/posix.ts';
 
-/** POSIX_FADV_DONTNEED on Linux. */
-const DONT_NEED = 4;
 /** Of each file, at its end: the next append would else have to read its last page back from the device. */
 const STAYING_BYTES = 64 * 1024;
 const PAGE_BYTES = 4096;
@@ -33,11 +31,11 @@ export function writeBack(): Promise<void> {
 /** `writeBack`, and the log segments in this folder (null: a server of another machine) are no longer in the page cache, but for their ends. */
 export async function forgetSegments(dataDir: string | null): Promise<void> {
   await writeBack();
-  const advise = libcFunction('int posix_fadvise(int fd, int64_t offset, int64_t len, int advice)');
-  if (advise === null || dataDir === null) return;
+  const evict = posix()?.evict ?? null;
+  if (evict === null || dataDir === null) return;
   eachSegment(dataDir, (fd) => {
     const bytes = Math.floor((fstatSync(fd).size - STAYING_BYTES) / PAGE_BYTES) * PAGE_BYTES;
-    if (bytes > 0) advise(fd, 0, bytes, DONT_NEED);
+    if (bytes > 0) evict(fd, 0, bytes);
   });
 }
 

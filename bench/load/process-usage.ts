@@ -1,5 +1,7 @@
 /** What a process has used so far, from /proc. null where there is no /proc, or the process is gone. */
+
 import { readdirSync, readFileSync } from 'node:fs';
+import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
 
 export interface ProcessUsage {
   /** User and system time. */
@@ -12,7 +14,7 @@ export interface ProcessUsage {
 const TICKS_PER_SECOND = 100;
 
 export function processUsage(pid: number | undefined): ProcessUsage | null {
-  if (pid === undefined) return null;
+  if (pid === undefined || !platformHas('proc')) return null;
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
     // The name stands in parentheses and may hold spaces: fields are counted from behind it. utime and stime are fields 14 and 15.
@@ -36,10 +38,20 @@ export function processUsage(pid: number | undefined): ProcessUsage | null {
  * took is missing, so not for a server whose threads come and go.
  */
 export function threadSeconds(pid: number): number {
+  const missing = platformLacks('proc');
+  if (missing !== null) throw new Error(`Cannot measure CPU time: ${missing}`);
   let nanoseconds = 0;
   for (const thread of readdirSync(`/proc/${pid}/task`))
     nanoseconds += Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'), 10);
   return nanoseconds / 1e9;
+}
+
+/** CPU seconds of the calling thread. Null if neither Node.js (22.19 and later) nor /proc reports them. */
+export function ownThreadSeconds(): number | null {
+  const usage = process.threadCpuUsage?.();
+  if (usage !== undefined) return (usage.user + usage.system) / 1e6;
+  if (!platformHas('proc')) return null;
+  return Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'latin1'), 10) / 1e9;
 }
 
 /** What these processes had to read from the device so far, since the page cache did not have it; null where that cannot be seen. */

@@ -14,7 +14,7 @@ export interface SpreadSample {
   readonly failure: string | null;
   /** Of the server and of the client by GB of values; the server's null where it is no process of this machine. */
   readonly serverCpuSecondsPerGb: number | null;
-  readonly clientCpuSecondsPerGb: number;
+  readonly clientCpuSecondsPerGb: number | null;
   readonly rssBytesPeak: number | null;
 }
 
@@ -53,7 +53,7 @@ export class SpreadLoad {
       failure: report.failure,
       serverCpuSecondsPerGb:
         before == null || after == null ? null : (after.cpuSeconds - before.cpuSeconds) / (bytes / 1e9),
-      clientCpuSecondsPerGb: report.cpuSeconds / (bytes / 1e9),
+      clientCpuSecondsPerGb: report.cpuSeconds === null ? null : report.cpuSeconds / (bytes / 1e9),
       rssBytesPeak: after?.rssBytesPeak ?? null,
     };
   }

@@ -2,10 +2,12 @@
  * A producer thread that spreads its load over many partitions. It fills a batch for one partition, then for the next, so that batches are equally large
  * whatever the number of partitions: what differs is how many logs the broker writes to.
  */
+
 import { parentPort } from 'node:worker_threads';
 import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { monotonicMs } from '../load/monotonic.ts';
+import { ownThreadSeconds } from '../load/process-usage.ts';
 import { randomTextPayload, valuesOf } from '../payload.ts';
 import { PARTITIONS_PER_TOPIC } from './scale-plan.ts';
 import { RECORD_BYTES, RECORDS_PER_BATCH } from './spread-settings.ts';
@@ -30,7 +32,7 @@ export interface SpreadReport {
   /** These three in the measured window; the last of this thread. */
   readonly recordsPerBatch: number;
   readonly batchesPerRequest: number;
-  readonly cpuSeconds: number;
+  readonly cpuSeconds: number | null;
 }
 
 export type FromSpreadWorker =
@@ -79,8 +81,8 @@ async function run({ bootstrap, topics, warmupMs, measureMs }: SpreadTask): Prom
   const startMs = monotonicMs();
   const measureFromMs = startMs + warmupMs;
   const untilMs = measureFromMs + measureMs;
-  let cpuAtStart = process.threadCpuUsage();
-  let cpuSeconds = 0;
+  let cpuAtStart: number | null = null;
+  let cpuSeconds: number | null = null;
   const counts = () => ({ sent, ...producer.metrics });
   let [countsAtStart, countsAtEnd] = [counts(), counts()];
   await new Promise<void>((resolve) => {
@@ -90,8 +92,7 @@ async function run({ bootstrap, topics, warmupMs, measureMs }: SpreadTask): Prom
       const nowMs = monotonicMs();
       if (nowMs >= untilMs) {
         if (isMeasuring) {
-          const used = process.threadCpuUsage(cpuAtStart);
-          cpuSeconds = (used.user + used.system) / 1e6;
+          cpuSeconds = cpuAtStart === null ? null : ownThreadSeconds()! - cpuAtStart;
           countsAtEnd = counts();
           isMeasuring = false;
           port.postMessage({ kind: 'window', isOpen: false } satisfies FromSpreadWorker);
@@ -101,7 +102,7 @@ async function run({ bootstrap, topics, warmupMs, measureMs }: SpreadTask): Prom
       }
       if (!isMeasuring && nowMs >= measureFromMs) {
         isMeasuring = true;
-        cpuAtStart = process.threadCpuUsage();
+        cpuAtStart = ownThreadSeconds();
         countsAtStart = counts();
         port.postMessage({ kind: 'window', isOpen: true } satisfies FromSpreadWorker);
       }

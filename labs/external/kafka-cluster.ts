@@ -8,6 +8,7 @@
  * Invariant: a signal goes only to a pid that this program wrote to DIR and that still runs the configuration of that node. Nodes outlive this program: `down` ends them.
  * The jars are those of the tests with Kafka's own tools (`core/test/foreign/java.ts`).
  */
+
 import { spawn, spawnSync } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -15,6 +16,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { kafkaClasspath } from '@mqlab/core/test/foreign/java.ts';
 import {
   CLUSTER_ID,
@@ -157,6 +159,8 @@ function tell(dir: string): void {
 
 async function main([command, folder, argument]: readonly string[]): Promise<void> {
   if (folder === undefined) throw new UsageError('usage: kafka-cluster.ts up DIR [BROKERS] | start DIR ID | down DIR');
+  const missing = platformLacks('pause-signals', 'sigterm', 'posix-shell');
+  if (missing !== null) throw new UsageError(`Cannot control Apache Kafka nodes: ${missing}`);
   const dir = resolve(folder);
   switch (command) {
     case 'up': {

@@ -128,6 +128,8 @@ export interface LabFigures {
   /** What becomes of claims that figures decide; stands in place of the lab's own conclusion. */
   readonly conclusions?: readonly Conclusion[];
   readonly limits?: readonly string[];
+  /** The names of measurements and charts that were skipped, each with the reason. */
+  readonly notMeasured?: Readonly<Record<string, string>>;
 }
 
 export interface Lab {

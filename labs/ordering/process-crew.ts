@@ -4,12 +4,15 @@
  *
  * Invariant: after a kill the history holds everything that the process had done, and then the crash.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, mkdtempSync, openSync, readSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { requestShutdown } from '@mqlab/core/local-cluster/lifeline.ts';
+import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import type { Answer } from '../kit/drivers/driver.ts';
 import type { RunContext } from '../kit/lab.ts';
 import type { ProcessSettings } from './app/main.ts';
@@ -122,7 +125,7 @@ export class ProcessCrew implements Crew {
       journal: path,
       workMs: records.map(({ units }) => units * unitMs),
     };
-    const child = spawn(process.execPath, [MAIN, JSON.stringify(settings)], { stdio: ['ignore', 'ignore', 'pipe'] });
+    const child = spawn(process.execPath, [MAIN, JSON.stringify(settings)], { stdio: ['pipe', 'ignore', 'pipe'] });
     let log = '';
     child.stderr.on('data', (chunk: Buffer) => {
       log = (log + chunk.toString()).slice(-LOG_CHARACTERS_MAX);
@@ -152,18 +155,20 @@ export class ProcessCrew implements Crew {
   }
 
   pause(name: string): void {
+    const reason = platformLacks('pause-signals');
+    if (reason !== null) throw new Error(`Cannot pause consumer ${name}: ${reason}`);
     this.#members.get(name)?.child.kill('SIGSTOP');
   }
 
   resume(name: string): void {
-    this.#members.get(name)?.child.kill('SIGCONT');
+    if (platformHas('pause-signals')) this.#members.get(name)?.child.kill('SIGCONT');
   }
 
   stop(name: string): void {
     const member = this.#members.get(name);
     if (member === undefined) return;
     member.isStopping = true;
-    member.child.kill('SIGTERM');
+    requestShutdown(member.child.stdin!);
   }
 
   isRunning(name: string): boolean {

@@ -124,6 +124,8 @@ function fillBlock(kind: (typeof blockKinds)[number], name: string, sources: Sou
       return 'problem' in found ? found : { kind, lab, name: at.name, story: found.entry };
     }
     case 'chart': {
+      if (Object.hasOwn(run.notMeasured ?? {}, at.name))
+        return { kind: 'absent', why: `${words.verdicts['not measurable here']}: ${run.notMeasured![at.name]}.` };
       const found = entryOf(run.charts, 'chart', at);
       return 'problem' in found ? found : { kind, lab, name: at.name, chart: found.entry };
     }
@@ -157,6 +159,7 @@ function fillInline(kind: string, name: string, form: string | undefined, source
   if (run === undefined) return kind === 'verdict' ? words.verdicts.inconclusive : '…';
   switch (kind) {
     case 'figure': {
+      if (Object.hasOwn(run.notMeasured ?? {}, at.name)) return `(${words.verdicts['not measurable here']})`;
       const found = entryOf(run.figures, 'figure', at);
       if ('problem' in found) return found;
       if (form === undefined) return words.units(formatFigure(found.entry));

@@ -1,5 +1,7 @@
 /** A measuring command of another room, as a process of its own whose data are read. */
+
 import { spawn } from 'node:child_process';
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 
 export interface ProcessResult {
   readonly code: number | null;
@@ -9,11 +11,12 @@ export interface ProcessResult {
 
 export function runNode(args: readonly string[], msMax: number): Promise<ProcessResult> {
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'], detached: true });
+    const detached = platformHas('process-groups');
+    const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'], detached });
     // It has brokers of its own: the whole group ends with it.
     const end = (): void => {
       if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
-      process.kill(-child.pid, 'SIGKILL');
+      process.kill(detached ? -child.pid : child.pid, 'SIGKILL');
     };
     process.once('exit', end);
     const timer = setTimeout(end, msMax);

@@ -28,10 +28,10 @@ export function brokerCommand(
   dataDir: string,
   settings: Readonly<Record<string, string>> = {},
   launcher = MQLAB_LAUNCHER,
-): Pick<ServerCommand, 'command' | 'args' | 'ready'> {
+): Pick<ServerCommand, 'command' | 'args' | 'ready' | 'hasLifeline'> {
   const all = { listeners: 'PLAINTEXT://127.0.0.1:0', 'log.dirs': dataDir, ...settings };
   const flags = Object.entries(all).flatMap(([key, value]) => ['--set', `${key}=${value}`]);
-  return { command: process.execPath, args: [launcher, 'broker', ...flags], ready: { line: READY } };
+  return { command: process.execPath, args: [launcher, 'broker', ...flags], ready: { line: READY }, hasLifeline: true };
 }
 
 /** `mqlab broker` with these settings (Kafka's property names) on a free port; `launcher`: the mqlab.js of another checkout. */

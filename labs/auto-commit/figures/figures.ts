@@ -1,5 +1,6 @@
 /** The lab's figures: the truth table, the moment of the first automatic commit, and the price of each way to commit. Taken on real processes. */
 
+import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import type { HeatMapChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow, Table, TableCell } from '@mqlab/reports/run-data.ts';
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
@@ -97,6 +98,7 @@ function figuresOf(
       ...(kcatVersion() === null
         ? ['kcat is not installed here: the row of librdkafka is missing from the truth table.']
         : []),
+      ...(platformHas('sigterm') ? [] : [`The truth table has no librdkafka row: ${platformLacks('sigterm')}.`]),
       'A cell of the truth table is one run: it shows what happens, and not how often. Whether a record was committed when the blow fell depends on the interval, not on luck alone: search over many moments is what the scenarios do.',
       'In the truth table the next consumer is not started: what it would get again follows from the committed offset.',
     ],

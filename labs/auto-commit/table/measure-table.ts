@@ -5,11 +5,13 @@
  * lies below the committed offset and has no effect; repeated is what has one and lies above it, and the next consumer gets it again.
  * A cell whose consumer was not struck in the middle of its work says nothing and stays empty.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { flightsOf } from '../../kit/application/flights.ts';
 import { type AdminDriver, CLIENT_NAMES, type ClientName, type ProducerDriver } from '../../kit/drivers/driver.ts';
 import { clientTitle } from '../../kit/drivers/versions.ts';
@@ -54,7 +56,7 @@ export async function measureTable(target: Target, input: readonly InputRecord[]
   const admin = await driver.admin();
   const producer = await driver.producer({ lingerMs: 0 });
   try {
-    const hasKcat = kcatVersion() !== null;
+    const hasKcat = kcatVersion() !== null && platformHas('sigterm');
     const posts = new Map<string, Post>();
     const ids = [...WAYS.map(({ id }) => id), ...(hasKcat ? [KCAT.id] : [])];
     await Promise.all(

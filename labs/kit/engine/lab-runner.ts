@@ -243,6 +243,7 @@ export class LabRunner {
       witnesses,
       witnessesAbsent: lab.scenarios.map(({ id }) => id).filter((id) => witnesses[id] === undefined),
       cures: curesOf(lab, results, flags),
+      ...(taken.notMeasured === undefined ? {} : { notMeasured: taken.notMeasured }),
       ...(taken.price === undefined ? {} : { price: taken.price }),
       ...(lab.clients === undefined ? {} : { clients: lab.clients }),
       ...(lab.code === undefined ? {} : { code: await lab.code() }),

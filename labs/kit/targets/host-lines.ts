@@ -13,6 +13,8 @@ export type HostTask =
       /** While it exists the disk is full. */
       readonly fullDiskFile: string | null;
     }
+  /** Blocks the process while the file exists. Used where SIGSTOP is not available. */
+  | { readonly task: 'pause'; readonly file: string }
   /** A clean shutdown. */
   | { readonly task: 'stop' }
   /** The broker ends here and now, as if its process were gone. */

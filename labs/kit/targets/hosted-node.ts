@@ -88,14 +88,12 @@ export class HostedNode {
     await this.#end('drop', DROP_MS_MAX);
   }
 
-  /** SIGSTOP. */
   pause(): void {
-    this.#host?.signal('SIGSTOP');
+    this.#host?.pause();
   }
 
-  /** SIGCONT. */
   resume(): void {
-    this.#host?.signal('SIGCONT');
+    this.#host?.resume();
   }
 
   #end(task: 'stop' | 'drop', msMax: number): Promise<boolean> {

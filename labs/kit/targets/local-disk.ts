@@ -4,9 +4,11 @@
  * Invariant: `fill` leaves no room for a byte more, `free` gives the room back; what the node wrote stays. A tmpfs is unmounted by `close`, or it
  * would outlive the run.
  */
+
 import { spawnSync } from 'node:child_process';
-import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 
 const BALLAST = '.ballast';
 const CHUNK_BYTES = 1024 * 1024;
@@ -75,7 +77,7 @@ export class LocalDisk {
 
 /** True when there is a tmpfs now: on Linux, for root, where mounting is allowed. */
 function mount(folder: string, bytesMax: number): boolean {
-  if (process.platform !== 'linux' || process.getuid?.() !== 0 || !existsSync('/proc/mounts')) return false;
+  if (!platformHas('tmpfs')) return false;
   const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${bytesMax}`, 'mqlab', folder], {
     stdio: 'ignore',
   });

@@ -5,6 +5,7 @@
  * Invariant: one broker at a time, and nothing of it is left when the next one starts (`life-ports.ts`). The process ends with its stdin, so with whoever
  * started it, however that one ended; and by anything that would have ended `mqlab broker`.
  */
+import { existsSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
 import { Broker } from '@mqlab/core/broker/broker.ts';
@@ -14,6 +15,9 @@ import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { HostAnswer, HostOrder } from './host-lines.ts';
 import { Life, portsOf } from './life-ports.ts';
 
+const PAUSE_POLL_MS = 5;
+
+const parentPid = process.ppid;
 const system = realPorts();
 let life = new Life();
 let broker: Broker | null = null;
@@ -60,6 +64,16 @@ function drop(): void {
   broker = null;
 }
 
+/** As after SIGSTOP, no JavaScript runs, while the kernel still accepts connections and data. */
+function pauseWhileExists(file: string): void {
+  const sleeper = new Int32Array(new SharedArrayBuffer(4));
+  while (existsSync(file)) {
+    // Throws if the parent has exited, which makes this process exit too.
+    process.kill(parentPid, 0);
+    Atomics.wait(sleeper, 0, 0, PAUSE_POLL_MS);
+  }
+}
+
 async function obey(order: HostOrder): Promise<void> {
   switch (order.task) {
     case 'start':
@@ -68,6 +82,8 @@ async function obey(order: HostOrder): Promise<void> {
       return stop();
     case 'drop':
       return drop();
+    case 'pause':
+      return pauseWhileExists(order.file);
   }
 }
 

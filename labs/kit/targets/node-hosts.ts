@@ -4,11 +4,15 @@
  * Invariant: a host has one owner at a time, or is idle here; who took it kills it or gives it back without a broker. Idle ones do not keep this process
  * alive, and whatever ends this process ends all of them: they read their orders from it.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { runtimePath } from '../package-folder.ts';
 import type { HostAnswer, HostOrder, HostTask } from './host-lines.ts';
 
@@ -64,6 +68,7 @@ export class NodeHost {
   readonly #log: string[] = [];
   readonly #pending = new Map<number, { resolve(): void; reject(error: Error): void }>();
   #orders = 0;
+  #pauseFile: string | null = null;
   #isAlive = true;
 
   constructor() {
@@ -117,8 +122,27 @@ export class NodeHost {
     });
   }
 
-  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
-    this.#child.kill(signal);
+  /** Sends SIGSTOP. On a system without it, the process blocks itself while a marker file exists. */
+  pause(): void {
+    if (platformHas('pause-signals')) {
+      this.#child.kill('SIGSTOP');
+    } else if (this.#isAlive && this.#pauseFile === null) {
+      this.#pauseFile = join(tmpdir(), `mqlab-paused-${randomUUID()}`);
+      writeFileSync(this.#pauseFile, '', { flag: 'wx' });
+      // Number 0, so that its completion does not complete a pending start.
+      const order: HostOrder = { number: 0, task: 'pause', file: this.#pauseFile };
+      this.#child.stdin!.write(`${JSON.stringify(order)}\n`);
+    }
+  }
+
+  resume(): void {
+    if (platformHas('pause-signals')) this.#child.kill('SIGCONT');
+    else this.#removePauseFile();
+  }
+
+  #removePauseFile(): void {
+    if (this.#pauseFile !== null) rmSync(this.#pauseFile, { force: true });
+    this.#pauseFile = null;
   }
 
   /** kill −9; also of a paused one. Resolves when it is gone. */
@@ -141,6 +165,7 @@ export class NodeHost {
   #end(how: string): void {
     if (!this.#isAlive) return;
     this.#isAlive = false;
+    this.#removePauseFile();
     const error = new Error(`the process of the node ${how}\n${this.#log.join('\n')}`);
     for (const { reject } of this.#pending.values()) reject(error);
     this.#pending.clear();

@@ -1,6 +1,8 @@
 /**
- * The consumer application as a process of its own: `node main.ts '{…}'`. Ends in order on SIGTERM; SIGKILL takes queues, threads and connections at once.
+ * The consumer application as a child process: `node main.ts '{…}'`. It shuts down cleanly on SIGTERM or on a request
+ * from its parent, and exits when the parent does.
  */
+import { onLifelineEnd, onShutdownRequest } from '@mqlab/core/local-cluster/lifeline.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { ClientName } from '../../kit/drivers/driver.ts';
 import { loadDriver } from '../../kit/drivers/load-driver.ts';
@@ -39,6 +41,8 @@ const reader = new Reader(
   new ProcessJournal(settings.journal),
 );
 process.on('SIGTERM', () => reader.stop());
+onShutdownRequest(() => reader.stop());
+onLifelineEnd(() => process.exit(1));
 await reader.run(driver);
 await threads.close();
 process.exit(0);

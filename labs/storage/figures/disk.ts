@@ -1,14 +1,16 @@
 /**
  * What this machine's disk does: written in sequence and at random, into the page cache and down to the device; read in sequence and at random, hot and cold.
  *
- * Invariant: a file of random bytes in the temporary folder. The cache is emptied of this one file by `dd` (posix_fadvise, no rights needed); whether that worked is told by timing alone, so
- * cold figures are dropped where they are no slower than hot ones.
+ * It uses one file of random bytes in the temporary directory. Cold reads follow a posix_fadvise call that evicts the
+ * file from the page cache. Only timing shows whether that worked, so cold reads count only if they are slower.
  */
-import { spawnSync } from 'node:child_process';
+
 import { randomFillSync } from 'node:crypto';
 import { closeSync, fdatasyncSync, openSync, readSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
+import { posix } from '@mqlab/core/ports/real/posix.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 
 const FILE_BYTES = 64 * 1024 * 1024;
@@ -39,11 +41,9 @@ export function measureDisk(folder: string, profile: 'quick' | 'full'): DiskFigu
     seed = (Math.imul(seed, 1_664_525) + 1_013_904_223) >>> 0;
     return (seed % (FILE_BYTES / SMALL)) * SMALL;
   };
-  const drop = (): void => {
-    spawnSync('dd', [`of=${path}`, 'oflag=nocache', 'conv=notrunc,fdatasync', 'count=0', 'status=none']);
-    spawnSync('dd', [`if=${path}`, 'iflag=nocache', 'count=0', 'status=none']);
-  };
   const fd = openSync(path, 'w+');
+  const noEviction = platformLacks('fadvise');
+  const drop = (): void => posix()?.evict?.(fd, 0, 0);
   const writeAll = (): void => {
     for (let at = 0; at < FILE_BYTES; at += LARGE) writeSync(fd, block, 0, LARGE, at);
   };
@@ -78,6 +78,7 @@ export function measureDisk(folder: string, profile: 'quick' | 'full'): DiskFigu
       });
       take('read.seq.hot', FILE_BYTES, readAll);
       take('read.random.hot', random, () => readRandom(RANDOM_OPERATIONS));
+      if (noEviction !== null) continue;
       drop();
       take('read.seq.cold', FILE_BYTES, readAll);
       drop();
@@ -88,7 +89,9 @@ export function measureDisk(folder: string, profile: 'quick' | 'full'): DiskFigu
   }
   const of = (name: string): number => spreadOf(samples[name]!).median;
   const isColdKnown =
-    of('read.seq.cold') < of('read.seq.hot') * 0.8 && of('read.random.cold') < of('read.random.hot') * 0.5;
+    noEviction === null &&
+    of('read.seq.cold') < of('read.seq.hot') * 0.8 &&
+    of('read.random.cold') < of('read.random.hot') * 0.5;
   const source = `a file of ${FILE_BYTES / 2 ** 20} MiB, ${LARGE / 2 ** 20} MiB at a time in sequence, ${SMALL} bytes at random; file system type ${statfsSync(folder).type.toString(16)}`;
   const figures: Record<string, Figure> = {};
   for (const [name, each] of Object.entries(samples)) {
@@ -116,6 +119,7 @@ export function measureDisk(folder: string, profile: 'quick' | 'full'): DiskFigu
     'write.random.each',
     'sequential with one flush by random with a flush each',
   );
+  if (noEviction !== null) return { figures, isColdKnown, limits: [`Cold reads were skipped: ${noEviction}.`] };
   figures['disk.ratio.read'] = ratio('read.seq.cold', 'read.random.cold', 'sequential by random, cold');
   figures['disk.ratio.cold'] = ratio('read.seq.hot', 'read.seq.cold', 'hot by cold, sequential');
   return {

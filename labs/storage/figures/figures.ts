@@ -10,6 +10,7 @@ import type { FigureContext, LabFigures } from '../../kit/lab.ts';
 import type { Conclusion } from '../../kit/verdict.ts';
 import { type DiskFigures, measureDisk } from './disk.ts';
 import { LOOKUP_WAYS, type LookupWay, measureLookups } from './lookups.ts';
+import { notMeasuredHere } from './not-measured.ts';
 import { measureTransfers } from './transfer.ts';
 
 const FIGURE_CLAIMS = ['C50', 'C51', 'C52', 'C55', 'C56', 'C57', 'C58'] as const;
@@ -38,15 +39,7 @@ export async function storageFigures({ progress, input, profile }: FigureContext
       charts: {
         'lookup-time': lookupChart(figures, 'us', 'Time to find an offset', 'time a lookup', 'µs'),
         'lookup-bytes': lookupChart(figures, 'bytes', 'Bytes read to find an offset', 'read a lookup', 'bytes'),
-        'fetch-rate': fetchChart(figures, 'rate', 'The same fetch: throughput', 'throughput', 'MB/s', 1e6),
-        'fetch-cpu': fetchChart(
-          figures,
-          'cpu',
-          'The same fetch: the broker’s processor time',
-          'processor time',
-          'cpu-s/GB',
-          1,
-        ),
+        ...fetchCharts(figures),
         disk: diskChart(figures, disk),
       },
       tables: transfer.tables,
@@ -63,22 +56,31 @@ export async function storageFigures({ progress, input, profile }: FigureContext
           before: 'lookup.bytes.names',
           after: 'lookup.bytes.index',
         },
-      ],
+      ].filter(({ after }) => after in figures),
       verdicts: FIGURE_CLAIMS.map((claim) => figureVerdict({ claim, verdict: 'confirmed' }, 'local')),
-      conclusions: conclusionsOf(figures, disk),
-      limits: disk.limits,
+      conclusions: conclusionsOf(figures, disk, transfer.noComparison),
+      limits: [
+        ...disk.limits,
+        ...(transfer.noComparison === null
+          ? []
+          : [`The CPU time of sendfile was not measured: ${transfer.noComparison}.`]),
+      ],
+      notMeasured: notMeasuredHere(),
     };
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 }
 
-function conclusionsOf(figures: Readonly<Record<string, Figure>>, { isColdKnown }: DiskFigures): Conclusion[] {
+function conclusionsOf(
+  figures: Readonly<Record<string, Figure>>,
+  { isColdKnown }: DiskFigures,
+  noComparison: string | null,
+): Conclusion[] {
   const of = (name: string): number => figures[name]!.value;
   const isSparse = of('index.wrong') === 0 && of('index.step') >= 4096 && of('index.step') < 8192;
   const isQuicker = of('lookup.us.index') < of('lookup.us.names') && of('lookup.us.names') < of('lookup.us.whole');
   const reaches = of('disk.write.seq.device') >= CLAIMED.sequentialBytes;
-  const isCheap = of('fetch.cpu.ratio') > 1.2;
   return [
     {
       claim: 'C50',
@@ -103,12 +105,14 @@ function conclusionsOf(figures: Readonly<Record<string, Figure>>, { isColdKnown 
       verdict: 'conditional',
       scope: `here sequential writing down to the device ${reaches ? 'reaches' : 'does not reach'} the claimed rate; random writing is slower by ${ORDERS_MIN} times or more ${slowWhere(of)}; a virtual disk`,
     },
-    {
-      claim: 'C56',
-      verdict: isCheap ? 'confirmed' : 'refuted',
-      scope:
-        'large fetches from the page cache over loopback without TLS; the copy costs processor time first of all, throughput follows where the processor is what is short',
-    },
+    noComparison !== null
+      ? { claim: 'C56', verdict: 'not measurable here', scope: noComparison }
+      : {
+          claim: 'C56',
+          verdict: of('fetch.cpu.ratio') > 1.2 ? 'confirmed' : 'refuted',
+          scope:
+            'large fetches from the page cache over loopback without TLS; copying mainly costs CPU time, and lowers throughput when the CPU is the bottleneck',
+        },
     {
       claim: 'C57',
       verdict: of('writes.rate') >= CLAIMED.writes ? 'confirmed' : 'conditional',
@@ -155,6 +159,22 @@ function lookupChart(
       },
     ],
   };
+}
+
+function fetchCharts(figures: Readonly<Record<string, Figure>>): Record<string, BarChart> {
+  const charts: Record<string, BarChart> = {};
+  if ('fetch.rate.sendfile' in figures)
+    charts['fetch-rate'] = fetchChart(figures, 'rate', 'The same fetch: throughput', 'throughput', 'MB/s', 1e6);
+  if ('fetch.cpu.sendfile' in figures)
+    charts['fetch-cpu'] = fetchChart(
+      figures,
+      'cpu',
+      'The same fetch: the broker’s CPU time',
+      'CPU time',
+      'cpu-s/GB',
+      1,
+    );
+  return charts;
 }
 
 function fetchChart(

@@ -3,13 +3,16 @@
  *
  * Invariant: both brokers hold the same bytes, in the page cache; they are asked in turn by a reader that discards. Processor time is the broker's, from the kernel.
  */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { threadSeconds } from '@mqlab/bench/load/process-usage.ts';
 import { spreadOf } from '@mqlab/bench/statistics.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { LATEST_TIMESTAMP } from '@mqlab/core/client/consumer/timestamps.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { NodeProcess } from '@mqlab/core/local-cluster/node-process.ts';
+import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { buildBatch } from '@mqlab/core/protocol/record-batch-builder.ts';
 import type { Figure, Table } from '@mqlab/reports/run-data.ts';
@@ -32,20 +35,19 @@ interface Side {
   readonly cpus: number[];
 }
 
-/** Seconds on a processor so far, of all threads. */
-function processorSeconds(pid: number): number {
-  let nanos = 0;
-  for (const thread of readdirSync(`/proc/${pid}/task`)) {
-    nanos += Number(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ')[0]);
-  }
-  return nanos / 1e9;
+export interface TransferFigures {
+  readonly figures: Record<string, Figure>;
+  readonly tables: Record<string, Table>;
+  /** Why the CPU time of sendfile and of copying was not compared. The `fetch.cpu` measurements are then missing. */
+  readonly noComparison: string | null;
 }
 
 export async function measureTransfers(
   folder: string,
   input: readonly InputRecord[],
   profile: 'quick' | 'full',
-): Promise<{ readonly figures: Record<string, Figure>; readonly tables: Record<string, Table> }> {
+): Promise<TransferFigures> {
+  const noComparison = platformLacks('sendfile', 'proc');
   const records = Array.from({ length: RECORDS_PER_BATCH }, (_, at) => {
     const { key, value } = input[at % input.length]!;
     return { key, value: value.padEnd(RECORD_BYTES).slice(0, RECORD_BYTES - key.length), timestamp: Date.now() };
@@ -90,7 +92,7 @@ export async function measureTransfers(
         const { broker, client, rates, cpus } = side;
         const pid = broker.pid!;
         const bytesBefore = client.bytes;
-        const cpuBefore = processorSeconds(pid);
+        const cpuBefore = noComparison === null ? threadSeconds(pid) : null;
         const began = performance.now();
         await client.repeat(request, FETCHES, 2);
         const seconds = (performance.now() - began) / 1000;
@@ -98,7 +100,7 @@ export async function measureTransfers(
         if (bytes < FETCHES * FETCH_BYTES * 0.9) throw new Error(`${bytes} bytes of ${FETCHES} fetches`);
         if (pair < 0) continue;
         rates.push(bytes / seconds);
-        cpus.push((processorSeconds(pid) - cpuBefore) / (bytes / 1e9));
+        if (cpuBefore !== null) cpus.push((threadSeconds(pid) - cpuBefore) / (bytes / 1e9));
       }
     }
     const source = `${FETCH_BYTES / 2 ** 20} MiB a fetch, one broker process each, asked in turn by a reader that discards, page cache hot`;
@@ -108,24 +110,28 @@ export async function measureTransfers(
     };
     const [sendfile, copy] = sides as [Side, Side];
     const cpu = (side: Side): number => spreadOf(side.cpus).median;
+    const cpuFigures = (): Record<string, Figure> => ({
+      'fetch.cpu.sendfile': spread(sendfile.cpus, 'cpu-s/GB', `${source}; CPU seconds of the broker`),
+      'fetch.cpu.copy': spread(copy.cpus, 'cpu-s/GB', `${source}; CPU seconds of the broker`),
+      'fetch.cpu.ratio': {
+        value: cpu(copy) / cpu(sendfile),
+        unit: 'ratio',
+        label: 'derived',
+        source: 'copy by sendfile',
+      },
+    });
     return {
       figures: {
-        'fetch.rate.sendfile': spread(sendfile.rates, 'bytes/s', source),
+        ...(platformHas('sendfile') ? { 'fetch.rate.sendfile': spread(sendfile.rates, 'bytes/s', source) } : {}),
         'fetch.rate.copy': spread(copy.rates, 'bytes/s', source),
-        'fetch.cpu.sendfile': spread(sendfile.cpus, 'cpu-s/GB', `${source}; processor seconds of the broker`),
-        'fetch.cpu.copy': spread(copy.cpus, 'cpu-s/GB', `${source}; processor seconds of the broker`),
-        'fetch.cpu.ratio': {
-          value: cpu(copy) / cpu(sendfile),
-          unit: 'ratio',
-          label: 'derived',
-          source: 'copy by sendfile',
-        },
+        ...(noComparison === null ? cpuFigures() : {}),
         'writes.rate': spread(
           writes,
           'records/s',
           `one broker, one connection, one partition, batches of ${RECORDS_PER_BATCH} records of about ${RECORD_BYTES} bytes made beforehand, acks=1, not flushed`,
         ),
       },
+      noComparison,
       tables: { folder: folderTable(join(folder, 'sendfile', `${TOPIC}-0`)) },
     };
   } finally {
