@@ -22,6 +22,7 @@ const withProcesses = [
   'core/test/behaviours/',
   'bench/',
   'labs/external/',
+  'labs/poison/',
   'labs/console/console.test.ts',
   'labs/console/page.test.ts',
 ];

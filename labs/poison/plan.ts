@@ -14,7 +14,7 @@ export interface PoisonPlan {
   readonly messages: readonly PlannedRecord[];
   /** Which of them fails. */
   readonly failing: number;
-  /** For how long, from when it is sent. */
+  /** How long it fails: from its send in the simulator, and from its first attempt on real processes. */
   readonly failsMs: number;
   readonly faults: readonly Fault[];
 }

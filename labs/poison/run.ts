@@ -28,6 +28,11 @@ const WORK_MS = 20;
 const TABLE_MS = 1;
 const PUT_AT = 'put-at';
 const DRAIN_MS_MAX = 60_000;
+/**
+ * On real processes, a first send can take longer than a short failure. There the failure starts with the first
+ * attempt and lasts this much longer, so that a slow consumer still overtakes the retry.
+ */
+const REAL_EXTRA_MS = 700;
 
 /** `gapMs`: between two messages. */
 export async function runPoison(plan: PoisonPlan, context: RunContext, way: Way, gapMs = 0): Promise<void> {
@@ -47,6 +52,8 @@ export async function runPoison(plan: PoisonPlan, context: RunContext, way: Way,
     // Its id is there already: what a crash repeats is not done again.
     if (done.has(value)) return;
     const effect = { type: 'effect', key, value, generation: -1, topic: ORDERS } as const;
+    if (value === troubled && worksAgainAt === Number.POSITIVE_INFINITY)
+      worksAgainAt = clock.monotonic() + plan.failsMs + REAL_EXTRA_MS;
     if (value === troubled && clock.monotonic() < worksAgainAt) {
       recorder.fail(recorder.invoke(life.name, effect), 'it cannot be worked on');
       recorder.reach(WORK_FAILED);
@@ -92,7 +99,7 @@ export async function runPoison(plan: PoisonPlan, context: RunContext, way: Way,
   const producer = await target.app('p1').client(client).producer({ lingerMs: 0 });
   for (const [at, { key }] of plan.messages.entries()) {
     const value = `v${at}`;
-    if (value === troubled) worksAgainAt = clock.monotonic() + plan.failsMs;
+    if (value === troubled && target.kind === 'sim') worksAgainAt = clock.monotonic() + plan.failsMs;
     await sendRecorded(producer, recorder, 'p1', { topic: ORDERS, key: `k${key}`, value });
     await sleep(clock, gapMs);
   }
