@@ -67,16 +67,20 @@ export async function runGrowth(
   const waiting = await readers.lag(admin);
   if (waiting > 0) recorder.reach(BACKLOG);
   const stopped = target.clock.monotonic();
+  let probeMs = 0;
   await way.grow({
     addPartitions: async () => {
       await admin.addPartitions(topic, total);
+      const grown = target.clock.monotonic();
       const inFlight = (await readers.lag(admin)) > 0;
+      probeMs += target.clock.monotonic() - grown;
       recorder.note('kit', { type: 'fault', kind: 'grow', detail: `${partitions} → ${total}`, inFlight });
     },
     lag: () => readers.lag(admin),
     wait: () => sleep(target.clock, CHECK_MS[target.kind]),
   });
-  const pauseMs = target.clock.monotonic() - stopped;
+  // The lab's own lag request is not part of the application's pause.
+  const pauseMs = target.clock.monotonic() - stopped - probeMs;
   await readers.open(total);
   await sendAll(plan.before.length, flights.length, total);
   const early = new Set(flights.slice(0, plan.before.length).map(({ key }) => key));
