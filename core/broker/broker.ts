@@ -95,7 +95,7 @@ export class Broker {
       else onFatal(error);
     };
     this.startFailed.catch(() => {});
-    this.settings = new Settings(this.config, this.image);
+    this.settings = new Settings(this.config, this.image, { environment: this.ports.environment, onLog: this.onLog });
     const { clock } = this.ports;
     this.sockets = new SocketServer({
       clock,

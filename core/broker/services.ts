@@ -56,7 +56,7 @@ export interface NodeServices {
   readonly clientInformation: ClientInformation;
   readonly metrics: BrokerMetrics;
   /** Checks key and trust stores; null: TLS is not available here. */
-  readonly tlsProblem: ((settings: TlsSettings) => Promise<string | null>) | null;
+  readonly tlsProblem: ((settings: TlsSettings, previous?: TlsSettings) => Promise<string | null>) | null;
   /** Messages for the operator. */
   readonly onLog: (message: string) => void;
   /** The APIs with a handler, for ApiVersions. */

@@ -6,6 +6,9 @@ import { rolldown } from 'rolldown';
 import { type ImageManifest, type ImageSource, sourceOf } from './start-image.ts';
 
 const NATIVE = ['@node-rs/crc32', 'koffi', 'lz4-napi', 'snappy'];
+/** Large libraries that only TLS needs. They stay out of the image, and are loaded with the module that imports them. */
+const ON_DEMAND = ['asn1js', 'node-forge', 'pkijs'];
+const LOADER = '\0on-demand:';
 const core = resolve(import.meta.dirname, '..');
 const folder = process.argv[2]!;
 
@@ -13,6 +16,17 @@ const bundle = await rolldown({
   input: join(import.meta.dirname, 'broker-main.ts'),
   platform: 'node',
   external: [/^node:/, ...NATIVE],
+  // A plain external would be required at the top of the image.
+  plugins: [
+    {
+      name: 'on-demand',
+      resolveId: (source, importer) => {
+        if (!ON_DEMAND.includes(source)) return null;
+        return importer?.startsWith(LOADER) ? { id: source, external: true } : `${LOADER}${source}`;
+      },
+      load: (id) => (id.startsWith(LOADER) ? `module.exports = require('${id.slice(LOADER.length)}');` : null),
+    },
+  ],
   // Every module runs, in the order in which it would run by itself.
   treeshake: false,
 });

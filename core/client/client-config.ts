@@ -1,6 +1,12 @@
-import { securitySettings } from './client-security.ts';
+import type { Environment } from '../ports/environment.ts';
 import { assignorOfClass } from './consumer/assignors/names.ts';
 import { parseResetPolicy } from './consumer/reset-policy.ts';
+import {
+  FIXED_SETTINGS,
+  isUnusedSecuritySetting,
+  resolveClientSettings,
+  securitySettings,
+} from './security-settings.ts';
 import {
   anyCase,
   ConfigError,
@@ -29,7 +35,7 @@ const LONG_MAX = Number.MAX_SAFE_INTEGER;
 
 const common = {
   'bootstrap.servers': list([], 1),
-  'client.dns.lookup': choice('use_all_dns_ips', ['use_all_dns_ips']),
+  'client.dns.lookup': choice('use_all_dns_ips', ['use_all_dns_ips', 'resolve_canonical_bootstrap_servers_only']),
   ...securitySettings,
   'client.id': text(''),
   'request.timeout.ms': integer(30_000, 0),
@@ -46,7 +52,6 @@ const common = {
 } as const;
 
 const WITHOUT_EFFECT: readonly string[] = [
-  'config.providers',
   'enable.metrics.push',
   'interceptor.classes',
   'key.deserializer',
@@ -57,17 +62,7 @@ const WITHOUT_EFFECT: readonly string[] = [
   'metrics.recording.level',
   'metrics.sample.window.ms',
   'receive.buffer.bytes',
-  'sasl.login.refresh.buffer.seconds',
-  'sasl.login.refresh.min.period.seconds',
-  'sasl.login.refresh.window.factor',
-  'sasl.login.refresh.window.jitter',
-  'security.providers',
   'send.buffer.bytes',
-  'ssl.keymanager.algorithm',
-  'ssl.protocol',
-  'ssl.provider',
-  'ssl.secure.random.implementation',
-  'ssl.trustmanager.algorithm',
   'value.deserializer',
   'value.serializer',
 ];
@@ -77,11 +72,13 @@ const ONE_LEVEL = 'compression.lz4.level';
 
 /** Settings of Kafka's Java client that are taken here and change nothing. */
 export function withoutEffect(input: Readonly<Record<string, unknown>>): readonly string[] {
-  return [...WITHOUT_EFFECT, ONE_LEVEL].filter((name) => input[name] !== undefined);
+  const unused = Object.keys(input).filter(isUnusedSecuritySetting);
+  return [...WITHOUT_EFFECT, ONE_LEVEL, ...FIXED_SETTINGS, ...unused].filter((name) => input[name] !== undefined);
 }
 
-function effective<T extends Readonly<Record<string, unknown>>>(input: T): T {
-  return Object.fromEntries(Object.entries(input).filter(([name]) => !WITHOUT_EFFECT.includes(name))) as T;
+function effective<T extends Readonly<Record<string, unknown>>>(input: T, environment: Environment | undefined): T {
+  const used = Object.entries(input).filter(([name]) => !WITHOUT_EFFECT.includes(name));
+  return resolveClientSettings(Object.fromEntries(used) as T, environment);
 }
 
 const COMPRESSIONS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
@@ -164,18 +161,21 @@ function resetPolicy(): Setting<string> {
   return { defaultValue: 'latest', allowed, parse };
 }
 
+/** `config.providers`, and the class and parameters of each provider. */
+type ProviderInput = { readonly [name: `config.providers${string}`]: unknown };
+
 export type CommonConfig = ValuesOf<typeof common>;
 export type ProducerConfig = ValuesOf<typeof producerSettings>;
 export type ConsumerConfig = ValuesOf<typeof consumerSettings>;
 export type ShareConsumerConfig = ValuesOf<typeof shareSettings>;
-export type ShareConsumerConfigInput = InputOf<typeof shareSettings>;
+export type ShareConsumerConfigInput = InputOf<typeof shareSettings> & ProviderInput;
 export type AdminConfig = ValuesOf<typeof adminSettings>;
-export type ProducerConfigInput = InputOf<typeof producerSettings>;
-export type ConsumerConfigInput = InputOf<typeof consumerSettings>;
-export type AdminConfigInput = InputOf<typeof adminSettings>;
+export type ProducerConfigInput = InputOf<typeof producerSettings> & ProviderInput;
+export type ConsumerConfigInput = InputOf<typeof consumerSettings> & ProviderInput;
+export type AdminConfigInput = InputOf<typeof adminSettings> & ProviderInput;
 
-export function parseProducerConfig(input: ProducerConfigInput): ProducerConfig {
-  const parsed = parseSettings(producerSettings, effective(input));
+export function parseProducerConfig(input: ProducerConfigInput, environment?: Environment): ProducerConfig {
+  const parsed = parseSettings(producerSettings, effective(input, environment));
   requireServers(parsed);
   const acks = parsed.acks === '-1' ? ('all' as const) : parsed.acks;
   const config = withBackoff({ ...parsed, acks }, input);
@@ -219,8 +219,8 @@ function idempotenceConflict(config: ProducerConfig): string | undefined {
 const CLASSIC_ONLY = ['partition.assignment.strategy', 'heartbeat.interval.ms', 'session.timeout.ms'] as const;
 const NEW_PROTOCOL_ONLY = ['group.remote.assignor'] as const;
 
-export function parseConsumerConfig(input: ConsumerConfigInput): ConsumerConfig {
-  const parsed = parseSettings(consumerSettings, effective(input));
+export function parseConsumerConfig(input: ConsumerConfigInput, environment?: Environment): ConsumerConfig {
+  const parsed = parseSettings(consumerSettings, effective(input, environment));
   requireServers(parsed);
   const strategies = parsed['partition.assignment.strategy'].map(assignorOfClass);
   const config = withBackoff({ ...parsed, 'partition.assignment.strategy': strategies }, input);
@@ -257,17 +257,20 @@ const NOT_SHARED = [
   'session.timeout.ms',
 ] as const;
 
-export function parseShareConsumerConfig(input: ShareConsumerConfigInput): ShareConsumerConfig {
+export function parseShareConsumerConfig(
+  input: ShareConsumerConfigInput,
+  environment?: Environment,
+): ShareConsumerConfig {
   const unfit = NOT_SHARED.filter((name) => input[name] !== undefined);
   if (unfit.length > 0) throw new ConfigError(unfit[0]!, `${unfit.join(', ')}: cannot be set for a share group`);
-  const config = parseSettings(shareSettings, effective(input));
+  const config = parseSettings(shareSettings, effective(input, environment));
   requireServers(config);
   if (config['group.id'] === null) throw new ConfigError('group.id', 'group.id: needed for a share group');
   return withBackoff(config, input);
 }
 
-export function parseAdminConfig(input: AdminConfigInput): AdminConfig {
-  const config = parseSettings(adminSettings, effective(input));
+export function parseAdminConfig(input: AdminConfigInput, environment?: Environment): AdminConfig {
+  const config = parseSettings(adminSettings, effective(input, environment));
   requireServers(config);
   return withBackoff(config, input);
 }

@@ -1,6 +1,7 @@
 import type { Address } from '../ports/network.ts';
 import { numberedName } from '../protocol/numbered-name.ts';
 import { Link, type LinkOptions, type LinkPorts } from '../rpc/link.ts';
+import { canonicalBootstrap } from './canonical-bootstrap.ts';
 import { addressOf, type CommonConfig } from './client-config.ts';
 import { securityOf } from './client-security.ts';
 
@@ -22,6 +23,7 @@ export interface BrokerAddress extends Address {
  */
 export class Connections {
   private readonly ports: ClientPorts;
+  private readonly bootstrapPorts: ClientPorts;
   private readonly options: LinkOptions;
   private readonly bootstrap: Map<string, Link>;
   private readonly recovers: boolean;
@@ -32,6 +34,10 @@ export class Connections {
   constructor(ports: ClientPorts, config: CommonConfig, inFlightMax = 100) {
     const { network, login } = securityOf(config, ports);
     this.ports = network === ports.network ? ports : { ...ports, network };
+    // Simulated hosts have no aliases.
+    const environment = config['client.dns.lookup'] === 'use_all_dns_ips' ? undefined : ports.environment;
+    this.bootstrapPorts =
+      environment === undefined ? this.ports : { ...ports, network: canonicalBootstrap(network, environment) };
     this.options = {
       login,
       clientId: config['client.id'],
@@ -44,7 +50,7 @@ export class Connections {
       idleMsMax: config['connections.max.idle.ms'],
     };
     this.recovers = config['metadata.recovery.strategy'] === 'rebootstrap';
-    this.bootstrap = new Map(config['bootstrap.servers'].map((server) => [server, this.make(addressOf(server))]));
+    this.bootstrap = new Map(config['bootstrap.servers'].map((server) => [server, this.bootstrapLink(server)]));
   }
 
   /** Takes the brokers that metadata named; links to those that are gone or moved are closed. */
@@ -55,7 +61,7 @@ export class Connections {
     for (const [server, link] of this.bootstrap) {
       if (link.openCount > 0 || link.ready === null) continue;
       link.close();
-      this.bootstrap.set(server, this.make(addressOf(server)));
+      this.bootstrap.set(server, this.bootstrapLink(server));
     }
   }
 
@@ -138,7 +144,7 @@ export class Connections {
     this.brokers.clear();
     for (const [server, link] of this.bootstrap) {
       link.close();
-      this.bootstrap.set(server, this.make(addressOf(server)));
+      this.bootstrap.set(server, this.bootstrapLink(server));
     }
   }
 
@@ -154,6 +160,10 @@ export class Connections {
     this.closed = true;
     for (const link of this.links.values()) link.close();
     for (const link of this.bootstrap.values()) link.close();
+  }
+
+  private bootstrapLink(server: string): Link {
+    return new Link(this.bootstrapPorts, addressOf(server), this.options);
   }
 
   private make(address: Address): Link {

@@ -63,7 +63,9 @@ export function text<T extends string | null>(defaultValue: T): Setting<string |
   return {
     defaultValue,
     allowed: 'a text that is not empty',
-    parse: (value) => (typeof value === 'string' && (value !== '' || defaultValue === '') ? value : undefined),
+    // Kafka trims every string.
+    parse: (value) =>
+      typeof value === 'string' && (value.trim() !== '' || defaultValue === '') ? value.trim() : undefined,
   };
 }
 

@@ -14,7 +14,7 @@ export interface Network {
   /** The same network over TLS; where it is missing there is none. Its `listen` and `connect` reject with `NetworkError` (`ETLS`) for stores that cannot be read. */
   secure?(source: TlsSource): Network;
   /** Why `secure` could not use these settings: a store that cannot be read; null when it could. */
-  readonly tlsProblem?: (settings: TlsSettings) => Promise<string | null>;
+  readonly tlsProblem?: (settings: TlsSettings, previous?: TlsSettings) => Promise<string | null>;
   /** Over TLS: who stands between sees no frames. */
   readonly isEncrypted?: boolean;
 }

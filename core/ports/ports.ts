@@ -1,4 +1,5 @@
 import type { Clock } from './clock.ts';
+import type { Environment } from './environment.ts';
 import type { Files } from './files.ts';
 import type { Network } from './network.ts';
 import type { Random } from './random.ts';
@@ -9,4 +10,6 @@ export interface Ports {
   readonly random: Random;
   readonly files: Files;
   readonly network: Network;
+  /** Absent in the simulator. */
+  readonly environment?: Environment | undefined;
 }

@@ -7,6 +7,8 @@ export interface TlsStore {
   readonly password: string | null;
   readonly key: string | null;
   readonly certificates: string | null;
+  /** A separate PEM file with the private key (librdkafka's ssl.key.location). */
+  readonly keyLocation?: string | null;
 }
 
 export type ClientAuth = 'none' | 'requested' | 'required';
@@ -26,6 +28,14 @@ export interface TlsSettings {
   readonly protocols: readonly string[];
   /** By the names of IANA or OpenSSL; empty: the runtime's. */
   readonly cipherSuites: readonly string[];
+  /** The highest version that a client offers (ssl.protocol). */
+  readonly clientVersionMax?: 'TLSv1.2';
+  /** False: a client accepts any server certificate (librdkafka's enable.ssl.certificate.verification). */
+  readonly checksCertificate?: boolean;
+  /** False: a replacement keystore must have the same subject (ssl.allow.dn.changes). */
+  readonly allowsDnChange?: boolean;
+  /** False: a replacement keystore must keep every subject alternative name (ssl.allow.san.changes). */
+  readonly allowsSanChange?: boolean;
 }
 
 /** Where the settings come from: looked at for each connection, so that altered ones hold from the next connection on. */

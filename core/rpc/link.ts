@@ -1,5 +1,6 @@
 import { addressText } from '../ports/address.ts';
 import type { Clock, Timer } from '../ports/clock.ts';
+import type { Environment } from '../ports/environment.ts';
 import type { Address, Network } from '../ports/network.ts';
 import type { Random } from '../ports/random.ts';
 import type { Api, Fields, RequestInput, ResponseOf } from '../protocol/schema.ts';
@@ -13,6 +14,8 @@ export interface LinkPorts {
   readonly clock: Clock;
   readonly random: Random;
   readonly network: Network;
+  /** For config providers, OAuth endpoints and DNS. Absent in the simulator. */
+  readonly environment?: Environment | undefined;
   /** Who connects, where its settings do not say it. */
   readonly login?: SaslLogin | undefined;
 }

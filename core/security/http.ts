@@ -1,101 +1,71 @@
+/**
+ * HTTP requests to the OAuth token and JWKS endpoints, through the environment port.
+ *
+ * Invariant: a request goes only to the configured URL. Redirects are not followed, and the response is bounded in
+ * size and time.
+ */
 import type { Clock } from '../ports/clock.ts';
-import { type Address, type Network, secured } from '../ports/network.ts';
+import { type Environment, requireEnvironment } from '../ports/environment.ts';
+import { type Network, NetworkError } from '../ports/network.ts';
 import type { TlsSettings } from '../ports/tls.ts';
 import { SaslError } from './sasl-login.ts';
 
-/**
- * One question over HTTP, for the places that OAuth has them at: the keys that sign tokens, and who makes tokens.
- *
- * Invariant: it asks where the settings say and nowhere else: no redirect is followed. An answer has a bound in size and in time.
- */
 export interface HttpPorts {
   readonly clock: Clock;
   readonly network: Network;
+  readonly environment?: Environment | undefined;
 }
 
 export interface HttpQuestion {
   readonly url: string;
   readonly timeoutMs: number;
+  /** Default: `timeoutMs`. */
+  readonly connectTimeoutMs?: number;
   readonly tls: TlsSettings;
-  /** Sent by POST as a form. */
+  /** Sent as a form by POST. */
   readonly form?: Readonly<Record<string, string>>;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-const ANSWER_BYTES_MAX = 1024 * 1024;
+/** Request Timeout, Too Early and Too Many Requests. Other statuses from 300 to 499 are permanent. */
+const RETRIABLE_CLIENT_ERRORS = [408, 425, 429];
+const TRUST_HINT = 'Set ssl.truststore.location as an option in sasl.jaas.config to trust a private CA';
 
-/** The body of an answer with status 200. Rejects with what went wrong, without a secret. */
-export async function asked(ports: HttpPorts, question: HttpQuestion): Promise<string> {
-  const { form, timeoutMs, tls } = question;
-  const url = new URL(question.url);
-  if (url.protocol !== 'http:' && url.protocol !== 'https:') throw new Error(`${url.protocol} is not http or https`);
-  const isSecure = url.protocol === 'https:';
-  const address: Address = {
-    host: url.hostname.replace(/^\[|\]$/g, ''),
-    port: Number(url.port) || (isSecure ? 443 : 80),
-  };
-  const network = isSecure ? secured(ports.network, { settings: () => tls }) : ports.network;
-  const body = form === undefined ? '' : new URLSearchParams(form).toString();
-  const headers: Record<string, string> = {
-    Host: url.host,
-    Accept: 'application/json',
-    Connection: 'close',
-    ...(form === undefined
-      ? {}
-      : { 'Content-Type': 'application/x-www-form-urlencoded', 'Content-Length': String(Buffer.byteLength(body)) }),
-    ...question.headers,
-  };
-  const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
-  // HTTP/1.0: the answer comes in one piece and ends with the connection.
-  const request = `${form === undefined ? 'GET' : 'POST'} ${url.pathname}${url.search} HTTP/1.0\r\n${lines.join('')}\r\n${body}`;
-  const connection = await network.connect(address, timeoutMs);
-  const answer = await new Promise<Buffer>((resolve, reject) => {
-    const chunks: Buffer[] = [];
-    let bytes = 0;
-    const fail = (why: string): void => {
-      connection.destroy();
-      reject(new Error(`${url.host}: ${why}`));
-    };
-    const timer = ports.clock.setTimer(timeoutMs, () => fail(`no answer in ${timeoutMs} ms`));
-    connection.start({
-      onData: (chunk) => {
-        bytes += chunk.length;
-        if (bytes > ANSWER_BYTES_MAX) fail(`more than ${ANSWER_BYTES_MAX} bytes came`);
-        else chunks.push(Buffer.from(chunk));
-      },
-      onClose: (error) => {
-        timer.cancel();
-        if (error !== undefined) reject(new Error(`${url.host}: ${error.message}`));
-        else resolve(Buffer.concat(chunks));
-      },
+/**
+ * @returns The body of a successful response.
+ * @throws SaslError if a retry cannot succeed, otherwise Error. The message contains no secret.
+ */
+export async function fetchText(ports: HttpPorts, request: HttpQuestion): Promise<string> {
+  const { url, form, timeoutMs, connectTimeoutMs = timeoutMs, tls } = request;
+  const { host } = new URL(url);
+  const contentType: Record<string, string> =
+    form === undefined ? {} : { 'Content-Type': 'application/x-www-form-urlencoded' };
+  const { status, body } = await requireEnvironment(ports.environment, 'HTTP')
+    .request({
+      url,
+      headers: { Accept: 'application/json', 'Cache-Control': 'no-cache', ...contentType, ...request.headers },
+      body: form === undefined ? null : new URLSearchParams(form).toString(),
+      connectTimeoutMs,
+      readTimeoutMs: timeoutMs,
+      tls,
+    })
+    .catch((error: Error) => {
+      const isTls = error instanceof NetworkError && error.code === 'ETLS';
+      throw isTls ? new SaslError(`${host}: ${error.message}. ${TRUST_HINT}`) : new Error(`${host}: ${error.message}`);
     });
-    connection.send([Buffer.from(request)]);
-  });
-  return bodyOf(answer.toString(), url.host);
+  if (status === 200 || status === 201) return body;
+  // The error code of RFC 6749, section 5.2. The description is left out, because it may repeat the credentials.
+  const code = /"error"\s*:\s*"([a-z_]{1,40})"/.exec(body)?.[1];
+  const message = `${host} responded with status ${status}${code === undefined ? '' : ` (${code})`}`;
+  throw status >= 500 || RETRIABLE_CLIENT_ERRORS.includes(status) ? new Error(message) : new SaslError(message);
 }
 
-function bodyOf(answer: string, host: string): string {
-  const status = /^HTTP\/1\.\d (\d{3})/.exec(answer)?.[1];
-  const end = answer.indexOf('\r\n\r\n');
-  if (status === undefined || end < 0) throw new Error(`${host}: that was no HTTP`);
-  if (status !== '200') {
-    const message = `${host}: status ${status} instead of 200`;
-    // 4xx: asking again would change nothing.
-    throw status.startsWith('4') ? new SaslError(message) : new Error(message);
-  }
-  if (/\r\nTransfer-Encoding:\s*chunked/i.test(answer.slice(0, end))) return unchunked(answer.slice(end + 4));
-  return answer.slice(end + 4);
+/** @deprecated Use `fetchText`. */
+export const asked = fetchText;
+
+/** Why the URL cannot be used as an OAuth endpoint, or null. */
+export function endpointProblem(url: string): string | null {
+  return /^(?:https?:\/\/|file:\/)/i.test(url) && URL.canParse(url) ? null : 'expected an http, https or file URL';
 }
 
-/** Some answer in chunks whoever asks. */
-function unchunked(text: string): string {
-  const bytes = Buffer.from(text);
-  const parts: Buffer[] = [];
-  for (let at = 0; ; ) {
-    const lineEnd = bytes.indexOf('\r\n', at);
-    const size = Number.parseInt(bytes.toString('latin1', at, Math.max(at, lineEnd)), 16);
-    if (lineEnd < 0 || !(size > 0)) return Buffer.concat(parts).toString();
-    parts.push(bytes.subarray(lineEnd + 2, lineEnd + 2 + size));
-    at = lineEnd + 2 + size + 2;
-  }
-}
+export const isFileUrl = (url: string): boolean => /^file:/i.test(url);

@@ -3,12 +3,14 @@
  *
  *     org.apache.kafka.common.security.plain.PlainLoginModule required username="alice" password="a secret";
  *
- * Line breaks may lie anywhere between words, with the backslashes of a properties file or without. What Java refuses is refused.
+ * Line breaks and Java comments may appear between words. Escapes in quoted values are those of Java's StreamTokenizer.
  * Invariant: an error never holds any of the text, as a password may be next to the mistake.
  */
 export interface JaasConfig {
   /** The module's class without its package. */
   readonly module: string;
+  /** The module's class as it was written. */
+  readonly className?: string;
   readonly options: ReadonlyMap<string, string>;
 }
 
@@ -17,13 +19,16 @@ export type ParsedJaas =
   | { readonly ok: false; readonly problem: string };
 
 const FLAGS = ['required', 'requisite', 'sufficient', 'optional'];
-const TOKEN = /\s*(?:"((?:[^"\\]|\\[\s\S])*)"|'((?:[^'\\]|\\[\s\S])*)'|([=;])|([^\s"'=;]+))/y;
+const COMMENT = /\/\/.*|\/\*[\s\S]*?(?:\*\/|$)/;
+const QUOTED = /"((?:[^"\\\r\n]|\\[\s\S])*)"|'((?:[^'\\\r\n]|\\[\s\S])*)'/;
+const WORD = /((?:[^\s"'=;/]|\/(?![/*]))+)/;
+const TOKEN = new RegExp(`\\s*(?:${COMMENT.source}|${QUOTED.source}|([=;])|${WORD.source})`, 'y');
 const EXPECTED = 'MODULE required name="value" …;';
 
 export function parseJaas(text: string): ParsedJaas {
   const refuse = (problem: string): ParsedJaas => ({ ok: false, problem: `${problem}; expected is ${EXPECTED}` });
   const tokens = tokensOf(text);
-  if (tokens === null) return refuse('a quotation mark is not closed');
+  if (tokens === null) return refuse('a quotation mark is not closed on its line');
   const [module, flag] = tokens;
   if (module === undefined || module.isMark) return refuse('there is no login module');
   if (flag === undefined || !FLAGS.includes(flag.text.toLowerCase())) {
@@ -41,7 +46,7 @@ export function parseJaas(text: string): ParsedJaas {
   }
   if (at >= tokens.length) return refuse('the semicolon at the end is missing');
   if (at < tokens.length - 1) return refuse('there is more than one login module');
-  return { ok: true, config: { module: module.text.replace(/^.*\./, ''), options } };
+  return { ok: true, config: { module: module.text.replace(/^.*\./, ''), className: module.text, options } };
 }
 
 interface Token {
@@ -63,13 +68,15 @@ function tokensOf(given: string): Token[] | null {
     const [, double, single, mark, word] = match;
     const quoted = double ?? single;
     if (quoted !== undefined) tokens.push({ text: unescaped(quoted), isMark: false });
-    else tokens.push({ text: (mark ?? word)!, isMark: mark !== undefined });
+    else if ((mark ?? word) !== undefined) tokens.push({ text: (mark ?? word)!, isMark: mark !== undefined });
   }
   return tokens;
 }
 
-const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
+const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
 
 function unescaped(text: string): string {
-  return text.replace(/\\([\s\S])/g, (_, letter: string) => ESCAPES[letter] ?? letter);
+  return text.replace(/\\(?:([0-3][0-7]{2}|[0-7]{1,2})|([\s\S]))/g, (_, octal: string | undefined, letter: string) =>
+    octal === undefined ? (ESCAPES[letter] ?? letter) : String.fromCharCode(Number.parseInt(octal, 8)),
+  );
 }

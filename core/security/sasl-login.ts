@@ -1,3 +1,8 @@
+import type { Clock } from '../ports/clock.ts';
+import type { Environment } from '../ports/environment.ts';
+import type { Network } from '../ports/network.ts';
+import type { Random } from '../ports/random.ts';
+
 /** The client's side of SASL: how somebody proves who they are, message by message. What carries the messages is `rpc/login.ts`. */
 export interface SaslLogin {
   readonly mechanism: string;
@@ -18,3 +23,14 @@ export class SaslError extends Error {
     this.name = 'SaslError';
   }
 }
+
+export interface LoginPorts {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly network: Network;
+  readonly environment?: Environment | undefined;
+}
+
+export type ParsedLogin =
+  | { readonly ok: true; readonly login: SaslLogin }
+  | { readonly ok: false; readonly setting: string; readonly problem: string };

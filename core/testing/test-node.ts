@@ -39,7 +39,7 @@ function end(): never {
 
 async function start(order: Order & { readonly task: 'start' }): Promise<void> {
   scratch = order.scratch;
-  const parsed = BrokerConfig.parse(new Map(Object.entries(order.properties)));
+  const parsed = BrokerConfig.parse(new Map(Object.entries(order.properties)), system.environment);
   if (!parsed.ok) throw new Error(parsed.errors.join('; '));
   for (const warning of parsed.warnings) log(`warning: ${warning}`);
   const clientPort = Number(/:(\d+)(?:,|$)/.exec(order.properties.listeners ?? '')?.[1]);

@@ -24,7 +24,7 @@ const CARRIED = [
 ];
 /** Real processes and foreign clients stay where they can run. */
 const ABSENT =
-  /^(?:koffi|snappy|lz4-napi|rolldown|piscina|commander|ioredis|pg|kafkajs|@platformatic\/kafka|csv-parse|hdr-histogram-js)(?:\/|$)|\/(?:local|external)-target\.ts$/;
+  /^(?:koffi|snappy|lz4-napi|rolldown|piscina|commander|ioredis|pg|kafkajs|@platformatic\/kafka|csv-parse|hdr-histogram-js|asn1js|pkijs|node-forge)(?:\/|$)|\/(?:local|external)-target\.ts$/;
 
 /** `modules` gets the paths of all that is in it: others' licences ask for that. */
 export async function bundleEngine(modules = new Set<string>()): Promise<Buffer> {

@@ -1,6 +1,7 @@
 import { parseConfig } from '../../config/config-definition.ts';
 import type { BrokerConfigRules } from '../../controller/config-decisions.ts';
 import { compileTopicRegex } from '../../groups/topic-regex.ts';
+import { hasPlaceholder } from '../../security/config-providers.ts';
 import { brokerConfigDefinition, listenerLimit } from './broker-config.ts';
 import type { Settings } from './settings.ts';
 
@@ -55,7 +56,8 @@ export function alterationProblem(name: string, value: string, isForAll: boolean
     return `Cannot update ${name} for all brokers: name one`;
   }
   const typed = definition ?? listenerLimit(name) ?? brokerConfigDefinition(ofListener ?? '');
-  if (typed === undefined) return null;
+  // Only the broker can resolve a placeholder. It checks the result.
+  if (typed === undefined || hasPlaceholder(value)) return null;
   const parsed = parseConfig(typed, value);
   return parsed.ok ? null : parsed.message;
 }

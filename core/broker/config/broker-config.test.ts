@@ -199,7 +199,9 @@ test('brokers reach each other at the named listener, at one of the named protoc
     'security.inter.broker.protocol': 'SASL_PLAINTEXT',
   };
   const controller = { listeners: `${given.listeners},CONTROLLER://127.0.0.1:4` };
-  expect(chosen({ ...quorum, ...controller })).toMatch(/sasl.mechanism.inter.broker.protocol.*GSSAPI is not there/);
+  expect(chosen({ ...quorum, ...controller })).toMatch(
+    /sasl.mechanism.inter.broker.protocol.*Kerberos \(GSSAPI\) is not supported/,
+  );
   expect(chosen({ ...quorum, ...controller, 'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-512' })).toMatch(
     /listener.name.b.scram-sha-512.sasl.jaas.config, by which this node logs in at other brokers/,
   );

@@ -2,11 +2,13 @@ import type { BrokerConfigDefinition } from '../../config/broker-config-definiti
 import { brokerConfigDefinition, DEFINITIONS, KNOWN } from '../../config/broker-config-lookup.ts';
 import { BROKER_CONFIGS } from '../../config/broker-configs.ts';
 import { nearestName, parseConfig } from '../../config/config-definition.ts';
-import { SECURITY_CONFIGS } from '../../config/security-configs.ts';
+import type { Environment } from '../../ports/environment.ts';
+import { resolveSettings } from '../../security/config-providers.ts';
 import { droppedWarning } from './dropped.ts';
 import { parseListeners } from './listener-config.ts';
 import type { EndPoint } from './listeners.ts';
 import { checkRules } from './rules.ts';
+import { checkListenerPrefixes, prefixedSecuritySetting, securitySettingProblem } from './security-audit.ts';
 import { protocolOf } from './security-settings.ts';
 import { ConfigValues } from './values.ts';
 
@@ -21,7 +23,7 @@ export type ParsedBrokerConfig =
   | { readonly ok: false; readonly errors: readonly string[] };
 
 /** Prefixes of names that are not in the tables: settings of listeners and plug-ins. */
-const OPEN_PREFIXES: readonly string[] = ['listener.name.', 'config.providers.', 'rsm.config.', 'rlmm.config.'];
+const OPEN_PREFIXES: readonly string[] = ['listener.name.', 'rsm.config.', 'rlmm.config.'];
 
 export { brokerConfigDefinition };
 
@@ -41,7 +43,18 @@ export class BrokerConfig extends ConfigValues {
     this.advertised = advertised;
   }
 
-  static parse(settings: ReadonlyMap<string, string>): ParsedBrokerConfig {
+  /** Parses the static settings. `environment` is needed if they use config providers. */
+  static parse(settings: ReadonlyMap<string, string>, environment?: Environment): ParsedBrokerConfig {
+    const { values, problems } = resolveSettings(settings, environment);
+    const errors = problems.map(({ setting, problem }) => `Invalid value for configuration ${setting}: ${problem}`);
+    if (errors.length > 0) return { ok: false, errors };
+    const parsed = BrokerConfig.parseResolved(values);
+    if (parsed.ok) checkListenerPrefixes(parsed.config, errors);
+    return errors.length > 0 ? { ok: false, errors } : parsed;
+  }
+
+  /** Parses settings whose placeholders are already resolved. */
+  static parseResolved(settings: ReadonlyMap<string, string>): ParsedBrokerConfig {
     const given = withBothIds(settings);
     const errors: string[] = [];
     const warnings: string[] = [];
@@ -63,7 +76,7 @@ export class BrokerConfig extends ConfigValues {
   get interBrokerListener(): string {
     const named = this.text('inter.broker.listener.name');
     if (named !== null) return named.toUpperCase();
-    const protocol = this.given.get('security.inter.broker.protocol');
+    const protocol = this.given.get('security.inter.broker.protocol')?.trim();
     const ofProtocol =
       protocol === undefined ? [] : this.endPoints.filter((each) => protocolOf(this, each.name) === protocol);
     const found = ofProtocol.find(({ name }) => name === protocol) ?? ofProtocol[0] ?? this.endPoints[0];
@@ -96,20 +109,10 @@ export function listenerLimit(name: string): BrokerConfigDefinition | null {
   return own === undefined ? null : { ...DEFINITIONS.get(own)!, name, min: 1 };
 }
 
-const OF_LISTENER = /^listener\.name\.[^.]+\.(.+)$/;
-const OF_MECHANISM = /^(?:plain|scram-sha-256|scram-sha-512|oauthbearer)\.(.+)$/;
-
-/** Whether it is a TLS or SASL setting of a single listener, or of a mechanism on it. */
-function isListenerSecurity(name: string, text: string, errors: string[]): boolean {
-  const own = OF_LISTENER.exec(name)?.[1] ?? '';
-  const definition = SECURITY_CONFIGS.find((each) => each.name === (OF_MECHANISM.exec(own)?.[1] ?? own));
-  if (definition === undefined) return false;
-  const parsed = parseConfig({ ...definition, name }, text);
-  if (!parsed.ok) errors.push(parsed.message);
-  return true;
-}
-
 function checkSetting(name: string, text: string, errors: string[], warnings: string[]): void {
+  const problem = securitySettingProblem(name, text);
+  if (problem !== null) errors.push(problem);
+  if (problem !== null || name.startsWith('config.providers.')) return;
   const definition = brokerConfigDefinition(name);
   if (definition === undefined) {
     const ofListener = listenerLimit(name);
@@ -118,7 +121,11 @@ function checkSetting(name: string, text: string, errors: string[], warnings: st
       if (!parsed.ok) errors.push(parsed.message);
       return;
     }
-    if (isListenerSecurity(name, text, errors)) return;
+    const prefixed = prefixedSecuritySetting(name);
+    if (prefixed !== null) {
+      if (KNOWN.has(prefixed.base) || prefixed.mechanism === 'gssapi') warnings.push(`${name} has no effect here`);
+      return;
+    }
     if (OPEN_PREFIXES.some((prefix) => name.startsWith(prefix))) {
       warnings.push(`${name} has no effect here`);
       return;

@@ -90,7 +90,7 @@ export function brokerConfigEntries(settings: Settings): ConfigEntry[] {
 
 /** The value in the notation of Java. */
 function valueText(type: ConfigType, text: string | null): string | null {
-  if (text === null || type !== 'double') return text;
+  if (text === null || type !== 'double' || Number.isNaN(Number(text))) return text;
   const value = Number(text);
   const size = Math.abs(value);
   const isPlain = size === 0 || (size >= 1e-3 && size < 1e7);

@@ -1,6 +1,7 @@
 import { checkTopicConfigs, TOPIC_CONFIGS } from '../../log/log-config.ts';
 import { checkNodeSecurity, type NodeConfig } from './node-login.ts';
 import { checkQuorum } from './quorum-config.ts';
+import { checkProtocols } from './security-audit.ts';
 import { checkSecurity } from './security-settings.ts';
 import type { ConfigValues } from './values.ts';
 
@@ -13,6 +14,7 @@ export function checkRules(config: NodeConfig, errors: string[], warnings: strin
   checkCordonedDirs(config, errors);
   checkQuorum(config, errors);
   checkSecurity(config, errors);
+  checkProtocols(config, errors, warnings);
   checkNodeSecurity(config, errors);
   checkGroupLimits(config, errors);
   checkRebalanceProtocols(config, errors);

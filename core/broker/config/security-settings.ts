@@ -1,9 +1,11 @@
-import { SECURITY_CONFIGS } from '../../config/security-configs.ts';
+import { brokerConfigDefinition } from '../../config/broker-config-lookup.ts';
+import { endpointProblem } from '../../security/http.ts';
 import { type JaasConfig, parseJaas } from '../../security/jaas.ts';
-import { isMechanism, MECHANISMS, type Mechanism, moduleProblem } from '../../security/login-settings.ts';
+import { isMechanism, type Mechanism, moduleProblem, unsupportedMechanism } from '../../security/login-settings.ts';
+import { isKafkaClass, JWT_VALIDATOR_CLASSES, UNSECURED_VALIDATOR_CLASS } from '../../security/setting-support.ts';
 import { type SettingsLookup, tlsProblem } from '../../security/tls-settings.ts';
 import { parseEndPoint, parseProtocolMap } from './listeners.ts';
-import { parsePrincipalRules } from './principal-rules.ts';
+import { compilePrincipalRules } from './principal-rules.ts';
 import { controllerNamesOf } from './quorum-config.ts';
 import type { ConfigValues } from './values.ts';
 
@@ -25,8 +27,8 @@ export function protocolOf(config: ConfigValues, listener: string): SecurityProt
   return SECURITY_PROTOCOLS.find((each) => each === named.toUpperCase()) ?? null;
 }
 
-/** Names of broker settings; clients have additional ones. */
-const NAMES: ReadonlySet<string> = new Set(SECURITY_CONFIGS.map(({ name }) => name));
+/** Kafka's default is false. Here they restrict a new keystore only when they are set. */
+const WITHOUT_DEFAULT = ['ssl.allow.dn.changes', 'ssl.allow.san.changes'];
 
 /** The number in the registration of a broker. */
 export function protocolNumber(config: ConfigValues, listener: string): number {
@@ -37,11 +39,12 @@ const prefixOf = (listener: string, mechanism?: string): string =>
   `listener.name.${listener.toLowerCase()}.${mechanism === undefined ? '' : `${mechanism.toLowerCase()}.`}`;
 
 export function listenerLookup(config: ConfigValues, listener: string, mechanism?: string): SettingsLookup {
-  const ofBroker = (name: string): string | null => (NAMES.has(name) ? config.text(name) : null);
+  const defaultOf = (name: string): string | null =>
+    WITHOUT_DEFAULT.includes(name) ? null : (brokerConfigDefinition(name)?.defaultValue ?? null);
   return (name) => {
     const { given } = config;
     const ofMechanism = mechanism === undefined ? undefined : given.get(`${prefixOf(listener, mechanism)}${name}`);
-    return ofMechanism ?? given.get(`${prefixOf(listener)}${name}`) ?? ofBroker(name);
+    return (ofMechanism ?? given.get(`${prefixOf(listener)}${name}`) ?? given.get(name))?.trim() ?? defaultOf(name);
   };
 }
 
@@ -75,7 +78,17 @@ export function mechanismsOf(config: ConfigValues, listener: string): readonly s
 }
 
 export const UNSECURED_VALIDATOR = 'OAuthBearerUnsecuredValidatorCallbackHandler';
-const JWKS = 'sasl.oauthbearer.jwks.endpoint.url';
+export const JWKS_ENDPOINT = 'sasl.oauthbearer.jwks.endpoint.url';
+const HANDLER = 'sasl.server.callback.handler.class';
+const HANDLERS: Readonly<Record<Mechanism, readonly string[]>> = {
+  PLAIN: ['plain.internals.PlainServerCallbackHandler'],
+  'SCRAM-SHA-256': ['scram.internals.ScramServerCallbackHandler'],
+  'SCRAM-SHA-512': ['scram.internals.ScramServerCallbackHandler'],
+  OAUTHBEARER: [...JWT_VALIDATOR_CLASSES, UNSECURED_VALIDATOR_CLASS],
+};
+
+export const isUnsecuredValidator = (lookup: SettingsLookup): boolean =>
+  isKafkaClass(lookup(HANDLER) ?? '', UNSECURED_VALIDATOR_CLASS);
 
 /** Checks all listeners at the start, so that errors do not appear only at the first login. */
 export function checkSecurity(config: ConfigValues, errors: string[]): void {
@@ -98,41 +111,59 @@ function checkTls(config: ConfigValues, listener: string, errors: string[]): voi
     );
   }
   const rules = lookup('ssl.principal.mapping.rules') ?? '';
-  if (parsePrincipalRules(rules) !== null) return;
-  errors.push(
-    `Invalid value ${rules} for configuration ssl.principal.mapping.rules: DEFAULT or RULE:PATTERN/NAME/[LU] is expected, several with commas`,
-  );
+  try {
+    compilePrincipalRules(rules);
+  } catch (error) {
+    errors.push(`Invalid value ${rules} for configuration ssl.principal.mapping.rules: ${(error as Error).message}`);
+  }
 }
 
 function checkSasl(config: ConfigValues, listener: string, errors: string[]): void {
   const mechanisms = mechanismsOf(config, listener);
-  const unknown = mechanisms.filter((each) => !isMechanism(each));
-  if (unknown.length > 0 || mechanisms.length === 0) {
+  const unknown = mechanisms.length === 0 ? 'An empty list' : mechanisms.find((each) => !isMechanism(each));
+  if (unknown !== undefined) {
+    const value = mechanisms.join(',') || "''";
     errors.push(
-      `Invalid value ${mechanisms.join(',') || "''"} for configuration sasl.enabled.mechanisms: the listener ${listener} can have ${MECHANISMS.join(', ')}`,
+      `Invalid value ${value} for configuration sasl.enabled.mechanisms of the listener ${listener}: ${unsupportedMechanism(unknown)}`,
     );
   }
   for (const mechanism of mechanisms) if (isMechanism(mechanism)) checkMechanism(config, listener, mechanism, errors);
 }
 
 function checkMechanism(config: ConfigValues, listener: string, mechanism: Mechanism, errors: string[]): void {
+  const lookup = listenerLookup(config, listener, mechanism);
+  const prefix = prefixOf(listener, mechanism);
   const name = jaasName(listener, mechanism);
   const text = config.given.get(name);
-  if (text !== undefined) {
-    const parsed = parseJaas(text);
+  const parsed = parseJaas(lookup(JAAS) ?? '');
+  // An entry without the mechanism prefix may be meant for another mechanism.
+  if (text !== undefined || (mechanism === 'OAUTHBEARER' && lookup(JAAS)?.includes('OAuthBearer'))) {
     const problem = parsed.ok ? moduleProblem(mechanism, parsed.config) : parsed.problem;
-    if (problem !== null) errors.push(`Invalid value for configuration ${name}: ${problem}`);
+    if (problem !== null)
+      errors.push(`Invalid value for configuration ${text === undefined ? JAAS : name}: ${problem}`);
   } else if (mechanism === 'PLAIN') {
     errors.push(
       `The listener ${listener} offers PLAIN and needs ${name}=org.apache.kafka.common.security.plain.PlainLoginModule required user_NAME="password";`,
     );
   }
+  const handler = config.given.get(`${prefix}${HANDLER}`)?.trim();
+  if (handler && !HANDLERS[mechanism].some((each) => isKafkaClass(handler, each))) {
+    errors.push(`Invalid value ${handler} for configuration ${prefix}${HANDLER}: it is not a handler for ${mechanism}`);
+  }
   if (mechanism !== 'OAUTHBEARER') return;
-  const lookup = listenerLookup(config, listener, mechanism);
-  const isUnsecured = (lookup('sasl.server.callback.handler.class') ?? '').endsWith(UNSECURED_VALIDATOR);
-  const url = config.text(JWKS) ?? '';
-  if (isUnsecured || /^(https?|file):\/\//.test(url)) return;
-  errors.push(
-    `The listener ${listener} offers OAUTHBEARER and needs ${JWKS} (http, https or file), or ${prefixOf(listener, mechanism)}sasl.server.callback.handler.class=${UNSECURED_VALIDATOR} for tokens that nobody signed`,
+  if (isUnsecuredValidator(lookup)) {
+    const own = [prefix, prefixOf(listener)].find((each) => config.given.has(`${each}${JWKS_ENDPOINT}`));
+    if (own !== undefined)
+      errors.push(`${own}${JWKS_ENDPOINT} would be ignored: the listener has ${UNSECURED_VALIDATOR}`);
+    return;
+  }
+  if (endpointProblem(lookup(JWKS_ENDPOINT) ?? '') !== null) {
+    errors.push(
+      `The listener ${listener} offers OAUTHBEARER and needs ${JWKS_ENDPOINT} (http, https or file), or ${prefix}${HANDLER}=${UNSECURED_VALIDATOR} for unsecured tokens`,
+    );
+  }
+  const option = [...(parsed.ok ? parsed.config.options.keys() : [])].find((each) =>
+    each.startsWith('unsecuredValidator'),
   );
+  if (option !== undefined) errors.push(`${option} in ${name} would be ignored without ${UNSECURED_VALIDATOR}`);
 }

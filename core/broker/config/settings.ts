@@ -3,8 +3,10 @@ import { BROKER_RESOURCE, type ClusterImage, TOPIC_RESOURCE } from '../../contro
 import { type CleanerSettings, cleanerSettingsOf } from '../../log/log-cleaner.ts';
 import type { LogConfig } from '../../log/log-config.ts';
 import { logConfigOf } from '../../log/log-config.ts';
+import type { Environment } from '../../ports/environment.ts';
 import { BrokerConfig, brokerConfigDefinition, type ParsedBrokerConfig } from './broker-config.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
+import { type DynamicValues, resolveDynamic } from './dynamic-values.ts';
 import { ipText } from './listeners.ts';
 import { synonymsOf } from './synonyms.ts';
 
@@ -24,6 +26,7 @@ interface Known {
   readonly revision: number;
   /** By name; null: not set. */
   readonly texts: Map<string, string | null>;
+  dynamic: DynamicValues | null;
   whole: BrokerConfig | null;
   /** Shared by all topics without settings of their own. */
   common: LogConfig | null;
@@ -33,10 +36,17 @@ interface Known {
 const nothingKnown = (revision: number): Known => ({
   revision,
   texts: new Map(),
+  dynamic: null,
   whole: null,
   common: null,
   limits: null,
 });
+
+export interface SettingsOptions {
+  /** For the config providers of dynamic settings. */
+  readonly environment?: Environment | undefined;
+  readonly onLog?: (message: string) => void;
+}
 
 /**
  * The effective settings of a running broker: altered for this broker, altered for all brokers, given at the start, or Kafka's default, in this order.
@@ -48,8 +58,14 @@ export class Settings {
   readonly atStart: BrokerConfig;
   private readonly image: ClusterImage;
   private known = nothingKnown(-1);
+  private readonly options: SettingsOptions;
+  private lastValid: BrokerConfig;
+  private lastDynamic: DynamicValues | null = null;
+  private lastReported = '';
 
-  constructor(config: BrokerConfig, image: ClusterImage) {
+  constructor(config: BrokerConfig, image: ClusterImage, options: SettingsOptions = {}) {
+    this.options = options;
+    this.lastValid = config;
     this.atStart = config;
     this.image = image;
   }
@@ -81,21 +97,52 @@ export class Settings {
   }
 
   private wholeNow(): BrokerConfig {
-    const changes = [this.altered(null), this.altered(this.atStart.nodeId)];
-    const parsed = changes.every(({ size }) => size === 0) ? null : this.withChanges(changes);
+    const { changes } = this.dynamic;
+    const parsed = changes.every(({ size }) => size === 0) ? null : this.withResolved(changes);
     // Stored settings were validated, but an older release may have had other rules.
-    return parsed?.ok === true ? parsed.config : this.atStart;
+    if (parsed?.ok === false) this.report(parsed.errors);
+    else this.lastValid = parsed?.config ?? this.atStart;
+    return this.lastValid;
+  }
+
+  /** The settings altered for all brokers and for this one, with their placeholders resolved. */
+  private get dynamic(): DynamicValues {
+    const { kept } = this;
+    if (kept.dynamic !== null) return kept.dynamic;
+    const stored = [this.altered(null), this.altered(this.atStart.nodeId)];
+    const resolved = resolveDynamic(this.atStart, stored, this.options.environment);
+    // A secret file that disappears must not bring back the static value, such as an old password.
+    for (const [index, values] of resolved.changes.entries()) {
+      for (const name of stored[index]!.keys()) {
+        const previous = this.lastDynamic?.changes[index]?.get(name);
+        if (previous !== undefined && !values.has(name)) values.set(name, previous);
+      }
+    }
+    this.report(resolved.errors);
+    return (kept.dynamic = this.lastDynamic = resolved);
+  }
+
+  private report(errors: readonly string[]): void {
+    const message = `a dynamic setting is not applied: ${errors.join('; ')}`;
+    if (errors.length > 0 && message !== this.lastReported) this.options.onLog?.((this.lastReported = message));
   }
 
   /** The settings of this broker with these changes. Later maps have precedence. */
   withChanges(changes: readonly ReadonlyMap<string, string>[]): ParsedBrokerConfig {
+    const resolved = resolveDynamic(this.atStart, changes, this.options.environment);
+    // A stored setting that has become unusable must not block changes to other settings.
+    const errors = resolved.errors.filter((error) => !this.dynamic.errors.includes(error));
+    return errors.length > 0 ? { ok: false, errors } : this.withResolved(resolved.changes);
+  }
+
+  private withResolved(changes: readonly ReadonlyMap<string, string>[]): ParsedBrokerConfig {
     const merged = new Map(this.atStart.given);
     for (const [name, value] of changes.flatMap((each) => [...each])) {
       if (brokerConfigDefinition(name)?.isDynamic !== true && !name.startsWith('listener.name.')) continue;
       for (const synonym of synonymsOf(name)) merged.delete(synonym);
       merged.set(name, value);
     }
-    return BrokerConfig.parse(merged);
+    return BrokerConfig.parseResolved(merged);
   }
 
   /** The value that topics inherit; null: not set. */
@@ -104,7 +151,8 @@ export class Settings {
     let text = texts.get(name);
     if (text === undefined) {
       const given = this.atStart.given.get(name);
-      text = this.altered(this.atStart.nodeId).get(name) ?? this.altered(null).get(name) ?? given ?? null;
+      const [ofAll, own] = this.dynamic.changes;
+      text = own!.get(name) ?? ofAll!.get(name) ?? given ?? null;
       texts.set(name, text);
     }
     return text;

@@ -41,7 +41,7 @@ export class ConfigValues {
   text(name: string): string | null {
     const definition = brokerConfigDefinition(name);
     if (definition === undefined) throw new Error(`no setting is called ${name}`);
-    return this.given.get(name) ?? definition.defaultValue;
+    return this.given.get(name)?.trim() ?? definition.defaultValue;
   }
 
   number(name: string): number {

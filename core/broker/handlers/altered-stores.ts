@@ -21,8 +21,9 @@ export async function alteredStoreProblem(
   const before = settings.current();
   for (const { name } of parsed.config.endPoints) {
     const wanted = storesOf(parsed.config, name);
-    if (wanted === null || JSON.stringify(wanted) === JSON.stringify(storesOf(before, name))) continue;
-    const problem = await tlsProblem(wanted);
+    const previous = before.endPoints.some((each) => each.name === name) ? storesOf(before, name) : null;
+    if (wanted === null || JSON.stringify(wanted) === JSON.stringify(previous)) continue;
+    const problem = await tlsProblem(wanted, previous ?? undefined);
     if (problem !== null) return `The listener ${name}: ${problem}`;
   }
   return null;

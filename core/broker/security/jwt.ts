@@ -1,13 +1,24 @@
 /**
- * JSON Web Tokens as brokers are shown them (RFC 7519): who they speak of, whether they hold now, and whether one of the keys that the operator named signed them.
+ * Validates JSON Web Tokens (RFC 7519) with jose, by the rules of Kafka's BrokerJwtValidator.
  *
- * Invariant: the key decides which algorithms may come with it, never the token; `none` and shared secrets are no signature.
+ * Invariant: the key decides which algorithms are allowed, never the token. `none` and shared secrets are rejected.
+ * Signature verification is loaded on first use. The claim checks are not, because the simulator runs them.
  */
+import type { JWK } from 'jose';
+import { decodeProtectedHeader } from 'jose/decode/protected_header';
+import { decodeJwt } from 'jose/jwt/decode';
+import { UnsecuredJWT } from 'jose/jwt/unsecured';
+
 export interface TokenRules {
   readonly subjectClaim: string;
+  /** Default: `scope`. */
+  readonly scopeClaim?: string;
+  /** If empty, a signed token must not name an audience (RFC 7519, section 4.1.3). */
   readonly audiences: readonly string[];
   readonly issuer: string | null;
   readonly clockSkewMs: number;
+  /** Present for the unsecured validator, which has other rules for `aud` and `iat`. */
+  readonly unsecured?: { readonly requiredScopes: readonly string[] };
 }
 
 export interface TokenClaims {
@@ -23,122 +34,122 @@ export interface Token {
   readonly signature: Buffer;
 }
 
-/** Why a token is not taken. Holds nothing of the token but its dates and names. */
+/** Why a token is rejected. The message contains no part of the token. */
 export class TokenError extends Error {
-  constructor(message: string) {
+  /** The status for the client (RFC 7628, section 3.2.2). */
+  readonly status: 'invalid_token' | 'insufficient_scope';
+
+  constructor(message: string, status: TokenError['status'] = 'invalid_token') {
     super(message);
     this.name = 'TokenError';
+    this.status = status;
   }
 }
 
 export function parseToken(text: string): Token {
-  const parts = text.split('.');
-  const [head = '', body = '', signature = ''] = parts;
-  const objectOf = (part: string): Record<string, unknown> => {
-    try {
-      const value: unknown = JSON.parse(Buffer.from(part, 'base64url').toString());
-      if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Record<string, unknown>;
-    } catch {
-      // As below.
-    }
-    throw new TokenError('it is no JSON Web Token');
-  };
-  if (parts.length !== 3) throw new TokenError('it is no JSON Web Token');
-  const header = objectOf(head);
-  if (header.crit !== undefined) throw new TokenError('it has critical extensions, and none is known');
+  const [header, claims] = decoded(text);
+  if (header.crit !== undefined) throw new TokenError('it has unsupported critical headers');
+  const end = text.lastIndexOf('.');
   return {
     algorithm: typeof header.alg === 'string' ? header.alg : '',
     keyId: typeof header.kid === 'string' ? header.kid : null,
-    claims: objectOf(body),
-    signed: Buffer.from(`${head}.${body}`),
-    signature: Buffer.from(signature, 'base64url'),
+    claims,
+    signed: Buffer.from(text.slice(0, end)),
+    signature: Buffer.from(text.slice(end + 1), 'base64url'),
   };
 }
 
-/** What the token says, when it holds now. Throws TokenError. */
-export function checkClaims({ claims }: Token, rules: TokenRules, nowMs: number): TokenClaims {
-  const subject = claims[rules.subjectClaim];
-  if (typeof subject !== 'string' || subject === '') throw new TokenError(`it has no claim ${rules.subjectClaim}`);
-  const timeOf = (name: string): number | null => {
-    const value = claims[name];
-    if (value === undefined) return null;
-    if (typeof value !== 'number' || !Number.isFinite(value)) throw new TokenError(`its claim ${name} is no time`);
-    return value * 1000;
-  };
-  const [expiresMs, notBeforeMs] = [timeOf('exp'), timeOf('nbf')];
-  if (expiresMs === null) throw new TokenError('it has no claim exp');
-  if (nowMs - rules.clockSkewMs >= expiresMs) throw new TokenError('it has expired');
-  if (notBeforeMs !== null && nowMs + rules.clockSkewMs < notBeforeMs) throw new TokenError('it does not hold yet');
-  if (rules.issuer !== null && claims.iss !== rules.issuer) throw new TokenError('another issuer made it');
-  const audiences: readonly unknown[] = Array.isArray(claims.aud) ? claims.aud : [claims.aud];
-  if (rules.audiences.length > 0 && !rules.audiences.some((each) => audiences.includes(each))) {
-    throw new TokenError('it is meant for another audience');
+function decoded(text: string): [header: Record<string, unknown>, claims: Record<string, unknown>] {
+  try {
+    return [decodeProtectedHeader(text), decodeJwt(text)];
+  } catch {
+    throw new TokenError('it is not a JSON Web Token');
+  }
+}
+
+/** `{"alg":"none"}`. jose checks claims without a key only in an unsecured token. */
+const UNSECURED_HEADER = 'eyJhbGciOiJub25lIn0';
+
+/** Checks the claims, but not the signature. Throws TokenError. */
+export function checkClaims({ claims, signed }: Token, rules: TokenRules, nowMs: number): TokenClaims {
+  const { audiences, issuer, clockSkewMs, unsecured } = rules;
+  try {
+    UnsecuredJWT.decode(`${UNSECURED_HEADER}.${signed.toString().split('.')[1]}.`, {
+      currentDate: new Date(nowMs),
+      clockTolerance: clockSkewMs / 1000,
+      requiredClaims: unsecured === undefined ? ['exp', 'iat'] : ['exp'],
+      ...(audiences.length === 0 ? {} : { audience: [...audiences] }),
+      ...(issuer === null ? {} : { issuer }),
+    });
+  } catch (error) {
+    throw new TokenError(claimProblem(error as ClaimFailure));
+  }
+  const claim = claims[rules.subjectClaim];
+  const subject = typeof claim === 'string' ? claim.trim() : '';
+  if (subject === '') throw new TokenError(`it has no claim ${rules.subjectClaim}`);
+  const expiresMs = (claims.exp as number) * 1000;
+  const scope = claims[rules.scopeClaim ?? 'scope'];
+  const scopes = (Array.isArray(scope) ? scope : typeof scope === 'string' ? [scope] : []).map((each) =>
+    `${each}`.trim(),
+  );
+  if (unsecured === undefined) {
+    if (audiences.length === 0 && (claims.aud ?? null) !== null) {
+      throw new TokenError('it names an audience, and sasl.oauthbearer.expected.audience is not set');
+    }
+    if (scopes.includes('') || new Set(scopes).size < scopes.length)
+      throw new TokenError('a scope is empty or repeated');
+  } else {
+    const issuedMs = Number(claims.iat ?? 0) * 1000;
+    if (issuedMs > nowMs + clockSkewMs || issuedMs >= expiresMs) throw new TokenError('its claim iat is too late');
+    const missing = unsecured.requiredScopes.find((each) => !scopes.includes(each));
+    if (missing !== undefined) throw new TokenError(`it lacks the required scope ${missing}`, 'insufficient_scope');
   }
   return { subject, expiresMs };
 }
 
-interface Jwk {
-  readonly kty?: string;
-  readonly kid?: string;
-  readonly alg?: string;
-  readonly use?: string;
-  readonly crv?: string;
+type ClaimFailure = Error & { readonly claim?: string; readonly reason?: string };
+
+function claimProblem({ claim, reason, message }: ClaimFailure): string {
+  if (claim === 'aud') return 'it is for another audience than sasl.oauthbearer.expected.audience';
+  if (claim === 'iss') return 'it is from another issuer than sasl.oauthbearer.expected.issuer';
+  if (reason === 'missing') return `it has no claim ${claim}`;
+  if (reason === 'invalid') return `its claim ${claim} is not a number`;
+  return claim === 'exp' ? 'it has expired' : claim === 'nbf' ? 'it is not valid yet' : message;
 }
 
-type Subtle = typeof globalThis.crypto.subtle;
-type Verification = readonly [importing: object, verifying: Parameters<Subtle['verify']>[0]];
-
-const HASHES: Readonly<Record<string, string>> = { 256: 'SHA-256', 384: 'SHA-384', 512: 'SHA-512' };
-const CURVES: Readonly<Record<string, string>> = { 256: 'P-256', 384: 'P-384', 512: 'P-521' };
-
-/** How a key of this kind verifies the algorithm; null: it does not. */
-function verificationOf(algorithm: string, key: Jwk): Verification | null {
-  const match = /^(RS|PS|ES)(256|384|512)$/.exec(algorithm);
-  if (match === null) return algorithm === 'EdDSA' && key.crv === 'Ed25519' ? [{ name: 'Ed25519' }, 'Ed25519'] : null;
-  const [, family, bits] = match as unknown as [string, string, string];
-  const hash = HASHES[bits]!;
-  if (family === 'ES') {
-    const namedCurve = CURVES[bits];
-    return key.kty === 'EC' && key.crv === namedCurve
-      ? [
-          { name: 'ECDSA', namedCurve },
-          { name: 'ECDSA', hash },
-        ]
-      : null;
-  }
-  if (key.kty !== 'RSA') return null;
-  if (family === 'RS') return [{ name: 'RSASSA-PKCS1-v1_5', hash }, 'RSASSA-PKCS1-v1_5'];
-  return [
-    { name: 'RSA-PSS', hash },
-    { name: 'RSA-PSS', saltLength: Number(bits) / 8 },
-  ];
-}
-
-export type KeySet = readonly Jwk[];
+export type KeySet = readonly JWK[];
 
 export function parseKeySet(text: string): KeySet {
-  const { keys } = JSON.parse(text) as { keys?: unknown };
-  if (!Array.isArray(keys)) throw new Error('it is no JSON Web Key Set');
-  return keys as KeySet;
-}
-
-export function hasKeyFor({ keyId, algorithm }: Token, keys: KeySet): boolean {
-  return keys.some((key) => (keyId === null || key.kid === keyId) && verificationOf(algorithm, key) !== null);
-}
-
-/** Throws TokenError unless one of the keys signed it. */
-export async function checkSignature(token: Token, keys: KeySet): Promise<void> {
-  const { subtle } = globalThis.crypto;
-  for (const key of keys) {
-    const verification = verificationOf(token.algorithm, key);
-    const isOther = (token.keyId !== null && key.kid !== token.keyId) || (key.use ?? 'sig') !== 'sig';
-    if (verification === null || isOther || (key.alg ?? token.algorithm) !== token.algorithm) continue;
-    const [importing, verifying] = verification;
-    const { kty, crv, n, e, x, y } = key as Record<string, string>;
-    const parsed = await subtle.importKey('jwk', { kty, crv, n, e, x, y } as never, importing as never, false, [
-      'verify',
-    ]);
-    if (await subtle.verify(verifying, parsed, new Uint8Array(token.signature), new Uint8Array(token.signed))) return;
+  let keys: unknown;
+  try {
+    ({ keys } = JSON.parse(text) as { keys?: unknown });
+  } catch {
+    // The parser's message would quote the content.
   }
-  throw new TokenError('nobody signed it whose key is known');
+  if (!Array.isArray(keys)) throw new Error('it is not a JSON Web Key Set');
+  return keys.filter((key) => typeof key === 'object' && key !== null);
+}
+
+/** False if the key set may be out of date for this token. */
+export function hasKeyFor({ keyId }: Token, keys: KeySet): boolean {
+  return keys.some((key) => keyId === null || key.kid === keyId);
+}
+
+/** Throws TokenError unless one of the keys signed the token. */
+export async function checkSignature({ signed, signature }: Token, keys: KeySet): Promise<void> {
+  const [{ createLocalJWKSet }, { compactVerify }] = await Promise.all([
+    import('jose/jwks/local'),
+    import('jose/jws/compact/verify'),
+  ]);
+  const text = `${signed}.${signature.toString('base64url')}`;
+  // One key at a time, because a token without a key id may match several.
+  for (const key of keys) {
+    try {
+      await compactVerify(text, createLocalJWKSet({ keys: [key] }));
+      return;
+    } catch {
+      // The key does not fit the token's header, or did not sign it.
+    }
+  }
+  throw new TokenError('no key of the JWKS endpoint signed it');
 }

@@ -1,6 +1,6 @@
 import type { Files } from '../../ports/files.ts';
 import type { TlsSettings } from '../../ports/tls.ts';
-import { asked, type HttpPorts } from '../../security/http.ts';
+import { fetchText, type HttpPorts, isFileUrl } from '../../security/http.ts';
 import { type KeySet, parseKeySet } from './jwt.ts';
 
 /**
@@ -12,12 +12,13 @@ export interface KeySetSourceOptions {
   readonly url: string;
   readonly refreshMs: number;
   readonly backoffMs: number;
+  /** The backoff doubles with each failure, up to this. Default: it does not grow. */
+  readonly backoffMsMax?: number;
   readonly tls: () => TlsSettings;
   readonly onProblem: (message: string) => void;
 }
 
 const ANSWER_MS_MAX = 10_000;
-const FILE = 'file:';
 const FILE_BYTES_MAX = 1024 * 1024;
 
 export class KeySetSource {
@@ -25,6 +26,7 @@ export class KeySetSource {
   private readonly options: KeySetSourceOptions;
   private keys: KeySet = [];
   private askedAtMs = Number.NEGATIVE_INFINITY;
+  private failures = 0;
   private question: Promise<void> | null = null;
 
   constructor(ports: HttpPorts & { readonly files: Files }, options: KeySetSourceOptions) {
@@ -35,7 +37,12 @@ export class KeySetSource {
   /** `isEnough`: whether the right one is among them; else they may be old. */
   async current(isEnough: (keys: KeySet) => boolean): Promise<KeySet> {
     const ageMs = this.ports.clock.monotonic() - this.askedAtMs;
-    const isDue = ageMs >= this.options.refreshMs || (!isEnough(this.keys) && ageMs >= this.options.backoffMs);
+    const { refreshMs, backoffMs, backoffMsMax = backoffMs } = this.options;
+    const waitMs = Math.min(
+      backoffMs * 2 ** Math.min(Math.max(0, this.failures - 1), 30),
+      Math.max(backoffMs, backoffMsMax),
+    );
+    const isDue = ageMs >= refreshMs || ((this.failures > 0 || !isEnough(this.keys)) && ageMs >= waitMs);
     if (isDue) {
       this.question ??= this.refresh().finally(() => {
         this.question = null;
@@ -50,14 +57,17 @@ export class KeySetSource {
     const { url, tls, onProblem } = this.options;
     try {
       this.keys = parseKeySet(
-        url.startsWith(FILE) ? this.read(url) : await asked(this.ports, { url, timeoutMs: ANSWER_MS_MAX, tls: tls() }),
+        isFileUrl(url) ? this.read(url) : await fetchText(this.ports, { url, timeoutMs: ANSWER_MS_MAX, tls: tls() }),
       );
+      this.failures = 0;
     } catch (error) {
+      this.failures++;
       onProblem(`sasl.oauthbearer.jwks.endpoint.url ${url}: ${(error as Error).message}`);
     }
   }
 
   private read(url: string): string {
+    if (this.ports.environment !== undefined) return this.ports.environment.readText(new URL(url));
     const file = this.ports.files.open(decodeURIComponent(new URL(url).pathname), 'read');
     try {
       const bytes = Buffer.alloc(Math.min(file.size, FILE_BYTES_MAX));

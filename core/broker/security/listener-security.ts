@@ -18,19 +18,17 @@ import {
   protocolOf,
   type SecurityProtocol,
   tlsLookup,
-  UNSECURED_VALIDATOR,
 } from '../config/security-settings.ts';
 import type { Settings } from '../config/settings.ts';
 import type { BrokerMetrics } from '../telemetry/metrics.ts';
-import { checkClaims, checkSignature, hasKeyFor, parseToken, TokenError, type TokenRules } from './jwt.ts';
-import { KeySetSource } from './key-set-source.ts';
 import { LoginWatch } from './login-watch.ts';
 import { plainServer } from './plain-server.ts';
 import type { SaslServer } from './sasl-server.ts';
 import { type SaslRules, SaslSession } from './sasl-session.ts';
 import { type ScramUsers, scramServer } from './scram-server.ts';
 import { tokenCredentials } from './token-credentials.ts';
-import { tokenServer, type ValidateToken } from './token-server.ts';
+import { tokenServer } from './token-server.ts';
+import { TokenValidators } from './token-validator.ts';
 
 /**
  * Who comes in through one listener: over which network, and by which name.
@@ -63,14 +61,17 @@ export class ListenerSecurity {
   private readonly parts: ListenerSecurityParts;
   private readonly scramUsers: ScramUsers;
   private readonly watch: LoginWatch;
-  private keySet: KeySetSource | null = null;
+  private readonly tokens: TokenValidators;
 
   constructor(listener: string, parts: ListenerSecurityParts) {
     const { settings, image, ports } = parts;
     this.listener = listener;
     this.parts = parts;
-    this.protocol = protocolOf(settings.atStart, listener) ?? protocolOf(settings.current(), listener) ?? 'PLAINTEXT';
+    // A listener that is added later has the protocol of the altered map, even if the static map has its name.
+    const isStatic = settings.atStart.endPoints.some(({ name }) => name === listener);
+    this.protocol = protocolOf(isStatic ? settings.atStart : settings.current(), listener) ?? 'PLAINTEXT';
     this.watch = new LoginWatch(ports.clock);
+    this.tokens = new TokenValidators(ports, parts.onLog);
     this.scramUsers = {
       random: ports.random,
       secret: hasSasl(this.protocol) ? ports.random.bytes(SECRET_BYTES) : Buffer.alloc(0),
@@ -109,7 +110,7 @@ export class ListenerSecurity {
         principal: ANONYMOUS,
         handle: (frame, from) => session.handle(frame, from),
         login: {
-          frameBytesMax: this.parts.settings.atStart.number('sasl.server.max.receive.size'),
+          frameBytesMax: Number(this.lookup()('sasl.server.max.receive.size')),
           watch: this.watch,
         },
       };
@@ -126,7 +127,7 @@ export class ListenerSecurity {
       mechanisms: () => mechanismsOf(this.config, this.listener),
       serverOf: (mechanism) => this.serverOf(mechanism),
       sessionMsMax: (mechanism) => Number(this.lookup(mechanism)('connections.max.reauth.ms') ?? 0),
-      failureDelayMs: () => this.config.number('connection.failed.authentication.delay.ms'),
+      failureDelayMs: () => Number(this.lookup()('connection.failed.authentication.delay.ms')),
       onLoggedIn: (connection) => this.watch.end(connection),
       onFailed: () => {
         this.parts.metrics.loginsFailed++;
@@ -139,49 +140,8 @@ export class ListenerSecurity {
     const scram = SCRAM.find((each) => each.mechanism === mechanism);
     if (scram !== undefined) return scramServer(scram, this.scramUsers);
     if (mechanism === 'PLAIN') return plainServer(() => jaasOf(this.config, this.listener, mechanism));
-    return tokenServer(this.tokenValidator(mechanism));
+    return tokenServer(this.tokens.validator(this.lookup(mechanism)));
   }
-
-  private tokenValidator(mechanism: string): ValidateToken {
-    const lookup = this.lookup(mechanism);
-    const isUnsecured = (lookup('sasl.server.callback.handler.class') ?? '').endsWith(UNSECURED_VALIDATOR);
-    const { clock } = this.parts.ports;
-    const rules = tokenRules(lookup);
-    return async (text) => {
-      const token = parseToken(text);
-      if (isUnsecured) {
-        if (token.algorithm !== 'none') throw new TokenError('it is signed, and this listener takes unsecured ones');
-      } else {
-        const keys = await this.keys().current((all) => hasKeyFor(token, all));
-        await checkSignature(token, keys);
-      }
-      return checkClaims(token, rules, clock.now());
-    };
-  }
-
-  /** The address is that of the start: no client can name another. */
-  private keys(): KeySetSource {
-    const { ports, settings, onLog } = this.parts;
-    const { atStart } = settings;
-    this.keySet ??= new KeySetSource(ports, {
-      url: atStart.text('sasl.oauthbearer.jwks.endpoint.url') ?? '',
-      refreshMs: atStart.number('sasl.oauthbearer.jwks.endpoint.refresh.ms'),
-      backoffMs: atStart.number('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'),
-      tls: () => tlsSettingsOf((name) => (name.startsWith('ssl.keystore') ? null : atStart.text(name))),
-      onProblem: onLog,
-    });
-    return this.keySet;
-  }
-}
-
-function tokenRules(lookup: SettingsLookup): TokenRules {
-  const audiences = (lookup('sasl.oauthbearer.expected.audience') ?? '').split(',').map((each) => each.trim());
-  return {
-    subjectClaim: lookup('sasl.oauthbearer.sub.claim.name') ?? 'sub',
-    audiences: audiences.filter((each) => each !== ''),
-    issuer: lookup('sasl.oauthbearer.expected.issuer'),
-    clockSkewMs: Number(lookup('sasl.oauthbearer.clock.skew.seconds') ?? 0) * 1000,
-  };
 }
 
 /** The same object as long as the settings say the same, so that stores are not read anew when something else was altered. */

@@ -147,8 +147,8 @@ test.each([
   ['nobody', { sub: undefined }, 'no claim sub'],
   ['a time that is over', { exp: 10 }, 'expired'],
   ['no end', { exp: undefined }, 'no claim exp'],
-  ['a time to come', { nbf: nowS() + 600 }, 'does not hold yet'],
-  ['times that are none', { exp: '2099' }, 'is no time'],
+  ['a time to come', { nbf: nowS() + 600 }, 'not valid yet'],
+  ['times that are none', { exp: '2099' }, 'is not a number'],
 ])('a token for %s is refused', (_, wrong, why) => {
   const parsed = parseToken(tokenBy(first, { ...claims, ...wrong }));
   expect(() => checkClaims(parsed, rules, Date.now())).toThrow(why);

@@ -1,3 +1,4 @@
+import { TokenError } from './jwt.ts';
 import type { SaslServer, SaslStep } from './sasl-server.ts';
 import { shownName } from './sasl-server.ts';
 
@@ -31,7 +32,7 @@ export function tokenServer(validate: ValidateToken): SaslServer {
         }
         return { kind: 'done', bytes: Buffer.alloc(0), name: subject, validUntilMs: expiresMs };
       } catch (error) {
-        const told = JSON.stringify({ status: 'invalid_token' });
+        const told = JSON.stringify({ status: error instanceof TokenError ? error.status : 'invalid_token' });
         refusal = { kind: 'refused', told, cause: `the token is not taken: ${(error as Error).message}` };
         return { kind: 'continue', bytes: Buffer.from(told) };
       }

@@ -105,11 +105,11 @@ async function run(
   const { BrokerConfig } = await import('../../broker/config/broker-config.ts');
   const { Broker } = await import('../../broker/broker.ts');
   const { realPorts } = await import('../../ports/real/ports.ts');
-  const parsed = BrokerConfig.parse(given);
+  const system = realPorts();
+  const parsed = BrokerConfig.parse(given, system.environment);
   if (!parsed.ok) throw new UsageError(parsed.errors.join('\nmqlab: '));
   const log = (message: string): void => note(`${new Date().toISOString()} ${message}`);
   for (const warning of parsed.warnings) log(`warning: ${warning}`);
-  const system = realPorts();
   // For who tests a full disk on real processes: it is one while that file exists.
   const fullDiskFile = process.env.MQLAB_DISK_FULL_FILE;
   const ports =

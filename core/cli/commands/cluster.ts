@@ -18,6 +18,7 @@ import {
 import { freePorts } from '../../local-cluster/free-ports.ts';
 import { LocalCluster } from '../../local-cluster/local-cluster.ts';
 import { addressText } from '../../ports/address.ts';
+import { realEnvironment } from '../../ports/real/environment.ts';
 import { SHUTDOWN_SIGNALS } from '../../ports/real/platform.ts';
 import { properties } from '../kit/client-options.ts';
 import { command, flag } from '../kit/flags.ts';
@@ -168,6 +169,7 @@ async function checkSettings(layout: ClusterLayout, settings: Readonly<Record<st
           ...security?.securityProperties('data', node),
         }),
       ),
+      realEnvironment(),
     );
     if (!parsed.ok) throw new UsageError(parsed.errors.join('\nmqlab: '));
   }

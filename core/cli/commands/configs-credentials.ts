@@ -2,15 +2,15 @@ import type { Admin, ConfigChange } from '../../client/admin/admin.ts';
 import type { ScramChange, ScramDescription } from '../../client/admin/credentials.ts';
 import { SCRAM, SCRAM_ITERATIONS_MAX, SCRAM_ITERATIONS_MIN } from '../../security/scram.ts';
 import { UsageError, wholeNumber } from '../kit/usage-error.ts';
-import { listedProperties } from '../values/listed-properties.ts';
+import { credentialParts } from '../values/listed-properties.ts';
 
 /** Users' SCRAM credentials as kafka-configs names them: `SCRAM-SHA-512=[iterations=8192,password=…]`. No message shows the password. */
 export const isCredential = ({ name }: ConfigChange): boolean => /^SCRAM/i.test(name);
 
 export function scramChangeOf({ name, operation, value }: ConfigChange): ScramChange {
   if (operation === 'delete') return { mechanism: name, password: null };
-  const { password, iterations, ...others } = partsOf(value ?? '');
-  const isKnown = SCRAM.some(({ mechanism }) => mechanism === name) && Object.keys(others).length === 0;
+  const { password, iterations } = credentialParts(value ?? '', ['iterations', 'password']) ?? {};
+  const isKnown = SCRAM.some(({ mechanism }) => mechanism === name);
   if (password === undefined || password === '' || !isKnown) {
     const names = SCRAM.map(({ mechanism }) => mechanism).join(' or ');
     throw new UsageError(`--add-config ${name}: allowed is ${names}, each =[iterations=N,password=…]`);
@@ -18,15 +18,6 @@ export function scramChangeOf({ name, operation, value }: ConfigChange): ScramCh
   if (iterations === undefined) return { mechanism: name, password };
   const rounds = wholeNumber('iterations', iterations, SCRAM_ITERATIONS_MIN, SCRAM_ITERATIONS_MAX);
   return { mechanism: name, password, iterations: rounds };
-}
-
-/** Nothing where it is no list: what is wrong with it would show the password. */
-function partsOf(value: string): Record<string, string> {
-  try {
-    return Object.fromEntries(listedProperties('', value));
-  } catch {
-    return {};
-  }
 }
 
 /** Of the users that quotas are described of; nobody's where clients are named too. */

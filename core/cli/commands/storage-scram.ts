@@ -8,7 +8,7 @@ import {
   scramCredential,
 } from '../../security/scram.ts';
 import { UsageError, wholeNumber } from '../kit/usage-error.ts';
-import { listedProperties } from '../values/listed-properties.ts';
+import { credentialParts } from '../values/listed-properties.ts';
 
 /** `--add-scram` of kafka-storage: a user with whom a new cluster begins. No message shows the password. */
 const NAMES = ['name', 'password', 'saltedpassword', 'salt', 'iterations'];
@@ -25,9 +25,8 @@ export function scramRecord(text: string, random: Random): NewMetadataRecord {
   const given = partsOf(inner);
   if (given === null) throw refuse();
   const { name, password, saltedpassword: salted } = given;
-  const isKnown = Object.keys(given).every((each) => NAMES.includes(each));
   const hasOne = (password === undefined) !== (salted === undefined);
-  if (!isKnown || !hasOne || name === undefined || name === '' || (salted !== undefined && given.salt === undefined)) {
+  if (!hasOne || name === undefined || name === '' || (salted !== undefined && given.salt === undefined)) {
     throw refuse();
   }
   const iterations =
@@ -41,11 +40,9 @@ export function scramRecord(text: string, random: Random): NewMetadataRecord {
   return { kind: 'userScramCredential', name, mechanism: scram.type, ...credential };
 }
 
-/** Null where it is no list: what is wrong with it would show the password. */
+/** As in kafka-storage, a value may be in double quotes. */
 function partsOf(text: string): Record<string, string> | null {
-  try {
-    return Object.fromEntries(listedProperties('', text));
-  } catch {
-    return null;
-  }
+  const parts = credentialParts(text, NAMES);
+  if (parts === null) return null;
+  return Object.fromEntries(Object.entries(parts).map(([name, value]) => [name, value.replace(/^"(.*)"$/s, '$1')]));
 }

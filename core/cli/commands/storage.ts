@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { formatLogDir } from '../../local-cluster/cluster-layout.ts';
+import { realEnvironment } from '../../ports/real/environment.ts';
 import { jsonFlag } from '../kit/client-options.ts';
 import { command, flag, refused } from '../kit/flags.ts';
 import { say, sayJson } from '../kit/output.ts';
@@ -66,7 +67,7 @@ async function configOf(path: string | undefined) {
   if (path === undefined) throw new UsageError('--config is needed: a server.properties');
   const { BrokerConfig } = await import('../../broker/config/broker-config.ts');
   const given = readProperties('--config', path);
-  const parsed = BrokerConfig.parse(given);
+  const parsed = BrokerConfig.parse(given, realEnvironment());
   if (!parsed.ok) throw new UsageError(parsed.errors.join('\nmqlab: '));
   const { config } = parsed;
   return { given, config, folders: [...new Set([config.metadataLogDir, ...config.logDirs])].sort() };

@@ -1,8 +1,10 @@
 import type { Admin } from '../../client/admin/admin.ts';
 import { addressOf, clientsThatKnow } from '../../client/client-config.ts';
+import { isClientSecuritySetting } from '../../client/security-settings.ts';
+import { isProviderSetting } from '../../security/config-providers.ts';
+import { readCommandConfig, resolveForCommand } from './command-config.ts';
 import { type Flag, flag } from './flags.ts';
 import { note } from './output.ts';
-import { readProperties } from './text-file.ts';
 import { tellIfUnreachable } from './unreachable.ts';
 import { UsageError } from './usage-error.ts';
 
@@ -49,16 +51,18 @@ export function clientSettings(
   const settings: Record<string, string> = {};
   if (flags.commandConfig !== undefined) {
     const unknown: string[] = [];
-    for (const [name, value] of readProperties('--command-config', flags.commandConfig)) {
+    for (const [name, value] of readCommandConfig(flags.commandConfig)) {
       const clients = clientsThatKnow(name);
-      if (clients.includes(kind)) settings[name] = value;
+      // An unknown security setting is passed on too, so that the client rejects it.
+      if (clients.includes(kind) || isClientSecuritySetting(name) || isProviderSetting(name)) settings[name] = value;
       else if (clients.length === 0) unknown.push(name);
     }
     if (unknown.length > 0) note(`--command-config ${flags.commandConfig}: no effect here: ${unknown.join(', ')}`);
   }
-  Object.assign(settings, single);
-  const servers = flags.bootstrapServer ?? settings['bootstrap.servers'] ?? fallbackServer;
-  return { ...settings, 'bootstrap.servers': bootstrapServers(servers) };
+  if (flags.bootstrapServer !== undefined) delete settings['bootstrap.servers'];
+  const resolved = resolveForCommand({ ...settings, ...single });
+  const servers = flags.bootstrapServer ?? resolved['bootstrap.servers'] ?? fallbackServer;
+  return { ...resolved, 'bootstrap.servers': bootstrapServers(servers) };
 }
 
 /** Runs `action` with an admin, which is closed behind it. */

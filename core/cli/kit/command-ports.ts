@@ -1,8 +1,11 @@
 import { resolve } from 'node:path';
-import { securedPorts, securitySettings } from '../../client/client-security.ts';
+import { securedPorts } from '../../client/client-security.ts';
+import { isClientSecuritySetting, resolveClientSettings } from '../../client/security-settings.ts';
 import { ConfigError } from '../../client/settings.ts';
+import { realEnvironment } from '../../ports/real/environment.ts';
 import { type RealPorts, realPorts } from '../../ports/real/ports.ts';
-import { readProperties } from './text-file.ts';
+import { isProviderSetting } from '../../security/config-providers.ts';
+import { readCommandConfig } from './command-config.ts';
 import { UsageError } from './usage-error.ts';
 
 /**
@@ -12,16 +15,20 @@ import { UsageError } from './usage-error.ts';
  */
 const COMMAND_CONFIG = 'MQLAB_COMMAND_CONFIG';
 
-/** The settings of the file that are about security; none without a file. Throws UsageError where it cannot be read. */
+/** The security settings of the file, with their placeholders resolved. Throws UsageError or ConfigError. */
 export function commandSecurity(path = process.env[COMMAND_CONFIG]): Readonly<Record<string, string>> {
-  if (path === undefined || path === '') return {};
-  const all = [...readProperties('--command-config', path)];
-  return Object.fromEntries(all.filter(([name]) => Object.hasOwn(securitySettings, name)));
+  return resolveClientSettings(unresolvedSecurity(path), realEnvironment());
 }
 
 /** Throws ConfigError. */
-export function commandPorts(path?: string): RealPorts {
-  return securedPorts(realPorts(), commandSecurity(path));
+export function commandPorts(path = process.env[COMMAND_CONFIG]): RealPorts {
+  return securedPorts(realPorts(), unresolvedSecurity(path));
+}
+
+function unresolvedSecurity(path: string | undefined): Record<string, string> {
+  if (path === undefined || path === '') return {};
+  const all = [...readCommandConfig(path)];
+  return Object.fromEntries(all.filter(([name]) => isClientSecuritySetting(name) || isProviderSetting(name)));
 }
 
 /** For this run and all that it starts. What is wrong with the file is told now. */

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
-import { parseJavaProperties } from '../../broker/config/java-properties.ts';
+import { parseJavaProperties } from '../../security/java-properties.ts';
 import { UsageError } from './usage-error.ts';
 
 /**

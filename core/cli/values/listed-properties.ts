@@ -5,7 +5,7 @@ export function listedProperties(flag: string, text: string): [name: string, val
   const pairs: [string, string][] = [];
   let rest = text;
   while (rest !== '') {
-    const match = /^\s*([^=,\s]+)\s*=\s*(?:\[([^\]]*)\]|([^,]*))\s*(?:,|$)/.exec(rest);
+    const match = /^\s*([^=,\s]+)\s*=\s*(?:\[(.*?)\](?=\s*(?:,?\s*$|,\s*[^=,\s]+\s*=))|([^,]*))\s*(?:,|$)/s.exec(rest);
     if (match === null) {
       const shown = /password|jaas|secret/i.test(text) ? '' : ` ${text}`;
       throw new UsageError(`${flag}${shown}: allowed is NAME=VALUE,NAME=[VALUE,VALUE]…`);
@@ -14,4 +14,20 @@ export function listedProperties(flag: string, text: string): [name: string, val
     rest = rest.slice(match[0].length);
   }
   return pairs;
+}
+
+/**
+ * The parts of a SCRAM credential, `iterations=N,password=…`. A comma separates parts only in front of one of `names`
+ * that has not appeared yet, so a password may contain commas. Null if the text does not start with one of `names`.
+ */
+export function credentialParts(text: string, names: readonly string[]): Record<string, string> | null {
+  const parts: Record<string, string> = {};
+  let current: string | null = null;
+  for (const piece of text.split(',')) {
+    const [, name = '', value = ''] = /^\s*(\w+)\s*=(.*)$/s.exec(piece) ?? [];
+    if (names.includes(name) && !(name in parts)) parts[(current = name)] = value;
+    else if (current === 'password') parts.password += `,${piece}`;
+    else return null;
+  }
+  return Object.fromEntries(Object.entries(parts).map(([name, value]) => [name, value.trim()]));
 }

@@ -47,7 +47,7 @@ export class AdminCalls {
   constructor(ports: ClientPorts, config: AdminConfigInput) {
     this.ports = ports;
     this.clock = ports.clock;
-    this.config = parseAdminConfig(config);
+    this.config = parseAdminConfig(config, ports.environment);
     this.connections = new Connections(ports, this.config);
   }
 

@@ -82,7 +82,7 @@ export class Consumer<K = Buffer, V = Buffer> {
   /** Throws ConfigError. */
   constructor(ports: ClientPorts, config: ConsumerConfigInput, options: ConsumerOptions<K, V> = {}) {
     this.clock = ports.clock;
-    this.config = parseConsumerConfig(config);
+    this.config = parseConsumerConfig(config, ports.environment);
     this.connections = new Connections(ports, this.config);
     this.metadata = new Metadata(ports, this.config, this.connections, this.config['allow.auto.create.topics']);
     this.topics = new SubscribedTopics(this.metadata, this.subscription, this.config['exclude.internal.topics']);

@@ -71,7 +71,7 @@ export class Producer<K = unknown, V = unknown> {
   constructor(ports: ClientPorts, config: ProducerConfigInput, options: ProducerOptions<K, V> = {}) {
     this.ports = ports;
     this.clock = ports.clock;
-    this.config = parseProducerConfig(config);
+    this.config = parseProducerConfig(config, ports.environment);
     this.keySerializer = options.keySerializer ?? bytesSerializer;
     this.valueSerializer = options.valueSerializer ?? bytesSerializer;
     this.partitions = new PartitionChoice(options.partitioner ?? null, this.config);

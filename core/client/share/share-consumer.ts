@@ -77,7 +77,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
   /** Throws ConfigError. */
   constructor(ports: ClientPorts, config: ShareConsumerConfigInput, options: ShareConsumerOptions<K, V> = {}) {
     this.clock = ports.clock;
-    this.config = parseShareConsumerConfig(config);
+    this.config = parseShareConsumerConfig(config, ports.environment);
     this.connections = new Connections(ports, this.config);
     this.metadata = new Metadata(ports, this.config, this.connections, this.config['allow.auto.create.topics']);
     this.signal = new Signal(ports.clock);

@@ -37,7 +37,7 @@ export function realNetwork(options: RealNetworkOptions = {}): RealNetwork {
     listen: (address, onConnection) => listen(address, onConnection, counters, sendfile),
     connect: (address, timeoutMs) => connect(address, timeoutMs, counters, sendfile),
     secure: (source) => securedNetwork(counters, source),
-    tlsProblem: async (settings) => (await import('./tls/contexts.ts')).settingsProblem(settings),
+    tlsProblem: async (settings, previous) => (await import('./tls/contexts.ts')).settingsProblem(settings, previous),
   };
 }
 

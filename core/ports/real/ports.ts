@@ -1,6 +1,7 @@
 /** The ports of a real process. */
 import type { Ports } from '../ports.ts';
 import { realClock } from './clock.ts';
+import { realEnvironment } from './environment.ts';
 import { realFiles } from './files.ts';
 import { type RealNetwork, type RealNetworkOptions, realNetwork } from './network.ts';
 import { realRandom } from './random.ts';
@@ -10,5 +11,11 @@ export interface RealPorts extends Ports {
 }
 
 export function realPorts(options: RealNetworkOptions = {}): RealPorts {
-  return { clock: realClock(), random: realRandom(), files: realFiles(), network: realNetwork(options) };
+  return {
+    clock: realClock(),
+    random: realRandom(),
+    files: realFiles(),
+    network: realNetwork(options),
+    environment: realEnvironment(),
+  };
 }

@@ -1,17 +1,13 @@
 /** The settings of `--command-config` as foreign clients have them: certificates as PEM, the login by name and password. */
 import { commandSecurity } from '@mqlab/core/cli/kit/command-ports.ts';
-import { readIdentity, readTrusted } from '@mqlab/core/ports/real/tls/stores.ts';
+import { clientTlsSettings, type SecurityConfig, securitySettings } from '@mqlab/core/client/client-security.ts';
+import { parseSettings } from '@mqlab/core/client/settings.ts';
+import { clientOptions } from '@mqlab/core/ports/real/tls/contexts.ts';
 import { parseJaas } from '@mqlab/core/security/jaas.ts';
-import { tlsSettingsOf } from '@mqlab/core/security/tls-settings.ts';
 
 export interface ForeignSecurity {
-  /** As node:tls has them. */
-  readonly tls?: {
-    readonly ca?: string[];
-    readonly key?: string;
-    readonly cert?: string;
-    readonly checkServerIdentity?: () => undefined;
-  };
+  /** Options of `tls.connect`. */
+  readonly tls?: Partial<ReturnType<typeof clientOptions>>;
   readonly login?: { readonly mechanism: string; readonly username: string; readonly password: string };
 }
 
@@ -19,33 +15,29 @@ const WITH_PASSWORD = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
 /** Throws for a mechanism that these clients are not given here. */
 export function foreignSecurity(settings: Readonly<Record<string, string>> = commandSecurity()): ForeignSecurity {
-  const protocol = (settings['security.protocol'] ?? 'PLAINTEXT').trim().toUpperCase();
+  const config = parseSettings(securitySettings, settings);
+  const protocol = config['security.protocol'];
   return {
-    ...(protocol.endsWith('SSL') ? { tls: tlsOf(settings) } : {}),
-    ...(protocol.startsWith('SASL') ? { login: loginOf(settings) } : {}),
+    ...(protocol.endsWith('SSL') ? { tls: tlsOf(config) } : {}),
+    ...(protocol.startsWith('SASL') ? { login: loginOf(config) } : {}),
   };
 }
 
-function tlsOf(settings: Readonly<Record<string, string>>): NonNullable<ForeignSecurity['tls']> {
-  const trusted = {
-    ...settings,
-    'ssl.truststore.location': settings['ssl.truststore.location'] ?? settings['ssl.ca.location'],
-  };
-  const tls = tlsSettingsOf((name) => (trusted as Readonly<Record<string, string | undefined>>)[name] ?? null);
-  const [identity, ca] = [readIdentity(tls), readTrusted(tls)];
-  return {
-    ...(ca === null ? {} : { ca: [...ca] }),
-    ...(identity === null ? {} : { key: identity.key, cert: identity.chain }),
-    ...(tls.checksHostname ? {} : { checkServerIdentity: () => undefined }),
-  };
+function tlsOf(config: SecurityConfig): NonNullable<ForeignSecurity['tls']> {
+  const { minVersion, maxVersion, ...options } = clientOptions(clientTlsSettings(config));
+  // Without a restriction, Node's defaults are the same versions.
+  return minVersion === maxVersion && minVersion !== undefined ? { ...options, minVersion, maxVersion } : options;
 }
 
-function loginOf(settings: Readonly<Record<string, string>>): NonNullable<ForeignSecurity['login']> {
-  const mechanism = (settings['sasl.mechanism'] ?? settings['sasl.mechanisms'] ?? '').trim().toUpperCase();
-  const jaas = parseJaas(settings['sasl.jaas.config'] ?? '');
+function loginOf(config: SecurityConfig): NonNullable<ForeignSecurity['login']> {
+  const mechanism = config['sasl.mechanism'] ?? config['sasl.mechanisms'] ?? '';
+  const jaas = parseJaas(config['sasl.jaas.config'] ?? '');
   const option = (name: string): string | undefined => (jaas.ok ? jaas.config.options.get(name) : undefined);
-  const username = option('username') ?? settings['sasl.username'];
-  const password = option('password') ?? settings['sasl.password'];
+  const username = option('username') ?? config['sasl.username'] ?? undefined;
+  const password = option('password') ?? config['sasl.password'] ?? undefined;
+  if (option('tokenauth')?.toLowerCase() === 'true') {
+    throw new Error('Delegation tokens are not supported with the kafkajs and @platformatic/kafka drivers');
+  }
   if (!WITH_PASSWORD.includes(mechanism) || username === undefined || password === undefined) {
     throw new Error(
       `kafkajs and @platformatic/kafka log in here with a name and a password, by ${WITH_PASSWORD.join(', ')}`,

@@ -54,6 +54,7 @@ export function portsOf(life: Life, system: Ports): Ports {
   return {
     clock: clockOf(life, system.clock),
     random: system.random,
+    environment: system.environment,
     files: filesOf(life, system.files),
     network: networkOf(life, system.network),
   };

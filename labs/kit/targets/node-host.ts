@@ -6,10 +6,12 @@
  * started it, however that one ended; and by anything that would have ended `mqlab broker`.
  */
 import { existsSync } from 'node:fs';
+
 import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
 import { Broker } from '@mqlab/core/broker/broker.ts';
 import { BrokerConfig } from '@mqlab/core/broker/config/broker-config.ts';
+import { realEnvironment } from '@mqlab/core/ports/real/environment.ts';
 import { fullWhile } from '@mqlab/core/ports/real/full-disk.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { HostAnswer, HostOrder } from './host-lines.ts';
@@ -35,7 +37,7 @@ function problemOf(error: unknown): string {
 }
 
 async function start(properties: Readonly<Record<string, string>>, fullDiskFile: string | null): Promise<void> {
-  const parsed = BrokerConfig.parse(new Map(Object.entries(properties)));
+  const parsed = BrokerConfig.parse(new Map(Object.entries(properties)), realEnvironment());
   if (!parsed.ok) throw new Error(parsed.errors.join('; '));
   for (const warning of parsed.warnings) log(`warning: ${warning}`);
   life = new Life();

@@ -6,15 +6,18 @@ import {
   type KeyObject,
   randomBytes,
   sign,
+  X509Certificate,
 } from 'node:crypto';
 import { isIP } from 'node:net';
-import { der, derInteger, derOid, TAG } from './der.ts';
+import * as asn1 from 'asn1js';
+import forge from 'node-forge';
+import * as pki from 'pkijs';
 
 /**
- * Certificates of one's own (X.509 v3, RFC 5280): an authority, and what it signs for brokers and clients. For clusters on one machine and for tests: whoever runs a
- * real one has an authority that keeps its key elsewhere.
+ * Creates X.509 certificates for local clusters and tests: a certificate authority, and what it issues to brokers and
+ * clients. PKI.js encodes the certificates and node:crypto signs them.
  *
- * Keys are P-256, signatures ECDSA with SHA-256: made in a millisecond, and read by every client of Kafka.
+ * Keys are P-256 and signatures are ECDSA with SHA-256, which every Kafka client supports.
  */
 export interface Certified {
   /** PKCS #8, PEM. */
@@ -35,38 +38,31 @@ export interface CertificateWish {
 
 const DAY_MS = 86_400_000;
 const SERIAL_BYTES = 16;
-const ECDSA_SHA256 = der(TAG.SEQUENCE, derOid('1.2.840.10045.4.3.2'));
-const BOOLEAN = 0x01;
-const TRUE = der(BOOLEAN, Buffer.from([0xff]));
-const [EXTENSIONS, VERSION] = [0xa3, 0xa0];
-const OID = {
-  commonName: '2.5.4.3',
-  organization: '2.5.4.10',
-  basicConstraints: '2.5.29.19',
-  keyUsage: '2.5.29.15',
-  extendedKeyUsage: '2.5.29.37',
-  subjectAltName: '2.5.29.17',
-  subjectKeyId: '2.5.29.14',
-  authorityKeyId: '2.5.29.35',
-  serverAuth: '1.3.6.1.5.5.7.3.1',
-  clientAuth: '1.3.6.1.5.5.7.3.2',
-} as const;
+const X509_V3 = 2;
+const ECDSA_SHA256 = '1.2.840.10045.4.3.2';
+const [COMMON_NAME, ORGANIZATION] = ['2.5.4.3', '2.5.4.10'];
+/** serverAuth and clientAuth. */
+const PURPOSES = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
+const SIGN_CERTIFICATES_AND_CRLS = { valueHex: Uint8Array.of(0x06), unusedBits: 1 };
+const DIGITAL_SIGNATURE = { valueHex: Uint8Array.of(0x80), unusedBits: 7 };
 
 export class CertificateAuthority {
   /** PEM: what others put into their truststore. */
   readonly certificate: string;
   readonly key: string;
   readonly #key: KeyObject;
-  readonly #subject: Buffer;
+  readonly #subject: pki.RelativeDistinguishedNames;
 
   private constructor(wish: CertificateWish, key: KeyObject, certificate: string | null) {
     this.#key = key;
     this.#subject = nameOf(wish);
     this.key = pemOf(key);
-    const isAuthority = extension(OID.basicConstraints, der(TAG.SEQUENCE, TRUE), true);
-    // keyCertSign and cRLSign.
-    const usage = extension(OID.keyUsage, der(TAG.BIT_STRING, Buffer.from([1, 0x06])), true);
-    this.certificate = certificate ?? this.#signed(wish, createPublicKey(key), [isAuthority, usage]);
+    this.certificate =
+      certificate ??
+      this.#signed(wish, createPublicKey(key), [
+        extension(pki.id_BasicConstraints, new pki.BasicConstraints({ cA: true }).toSchema(), true),
+        extension(pki.id_KeyUsage, new asn1.BitString(SIGN_CERTIFICATES_AND_CRLS), true),
+      ]);
   }
 
   static create(wish: CertificateWish): CertificateAuthority {
@@ -80,78 +76,74 @@ export class CertificateAuthority {
 
   issue(wish: CertificateWish): Certified {
     const key = newKey();
-    const purposes = [OID.serverAuth, OID.clientAuth].map(derOid);
-    const hosts = (wish.hosts ?? []).map(hostName);
+    const altNames = (wish.hosts ?? []).map(hostName);
     const chain = this.#signed(wish, createPublicKey(key), [
-      // digitalSignature
-      extension(OID.keyUsage, der(TAG.BIT_STRING, Buffer.from([7, 0x80])), true),
-      extension(OID.extendedKeyUsage, der(TAG.SEQUENCE, ...purposes)),
-      ...(hosts.length === 0 ? [] : [extension(OID.subjectAltName, der(TAG.SEQUENCE, ...hosts))]),
+      extension(pki.id_KeyUsage, new asn1.BitString(DIGITAL_SIGNATURE), true),
+      extension(pki.id_ExtKeyUsage, new pki.ExtKeyUsage({ keyPurposes: PURPOSES }).toSchema()),
+      ...(altNames.length === 0 ? [] : [extension(pki.id_SubjectAltName, new pki.AltName({ altNames }).toSchema())]),
     ]);
     return { key: pemOf(key), chain: `${chain}${this.certificate}` };
   }
 
-  #signed(wish: CertificateWish, publicKey: KeyObject, extensions: readonly Buffer[]): string {
+  #signed(wish: CertificateWish, publicKey: KeyObject, extensions: readonly pki.Extension[]): string {
     const from = wish.validFrom.getTime();
-    const authorityKey = der(TAG.SEQUENCE, der(0x80, keyId(createPublicKey(this.#key))));
-    const all = [
-      ...extensions,
-      extension(OID.subjectKeyId, der(TAG.OCTET_STRING, keyId(publicKey))),
-      extension(OID.authorityKeyId, authorityKey),
-    ];
-    const serial = randomBytes(SERIAL_BYTES);
+    const serial = new Uint8Array(randomBytes(SERIAL_BYTES));
     serial[0] = (serial[0]! & 0x7f) | 0x40;
-    const body = der(
-      TAG.SEQUENCE,
-      der(VERSION, derInteger(Buffer.from([2]))),
-      derInteger(serial),
-      ECDSA_SHA256,
-      this.#subject,
-      der(TAG.SEQUENCE, timeOf(from), timeOf(from + wish.days * DAY_MS)),
-      nameOf(wish),
-      publicKey.export({ type: 'spki', format: 'der' }),
-      der(EXTENSIONS, der(TAG.SEQUENCE, ...all)),
-    );
-    const signature = der(TAG.BIT_STRING, Buffer.from([0]), sign('sha256', body, this.#key));
-    const lines = der(TAG.SEQUENCE, body, ECDSA_SHA256, signature)
-      .toString('base64')
-      .match(/.{1,64}/g)!;
-    return `-----BEGIN CERTIFICATE-----\n${lines.join('\n')}\n-----END CERTIFICATE-----\n`;
+    const algorithm = new pki.AlgorithmIdentifier({ algorithmId: ECDSA_SHA256 });
+    const authorityKey = new pki.AuthorityKeyIdentifier({ keyIdentifier: keyId(createPublicKey(this.#key)) });
+    const certificate = new pki.Certificate({
+      version: X509_V3,
+      serialNumber: new asn1.Integer({ valueHex: serial }),
+      signature: algorithm,
+      signatureAlgorithm: algorithm,
+      issuer: this.#subject,
+      subject: nameOf(wish),
+      notBefore: timeOf(from),
+      notAfter: timeOf(from + wish.days * DAY_MS),
+      subjectPublicKeyInfo: pki.PublicKeyInfo.fromBER(spkiOf(publicKey)),
+      extensions: [
+        ...extensions,
+        extension(pki.id_SubjectKeyIdentifier, keyId(publicKey)),
+        extension(pki.id_AuthorityKeyIdentifier, authorityKey.toSchema()),
+      ],
+    });
+    const signature = sign('sha256', Buffer.from(certificate.encodeTBS().toBER()), this.#key);
+    certificate.signatureValue = new asn1.BitString({ valueHex: new Uint8Array(signature) });
+    return new X509Certificate(Buffer.from(certificate.toSchema(true).toBER())).toString();
   }
 }
 
 const newKey = (): KeyObject => generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
 const pemOf = (key: KeyObject): string => key.export({ type: 'pkcs8', format: 'pem' }) as string;
-const keyId = (key: KeyObject): Buffer => hash('sha1', key.export({ type: 'spki', format: 'der' }), 'buffer');
+const spkiOf = (key: KeyObject): Uint8Array<ArrayBuffer> => new Uint8Array(key.export({ type: 'spki', format: 'der' }));
+const keyId = (key: KeyObject): asn1.OctetString =>
+  new asn1.OctetString({ valueHex: new Uint8Array(hash('sha1', spkiOf(key), 'buffer')) });
 
-function nameOf({ name, organization }: CertificateWish): Buffer {
-  const part = (oid: string, text: string): Buffer =>
-    der(TAG.SET, der(TAG.SEQUENCE, derOid(oid), der(TAG.UTF8_STRING, Buffer.from(text))));
-  const parts = organization === undefined ? [] : [part(OID.organization, organization)];
-  return der(TAG.SEQUENCE, ...parts, part(OID.commonName, name));
+/** One RDN per attribute. By default PKI.js would put all attributes into one multi-valued RDN. */
+function nameOf({ name, organization }: CertificateWish): pki.RelativeDistinguishedNames {
+  const rdn = (type: string, value: string): asn1.Set =>
+    new asn1.Set({
+      value: [new pki.AttributeTypeAndValue({ type, value: new asn1.Utf8String({ value }) }).toSchema()],
+    });
+  const value = [...(organization === undefined ? [] : [rdn(ORGANIZATION, organization)]), rdn(COMMON_NAME, name)];
+  return pki.RelativeDistinguishedNames.fromBER(new asn1.Sequence({ value }).toBER());
 }
 
-function extension(oid: string, value: Buffer, isCritical = false): Buffer {
-  return der(TAG.SEQUENCE, derOid(oid), ...(isCritical ? [TRUE] : []), der(TAG.OCTET_STRING, value));
+function extension(extnID: string, value: asn1.BaseBlock, critical = false): pki.Extension {
+  return new pki.Extension({ extnID, critical, extnValue: value.toBER() });
 }
 
-/** Two digits for the year until 2049. */
-function timeOf(ms: number): Buffer {
-  const date = new Date(ms);
-  const text = `${date.toISOString().replace(/[-:T]|\..*/g, '')}Z`;
-  return date.getUTCFullYear() < 2050
-    ? der(TAG.UTC_TIME, Buffer.from(text.slice(2)))
-    : der(TAG.GENERALIZED_TIME, Buffer.from(text));
+/** RFC 5280 requires whole seconds, and GeneralizedTime from 2050 on. */
+function timeOf(ms: number): pki.Time {
+  const value = new Date(Math.floor(ms / 1000) * 1000);
+  const type = value.getUTCFullYear() < 2050 ? pki.TimeType.UTCTime : pki.TimeType.GeneralizedTime;
+  return new pki.Time({ type, value });
 }
 
-function hostName(host: string): Buffer {
-  const [DNS_NAME, IP_ADDRESS] = [0x82, 0x87];
-  if (isIP(host) === 0) return der(DNS_NAME, Buffer.from(host));
-  if (isIP(host) === 4) return der(IP_ADDRESS, Buffer.from(host.split('.').map(Number)));
-  const [head = '', tail] = host.split('::') as [string, string?];
-  const words = (text: string): string[] => (text === '' ? [] : text.split(':'));
-  const [before, after] = [words(head), words(tail ?? '')];
-  const zeros = Array.from({ length: 8 - before.length - after.length }, () => '0');
-  const all = [...before, ...(tail === undefined ? [] : zeros), ...after];
-  return der(IP_ADDRESS, Buffer.from(all.map((word) => word.padStart(4, '0')).join(''), 'hex'));
+function hostName(host: string): pki.GeneralName {
+  const [DNS_NAME, IP_ADDRESS] = [2, 7] as const;
+  if (isIP(host) === 0) return new pki.GeneralName({ type: DNS_NAME, value: host });
+  const { bytesFromIP } = forge.util as unknown as { bytesFromIP(address: string): string };
+  const valueHex = new Uint8Array(Buffer.from(bytesFromIP(host), 'latin1'));
+  return new pki.GeneralName({ type: IP_ADDRESS, value: new asn1.OctetString({ valueHex }) });
 }

@@ -1,4 +1,5 @@
-import type { SecureContextOptions, SecureVersion } from 'node:tls';
+import { X509Certificate } from 'node:crypto';
+import { getCiphers, type SecureContextOptions, type SecureVersion } from 'node:tls';
 import { NetworkError } from '../../network.ts';
 import type { TlsSettings, TlsSource } from '../../tls.ts';
 import { filesSeen, readIdentity, readTrusted } from './stores.ts';
@@ -17,6 +18,8 @@ export class TlsContexts<T> {
   readonly #source: TlsSource;
   readonly #make: (settings: TlsSettings, options: SecureContextOptions) => T;
   #made: { readonly settings: TlsSettings; readonly seen: string; readonly context: T } | null = null;
+  /** The certificate chain of the current context. */
+  #chain: string | undefined;
   #lookedMs = 0;
 
   constructor(source: TlsSource, make: (settings: TlsSettings, options: SecureContextOptions) => T) {
@@ -34,40 +37,107 @@ export class TlsContexts<T> {
     const seen = filesSeen(settings);
     if (made !== null && made.settings === settings && made.seen === seen) return made.context;
     try {
-      const context = this.#make(settings, contextOptions(settings));
+      const options = contextOptions(settings);
+      checkReplacement(this.#chain, options.cert, settings);
+      const context = this.#make(settings, options);
+      this.#chain = options.cert;
       this.#made = { settings, seen, context };
       return context;
     } catch (error) {
       const { message } = error as Error;
       if (made === null) throw new NetworkError(TLS_PROBLEM, message);
       this.#made = { ...made, settings, seen };
-      this.#source.onProblem?.(`${message}; connections go on with what was read before`);
+      this.#source.onProblem?.(`${message}; the previous stores remain in use`);
       return made.context;
     }
   }
 }
 
-export function settingsProblem(settings: TlsSettings): string | null {
+/** Why these settings cannot be used, or null. `previous`: the settings that they replace. */
+export function settingsProblem(settings: TlsSettings, previous?: TlsSettings): string | null {
   try {
-    contextOptions(settings);
+    const { cert } = contextOptions(settings);
+    const isRestricted = settings.allowsDnChange === false || settings.allowsSanChange === false;
+    if (isRestricted && previous !== undefined) checkReplacement(readIdentity(previous)?.chain, cert, settings);
     return null;
   } catch (error) {
     return (error as Error).message;
   }
 }
 
-function contextOptions(settings: TlsSettings): SecureContextOptions {
+function checkReplacement(oldChain: string | undefined, newChain: string | undefined, settings: TlsSettings): void {
+  if (oldChain === undefined || newChain === undefined) return;
+  const [before, after] = [new X509Certificate(oldChain), new X509Certificate(newChain)];
+  if (settings.allowsDnChange === false && before.subject?.toLowerCase() !== after.subject?.toLowerCase()) {
+    throw new Error('the new certificate has a different subject, and ssl.allow.dn.changes is false');
+  }
+  const namesOf = ({ subjectAltName }: X509Certificate): string[] => subjectAltName?.split(', ') ?? [];
+  if (settings.allowsSanChange === false && namesOf(before).some((name) => !namesOf(after).includes(name))) {
+    throw new Error('the new certificate lacks a subject alternative name, and ssl.allow.san.changes is false');
+  }
+}
+
+export interface ContextOptions extends SecureContextOptions {
+  readonly key?: string;
+  readonly cert?: string;
+}
+
+export interface PeerVerification {
+  readonly checkServerIdentity?: () => undefined;
+  readonly rejectUnauthorized?: false;
+}
+
+/** All options for `tls.connect`. Throws if a store cannot be read. */
+export function clientOptions(settings: TlsSettings): ContextOptions & PeerVerification {
+  return { ...clientContext(settings, contextOptions(settings)), ...peerVerification(settings) };
+}
+
+export function clientContext<O extends SecureContextOptions>({ clientVersionMax }: TlsSettings, options: O): O {
+  if (clientVersionMax !== 'TLSv1.2') return options;
+  if (options.minVersion === 'TLSv1.3') {
+    throw new Error('ssl.protocol is TLSv1.2, but ssl.enabled.protocols or ssl.cipher.suites allows only TLSv1.3');
+  }
+  return { ...options, maxVersion: clientVersionMax };
+}
+
+export function peerVerification({ checksHostname, checksCertificate }: TlsSettings): PeerVerification {
+  return {
+    ...(checksHostname ? {} : { checkServerIdentity: () => undefined }),
+    ...(checksCertificate === false ? { rejectUnauthorized: false } : {}),
+  };
+}
+
+function contextOptions(settings: TlsSettings): ContextOptions {
   const identity = readIdentity(settings);
   const trusted = readTrusted(settings);
-  const versions = VERSIONS.filter((each) => settings.protocols.includes(each));
-  if (versions.length === 0) throw new Error(`ssl.enabled.protocols: one of ${VERSIONS.join(', ')} is needed`);
+  const enabled = VERSIONS.filter((each) => settings.protocols.includes(each));
+  if (enabled.length === 0) throw new Error(`ssl.enabled.protocols: one of ${VERSIONS.join(', ')} is needed`);
+  const ciphers = ciphersOf(settings.cipherSuites);
+  const versions = enabled.filter((version) => hasCipherFor(version, settings.cipherSuites, ciphers));
+  if (versions.length === 0) throw new Error(`ssl.cipher.suites: no listed suite works with ${enabled.join(' or ')}`);
   return {
     ...(identity === null ? {} : { key: identity.key, cert: identity.chain }),
-    ...(trusted === null ? {} : { ca: [...trusted] }),
-    ...(settings.cipherSuites.length === 0 ? {} : { ciphers: settings.cipherSuites.map(opensslName).join(':') }),
+    // As in Java, every certificate in the truststore is a trust anchor, even if it is not a root.
+    ...(trusted === null ? {} : { ca: [...trusted], allowPartialTrustChain: true }),
+    ...(ciphers.length === 0 ? {} : { ciphers: ciphers.join(':') }),
     minVersion: versions[0]!,
     maxVersion: versions.at(-1)!,
   };
+}
+
+const isIanaName = (suite: string): boolean => /^(TLS|SSL)_\w+$/.test(suite);
+
+/** Suites that OpenSSL lacks are left out. Other entries, such as librdkafka's cipher strings, are passed on. */
+function ciphersOf(suites: readonly string[]): string[] {
+  const known = suites.length === 0 ? [] : getCiphers();
+  const isUsable = (suite: string): boolean => !isIanaName(suite) || known.includes(opensslName(suite).toLowerCase());
+  return suites.filter(isUsable).map(opensslName);
+}
+
+/** OpenSSL keeps its default suites for a version that the list does not mention. Java disables that version. */
+function hasCipherFor(version: SecureVersion, suites: readonly string[], ciphers: readonly string[]): boolean {
+  if (suites.length === 0 || !suites.every(isIanaName)) return true;
+  return ciphers.some((cipher) => cipher.startsWith('TLS_') === (version === 'TLSv1.3'));
 }
 
 /** TLS 1.3 has IANA's names in both worlds; those of TLS 1.2 are written otherwise by OpenSSL. */

@@ -19,7 +19,8 @@ export function isJks(bytes: Buffer): boolean {
   return bytes.length >= 4 && bytes.readUInt32BE(0) === MAGIC;
 }
 
-export function readJks(bytes: Buffer, password: string, keyPassword: string): StoreEntries {
+/** As in Java, a null `password` skips the integrity check. With a null `keyPassword` the keys are not decrypted. */
+export function readJks(bytes: Buffer, password: string | null, keyPassword: string | null): StoreEntries {
   const letters = (text: string): Buffer => Buffer.from(text, 'utf16le').swap16();
   const sha1 = (...parts: readonly Uint8Array[]): Buffer => {
     const hash = createHash('sha1');
@@ -27,11 +28,14 @@ export function readJks(bytes: Buffer, password: string, keyPassword: string): S
     return hash.digest();
   };
   const end = bytes.length - SHA1_BYTES;
-  const check = sha1(letters(password), Buffer.from(WHITENER), bytes.subarray(0, Math.max(0, end)));
-  if (end < 12 || !timingSafeEqual(check, bytes.subarray(end))) throw new StoreError(WRONG_PASSWORD);
+  if (end < 12) throw new StoreError('the file is truncated');
+  if (password !== null) {
+    const check = sha1(letters(password), Buffer.from(WHITENER), bytes.subarray(0, end));
+    if (!timingSafeEqual(check, bytes.subarray(end))) throw new StoreError(WRONG_PASSWORD);
+  }
   let at = 12;
   const take = (length: number): Buffer => {
-    if (length < 0 || at + length > end) throw new StoreError('it ends too early');
+    if (length < 0 || at + length > end) throw new StoreError('the file is truncated');
     at += length;
     return bytes.subarray(at - length, at);
   };
@@ -41,18 +45,21 @@ export function readJks(bytes: Buffer, password: string, keyPassword: string): S
     utf(); // its type: X.509
     return take(int());
   };
-  const [keys, certificates]: [Buffer[], Buffer[]] = [[], []];
+  const [keys, certificates, trusted]: [Buffer[], Buffer[], Buffer[]] = [[], [], []];
   for (let left = bytes.readInt32BE(8); left > 0; left--) {
     const kind = int();
     utf(); // alias
     take(8); // date
+    const first = certificates.length;
     if (kind === 1) {
-      keys.push(keyOf(readValue(take(int())).at(1).content, letters(keyPassword), sha1));
+      const sealed = take(int());
+      if (keyPassword !== null) keys.push(keyOf(readValue(sealed).at(1).content, letters(keyPassword), sha1));
       for (let length = int(); length > 0; length--) certificates.push(certificate());
     } else if (kind === 2) certificates.push(certificate());
     else throw new StoreError('it holds an entry of an unknown kind');
+    trusted.push(...certificates.slice(first, first + 1));
   }
-  return { keys, certificates };
+  return { keys, certificates, trusted };
 }
 
 function keyOf(sealed: Buffer, letters: Buffer, sha1: (...parts: readonly Uint8Array[]) => Buffer): Buffer {

@@ -139,7 +139,7 @@ test('a store that changes is read again; one that is broken is told, and the ol
   };
   await expect
     .poll(told, { timeout: 3000, interval: 200 })
-    .toMatch(/no PEM, PKCS12 or JKS; connections go on with what was read before/);
+    .toMatch(/not in PEM, PKCS12 or JKS format; the previous stores remain in use/);
   expect(await served()).toBe('CN=the second');
   serverSettings = before;
 });

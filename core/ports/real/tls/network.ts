@@ -13,7 +13,7 @@ import type { TlsSource } from '../../tls.ts';
 import { type Counters, RealConnection, toNetworkError } from '../connection.ts';
 import { encryptedSocketOf } from '../handle.ts';
 import { giveSpare, refillSpares } from '../spare-handles.ts';
-import { TLS_PROBLEM, TlsContexts } from './contexts.ts';
+import { clientContext, peerVerification, TLS_PROBLEM, TlsContexts } from './contexts.ts';
 import { handshakeReason } from './reasons.ts';
 import { subjectOf } from './x500-name.ts';
 
@@ -37,9 +37,9 @@ export class TlsNetwork implements Network {
     this.#tls = module;
     this.#counters = counters;
     this.#source = source;
-    this.#clients = new TlsContexts(source, ({ checksHostname }, options) => ({
-      secureContext: module.createSecureContext(options),
-      ...(checksHostname ? {} : { checkServerIdentity: () => undefined }),
+    this.#clients = new TlsContexts(source, (settings, options) => ({
+      secureContext: module.createSecureContext(clientContext(settings, options)),
+      ...peerVerification(settings),
     }));
   }
 
@@ -142,6 +142,7 @@ class TlsDoor {
         rejectUnauthorized: clientAuth === 'required',
         handshakeTimeout: HANDSHAKE_MS_MAX,
       });
+      if (options.allowPartialTrustChain === true) allowPartialTrustChain(server);
       server.on('secureConnection', (socket) => {
         this.#entering.delete(encryptedSocketOf(socket) ?? socket);
         // Who ends within the handshake has gone; afterwards answers may still be on their way.
@@ -187,6 +188,12 @@ class TlsDoor {
     const remote = this.#entering.get(encryptedSocketOf(socket) ?? socket) ?? socket.remoteAddress ?? 'a client';
     this.#source.onRefused?.(remote, handshakeReason('server', code, message));
   }
+}
+
+/** `tls.createServer` drops this option, so it is set on the server's context. Node has it since 20.18. */
+function allowPartialTrustChain(server: tls.Server): void {
+  const { _sharedCreds: shared } = server as { _sharedCreds?: tls.SecureContext };
+  shared?.context.setAllowPartialTrustChain?.();
 }
 
 /** A server that ends may be accepted by the next attempt; all else is a refusal. */

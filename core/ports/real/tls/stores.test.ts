@@ -22,6 +22,7 @@ test('every kind of store gives the same key and certificate', () => {
   const { raw } = new X509Certificate(first.chain);
   expect(subjectOf(raw)).toBe('CN=stored,OU=a\\+b,O=Acme\\, Inc,C=CH');
   expect(identity(at('old.p12', 'secret1'))).toEqual(first);
+  expect(identity(at('older.p12', 'secret1'))).toEqual(first);
   expect(identity(at('keystore.jks', 'secret2'), 'secret3')).toEqual(first);
   expect(identity(at('encrypted.pem', null), 'secret1')).toEqual(first);
   expect(trusted(at('truststore.p12', 'secret1'))).toEqual([first.chain]);
@@ -33,14 +34,13 @@ test('every kind of store gives the same key and certificate', () => {
 });
 
 test.each([
-  ['keystore.p12', 'wrong', null, /ssl.keystore.location .*keystore.p12: the password does not fit/],
-  ['keystore.jks', 'wrong', null, /the password does not fit/],
-  ['keystore.jks', 'secret2', 'wrong', /the password does not fit/],
-  ['encrypted.pem', null, 'wrong', /ssl.key.password must fit/],
-  ['older.p12', 'secret1', null, /old or unknown cipher .*keytool -importkeystore/],
+  ['keystore.p12', 'wrong', null, /ssl.keystore.location .*keystore.p12: the password is incorrect/],
+  ['keystore.jks', 'wrong', null, /the password is incorrect/],
+  ['keystore.jks', 'secret2', 'wrong', /the password is incorrect/],
+  ['encrypted.pem', null, 'wrong', /needs the correct ssl.key.password/],
   ['truststore.p12', 'secret1', null, /holds no private key/],
   ['nothing.p12', 'secret1', null, /there is no such file/],
-  ['../der.ts', null, null, /it is no PEM, PKCS12 or JKS/],
+  ['../der.ts', null, null, /it is not in PEM, PKCS12 or JKS/],
 ])('%s with %s and %s is refused', (name, password, keyPassword, message) => {
   expect(() => identity(at(name, password), keyPassword)).toThrow(message);
 });

@@ -1,9 +1,10 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import type { TlsSettings, TlsStore } from '../../tls.ts';
 import { readValue, StoreError } from './der.ts';
 import { isJks, readJks } from './jks.ts';
-import { readPkcs12 } from './pkcs12.ts';
+import { readPkcs12, type StoreEntries } from './pkcs12.ts';
 
 /**
  * Key and trust stores, whatever their kind: PEM, PKCS #12 or JKS is told by the bytes, as Java does between the last two.
@@ -43,37 +44,52 @@ interface Content {
   readonly certificates: readonly string[];
 }
 
-function contentOf(store: TlsStore, keyPassword: string | null): Content {
-  if (store.location === null) return pemContent(`${store.key ?? ''}\n${store.certificates ?? ''}`, keyPassword);
-  const bytes = readFileSync(store.location);
-  const password = store.password ?? '';
-  if (isJks(bytes)) return derContent(readJks(bytes, password, keyPassword ?? password));
-  if (bytes[0] === DER_SEQUENCE) {
-    // A certificate by itself begins with its own body, a store with its version.
-    if (readValue(bytes).at(0).tag === DER_SEQUENCE) return { keys: [], certificates: [certificatePem(bytes)] };
-    return derContent(readPkcs12(bytes, password));
+const JCEKS_MAGIC = 'cececece';
+
+/** A truststore yields its trusted certificates and no keys, so it needs no key password. */
+function contentOf(store: TlsStore, role: 'keystore' | 'truststore', keyPassword: string | null): Content {
+  const isKeystore = role === 'keystore';
+  const { location, password, keyLocation = null } = store;
+  const key = keyLocation === null ? (store.key ?? '') : readFileSync(keyLocation, 'latin1');
+  const fromPem = (text: string): Content => pemContent(`${key}\n${text}`, isKeystore, keyPassword ?? password);
+  if (location === null) return fromPem(store.certificates ?? '');
+  if (!isKeystore && statSync(location).isDirectory()) return fromPem(directoryText(location));
+  const bytes = readFileSync(location);
+  const ofKeys = isKeystore ? (keyPassword ?? password ?? '') : null;
+  const fromEntries = ({ keys, certificates, trusted }: StoreEntries): Content => ({
+    keys: keys.map((each) => createPrivateKey({ key: each, format: 'der', type: 'pkcs8' })),
+    certificates: (isKeystore ? certificates : trusted).map(certificatePem),
+  });
+  if (isJks(bytes)) return fromEntries(readJks(bytes, password, ofKeys));
+  if (bytes.toString('hex', 0, 4) === JCEKS_MAGIC) {
+    throw new StoreError('JCEKS stores are not supported. Convert it to PKCS12 with keytool -importkeystore');
   }
-  return pemContent(bytes.toString('latin1'), keyPassword ?? store.password);
+  if (bytes[0] !== DER_SEQUENCE || bytes.includes('-----BEGIN ')) return fromPem(bytes.toString('latin1'));
+  // A certificate starts with a sequence, a PKCS #12 store with its version.
+  if (readValue(bytes).at(0).tag === DER_SEQUENCE) return fromPem(certificatePem(bytes));
+  return fromEntries(readPkcs12(bytes, password ?? '', ofKeys));
 }
 
-function derContent({ keys, certificates }: ReturnType<typeof readPkcs12>): Content {
-  return {
-    keys: keys.map((key) => createPrivateKey({ key, format: 'der', type: 'pkcs8' })),
-    certificates: certificates.map(certificatePem),
-  };
+/** librdkafka's ssl.ca.location may be a directory of PEM files. */
+function directoryText(directory: string): string {
+  return readdirSync(directory)
+    .map((name) => join(directory, name))
+    .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile())
+    .map((path) => readFileSync(path, 'latin1'))
+    .join('\n');
 }
 
-function pemContent(text: string, passphrase: string | null): Content {
+function pemContent(text: string, withKeys: boolean, passphrase: string | null): Content {
   const blocks = pemBlocks(text);
-  const keys = blocks.filter(({ kind }) => kind.endsWith('PRIVATE KEY'));
+  const keys = withKeys ? blocks.filter(({ kind }) => kind.endsWith('PRIVATE KEY')) : [];
   const certificates = blocks.filter(({ kind }) => kind.endsWith('CERTIFICATE'));
-  if (blocks.length === 0) throw new StoreError('it is no PEM, PKCS12 or JKS');
+  if (blocks.length === 0) throw new StoreError('it is not in PEM, PKCS12 or JKS format');
   return {
     keys: keys.map(({ text: key }) => {
       try {
-        return createPrivateKey({ key, format: 'pem', ...(passphrase === null ? {} : { passphrase }) });
+        return createPrivateKey({ key, format: 'pem', passphrase: passphrase ?? '' });
       } catch {
-        throw new StoreError('its key cannot be read: ssl.key.password must fit an encrypted one');
+        throw new StoreError('cannot read its private key. An encrypted key needs the correct ssl.key.password');
       }
     }),
     certificates: certificates.map((each) => each.text),
@@ -85,8 +101,8 @@ function told<T>(what: string, { location }: TlsStore, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const why = code === 'ENOENT' ? 'there is no such file' : message;
+    const { code, message, path } = error as NodeJS.ErrnoException;
+    const why = code !== 'ENOENT' ? message : `there is no such file${path === location ? '' : ` as ${path}`}`;
     throw new StoreError(`${what}${location === null ? '' : ` ${location}`}: ${why}`);
   }
 }
@@ -94,7 +110,7 @@ function told<T>(what: string, { location }: TlsStore, read: () => T): T {
 export function readIdentity({ keystore, keyPassword }: TlsSettings): Identity | null {
   if (keystore === null) return null;
   return told(`ssl.keystore${keystore.location === null ? '' : '.location'}`, keystore, () => {
-    const { keys, certificates } = contentOf(keystore, keyPassword);
+    const { keys, certificates } = contentOf(keystore, 'keystore', keyPassword);
     const [key] = keys;
     if (key === undefined) throw new StoreError('it holds no private key');
     const parsed = certificates.map((text) => ({ text, certificate: new X509Certificate(text) }));
@@ -118,7 +134,7 @@ export function readIdentity({ keystore, keyPassword }: TlsSettings): Identity |
 export function readTrusted({ truststore }: TlsSettings): readonly string[] | null {
   if (truststore === null) return null;
   return told(`ssl.truststore${truststore.location === null ? '' : '.location'}`, truststore, () => {
-    const { certificates } = contentOf(truststore, null);
+    const { certificates } = contentOf(truststore, 'truststore', null);
     if (certificates.length === 0) throw new StoreError('it holds no certificate');
     for (const text of certificates) new X509Certificate(text);
     return certificates;
@@ -127,10 +143,10 @@ export function readTrusted({ truststore }: TlsSettings): readonly string[] | nu
 
 /** Another text when a store's file is another one. */
 export function filesSeen({ keystore, truststore }: TlsSettings): string {
-  return [keystore, truststore]
-    .map((store) => {
-      if (store === null || store.location === null) return '';
-      const found = statSync(store.location, { throwIfNoEntry: false });
+  return [keystore?.location, keystore?.keyLocation, truststore?.location]
+    .map((path) => {
+      if (path === null || path === undefined) return '';
+      const found = statSync(path, { throwIfNoEntry: false });
       return found === undefined ? 'none' : `${found.ino}:${found.size}:${found.mtimeMs}`;
     })
     .join(' ');

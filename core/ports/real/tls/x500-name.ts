@@ -41,6 +41,7 @@ function textOf(value: DerValue): string | null {
     case TAG.PRINTABLE_STRING:
     case TAG.IA5_STRING:
     case TAG.TELETEX_STRING:
+    case TAG.GENERAL_STRING:
       return value.content.toString('latin1');
     case TAG.BMP_STRING:
       return Buffer.from(value.content).swap16().toString('utf16le');
@@ -49,9 +50,10 @@ function textOf(value: DerValue): string | null {
   }
 }
 
+/** Java escapes more than RFC 2253 requires: `=` and `#` anywhere, and every leading or trailing space. */
 function escaped(text: string): string {
   return text
-    .replace(/[,+"\\<>;]/g, '\\$&')
-    .replace(/^[ #]/, '\\$&')
-    .replace(/ $/, '\\ ');
+    .replace(/[,=+<>#;"\\]/g, '\\$&')
+    .replaceAll('\0', '\\00')
+    .replace(/^[ \r]+|(?<![ \r])[ \r]+$/g, (spaces) => spaces.replace(/[ \r]/g, '\\$&'));
 }
