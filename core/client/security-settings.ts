@@ -1,7 +1,7 @@
 /**
  * The client's security settings: all of Kafka's `security.*`, `sasl.*` and `ssl.*`, and librdkafka's names for them.
  *
- * Invariant: a setting takes effect, is rejected, or has no effect in Kafka either unless Kerberos is used.
+ * Invariant: a setting takes effect, is rejected, or is reported by `withoutEffect`.
  */
 import type { Environment } from '../ports/environment.ts';
 import { isProviderSetting, resolveSettings } from '../security/config-providers.ts';

@@ -37,7 +37,7 @@ export function prefixedSecuritySetting(name: string): PrefixedName | null {
 /** Why this one setting would be ignored or is invalid, or null. Other settings do not matter here. */
 export function securitySettingProblem(name: string, text: string): string | null {
   const prefixed = prefixedSecuritySetting(name);
-  const unsupported = unsupportedValue(prefixed?.base ?? name, text);
+  const unsupported = unsupportedValue(PREFIXED.exec(name)?.[3] ?? name, text);
   if (unsupported !== null) return `Invalid value for configuration ${name}: ${unsupported}`;
   if (prefixed === null) return null;
   const { mechanism, base } = prefixed;

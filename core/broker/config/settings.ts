@@ -105,11 +105,16 @@ export class Settings {
     return this.lastValid;
   }
 
-  /** The settings altered for all brokers and for this one, with their placeholders resolved. */
+  /** The settings altered for all brokers, and those for this one. */
+  private get stored(): readonly ReadonlyMap<string, string>[] {
+    return [this.altered(null), this.altered(this.atStart.nodeId)];
+  }
+
+  /** `stored`, with the placeholders resolved. */
   private get dynamic(): DynamicValues {
     const { kept } = this;
     if (kept.dynamic !== null) return kept.dynamic;
-    const stored = [this.altered(null), this.altered(this.atStart.nodeId)];
+    const { stored } = this;
     const resolved = resolveDynamic(this.atStart, stored, this.options.environment);
     // A secret file that disappears must not bring back the static value, such as an old password.
     for (const [index, values] of resolved.changes.entries()) {
@@ -131,7 +136,9 @@ export class Settings {
   withChanges(changes: readonly ReadonlyMap<string, string>[]): ParsedBrokerConfig {
     const resolved = resolveDynamic(this.atStart, changes, this.options.environment);
     // A stored setting that has become unusable must not block changes to other settings.
-    const errors = resolved.errors.filter((error) => !this.dynamic.errors.includes(error));
+    const stored =
+      resolved.errors.length === 0 ? null : resolveDynamic(this.atStart, this.stored, this.options.environment);
+    const errors = resolved.errors.filter((error) => !stored?.errors.includes(error));
     return errors.length > 0 ? { ok: false, errors } : this.withResolved(resolved.changes);
   }
 

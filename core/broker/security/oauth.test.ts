@@ -70,7 +70,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-async function startBroker(name: string, keysAt: string): Promise<string> {
+async function startBroker(name: string, keysAt: string, more: Record<string, string> = {}): Promise<string> {
   const config = brokerConfig({
     listeners: 'SASL_PLAINTEXT://127.0.0.1:0',
     'log.dirs': join(folder, name),
@@ -79,6 +79,7 @@ async function startBroker(name: string, keysAt: string): Promise<string> {
     'sasl.oauthbearer.expected.audience': 'kafka',
     'sasl.oauthbearer.expected.issuer': 'the office',
     'sasl.oauthbearer.clock.skew.seconds': '0',
+    ...more,
   });
   const broker = new Broker({ ports: realPorts(), config });
   brokers.push(broker);
@@ -132,6 +133,24 @@ test('keys may lie in a file', async () => {
   expect(await logIn(servers)).toMatchObject({ kind: AUTHENTICATION_FAILED });
 });
 
+test("a listener's own JWKS endpoint and audience replace the broker's", async () => {
+  const [common, own] = [first, second].map(({ jwk }) => {
+    const path = join(folder, `${jwk.kid}.json`);
+    writeFileSync(path, JSON.stringify({ keys: [jwk] }));
+    return pathToFileURL(path).href;
+  });
+  const prefix = 'listener.name.sasl_plaintext.oauthbearer.sasl.oauthbearer.';
+  const more = { [`${prefix}jwks.endpoint.url`]: own!, [`${prefix}expected.audience`]: '' };
+  const servers = await startBroker('prefixed', common!, more);
+  token = tokenBy(second, { ...claims, aud: undefined });
+  expect(await logIn(servers)).toEqual([]);
+  token = tokenBy(first, { ...claims, aud: undefined });
+  expect(await logIn(servers)).toMatchObject({ kind: AUTHENTICATION_FAILED });
+  // Without an expected audience, a token must not name one.
+  token = tokenBy(second, claims);
+  expect(await logIn(servers)).toMatchObject({ message: expect.stringContaining('invalid_token') });
+});
+
 const rules = {
   subjectClaim: 'sub',
   scopeClaim: 'scope',
@@ -146,6 +165,7 @@ test.each([
   ['another issuer', { iss: 'the cellar' }, 'another issuer'],
   ['nobody', { sub: undefined }, 'no claim sub'],
   ['a time that is over', { exp: 10 }, 'expired'],
+  ['no issue time', { iat: undefined }, 'no claim iat'],
   ['no end', { exp: undefined }, 'no claim exp'],
   ['a time to come', { nbf: nowS() + 600 }, 'not valid yet'],
   ['times that are none', { exp: '2099' }, 'is not a number'],
