@@ -23,7 +23,7 @@ import {
 
 /** How a figure came to be. Never leave a reader to guess which of the four it is. */
 export type FigureLabel = TypeOf<typeof figureLabel>;
-export const figureLabel = oneOf('measured', 'derived', 'borrowed', 'given');
+export const figureLabel = oneOf('measured', 'derived', 'borrowed', 'given', 'recorded');
 
 /** What a mark says about itself; a renderer turns it into a colour *and* a shape or word. */
 export type Tone = TypeOf<typeof tone>;

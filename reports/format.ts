@@ -96,13 +96,18 @@ export function formatSpread(figure: Pick<Figure, 'value' | 'unit' | 'samples' |
   return parts.length === 0 ? '' : `(${parts.join(', ')})`;
 }
 
+/** A recorded value always carries its label, so that it is not mistaken for a result of this run. */
 export function formatFigure(figure: Figure): string {
-  return formatQuantity(figure.value, figure.unit);
+  return formatQuantity(figure.value, figure.unit) + (figure.label === 'recorded' ? ' (recorded)' : '');
 }
 
 /** With spread, and with its label unless it was measured: `12 ms (11–14, n = 5)`, `3 TB (derived)`. */
 export function formatFigureFully(figure: Figure): string {
-  return [formatFigure(figure), formatSpread(figure), figure.label === 'measured' ? '' : `(${figure.label})`]
+  return [
+    formatQuantity(figure.value, figure.unit),
+    formatSpread(figure),
+    figure.label === 'measured' ? '' : `(${figure.label})`,
+  ]
     .filter((part) => part !== '')
     .join(' ');
 }

@@ -49,7 +49,7 @@ test('shape: path, expectation and what was there', () => {
   ]);
   expect(problemsOf((run) => (run.figures['p99.after'].value = Number.NaN))).toHaveLength(1);
   expect(problemsOf((run) => (run.figures['p99.after'].label = 'guessed'))[0]).toContain(
-    'measured | derived | borrowed | given',
+    'measured | derived | borrowed | given | recorded',
   );
   expect(problemsOf((run) => (run.figures['p99.after'].sampels = 3))[0]).toContain(
     'unknown property; allowed: value, unit',
@@ -99,7 +99,7 @@ test('what is written is checked first', () => {
 });
 
 test('types follow the shapes: optional properties, lists, words, kinds of charts', () => {
-  expectTypeOf<Figure['label']>().toEqualTypeOf<'measured' | 'derived' | 'borrowed' | 'given'>();
+  expectTypeOf<Figure['label']>().toEqualTypeOf<'measured' | 'derived' | 'borrowed' | 'given' | 'recorded'>();
   expectTypeOf<Figure>().pick('source').toEqualTypeOf<{ readonly source?: string }>();
   expectTypeOf<LabRunData['limits']>().toEqualTypeOf<readonly string[]>();
   expectTypeOf<LabRunData['schema']>().toEqualTypeOf<'mqlab.lab-run/1'>();

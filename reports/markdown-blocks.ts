@@ -192,8 +192,8 @@ export function verdictBox(run: LabRunData, claimId: string): string {
     rows.map((row) => [
       row.variant,
       ...(hasScenarios ? [markdownText(row.scenario ?? '')] : []),
-      runVerdictText(row.verdict) + findingsText(row),
-      row.expected === row.verdict ? 'as expected' : `**${row.expected}**`,
+      foundText(row),
+      expectedText(row),
       formatNumber(row.runs),
       markdownText(row.target),
       markdownText(row.client),
@@ -207,11 +207,41 @@ export function verdictBox(run: LabRunData, claimId: string): string {
       markdownText(claim.text),
       ...unique(rows.map((row) => row.scope)).map((scope) => `**Scope:** ${markdownText(scope)}`),
       table,
+      ...measurementLines(rows),
       ...exercisedLines(rows),
       'Replay:',
       markdownFence(replayLines(rows), 'sh'),
     ].join('\n\n'),
   );
+}
+
+function foundText(row: VerdictRow): string {
+  const { measurement } = row;
+  if (measurement === undefined) return runVerdictText(row.verdict) + findingsText(row);
+  return claimVerdictText(measurement.found) + (measurement.outcome === 'skipped' ? '' : ` (${measurement.basis})`);
+}
+
+function expectedText({ measurement, expected, verdict }: VerdictRow): string {
+  if (measurement === undefined) return expected === verdict ? 'as expected' : `**${expected}**`;
+  const { outcome } = measurement;
+  return outcome === 'as expected' || outcome === 'skipped' ? outcome : `**${measurement.expected.join(' or ')}**`;
+}
+
+/** The measured values that the scope does not already state. */
+function measurementLines(rows: readonly VerdictRow[]): string[] {
+  return rows.flatMap(({ measurement, scope, target }) =>
+    measurement === undefined || measurement.detail === scope
+      ? []
+      : [`**Result** (${markdownText(target)}): ${markdownText(measurement.detail)}`],
+  );
+}
+
+/** The verdict of one claim. It states if the verdict is unexpected or based on recorded results. */
+export function claimSummary(rows: readonly VerdictRow[]): string {
+  const differing = rows.find(({ measurement }) => measurement?.outcome === 'differs')?.measurement;
+  const text = claimVerdictText(rows[0]!.claimVerdict);
+  if (differing !== undefined) return `${text} (**expected ${differing.expected.join(' or ')}**)`;
+  return rows.some(({ measurement }) => measurement?.basis === 'recorded') ? `${text} (recorded)` : text;
 }
 
 /** Which "sometimes" goals the runs reached: a line for each row that has goals, rows that say the same together. */

@@ -6,7 +6,7 @@
  */
 import { markdownCellCode, markdownText } from './escape.ts';
 import { formatNumber } from './format.ts';
-import { claimVerdictText, markdownTable } from './markdown-blocks.ts';
+import { claimSummary, claimVerdictText, markdownTable } from './markdown-blocks.ts';
 import { benchReportName } from './render-bench.ts';
 import { judgedClaims } from './render-lab.ts';
 import type { BenchRunData, ClaimText, ClaimVerdict, LabRunData, VerdictRow } from './run-data.ts';
@@ -100,7 +100,7 @@ function claimTable(entries: readonly Judged[]): string {
       if (telling === undefined) throw new Error(`no verdict on ${claim.id}`);
       return [
         claim.id,
-        claimVerdictText(telling.claimVerdict),
+        claimSummary(rows),
         markdownText(shortClaimText(claim.text)),
         `[${run.lab}](${run.lab}.md)`,
         formatNumber(rows.reduce((sum, row) => sum + row.runs, 0)),

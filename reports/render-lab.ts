@@ -18,7 +18,7 @@ import {
 import {
   alsoSeenLine,
   chartBlock,
-  claimVerdictText,
+  claimSummary,
   exercisedText,
   markdownTable,
   repeatedWitnesses,
@@ -83,8 +83,7 @@ export function judgedClaims(run: LabRunData): string[] {
 
 function summaryLine(run: LabRunData): string {
   const words = judgedClaims(run).map((id) => {
-    const row = run.verdicts.find((entry) => entry.claim === id);
-    return row === undefined ? '' : `${id} ${claimVerdictText(row.claimVerdict)}`;
+    return `${id} ${claimSummary(run.verdicts.filter((row) => row.claim === id))}`;
   });
   return words.length === 0 ? '' : `**Verdicts:** ${words.join(' · ')}`;
 }
@@ -110,7 +109,7 @@ function counterexamples(run: LabRunData, placed: ReadonlySet<string>): string[]
 }
 
 function fixTable(run: LabRunData): string {
-  const rows = run.verdicts.filter((row) => row.variant === 'after');
+  const rows = run.verdicts.filter((row) => row.variant === 'after' && row.measurement === undefined);
   if (rows.length === 0) return '';
   const table = markdownTable(
     [

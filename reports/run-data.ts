@@ -79,7 +79,7 @@ const claimText = objectOf({
   text: aWord,
 });
 
-/** What a run found. `measured` is for figure claims: the figure was taken. */
+/** What a run found. `measured` means that a measurement gave the expected result. */
 export type RunVerdict = TypeOf<typeof runVerdict>;
 const runVerdict = oneOf('holds', 'violated', 'legal anomaly', 'inconclusive', 'measured');
 
@@ -92,6 +92,19 @@ const variant = oneOf('before', 'after');
 /** A "sometimes" goal: how many of the runs reached it. A fault that never fired while it could harm proves nothing. */
 export type ExercisedGoal = TypeOf<typeof exercisedGoal>;
 const exercisedGoal = objectOf({ goal: aWord, reached: aCount, of: aCount });
+
+/** How a claim was judged from measurements instead of a search. */
+export type Measurement = TypeOf<typeof measurement>;
+const measurement = objectOf({
+  outcome: oneOf('as expected', 'differs', 'inconclusive', 'skipped'),
+  /** The verdicts that the lab accepts. There are several if the result depends on the hardware. */
+  expected: listOf(claimVerdict),
+  found: claimVerdict,
+  /** `recorded`: at least one value comes from an earlier run. `derived`: computed from the claim's own numbers. */
+  basis: oneOf('measured', 'recorded', 'derived'),
+  /** The values behind the verdict, or the reason for skipping. */
+  detail: aWord,
+});
 
 export type VerdictRow = TypeOf<typeof verdictRow>;
 const verdictRow = objectOf(
@@ -124,6 +137,7 @@ const verdictRow = objectOf(
     findings: listOf(aWord),
     /** What was tried, where a claim has several variants of one kind. */
     scenario: aWord,
+    measurement,
   },
 );
 

@@ -1,10 +1,11 @@
 /** The lab's figures: maps and pictures from the simulator, the price from a real cluster of processes. */
-import { clientTitle } from '../kit/drivers/versions.ts';
-import type { FigureContext, FigureVerdict, LabFigures, SimulateContext } from '../kit/lab.ts';
+import { judgeMeasured } from '../kit/figures.ts';
+import type { FigureContext, LabFigures, SimulateContext } from '../kit/lab.ts';
 import { type Answers, observeAnswers } from './figures/answers.ts';
 import { measurePrice } from './figures/price.ts';
 import { drawReplicas, type Replicas } from './figures/replicas.ts';
 import { makeSetupsMap, type SetupsMap } from './figures/setups-map.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const MAP_RUNS = { quick: 2, full: 20 } as const;
 
@@ -38,18 +39,8 @@ export async function acksFigures(context: FigureContext): Promise<LabFigures> {
     },
     price: price.price,
     verdicts: [
-      verdict('C25', 'sim', answers.isConfirmed ? 'holds' : 'violated', 'holds', 1),
-      verdict('C30', 'local', 'measured', 'measured', price.price.length),
+      ...judgeMeasured(MEASURED_CLAIMS, { waitsAsSaid: answers.isConfirmed }, 'sim'),
+      ...judgeMeasured(MEASURED_CLAIMS, { cost: price.figures }, 'local'),
     ],
   };
-}
-
-function verdict(
-  claim: string,
-  target: FigureVerdict['target'],
-  found: FigureVerdict['verdict'],
-  expected: FigureVerdict['expected'],
-  runs: number,
-): FigureVerdict {
-  return { claim, target, client: clientTitle('mqlab'), variant: 'after', expected, verdict: found, runs };
 }

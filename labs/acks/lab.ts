@@ -11,6 +11,7 @@ import { quotedCode } from '../kit/quoted-code.ts';
 import { REQUEST_TIMEOUT_MS } from './app/writer.ts';
 import { LAG_MS, SESSION_MS } from './cluster.ts';
 import { SCENARIOS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const BROKER = {
   'replica.lag.time.max.ms': `${LAG_MS} (default 30000)`,
@@ -45,12 +46,6 @@ export const lab: Lab = {
   scenarios: SCENARIOS,
   conclusions: [
     {
-      claim: 'C25',
-      verdict: 'confirmed',
-      scope:
-        'seen from outside: acks=0 gets no answer at all, acks=1 is answered before any follower has the record, acks=all after every replica in sync has it in its log (not on its device)',
-    },
-    {
       claim: 'C26',
       verdict: 'confirmed',
       scope:
@@ -74,12 +69,8 @@ export const lab: Lab = {
       scope:
         'with unclean elections off it held against any brokers killed, paused and cut off, and against a power cut of one while the others were in sync; not against a power cut of all, of two in turn, or of the last one in sync (KIP-966 is for that), unless each record is flushed; the price is refused writes while too few replicas are in sync',
     },
-    {
-      claim: 'C30',
-      verdict: 'confirmed',
-      scope: 'on this machine, three brokers and the producer on the same cores: see the figures with their spread',
-    },
   ],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   simulate: async (context) => (await import('./figures.ts')).simulateAcks(context),
   figures: async (context) => (await import('./figures.ts')).acksFigures(context),

@@ -9,6 +9,7 @@ import type { Lab } from '../kit/lab.ts';
 import { quotedCode } from '../kit/quoted-code.ts';
 import { PACES } from './run.ts';
 import { SCENARIOS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const ON_REAL_PROCESSES = `${PACES.local.client.autoCommitIntervalMs} ms in the scenarios on real processes`;
 
@@ -60,6 +61,7 @@ export const lab: Lab = {
         'a queue in memory with auto commit: own client, kafkajs and @platformatic/kafka lose what the queue held, on a kill; cured by committing only what is finished',
     },
   ],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {

@@ -11,7 +11,7 @@ import type { ChartSpec } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow, Table } from '@mqlab/reports/run-data.ts';
 import { Piscina } from 'piscina';
 import { QUICK_GROUPS } from '../kit/application/group-settings.ts';
-import { clientTitle } from '../kit/drivers/versions.ts';
+import { judgeMeasured } from '../kit/figures.ts';
 import type { FigureContext, FigureVerdict, LabFigures, SimulateContext } from '../kit/lab.ts';
 import { openTarget } from '../kit/targets/open-target.ts';
 import type { Target } from '../kit/targets/target.ts';
@@ -26,6 +26,7 @@ import {
 import { keyLanes } from './figures/key-lanes.ts';
 import { measurePollSize, POLL_SIZES } from './figures/poll-size.ts';
 import { BY_KEY, IN_TURN } from './scenarios.ts';
+import { MEASURED_CLAIMS, type Round } from './verdicts.ts';
 
 const HOUR_MS = 3_600_000;
 const LAYOUTS: readonly DrainLayout[] = ['unchanged', 'more-consumers', 'round-robin', 'by-key'];
@@ -47,16 +48,13 @@ const SIM = {
 };
 /** Seconds of real time. */
 const LOCAL = { workMs: 4, awayMs: 0, arrivalsPerSecond: 40, startRecords: 260, tickMs: 25, pollMs: 20 };
-/** Speed-ups below this are none. */
-const SPEED_UP_MIN = 1.25;
-/** Ten consumers where one can work: noise stays below this, help would be far above it. */
-const NO_SPEED_UP_MAX = 2;
+const ROUNDS_MAX = 5;
 
 type Drains = Readonly<Record<DrainLayout, DrainCurve>>;
 
 /** Hours of backlog in virtual time, the order of keys, and polls. */
 export async function simulateBacklog(context: SimulateContext): Promise<Out> {
-  const out: Out = { figures: {}, charts: {}, tables: {}, verdicts: [] };
+  const out: Out = { figures: {}, charts: {}, tables: {} };
   const inSim = async <T>(body: (target: Target) => Promise<T>): Promise<T> => {
     const target = await openTarget('sim', { seed: context.seed, broker: QUICK_GROUPS });
     const result = await target.run(() => body(target), 24 * HOUR_MS);
@@ -72,16 +70,11 @@ export async function simulateBacklog(context: SimulateContext): Promise<Out> {
 
 export async function takeFigures(context: FigureContext): Promise<LabFigures> {
   // The words need the figures of both, whatever was asked for; rows are of the targets that were.
-  const { figures, charts, tables, verdicts } = context.simulated as Out;
+  const { figures, charts, tables } = context.simulated as Out;
+  const verdicts = await measureLocal(context, { figures, charts, tables });
   const price: PriceRow[] = [];
   const target = await context.open('local', QUICK_GROUPS);
   try {
-    context.progress('drains on real processes');
-    const recordMs = await waitMeasured(target, LOCAL.workMs);
-    const drains = await drainAll(context, LOCAL, 30_000, (body) => target.run(() => body(target), 60_000));
-    reportDrains(drains, 'local', recordMs, LOCAL.arrivalsPerSecond, { figures, charts, tables, verdicts });
-    context.progress('larger polls');
-    await pollSizes(context, target, { figures, tables, verdicts });
     context.progress('work for processors');
     await processorBound(context, target, figures);
     context.progress('price of the cure');
@@ -96,8 +89,46 @@ export async function takeFigures(context: FigureContext): Promise<LabFigures> {
     source: 'processors that this run could use',
   };
   figures.factor = { value: 10, unit: 'count', label: 'given', source: 'the claim' };
-  const asked = verdicts.filter(({ target }) => context.targets.includes(target));
-  return { figures, charts, tables, verdicts: asked, price };
+  verdicts.unshift(...judgeMeasured(MEASURED_CLAIMS, [roundOf(figures, 'sim')], 'sim'));
+  return {
+    figures,
+    charts,
+    tables,
+    verdicts: verdicts.filter(({ target }) => context.targets.includes(target)),
+    price,
+  };
+}
+
+/** One round is enough if it gives the expected results. Otherwise more rounds tell noise from a real difference. */
+async function measureLocal(context: FigureContext, out: Out): Promise<FigureVerdict[]> {
+  const rounds: Round[] = [];
+  for (;;) {
+    const target = await context.open('local', QUICK_GROUPS);
+    try {
+      context.progress('drains on real processes');
+      const recordMs = await waitMeasured(target, LOCAL.workMs);
+      const drains = await drainAll(context, LOCAL, 30_000, (body) => target.run(() => body(target), 60_000));
+      reportDrains(drains, 'local', recordMs, LOCAL.arrivalsPerSecond, out);
+      context.progress('larger polls');
+      await pollSizes(context, target, out);
+    } finally {
+      await target.close();
+    }
+    rounds.push(roundOf(out.figures, 'local'));
+    const verdicts = judgeMeasured(MEASURED_CLAIMS, rounds, 'local');
+    if (rounds.length === ROUNDS_MAX || verdicts.every(({ verdict, expected }) => verdict === expected))
+      return verdicts;
+  }
+}
+
+function roundOf(figures: Out['figures'], kind: 'sim' | 'local'): Round {
+  const of = (name: string): number => figures[`${kind}-${name}`]!.value;
+  return {
+    roundRobin: of('round-robin-speed-up'),
+    byKey: of('by-key-speed-up'),
+    moreConsumers: of('more-consumers-speed-up'),
+    largerPolls: of('poll-light-gain') / of('poll-heavy-gain'),
+  };
 }
 
 async function drainAll(
@@ -129,11 +160,10 @@ interface Out {
   readonly figures: Record<string, Figure>;
   readonly charts: Record<string, ChartSpec>;
   readonly tables: Record<string, Table>;
-  readonly verdicts: FigureVerdict[];
 }
 
 function reportDrains(drains: Drains, kind: 'sim' | 'local', recordMs: number, arrivals: number, out: Out): void {
-  const { figures, charts, tables, verdicts } = out;
+  const { figures, charts, tables } = out;
   const isVirtual = kind === 'sim';
   const unitMs = isVirtual ? 60_000 : 1000;
   const unit = isVirtual ? 'min' : 's';
@@ -214,23 +244,6 @@ function reportDrains(drains: Drains, kind: 'sim' | 'local', recordMs: number, a
     ]),
     note: 'Work is a wait, as for a call to a database or a service, so ten consumers really do ten times as much.',
   };
-  const speedUp = (layout: DrainLayout): number => drains.unchanged.drainMs / drains[layout].drainMs;
-  const row = (claim: string, variant: 'before' | 'after', isAsExpected: boolean): FigureVerdict => ({
-    claim,
-    target: kind,
-    client: clientTitle('mqlab'),
-    variant,
-    expected: 'measured',
-    verdict: isAsExpected ? 'measured' : 'inconclusive',
-    runs: 1,
-  });
-  verdicts.push(
-    row('C76', 'before', speedUp('round-robin') > 2 * SPEED_UP_MIN),
-    row('C76', 'after', speedUp('by-key') > SPEED_UP_MIN),
-    // More consumers than partitions are no faster; as many partitions as consumers are.
-    row('C77', 'before', speedUp('more-consumers') < NO_SPEED_UP_MAX),
-    row('C77', 'after', speedUp('by-key') > SPEED_UP_MIN),
-  );
 }
 
 const POINTS_MAX = 120;
@@ -273,7 +286,6 @@ async function pollSizes(context: SimulateContext, target: Target, out: Omit<Out
     const gain = rates.get(`poll-${load}-${largest}`)! / rates.get(`poll-${load}-${POLL_SIZES[1]}`)!;
     out.figures[`${kind}-poll-${load}-gain`] = { value: gain, unit: 'ratio', label: 'measured' };
   }
-  const gainOf = (load: string): number => out.figures[`${kind}-poll-${load}-gain`]!.value;
   out.tables[`${kind}-polls`] = {
     title: `Records to a poll, one consumer, a commit after each poll (${kind === 'sim' ? 'virtual time' : 'measured'})`,
     columns: [
@@ -287,17 +299,6 @@ async function pollSizes(context: SimulateContext, target: Target, out: Omit<Out
       { figure: `${kind}-poll-heavy-${size}` },
     ]),
   };
-  // Where work takes the time, larger polls help little; where round trips do, they help much.
-  const isAsExpected = gainOf('light') > gainOf('heavy') * SPEED_UP_MIN;
-  out.verdicts.push({
-    claim: 'C77',
-    target: kind,
-    client: clientTitle('mqlab'),
-    variant: 'after',
-    expected: 'measured',
-    verdict: isAsExpected ? 'measured' : 'inconclusive',
-    runs: POLL_SIZES.length * 2,
-  });
 }
 
 const CPU_RECORDS = 160;

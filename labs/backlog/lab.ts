@@ -9,6 +9,7 @@ import type { Lab } from '../kit/lab.ts';
 import { quotedCode } from '../kit/quoted-code.ts';
 import { SESSION_MS } from './run-drain.ts';
 import { SCENARIOS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const CLIENTS: readonly ClientSettings[] = [
   usedClient('mqlab', {
@@ -44,6 +45,7 @@ export const lab: Lab = {
         'partitions and consumers help together, consumers alone do not; larger polls help where round trips take the time and not where the work does; processors are a limit that neither moves',
     },
   ],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   simulate: async (context) => (await import('./figures.ts')).simulateBacklog(context),
   figures: async (context) => (await import('./figures.ts')).takeFigures(context),

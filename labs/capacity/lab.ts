@@ -5,11 +5,11 @@
  * It measures real processes: with the target `external` the cluster that is given, in any other case a broker of this machine (virtual time measures nothing).
  */
 import type { Figure } from '@mqlab/reports/run-data.ts';
-import { clientTitle, usedClient } from '../kit/drivers/versions.ts';
-import type { FigureContext, FigureVerdict, Lab, LabFigures } from '../kit/lab.ts';
+import { usedClient } from '../kit/drivers/versions.ts';
+import { judgeMeasured } from '../kit/figures.ts';
+import type { FigureContext, Lab, LabFigures } from '../kit/lab.ts';
 import { quotedCode } from '../kit/quoted-code.ts';
 import { chartsOf } from './charts.ts';
-import { judgeClaims } from './conclusions.ts';
 import { NOTES_INPUTS, NOTES_SAY_INPUTS, PLAN_INPUTS } from './inputs.ts';
 import { measureCapacity } from './measure.ts';
 import { MEASURE_PLANS } from './measure-plans.ts';
@@ -19,6 +19,7 @@ import { peakHourFactor } from './peak-hour.ts';
 import { planCapacity } from './plan.ts';
 import { figuresToPlanWith } from './recorded.ts';
 import { diskTable, planTable, sweepTable } from './tables.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 /** Of the quick profile, before what no verdict needs is left out. */
 const QUICK_MS = 5_000;
@@ -46,21 +47,12 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
     );
   const said = new Set(NOTES_SAY_INPUTS.filter((name) => name !== 'replicas'));
   const plan = planCapacity(PLAN_INPUTS, measured, said, NOTES_INPUTS);
-  const judged = judgeClaims(figuresToPlanWith(measured));
-  const verdicts = judged.map(
-    ({ claim, verdict, isMeasured }): FigureVerdict => ({
-      claim,
-      target: isExternal ? 'external' : 'local',
-      client: clientTitle('mqlab'),
-      variant: 'before',
-      expected: verdict === 'not measurable here' ? 'inconclusive' : 'measured',
-      verdict: isMeasured ? 'measured' : 'inconclusive',
-      runs: taken.sizes.reduce(
-        (sum, { pairs, open }) => sum + 2 * pairs.length + open.length,
-        taken.sweep.length + 2 * taken.partitionPairs.length,
-      ),
-    }),
+  const runs = taken.sizes.reduce(
+    (sum, { pairs, open }) => sum + 2 * pairs.length + open.length,
+    taken.sweep.length + 2 * taken.partitionPairs.length,
   );
+  const values = { figures: figuresToPlanWith(measured), runs };
+  const verdicts = judgeMeasured(MEASURED_CLAIMS, values, isExternal ? 'external' : 'local');
   return {
     figures: { ...measured, ...notesFigures(), ...planFigures(plan.sections.flatMap(({ lines }) => lines)) },
     charts: chartsOf(taken, measured),
@@ -70,7 +62,6 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
       ...(taken.disk.length === 0 ? {} : { disk: diskTable(taken) }),
     },
     verdicts,
-    conclusions: judged,
     limits: [
       ...plan.limits,
       ...(taken.leftOut.length === 0 ? [] : [`Left out, because the machine was slow: ${taken.leftOut.join('; ')}.`]),
@@ -110,6 +101,7 @@ export const lab: Lab = {
   claims: ['C80', 'C81', 'C82', 'C83', 'C84'],
   scenarios: [],
   conclusions: [],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   figures: takeFigures,
   clients: [

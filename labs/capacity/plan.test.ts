@@ -7,6 +7,7 @@ import { type Figures, kneeOf, measured } from './measured-figures.ts';
 import { notesFormula } from './notes-formula.ts';
 import { peakHourFactor } from './peak-hour.ts';
 import { planCapacity } from './plan.ts';
+import { RECORDED_FIGURES } from './recorded.ts';
 import { measuredSizes, writeRecordsPerSecond } from './write-model.ts';
 
 /** Invented figures of a broker that takes 200,000 records/s of 1 KiB and 1,000,000 of 100 B. */
@@ -173,12 +174,13 @@ test('figures that cannot be true are called so', () => {
 test('a plan made on a busy machine goes by a recorded run, and says so', () => {
   const slow: Figures = { ...figures, 'knee-1k': measured(5e6, 'bytes/s'), 'others-per-core': measured(0.6, 'ratio') };
   expect(plannedValue('brokers', PLAN_INPUTS, slow)).toBe(3);
-  expect(plannedValue('knee', PLAN_INPUTS, slow)).toBe(328e6);
+  expect(plannedValue('knee', PLAN_INPUTS, slow)).toBe(RECORDED_FIGURES['knee-1k']!.value);
   const { limits, sections } = planCapacity(PLAN_INPUTS, slow);
   expect(limits.join(' ')).toContain('Other programs used 60 % of this machine');
-  expect(sections.flatMap(({ lines }) => lines).find(({ name }) => name === 'knee')!.figure!.source).toContain(
-    'recorded on',
-  );
+  expect(sections.flatMap(({ lines }) => lines).find(({ name }) => name === 'knee')!.figure).toMatchObject({
+    label: 'recorded',
+    source: expect.stringContaining('recorded on'),
+  });
   const quiet = { ...slow, 'others-per-core': measured(0.05, 'ratio') };
   expect(plannedValue('knee', PLAN_INPUTS, quiet)).toBe(5e6);
   // A cluster elsewhere: what it did stands, with the warning.
@@ -195,9 +197,8 @@ test('claims are judged by numbers: other numbers, another verdict', () => {
   expect(of('C81').verdict).toBe('conditional');
   expect(of('C81').scope).toContain('As written the formula gives 1.95');
   expect(of('C82').verdict).toBe('conditional');
-  // What this broker takes says nothing about a heap of Kafka's.
   expect(of('C83').verdict).toBe('conditional');
-  expect(of('C83', { ...figures, 'rss-peak': measured(12e9, 'bytes') }).verdict).toBe('conditional');
+  expect(of('C83', { ...figures, 'rss-peak': measured(12e9, 'bytes') }).verdict).toBe('confirmed');
   expect(of('C84').verdict).toBe('conditional');
   expect(of('C84', { ...figures, 'partitions-4-ratio': measured(3.9, 'ratio') }).verdict).toBe('confirmed');
   const { 'rss-peak': _peak, ...rest } = figures;

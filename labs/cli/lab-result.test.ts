@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Measurement } from '@mqlab/reports/run-data.ts';
 import { orderingRun } from '@mqlab/reports/test/fixture.ts';
 import { expect, test } from 'vitest';
 import { labResult, lessonOf } from './lab-result.ts';
@@ -24,6 +25,30 @@ test('a way is a line, whatever it was tried with, and a surprise says so', () =
         .map((line) => line.length),
     ),
   ).toBeLessThanOrEqual(80);
+});
+
+test('a measured claim shows its verdict, and the values if they are not as expected', () => {
+  const claims = [{ ...orderingRun.claims[0]!, id: 'C22', text: 'More memory is faster.' }];
+  const linesOf = (outcome: Measurement['outcome'], found: Measurement['found']): string[] => {
+    const measurement: Measurement = {
+      outcome,
+      found,
+      expected: ['refuted'],
+      basis: 'measured',
+      detail: 'twice as fast',
+    };
+    const row = { ...orderingRun.verdicts[0]!, claim: 'C22', scenario: undefined, measurement };
+    return labResult({ ...orderingRun, claims, verdicts: [row] })
+      .split('\n\n')[1]!
+      .split('\n');
+  };
+  expect(linesOf('as expected', 'refuted')).toEqual(['  ✓ C22     refuted (measured): More memory is faster.']);
+  expect(linesOf('differs', 'confirmed')).toEqual([
+    '  ✗ C22     confirmed (measured): More memory is faster.',
+    '            Expected refuted. Result: twice as fast',
+  ]);
+  expect(linesOf('inconclusive', 'inconclusive')[0]).toContain('? C22     inconclusive');
+  expect(linesOf('skipped', 'not measurable here')[1]).toContain('Reason: twice as fast');
 });
 
 test('every lab has a lesson of two sentences on its page', () => {

@@ -6,7 +6,7 @@
  */
 
 import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
-import type { LabRunData, RunVerdict, VerdictRow } from '@mqlab/reports/run-data.ts';
+import type { LabRunData, Measurement, RunVerdict, VerdictRow } from '@mqlab/reports/run-data.ts';
 
 /** What went wrong, for people. Names that stand here are the checkers'. */
 const HARM: Readonly<Record<string, string>> = {
@@ -39,10 +39,34 @@ const MARKS: Readonly<Record<RunVerdict, string>> = {
 
 export function labResult(run: LabRunData): string {
   const claims = new Map(run.claims.map(({ id, text }) => [id, text]));
-  const ways = Map.groupBy(run.verdicts, (row) => JSON.stringify([row.variant, titleOf(row, claims), row.verdict]));
+  const ways = Map.groupBy(run.verdicts, (row) => JSON.stringify(keyOf(row, claims)));
   const lines = [wrap(`${run.lab}: ${run.question}`), ''];
   for (const rows of ways.values()) lines.push(...wayLines(rows, titleOf(rows[0]!, claims)));
   return lines.join('\n');
+}
+
+function keyOf(row: VerdictRow, claims: ReadonlyMap<string, string>): readonly string[] {
+  if (row.measurement === undefined) return [row.variant, titleOf(row, claims), row.verdict];
+  const { outcome, found, detail } = row.measurement;
+  return [row.claim, found, outcome === 'as expected' ? '' : detail];
+}
+
+const OUTCOME_SIGNS: Readonly<Record<Measurement['outcome'], string>> = {
+  'as expected': '✓',
+  differs: '✗',
+  inconclusive: '?',
+  skipped: '-',
+};
+
+/** The claim and its verdict. Anything but the expected verdict is followed by the measured values or the reason. */
+function measurementLines(claim: string, title: string, measurement: Measurement): string[] {
+  const { outcome, expected, found, basis, detail } = measurement;
+  const indent = ' '.repeat(12);
+  const result = outcome === 'skipped' ? 'skipped' : `${found} (${basis})`;
+  const head = `  ${`${OUTCOME_SIGNS[outcome]} ${claim}`.padEnd(8)}  ${wrap(`${result}: ${title}`, indent).trimStart()}`;
+  if (outcome === 'as expected') return [head];
+  const lead = outcome === 'skipped' ? 'Reason' : `Expected ${expected.join(' or ')}. Result`;
+  return [head, wrap(`${lead}: ${detail}`, indent)];
 }
 
 function titleOf(row: VerdictRow, claims: ReadonlyMap<string, string>): string {
@@ -50,7 +74,8 @@ function titleOf(row: VerdictRow, claims: ReadonlyMap<string, string>): string {
 }
 
 function wayLines(rows: readonly VerdictRow[], title: string): string[] {
-  const { verdict, expected } = rows[0]!;
+  const { verdict, expected, claim, measurement } = rows[0]!;
+  if (measurement !== undefined) return measurementLines(claim, title, measurement);
   const mark = MARKS[verdict];
   const harms = new Set(rows.flatMap((row) => row.findings ?? []).map((name) => HARM[name] ?? name.toLowerCase()));
   const runs = Math.max(...rows.map((row) => row.runs));

@@ -10,6 +10,7 @@ import type { Lab } from '../kit/lab.ts';
 import { quotedCode } from '../kit/quoted-code.ts';
 import { PATIENCE_MS } from './run.ts';
 import { SCENARIOS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 import { GIVE_UP_MS } from './ways.ts';
 
 const CLIENTS: readonly ClientSettings[] = [
@@ -61,6 +62,7 @@ export const lab: Lab = {
         'a restarted process, a second send by the application and a retry to another partition each duplicate with idempotence on; a transaction alone does not help either, a transaction that stores the position of the outbox does',
     },
   ],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   // Loaded when they are taken: a worker of a campaign needs none of it.
   observe: async (context) => (await import('./figures/client-table.ts')).askClients(context),

@@ -9,6 +9,7 @@ import type { Lab } from '../kit/lab.ts';
 import { quotedCode } from '../kit/quoted-code.ts';
 import { CHECK_MS, RETENTION_BYTES, RETENTION_MS } from './plan.ts';
 import { SCENARIOS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const TOPIC_SETTINGS = {
   'retention.ms': `${RETENTION_MS} (or none, with retention.bytes ${RETENTION_BYTES}); Kafka’s default is 7 days`,
@@ -56,6 +57,7 @@ export const lab: Lab = {
         'gone from the queue for good; refilled exactly, without a duplicate, where the source knows under which offset the queue took each row and the position never moves by itself (none)',
     },
   ],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {

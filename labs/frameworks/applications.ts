@@ -22,6 +22,7 @@ export interface Shown {
   readonly framework: Framework;
   readonly what: string;
   readonly held: boolean;
+  readonly isRecorded?: boolean;
 }
 
 const TOP = fileURLToPath(new URL('../../', import.meta.url));
@@ -32,6 +33,8 @@ const FOLDER = 'core/test/frameworks';
 interface Report {
   readonly testResults: readonly {
     readonly name: string;
+    readonly status?: string;
+    readonly message?: string;
     readonly assertionResults: readonly { readonly title: string; readonly status: string }[];
   }[];
 }
@@ -44,19 +47,27 @@ export async function runApplications(frameworks: readonly Framework[]): Promise
     const folders = frameworks.map((name) => `${FOLDER}/${name}`);
     const args = ['run', '--config', '.vitest.config.ts', '--reporter=json', `--outputFile=${report}`, ...folders];
     const runner = spawn(process.execPath, [RUNNER, ...args], { cwd: TOP, stdio: 'ignore' });
-    await new Promise((resolve, reject) => runner.once('exit', resolve).once('error', reject));
-    return existsSync(report) ? shownIn(JSON.parse(readFileSync(report, 'utf8')) as Report) : [];
+    const code = await new Promise((resolve, reject) => runner.once('exit', resolve).once('error', reject));
+    const shown = existsSync(report) ? shownIn(JSON.parse(readFileSync(report, 'utf8')) as Report) : [];
+    if (code === 0 || shown.some(({ held }) => !held)) return shown;
+    // A crash or an unhandled error fails no single test. A recorded result must not hide it.
+    const what = `the test run exits with code 0 (got ${code ?? 'a signal'})`;
+    return [...shown, ...frameworks.map((framework) => ({ framework, what, held: false }))];
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 }
 
 export function shownIn({ testResults }: Report): readonly Shown[] {
-  return testResults.flatMap(({ name, assertionResults }) => {
+  return testResults.flatMap(({ name, status, message, assertionResults }) => {
     const framework = (Object.keys(FRAMEWORKS) as Framework[]).find((one) => name.includes(`${FOLDER}/${one}/`));
     if (framework === undefined) return [];
-    return assertionResults
+    const shown = assertionResults
       .filter(({ status }) => status === 'passed' || status === 'failed')
       .map(({ title, status }) => ({ framework, what: title, held: status === 'passed' }));
+    if (status !== 'failed' || shown.some(({ held }) => !held)) return shown;
+    // If the application does not start, its tests are reported as skipped and only the file fails.
+    const reason = message ? ` (${message.split('\n')[0]})` : '';
+    return [...shown, { framework, what: `the application starts and stops${reason}`, held: false }];
   });
 }

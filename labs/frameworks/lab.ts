@@ -7,6 +7,7 @@ import { readFile } from 'node:fs/promises';
 import { extractCode } from '@mqlab/reports/code-excerpt.ts';
 import type { CodeExcerpt } from '@mqlab/reports/run-data.ts';
 import type { Lab } from '../kit/lab.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 /** A listener that the study page quotes too: compiled and run in one application with all of its Java. */
 async function code(): Promise<Record<string, CodeExcerpt>> {
@@ -22,6 +23,7 @@ export const lab: Lab = {
   claims: ['C96'],
   scenarios: [],
   conclusions: [],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   observe: async (context) => (await import('./figures.ts')).observeFrameworks(context),
   figures: async (context) => (await import('./figures.ts')).frameworkFigures(context),

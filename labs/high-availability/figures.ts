@@ -3,27 +3,19 @@
 import type { LineChart } from '@mqlab/reports/chart-spec.ts';
 import { formatNumber } from '@mqlab/reports/index.ts';
 import type { Figure, Table } from '@mqlab/reports/run-data.ts';
-import { figureVerdict } from '../kit/figures.ts';
+import { judgeMeasured } from '../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../kit/lab.ts';
 import type { Conclusion } from '../kit/verdict.ts';
-import { type Outage, TIMES } from './outage.ts';
+import { type Outage, RETRY_MS, TIMES } from './outage.ts';
 import { RECORDED, RECORDED_ON } from './recorded.ts';
-import { SYSTEMS, type System } from './systems.ts';
-
-const TITLES: Readonly<Record<System, string>> = {
-  mqlab: 'This project’s broker',
-  kafka: 'Apache Kafka',
-  'rabbitmq-quorum': 'RabbitMQ, quorum queue',
-  'rabbitmq-classic': 'RabbitMQ, classic queue',
-  'rabbitmq-unasked': 'RabbitMQ, classic, writer without mandatory',
-};
-/** A node that comes back is asked for again at once; a few seconds are the machine's. */
-const IS_BACK_MS = TIMES.downMs - 1_000;
+import { SYSTEMS, type System, TITLES } from './systems.ts';
+import { MEASURED_CLAIMS, type Values } from './verdicts.ts';
 
 interface Taken {
   readonly version: string;
   readonly outage: Outage;
   readonly source: string;
+  readonly isRecorded: boolean;
 }
 type All = Readonly<Record<System, Taken>>;
 
@@ -33,20 +25,19 @@ export async function availabilityFigures(context: FigureContext): Promise<LabFi
     'down-for': { value: TIMES.downMs / 1_000, unit: 's', label: 'given', source: 'the plan' },
   };
   for (const system of SYSTEMS) {
-    const { outage, source } = all[system];
-    const seconds = Math.round(outage.unavailableMs / 100) / 10;
-    figures[`outage.${system}`] = { value: seconds, unit: 's', label: 'measured', source };
-    figures[`lost.${system}`] = { value: outage.lost, unit: 'count', label: 'measured', source };
-    figures[`confirmed.${system}`] = { value: outage.confirmed, unit: 'count', label: 'measured', source };
+    const { outage, source, isRecorded } = all[system];
+    const label = isRecorded ? 'recorded' : 'measured';
+    const seconds = Math.round(outage.unavailableMs / 10) / 100;
+    figures[`outage.${system}`] = { value: seconds, unit: 's', label, source };
+    figures[`lost.${system}`] = { value: outage.lost, unit: 'count', label, source };
+    figures[`confirmed.${system}`] = { value: outage.confirmed, unit: 'count', label, source };
   }
-  const conclusions = conclude(all);
   return {
     figures,
     charts: { writes: writesChart(all) },
     tables: { systems: systemsTable(all) },
-    conclusions,
-    verdicts: conclusions.map((one) => figureVerdict(one, context.profile === 'full' ? 'local' : 'sim')),
-    limits: SYSTEMS.filter((system) => all[system].source === RECORDED_ON).map(
+    verdicts: judgeMeasured(MEASURED_CLAIMS, all, context.profile === 'full' ? 'local' : 'sim'),
+    limits: SYSTEMS.filter((system) => all[system].isRecorded).map(
       (system) => `${TITLES[system]} did not run this time: ${RECORDED_ON}.`,
     ),
   };
@@ -55,44 +46,31 @@ export async function availabilityFigures(context: FigureContext): Promise<LabFi
 /** The simulator's always; clusters of processes take minutes, so only the full profile starts them. */
 async function takeAll({ profile, simulated, seed, progress }: FigureContext): Promise<All> {
   const taken = { ...recorded() };
-  taken.mqlab = { ...taken.mqlab, outage: simulated as Outage, source: 'one run in the simulator, virtual time' };
+  taken.mqlab = {
+    ...taken.mqlab,
+    outage: simulated as Outage,
+    source: 'one run in the simulator, virtual time',
+    isRecorded: false,
+  };
   if (profile !== 'full') return taken;
   const { measureSystem } = await import('./measure.ts');
   for (const system of SYSTEMS) {
     progress(TITLES[system]);
     const measured = await measureSystem(system, seed);
-    if (measured !== null) taken[system] = { ...measured, source: 'one run on this machine, three processes' };
+    if (measured !== null)
+      taken[system] = { ...measured, source: 'one run on this machine, three processes', isRecorded: false };
   }
   return taken;
 }
 
 function recorded(): Record<System, Taken> {
-  const entries = SYSTEMS.map((system) => [system, { ...RECORDED[system], source: RECORDED_ON }]);
+  const entries = SYSTEMS.map((system) => [system, { ...RECORDED[system], source: RECORDED_ON, isRecorded: true }]);
   return Object.fromEntries(entries) as Record<System, Taken>;
 }
 
-export function conclude(
-  all: Readonly<Record<Exclude<System, 'rabbitmq-unasked'>, Pick<Taken, 'outage'>>>,
-): Conclusion[] {
-  const waits = (system: keyof typeof all): boolean => all[system].outage.unavailableMs >= IS_BACK_MS;
-  const isSpread = !waits('mqlab') && !waits('kafka');
-  const from = 'three nodes, of which the leader was killed';
-  return [
-    isSpread
-      ? {
-          claim: 'C46',
-          verdict: 'conditional',
-          scope: `true if some seconds are not long: ${from}; a killed broker is missed when its session is over, by default after 9 s`,
-        }
-      : { claim: 'C46', verdict: 'refuted', scope: `nobody could write until the node was back: ${from}` },
-    isSpread && waits('rabbitmq-classic') && !waits('rabbitmq-quorum')
-      ? {
-          claim: 'C94',
-          verdict: 'conditional',
-          scope: `true of classic queues, which were gone with their node; quorum queues are copied, and another node took over: ${from}. Mirrored classic queues are gone since RabbitMQ 4`,
-        }
-      : { claim: 'C94', verdict: 'inconclusive', scope: `it did not come out clearly: ${from}` },
-  ];
+/** @deprecated Use `MEASURED_CLAIMS` in `verdicts.ts`. */
+export function conclude(all: Values): Conclusion[] {
+  return MEASURED_CLAIMS.map(({ claim, judge }) => ({ claim, ...judge(all)! }));
 }
 
 function writesChart(all: All): LineChart {
@@ -107,7 +85,7 @@ function writesChart(all: All): LineChart {
     series: SYSTEMS.filter((system) => system !== 'rabbitmq-unasked').map((system) => {
       let sum = 0;
       const points = all[system].outage.perSecond.map((count, at): [number, number] => [at + 1, (sum += count)]);
-      return { name: TITLES[system], points: [[0, 0], ...points] };
+      return { name: `${TITLES[system]}${all[system].isRecorded ? ' (recorded)' : ''}`, points: [[0, 0], ...points] };
     }),
     marks: [
       { at: TIMES.beforeMs / 1_000, label: 'killed', tone: 'bad' },
@@ -133,7 +111,7 @@ function systemsTable(all: All): Table {
       { figure: `confirmed.${system}` },
       all[system].outage.lost === 0 ? 'none' : { text: formatNumber(all[system].outage.lost), tone: 'bad' },
     ]),
-    note: `A message every ${TIMES.gapMs} ms; the node was started again after ${TIMES.downMs / 1_000} s. ${sourcesOf(all)}.`,
+    note: `A message every ${TIMES.gapMs} ms; the node was started again after ${TIMES.downMs / 1_000} s, so a longer outage means that there was no failover. Clients retry every ${RETRY_MS} ms. ${sourcesOf(all)}.`,
   };
 }
 

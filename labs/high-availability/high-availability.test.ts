@@ -42,15 +42,17 @@ async function forgetful(keeps: boolean): Promise<Outage> {
 test('what is confirmed into nothing is counted as lost, and a queue that waits for its node as down for as long', async () => {
   const [careless, waiting] = [await forgetful(false), await forgetful(true)];
   expect(careless.lost).toBeGreaterThan(900);
+  // Acknowledgements of lost messages do not end the outage.
+  expect(careless.unavailableMs).toBeGreaterThanOrEqual(TIMES.downMs);
   expect(waiting.lost).toBe(0);
   expect(waiting.unavailableMs).toBeGreaterThanOrEqual(TIMES.downMs);
 });
 
 test('the claims follow from who waited for the node', () => {
-  const of = (unavailableMs: number) => ({ outage: { unavailableMs } as Outage });
+  const of = (unavailableMs: number) => ({ outage: { unavailableMs, lost: 0 } });
   const [spread, alone] = [of(9_000), of(TIMES.downMs + 500)];
   const all = { mqlab: spread, kafka: spread, 'rabbitmq-quorum': spread, 'rabbitmq-classic': alone };
   expect(conclude(all).map(({ verdict }) => verdict)).toEqual(['conditional', 'conditional']);
-  expect(conclude({ ...all, kafka: alone }).map(({ verdict }) => verdict)).toEqual(['refuted', 'inconclusive']);
-  expect(conclude({ ...all, 'rabbitmq-classic': spread })[1]!.verdict).toBe('inconclusive');
+  expect(conclude({ ...all, kafka: alone }).map(({ verdict }) => verdict)).toEqual(['refuted', 'refuted']);
+  expect(conclude({ ...all, 'rabbitmq-classic': spread })[1]!.verdict).toBe('refuted');
 });

@@ -11,7 +11,7 @@ import { stringDeserializer } from '@mqlab/core/client/producer/serializers.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import type { Target } from '../kit/targets/target.ts';
-import type { Cluster } from './outage.ts';
+import { type Cluster, RETRY_MS } from './outage.ts';
 
 const TOPIC = 'orders';
 const SIZE = 3;
@@ -33,7 +33,14 @@ export async function openKafka(
   const admin = new Admin(ports, servers);
   const configs = { 'min.insync.replicas': '2' };
   await admin.createTopics([{ name: TOPIC, partitions: 1, replicationFactor: SIZE, configs }]);
-  const producer = new Producer<string, string>(ports, { ...servers, 'linger.ms': 0 });
+  const producer = new Producer<string, string>(ports, {
+    ...servers,
+    'linger.ms': 0,
+    'retry.backoff.ms': RETRY_MS,
+    'retry.backoff.max.ms': RETRY_MS,
+    'reconnect.backoff.ms': RETRY_MS,
+    'reconnect.backoff.max.ms': RETRY_MS,
+  });
   await producer.partitionsFor(TOPIC);
   let killed = 0;
   return {

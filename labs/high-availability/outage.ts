@@ -18,10 +18,12 @@ export interface Cluster {
 }
 
 export const TIMES = { gapMs: 20, beforeMs: 3_000, downMs: 20_000, afterMs: 10_000 } as const;
+/** Every client retries and reconnects at this fixed interval, so its backoff adds little to the measured outage. */
+export const RETRY_MS = 50;
 const BUCKET_MS = 1_000;
 
 export interface Outage {
-  /** The longest time without a confirmation, from the kill on. */
+  /** The longest interval after the kill in which no message was both acknowledged and stored. */
   readonly unavailableMs: number;
   readonly confirmed: number;
   readonly lost: number;
@@ -55,15 +57,18 @@ export async function loseANode(cluster: Cluster): Promise<Outage> {
   await cluster.startAgain();
   await sleep(clock, TIMES.afterMs);
   isOver = true;
+  const endedAt = clock.monotonic() - began;
   await load;
   await Promise.all(sends);
 
   const times = [...confirmed.values()].sort((a, b) => a - b);
-  const since = [killedAt, ...times.filter((time) => time > killedAt)];
-  const gaps = since.slice(1).map((time, at) => time - since[at]!);
   const counts = new Map<string, number>();
   for (const value of await cluster.readAll()) counts.set(value, (counts.get(value) ?? 0) + 1);
-  const perSecond = Array.from({ length: Math.ceil(times.at(-1)! / BUCKET_MS) }, () => 0);
+  // An acknowledgement of a lost message does not end the outage. An outage that never ends lasts until the end.
+  const stored = [...confirmed].filter(([value, time]) => time > killedAt && counts.has(value)).map(([, time]) => time);
+  const since = [killedAt, ...stored, endedAt].sort((a, b) => a - b);
+  const gaps = since.slice(1).map((time, at) => time - since[at]!);
+  const perSecond = Array.from({ length: Math.floor((times.at(-1) ?? 0) / BUCKET_MS) + 1 }, () => 0);
   for (const time of times) perSecond[Math.floor(time / BUCKET_MS)]!++;
   return {
     unavailableMs: Math.round(Math.max(...gaps)),

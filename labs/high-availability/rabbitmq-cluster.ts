@@ -7,16 +7,13 @@ import { open } from '@mqlab/bench/peers/rabbitmq/amqp-driver.ts';
 import type { RabbitmqCluster } from '@mqlab/bench/peers/rabbitmq/cluster.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import type { Cluster } from './outage.ts';
+import { type Cluster, RETRY_MS } from './outage.ts';
 
 export type QueueKind = 'classic' | 'quorum';
 type Connection = Awaited<ReturnType<typeof open>>['connection'];
 type Channel = Awaited<ReturnType<Connection['createConfirmChannel']>>;
 
 const QUEUE = 'orders';
-const AGAIN_MS = 100;
-/** After a lost connection, as RabbitMQ’s own clients do by default. */
-const RECOVERY_MS = 5_000;
 const READ_MS = 2_000;
 const READ_MS_MAX = 60_000;
 
@@ -50,7 +47,7 @@ export async function openRabbitmq(
     });
   };
   const again = (value: string): void => {
-    clock.setTimer(AGAIN_MS, () => {
+    clock.setTimer(RETRY_MS, () => {
       const one = waiting.get(value);
       if (one !== undefined) publish(one);
     });
@@ -65,7 +62,8 @@ export async function openRabbitmq(
         opened.on('close', () => {
           channel = null;
           node = (node + 1) % cluster.addresses.length;
-          clock.setTimer(RECOVERY_MS, () => void connect());
+          // Reconnect immediately: any delay here would be reported as the cluster's failover time.
+          void connect();
         });
         connection = opened;
         channel = next;
@@ -73,7 +71,7 @@ export async function openRabbitmq(
         return;
       } catch {
         node = (node + 1) % cluster.addresses.length;
-        await sleep(clock, AGAIN_MS);
+        await sleep(clock, RETRY_MS);
       }
     }
   };
@@ -101,7 +99,7 @@ export async function openRabbitmq(
         heardAt = clock.monotonic();
         from.ack(message);
       });
-      for (const began = clock.monotonic(); clock.monotonic() - heardAt < READ_MS; await sleep(clock, AGAIN_MS))
+      for (const began = clock.monotonic(); clock.monotonic() - heardAt < READ_MS; await sleep(clock, RETRY_MS))
         if (clock.monotonic() - began > READ_MS_MAX) throw new Error(`the queue was not read in ${READ_MS_MAX} ms`);
       await reader.close();
       return values;

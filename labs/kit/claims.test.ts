@@ -5,10 +5,12 @@ import type { Lab } from './lab.ts';
 import { labNames, loadLab } from './registry.ts';
 
 /** Those that a scenario tries and the lab concludes, and those that its figures decide. */
-function decidedBy({ claims, scenarios, conclusions, figures }: Lab): readonly string[] {
+function decidedBy({ claims, scenarios, conclusions, measuredClaims = [] }: Lab): readonly string[] {
   const tried = new Set(scenarios.flatMap((scenario) => scenario.claims));
   const concluded = new Set(conclusions.map(({ claim }) => claim));
-  return claims.filter((id) => figures !== undefined || (tried.has(id) && concluded.has(id)));
+  return claims.filter(
+    (id) => measuredClaims.some(({ claim }) => claim === id) || (tried.has(id) && concluded.has(id)),
+  );
 }
 
 function undecided(labs: readonly Lab[]): readonly string[] {
@@ -19,7 +21,10 @@ function undecided(labs: readonly Lab[]): readonly string[] {
 test('each claim has a lab that decides it, and is missed when that lab is gone', async () => {
   const labs = await Promise.all(labNames().map(loadLab));
   expect(undecided(labs)).toEqual([]);
+  for (const lab of labs) expect(decidedBy(lab), lab.name).toEqual(lab.claims);
   expect(undecided(labs.filter(({ name }) => name !== 'frameworks'))).toEqual(['C96']);
-  const onlyNamed = labs.map((lab) => (lab.name === 'frameworks' ? { ...lab, figures: undefined } : lab)) as Lab[];
+  const onlyNamed = labs.map((lab) =>
+    lab.name === 'frameworks' ? { ...lab, measuredClaims: undefined } : lab,
+  ) as Lab[];
   expect(undecided(onlyNamed)).toEqual(['C96']);
 });

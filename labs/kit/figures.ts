@@ -1,7 +1,8 @@
 /** Figures and verdicts in the form that every lab gives them. */
-import type { Figure } from '@mqlab/reports/run-data.ts';
+import type { Figure, Measurement, RunVerdict } from '@mqlab/reports/run-data.ts';
 import { clientTitle } from './drivers/versions.ts';
 import type { FigureVerdict } from './lab.ts';
+import { type MeasuredClaim, measurementOf } from './measured-claim.ts';
 import type { TargetKind } from './targets/target.ts';
 import type { Conclusion } from './verdict.ts';
 
@@ -12,18 +13,51 @@ export function measured(value: number, unit = 'count', source = VIRTUAL): Figur
   return { value, unit, label: 'measured', source };
 }
 
-/** The row of a claim that no search decides. */
+/** Judges each claim by the values that were measured on one target. */
+export function judgeMeasured<Values>(
+  claims: readonly MeasuredClaim<Values>[],
+  values: Values,
+  target: TargetKind,
+  client = clientTitle('mqlab'),
+): FigureVerdict[] {
+  return claims.flatMap(({ claim, expected, variant = 'after', isInvariant = false, judge }) => {
+    const judgement = judge(values);
+    if (judgement === null) return [];
+    const measurement = measurementOf(expected, judgement);
+    const passed = isInvariant || measurement.basis !== 'measured' ? 'holds' : 'measured';
+    return [
+      { claim, target, client, variant, ...rowVerdicts(measurement, passed), runs: judgement.runs ?? 1, measurement },
+    ];
+  });
+}
+
+/** As for a scenario, `expected` equals `verdict` unless the row makes the exit code non-zero. */
+function rowVerdicts({ outcome }: Measurement, passed: RunVerdict): Pick<FigureVerdict, 'expected' | 'verdict'> {
+  switch (outcome) {
+    case 'as expected':
+      return { expected: passed, verdict: passed };
+    case 'differs':
+      return { expected: passed, verdict: 'violated' };
+    case 'inconclusive':
+      return { expected: passed, verdict: 'inconclusive' };
+    case 'skipped':
+      return { expected: 'inconclusive', verdict: 'inconclusive' };
+  }
+}
+
+/** @deprecated Use {@link judgeMeasured}. This function expects every claim not to be refuted. */
 export function figureVerdict(
   { claim, verdict }: Pick<Conclusion, 'claim' | 'verdict'>,
   target: TargetKind = 'sim',
 ): FigureVerdict {
+  const found = verdict === 'refuted' ? 'violated' : verdict === 'inconclusive' ? verdict : 'measured';
   return {
     claim,
     target,
     client: clientTitle('mqlab'),
     variant: 'after',
     expected: 'measured',
-    verdict: verdict === 'inconclusive' ? 'inconclusive' : 'measured',
+    verdict: found,
     runs: 1,
   };
 }

@@ -12,6 +12,7 @@ import type {
   ClientSettings,
   CodeExcerpt,
   Figure,
+  Measurement,
   PlanOperation,
   PriceRow,
   RunVerdict,
@@ -23,6 +24,7 @@ import type { InvariantName } from './checkers/finding.ts';
 import type { ClientName } from './drivers/driver.ts';
 import type { LoadedEnvironment } from './environment.ts';
 import type { Recorder } from './history/history.ts';
+import type { MeasuredClaim } from './measured-claim.ts';
 import type { Ability, ClusterWishes, Target, TargetKind } from './targets/target.ts';
 import type { Conclusion } from './verdict.ts';
 
@@ -117,6 +119,7 @@ export interface FigureVerdict {
   readonly expected: RunVerdict;
   readonly verdict: RunVerdict;
   readonly runs: number;
+  readonly measurement?: Measurement;
 }
 
 export interface LabFigures {
@@ -124,8 +127,9 @@ export interface LabFigures {
   readonly charts?: Readonly<Record<string, ChartSpec>>;
   readonly tables?: Readonly<Record<string, Table>>;
   readonly price?: readonly PriceRow[];
+  /** The result of `judgeMeasured` for the lab's `measuredClaims`. */
   readonly verdicts?: readonly FigureVerdict[];
-  /** What becomes of claims that figures decide; stands in place of the lab's own conclusion. */
+  /** @deprecated The rows of `judgeMeasured` carry their own conclusion. */
   readonly conclusions?: readonly Conclusion[];
   readonly limits?: readonly string[];
   /** The names of measurements and charts that were skipped, each with the reason. */
@@ -140,7 +144,10 @@ export interface Lab {
   readonly claims: readonly string[];
   // biome-ignore lint/suspicious/noExplicitAny: scenarios of one lab have plans of different types
   readonly scenarios: readonly Scenario<any>[];
+  /** The verdict of each claim that has scenarios. It applies only if every row of the claim is as expected. */
   readonly conclusions: readonly Conclusion[];
+  /** The claims that `figures` judges. */
+  readonly measuredClaims?: readonly MeasuredClaim<never>[];
   /** `text.en.md` beside the lab: `new URL('./text.en.md', import.meta.url)`. */
   readonly text: Readonly<Record<string, URL>>;
   /** On real processes it waits for long (for polls or sessions that end): it is searched before others, so that nobody waits for it at the end. */

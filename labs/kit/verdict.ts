@@ -5,7 +5,7 @@
  * reached; one certain violation in one run is enough for `violated`. A claim is decided only by runs that came out as the lab expects:
  * anything else leaves it `inconclusive` and says why.
  */
-import type { ClaimVerdict, ExercisedGoal, RunVerdict, VerdictRow } from '@mqlab/reports/run-data.ts';
+import type { ClaimVerdict, ExercisedGoal, Measurement, RunVerdict, VerdictRow } from '@mqlab/reports/run-data.ts';
 import type { CheckerName, CheckResult } from './checkers/finding.ts';
 
 export type {
@@ -150,6 +150,28 @@ export function concludeClaim(
   return conclusion;
 }
 
+/**
+ * The verdict of a claim from all of its rows. A measurement that differs or is inconclusive overrides the lab's
+ * conclusion. A claim without a conclusion gets the verdict of its measurement.
+ */
+export function concludeRows(
+  claim: string,
+  conclusion: Conclusion | undefined,
+  rows: readonly Pick<VerdictRow, 'expected' | 'verdict' | 'variant' | 'measurement'>[],
+): Conclusion {
+  const measurements = rows.flatMap(({ measurement }) => measurement ?? []);
+  const first = (outcome: Measurement['outcome']): Conclusion | undefined => {
+    const found = measurements.find((each) => each.outcome === outcome);
+    return found && { claim, verdict: found.found, scope: found.detail };
+  };
+  const unexpected = first('differs') ?? first('inconclusive');
+  if (unexpected !== undefined) return unexpected;
+  const none: Conclusion = { claim, verdict: 'inconclusive', scope: 'the lab concludes nothing on this claim' };
+  const measured = first('as expected') ?? first('skipped') ?? none;
+  // The lab's conclusion describes its scenarios, so it does not apply if none of them ran.
+  return concludeClaim(measurements.length === rows.length ? measured : (conclusion ?? measured), rows);
+}
+
 /** A replayed run that is not the one that its token was made from. */
 export interface OtherHistory {
   /** That made the token. */
@@ -175,6 +197,8 @@ export interface VerdictLine {
   readonly historyHash: string;
   /** Of a replay alone, where it is so. */
   readonly otherHistory?: OtherHistory;
+  /** Only for a claim that is judged from measurements. */
+  readonly measurement?: Measurement;
 }
 
 export function verdictLine(row: VerdictRow & Pick<VerdictLine, 'otherHistory'>): string {
@@ -192,6 +216,7 @@ export function verdictLine(row: VerdictRow & Pick<VerdictLine, 'otherHistory'>)
     replay,
     historyHash,
     otherHistory,
+    measurement: row.measurement,
   };
   return JSON.stringify(line);
 }

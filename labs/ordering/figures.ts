@@ -6,6 +6,7 @@
 import { spreadOf } from '@mqlab/bench/statistics.ts';
 import type { BarChart, LineChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow, Table } from '@mqlab/reports/run-data.ts';
+import { judgeMeasured } from '../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../kit/lab.ts';
 import { type CommitPolicy, HighestFinished, Watermark } from './app/commit-policies.ts';
 import { crashCosts } from './crash-costs.ts';
@@ -30,6 +31,7 @@ import {
   throughput,
   type WorkKind,
 } from './throughput.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const HASH_ROUNDS = 300;
 const WAIT_MS = 2;
@@ -100,6 +102,7 @@ export async function figures(context: FigureContext): Promise<LabFigures> {
     charts: { ...throughputCharts(cells, inputKeys), ...drawn },
     tables: { ...throughputTable(), ...crash.tables },
     price: PRICE,
+    verdicts: judgeMeasured(MEASURED_CLAIMS, { queues: LANES_MAX, speedUp: all['speedup.wait.even']! }, 'local'),
     limits: [
       'Throughput is measured with records from memory and real threads on the machine below; more cores move the ceiling of computing work, not that of a hot key.',
       `Waiting work is ${WAIT_MS} ms of standing still in a thread, as for a remote call; a client that waits without a thread could do more at once with fewer threads.`,

@@ -18,6 +18,7 @@ import {
   scenarioFrom,
   threadPool,
 } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 export * from './scenarios.ts';
 
@@ -76,6 +77,7 @@ export const lab: Lab = {
         'order per key holds; nothing is lost only if the contiguous watermark is committed, a crash then repeats; throughput grows until the busiest queue or the cores are full',
     },
   ],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {

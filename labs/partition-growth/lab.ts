@@ -8,6 +8,7 @@ import type { Lab } from '../kit/lab.ts';
 import { quotedCode } from '../kit/quoted-code.ts';
 import { METADATA_AGE_MS } from './run-newcomers.ts';
 import { SCENARIOS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 export const lab: Lab = {
   name: 'partition-growth',
@@ -36,6 +37,7 @@ export const lab: Lab = {
         'latest, the default, also applies to a partition that was added: what was written to it before the consumer learned of it (up to metadata.max.age.ms, five minutes by default) is passed over; earliest reads it',
     },
   ],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   waitsLong: true,
   // Loaded when they are taken: a worker of a campaign needs none of it.

@@ -5,15 +5,15 @@ import { type Look, lookTable, watchFromOutside } from '../console/from-outside.
 import { QUICK_GROUPS } from '../kit/application/group-settings.ts';
 import { simulateRun } from '../kit/application/in-simulator.ts';
 import { indexHistory } from '../kit/checkers/index-history.ts';
-import { figureVerdict, measured, VIRTUAL } from '../kit/figures.ts';
+import { judgeMeasured, measured, VIRTUAL } from '../kit/figures.ts';
 import type { History } from '../kit/history/history.ts';
 import type { FigureContext, LabFigures, SimulateContext } from '../kit/lab.ts';
-import type { Conclusion } from '../kit/verdict.ts';
 import { ORDERS } from './app/retry-topics.ts';
 import { ordersOf } from './checks.ts';
 import { failingOf, type PoisonPlan } from './plan.ts';
 import { GROUP, runPoison } from './run.ts';
 import { WAYS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 type WayName = keyof typeof WAYS;
 const TITLES: Readonly<Record<WayName, string>> = {
@@ -75,7 +75,6 @@ export async function poisonFigures(context: FigureContext): Promise<LabFigures>
   const { looks } = ways.block;
   // When the trouble is nearly over.
   const seen = looks.find(({ ms }) => ms >= BEGINS_MS + 0.8 * REPAIRED_MS)!;
-  const watched = concludeWatching(seen, looks.at(-1)!);
   return {
     figures: {
       ...Object.fromEntries(NAMES.map((name) => [`waited.${name}`, measured(ways[name].othersWaitedMs, 'ms')])),
@@ -85,21 +84,7 @@ export async function poisonFigures(context: FigureContext): Promise<LabFigures>
     },
     charts: { lag: lagChart(ways) },
     tables: { ways: waysTable(ways), seen: lookTable('What mqlab console shows while the consumer stalls', seen) },
-    conclusions: [watched],
-    verdicts: [figureVerdict(watched)],
-  };
-}
-
-/** C95: the cluster says it all to whoever asks, and the lag says what the group's state does not. */
-function concludeWatching(seen: Look, last: Look): Conclusion {
-  const isHealthy = seen.brokersUp === 3 && seen.replicasBehind === 0 && seen.members === 1 && seen.state === 'Stable';
-  const isSeen = isHealthy && seen.trend === 'stuck' && seen.warnings.includes('stuck') && last.lag <= 1;
-  return {
-    claim: 'C95',
-    verdict: isSeen ? 'confirmed' : 'inconclusive',
-    scope: isSeen
-      ? 'all of it is asked of the brokers, not of the application: mqlab console said that the group had stopped, while its consumer was a healthy member that sent heartbeats'
-      : 'the stall did not show from outside here',
+    verdicts: judgeMeasured(MEASURED_CLAIMS, { stalled: seen, lastLag: looks.at(-1)!.lag }, 'sim'),
   };
 }
 

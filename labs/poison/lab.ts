@@ -7,6 +7,7 @@ import { usedClient } from '../kit/drivers/versions.ts';
 import type { Lab } from '../kit/lab.ts';
 import { quotedCode } from '../kit/quoted-code.ts';
 import { SCENARIOS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 export const lab: Lab = {
   name: 'poison',
@@ -22,6 +23,7 @@ export const lab: Lab = {
         'true where order does not matter; otherwise later messages of its key must wait with it, or they overtake',
     },
   ],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   simulate: async (context) => (await import('./figures.ts')).simulatePoison(context),
   figures: async (context) => (await import('./figures.ts')).poisonFigures(context),

@@ -8,11 +8,12 @@ import type { ProducerConfigInput } from '@mqlab/core/client/client-config.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, Table } from '@mqlab/reports/run-data.ts';
-import { figureVerdict } from '../kit/figures.ts';
+import { judgeMeasured } from '../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../kit/lab.ts';
-import { conclude } from './conclusions.ts';
+import { measureBufferMemory } from './buffer-memory.ts';
 import { oneByOne, TOPIC, type Way, withCallback } from './sends.ts';
 import { RECORDS, type Simulated } from './simulate.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 interface Setting {
   readonly title: string;
@@ -29,13 +30,8 @@ const SETTINGS = {
     config: { acks: 0, 'enable.idempotence': false },
   },
   callback: { title: 'told by a callback', way: withCallback, records: 20_000 },
-  sync: { title: 'waits for each', way: oneByOne, records: 400 },
-  'memory-64': {
-    title: 'buffer.memory 64 MiB',
-    way: withCallback,
-    records: 20_000,
-    config: { 'buffer.memory': 64 << 20 },
-  },
+  // With the default linger.ms, each send would wait 5 ms for its batch, and the result would measure that timer.
+  sync: { title: 'waits for each', way: oneByOne, records: 400, config: { 'linger.ms': 0 } },
   lz4: { title: 'compressed, lz4', way: withCallback, records: 20_000, config: { 'compression.type': 'lz4' } },
   zstd: { title: 'compressed, zstd', way: withCallback, records: 20_000, config: { 'compression.type': 'zstd' } },
 } as const satisfies Readonly<Record<string, Setting>>;
@@ -44,8 +40,6 @@ const NAMES = Object.keys(SETTINGS) as Name[];
 const ROUNDS = { quick: 3, full: 9 } as const;
 /** Of a way's records: the quick profile sends half. */
 const SHARE = { quick: 0.5, full: 1 } as const;
-/** Rates are of real processes. */
-const RATE_CLAIMS: ReadonlySet<string> = new Set(['C22', 'C23']);
 const SHOWN: readonly Name[] = ['forget', 'callback', 'sync'];
 
 export async function roadFigures(context: FigureContext): Promise<LabFigures> {
@@ -58,7 +52,6 @@ export async function roadFigures(context: FigureContext): Promise<LabFigures> {
     source: 'one run in the simulator, virtual time',
   });
   const rates = await measureRates(context);
-  const conclusions = conclude(simulated, rates);
   const requests = Object.fromEntries(
     lingered.map(({ lingerMs, requests }) => [`requests.linger-${lingerMs}`, virtual(requests, 'count')]),
   );
@@ -75,14 +68,17 @@ export async function roadFigures(context: FigureContext): Promise<LabFigures> {
     },
     charts: { ways: waysChart(rates) },
     tables: tablesOf(simulated),
-    conclusions,
-    verdicts: conclusions.map((one) => figureVerdict(one, RATE_CLAIMS.has(one.claim) ? 'local' : 'sim')),
+    verdicts: [
+      ...judgeMeasured(MEASURED_CLAIMS, { simulated }, 'sim'),
+      ...judgeMeasured(MEASURED_CLAIMS, { rates }, 'local'),
+    ].sort((a, b) => a.claim.localeCompare(b.claim)),
   };
 }
 
 async function measureRates(context: FigureContext): Promise<Record<string, Figure>> {
   const target = await context.open('local');
   const rates = new Map<Name, number[]>(NAMES.map((name) => [name, []]));
+  let memory: Record<string, Figure>;
   try {
     const admin = await target.app('operator').client('mqlab').admin();
     await admin.createTopic(TOPIC, 1);
@@ -106,10 +102,11 @@ async function measureRates(context: FigureContext): Promise<Record<string, Figu
         if (round >= 0) rates.get(name)!.push(rate);
       }
     }
+    memory = await measureBufferMemory(target, context);
   } finally {
     await target.close();
   }
-  return Object.fromEntries(
+  const figures = Object.fromEntries(
     [...rates].map(([name, samples]) => {
       const { median, min, max, samples: count } = spreadOf(samples);
       const source =
@@ -118,6 +115,7 @@ async function measureRates(context: FigureContext): Promise<Record<string, Figu
       return [`rate.${name}`, figure];
     }),
   );
+  return { ...figures, ...memory };
 }
 
 function waysChart(rates: Readonly<Record<string, Figure>>): BarChart {

@@ -6,6 +6,7 @@
 import { usedClient } from '../kit/drivers/versions.ts';
 import type { Lab } from '../kit/lab.ts';
 import { quotedCode } from '../kit/quoted-code.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 export const lab: Lab = {
   name: 'producer-road',
@@ -14,6 +15,7 @@ export const lab: Lab = {
   claims: ['C10', 'C11', 'C14', 'C16', 'C20', 'C21', 'C22', 'C23', 'C24'],
   scenarios: [],
   conclusions: [],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   simulate: async (context) => (await import('./simulate.ts')).simulateRoad(context),
   figures: async (context) => (await import('./figures.ts')).roadFigures(context),

@@ -38,6 +38,10 @@ export interface Sought {
 export interface Simulated {
   readonly road: readonly Stage[];
   readonly lingered: readonly Lingered[];
+  /** Produce requests with the default linger.ms. */
+  readonly defaultRequests: number;
+  /** By partition, the offsets of records that were sent to alternating partitions. */
+  readonly offsets: readonly (readonly number[])[];
   /** Records by partition, by a rule of the application's own. */
   readonly byRule: readonly (readonly string[])[];
   readonly sought: readonly Sought[];
@@ -61,6 +65,8 @@ export async function simulateRoad({ seed }: SimulateContext): Promise<Simulated
   return {
     road: await onTarget(seed, followOne),
     lingered,
+    defaultRequests: await onTarget(seed, requestsOf()),
+    offsets: await onTarget(seed, alternate),
     byRule: await onTarget(seed, partitionByRule),
     sought: await onTarget(seed, seekAround),
     retry: await onTarget(seed, loseAnAnswer),
@@ -122,12 +128,12 @@ async function followOne(target: SimTarget): Promise<readonly Stage[]> {
 }
 
 /** One record a millisecond. */
-function requestsOf(lingerMs: number): (target: SimTarget) => Promise<number> {
+function requestsOf(lingerMs?: number): (target: SimTarget) => Promise<number> {
   return async (target) => {
     const { ports } = target.app(SHOP);
     const producer = new Producer<string, string>(ports, {
       'bootstrap.servers': target.bootstrap,
-      'linger.ms': lingerMs,
+      ...(lingerMs === undefined ? {} : { 'linger.ms': lingerMs }),
     });
     await producer.send({ topic: TOPIC, partition: 0, value: 'parcel' });
     let requests = 0;
@@ -144,6 +150,15 @@ function requestsOf(lingerMs: number): (target: SimTarget) => Promise<number> {
     await producer.close();
     return requests;
   };
+}
+
+async function alternate(target: SimTarget): Promise<Simulated['offsets']> {
+  const producer = new Producer<string, string>(target.app(SHOP).ports, { 'bootstrap.servers': target.bootstrap });
+  const offsets: number[][] = [[], []];
+  for (const partition of [0, 1, 0, 1, 0, 1])
+    offsets[partition]!.push((await producer.send({ topic: TOPIC, partition, value: 'parcel' })).offset);
+  await producer.close();
+  return offsets;
 }
 
 async function partitionByRule(target: SimTarget): Promise<readonly (readonly string[])[]> {

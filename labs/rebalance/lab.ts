@@ -9,6 +9,7 @@ import type { Lab } from '../kit/lab.ts';
 import { quotedCode } from '../kit/quoted-code.ts';
 import { PACES } from './run.ts';
 import { SCENARIOS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const SESSION = `${PACES.sim.sessionTimeoutMs} in the simulator, ${PACES.local.sessionTimeoutMs} on real processes`;
 
@@ -58,6 +59,7 @@ export const lab: Lab = {
         'too slow between two polls, silent past its session, or dead: removed, and what it had not committed is consumed again; its own later commits are refused by generation, but only while it is no member: a late commit under the new generation is accepted unless the application settles before partitions go',
     },
   ],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {

@@ -8,6 +8,7 @@ import { clientVersion, usedClient } from '../kit/drivers/versions.ts';
 import type { Lab } from '../kit/lab.ts';
 import { CAREFUL } from './cluster-settings.ts';
 import { SCENARIOS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const CLIENTS: readonly ClientSettings[] = [
   usedClient('mqlab', {
@@ -27,46 +28,10 @@ export const lab: Lab = {
   scenarios: SCENARIOS,
   conclusions: [
     {
-      claim: 'C40',
-      verdict: 'conditional',
-      scope:
-        'writes go to the leader alone and followers pull; consumers read from the leader unless it sends them to a follower, which takes client.rack and a rack-aware selector on the brokers (KIP-392)',
-    },
-    {
-      claim: 'C41',
-      verdict: 'confirmed',
-      scope:
-        'a follower that cannot fetch leaves between one and one and a half times replica.lag.time.max.ms later, and comes back as soon as it has caught up; the leader itself is in the ISR; a follower that loses its session leaves earlier',
-    },
-    {
-      claim: 'C42',
-      verdict: 'confirmed',
-      scope:
-        'the minimum is over the in-sync replicas: the watermark passed one that was out of sync, never one in sync, and no reader got anything at or beyond it',
-    },
-    {
       claim: 'C43',
       verdict: 'conditional',
       scope:
         'replicas agree under every schedule tried; they cut by leader epoch since 0.11, not by watermark; with acks=1 acknowledged records are cut off, without idempotence a retry stands twice, and both are consistent',
-    },
-    {
-      claim: 'C44',
-      verdict: 'confirmed',
-      scope:
-        'when a leader dies: the first live in-sync replica in the order of assignment, which is not the order of the in-sync list; a live leader stays until a preferred election',
-    },
-    {
-      claim: 'C45',
-      verdict: 'confirmed',
-      scope:
-        'a topic that is made with a replication factor; assignments by hand and brokers added later are not evened out',
-    },
-    {
-      claim: 'C46',
-      verdict: 'conditional',
-      scope:
-        'hardly at all for a clean shutdown; for a killed leader the session time-out and an election; when it was the active controller too, Apache Kafka waits for the election of another one and then for a whole session, this broker only for the rest of it; for one without power a time-out of the client’s connection comes on top',
     },
     {
       claim: 'C47',
@@ -75,6 +40,7 @@ export const lab: Lab = {
         'three controllers: with one lost everything goes on after an election; with two lost writes and reads go on, and nobody is elected, no topic is made, no replica leaves or joins the ISR',
     },
   ],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   // Loaded when they are taken: a worker of a campaign needs none of it.
   figures: async (context) => (await import('./figures/figures.ts')).replicationFigures(context),

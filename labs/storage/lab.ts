@@ -7,6 +7,7 @@ import { usedClient } from '../kit/drivers/versions.ts';
 import type { Lab } from '../kit/lab.ts';
 import { quotedCode } from '../kit/quoted-code.ts';
 import { RETENTION_MS, SCENARIOS, SMALL_SEGMENTS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 export const lab: Lab = {
   name: 'storage',
@@ -29,6 +30,7 @@ export const lab: Lab = {
         'the last value of each key, and tombstones until delete.retention.ms; older values may be gone or still there, so a compacted topic is a table and no log',
     },
   ],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   clients: [
     usedClient('mqlab', {

@@ -2,32 +2,33 @@
 import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import type { LanesChart } from '@mqlab/reports/chart-spec.ts';
 import type { Table } from '@mqlab/reports/run-data.ts';
-import { figureVerdict, measured, VIRTUAL } from '../kit/figures.ts';
+import { judgeMeasured, measured, VIRTUAL } from '../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../kit/lab.ts';
-import type { Conclusion } from '../kit/verdict.ts';
 import { serviceOf } from './checks.ts';
 import type { RabbitWay } from './rabbitmq.ts';
 import { type RabbitRun, RECORDED } from './recorded.ts';
 import { MESSAGES, SHOWN, type Shown, type ShownName, type Simulated } from './simulate.ts';
+import { MEASURED_CLAIMS, type OffsetsRun } from './verdicts.ts';
 
 export async function modelsFigures(context: FigureContext): Promise<LabFigures> {
   const simulated = context.simulated as Simulated;
   const rabbit = await rabbitRun(context);
   const { left } = simulated['group-each'];
-  const conclusion = concludeOffsets(simulated);
   return {
     figures: {
       messages: { ...measured(MESSAGES), label: 'given' },
       'kafka.later': measured(left.afterReading),
       'kafka.after-retention': measured(left.afterRetention),
-      'rabbitmq.later': measured(rabbit.shown.fanout.later, 'count', rabbitSource(rabbit)),
+      'rabbitmq.later': {
+        ...measured(rabbit.shown.fanout.later, 'count', rabbitSource(rabbit)),
+        label: rabbit.recorded === null ? 'measured' : 'recorded',
+      },
       'offsets.stored': measured(simulated['group-each'].stored),
       'offsets.positions': measured(simulated['group-each'].positions.length),
     },
     charts: { lanes: lanesChart(simulated) },
     tables: { models: modelsTable(simulated, rabbit), offsets: offsetsTable(simulated['group-each']) },
-    conclusions: [conclusion],
-    verdicts: [figureVerdict(conclusion)],
+    verdicts: judgeMeasured(MEASURED_CLAIMS, offsetsRuns(simulated), 'sim'),
     limits:
       rabbit.recorded === null
         ? []
@@ -50,25 +51,13 @@ function rabbitSource({ version, recorded }: RabbitRun): string {
   return `RabbitMQ ${version}, ${recorded === null ? 'on this machine' : `recorded on ${recorded.on}`}`;
 }
 
-/** C60: the last record of each key in the offsets topic says how far each group is in each partition. */
-function concludeOffsets(simulated: Simulated): Conclusion {
-  const isSeen = (['one-group', 'group-each'] as const).every((name) => {
+function offsetsRuns(simulated: Simulated): OffsetsRun[] {
+  return (['one-group', 'group-each'] as const).map((name) => {
     const { members, partitions } = SHOWN[name];
-    const groups = new Set(members.map(({ group }) => group));
     const { positions, stored } = simulated[name];
-    const read = positions.reduce((sum, { offset }) => sum + offset, 0);
-    return (
-      positions.length === groups.size * partitions && read === groups.size * MESSAGES && stored > positions.length
-    );
+    const groups = new Set(members.map(({ group }) => group)).size;
+    return { groups, partitions, messages: MESSAGES, offsets: positions.map(({ offset }) => offset), stored };
   });
-  return isSeen
-    ? {
-        claim: 'C60',
-        verdict: 'confirmed',
-        scope:
-          'a consumer without a group read it like any topic: a record for each commit, and the last of each key is where the group goes on',
-      }
-    : { claim: 'C60', verdict: 'inconclusive', scope: 'the topic did not hold every position here' };
 }
 
 const TITLES: Readonly<Record<ShownName, string>> = {
@@ -122,7 +111,7 @@ function modelsTable(simulated: Simulated, rabbit: RabbitRun): Table {
       ...NAMES.map((way) => ['Kafka', TITLES[way], got(simulated[way], way), simulated[way].left.afterReading]),
       ...Object.entries(RABBIT_TITLES).map(([way, title]) => {
         const { got, later } = rabbit.shown[way as RabbitWay];
-        return ['RabbitMQ', title, got.join(' + '), later];
+        return [rabbit.recorded === null ? 'RabbitMQ' : 'RabbitMQ (recorded)', title, got.join(' + '), later];
       }),
     ],
     note: `Kafka: ${VIRTUAL}. ${rabbitSource(rabbit)}.`,

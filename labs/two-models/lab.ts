@@ -7,6 +7,7 @@ import { usedClient } from '../kit/drivers/versions.ts';
 import type { Lab } from '../kit/lab.ts';
 import { quotedCode } from '../kit/quoted-code.ts';
 import { SCENARIOS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 export const lab: Lab = {
   name: 'two-models',
@@ -32,6 +33,7 @@ export const lab: Lab = {
       scope: 'group.id alone decides: one too few and a service misses messages, one too many and work is done twice',
     },
   ],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   simulate: async (context) => (await import('./simulate.ts')).simulateModels(context),
   figures: async (context) => (await import('./figures.ts')).modelsFigures(context),

@@ -1,5 +1,7 @@
-/** What RabbitMQ did with the same messages, kept for machines that do not have it. Taken by `npx mqlab lab run two-models --profile full`. */
+/** Loads the recorded RabbitMQ run, for quick runs and for machines without RabbitMQ. */
+import { dayOf, entryOf, machineOf, type Recording } from '../kit/recording.ts';
 import type { RabbitShown, RabbitWay } from './rabbitmq.ts';
+import data from './recorded.json' with { type: 'json' };
 
 export interface RabbitRun {
   readonly version: string;
@@ -8,12 +10,12 @@ export interface RabbitRun {
   readonly shown: Readonly<Record<RabbitWay, RabbitShown>>;
 }
 
+export const RECORDING: Recording<RabbitRun['shown']> = data;
+
+const entry = entryOf(RECORDING, 'rabbitmq');
+
 export const RECORDED: RabbitRun = {
-  version: '3.10.8',
-  recorded: { on: '2026-12-22', machine: 'AMD EPYC, 2 cores, Linux 6.18' },
-  shown: {
-    queue: { got: [2, 2, 2], later: 0 },
-    fanout: { got: [6, 6, 6], later: 0 },
-    stream: { got: [6, 6, 6], later: 6 },
-  },
+  version: entry.versions.rabbitmq!,
+  recorded: { on: dayOf(entry), machine: machineOf(entry) },
+  shown: entry.result,
 };

@@ -4,7 +4,7 @@
  * A product that is not on the machine is judged by the recorded run, and the scope says so with its machine and day. That nothing was lost in a few kills
  * proves nothing: it leaves its part of a claim open.
  */
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { type Spread, spreadOf } from '@mqlab/bench/statistics.ts';
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import type { ClaimVerdict } from '@mqlab/reports/run-data.ts';
 import type { Conclusion } from '../kit/verdict.ts';
@@ -26,6 +26,10 @@ export interface Judged extends Conclusion {
   readonly isMeasured: boolean;
   /** Measurements behind it: windows, open loops or kills, of all systems. */
   readonly runs: number;
+  /** At least one product was judged by its recorded result. */
+  readonly isRecorded: boolean;
+  /** The samples of at least one system fall on both sides of a threshold. */
+  readonly isNoisy: boolean;
 }
 
 const ALL = Object.keys(FAMILIES) as Family[];
@@ -39,6 +43,7 @@ interface Finding {
   readonly words: string;
   /** A measurement that could have refuted it was made, although it decides nothing. */
   readonly wasTried?: boolean;
+  readonly isNoisy?: boolean;
 }
 
 /** Of one product. */
@@ -94,6 +99,8 @@ function concluded(claim: string, parts: readonly Part[], where: string, runs: n
     claim,
     verdict: verdictOf(parts),
     isMeasured,
+    isRecorded: from !== '',
+    isNoisy: parts.some(({ isNoisy }) => isNoisy === true),
     runs,
     scope: `${where}: ${parts.map(({ words }) => words).join('; ')}.${from}`,
   };
@@ -130,9 +137,14 @@ function judgedPart(
     holds: known.length === 0 ? null : known.some(({ holds }) => holds),
     isHere: true,
     isRecorded,
+    isNoisy: judged.some(({ isNoisy }) => isNoisy === true),
     wasTried: judged.some(({ wasTried }) => wasTried === true),
     words: judged.map(({ system, words }) => `${system.title} ${words}`).join(', ') + (isRecorded ? ' (recorded)' : ''),
   };
+}
+
+function straddles({ min, max }: Spread, thresholds: readonly number[]): boolean {
+  return thresholds.some((threshold) => min < threshold && threshold < max);
 }
 
 function throughputPart(partOf: PartOf, family: Family): Part {
@@ -140,7 +152,8 @@ function throughputPart(partOf: PartOf, family: Family): Part {
   return partOf(family, ({ recordsPerSecond }) => {
     if (recordsPerSecond.length === 0) return NOT_MEASURED;
     const rate = medianOf(recordsPerSecond);
-    return { holds: rate >= said.min && rate < said.max, words: formatQuantity(rate, 'records/s') };
+    const isNoisy = straddles(spreadOf(recordsPerSecond), [said.min, said.max]);
+    return { holds: rate >= said.min && rate < said.max, isNoisy, words: formatQuantity(rate, 'records/s') };
   });
 }
 
@@ -154,6 +167,7 @@ function topicsPart(partOf: PartOf, family: keyof typeof TOPICS_CLAIMS): Part {
     const { share } = kept;
     return {
       holds: share.median >= keptMin && share.median <= keptMax,
+      isNoisy: straddles(share, [keptMin, keptMax]),
       words: `keeps ${shareText(share)}${range}`,
     };
   };

@@ -3,7 +3,7 @@ import { spreadOf } from '@mqlab/bench/statistics.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { type Kept, keptOfFewest } from './kept.ts';
 import { problemsOf, type SystemMeasured, type WhichQueueMeasured } from './measured.ts';
-import { RECORDED, RECORDED_RUN, RECORDED_SAMPLES } from './recorded.ts';
+import { RECORDED, RECORDED_RUN } from './recorded.ts';
 import { sourceOfFall, TOPICS_CLAIMS, type TopicsClaim } from './topics-claim.ts';
 
 /** The broker of this project among the peers. */
@@ -11,6 +11,10 @@ export const OWN = 'mqlab';
 
 function measured(value: number, unit: string, source: string, more: Partial<Figure> = {}): Figure {
   return { value, unit, label: 'measured', source, ...more };
+}
+
+function recorded(value: number, unit: string, source: string, more: Partial<Figure> = {}): Figure {
+  return { value, unit, label: 'recorded', source, ...more };
 }
 
 export function figuresOf(taken: WhichQueueMeasured): Record<string, Figure> {
@@ -42,17 +46,19 @@ function recordedFigures(): Record<string, Figure> {
   return Object.fromEntries(
     RECORDED.flatMap((system) => {
       const { name, title, version, recordsPerSecond, latency } = system;
-      const { median, min, max } = spreadOf(recordsPerSecond);
+      const { median, min, max, samples } = spreadOf(recordsPerSecond);
       const what = `${title} ${version}, ${from}`;
       return [
         [
           `recorded-rate-${name}`,
-          measured(median, 'records/s', `confirmed records of 1 KiB, ${what}`, { min, max, samples: RECORDED_SAMPLES }),
+          recorded(median, 'records/s', `confirmed records of 1 KiB, ${what}`, { min, max, samples }),
         ],
-        [`recorded-p50-${name}`, measured(latency!.p50Ms, 'ms', `from due to confirmed, ${what}`)],
+        ...(latency === null
+          ? []
+          : [[`recorded-p50-${name}`, recorded(latency.p50Ms, 'ms', `from due to confirmed, ${what}`)]]),
         ...keptOfFewest(system).map((kept) => [
           `recorded-kept-${name}-${kept.to}`,
-          measured(kept.share.median * 100, '%', `total throughput over ${kept.to} topics over that over 64, ${what}`, {
+          recorded(kept.share.median * 100, '%', `total throughput over ${kept.to} topics over that over 64, ${what}`, {
             min: kept.share.min * 100,
             max: kept.share.max * 100,
             samples: kept.share.samples,

@@ -4,33 +4,22 @@
  * Invariant: this project's broker always runs; others where they are installed, and only in the full profile, since most take many seconds to start. No scenario is searched: real servers have no seed.
  */
 import { usedClient } from '../kit/drivers/versions.ts';
-import type { FigureContext, FigureVerdict, Lab, LabFigures } from '../kit/lab.ts';
+import { judgeMeasured } from '../kit/figures.ts';
+import type { FigureContext, Lab, LabFigures } from '../kit/lab.ts';
 import { quotedCode } from '../kit/quoted-code.ts';
-import { judgeClaims } from './conclusions.ts';
 import { figuresOf } from './figures.ts';
 import { chartsOf, comparisonTable, recordedTable, settingsTable } from './pictures.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 async function takeFigures(context: FigureContext): Promise<LabFigures> {
   // Loaded when they are taken: drivers of every system come with it.
   const { measureWhichQueue } = await import('./measure.ts');
   const taken = await measureWhichQueue(context.profile, context.progress);
-  const judged = judgeClaims(taken);
   return {
     figures: figuresOf(taken),
     charts: chartsOf(taken),
     tables: { recorded: recordedTable(), comparison: comparisonTable(taken), settings: settingsTable(taken) },
-    verdicts: judged.map(
-      ({ claim, isMeasured, runs }): FigureVerdict => ({
-        claim,
-        target: 'local',
-        client: 'each system’s own',
-        variant: 'before',
-        expected: isMeasured ? 'measured' : 'inconclusive',
-        verdict: isMeasured ? 'measured' : 'inconclusive',
-        runs,
-      }),
-    ),
-    conclusions: judged,
+    verdicts: judgeMeasured(MEASURED_CLAIMS, taken, 'local', 'each system’s own'),
     limits: taken.absent.map(({ title, why }) => `${title} was not measured: ${why}.`),
   };
 }
@@ -42,6 +31,7 @@ export const lab: Lab = {
   claims: ['C90', 'C91', 'C92', 'C93'],
   scenarios: [],
   conclusions: [],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   figures: takeFigures,
   clients: [

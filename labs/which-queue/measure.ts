@@ -74,16 +74,24 @@ const QUICK_ONLY =
 const PART_MS_MAX = 120_000;
 const OUT_BEFORE = 'the system fell out before';
 
-export function measureWhichQueue(profile: Profile, progress: (text: string) => void): Promise<WhichQueueMeasured> {
-  return profile === 'full' ? withMemoryReserve(() => measure(profile, progress)) : measure(profile, progress);
+export function measureWhichQueue(
+  profile: Profile,
+  progress: (text: string) => void,
+  peers: readonly Peer[] = PEERS,
+): Promise<WhichQueueMeasured> {
+  const run = (): Promise<WhichQueueMeasured> => measure(PLANS[profile], progress, peers);
+  return profile === 'full' ? withMemoryReserve(run) : run();
 }
 
-async function measure(profile: Profile, progress: (text: string) => void): Promise<WhichQueueMeasured> {
-  const plan = PLANS[profile];
-  const wanted = PEERS.filter(({ name }) => !plan.ownOnly || name === OWN);
+async function measure(
+  plan: Plan,
+  progress: (text: string) => void,
+  peers: readonly Peer[],
+): Promise<WhichQueueMeasured> {
+  const wanted = peers.filter(({ name }) => !plan.ownOnly || name === OWN);
   const { systems, skipped } = await findSystems(wanted);
   const absent = [
-    ...PEERS.filter((peer) => !wanted.includes(peer)).map((peer) => ({ ...nameOf(peer), why: QUICK_ONLY })),
+    ...peers.filter((peer) => !wanted.includes(peer)).map((peer) => ({ ...nameOf(peer), why: QUICK_ONLY })),
     ...skipped.map(({ name, why }) => ({ ...nameOf(PEERS.find((peer) => peer.name === name)!), why })),
   ];
   const runs = systems.map((system) => new SystemRun(system, plan, progress));

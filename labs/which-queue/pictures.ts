@@ -12,7 +12,7 @@ import {
   type SystemMeasured,
   type WhichQueueMeasured,
 } from './measured.ts';
-import { RECORDED, RECORDED_RUN } from './recorded.ts';
+import { RECORDED, RECORDED_RUN, RECORDING } from './recorded.ts';
 
 const SOURCE = `one server and its clients on one machine; measured now, or recorded on ${RECORDED_RUN.on} where it says so (${RECORDED_RUN.machine})`;
 
@@ -79,6 +79,7 @@ function keptOver(system: SystemMeasured, topics: number): number | null {
 /** The whole table, for a machine that has none of these systems. */
 export function recordedTable(): Table {
   const { on, machine } = RECORDED_RUN;
+  const missing = Object.entries(RECORDING.unavailable).map(([name, why]) => ` ${name} was not recorded: ${why}.`);
   return {
     title: `The eight systems, recorded on ${on}`,
     columns: [
@@ -92,10 +93,10 @@ export function recordedTable(): Table {
       `${system.title} ${system.version}`,
       system.confirmed,
       Math.round(medianOf(system.recordsPerSecond)),
-      system.latency!.p50Ms,
+      system.latency === null ? null : Number(system.latency.p50Ms.toPrecision(3)),
       keptOver(system, 1_000),
     ]),
-    note: `On ${machine}. Records of ${RECORD_BYTES} B, one producer; the median latency at ${LATENCY_RATE} records/s.`,
+    note: `On ${machine}. Records of ${RECORD_BYTES} B, one producer; the median latency at ${LATENCY_RATE} records/s.${missing.join('')}`,
   };
 }
 
@@ -132,7 +133,7 @@ function throughputChart(taken: WhichQueueMeasured): BarChart {
       : 'Confirmed records a second, one producer',
     caption:
       'Each system with its own client and durable settings: it is what a Node application gets, and says as much of the client as of the server.',
-    source: `${SOURCE}, in turn`,
+    source: SOURCE,
     x: { name: 'system', unit: '' },
     y: { name: 'throughput', unit: 'records/s', scale: 'linear', min: 0 },
     categories: systems.map(({ title }) => title),

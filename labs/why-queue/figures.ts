@@ -3,10 +3,11 @@
 import { spreadOf } from '@mqlab/bench/statistics.ts';
 import type { ChartSpec, GanttChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
-import { figureVerdict, measured, VIRTUAL } from '../kit/figures.ts';
+import { judgeMeasured, measured, VIRTUAL } from '../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../kit/lab.ts';
 import { OWN_WRITE_MS, SERVICES, WORK_MS } from './run.ts';
 import { PEAK, type Request, type Simulated } from './simulate.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const SENDS = { quick: 200, full: 2_000 } as const;
 
@@ -37,7 +38,7 @@ export async function shopFigures(context: FigureContext): Promise<LabFigures> {
       'request-queue': requestChart('The customer waits for the shop’s own write', queue),
       peak: peakChart(simulated),
     },
-    verdicts: ['C02', 'C03', 'C08'].map((claim) => figureVerdict({ claim, verdict: 'confirmed' })),
+    verdicts: judgeMeasured(MEASURED_CLAIMS, simulated, 'sim'),
   };
 }
 

@@ -7,6 +7,7 @@ import { usedClient } from '../kit/drivers/versions.ts';
 import type { Lab } from '../kit/lab.ts';
 import { quotedCode } from '../kit/quoted-code.ts';
 import { SCENARIOS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 export const lab: Lab = {
   name: 'why-queue',
@@ -21,29 +22,13 @@ export const lab: Lab = {
       scope: 'a service that is down, and one that comes later, do every order; the shop is not touched',
     },
     {
-      claim: 'C02',
-      verdict: 'conditional',
-      scope: 'true of what the customer waits for; the work itself takes as long as its slowest part',
-    },
-    {
-      claim: 'C03',
-      verdict: 'conditional',
-      scope:
-        'true when the work may come late and the average fits: the backlog takes the peak’s surplus over the spare capacity to drain',
-    },
-    {
       claim: 'C04',
       verdict: 'confirmed',
       scope:
         'the queue can be down, the shop can die between database and queue, one service can refuse: each needs a cure of its own',
     },
-    {
-      claim: 'C08',
-      verdict: 'confirmed',
-      scope:
-        'a service that is pushed at works for those who have left; pulling asks in vain thousands of times a second unless the broker holds the answer back',
-    },
   ],
+  measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   simulate: async (context) => (await import('./simulate.ts')).simulateShop(context),
   figures: async (context) => (await import('./figures.ts')).shopFigures(context),

@@ -152,6 +152,7 @@ const zhUnits: readonly (readonly [RegExp, string])[] = [
   [/\(measured\)/g, '（实测）'],
   [/\(derived\)/g, '（推算）'],
   [/\(borrowed\)/g, '（引用）'],
+  [/\(recorded\)/g, '（历史记录）'],
   [/\(given\)/g, '（给定）'],
 ];
 

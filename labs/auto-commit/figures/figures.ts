@@ -6,11 +6,12 @@ import type { Figure, PriceRow, Table, TableCell } from '@mqlab/reports/run-data
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import { CLIENT_NAMES } from '../../kit/drivers/driver.ts';
 import { clientTitle } from '../../kit/drivers/versions.ts';
-import { measured } from '../../kit/figures.ts';
+import { judgeMeasured, measured } from '../../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../../kit/lab.ts';
 import type { TargetKind } from '../../kit/targets/target.ts';
 import { kcatVersion } from '../table/kcat.ts';
 import { type Cell, INTERVAL_MS, measureTable, STRIKES, type TableRow } from '../table/measure-table.ts';
+import { MEASURED_CLAIMS } from '../verdicts.ts';
 import { measurePrice, PRICED, PRICED_TITLES, type Priced, type PriceSamples } from './commit-price.ts';
 import { type FirstCommits, measureFirstCommits } from './first-commit.ts';
 
@@ -91,6 +92,7 @@ function figuresOf(
   for (const way of PRICED) Object.assign(figures, priceFigures(way, price[way]));
   return {
     figures,
+    verdicts: judgeMeasured(MEASURED_CLAIMS, first, kind),
     charts: { 'truth-table': truthChart(rows, kind) },
     tables: { 'first-commit': firstCommitTable(first), 'truth-words': truthTable(rows) },
     price: PRICE_ROWS,

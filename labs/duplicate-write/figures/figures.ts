@@ -1,7 +1,9 @@
 /** The lab's figures: the pictures and what was stored, from the simulator; what each client does, and the price, from real broker processes. */
 import type { Figure, Table, TableCell } from '@mqlab/reports/run-data.ts';
+import { judgeMeasured } from '../../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../../kit/lab.ts';
 import { PATIENCE_MS } from '../run.ts';
+import { MEASURED_CLAIMS } from '../verdicts.ts';
 import { type ClientAnswer, type ClientRow, QUESTIONS, type Question } from './client-table.ts';
 import { measurePrice } from './price.ts';
 import { drawSequences } from './sequence.ts';
@@ -17,6 +19,11 @@ export async function duplicateFigures(context: FigureContext): Promise<LabFigur
     charts: { ...sequences.charts, ...price.charts },
     tables: { ...sequences.tables, clients: clientTable(rows) },
     price: price.price,
+    verdicts: judgeMeasured(
+      MEASURED_CLAIMS,
+      rows.find(({ client }) => client === 'mqlab')!.answers.default!,
+      context.targets.find((target) => target !== 'sim') ?? 'local',
+    ),
   };
 }
 

@@ -3,9 +3,11 @@ import type { HeatMapChart, Tone } from '@mqlab/reports/chart-spec.ts';
 import { kcatVersion } from '../../auto-commit/table/kcat.ts';
 import { CLIENT_NAMES } from '../../kit/drivers/driver.ts';
 import { clientTitle } from '../../kit/drivers/versions.ts';
+import { judgeMeasured } from '../../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../../kit/lab.ts';
 import type { TargetKind } from '../../kit/targets/target.ts';
 import { BROKER_SETTINGS } from '../run.ts';
+import { MEASURED_CLAIMS } from '../verdicts.ts';
 import { ledgerFigures } from './ledger.ts';
 import { measurePrice } from './price.ts';
 import { type Began, CASE_NAMES, CASE_TITLES, measureResets, type ResetRow } from './reset-table.ts';
@@ -40,6 +42,7 @@ export async function expiryFigures(context: FigureContext): Promise<LabFigures>
       charts: { ...ledger.charts, resets: resetChart(rows, kind) },
       tables: ledger.tables,
       price: price.price,
+      verdicts: judgeMeasured(MEASURED_CLAIMS, rows, kind),
       limits: kcatVersion() === null ? ['kcat is not installed here: the rows of librdkafka are missing.'] : [],
     };
   } finally {

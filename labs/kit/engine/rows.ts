@@ -11,7 +11,7 @@ import type { FigureVerdict, Lab, LabFigures, Profile } from '../lab.ts';
 import type { InputOptions } from '../records-file/input.ts';
 import { stepsOf } from '../story/steps.ts';
 import { storyOf, timelineOf } from '../story/story.ts';
-import { type Conclusion, concludeClaim } from '../verdict.ts';
+import { concludeRows } from '../verdict.ts';
 import type { ScenarioResult } from './run-scenario.ts';
 
 /** The flags that feed a replay with the same records. */
@@ -66,13 +66,9 @@ export function rowsOf(
   for (const verdict of taken.verdicts ?? []) open.push(figureRow(lab, verdict, seed, figureFlags, figuresHash));
   return open.map((row) => {
     const known = [...(taken.conclusions ?? []), ...lab.conclusions];
-    const conclusion: Conclusion = known.find((each) => each.claim === row.claim) ?? {
-      claim: row.claim,
-      verdict: 'inconclusive',
-      scope: 'the lab concludes nothing on this claim',
-    };
-    const { verdict, scope } = concludeClaim(
-      conclusion,
+    const { verdict, scope } = concludeRows(
+      row.claim,
+      known.find((each) => each.claim === row.claim),
       open.filter((other) => other.claim === row.claim),
     );
     return { ...row, claimVerdict: verdict, scope };

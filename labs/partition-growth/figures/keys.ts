@@ -28,7 +28,7 @@ const GROWTHS: readonly (readonly [number, number])[] = [
   [10, 20],
 ];
 const CLIENT_KEYS = 60;
-const CLIENT_PARTITIONS = [3, 4] as const;
+export const CLIENT_PARTITIONS = [3, 4] as const;
 const KEYLESS = 12;
 const KCAT_MS_MAX = 10_000;
 

@@ -4,10 +4,11 @@ import type { BarChart, GanttChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow, Table, TableCell } from '@mqlab/reports/run-data.ts';
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import { clientTitle } from '../../kit/drivers/versions.ts';
-import { measured } from '../../kit/figures.ts';
+import { judgeMeasured, measured } from '../../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../../kit/lab.ts';
 import type { TargetKind } from '../../kit/targets/target.ts';
 import { ASSIGNORS } from '../plan.ts';
+import { MEASURED_CLAIMS } from '../verdicts.ts';
 import { HEARTBEAT_MS, MEMBERS, type Play, playGroup, WORK_MS } from './group-play.ts';
 import { classicMember, createTopics, nextGenerationMember } from './members.ts';
 import type { Assignment, Change } from './ownership.ts';
@@ -103,6 +104,7 @@ function figuresOf(rows: readonly Row[]): LabFigures {
     charts: { ...charts, ...(rows.length === 0 ? {} : { silence: silenceChart(rows) }) },
     tables: { leave: movesTable(rows, 'leave'), return: movesTable(rows, 'join'), assignments: assignmentsTable(rows) },
     price,
+    verdicts: judgeMeasured(MEASURED_CLAIMS, Object.fromEntries(rows.map(({ id, play }) => [id, play.leave])), 'sim'),
     limits: [
       `Members of the classic protocol work ${WORK_MS} ms a batch, those of KIP-848 take records as they come; both send a heartbeat every ${HEARTBEAT_MS} ms. A slower member or a longer interval makes every silence longer. The classic assignors ran on virtual time, the broker's own ones on real time: compare their moves, and their silences only roughly.`,
     ],

@@ -1,9 +1,10 @@
 /** The lab's figures: pictures from the simulator, where what nodes hold can be seen; who answers whom, placement and outages also from real processes. */
-import type { Figure, RunVerdict } from '@mqlab/reports/run-data.ts';
-import { clientTitle } from '../../kit/drivers/versions.ts';
-import type { FigureContext, FigureVerdict, LabFigures } from '../../kit/lab.ts';
+import type { Figure } from '@mqlab/reports/run-data.ts';
+import { judgeMeasured } from '../../kit/figures.ts';
+import type { FigureContext, LabFigures } from '../../kit/lab.ts';
 import type { Target, TargetKind } from '../../kit/targets/target.ts';
 import { CAREFUL, LOCAL_SESSION_MS, LOCAL_TIMES, QUICK_TIMES, SIM_TIMES } from '../cluster-settings.ts';
+import { MEASURED_CLAIMS, type Values } from '../verdicts.ts';
 import { electionFigures, measureElections } from './elections.ts';
 import { type Ending, measureOutage, type Outage, outageChart, outageFigures } from './outage.ts';
 import { isSpread, measurePlacement, type Placement, placementFigures, placementTable } from './placement.ts';
@@ -16,24 +17,6 @@ const DEFAULT_SESSION_MS = 9000;
 
 export async function replicationFigures(context: FigureContext): Promise<LabFigures> {
   const { progress } = context;
-  const verdicts: FigureVerdict[] = [];
-  const decide = (
-    claim: string,
-    target: TargetKind,
-    isConfirmed: boolean,
-    runs = 1,
-    holds: RunVerdict = 'holds',
-  ): void => {
-    verdicts.push({
-      claim,
-      target,
-      client: clientTitle('mqlab'),
-      variant: 'after',
-      expected: holds,
-      verdict: isConfirmed ? holds : 'violated',
-      runs,
-    });
-  };
   const placements: (Placement & { readonly target: string })[] = [];
   const outages: Outage[] = [];
 
@@ -45,9 +28,6 @@ export async function replicationFigures(context: FigureContext): Promise<LabFig
     { brokers: 3, controllers: 1 },
     (target) => watermarkPicture(target, SIM_TIMES.lag),
   );
-  decide('C41', 'sim', picture.lagHolds);
-  decide('C42', 'sim', picture.watermarkHolds);
-  decide('C43', 'sim', picture.returnHolds);
 
   progress('who is elected, and where replicas are put');
   const elections = await inCluster(
@@ -60,12 +40,10 @@ export async function replicationFigures(context: FigureContext): Promise<LabFig
       return measureElections(target);
     },
   );
-  decide('C44', 'sim', elections.count > 0 && elections.asSaid === elections.count, elections.count);
 
   progress('who answers whom');
   const racks = { brokers: 3, racks: RACKS };
   const asked = await inCluster(context, 'sim', { ...CAREFUL, ...QUICK_TIMES, ...RACK_AWARE }, racks, whoAnswers);
-  decide('C40', 'sim', asked.isConfirmed);
 
   progress('controllers');
   const quorum = await inCluster(
@@ -75,30 +53,40 @@ export async function replicationFigures(context: FigureContext): Promise<LabFig
     { brokers: 3, controllers: 3 },
     (target) => measureQuorum(target, SIM_TIMES.session),
   );
-  decide('C47', 'sim', quorum.isConfirmed);
 
   progress('outages');
   for (const ending of ['stop', 'kill', 'kill-both', 'power'] as const) {
     outages.push(await simulatedOutage(context, ending, DEFAULT_SESSION_MS));
   }
   outages.push(await simulatedOutage(context, 'kill', LOCAL_SESSION_MS));
-  decide('C46', 'sim', true, outages.length, 'measured');
+  const simulated: Values = {
+    ...picture,
+    leaderServes: asked.isConfirmed,
+    isSpread: isSpread(placements[0]!),
+    quorumHolds: quorum.isConfirmed,
+    elections,
+    outages,
+  };
+  const verdicts = judgeMeasured(MEASURED_CLAIMS, simulated, 'sim');
 
   const tables = { who: asked.table, quorum: quorum.table };
   if (context.targets.includes('local')) {
     progress('real processes');
     await inCluster(context, 'local', { ...CAREFUL, ...LOCAL_TIMES, ...RACK_AWARE }, racks, async (target) => {
       const real = await whoAnswers(target);
-      decide('C40', 'local', real.isConfirmed);
       placements.push({ target: 'local', ...(await measurePlacement(target, 'spread', 48)) });
       const before = outages.length;
       for (const ending of ['stop', 'kill'] as const) {
         outages.push(await measureOutage(target, `outage-${ending}`, ending, LOCAL_SESSION_MS));
       }
-      decide('C46', 'local', true, outages.length - before, 'measured');
+      const values = {
+        leaderServes: real.isConfirmed,
+        isSpread: isSpread(placements[1]!),
+        outages: outages.slice(before),
+      };
+      verdicts.push(...judgeMeasured(MEASURED_CLAIMS, values, 'local'));
     });
   }
-  for (const placement of placements) decide('C45', placement.target as TargetKind, isSpread(placement));
   const figures: Record<string, Figure> = {
     ...picture.figures,
     ...electionFigures(elections),

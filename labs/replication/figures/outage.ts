@@ -1,8 +1,10 @@
 /**
  * How long a partition cannot be written to (C46): a producer sends at a fixed rate while the leader goes down, and the longest silence between two acknowledgements is the outage.
  *
- * Invariant: the rate is kept whatever is answered, so that waiting costs what it costs. The producer has the client's defaults but for linger.ms=0.
+ * Invariant: the send rate does not depend on responses. The producer retries at a short, fixed interval, because the
+ * default exponential backoff would add up to a second to the outage.
  */
+import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
@@ -12,6 +14,7 @@ import { connect, stateOf, topicOn, until } from './cluster.ts';
 export type Ending = 'stop' | 'kill' | 'kill-both' | 'power';
 
 const EVERY_MS = 10;
+const RETRY_MS = 20;
 const BEFORE_MS = 300;
 const QUIET_MS = 300;
 const ACKNOWLEDGED_MIN = 20;
@@ -32,14 +35,21 @@ export async function measureOutage(target: Target, topic: string, ending: Endin
   const active = await target.controller();
   const first = [1, 2, 3].find((id) => (id === active) === (ending === 'kill-both'))!;
   await topicOn(shape, target, topic, [[first, ...[1, 2, 3].filter((id) => id !== first)]]);
-  const producer = await shape.app.client('mqlab').producer({ acks: -1, lingerMs: 0 });
+  const producer = new Producer<string, string>(shape.app.ports, {
+    'bootstrap.servers': target.bootstrap,
+    'linger.ms': 0,
+    'retry.backoff.ms': RETRY_MS,
+    'retry.backoff.max.ms': RETRY_MS,
+    'reconnect.backoff.ms': RETRY_MS,
+    'reconnect.backoff.max.ms': RETRY_MS,
+  });
   const acknowledged: number[] = [];
   let refused = 0;
   let isOver = false;
   const writing = (async () => {
     for (let i = 0; !isOver; i++) {
-      void producer.send({ topic, key: null, value: `v${i}`, partition: 0 }).then((answer) => {
-        if (answer.outcome === 'ok') acknowledged.push(clock.monotonic());
+      producer.send({ topic, value: `v${i}`, partition: 0 }, (error) => {
+        if (error === null) acknowledged.push(clock.monotonic());
         else refused++;
       });
       await sleep(clock, EVERY_MS);

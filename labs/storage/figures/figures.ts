@@ -1,22 +1,21 @@
 /** The lab's figures: lookups and index files, fetches by sendfile and by copy, the folder of a partition, and the disk under it. Small files in a temporary folder that is removed. */
 
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
-import { figureVerdict } from '../../kit/figures.ts';
+import { judgeMeasured } from '../../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../../kit/lab.ts';
-import type { Conclusion } from '../../kit/verdict.ts';
+import { CLAIMED, MEASURED_CLAIMS } from '../verdicts.ts';
 import { type DiskFigures, measureDisk } from './disk.ts';
 import { LOOKUP_WAYS, type LookupWay, measureLookups } from './lookups.ts';
 import { notMeasuredHere } from './not-measured.ts';
+import { readSegments } from './segments.ts';
 import { measureTransfers } from './transfer.ts';
 
-const FIGURE_CLAIMS = ['C50', 'C51', 'C52', 'C55', 'C56', 'C57', 'C58'] as const;
-const CLAIMED = { sequentialBytes: 600e6, writes: 2e6 } as const;
-/** Orders of magnitude, in the plural: more than one. */
-const ORDERS_MIN = 20;
+/** The statfs types of tmpfs and ramfs. */
+const MEMORY_FILE_SYSTEMS = [0x0102_1994, 0x8584_58f6];
 
 export async function storageFigures({ progress, input, profile }: FigureContext): Promise<LabFigures> {
   const folder = await mkdtemp(join(tmpdir(), 'mqlab-storage-'));
@@ -33,6 +32,12 @@ export async function storageFigures({ progress, input, profile }: FigureContext
       ...disk.figures,
       'claimed.sequential': { value: CLAIMED.sequentialBytes, unit: 'bytes/s', label: 'borrowed', source: 'the claim' },
       'claimed.writes': { value: CLAIMED.writes, unit: 'records/s', label: 'borrowed', source: 'the claim' },
+    };
+    const values = {
+      figures,
+      segments: readSegments(join(folder, 'sendfile', 'storage-0')),
+      isInMemory: MEMORY_FILE_SYSTEMS.includes((await statfs(folder)).type),
+      sendfileSkipped: transfer.noComparison ?? undefined,
     };
     return {
       figures,
@@ -57,8 +62,7 @@ export async function storageFigures({ progress, input, profile }: FigureContext
           after: 'lookup.bytes.index',
         },
       ].filter(({ after }) => after in figures),
-      verdicts: FIGURE_CLAIMS.map((claim) => figureVerdict({ claim, verdict: 'confirmed' }, 'local')),
-      conclusions: conclusionsOf(figures, disk, transfer.noComparison),
+      verdicts: judgeMeasured(MEASURED_CLAIMS, values, 'local'),
       limits: [
         ...disk.limits,
         ...(transfer.noComparison === null
@@ -70,68 +74,6 @@ export async function storageFigures({ progress, input, profile }: FigureContext
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
-}
-
-function conclusionsOf(
-  figures: Readonly<Record<string, Figure>>,
-  { isColdKnown }: DiskFigures,
-  noComparison: string | null,
-): Conclusion[] {
-  const of = (name: string): number => figures[name]!.value;
-  const isSparse = of('index.wrong') === 0 && of('index.step') >= 4096 && of('index.step') < 8192;
-  const isQuicker = of('lookup.us.index') < of('lookup.us.names') && of('lookup.us.names') < of('lookup.us.whole');
-  const reaches = of('disk.write.seq.device') >= CLAIMED.sequentialBytes;
-  return [
-    {
-      claim: 'C50',
-      verdict: 'confirmed',
-      scope:
-        'as its folder shows; besides the three there are producer snapshots, leader epochs and the topic’s id, and indexes of aborted transactions where there are any',
-    },
-    {
-      claim: 'C51',
-      verdict: isSparse ? 'confirmed' : 'refuted',
-      scope:
-        'read from the files: an entry after every 4 KiB of batches at the earliest, so batches that are larger each get one; the offset is that of the batch’s last record, relative to the segment’s base',
-    },
-    {
-      claim: 'C52',
-      verdict: isQuicker ? 'confirmed' : 'refuted',
-      scope:
-        'the same log with each aid cut away, offsets at random; the broker keeps the list of segments in memory, so names are compared there and not in the folder',
-    },
-    {
-      claim: 'C55',
-      verdict: 'conditional',
-      scope: `here sequential writing down to the device ${reaches ? 'reaches' : 'does not reach'} the claimed rate; random writing is slower by ${ORDERS_MIN} times or more ${slowWhere(of)}; a virtual disk`,
-    },
-    noComparison !== null
-      ? { claim: 'C56', verdict: 'not measurable here', scope: noComparison }
-      : {
-          claim: 'C56',
-          verdict: of('fetch.cpu.ratio') > 1.2 ? 'confirmed' : 'refuted',
-          scope:
-            'large fetches from the page cache over loopback without TLS; copying mainly costs CPU time, and lowers throughput when the CPU is the bottleneck',
-        },
-    {
-      claim: 'C57',
-      verdict: of('writes.rate') >= CLAIMED.writes ? 'confirmed' : 'conditional',
-      scope:
-        'records in large batches made beforehand, one partition, one broker on this machine’s shared cores, client included, no flush, no replication: a figure of batches, of which there are a thousandth as many',
-    },
-    {
-      claim: 'C58',
-      verdict: 'not measurable here',
-      scope: `needs a hard disk and a solid-state disk side by side; this machine has one virtual disk${isColdKnown ? ', of which sequential and random access are shown' : ''}`,
-    },
-  ];
-}
-
-function slowWhere(of: (name: string) => number): string {
-  if (of('disk.ratio.cache') >= ORDERS_MIN) return 'in each of the ways that were tried';
-  if (of('disk.ratio.device') >= ORDERS_MIN) return 'down to the device, and not into the page cache';
-  if (of('disk.ratio.each') >= ORDERS_MIN) return 'only where each write is flushed by itself';
-  return 'nowhere';
 }
 
 function lookupChart(

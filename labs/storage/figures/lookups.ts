@@ -113,6 +113,7 @@ export function measureLookups(folder: string, input: readonly InputRecord[]): R
       source: `read of .log files for each lookup, mean; ${source}`,
     };
     if (name === 'index') {
+      figures['index.batch'] = measured(batch.length, 'bytes', 'size of each batch in the log');
       figures['lookup.segments'] = measured(log.segments.length, 'count', source);
       figures['lookup.comparisons'] = {
         value: Math.ceil(Math.log2(log.segments.length)),

@@ -1,0 +1,295 @@
+/**
+ * Test inputs for every measured claim. The values are invented. `passing` gives the expected verdict of every claim of
+ * a lab, and each flip changes only what its claim measures.
+ */
+import { NOTES_INPUTS } from '../../capacity/inputs.ts';
+import { RECORDED_FIGURES } from '../../capacity/recorded.ts';
+import { measured } from '../figures.ts';
+
+/** Replaces the value at each path. A path separates keys with `/`. */
+export type Change = Readonly<Record<string, unknown>>;
+
+export interface LabValues {
+  readonly passing: unknown;
+  /** By claim id, followed by the aspect if the claim has one. Each change must make the verdict differ. */
+  readonly flips: Readonly<Record<string, readonly Change[]>>;
+  /** Changes that must make the verdict inconclusive. */
+  readonly noisy?: Readonly<Record<string, Change>>;
+  /** Changes that must skip the claim. */
+  readonly skipped?: Readonly<Record<string, Change>>;
+}
+
+const exact = (value: number): { value: number } => ({ value });
+const range = (min: number, value: number, max: number): Record<string, number> => ({ min, value, max });
+const outage = (unavailableMs: number): unknown => ({ outage: { unavailableMs, lost: 0 } });
+const leave = (moved: number, interrupted: number): unknown => ({ moved, needed: 2, interrupted });
+const reset = (setting: string, began: string): unknown => ({ title: `mqlab: ${setting}`, cells: { none: { began } } });
+const round = { roundRobin: 8, byKey: 5, moreConsumers: 1, largerPolls: 15 };
+
+function queue(name: string, rate: number, p50Ms: number): unknown {
+  const topics = [64, 256, 1_000].map((count) => ({ topics: count, recordsPerSecond: [100], missed: null }));
+  const crash = { confirmed: 100, lost: 0, twice: 0 };
+  return { name, title: name, recordsPerSecond: [rate], latency: { p50Ms }, topics, crash };
+}
+
+function eachQueue(path: string, values: readonly unknown[]): Change {
+  return Object.fromEntries(values.map((value, at) => [`systems/${at}/${path}`, value]));
+}
+
+export const VALUES: Readonly<Record<string, LabValues>> = {
+  acks: {
+    passing: {
+      waitsAsSaid: true,
+      cost: {
+        'rate.three.0': exact(4),
+        'rate.three.all': exact(1),
+        'p50.three.0': exact(1),
+        'p50.three.all': exact(3),
+      },
+    },
+    flips: {
+      C25: [{ waitsAsSaid: false }],
+      C30: [{ 'cost/rate.three.all': exact(5) }, { 'cost/p50.three.all': exact(0.5) }],
+    },
+    noisy: { C30: { 'cost/rate.three.all': range(1, 4, 8) } },
+  },
+  'auto-commit': {
+    passing: { mqlab: 4_800 },
+    flips: { C61: [{ mqlab: undefined }] },
+    noisy: { C61: { mqlab: 18_000 } },
+  },
+  backlog: {
+    passing: [round],
+    flips: {
+      'C76 round robin': [{ '0/roundRobin': 1 }],
+      'C76 by key': [{ '0/byKey': 1 }],
+      'C77 consumers alone': [{ '0/moreConsumers': 9 }],
+      'C77 partitions and consumers': [{ '0/roundRobin': 1 }],
+      'C77 larger polls': [{ '0/largerPolls': 1 }],
+    },
+    noisy: { 'C76 by key': { 1: { ...round, byKey: 1 }, 2: { ...round, byKey: 1.1 } } },
+  },
+  capacity: {
+    passing: {
+      inputs: NOTES_INPUTS,
+      figures: {
+        ...RECORDED_FIGURES,
+        'max-1k': measured(500e6, 'bytes/s'),
+        'partitions-4-ratio': measured(1, 'ratio'),
+        'disk-per-record-none': measured(110, 'bytes'),
+        'disk-factor-none': measured(1.1, 'ratio'),
+        'rss-idle': measured(1e8, 'bytes'),
+        'rss-peak': measured(3e8, 'bytes'),
+      },
+    },
+    flips: {
+      C80: [{ 'inputs/users': 5e6 }],
+      C81: [{ 'figures/max-1k/value': 10e6 }],
+      C82: [{ 'figures/disk-per-record-none/value': 3_000, 'figures/disk-factor-none/value': 30 }],
+      C83: [{ 'figures/rss-peak/value': 12e9 }],
+      C84: [{ 'figures/partitions-4-ratio/value': 0.1 }],
+    },
+    noisy: { C84: { 'figures/partitions-4-ratio/value': 0.1, 'figures/others-per-core': measured(0.8, 'ratio') } },
+    skipped: { C83: { 'figures/rss-peak': undefined } },
+  },
+  'duplicate-write': {
+    passing: { copies: 1, told: 'ok' },
+    flips: { C32: [{ copies: 2 }, { copies: 0 }] },
+    noisy: { C32: { told: 'nothing' } },
+  },
+  expiry: {
+    passing: [reset('default', 'end'), reset('earliest', 'first left'), reset('none', 'error')],
+    flips: { C63: [0, 2].map((row) => ({ [`${row}/cells/none/began`]: 'first left' })) },
+    noisy: { C63: { '0/cells/none/began': 'nothing' } },
+  },
+  frameworks: {
+    passing: { shown: [{ framework: 'nestjs', what: 'events', held: true }], recorded: null },
+    flips: { C96: [{ 'shown/0/held': false }] },
+    skipped: { C96: { shown: [] } },
+  },
+  'high-availability': {
+    passing: {
+      mqlab: outage(9_000),
+      kafka: outage(9_000),
+      'rabbitmq-quorum': outage(200),
+      'rabbitmq-classic': outage(24_000),
+    },
+    flips: {
+      C46: [{ mqlab: outage(24_000) }, { 'mqlab/outage/lost': 1 }, { kafka: outage(24_000) }],
+      C94: [{ 'rabbitmq-classic': outage(200) }, { 'rabbitmq-quorum': outage(24_000) }],
+    },
+  },
+  ordering: {
+    passing: { queues: 8, speedUp: exact(6) },
+    flips: { C75: [{ speedUp: range(0.9, 1, 1.1) }] },
+    noisy: { C75: { speedUp: range(1, 1.5, 2) } },
+  },
+  'partition-growth': {
+    passing: { hashedPercent: 100, keylessPartitions: 1, partitions: 4 },
+    flips: { C13: [{ hashedPercent: 50 }, { keylessPartitions: 4 }] },
+  },
+  poison: {
+    passing: {
+      stalled: {
+        brokersUp: 3,
+        replicasBehind: 0,
+        members: 1,
+        state: 'Stable',
+        trend: 'stuck',
+        warnings: ['stuck'],
+        lag: 40,
+      },
+      lastLag: 0,
+    },
+    flips: { C95: [{ 'stalled/warnings': [] }, { lastLag: 40 }] },
+  },
+  'producer-road': {
+    passing: {
+      simulated: {
+        offsets: [
+          [0, 1],
+          [0, 1],
+        ],
+        sought: [0, 4, 3, 5].map((offset) => ({ to: 'an offset', offset, value: `parcel ${offset}` })),
+        byRule: [['express 1'], ['letter 2']],
+        road: 'interceptor serializer partitioner accumulator sender broker interceptor callback'
+          .split(' ')
+          .map((stage) => ({ stage })),
+        lingered: [
+          { lingerMs: 0, requests: 500 },
+          { lingerMs: 5, requests: 100 },
+        ],
+        defaultRequests: 100,
+        retry: { sent: 2, stored: 1 },
+        buffer: { bytes: 10, through: 100 },
+      },
+      rates: {
+        'rate.memory-32': exact(100),
+        'rate.memory-64': exact(100),
+        'rate.callback': exact(100),
+        'rate.sync': exact(1),
+      },
+    },
+    flips: {
+      C10: [{ 'simulated/offsets/1': [2, 3] }],
+      C11: [{ 'simulated/sought/1/value': 'parcel 9' }, { 'simulated/sought': [] }],
+      C14: [{ 'simulated/byRule/1': ['express 2'] }, { 'simulated/byRule/0': [] }],
+      C16: [{ 'simulated/sought/2/offset': 2 }],
+      C20: [{ 'simulated/road/1/stage': 'partitioner' }],
+      C21: [{ 'simulated/lingered/1/requests': 500 }, { 'simulated/defaultRequests': 500 }],
+      C22: [{ 'rates/rate.memory-64': exact(200) }],
+      C23: [{ 'rates/rate.sync': exact(100) }],
+      C24: [{ 'simulated/retry/stored': 2 }, { 'simulated/buffer/through': 10 }],
+    },
+    noisy: { C22: { 'rates/rate.memory-64': range(90, 160, 200) } },
+  },
+  rebalance: {
+    passing: {
+      roundrobin: leave(4, 2),
+      sticky: leave(2, 4),
+      'cooperative-sticky': leave(2, 0),
+      'served-uniform': leave(2, 0),
+    },
+    flips: { C64: [{ 'sticky/moved': 4 }, { 'cooperative-sticky/interrupted': 4 }] },
+  },
+  replication: {
+    passing: {
+      leaderServes: true,
+      lagHolds: true,
+      watermarkHolds: true,
+      returnHolds: true,
+      isSpread: true,
+      quorumHolds: true,
+      elections: { count: 14, asSaid: 14 },
+      outages: [{ ending: 'kill', sessionMs: 9_000, target: 'sim', ms: 8_600 }],
+    },
+    flips: {
+      C40: [{ leaderServes: false }],
+      C41: [{ lagHolds: false }],
+      C42: [{ watermarkHolds: false }],
+      C43: [{ returnHolds: false }],
+      C44: [{ 'elections/asSaid': 13 }],
+      C45: [{ isSpread: false }],
+      C46: [{ 'outages/0/ms': 15_000 }, { 'outages/0/ending': 'stop' }],
+      C47: [{ quorumHolds: false }],
+    },
+    noisy: { C46: { 'outages/0/target': 'local', 'outages/0/ms': 20_000 } },
+  },
+  storage: {
+    passing: {
+      isInMemory: false,
+      segments: [0, 7, 14].map((firstOffset) => ({
+        name: `${firstOffset}`.padStart(20, '0'),
+        hasIndexes: true,
+        firstOffset,
+      })),
+      figures: {
+        'index.step': exact(4_320),
+        'index.wrong': exact(0),
+        'index.batch': exact(864),
+        'lookup.bytes.whole': exact(18e6),
+        'lookup.bytes.names': exact(2e6),
+        'lookup.bytes.index': exact(13e3),
+        'disk.write.seq.device': exact(500e6),
+        'disk.write.random.device': exact(150e6),
+        'disk.write.random.each': exact(30e6),
+        'fetch.cpu.copy': exact(0.7),
+        'fetch.cpu.sendfile': exact(0.3),
+        'writes.rate': exact(2.3e6),
+      },
+    },
+    flips: {
+      C50: [{ 'segments/1/firstOffset': 8 }, { 'segments/0/hasIndexes': false }, { segments: [] }],
+      C51: [{ 'figures/index.step': exact(864) }, { 'figures/index.wrong': exact(1) }],
+      C52: [{ 'figures/lookup.bytes.index': exact(2e6) }],
+      C55: [{ 'figures/disk.write.random.each': exact(500e6) }],
+      C56: [{ 'figures/fetch.cpu.copy': exact(0.3) }],
+      C57: [{ 'figures/writes.rate': exact(20e3) }],
+    },
+    noisy: { C56: { 'figures/fetch.cpu.copy': range(0.2, 0.35, 0.7) } },
+    skipped: { C55: { isInMemory: true }, C56: { sendfileSkipped: 'no sendfile' }, C58: {} },
+  },
+  'two-models': {
+    passing: [{ groups: 1, partitions: 2, messages: 6, offsets: [3, 3], stored: 6 }],
+    flips: { C60: [{ '0/offsets': [3, 2] }] },
+  },
+  'which-queue': {
+    passing: {
+      absent: [],
+      recorded: [],
+      systems: [
+        queue('kafka', 3e5, 2),
+        queue('rocketmq', 2e5, 2),
+        queue('rabbitmq-quorum', 2e4, 2),
+        queue('artemis', 3e4, 2),
+      ],
+    },
+    flips: {
+      C90: [eachQueue('recordsPerSecond', [[100], [100], [100], [100]])],
+      C91: [{ 'systems/0/topics/1/recordsPerSecond': [2] }],
+      C92: [eachQueue('latency/p50Ms', [0.1, 0.1, 5, 0.1])],
+      C93: [{ 'systems/0/crash/lost': 1 }],
+    },
+    noisy: {
+      C91: {
+        'systems/0/topics/0/recordsPerSecond': [100, 100, 100],
+        'systems/0/topics/1/recordsPerSecond': [20, 45, 90],
+      },
+    },
+    skipped: { C93: {} },
+  },
+  'why-queue': {
+    passing: {
+      calls: { answeredMs: 958 },
+      queue: { answeredMs: 8, doneMs: 458 },
+      peakAlone: { sent: 1_110, failed: 979 },
+      peakQueued: { sent: 1_110, failed: 0, recoveredMs: 10_000 },
+      idleFetches: { 0: 1_800, 500: 2 },
+    },
+    flips: {
+      C02: [{ 'queue/answeredMs': 958 }],
+      C03: [{ 'peakQueued/failed': 500 }, { 'peakAlone/failed': 0 }],
+      C08: [{ 'idleFetches/500': 1_800 }, { 'peakAlone/failed': 0 }],
+    },
+  },
+};
