@@ -30,6 +30,8 @@ export const lab: Lab = {
       name: 'amqplib',
       version: '2.3.1',
       settings: {
+        'without a publisher confirm':
+          'opens a new channel after 250 ms, and sends again; the measured outage can be that much too long',
         mandatory: 'true: what no queue took is sent again',
         'after a lost connection': `connects to the next node immediately, and retries every ${RETRY_MS} ms`,
       },

@@ -14,6 +14,11 @@ type Connection = Awaited<ReturnType<typeof open>>['connection'];
 type Channel = Awaited<ReturnType<Connection['createConfirmChannel']>>;
 
 const QUEUE = 'orders';
+/**
+ * A channel that is opened during an election can keep waiting for the dead leader. The writer opens a new channel
+ * after this long without an acknowledgement, so the outage is that of the queue and not of one channel.
+ */
+const CONFIRM_TIMEOUT_MS = 250;
 const READ_MS = 2_000;
 const READ_MS_MAX = 60_000;
 
@@ -34,6 +39,7 @@ export async function openRabbitmq(
   let connection: Connection | null = null;
   let node = 0;
   let isClosed = false;
+  let progressAt = clock.monotonic();
 
   const publish = ({ value, confirmed }: Waiting): void => {
     if (channel === null) return;
@@ -41,8 +47,12 @@ export async function openRabbitmq(
     channel.sendToQueue(QUEUE, Buffer.from(value), options, (error) => {
       if (error !== null && error !== undefined) return again(value);
       // It comes back before it is confirmed.
-      if (returned.delete(value)) return again(value);
+      if (returned.delete(value)) {
+        progressAt = clock.monotonic();
+        return again(value);
+      }
       waiting.delete(value);
+      progressAt = clock.monotonic();
       confirmed();
     });
   };
@@ -52,13 +62,28 @@ export async function openRabbitmq(
       if (one !== undefined) publish(one);
     });
   };
+  const openChannel = async (on: Connection): Promise<void> => {
+    const next = await on.createConfirmChannel();
+    next.on('error', () => {});
+    next.on('close', () => {
+      if (channel === next) channel = null;
+    });
+    next.on('return', ({ properties }) => void returned.add(String(properties.messageId)));
+    channel = next;
+    progressAt = clock.monotonic();
+    for (const one of waiting.values()) publish(one);
+  };
+  const replaceStalledChannels = async (): Promise<void> => {
+    for (; !isClosed; await sleep(clock, RETRY_MS)) {
+      if (waiting.size === 0) progressAt = clock.monotonic();
+      // If the connection is closed, `connect` opens the next channel.
+      else if (clock.monotonic() - progressAt > CONFIRM_TIMEOUT_MS) await openChannel(connection!).catch(() => {});
+    }
+  };
   const connect = async (): Promise<void> => {
     while (!isClosed) {
       try {
         const opened = (await open(cluster.addresses[node]!)).connection;
-        const next = await opened.createConfirmChannel();
-        next.on('error', () => {});
-        next.on('return', ({ properties }) => void returned.add(String(properties.messageId)));
         opened.on('close', () => {
           channel = null;
           node = (node + 1) % cluster.addresses.length;
@@ -66,8 +91,7 @@ export async function openRabbitmq(
           void connect();
         });
         connection = opened;
-        channel = next;
-        for (const one of waiting.values()) publish(one);
+        await openChannel(opened);
         return;
       } catch {
         node = (node + 1) % cluster.addresses.length;
@@ -78,6 +102,7 @@ export async function openRabbitmq(
   await connect();
   // Where it is declared there its leader is: on the node that will be killed.
   await channel!.assertQueue(QUEUE, { durable: true, arguments: { 'x-queue-type': kind } });
+  void replaceStalledChannels();
   return {
     clock,
     send: (value) =>

@@ -38,7 +38,9 @@ export const MEASURED_CLAIMS: readonly MeasuredClaim<Values>[] = [
     judge: ({ segments }) => {
       // mqlab keeps the indexes of the active segment in memory until it rolls.
       const closed = segments.slice(0, -1);
-      const named = closed.filter(({ name, firstOffset, hasIndexes }) => hasIndexes && name === `${firstOffset}`.padStart(20, '0'));
+      const named = closed.filter(
+        ({ name, firstOffset, hasIndexes }) => hasIndexes && name === `${firstOffset}`.padStart(20, '0'),
+      );
       return {
         verdict: verdictIf(named.length > 1 && named.length === closed.length, 'confirmed'),
         scope: `${named.length} of ${closed.length} closed segments are named by their first offset and have both index files`,
