@@ -8,7 +8,7 @@ import { featureHandlerOf } from '../dispatch/handler.ts';
 import type { RequestCall } from '../requests/request-call.ts';
 import type { BrokerServices } from '../services.ts';
 import { type Acknowledged, acknowledge, endSession } from '../shares/acknowledgements.ts';
-import { leaderOf, shareRequestProblem } from '../shares/share-answers.ts';
+import { leaderOf, NO_LEADER, shareRequestProblem } from '../shares/share-answers.ts';
 import { readShares, type ShareItem, type ShareRead, shareItem } from '../shares/share-reader.ts';
 import { nodeEndpoints } from './00-produce.ts';
 
@@ -180,8 +180,6 @@ function answer(
     nodeEndpoints: nodeEndpoints(broker, call, leaders),
   };
 }
-
-const NO_LEADER = { leaderId: 0, leaderEpoch: 0 };
 
 type PartitionAnswer = ResponseInput<typeof ShareFetch>['responses'][number]['partitions'][number];
 

@@ -5,7 +5,7 @@ import { namesCurrentLeader } from '../dispatch/current-leader.ts';
 import { featureHandlerOf } from '../dispatch/handler.ts';
 import { acknowledge, endSession } from '../shares/acknowledgements.ts';
 import { groupedByTopic } from '../shares/by-topic.ts';
-import { leaderOf, shareRequestProblem } from '../shares/share-answers.ts';
+import { leaderOf, NO_LEADER, shareRequestProblem } from '../shares/share-answers.ts';
 import { nodeEndpoints } from './00-produce.ts';
 
 /**
@@ -13,7 +13,6 @@ import { nodeEndpoints } from './00-produce.ts';
  * v2: renewal of locks (KIP-1222).
  */
 const RENEW_SINCE = 2;
-const NO_LEADER = { leaderId: 0, leaderEpoch: 0 };
 
 export const shareAcknowledgeHandler = featureHandlerOf(
   'share.version',

@@ -21,9 +21,15 @@ interface Sample {
 export class RateWindow {
   private readonly shape: WindowShape;
   private readonly kept: Sample[] = [];
+  private readonly isPadded: boolean;
 
-  constructor(shape: WindowShape) {
+  /**
+   * Without padding, a young window spans only the time since its first sample, and at least one sample. This is
+   * Kafka's SimpleRate, which replication quotas use. It allows a burst of one sample.
+   */
+  constructor(shape: WindowShape, { isPadded = true } = {}) {
     this.shape = shape;
+    this.isPadded = isPadded;
   }
 
   /** Negative values take back what was recorded. */
@@ -56,6 +62,7 @@ export class RateWindow {
     const { samples, sampleMs } = this.shape;
     while (this.kept.length > 0 && nowMs - this.kept[0]!.lastMs >= samples * sampleMs) this.kept.shift();
     const elapsedMs = nowMs - (this.kept[0]?.startMs ?? nowMs);
+    if (!this.isPadded) return Math.max(elapsedMs, sampleMs);
     const missing = Math.max(0, samples - 1 - Math.floor(elapsedMs / sampleMs));
     return Math.max(1, elapsedMs + missing * sampleMs);
   }

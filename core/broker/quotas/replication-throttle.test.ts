@@ -15,8 +15,8 @@ const BYTES_PER_SECOND = 20_000;
 type Altered = readonly [resourceType: number, resourceName: string, name: string, value: string];
 
 test('a replica that is not in sync is copied within the rate of its leader, or of the follower', async () => {
-  // A window of two seconds: what a young one lets through at once is little.
-  const settings = { 'replica.fetch.max.bytes': '10000', 'replication.quota.window.num': '2' };
+  // The default window spans 11 s, more than a whole copy needs. A burst of one window would finish at once.
+  const settings = { 'replica.fetch.max.bytes': '10000' };
   await withCluster(3, settings, async (cluster) => {
     const bootstrap = { 'bootstrap.servers': cluster.bootstrap };
     const admin = new Admin(cluster.ports, bootstrap);

@@ -28,7 +28,7 @@ export class ReplicationThrottle {
     this.image = image;
     this.settings = settings;
     this.shape = shape;
-    this.window = new RateWindow(shape);
+    this.window = new RateWindow(shape, { isPadded: false });
   }
 
   /** How long the replica has to wait. */

@@ -5,6 +5,9 @@ import type { BrokerServices } from '../services.ts';
 /** What ShareFetch and ShareAcknowledge have in common: checks of the request, and the leader in an answer. */
 const MEMBER_ID_LENGTH_MAX = 36;
 
+/** The protocol specifies -1 for an unknown leader. Apache Kafka sends 0, which some clients take for broker 0. */
+export const NO_LEADER = { leaderId: -1, leaderEpoch: -1 } as const;
+
 export function shareRequestProblem({
   groupId,
   memberId,

@@ -95,6 +95,7 @@ class Member {
   async fetch(options: FetchOptions = {}) {
     const { errorCode, responses } = await this.whole(options);
     if (errorCode !== 0) throw new Error(`${this.id}: ${errorCode}`);
+    expectNoLeaderUnlessMoved(responses[0]?.partitions[0]);
     return responses[0]?.partitions[0];
   }
 
@@ -120,8 +121,14 @@ class Member {
       isRenewAck,
       topics: [{ topicId: this.topicId, partitions }],
     });
+    expectNoLeaderUnlessMoved(answer.responses[0]?.partitions[0]);
     return answer.errorCode === 0 ? answer.responses[0]?.partitions[0]?.errorCode : { error: answer.errorCode };
   }
+}
+
+/** Only an error can name a new leader. Otherwise it is -1, because 0 is a valid broker id. */
+function expectNoLeaderUnlessMoved(partition: { errorCode: number; currentLeader: object } | undefined): void {
+  if (partition?.errorCode === 0) expect(partition.currentLeader).toEqual({ leaderId: -1, leaderEpoch: -1 });
 }
 
 function batches(acks: readonly Acknowledged[]) {

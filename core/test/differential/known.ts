@@ -119,6 +119,12 @@ export const KNOWN: readonly Known[] = [
     what: /older/,
   },
   {
+    reason: 'The protocol specifies -1 for an unknown leader. Kafka sends 0, which makes franz-go look for broker 0.',
+    api: ['ShareFetch', 'ShareAcknowledge', 'DescribeQuorum'],
+    path: /\.(leaderId|leaderEpoch)$/,
+    when: ({ ours, kafka }) => ours === -1 && kafka === 0,
+  },
+  {
     reason: 'Kafka leaves this unanswered (its persister fails over a partition that the topic does not have).',
     api: 'DescribeShareGroupOffsets',
     what: /^unknown partition$/,
