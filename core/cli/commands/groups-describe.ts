@@ -1,4 +1,5 @@
 import type { Admin, CommittedOffset, GroupDescription } from '../../client/admin/admin.ts';
+import { countRecords, newRecordCount, type RecordCount, recordsAtMost } from '../../client/admin/record-counts.ts';
 import { ClientError } from '../../client/client-error.ts';
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/consumer/topic-partition.ts';
 import { note } from '../kit/output.ts';
@@ -20,6 +21,8 @@ export interface DescribeFlags {
 /** For the ends of logs whose leader is named and does not answer. */
 const ENDS_MS_MAX = 5_000;
 const NOTES_MAX = 10;
+/** Per broker, to count the records in the lag. */
+const FETCHES_MAX = 16;
 
 export async function describeGroups(
   admin: Admin,
@@ -124,13 +127,37 @@ async function positions(
     else found.push(...consumerPositions(group, own as ReadonlyMap<string, CommittedOffset>));
   }
   const ends = await endsOf(admin, found, limit);
+  const counts = await countLags(admin, found, ends, limit);
   return found.map((each) => {
     const end = ends.get(keyOf(each)) ?? null;
-    const lag = each.lag ?? (each.offset === null || end === null ? null : Math.max(0, end - each.offset));
+    const count = counts.get(countKey(each));
+    const lag = each.lag ?? (count === undefined ? null : recordsAtMost(count));
     const { groupId, topic, partition, offset, leaderEpoch, owner } = each;
     const where: Cell[] = [groupId, topic, partition, ...(options.verbose ? [leaderEpoch] : []), offset, end, lag];
     return [...where, owner?.memberId ?? null, owner?.host ?? null, owner?.clientId ?? null];
   });
+}
+
+const countKey = (position: Position): string => `${keyOf(position)}@${position.offset}`;
+
+/** Counts the records after the committed offsets. Offsets that cannot be fetched count as records. */
+async function countLags(
+  admin: Admin,
+  positions: readonly Position[],
+  ends: ReadonlyMap<string, number>,
+  limit: { readonly timeoutMs?: number },
+): Promise<ReadonlyMap<string, RecordCount>> {
+  const counts = new Map<string, RecordCount>();
+  for (const each of positions) {
+    const end = ends.get(keyOf(each));
+    if (each.lag === null && each.offset !== null && end !== undefined)
+      counts.set(countKey(each), newRecordCount(each, each.offset, end));
+  }
+  const total = (): number => [...counts.values()].reduce((sum, count) => sum + recordsAtMost(count), 0);
+  const offsets = total();
+  await countRecords(admin.calls, [...counts.values()], { requestsMax: FETCHES_MAX, timeoutMs: ENDS_MS_MAX, ...limit });
+  if (total() < offsets) note('LAG excludes transaction markers, aborted records and records removed by compaction');
+  return counts;
 }
 
 /** What is committed, and what is assigned without having been. */

@@ -1,5 +1,6 @@
 import type { Clock, Timer } from '../../ports/clock.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
+import { Metadata } from '../../protocol/messages/03-metadata.ts';
 import { DescribeCluster } from '../../protocol/messages/60-describe-cluster.ts';
 import type { Api, Fields, RequestInput, ResponseOf } from '../../protocol/schema.ts';
 import { backoffMs } from '../../rpc/backoff.ts';
@@ -10,7 +11,7 @@ import { brokerError, ClientError, connectionError } from '../client-error.ts';
 import { type ClientPorts, Connections } from '../connections.ts';
 import { type CoordinatorKind, findCoordinators } from '../find-coordinator.ts';
 import type { BrokerMetadata } from '../metadata.ts';
-import type { PartResult, PartResults } from './parts.ts';
+import { isUnsupported, type PartResult, type PartResults } from './parts.ts';
 
 /**
  * How an admin calls: any broker, a named one, the controller, a coordinator; with retries.
@@ -183,10 +184,29 @@ export class AdminCalls {
     return result;
   }
 
-  /** One attempt; callers retry. */
+  /** One attempt; callers retry. Only DescribeCluster v2 (Kafka 4.0) can list fenced brokers. */
   async describeCluster(includesFenced = false): Promise<ClusterDescription> {
+    const link = this.connections.any();
+    try {
+      return await this.clusterByDescribeCluster(link, includesFenced);
+    } catch (error) {
+      if (includesFenced || !isUnsupported(error)) throw error;
+      return this.clusterByMetadata(link);
+    }
+  }
+
+  /** For brokers without DescribeCluster: Kafka before 2.8, and older Redpanda releases. */
+  private async clusterByMetadata(link: Link): Promise<ClusterDescription> {
+    const response = await this.at(link, Metadata, { topics: [], allowAutoTopicCreation: false });
+    this.check(response.errorCode, 'cluster');
+    this.connections.updateBrokers(response.brokers);
+    const brokers = response.brokers.map((broker) => ({ ...broker, isFenced: false }));
+    return { clusterId: response.clusterId ?? '', controllerId: response.controllerId, brokers };
+  }
+
+  private async clusterByDescribeCluster(link: Link, includesFenced: boolean): Promise<ClusterDescription> {
     const body = { includeClusterAuthorizedOperations: false, includeFencedBrokers: includesFenced };
-    const response = await this.at(this.connections.any(), DescribeCluster, body, {
+    const response = await this.at(link, DescribeCluster, body, {
       versionMin: includesFenced ? 2 : 0,
     });
     this.check(response.errorCode, 'cluster', response.errorMessage);

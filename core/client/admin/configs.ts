@@ -151,7 +151,10 @@ export async function alterConfigs(
 
 export function listConfigResources(calls: AdminCalls, type: ResourceType): Promise<readonly string[]> {
   return calls.retrying('list config resources', async () => {
-    const response = await calls.atAny(ListConfigResources, { resourceTypes: [RESOURCE_TYPES[type]] });
+    // Version 0 lists only client metrics subscriptions.
+    const versionMin = type === 'client-metrics' ? 0 : 1;
+    const body = { resourceTypes: [RESOURCE_TYPES[type]] };
+    const response = await calls.at(calls.connections.any(), ListConfigResources, body, { versionMin });
     calls.check(response.errorCode, `resources of type ${type}`);
     return response.configResources
       .filter(({ resourceType }) => resourceType === RESOURCE_TYPES[type])

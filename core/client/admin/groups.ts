@@ -5,11 +5,10 @@ import { DeleteGroups } from '../../protocol/messages/42-delete-groups.ts';
 import { ConsumerGroupDescribe } from '../../protocol/messages/69-consumer-group-describe.ts';
 import { ShareGroupDescribe } from '../../protocol/messages/77-share-group-describe.ts';
 import type { Link } from '../../rpc/link.ts';
-import { ClientError } from '../client-error.ts';
 import { decodeAssignment } from '../consumer/consumer-protocol.ts';
 import type { TopicPartition } from '../consumer/topic-partition.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
-import { asPart, type PartResult, type PartResults, partValue } from './parts.ts';
+import { asPart, isUnsupported, type PartResult, type PartResults, partValue } from './parts.ts';
 
 /** For programs that know them by this module. */
 export {
@@ -79,7 +78,8 @@ export async function listGroupsEach(
 ): Promise<PartResults<readonly GroupListing[]>> {
   const { states = [], types = [], protocolTypes = [] } = filter;
   const { brokers } = await calls.retrying('describe cluster', () => calls.describeCluster(), filter.timeoutMs);
-  const versionMin = types.length > 0 ? 5 : states.length > 0 ? 4 : 0;
+  const versionMin = states.length > 0 ? 4 : 0;
+  const wantedTypes = types.map((type) => type.toLowerCase());
   const nodeIds = brokers.map(({ nodeId }) => String(nodeId));
   return calls.each<readonly GroupListing[]>(nodeIds, filter, async (left, settle) => {
     const ask = async (nodeId: string): Promise<PartResult<readonly GroupListing[]>> => {
@@ -92,8 +92,10 @@ export async function listGroupsEach(
           groupId,
           protocolType,
           state: groupState,
-          type: groupType,
+          // Brokers before ListGroups v5 have only classic groups, and ignore the filter.
+          type: groupType || 'classic',
         }))
+        .filter(({ type }) => types.length === 0 || wantedTypes.includes(type.toLowerCase()))
         .filter(({ protocolType }) => protocolTypes.length === 0 || protocolTypes.includes(protocolType));
     };
     await Promise.all(left.map(async (nodeId) => settle(nodeId, await ask(nodeId).catch(asPart))));
@@ -176,7 +178,7 @@ async function asNewGroups(
   try {
     groups = (await ask()).groups;
   } catch (error) {
-    if (error instanceof ClientError && error.kind === 'UNSUPPORTED_VERSION') return described;
+    if (isUnsupported(error)) return described;
     throw error;
   }
   for (const group of groups) {

@@ -115,7 +115,7 @@ async function askOffsets(
     topics,
     timeoutMs: calls.config['request.timeout.ms'],
   };
-  const versionMin = Math.max(...specs.map((each) => each.versionMin));
+  const versionMin = specs.reduce((min, each) => Math.max(min, each.versionMin), body.isolationLevel === 1 ? 2 : 1);
   const results = new Map<string, PartResult<OffsetAndTimestamp>>();
   const response = await calls.atBroker(nodeId, ListOffsets, body, { versionMin }).catch(asPart);
   if (response instanceof Error) {

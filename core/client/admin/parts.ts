@@ -19,3 +19,8 @@ export function asPart(error: unknown): ClientError {
   if (error instanceof ClientError) return error;
   throw error;
 }
+
+/** The broker does not support the API, or the version that the request needs. */
+export function isUnsupported(error: unknown): boolean {
+  return error instanceof ClientError && error.kind === 'UNSUPPORTED_VERSION';
+}

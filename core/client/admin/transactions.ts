@@ -47,15 +47,22 @@ export async function listTransactions(
   filter: TransactionFilter = {},
 ): Promise<readonly TransactionListing[]> {
   const { brokers } = await calls.retrying('describe cluster', () => calls.describeCluster());
+  // An older version would drop the filter and list every transaction.
+  const versionMin = filter.pattern !== undefined ? 2 : (filter.longerThanMs ?? -1) >= 0 ? 1 : 0;
   const listed: TransactionListing[] = [];
   for (const { nodeId } of brokers) {
     const found = await calls.retrying('list transactions', async () => {
-      const response = await calls.atBroker(nodeId, ListTransactions, {
-        stateFilters: [],
-        producerIdFilters: [],
-        durationFilter: filter.longerThanMs ?? -1,
-        transactionalIdPattern: filter.pattern ?? null,
-      });
+      const response = await calls.atBroker(
+        nodeId,
+        ListTransactions,
+        {
+          stateFilters: [],
+          producerIdFilters: [],
+          durationFilter: filter.longerThanMs ?? -1,
+          transactionalIdPattern: filter.pattern ?? null,
+        },
+        { versionMin },
+      );
       calls.check(response.errorCode, `transactions of broker ${nodeId}`);
       return response.transactionStates;
     });
