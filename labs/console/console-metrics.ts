@@ -3,7 +3,7 @@
  * begins with `mqlab_`.
  */
 import type { Metric, MetricLabels } from '@mqlab/core/broker/telemetry/prometheus-text.ts';
-import { groupsOf } from './make-views.ts';
+import { disksOf, groupsOf } from './make-views.ts';
 import type { ClusterWatch } from './watch/cluster-watch.ts';
 import { warningsOf } from './watch/warnings.ts';
 
@@ -13,7 +13,8 @@ export function consoleMetrics(watch: ClusterWatch): Metric[] {
   return [...clusterMetrics(watch), ...groupMetrics(watch)];
 }
 
-function clusterMetrics({ facts }: ClusterWatch): Metric[] {
+function clusterMetrics(watch: ClusterWatch): Metric[] {
+  const { facts } = watch;
   const brokers = (facts.cluster?.brokers ?? []).filter(({ isFenced }) => !isFenced);
   const cluster_name = facts.cluster?.clusterId ?? '';
   const [counts, leaders, replicas, inSync, under, preferred]: Values[] = [[], [], [], [], [], []];
@@ -60,7 +61,7 @@ function clusterMetrics({ facts }: ClusterWatch): Metric[] {
     gauge(
       'mqlab_console_warnings',
       'What the console warns of, by kind.',
-      warningsOf(facts, [], []).map(({ kind, count }) => [{ kind }, count]),
+      warningsOf(facts, groupsOf(watch), disksOf(watch)).map(({ kind, count }) => [{ kind }, count]),
     ),
   ];
 }
@@ -68,7 +69,7 @@ function clusterMetrics({ facts }: ClusterWatch): Metric[] {
 function groupMetrics(watch: ClusterWatch): Metric[] {
   const { facts } = watch;
   const cluster_name = facts.cluster?.clusterId ?? '';
-  const [offsets, lags, lagSums, members, drains]: Values[] = [[], [], [], [], []];
+  const [offsets, offsetSums, lags, lagSums, members, drains]: Values[] = [[], [], [], [], [], []];
   const [offsetsOfMembers, lagsOfMembers, ages, maxLags, maxAges, sums, topicSums]: Values[] = [
     [],
     [],
@@ -101,6 +102,7 @@ function groupMetrics(watch: ClusterWatch): Metric[] {
     }
     for (const [topic, own] of Map.groupBy(partitions, (each) => each.topic)) {
       const sum = own.reduce((all, each) => all + (each.lag ?? 0), 0);
+      offsetSums!.push([{ consumergroup: group, topic }, own.reduce((all, each) => all + (each.position ?? 0), 0)]);
       lagSums!.push([{ consumergroup: group, topic }, sum]);
       topicSums!.push([{ ...whole, topic }, sum]);
     }
@@ -115,6 +117,7 @@ function groupMetrics(watch: ClusterWatch): Metric[] {
     gauge(`kafka_consumergroup_${name}`, help, values ?? []);
   return [
     ofGroups('current_offset', 'What a group has committed.', offsets),
+    ofGroups('current_offset_sum', 'The sum of the committed offsets of a group in a topic.', offsetSums),
     ofGroups('lag', 'Records that wait for a group.', lags),
     ofGroups('lag_sum', 'Records of a topic that wait for a group.', lagSums),
     ofGroups('members', 'Members of a group.', members),

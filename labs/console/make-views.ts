@@ -1,5 +1,7 @@
 /** What the watch has seen, as the page wants it. */
+
 import type { Admin, ConfigEntry } from '@mqlab/core/client/admin/admin.ts';
+import { isUnsupported } from '@mqlab/core/client/admin/parts.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
@@ -266,7 +268,12 @@ export function groupView(watch: ClusterWatch, group: string): GroupView | null 
 export async function transactionViews(watch: ClusterWatch, admin: Admin): Promise<TransactionView[]> {
   const { waiting, at } = watch.facts;
   if (waiting.length === 0) return [];
-  const known = new Map((await admin.listTransactions()).map((each) => [each.producerId, each]));
+  // Kafka before 3.0 cannot list transactions. The partitions that wait are still shown.
+  const listed = await admin.listTransactions().catch((error: unknown) => {
+    if (isUnsupported(error)) return null;
+    throw error;
+  });
+  const known = new Map(listed?.map((each) => [each.producerId, each]));
   const longest = waiting.toSorted((a, b) => a.sinceMs - b.sinceMs).slice(0, HANGING_MAX);
   return Promise.all(
     longest.map(async ({ topic, partition, lastStableOffset, logEndOffset, sinceMs }) => {
@@ -284,6 +291,7 @@ export async function transactionViews(watch: ClusterWatch, admin: Admin): Promi
         producerId: first?.producerId ?? null,
         transactionalId: transaction?.transactionalId ?? null,
         state: transaction?.state ?? null,
+        isOrphaned: listed !== null && first !== undefined && transaction === undefined,
       };
     }),
   );

@@ -148,6 +148,8 @@ export interface TransactionView {
   readonly seconds: number;
   readonly producerId: number | null;
   readonly transactionalId: string | null;
-  /** As its coordinator has it; null: it does not know it, so nobody will end it. */
+  /** The state at its coordinator. Null if the coordinator does not list it, or the brokers cannot be queried. */
   readonly state: string | null;
+  /** Its producer is known and no coordinator lists it, so it will never be completed. */
+  readonly isOrphaned: boolean;
 }

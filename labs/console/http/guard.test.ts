@@ -44,3 +44,20 @@ test('with a token nothing goes without it, by whatever name', () => {
   expect(ask({}, { token, path: `/api/topics?token=${TOKEN}` })).toBe(401);
   expect(ask({ cookie: `mqlab-console=${TOKEN}`, origin: 'http://evil.example' }, { token })).toBe(403);
 });
+
+test('the page can post through a TLS proxy, and other origins still cannot', () => {
+  const post = (headers: Record<string, string>, token: string | null = TOKEN) =>
+    ask(
+      { 'content-type': 'application/json', cookie: `mqlab-console=${TOKEN}`, ...headers },
+      { method: 'POST', token },
+    );
+  const origin = 'https://console.example';
+  expect(post({ origin, host: 'console.example' })).toBe('in');
+  expect(post({ origin, 'x-forwarded-host': 'console.example, inner.example' })).toBe('in');
+  expect(post({ origin, 'sec-fetch-site': 'same-origin' }, null)).toBe('in');
+  expect(post({ origin })).toBe(403);
+  expect(post({ origin: 'https://other.example', host: 'console.example' })).toBe(403);
+  expect(post({ origin, host: 'console.example', 'sec-fetch-site': 'cross-site' })).toBe(403);
+  expect(post({ origin, host: 'console.example', 'sec-fetch-site': 'same-origin' }, null)).toBe(403);
+  expect(post({ origin, 'x-forwarded-host': 'console.example' }, null)).toBe(403);
+});

@@ -24,10 +24,10 @@ const COOKIE = 'mqlab-console';
 
 export function admit({ method, url, headers }: GuardedRequest, token: string | null): Admission {
   const host = headers.host ?? '';
-  if (token === null && !isOwnName(host)) return refused(403, `Host ${host}: this console answers to localhost only`);
-  const { origin } = headers;
-  if (origin !== undefined && origin !== `http://${host}`)
-    return refused(403, `Origin ${origin}: only the console's own page may ask`);
+  if (token === null && !isOwnName(host))
+    return refused(403, `Host ${host}: this console accepts only localhost. Use --token to allow other host names.`);
+  if (!isOwnOrigin(headers, token))
+    return refused(403, `Origin ${headers.origin}: only the console's own page may ask`);
   const site = headers['sec-fetch-site'];
   const isVisit = method === 'GET' && headers['sec-fetch-mode'] === 'navigate' && !url.pathname.startsWith('/api/');
   if (site !== undefined && site !== 'same-origin' && site !== 'none' && !isVisit)
@@ -37,12 +37,29 @@ export function admit({ method, url, headers }: GuardedRequest, token: string | 
   return token === null ? { kind: 'in' } : byToken(url, headers, token);
 }
 
+/**
+ * A reverse proxy may terminate TLS and may rewrite Host. A page cannot forge Sec-Fetch-Site, and it cannot send
+ * X-Forwarded-Host to another origin without a CORS preflight, which the console never approves.
+ */
+function isOwnOrigin(headers: IncomingHttpHeaders, token: string | null): boolean {
+  const { origin, host } = headers;
+  if (origin === undefined || headers['sec-fetch-site'] === 'same-origin') return true;
+  const forwarded = token === null ? undefined : firstValue(headers['x-forwarded-host']);
+  return [host, forwarded].some((each) => each !== undefined && [`http://${each}`, `https://${each}`].includes(origin));
+}
+
+/** Each proxy in a chain appends a value. The first is what the browser used. */
+function firstValue(header: string | string[] | undefined): string | undefined {
+  return header?.toString().split(',')[0]?.trim();
+}
+
 function byToken(url: URL, headers: IncomingHttpHeaders, token: string): Admission {
   const bearer = /^Bearer (.+)$/.exec(headers.authorization ?? '')?.[1];
   const cookie = headers.cookie?.split(/; */).find((each) => each.startsWith(`${COOKIE}=`));
   if (isSame(bearer, token) || isSame(cookie?.slice(COOKIE.length + 1), token)) return { kind: 'in' };
+  const secure = firstValue(headers['x-forwarded-proto']) === 'https' ? '; Secure' : '';
   if (url.pathname === '/' && isSame(url.searchParams.get('token') ?? undefined, token))
-    return { kind: 'enter', cookie: `${COOKIE}=${token}; HttpOnly; SameSite=Strict; Path=/` };
+    return { kind: 'enter', cookie: `${COOKIE}=${token}; HttpOnly; SameSite=Strict; Path=/${secure}` };
   return refused(401, 'the token is wanted: open the address that the console printed, or send Authorization: Bearer');
 }
 

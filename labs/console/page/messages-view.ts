@@ -22,6 +22,7 @@ export const messagesView: MakeView = (words, name) => {
   const text = element('input', { name: 'text', autocomplete: 'off' });
   const committed = element('input', { name: 'committed', type: 'checkbox' });
   const said = element('p', { class: 'note', role: 'status' });
+  const warning = element('p', { class: 'incomplete', role: 'alert' });
   const list = element('div', { class: 'records' });
   const more = element('button', { type: 'button', hidden: true }, search.more);
   const choose = (): void => {
@@ -64,6 +65,7 @@ export const messagesView: MakeView = (words, name) => {
     });
     more.disabled = true;
     say(said, '…');
+    say(warning, '');
     try {
       const page = await ask<RecordPage>(path);
       if (own !== turn) return;
@@ -71,13 +73,11 @@ export const messagesView: MakeView = (words, name) => {
       looked += page.lookedThrough;
       list.append(...page.records.map((record) => recordItem(record, words)));
       const shown = list.children.length;
-      const end = page.isStopped
-        ? words.stopped
-        : page.next === null
-          ? shown === 0
-            ? words.noRecords
-            : words.wasAll
-          : '';
+      const { skipped } = page;
+      const isComplete = page.next === null && skipped.length === 0;
+      const end = page.isStopped ? words.stopped : isComplete ? (shown === 0 ? words.noRecords : words.wasAll) : '';
+      const partitions = skipped.map((each) => each.partition).join(', ');
+      say(warning, skipped.length === 0 ? '' : words.skipped(partitions, skipped[0]!.reason));
       say(said, `${words.found(countText(shown), countText(looked))}. ${end}`);
     } catch (error) {
       if (own === turn) say(said, (error as Error).message);
@@ -106,7 +106,7 @@ export const messagesView: MakeView = (words, name) => {
   );
   if (name !== '') void read(true);
   return {
-    element: element('section', {}, element('h1', {}, words.views.messages), form, said, list, more),
+    element: element('section', {}, element('h1', {}, words.views.messages), form, said, warning, list, more),
     path: null,
     show: () => {},
   };

@@ -26,7 +26,11 @@ export const transactionsView: MakeView = (words) => {
       { title: columns.offset, value: ({ lastStableOffset }) => lastStableOffset, isWide: true },
       { title: columns.producer, value: ({ producerId }) => producerId, isWide: true },
       { title: columns.transaction, value: ({ transactionalId }) => transactionalId },
-      { title: columns.state, value: ({ state }) => state, text: ({ state }) => state ?? words.unknownToCoordinator },
+      {
+        title: columns.state,
+        value: ({ state }) => state,
+        text: ({ state, isOrphaned }) => state ?? (isOrphaned ? words.unknownToCoordinator : '–'),
+      },
     ],
   });
   return {

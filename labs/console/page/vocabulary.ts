@@ -72,6 +72,7 @@ export interface Words {
   >;
   readonly found: (shown: string, lookedThrough: string) => string;
   readonly stopped: string;
+  readonly skipped: (partitions: string, reason: string) => string;
   readonly wasAll: string;
   readonly noRecords: string;
   readonly cut: (bytes: string) => string;

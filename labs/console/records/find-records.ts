@@ -4,12 +4,12 @@
  * Invariant: one page follows another without a gap and without a record twice. Each page goes on at `next`, offsets by partition, where the last one ended: behind the last record that was shown, and
  * where a partition had none that fits, behind what was looked through.
  */
-import type { Admin, PartResults } from '@mqlab/core/client/admin/admin.ts';
+import type { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import type { BatchView } from '@mqlab/core/client/consumer/batch-view.ts';
-import type { OffsetAndTimestamp } from '@mqlab/core/client/consumer/offsets.ts';
 import { partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
-import { type Range, type Reading, readRanges } from './read-range.ts';
+import { type Bounds, boundsOf, type SkippedPartition } from './partition-bounds.ts';
+import { type Range, RangeReader, type Reached, type Reading, readRanges } from './read-range.ts';
 import { bytesView, type RecordView } from './record-view.ts';
 
 export interface RecordQuery {
@@ -37,45 +37,68 @@ export interface RecordPage {
   readonly lookedThrough: number;
   /** The time was over before enough were found. */
   readonly isStopped: boolean;
+  /** Partitions that could not be searched, for example because they have no leader. */
+  readonly skipped: readonly SkippedPartition[];
 }
 
 export const RECORDS_MAX = 500;
 const SEARCH_MS = 2_500;
+/** A search that has made no progress yet waits this long. An empty page would only be followed by the same page. */
+const FIRST_DATA_MS = 20_000;
 const BYTES_SHOWN = 2_000;
-/** Going back: offsets at a time, more where they hold little. */
-const STEP_MIN = 50;
-const STEP_OF_SEARCH = 5_000;
+/** A backward search reads one offset per partition first, then ranges that grow by this factor. */
 const STEP_GROWTH = 4;
 
-interface Bounds {
-  readonly partition: number;
-  readonly start: number;
-  readonly end: number;
-}
+type FoundRecords = Omit<RecordPage, 'skipped'>;
 
+/** Rejects with TIMEOUT if no data arrives at all. */
 export async function findRecords(admin: Admin, reading: Reading, query: RecordQuery): Promise<RecordPage> {
-  const bounds = await boundsOf(admin, reading, query);
-  const search = new Search(reading, query);
-  return query.from.kind === 'newest' ? search.back(bounds) : search.forward(await beginnings(admin, query, bounds));
+  const { from } = query;
+  const { bounds, skipped } = await boundsOf(admin, reading, query, from.kind === 'time' ? from.time : null);
+  const reader = new RangeReader(reading);
+  const search = new Search(reader, query);
+  const searching = from.kind === 'newest' ? search.back(bounds) : search.forward(beginnings(query, bounds));
+  const page = await searching.finally(() => reader.close());
+  // A skipped partition keeps its position for the next page.
+  return { ...page, next: page.next === null ? null : { ...query.next, ...page.next }, skipped };
 }
 
 class Search {
-  readonly #reading: Reading;
+  readonly #reader: RangeReader;
   readonly #query: RecordQuery;
-  readonly #budget = { untilMs: performance.now() + SEARCH_MS };
+  readonly #startMs = performance.now();
   readonly #fits: (record: BatchView) => boolean;
   #lookedThrough = 0;
+  #hasProgress = false;
 
-  constructor(reading: Reading, query: RecordQuery) {
-    this.#reading = reading;
+  constructor(reader: RangeReader, query: RecordQuery) {
+    this.#reader = reader;
     this.#query = query;
     this.#fits = filterOf(query);
   }
 
-  async forward(ranges: readonly Range[]): Promise<RecordPage> {
+  #isTimeUp(): boolean {
+    const elapsedMs = performance.now() - this.#startMs;
+    if (!this.#hasProgress && elapsedMs >= FIRST_DATA_MS) throw noDataError(this.#query.topic);
+    return this.#hasProgress && elapsedMs >= SEARCH_MS;
+  }
+
+  async #read(ranges: readonly Range[], see: (record: BatchView) => boolean): Promise<Reached> {
+    const isTimeUp = (reached: Reached): boolean => {
+      this.#hasProgress ||= ranges.some(
+        ({ topic, partition, from }) => reached.get(partitionKey(topic, partition))! > from,
+      );
+      return this.#isTimeUp();
+    };
+    const reached = await this.#reader.read(ranges, isTimeUp, see);
+    this.#hasProgress = true;
+    return reached;
+  }
+
+  async forward(ranges: readonly Range[]): Promise<FoundRecords> {
     const { count } = this.#query;
     const found = new Map<number, RecordView[]>(ranges.map(({ partition }) => [partition, []]));
-    const reached = await readRanges(this.#reading, ranges, this.#budget, (record) => {
+    const reached = await this.#read(ranges, (record) => {
       this.#lookedThrough++;
       const own = found.get(record.partition)!;
       if (this.#fits(record)) own.push(viewOf(record));
@@ -96,20 +119,20 @@ class Search {
     return { records, next: isMore ? next : null, lookedThrough: this.#lookedThrough, isStopped };
   }
 
-  async back(bounds: readonly Bounds[]): Promise<RecordPage> {
+  async back(bounds: readonly Bounds[]): Promise<FoundRecords> {
     const { count, topic, key, text, next } = this.#query;
     const found = new Map<number, RecordView[]>(bounds.map(({ partition }) => [partition, []]));
     const down = new Map(bounds.map(({ partition, end }) => [partition, Math.min(end, next?.[partition] ?? end)]));
-    let step = key === null && text === null ? Math.max(STEP_MIN, count) : STEP_OF_SEARCH;
+    let step = 1;
     const isOpen = ({ partition, start }: Bounds): boolean =>
       down.get(partition)! > start && found.get(partition)!.length <= count;
-    while (bounds.some(isOpen) && performance.now() < this.#budget.untilMs) {
+    while (bounds.some(isOpen) && !this.#isTimeUp()) {
       const ranges = bounds.filter(isOpen).map(({ partition, start }) => {
         const until = down.get(partition)!;
         return { topic, partition, from: Math.max(start, until - step), until };
       });
       const read = new Map<number, RecordView[]>(ranges.map(({ partition }) => [partition, []]));
-      const reached = await readRanges(this.#reading, ranges, this.#budget, (record) => {
+      const reached = await this.#read(ranges, (record) => {
         this.#lookedThrough++;
         const own = read.get(record.partition)!;
         if (this.#fits(record)) own.push(viewOf(record));
@@ -123,7 +146,9 @@ class Search {
         found.get(partition)!.unshift(...read.get(partition)!);
         down.set(partition, from);
       }
-      step *= STEP_GROWTH;
+      // Without a filter or gaps, one page never needs more than this from a partition.
+      const isDense = key === null && text === null && [...read.values()].every((own) => own.length > 0);
+      step = isDense ? Math.min(step * STEP_GROWTH, count + 1) : step * STEP_GROWTH;
     }
     const records = [...found.values()].flat().sort(byTime).reverse().slice(0, count);
     const shown = new Set(records);
@@ -167,55 +192,12 @@ function viewOf(record: BatchView, bytesMax = BYTES_SHOWN): RecordView {
   };
 }
 
-async function boundsOf(
-  admin: Admin,
-  { isolation }: Reading,
-  { topic, partition }: Pick<RecordQuery, 'topic' | 'partition'>,
-): Promise<Bounds[]> {
-  const [description] = await admin.describeTopics([topic]);
-  const all = description!.partitions.map(({ index }) => index);
-  if (partition !== null && !all.includes(partition))
-    throw new ClientError(
-      'UNKNOWN_TOPIC_OR_PARTITION',
-      `topic ${topic} has no partition ${partition}: it has 0 to ${all.length - 1}`,
-    );
-  const partitions = partition === null ? all : [partition];
-  const ask = async (at: 'earliest' | 'latest') =>
-    admin.listOffsetsEach(
-      partitions.map((each) => ({ topic, partition: each, at })),
-      { isolationLevel: isolation },
-    );
-  const [starts, ends] = await Promise.all([ask('earliest'), ask('latest')]);
-  return partitions.flatMap((each) => {
-    const [start, end] = [offsetOf(starts, topic, each), offsetOf(ends, topic, each)];
-    return start === null || end === null ? [] : [{ partition: each, start, end }];
+function beginnings({ topic, from, next }: RecordQuery, bounds: readonly Bounds[]): Range[] {
+  return bounds.map(({ partition, start, end, atTime }) => {
+    // A partition that earlier pages skipped is not in `next`.
+    const at = next?.[partition] ?? (from.kind === 'offset' ? from.offset : from.kind === 'time' ? atTime : start);
+    return { topic, partition, from: Math.min(end, Math.max(start, at)), until: end };
   });
-}
-
-/** Null where its partition cannot be read now. */
-function offsetOf(found: PartResults<OffsetAndTimestamp>, topic: string, partition: number): number | null {
-  const offset = found.get(partitionKey(topic, partition));
-  return offset === undefined || offset instanceof ClientError ? null : offset.offset;
-}
-
-async function beginnings(admin: Admin, query: RecordQuery, bounds: readonly Bounds[]): Promise<Range[]> {
-  const { topic, from, next } = query;
-  let at = (_: Bounds): number => 0;
-  if (next !== null) at = ({ partition, end }) => next[partition] ?? end;
-  else if (from.kind === 'offset') at = () => from.offset;
-  else if (from.kind === 'time') {
-    const found = await admin.listOffsetsEach(bounds.map(({ partition }) => ({ topic, partition, at: from.time })));
-    at = ({ partition, end }) => {
-      const offset = offsetOf(found, topic, partition) ?? -1;
-      return offset < 0 ? end : offset;
-    };
-  }
-  return bounds.map((each) => ({
-    topic,
-    partition: each.partition,
-    from: Math.min(each.end, Math.max(each.start, at(each))),
-    until: each.end,
-  }));
 }
 
 /** One record whole, or its first `bytesMax`; null where the offset has none. */
@@ -225,13 +207,21 @@ export async function readRecord(
   place: { readonly topic: string; readonly partition: number; readonly offset: number },
   bytesMax: number,
 ): Promise<RecordView | null> {
-  const [bounds] = await boundsOf(admin, reading, place);
-  if (bounds === undefined || place.offset < bounds.start || place.offset >= bounds.end) return null;
+  const { topic, partition, offset } = place;
+  const { bounds, skipped } = await boundsOf(admin, reading, place);
+  if (skipped.length > 0) throw new ClientError('LEADER_NOT_AVAILABLE', skipped[0]!.reason);
+  if (offset < bounds[0]!.start || offset >= bounds[0]!.end) return null;
   let found: RecordView | null = null;
-  const range = { topic: place.topic, partition: place.partition, from: place.offset, until: place.offset + 1 };
-  await readRanges(reading, [range], { untilMs: performance.now() + SEARCH_MS }, (record) => {
+  const range = { topic, partition, from: offset, until: offset + 1 };
+  const reached = await readRanges(reading, [range], { untilMs: performance.now() + FIRST_DATA_MS }, (record) => {
     found = viewOf(record, bytesMax);
     return false;
   });
+  if (reached.get(partitionKey(topic, partition)) === offset) throw noDataError(topic);
   return found;
+}
+
+function noDataError(topic: string): ClientError {
+  const causes = 'Check the network and the consumer quota of the client id mqlab-console.';
+  return new ClientError('TIMEOUT', `No records of ${topic} arrived within ${FIRST_DATA_MS / 1000} s. ${causes}`);
 }

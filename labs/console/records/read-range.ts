@@ -1,7 +1,8 @@
 /**
- * Reads ranges of partitions by a consumer without a group: nobody's offsets are read or written.
+ * Reads ranges of partitions with a consumer that has no group, so no committed offsets are read or changed.
  *
- * Invariant: each range is read to its end, or the budget is used up; `reached` says how far. Offsets at which nothing is (compacted, transactions' markers) count as read.
+ * Invariant: each range is read to its end, or until the caller's time is up. Offsets without a record (transaction
+ * markers, compacted records) count as read.
  */
 import type { BatchView } from '@mqlab/core/client/consumer/batch-view.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
@@ -26,31 +27,48 @@ export interface Budget {
   readonly untilMs: number;
 }
 
-const POLL_MS = 200;
+/** The first offset of each range that was not read, by `topic-partition`. */
+export type Reached = ReadonlyMap<string, number>;
 
-/** `see` is called for each record, in a partition by offset; once it returns false that partition has enough. By `topic-partition`: the first offset that was not read. */
-export async function readRanges(
-  { ports, settings, isolation }: Reading,
-  ranges: readonly Range[],
-  budget: Budget,
-  see: (record: BatchView) => boolean,
-): Promise<ReadonlyMap<string, number>> {
-  const reached = new Map(ranges.map((range) => [keyOf(range), range.from]));
-  const open = new Map(ranges.filter(({ from, until }) => from < until).map((range) => [keyOf(range), range]));
-  if (open.size === 0) return reached;
-  const consumer = new Consumer(ports, {
-    ...settings,
-    'isolation.level': isolation,
-    'enable.auto.commit': 'false',
-    'allow.auto.create.topics': 'false',
-    'auto.offset.reset': 'earliest',
-    'fetch.max.wait.ms': String(POLL_MS),
-    'client.id': 'mqlab-console',
-  });
-  try {
+const POLL_MS = 200;
+/** A prefetch at the end of a log delays the next range by this long. */
+const FETCH_WAIT_MS = 20;
+/** Responses are small, so that a slow link or a quota delivers some of them in time. */
+const FETCH_BYTES_MAX = 1024 * 1024;
+const PARTITION_BYTES_MAX = 256 * 1024;
+
+/** One consumer for several reads. The owner closes it. */
+export class RangeReader {
+  readonly #consumer: Consumer;
+
+  constructor({ ports, settings, isolation }: Reading) {
+    this.#consumer = new Consumer(ports, {
+      'fetch.max.bytes': String(FETCH_BYTES_MAX),
+      'max.partition.fetch.bytes': String(PARTITION_BYTES_MAX),
+      ...settings,
+      'isolation.level': isolation,
+      'enable.auto.commit': 'false',
+      'allow.auto.create.topics': 'false',
+      'auto.offset.reset': 'earliest',
+      'fetch.max.wait.ms': String(FETCH_WAIT_MS),
+      'client.id': 'mqlab-console',
+    });
+  }
+
+  /** Calls `see` for each record, in offset order within a partition. When it returns false, that range is finished. */
+  async read(
+    ranges: readonly Range[],
+    isTimeUp: (reached: Reached) => boolean,
+    see: (record: BatchView) => boolean,
+  ): Promise<Reached> {
+    const consumer = this.#consumer;
+    const reached = new Map(ranges.map((range) => [keyOf(range), range.from]));
+    const open = new Map(ranges.filter(({ from, until }) => from < until).map((range) => [keyOf(range), range]));
+    if (open.size === 0) return reached;
     consumer.assign([...open.values()]);
     for (const range of open.values()) consumer.seek(range, range.from);
-    while (open.size > 0 && performance.now() < budget.untilMs) {
+    consumer.resume([...open.values()]);
+    while (open.size > 0 && !isTimeUp(reached)) {
       for (const batch of await consumer.pollBatches(POLL_MS)) readBatch(batch, open, reached, see);
       for (const [key, range] of open) {
         // Behind what has no records at all.
@@ -58,13 +76,25 @@ export async function readRanges(
         reached.set(key, Math.min(Math.max(reached.get(key)!, position), range.until));
         if (reached.get(key)! >= range.until) open.delete(key);
       }
-      const done = consumer.assignment().filter((each) => !open.has(keyOf(each)));
-      consumer.pause(done);
+      consumer.pause(consumer.assignment().filter((each) => !open.has(keyOf(each))));
     }
-  } finally {
-    await consumer.close({ timeoutMs: 0 });
+    return reached;
   }
-  return reached;
+
+  close(): Promise<void> {
+    return this.#consumer.close({ timeoutMs: 0 });
+  }
+}
+
+/** One read with a consumer of its own. */
+export async function readRanges(
+  reading: Reading,
+  ranges: readonly Range[],
+  budget: Budget,
+  see: (record: BatchView) => boolean,
+): Promise<Reached> {
+  const reader = new RangeReader(reading);
+  return reader.read(ranges, () => performance.now() >= budget.untilMs, see).finally(() => reader.close());
 }
 
 function readBatch(

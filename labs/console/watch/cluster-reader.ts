@@ -11,7 +11,8 @@ import type {
   LogDirDescription,
   QuorumDescription,
 } from '@mqlab/core/client/admin/admin.ts';
-import type { PartResults } from '@mqlab/core/client/admin/parts.ts';
+import { isUnsupported, type PartResults } from '@mqlab/core/client/admin/parts.ts';
+import { countRecords, type RecordCount } from '@mqlab/core/client/admin/record-counts.ts';
 import { askMetadata, topicsIn } from '@mqlab/core/client/admin/topics.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
@@ -20,6 +21,8 @@ import type { Position } from './facts.ts';
 
 /** A broker that does not answer must not hold up for long what the others say. */
 const TIMEOUT_MS = 5_000;
+/** Per broker and poll. */
+const FETCHES_MAX = 4;
 
 export type Topics = ReadonlyMap<string, TopicMetadata>;
 
@@ -38,7 +41,7 @@ export class ClusterReader {
     try {
       return await this.#admin.describeCluster({ includesFenced: this.#asksFenced, timeoutMs: TIMEOUT_MS });
     } catch (error) {
-      if (!this.#asksFenced || !(error instanceof ClientError) || error.kind !== 'UNSUPPORTED_VERSION') throw error;
+      if (!this.#asksFenced || !isUnsupported(error)) throw error;
       this.#asksFenced = false;
       return this.cluster();
     }
@@ -102,6 +105,10 @@ export class ClusterReader {
     return positions;
   }
 
+  countRecords(counts: readonly RecordCount[], topics: Topics): Promise<void> {
+    return countRecords(this.#admin.calls, counts, { topics, requestsMax: FETCHES_MAX, timeoutMs: TIMEOUT_MS });
+  }
+
   async logDirs(brokers: readonly number[]): Promise<ReadonlyMap<number, readonly LogDirDescription[]>> {
     const found = this.#good(await this.#admin.describeLogDirsEach(brokers, { timeoutMs: TIMEOUT_MS }));
     return new Map([...found].map(([id, dirs]) => [Number(id), dirs]));
@@ -111,7 +118,12 @@ export class ClusterReader {
     const resources = topics.map((name) => ({ type: 'topic', name }) as const);
     const options = { names: ['min.insync.replicas'], timeoutMs: TIMEOUT_MS };
     const found = this.#good(await this.#admin.describeConfigsEach(resources, options));
-    return new Map([...found].map(([key, entries]) => [key.slice('topic:'.length), Number(entries[0]?.value ?? 1)]));
+    return new Map(
+      [...found].map(([key, entries]) => [
+        key.slice('topic:'.length),
+        Number(entries.find(({ name }) => name === options.names[0])?.value ?? 1),
+      ]),
+    );
   }
 
   quorum(): Promise<QuorumDescription> {

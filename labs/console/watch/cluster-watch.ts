@@ -7,6 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Admin, GroupListing } from '@mqlab/core/client/admin/admin.ts';
 import type { GroupType } from '@mqlab/core/client/admin/groups.ts';
 import { partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
+import { Backlogs } from './backlogs.ts';
 import { ClusterReader } from './cluster-reader.ts';
 import { type Facts, NOTHING_KNOWN, type OpenTransaction } from './facts.ts';
 import { type GroupProgress, positionName, progressOf } from './group-progress.ts';
@@ -35,6 +36,7 @@ export class ClusterWatch {
   readonly written = new History({ slots: OFFSETS.slots, seriesMax: LAGS.seriesMax });
   readonly day = new History(DAY);
   readonly #reader: ClusterReader;
+  readonly #backlogs = new Backlogs((counts) => this.#reader.countRecords(counts, this.facts.topics));
   readonly #now: () => number;
   readonly #progress = new Map<string, GroupProgress>();
   #problems = new Set<string>();
@@ -98,14 +100,16 @@ export class ClusterWatch {
       for (const { groupId, type, state } of groups) {
         const described = members.get(groupId);
         // Of a kind that nobody here can describe, such as Kafka's streams groups: their listing says this much.
-        if (described?.state === 'Dead' && state !== 'Dead')
+        if (described?.state === 'Dead' && state !== 'Dead' && state !== '')
           members.set(groupId, { ...described, state, type: type as GroupType });
         keep(members, before.groups, groupId);
         keep(positions, before.positions, groupId);
       }
       for (const { name, partitions } of topics.values())
         for (const { index } of partitions) keep(ends, before.ends, partitionKey(name, index));
-      this.facts = { ...this.facts, at: this.#now(), ends, groups: members, positions };
+      const at = this.#now();
+      const counted = await this.#backlogs.update({ at, positions, starts: before.starts, ends }, before.positions);
+      this.facts = { ...this.facts, at, ends, groups: members, positions: counted };
       this.#remember();
       if (isSlow) await this.#slowRound();
     } catch (error) {

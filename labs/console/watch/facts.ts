@@ -14,6 +14,19 @@ export interface Position {
   readonly offset: number;
   /** Where the brokers count it themselves: in share groups records behind the start may be done, too. */
   readonly lag?: number;
+  readonly backlog?: Backlog;
+}
+
+/** What waits after a position, as far as `backlogs.ts` knows. */
+export interface Backlog {
+  /** Null if the records were not counted. The difference of the offsets is used then. */
+  readonly records: number | null;
+  /** There are no committed records between the position and this offset. */
+  readonly firstOffset: number;
+  /** All of it is behind an open transaction, where a read_committed consumer cannot read it. */
+  readonly isBlocked: boolean;
+  /** Since when readable records have been waiting without a break. Null if none are. */
+  readonly waitingSinceMs: number | null;
 }
 
 export interface OpenTransaction {

@@ -3,7 +3,7 @@ import type { GroupDescription } from '@mqlab/core/client/admin/admin.ts';
 import { partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
 import type { Facts, Position } from './facts.ts';
 import type { History, Series } from './history.ts';
-import { isStalled, lagAgeOf, type Outlook, outlookOf, paceOf, together, worstOf } from './pace.ts';
+import { isStalled, lagAgeOf, type Outlook, outlookOf, type Pace, paceOf, together, worstOf } from './pace.ts';
 
 export interface PartitionProgress extends Outlook {
   readonly topic: string;
@@ -55,7 +55,7 @@ export function progressOf(group: string, facts: Facts, offsets: Offsets): Group
       if (!places.has(key)) places.set(key, place);
     }
   const hasMembers = owners.size > 0;
-  const byOwner = new Map<string, { lag: number; positions: Series[]; ends: Series[] }>();
+  const byOwner = new Map<string, Waiting & { positions: Series[]; ends: Series[] }>();
   const partitions: PartitionProgress[] = [];
   for (const [key, { topic, partition }] of places) {
     const known = positions.get(group)?.get(key);
@@ -63,12 +63,17 @@ export function progressOf(group: string, facts: Facts, offsets: Offsets): Group
     const end = facts.ends.get(key) ?? null;
     const start = facts.starts.get(key) ?? 0;
     const counted = position === null || end === null ? null : Math.max(0, end - Math.max(position, start));
-    const lag = known?.lag ?? counted;
+    const backlog = known?.backlog;
+    const lag = known?.lag ?? (counted === null ? null : Math.min(counted, backlog?.records ?? counted));
+    const firstOffset = backlog?.firstOffset ?? position;
+    // Records that wait for an open transaction do not wait for the group.
+    const readable = backlog?.isBlocked === true ? 0 : (lag ?? 0);
+    const waitedMs = backlog === undefined ? Number.POSITIVE_INFINITY : at - (backlog.waitingSinceMs ?? at);
     const ends = offsets.ends.read(key);
     const read = offsets.positions.read(positionName(group, key));
     const pace = paceOf(read, ends, at);
     const owner = owners.get(key) ?? null;
-    const age = position === null ? null : lagAgeOf(position, ends, at);
+    const age = firstOffset === null || lag === 0 ? null : lagAgeOf(firstOffset, ends, at);
     partitions.push({
       topic,
       partition,
@@ -76,24 +81,26 @@ export function progressOf(group: string, facts: Facts, offsets: Offsets): Group
       end,
       lag,
       owner,
-      ...(lag === null ? UNKNOWN : outlookOf(lag, pace, owner !== null)),
+      ...(lag === null ? UNKNOWN : backlogOutlook({ lag, readable, waitedMs }, pace, owner !== null)),
       consumed: pace.consumed === null ? null : isStalled(pace) ? 0 : pace.consumed,
       produced: pace.produced,
       idleMs: pace.idleMs,
       ageMs: age?.ms ?? null,
       isOlder: age?.isMore ?? false,
-      missed: position === null ? 0 : Math.max(0, start - position),
+      missed: firstOffset === null ? 0 : missedOf(start - firstOffset, facts),
     });
     if (lag === null) continue;
-    const own = byOwner.get(owner ?? '') ?? { lag: 0, positions: [], ends: [] };
+    const own = byOwner.get(owner ?? '') ?? { lag: 0, readable: 0, waitedMs: 0, positions: [], ends: [] };
     byOwner.set(owner ?? '', own);
     own.lag += lag;
+    own.readable += readable;
+    own.waitedMs = Math.max(own.waitedMs, waitedMs);
     own.positions.push(read);
     own.ends.push(ends);
   }
-  const readers = [...byOwner].map(([owner, { lag, positions: read, ends }]) => {
+  const readers = [...byOwner].map(([owner, { positions: read, ends, ...waiting }]) => {
     const pace = paceOf(together(read), together(ends), at);
-    return { lag, pace, ...outlookOf(lag, pace, owner !== '' || hasMembers) };
+    return { lag: waiting.lag, pace, ...backlogOutlook(waiting, pace, owner !== '' || hasMembers) };
   });
   const outlook = readers.length === 0 && partitions.length > 0 ? UNKNOWN : worstOf(readers);
   return {
@@ -108,6 +115,25 @@ export function progressOf(group: string, facts: Facts, offsets: Offsets): Group
       a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
     ),
   };
+}
+
+interface Waiting {
+  lag: number;
+  /** The part of the lag that is not behind an open transaction. */
+  readable: number;
+  /** How long that part has been waiting. */
+  waitedMs: number;
+}
+
+/** A group that had nothing to read had no reason to commit, so that time does not count as a stall. */
+function backlogOutlook({ lag, readable, waitedMs }: Waiting, pace: Pace, isRead: boolean): Outlook {
+  if (lag > 0 && readable === 0) return { trend: 'steady', drainSeconds: null, growth: 0 };
+  return outlookOf(lag, { ...pace, idleMs: Math.min(pace.idleMs, waitedMs) }, isRead);
+}
+
+/** On a cluster that uses transactions, a single deleted offset is most likely the marker after the last record. */
+function missedOf(deletedOffsets: number, { topics }: Facts): number {
+  return deletedOffsets === 1 && topics.has('__transaction_state') ? 0 : Math.max(0, deletedOffsets);
 }
 
 /** Null where nothing is known of any. */

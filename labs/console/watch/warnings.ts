@@ -158,7 +158,7 @@ export function stateOf(
   { leader, isr, replicas }: TopicMetadata['partitions'][number],
 ): PartitionState {
   if (leader < 0) return 'no-leader';
-  if (isr.length < (minInSync.get(name) ?? 1)) return 'under-min-isr';
+  if (isr.length < Math.min(minInSync.get(name) ?? 1, replicas.length)) return 'under-min-isr';
   return isr.length < replicas.length ? 'behind' : 'good';
 }
 
