@@ -25,6 +25,7 @@ const withProcesses = [
   'labs/poison/',
   'labs/console/console.test.ts',
   'labs/console/page.test.ts',
+  'labs/console/transactions.test.ts',
 ];
 /** Of the others. */
 const long = ['labs/kit/labs.test.ts'];
