@@ -32,7 +32,10 @@ const PLATFORMATIC_SINCE = 22;
 
 /** The machine's own folders of commands: npm puts the checkout's in front. */
 const PATH = (process.env.PATH ?? '').split(delimiter).filter((folder) => !folder.includes('node_modules'));
-const stock = PATH.map((folder) => join(folder, 'node')).find((path) => existsSync(path)) ?? process.execPath;
+/** CI sets this to Node 20. A failed install is then an error, not a reason to skip. */
+const required = process.env.MQLAB_PACKAGE_NODE;
+const stock =
+  required ?? PATH.map((folder) => join(folder, 'node')).find((path) => existsSync(path)) ?? process.execPath;
 const nodes = [stock, ...(process.env.MQLAB_NODES ?? '').split(delimiter).filter((path) => path !== '')];
 
 const top = mkdtempSync(join(tmpdir(), 'mqlab-package-'));
@@ -71,6 +74,7 @@ beforeAll(async () => {
   const source = process.env.MQLAB_GIT === '1' ? `git+file://${TOP}` : join(top, file);
   const more = process.env.MQLAB_JEST === '1' ? ['jest'] : [];
   const installed = await run('npm', ['install', '--prefer-offline', source, ...more]);
+  if (required !== undefined) expect(installed.code, installed.errors).toBe(0);
   if (installed.code !== 0) {
     problem = `nothing can be installed here: ${installed.errors.split('\n')[0]}`;
     console.log(`package: skipped, ${problem}`);
@@ -135,6 +139,42 @@ describe.each(nodes)('on %s', { concurrent: nodes.length === 1 }, (node) => {
     expect(existsSync(join(app, 'mqlab-reports/index.html'))).toBe(true);
   });
 
+  test('the first commands of the README run a lab and serve its report', async ({ skip, onTestFinished }) => {
+    if (problem !== null) skip(problem);
+    const block = /```sh\n([\s\S]*?)```/.exec(readFileSync(join(TOP, 'README.md'), 'utf8'))![1]!;
+    const commands = [...block.matchAll(/^npx mqlab ([^#\n]+)/gm)].map((match) => match[1]!.trim().split(' '));
+    expect(commands.map((args) => args.slice(0, 2).join(' '))).toEqual(['lab run', 'report serve']);
+    const cwd = mkdtempSync(join(app, 'first-'));
+    const mqlab = join(app, 'node_modules/.bin/mqlab');
+    const lab = await run(node, [mqlab, ...commands[0]!], node, cwd);
+    // 3 means inconclusive, which a measurement can be on a busy machine.
+    expect([0, 3], lab.output + lab.errors).toContain(lab.code);
+    expect(existsSync(join(cwd, 'mqlab-reports/index.html'))).toBe(true);
+    const server = spawn(node, [mqlab, ...commands[1]!], { cwd, stdio: ['ignore', 'pipe', 'inherit'] });
+    onTestFinished(() => void server.kill('SIGKILL'));
+    let url: string | undefined;
+    for await (const line of createInterface({ input: server.stdout })) {
+      url = /http:\/\/\S+/.exec(line)?.[0];
+      if (url !== undefined) break;
+    }
+    expect(await (await fetch(url!)).text()).toContain(commands[0]![2]);
+  });
+
+  test('the library adds nothing to built-in objects', async ({ skip }) => {
+    if (problem !== null) skip(problem);
+    const program = `const names = () => [Map, Set.prototype, Promise, Object, Array].flatMap(Reflect.ownKeys).length;
+      const before = names();
+      const { Admin, startBroker } = require('mqlab');
+      startBroker({ topics: ['t'] }).then(async (kafka) => {
+        const admin = new Admin({ 'bootstrap.servers': kafka.bootstrapServers });
+        const configs = await admin.describeConfigsEach([{ type: 'topic', name: 't' }]);
+        console.log(Array.isArray(configs.get('topic:t')), names() - before);
+        await admin.close();
+        await kafka.stop();
+      });`;
+    expect(await expectRun(node, ['-e', program], node)).toBe('true 0\n');
+  });
+
   test('the command runs a broker', async ({ skip }) => {
     if (problem !== null) skip(problem);
     const broker = spawn(node, [join(app, 'node_modules/.bin/mqlab'), 'broker', '--port', '0'], {
@@ -170,10 +210,17 @@ test('strict TypeScript knows it, and vitest runs with it', async ({ skip }) => 
     export const verdict = await checkConsumer({ handle: ({ value }) => value.length, effects: () => [String(offset)] });
     export { Admin };`;
   writeFileSync(join(app, 'strict.mts'), program);
+  writeFileSync(join(app, 'strict.cts'), "import { startBroker } from 'mqlab'; export const start = startBroker;");
   const strict = ['--strict', '--noEmit', '--exactOptionalPropertyTypes', '--noUncheckedIndexedAccess'];
-  const modules = ['--module', 'nodenext', '--target', 'es2022', '--types', 'node'];
+  const modules = ['--module', 'node16', '--target', 'es2022', '--types', 'node'];
   await Promise.all([
-    expectRun(process.execPath, [join(TOP, 'node_modules/typescript/bin/tsc'), ...strict, ...modules, 'strict.mts']),
+    expectRun(process.execPath, [
+      join(TOP, 'node_modules/typescript/bin/tsc'),
+      ...strict,
+      ...modules,
+      'strict.mts',
+      'strict.cts',
+    ]),
     expectRun(process.execPath, [
       join(TOP, 'node_modules/vitest/vitest.mjs'),
       'run',
