@@ -3,13 +3,15 @@
  * `index.html`. `renderReports` is pure (a map from path to text); `buildReports` reads and writes.
  *
  * Invariant: the same runs give the same bytes, whatever their order. When a text cannot be filled, no page is written, and the data of new runs are kept all the same.
+ * Files that mqlab did not generate are never read, overwritten or deleted (`generated-files.ts`).
  */
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { drawChart, drawWitness } from './charts/draw.ts';
+import { ExistingFileError, isGeneratedFile, withMark, writeReportFiles } from './generated-files.ts';
 import { isLanguage, type Language, languages } from './language/languages.ts';
 import { wordsOf } from './language/words.ts';
-import { checkRunData, readRunDataDir, runDataText, runName, writeRunData } from './load-run-data.ts';
+import { checkRunData, readRunData, runDataText, runName, writeRunData } from './load-run-data.ts';
 import { chartPath, repeatedWitnesses, witnessChartName } from './markdown-blocks.ts';
 import { renderPage } from './page/page.ts';
 import { benchReportName, renderBench } from './render-bench.ts';
@@ -100,6 +102,7 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
     for (const [path, text] of studyFiles(questions, reference, byLab, language)) files.set(path, text);
     for (const each of languages) files.set(`anki.${each}.txt`, cards[each]);
   }
+  for (const [path, text] of files) if (path.endsWith('.md')) files.set(path, withMark(text));
   const page = {
     title: options.title ?? (questions.length === 0 ? 'mqlab study reports' : wordsOf(language).title),
     language,
@@ -144,38 +147,40 @@ export function buildReports(options: BuildOptions): string[] {
   const byName = new Map<string, RunData>();
   // The first run of all makes the directory; with no run at hand a directory that is not there is an error.
   const isFirst = options.runs !== undefined && options.runDataDir !== undefined && !existsSync(options.runDataDir);
-  for (const run of options.runDataDir === undefined || isFirst ? [] : readRunDataDir(options.runDataDir))
+  for (const run of options.runDataDir === undefined || isFirst ? [] : ownRunData(options.runDataDir))
     byName.set(runName(run), run);
   for (const run of options.runs ?? []) byName.set(runName(run), checkRunData(run, `run data of ${runName(run)}`));
-  const files = renderedOrKept([...byName.values()], options);
-  removeOldCharts(options.outDir, files);
-  for (const [path, content] of files) {
-    const file = join(options.outDir, path);
-    mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, content);
-  }
-  return [...files.keys()];
-}
-
-/** A run took minutes: its data are written even where its report cannot be. */
-function renderedOrKept(runs: readonly RunData[], options: BuildOptions): Map<string, string> {
   try {
-    return renderReports(runs, options);
+    const files = renderReports([...byName.values()], options);
+    writeReportFiles(options.outDir, files);
+    removeOldCharts(options.outDir, files, new Set(byName.keys()));
+    return [...files.keys()];
   } catch (error) {
-    for (const run of options.runs ?? []) writeRunData(join(options.outDir, 'data'), run);
+    // A run took minutes, so its data is saved even if its report cannot be.
+    const dataDir = join(options.outDir, 'data');
+    const saved = (options.runs ?? []).map((run) => writeRunData(dataDir, run));
+    if (error instanceof ExistingFileError && saved.length > 0) {
+      error.message += ` The results are saved in ${dataDir}, and \`mqlab report build\` renders them.`;
+    }
     throw error;
   }
 }
 
-/** Pictures of an earlier build that this one no longer has. */
-function removeOldCharts(outDir: string, files: ReadonlyMap<string, string>): void {
-  let names: string[];
-  try {
-    names = readdirSync(join(outDir, 'charts'));
-  } catch {
-    return; // nothing was built here yet
+function ownRunData(directory: string): RunData[] {
+  const files = readdirSync(directory).filter((name) => name.endsWith('.json'));
+  return files
+    .sort()
+    .map((name) => join(directory, name))
+    .filter(isGeneratedFile)
+    .map((file) => readRunData(file));
+}
+
+/** Deletes the generated charts that the rebuilt reports no longer have. */
+function removeOldCharts(outDir: string, files: ReadonlyMap<string, string>, reports: ReadonlySet<string>): void {
+  const directory = join(outDir, 'charts');
+  for (const name of existsSync(directory) ? readdirSync(directory) : []) {
+    const report = /^([a-z][a-z0-9-]*)\.[\w.-]+\.svg$/.exec(name)?.[1] ?? '';
+    const file = join(directory, name);
+    if (reports.has(report) && !files.has(`charts/${name}`) && isGeneratedFile(file)) rmSync(file);
   }
-  for (const name of names)
-    if (/^[a-z][a-z0-9-]*\.[\w.-]+\.svg$/.test(name) && !files.has(`charts/${name}`))
-      rmSync(join(outDir, 'charts', name));
 }

@@ -5,9 +5,10 @@
  * Invariant: what `checkRunData` lets through renders without a missing name. Bytes are stable: the same data gives the
  * same file (two spaces, keys in the order in which the run made them).
  */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ChartSpec, TimelineEvent } from './chart-spec.ts';
+import { writeReportFiles } from './generated-files.ts';
 import {
   type BenchRunData,
   benchRunSchema,
@@ -171,8 +172,7 @@ export function runDataText(run: LabRunData | BenchRunData): string {
 /** Checks and writes; returns the path `DIRECTORY/NAME.json`. */
 export function writeRunData(directory: string, run: RunData): string {
   checkRunData(run, `run data of ${runName(run)}`);
-  const file = join(directory, `${runName(run)}.json`);
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, runDataText(run));
-  return file;
+  const name = `${runName(run)}.json`;
+  writeReportFiles(directory, new Map([[name, runDataText(run)]]));
+  return join(directory, name);
 }

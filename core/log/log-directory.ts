@@ -16,6 +16,8 @@ import { type CleanEnd, type ClosedLogs, readCleanEnd, writeCleanEnd } from './c
 import { isDeletedFolderName, joinPath, parentOf } from './file-names.ts';
 import type { Log } from './log.ts';
 
+const LOG_FILE = /^(\d{20}\.(log|index|timeindex|txnindex|snapshot)|partition\.metadata|leader-epoch-checkpoint)/;
+
 /**
  * One of log.dirs: whose it is (lock, meta.properties), whether it was closed cleanly, and its checkpoints.
  *
@@ -144,6 +146,16 @@ export class LogDirectory {
       .list(this.path)
       .filter((entry) => entry.kind === 'directory')
       .map((entry) => entry.name);
+  }
+
+  /** Whether a subdirectory has files, but none of a log. It is then the user's, whatever its name: `photos-2024`. */
+  holdsOtherFiles(folder: string): boolean {
+    try {
+      const entries = this.files.list(joinPath(this.path, folder));
+      return entries.length > 0 && !entries.some(({ name }) => LOG_FILE.test(name));
+    } catch {
+      return false; // Opening the log reports the error.
+    }
   }
 
   readCheckpoints(): {

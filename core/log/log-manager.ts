@@ -123,6 +123,7 @@ export class LogManager {
       const found = parseFolderName(folder);
       // The metadata log is the quorum's: it is opened by its own owner.
       if (found === null || found.topic === '__cluster_metadata') continue;
+      if (!checkpoints.recoveryPoints.has(folder) && directory.holdsOtherFiles(folder)) continue;
       const path = joinPath(directory.path, folder);
       const logStartOffset = checkpoints.logStarts.get(folder) ?? 0;
       const known = closedLogs.get(folder);

@@ -11,10 +11,12 @@ const PREFIX = 'mqlab-test-';
 
 export function makeTestFolder(): string {
   for (const name of readdirSync(tmpdir())) {
-    const owner = new RegExp(`^${PREFIX}(\\d+)-`).exec(name)?.[1];
+    const owner = new RegExp(`^${PREFIX}(\\d+)-[A-Za-z0-9]{6}$`).exec(name)?.[1];
     if (owner === undefined || isAlive(Number(owner))) continue;
     try {
-      rmSync(join(tmpdir(), name), { recursive: true, force: true });
+      const path = join(tmpdir(), name);
+      // The name alone does not prove that a test broker created it.
+      if (readdirSync(path).every((entry) => /^node-\d+$/.test(entry))) rmSync(path, { recursive: true, force: true });
     } catch {
       // Somebody else's.
     }

@@ -1,9 +1,9 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
 import { Command } from 'commander';
+import { outputFile } from './output-file.ts';
 
 /** `mqlab bench sim`: plans a second and core of the simulated cluster. Writes `bench-sim.json`; exit code 1 when a plan broke something. */
 interface SimFlags {
@@ -29,6 +29,7 @@ export function benchSimCommand(): Command {
     .action(async (flags: SimFlags) => {
       const { measureSimSpeed, STANDARD } = await import('../kit/engine/sim-speed.ts');
       const { thisMachine } = await import('@mqlab/bench/machine.ts');
+      const write = outputFile(join(flags.out, 'bench-sim.json'), 'bench-sim');
       const progress = new Progress();
       const speed = await measureSimSpeed({
         lab: flags.lab ?? STANDARD.lab,
@@ -40,8 +41,7 @@ export function benchSimCommand(): Command {
       });
       progress.clear();
       const data = { bench: 'sim', machine: thisMachine(), startedAt: new Date().toISOString(), ...speed };
-      mkdirSync(flags.out, { recursive: true });
-      writeFileSync(join(flags.out, 'bench-sim.json'), `${JSON.stringify(data, null, 2)}\n`);
+      write(`${JSON.stringify(data, null, 2)}\n`);
       if (flags.json) console.log(JSON.stringify(data));
       else {
         const { median, min, max } = speed.plansPerSecond;

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { checkedTopicPrefix, TOPIC_PREFIX_DEFAULT, TOPIC_PREFIX_HELP } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { messageOf, withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
@@ -16,8 +16,9 @@ import type { LabProgress, LabRun } from '../kit/engine/lab-runner.ts';
 import type { Environment, NodeCommands } from '../kit/environment.ts';
 import { mutationsCommand } from './lab-mutations.ts';
 import { labResult, lessonOf } from './lab-result.ts';
+import { outputFile } from './output-file.ts';
 import { skippedLines } from './skipped-lines.ts';
-import { writeReports } from './write-reports.ts';
+import { checkReportDirectory, writeReports } from './write-reports.ts';
 
 /**
  * `mqlab lab list` and `mqlab lab run`. The labs are loaded only when asked for: a broker must not carry them.
@@ -212,6 +213,7 @@ async function runLabs(named: readonly string[], flags: RunFlags): Promise<numbe
     runs: flags.runs === undefined ? undefined : wholeNumber('--runs', flags.runs, 1),
     ...(await environmentOf(flags)),
   };
+  await checkReportDirectory(flags.out, names);
   if (flags.bootstrapServer !== undefined && (targets?.includes('external') ?? true)) {
     const prefix = options.topicPrefix ?? TOPIC_PREFIX_DEFAULT;
     note(
@@ -280,6 +282,10 @@ function printLesson(lab: string, out: string): void {
   say(`\nRead on in ${relative('.', page)}, or in the browser: ${called('report serve')}`);
 }
 
+function historyWriter({ history }: RunFlags): (text: string) => void {
+  return history === undefined ? () => {} : outputFile(history, 'history');
+}
+
 /** It is no lab that could search: somebody plays it in the page, and what they found is replayed. */
 const PLAYGROUND = 'playground';
 
@@ -292,9 +298,10 @@ async function replayPlayground(names: readonly string[], flags: RunFlags): Prom
   }
   const { replaySession } = await import('../playground/replay.ts');
   const { PlanError } = await import('../playground/plan.ts');
+  const writeHistory = historyWriter(flags);
   try {
     const { lines, verdicts, historyText } = await replaySession(token);
-    if (flags.history !== undefined) writeFileSync(flags.history, historyText);
+    writeHistory(historyText);
     if (flags.json) for (const verdict of verdicts) console.log(JSON.stringify(verdict));
     else for (const line of lines) say(line);
     return 0;
@@ -309,12 +316,13 @@ async function replay(names: readonly string[], flags: RunFlags): Promise<number
   const [name] = await namesOf(names, flags);
   if (names.length !== 1 || name === undefined)
     throw new UsageError('--replay goes with one lab: mqlab lab run NAME --replay TOKEN');
+  const writeHistory = historyWriter(flags);
   const { rows, lines, historyText, otherHistory } = await runReplay(
     name,
     flags.replay as string,
     await environmentOf(flags),
   );
-  if (flags.history !== undefined) writeFileSync(flags.history, historyText);
+  writeHistory(historyText);
   if (otherHistory !== undefined) note(otherHistory.text);
   if (flags.json) for (const row of rows) console.log(verdictLine({ ...row, otherHistory }));
   else {

@@ -14,5 +14,5 @@ export const labCommands: CommandSet = {
       capacity: async () => (await import('./capacity.ts')).capacityCommand(),
     },
   },
-  usageErrors: ['UnknownLabError', 'InputError', 'ReplayTokenError'],
+  usageErrors: ['UnknownLabError', 'InputError', 'ReplayTokenError', 'ExistingFileError'],
 };

@@ -1,11 +1,12 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { needSources } from '@mqlab/core/cli/kit/checkout.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { withMark } from '@mqlab/reports/generated-files.ts';
 import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
 import { Command } from 'commander';
+import { outputFile } from './output-file.ts';
 
 /**
  * `mqlab lab mutations`: plants faults in the broker, one at a time, and says which checker saw each. Writes the table to `mutations.md` and `mutations.json`.
@@ -35,6 +36,8 @@ export function mutationsCommand(): Command {
       const unknown = ids.find((id) => !known.includes(id));
       if (unknown !== undefined) throw new UsageError(`no fault is called ${unknown}; allowed are ${known.join(', ')}`);
       const mutations = await Promise.all((ids.length > 0 ? ids : known).map(loadMutation));
+      const writeJson = outputFile(join(flags.out, 'mutations.json'), 'mutations-json');
+      const writeTable = outputFile(join(flags.out, 'mutations.md'), 'mutations-markdown');
       const progress = new Progress();
       let done = 0;
       const results = await runMutations(mutations, {
@@ -49,9 +52,8 @@ export function mutationsCommand(): Command {
         },
       });
       progress.clear();
-      mkdirSync(flags.out, { recursive: true });
-      writeFileSync(join(flags.out, 'mutations.json'), `${JSON.stringify(results, null, 2)}\n`);
-      writeFileSync(join(flags.out, 'mutations.md'), mutationsMarkdown(results));
+      writeJson(`${JSON.stringify(results, null, 2)}\n`);
+      writeTable(withMark(mutationsMarkdown(results)));
       if (!flags.json) {
         for (const { id, status, caughtBy, plans } of results) {
           console.log(`${status === 'caught' ? '✓' : '✗'} ${id}: ${status} ${caughtBy.join(', ')} in ${plans} plans`);

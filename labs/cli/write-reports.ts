@@ -10,6 +10,13 @@ type Options = {
   readonly onProblem?: (problem: string) => void;
 };
 
+/** Fails before a long run if its report would replace a file of the user's. `reports`: the names of labs. */
+export async function checkReportDirectory(out: string, reports: readonly string[]): Promise<void> {
+  const { checkReportPaths } = await import('@mqlab/reports/generated-files.ts');
+  const ofReports = reports.flatMap((name) => [`${name}.md`, `data/${name}.json`]);
+  checkReportPaths(out, ['index.html', 'index.md', 'claims.md', 'terms.md', ...ofReports]);
+}
+
 /** Returns the paths written, relative to `out`. */
 export async function writeReports(out: string, { onProblem, ...options }: Options = {}): Promise<string[]> {
   const { buildReports, loadQuestions } = await import('@mqlab/reports/index.ts');

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { availableParallelism, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
@@ -145,6 +145,12 @@ async function layoutOf(data: string, flags: ClusterFlags): Promise<ClusterLayou
   const { realRandom } = await import('../../ports/real/random.ts');
   const planned = planCluster(shape, newId(realRandom()), ports);
   const layout = flags.secure === true ? { ...planned, isSecure: true } : planned;
+  // A new cluster writes into these, and would replace keys and checkpoints of the same names.
+  const own = [...layout.nodes.map(({ id }) => `node-${id}`), ...(flags.secure === true ? ['security'] : [])];
+  for (const path of own.map((name) => join(data, name))) {
+    if (!existsSync(path) || (statSync(path).isDirectory() && readdirSync(path).length === 0)) continue;
+    throw new UsageError(`--data ${data}: ${path} already exists. Move it away, or use another directory.`);
+  }
   try {
     mkdirSync(data, { recursive: true });
     writeLayout(data, layout);

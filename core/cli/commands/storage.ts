@@ -120,6 +120,9 @@ async function format(flags: FormatFlags): Promise<void> {
     );
   if (other !== undefined)
     throw new Error(`${other} belongs to cluster ${metaOf(other)!['cluster.id']}, not ${clusterId}`);
+  const bootstrapFile = join(config.metadataLogDir, 'bootstrap.checkpoint');
+  if (users.length > 0 && !formatted.includes(config.metadataLogDir) && existsSync(bootstrapFile))
+    throw new Error(`Refusing to overwrite ${bootstrapFile}. Move it away, or use another directory.`);
   for (const folder of folders) {
     if (formatted.includes(folder)) continue;
     formatLogDir(files, folder, clusterId, config.nodeId);
