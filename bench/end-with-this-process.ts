@@ -15,12 +15,14 @@ const SHELL_PROGRAM = 'while read -r pids; do living=$pids; done; [ -z "$living"
 const living = new Set<ChildProcess>();
 let toldBy: Socket | null = null;
 
-process.once('exit', () => {
+function killAll(): void {
   for (const child of living) child.kill('SIGKILL');
-});
+}
 
 export function endWithThisProcess(child: ChildProcess): void {
   if (child.pid === undefined) return;
+  // Before the other listeners, so that servers are killed before their directories are deleted.
+  if (!process.listeners('exit').includes(killAll)) process.prependListener('exit', killAll);
   living.add(child);
   tell();
   child.once('exit', () => {

@@ -2,16 +2,16 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-// Its handler comes first: servers are killed before their folders go.
-import './end-with-this-process.ts';
 
 const folders = new Set<string>();
 
-process.once('exit', () => {
+function removeAll(): void {
   for (const folder of folders) removeScratch(folder);
-});
+}
 
 export function scratchFolder(name: string): string {
+  // Not at load time: labs import this module in the browser too.
+  if (!process.listeners('exit').includes(removeAll)) process.on('exit', removeAll);
   const folder = mkdtempSync(join(tmpdir(), `mqlab-${name}-`));
   folders.add(folder);
   return folder;

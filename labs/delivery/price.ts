@@ -6,9 +6,8 @@
  * is the time from one poll that returned to the next.
  */
 
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 import { spreadOf } from '@mqlab/bench/statistics.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
@@ -45,7 +44,7 @@ export async function measurePrice(context: FigureContext): Promise<{
   readonly price: readonly PriceRow[];
 }> {
   const target = await context.open('local', QUICK_TRANSACTIONS);
-  const folder = await mkdtemp(join(tmpdir(), 'mqlab-delivery-'));
+  const folder = scratchFolder('delivery');
   try {
     const driver = openDriver('mqlab', target.app('price').ports, target.bootstrap);
     const admin = await driver.admin();
@@ -76,7 +75,7 @@ export async function measurePrice(context: FigureContext): Promise<{
     return priceOf(cells);
   } finally {
     await target.close();
-    await rm(folder, { recursive: true, force: true });
+    removeScratch(folder);
   }
 }
 

@@ -3,9 +3,10 @@
  *
  * Invariant: the queues are those of `steps/`, in one process, and take turns. Machines call each other directly, so the network's time is not in it.
  */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 import { spreadOf } from '@mqlab/bench/statistics.ts';
 import type { Files } from '@mqlab/core/ports/files.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
@@ -60,7 +61,7 @@ export async function designFigures({ profile, input }: FigureContext): Promise<
 }
 
 async function rateOf({ open, elect }: Design, input: FigureContext['input']): Promise<number> {
-  const folder = mkdtempSync(join(tmpdir(), 'mqlab-design-'));
+  const folder = scratchFolder('design');
   try {
     const names = elect === undefined ? ['queue'] : ['queue-1', 'queue-2', 'queue-3'];
     const queues = new Map<string, Queue>();
@@ -82,7 +83,7 @@ async function rateOf({ open, elect }: Design, input: FigureContext['input']): P
     }
     return (sent / (performance.now() - began)) * 1000;
   } finally {
-    rmSync(folder, { recursive: true });
+    removeScratch(folder);
   }
 }
 

@@ -6,10 +6,9 @@
  */
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 
 export const FRAMEWORKS = {
   spring: 'Spring Boot',
@@ -41,7 +40,7 @@ interface Report {
 
 export async function runApplications(frameworks: readonly Framework[]): Promise<readonly Shown[]> {
   if (!existsSync(RUNNER) || !existsSync(join(TOP, FOLDER))) return [];
-  const folder = await mkdtemp(join(tmpdir(), 'mqlab-frameworks-'));
+  const folder = scratchFolder('frameworks');
   try {
     const report = join(folder, 'report.json');
     const folders = frameworks.map((name) => `${FOLDER}/${name}`);
@@ -54,7 +53,7 @@ export async function runApplications(frameworks: readonly Framework[]): Promise
     const what = `the test run exits with code 0 (got ${code ?? 'a signal'})`;
     return [...shown, ...frameworks.map((framework) => ({ framework, what, held: false }))];
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    removeScratch(folder);
   }
 }
 

@@ -1,10 +1,9 @@
 /** The outage of each system, one after the other: each with a cluster of its own on this machine, taken away afterwards. */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+
 import { kafkaClasspath } from '@mqlab/bench/peers/kafka/classpath.ts';
 import { startRabbitmqCluster } from '@mqlab/bench/peers/rabbitmq/cluster.ts';
 import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { clientVersion } from '../kit/drivers/versions.ts';
 import { openTarget } from '../kit/targets/open-target.ts';
@@ -85,10 +84,10 @@ async function judged(cluster: Closing): Promise<Outage> {
 }
 
 async function inFolder<T>(use: (dataDir: string) => Promise<T>): Promise<T> {
-  const dataDir = await mkdtemp(join(tmpdir(), 'mqlab-high-availability-'));
+  const dataDir = scratchFolder('high-availability');
   try {
     return await use(dataDir);
   } finally {
-    await rm(dataDir, { recursive: true, force: true });
+    removeScratch(dataDir);
   }
 }

@@ -7,10 +7,10 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, readSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, openSync, readSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 import { requestShutdown } from '@mqlab/core/local-cluster/lifeline.ts';
 import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import type { Answer } from '../kit/drivers/driver.ts';
@@ -88,7 +88,7 @@ export class ProcessCrew implements Crew {
   }
 
   constructor(plan: OrderingPlan, setup: Setup, context: RunContext, observer: Observer, events: CrewEvents) {
-    this.#folder = mkdtempSync(join(tmpdir(), 'mqlab-ordering-'));
+    this.#folder = scratchFolder('ordering');
     this.#plan = plan;
     this.#setup = setup;
     this.#context = context;
@@ -182,7 +182,7 @@ export class ProcessCrew implements Crew {
     await Promise.all([...this.#members.values()].map(({ exited }) => exited));
     for (const { tail } of this.#members.values()) tail.close();
     this.#members.clear();
-    rmSync(this.#folder, { recursive: true, force: true });
+    removeScratch(this.#folder);
     if (this.#failure !== null) throw this.#failure;
   }
 

@@ -3,11 +3,10 @@
  *
  * Invariant: one node of its own on loopback, ended and deleted afterwards. What is left is counted by one who comes later, as for Kafka.
  */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+
 import { open } from '@mqlab/bench/peers/rabbitmq/amqp-driver.ts';
 import { startRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 import { MESSAGES } from './simulate.ts';
 
 export const RABBIT_WAYS = ['queue', 'fanout', 'stream'] as const;
@@ -27,7 +26,7 @@ const READERS = [0, 1, 2] as const;
 type Connection = Awaited<ReturnType<typeof open>>['connection'];
 
 export async function showRabbitmq(): Promise<Readonly<Record<RabbitWay, RabbitShown>>> {
-  const dataDir = await mkdtemp(join(tmpdir(), 'mqlab-two-models-'));
+  const dataDir = scratchFolder('two-models');
   const server = await startRabbitmq(dataDir);
   try {
     const { connection } = await open(server.address);
@@ -40,7 +39,7 @@ export async function showRabbitmq(): Promise<Readonly<Record<RabbitWay, RabbitS
     return shown;
   } finally {
     await server.stop();
-    await rm(dataDir, { recursive: true, force: true });
+    removeScratch(dataDir);
   }
 }
 

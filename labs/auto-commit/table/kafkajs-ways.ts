@@ -8,7 +8,7 @@ type KafkaJsRun = NonNullable<Parameters<ReturnType<Kafka['consumer']>['run']>[0
 const kafkajs =
   (run: (worker: WayWorker, settings: WaySettings) => KafkaJsRun): Way =>
   async (settings, worker, stopping) => {
-    const kafka = new Kafka({ brokers: [settings.bootstrap], logLevel: logLevel.NOTHING });
+    const kafka = new Kafka({ brokers: settings.bootstrap.split(','), logLevel: logLevel.NOTHING });
     const consumer = kafka.consumer({ groupId: settings.group });
     await consumer.connect();
     await consumer.subscribe({ topics: [settings.topic], fromBeginning: true });

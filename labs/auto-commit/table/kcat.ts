@@ -3,8 +3,10 @@
  *
  * Skipped where kcat is not installed. A kill takes kcat and its worker together, as a container's end does.
  */
+
 import { spawn, spawnSync } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { endWithThisProcess } from '@mqlab/bench/end-with-this-process.ts';
 import type { Crew, Post } from './crew.ts';
 
 export const KCAT = {
@@ -34,6 +36,7 @@ export function startKcat(bootstrap: string, post: Post, workMs: number): Crew {
   const child = spawn('kcat', kcatArguments(bootstrap, topic, group), {
     stdio: ['ignore', 'pipe', 'ignore'],
   });
+  endWithThisProcess(child);
   const queue: number[] = [];
   let isGoing = false;
   let isGone = false;

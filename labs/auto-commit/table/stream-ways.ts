@@ -7,7 +7,7 @@ const stream =
   async (settings, worker, stopping) => {
     const consumer = new StreamConsumer({
       clientId: 'mqlab',
-      bootstrapBrokers: [settings.bootstrap],
+      bootstrapBrokers: settings.bootstrap.split(','),
       groupId: settings.group,
       deserializers: stringDeserializers,
       ...autocommit(settings),

@@ -5,9 +5,9 @@
  * Invariant: rounds of all ways are interleaved, so that what else the machine does hits all alike; every record is new, which is the common case. Time goes from the
  * start of a record to its last answer: a consumer of one partition is a closed loop by nature, and the next record waits for it.
  */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+
 import { join } from 'node:path';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import { flightsOf } from '../../kit/application/flights.ts';
@@ -53,7 +53,7 @@ export async function measurePrice(
   options: Readonly<Record<string, string>>,
   roundMs: number,
 ): Promise<Price> {
-  const folder = await mkdtemp(join(tmpdir(), 'mqlab-dedup-'));
+  const folder = scratchFolder('dedup');
   const benches: Bench[] = [];
   let name = '';
   try {
@@ -95,7 +95,7 @@ export async function measurePrice(
     return priceOf(benches, name);
   } finally {
     for (const { close } of benches) await close();
-    await rm(folder, { recursive: true, force: true });
+    removeScratch(folder);
   }
 }
 

@@ -3,10 +3,10 @@
  *
  * Invariant: the ways take turns on one broker process, after a round that is not counted.
  */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 import { spreadOf } from '@mqlab/bench/statistics.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import type { ClientDriver } from '../../kit/drivers/driver.ts';
@@ -27,7 +27,7 @@ export async function measurePrice(
   target: Target,
   { input, profile }: FigureContext,
 ): Promise<{ readonly figures: Record<string, Figure>; readonly price: readonly PriceRow[] }> {
-  const folder = await mkdtemp(join(tmpdir(), 'mqlab-expiry-'));
+  const folder = scratchFolder('expiry');
   const driver = openDriver('mqlab', target.app('price').ports, target.bootstrap);
   const admin = await driver.admin();
   const database = new DatabaseSync(join(folder, 'source.db'));
@@ -72,7 +72,7 @@ export async function measurePrice(
     await admin.close();
   } finally {
     database.close();
-    await rm(folder, { recursive: true, force: true });
+    removeScratch(folder);
   }
   const source = `${RECORDS} departures, own client, one partition, local target`;
   const figure = (name: string, more: string): Figure => {

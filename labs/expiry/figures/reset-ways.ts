@@ -3,8 +3,10 @@
  *
  * Invariant: nothing but the one setting differs from the library's defaults. A way tells the first offset that the application got, or the error, whichever comes first.
  */
+
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { endWithThisProcess } from '@mqlab/bench/end-with-this-process.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
@@ -126,6 +128,7 @@ function kcat(reset: 'earliest' | 'error' | null): ResetWay {
       const child = spawn('kcat', ['-b', bootstrap, ...settings, '-u', '-f', '%o\n', '-G', group, topic], {
         stdio: ['ignore', 'pipe', 'pipe'],
       });
+      endWithThisProcess(child);
       const { promise, resolve } = Promise.withResolvers<FirstSeen>();
       let last = '';
       createInterface({ input: child.stdout }).on('line', (line) => {

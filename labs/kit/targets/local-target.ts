@@ -5,9 +5,9 @@
  * a cut or a crash hits those alone that it names. The application runs in this process: its crash cuts its connections, refuses new ones and
  * leaves everything it waits for pending for ever (`DriverGuard`).
  */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+
 import { join } from 'node:path';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 import { newId } from '@mqlab/core/controller/controller.ts';
 import { type ClusterNode, formatLogDir } from '@mqlab/core/local-cluster/cluster-layout.ts';
 import type { Clock } from '@mqlab/core/ports/clock.ts';
@@ -42,7 +42,7 @@ const CANNOT: readonly Ability[] = ['power-cut', 'pause-app', 'clock-skew'];
 export async function openLocalTarget(settings: TargetSettings): Promise<Target> {
   const ports = realPorts();
   const shape = { brokers: settings.brokers ?? 1, controllers: settings.controllers ?? 0 };
-  const data = await mkdtemp(join(tmpdir(), 'mqlab-lab-'));
+  const data = scratchFolder('lab');
   const network = await LocalNetwork.open(shape, newId(ports.random));
   const { layout } = network;
   const isSole = layout.nodes.length === 1;
@@ -300,7 +300,7 @@ class LocalTarget implements Target {
     await this.#network.close();
     await Promise.all(this.nodes.map((node) => node.process.drop()));
     for (const node of this.nodes) node.disk?.close();
-    await rm(this.#data, { recursive: true, force: true });
+    removeScratch(this.#data);
   }
 
   #diskOf(id: number): LocalDisk {

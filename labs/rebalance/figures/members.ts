@@ -62,7 +62,7 @@ export function nextGenerationMember(target: Target, group: string, remoteAssign
     const { Consumer, stringDeserializers } = await import('@platformatic/kafka');
     const consumer = new Consumer({
       clientId: member,
-      bootstrapBrokers: [target.bootstrap],
+      bootstrapBrokers: target.bootstrap.split(','),
       groupId: group,
       groupProtocol: 'consumer',
       groupRemoteAssignor: remoteAssignor,

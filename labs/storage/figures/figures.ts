@@ -1,7 +1,6 @@
 /** The lab's figures: lookups and index files, fetches by sendfile and by copy, the folder of a partition, and the disk under it. Small files in a temporary folder that is removed. */
 
-import { mkdtemp, rm, statfs } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 import { join } from 'node:path';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
@@ -18,7 +17,7 @@ import { measureTransfers } from './transfer.ts';
 const MEMORY_FILE_SYSTEMS = [0x0102_1994, 0x8584_58f6];
 
 export async function storageFigures({ progress, input, profile }: FigureContext): Promise<LabFigures> {
-  const folder = await mkdtemp(join(tmpdir(), 'mqlab-storage-'));
+  const folder = scratchFolder('storage');
   try {
     progress('lookups with and without an index');
     const lookups = measureLookups(folder, input);
@@ -72,7 +71,7 @@ export async function storageFigures({ progress, input, profile }: FigureContext
       notMeasured: notMeasuredHere(),
     };
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    removeScratch(folder);
   }
 }
 
