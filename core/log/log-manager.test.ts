@@ -22,6 +22,17 @@ function open(folder: TestFolder, options: Partial<LogManagerOptions> = {}): Pro
   });
 }
 
+test('a directory of the user that is named like a partition is not loaded as a log', async () => {
+  using folder = new TestFolder();
+  const photos = `${folder.path}/data/photos-2024`;
+  folder.files.makeDirectory(photos);
+  folder.files.open(`${photos}/draft.tmp`, 'createNew').close();
+  const manager = await open(folder);
+  expect([...manager.logs()]).toEqual([]);
+  await manager.close();
+  expect(folder.files.list(photos).map(({ name }) => name)).toEqual(['draft.tmp']);
+});
+
 test('logs come back with their ids, watermarks and starts after a clean end, and the mark of it goes', async () => {
   using folder = new TestFolder();
   const manager = await open(folder);

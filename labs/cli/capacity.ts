@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ruled } from '@mqlab/core/cli/kit/flags.ts';
+import { note } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
@@ -100,6 +101,7 @@ async function measuredBy(flags: Flags, recordBytes: number): Promise<MeasuredBy
     process.stderr.write(
       'No run of the lab capacity is at hand: measuring for about ten seconds (npx mqlab lab run capacity measures more).\n',
     );
+  (await import('@mqlab/bench/cleanup/with-cleanup.ts')).cleanUpOnSignals();
   return measureNow(flags, recordBytes);
 }
 
@@ -110,14 +112,16 @@ async function measureNow(flags: Flags, recordBytes: number): Promise<MeasuredBy
   const { measureCapacity } = await import('../capacity/measure.ts');
   const { shortPlan } = await import('../capacity/measure-plans.ts');
   const { figuresOf } = await import('../capacity/measured-figures.ts');
-  const { readInput } = await import('../kit/records-file/input.ts');
+  const { sharedInputWithNotes } = await import('../kit/records-file/input.ts');
   const { thisMachine } = await import('@mqlab/bench/machine.ts');
   const progress = new Progress();
   const at = new Date().toISOString();
-  const records = await readInput({
+  const { records, notes } = await sharedInputWithNotes({
     ...(flags.input === undefined ? {} : { file: flags.input }),
     ...(flags.encoding === undefined ? {} : { encoding: flags.encoding }),
   });
+  // The measurement does not use the key.
+  if (flags.input !== undefined) for (const each of notes) if (!each.includes('--key')) note(each);
   const bytes = Math.min(recordBytes, RECORD_BYTES_MAX);
   const taken = await measureCapacity({
     plan: shortPlan(bytes),

@@ -4,6 +4,8 @@ import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { Redis } from 'ioredis';
+import pg from 'pg';
 import { afterAll, describe, expect, test } from 'vitest';
 import { type PostgresServer, startPostgres, whyNoPostgres } from '../../kit/testing/postgres-server.ts';
 import { EmbeddedDatabase } from './embedded-database.ts';
@@ -161,3 +163,46 @@ describe.each(keyValues)('%s', (_name, skipped, open, wait) => {
     await server.close();
   });
 });
+
+test.skipIf(noRedis !== null)(
+  'Redis: deletes only the keys that the run wrote, and rejects a prefix in use',
+  async () => {
+    const url = await startRedis();
+    const user = new Redis(url);
+    await user.mset('orders', '1', 'run:theirs', '2');
+    const server = await openRedis(url, 'run:');
+    await expect(openRedis(url, 'run:')).rejects.toThrow('The Redis key prefix run: is in use');
+    const session = await server.connect();
+    await Promise.all([
+      session.set('orders', 'x'),
+      session.append('list', 'x'),
+      session.setIfNewer('newest:k', 1, 'x'),
+    ]);
+    await server.close();
+    await expect(session.set('late', 'x')).rejects.toThrow();
+    expect((await user.keys('*')).sort()).toEqual(['orders', 'run:theirs']);
+    expect(await user.get('orders')).toBe('1');
+    user.disconnect();
+  },
+);
+
+test.skipIf(noPostgres !== null)(
+  'PostgreSQL: drops only a schema that the run created, also after an error',
+  async () => {
+    const { url } = await (postgres ??= startPostgres());
+    const user = new pg.Client({ connectionString: url });
+    await user.connect();
+    await user.query('CREATE SCHEMA own_user; CREATE TABLE own_user.ids AS SELECT 1; CREATE TABLE ids AS SELECT 1');
+    await expect(openPostgres(url, 'own_user', TABLES)).rejects.toThrow('already exists');
+    await expect(openPostgres(url, 'own_broken', ['CREATE NONSENSE'])).rejects.toThrow('syntax error');
+    const server = await openPostgres(url, 'own_run', TABLES);
+    const session = await server.connect();
+    await session.begin();
+    await session.query(ADD, ['a', 1]);
+    await server.close();
+    const { rows } = await user.query("SELECT nspname FROM pg_namespace WHERE nspname LIKE 'own%'");
+    expect(rows).toEqual([{ nspname: 'own_user' }]);
+    expect((await user.query('SELECT * FROM own_user.ids UNION ALL SELECT * FROM public.ids')).rowCount).toBe(2);
+    await user.end();
+  },
+);

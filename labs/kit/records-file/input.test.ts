@@ -106,6 +106,18 @@ test('what is not used, or read in a way that one may want to change, is said', 
   ]);
 });
 
+test.each([
+  ['units.csv', 'id,delay\n,min\na,1.5\nb,-2\n', ['line 2 looks like a row of units', 'on line 2 has no key']],
+  ['named-units.csv', 'id,delay\ncode,min\na,1.5\nb,-2\n', ['line 2 looks like a row of units']],
+  ['totals.csv', 'id,delay\na,1\nb,2\nTotal,3\n', ['line 4 looks like a row of totals']],
+  ['blank-keys.csv', 'id,delay\na,1\n ,2\n,3\n', ['2 records have nothing in "id" (lines 3, 4)']],
+  ['null-key.jsonl', '{"id":"a"}\n{"id":null}\n', ['on line 2 has no key']],
+  ['ordinary.csv', 'id,delay,miles\na,n/a,5\nTotally,1,6\n', []],
+])('%s: warns about rows that may not be records', async (name, content, warnings) => {
+  const { notes } = await sharedInputWithNotes({ file: file(name, content), key: 'id' });
+  expect(notes).toEqual(warnings.map((text) => expect.stringContaining(text)));
+});
+
 test('memory is bounded by characters, not by records alone', async () => {
   const long = file('long.jsonl', `{"a":"${'x'.repeat(1_000_000)}"}\n`.repeat(20));
   const { records, notes } = await sharedInputWithNotes({ file: long });

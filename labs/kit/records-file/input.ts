@@ -43,6 +43,7 @@ export interface Input {
 export const RECORDS_MAX = 20_000;
 /** Of all records together: each thread of a lab holds them. */
 export const INPUT_CHARACTERS_MAX = 16 * 1024 * 1024;
+const LINES_SHOWN_MAX = 10;
 const DEFAULT_FILE = 'data/flights-20k.json';
 const DEFAULT_KEY = 'origin';
 
@@ -72,7 +73,7 @@ async function readInputWithNotes(options: InputOptions): Promise<Input> {
   const records: InputRecord[] = [];
   const notes: string[] = [];
   let characters = 0;
-  let withoutKey = 0;
+  const linesWithoutKey: number[] = [];
   let key = givenKey;
   for await (const row of rowsOf(file, options.encoding, (text) => notes.push(text))) {
     key = fieldOf(row, key);
@@ -83,13 +84,19 @@ async function readInputWithNotes(options: InputOptions): Promise<Input> {
       notes.push(`the first ${records.length} records${limit} are used; the file has more`);
       break;
     }
-    if (record.key === '' || row.fields[key ?? ''] === null) withoutKey++;
+    if (record.key.trim() === '' || row.fields[key ?? ''] === null) linesWithoutKey.push(row.line);
     records.push(record);
   }
   if (records.length === 0) throw new InputError(`${name} line 1: no records`);
-  if (withoutKey > 0) notes.push(`${withoutKey} records have nothing in "${key}": they share one key`);
+  if (linesWithoutKey.length > 0) notes.push(withoutKeyNote(linesWithoutKey, key));
   if (givenKey === undefined) notes.push(`the key is the first field, "${key}"; --key names another`);
   return { records, notes: notes.map((text) => `${name}: ${text}`) };
+}
+
+function withoutKeyNote(lines: readonly number[], key: string | undefined): string {
+  if (lines.length === 1) return `warning: the record on line ${lines[0]} has no key: "${key}" is empty`;
+  const where = lines.length > LINES_SHOWN_MAX ? '' : ` (lines ${lines.join(', ')})`;
+  return `${lines.length} records have nothing in "${key}"${where}: they share one key`;
 }
 
 /** What a file holds is told by its name, or else by its first character. */

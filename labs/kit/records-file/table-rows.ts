@@ -7,6 +7,7 @@ import { Readable } from 'node:stream';
 import { CsvError, parse } from 'csv-parse';
 import { dialectOf, STATED_DELIMITER } from './dialect.ts';
 import { InputError } from './input-error.ts';
+import { OddRows } from './odd-rows.ts';
 import { RECORD_CHARACTERS_MAX, type Row } from './row.ts';
 
 const HEAD_CHARACTERS = 64 * 1024;
@@ -41,6 +42,7 @@ export async function* tableRows(
   });
   const source = Readable.from(joined(head.replace(STATED_DELIMITER, ''), pieces));
   source.on('error', (error) => parser.destroy(error));
+  const oddRows = new OddRows();
   let above = titles;
   let columns: Columns | null = null;
   try {
@@ -51,13 +53,16 @@ export async function* tableRows(
       else if (columns === null) columns = new Columns(name, line, record);
       else {
         const fields = columns.fieldsOf(line, record);
-        yield { line, fields, text: JSON.stringify(fields) };
+        const row = { line, fields, text: JSON.stringify(fields) };
+        oddRows.add(row);
+        yield row;
       }
     }
   } catch (error) {
     throw error instanceof CsvError ? new InputError(`${name} line ${error.lines}: ${reasonOf(error)}`) : error;
   } finally {
     source.destroy();
+    for (const text of oddRows.notes()) note(text);
   }
 }
 

@@ -1,0 +1,127 @@
+/** The commands as a user runs them: they change nothing that they did not create, and leave nothing behind. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { startUserCluster, type UserCluster } from '../kit/testing/user-cluster.ts';
+import { outputFile } from './output-file.ts';
+
+const LAUNCHER = fileURLToPath(import.meta.resolve('@mqlab/core/cli/mqlab.js'));
+const SLOW = { timeout: 120_000 };
+const hasSignals = process.platform !== 'win32';
+const top = mkdtempSync(join(tmpdir(), 'mqlab-ownership-'));
+const temporary = join(top, 'tmp');
+const running = new Set<ChildProcess>();
+let cluster: UserCluster;
+let before: unknown;
+let external: string[];
+
+beforeAll(async () => {
+  mkdirSync(temporary);
+  cluster = await startUserCluster(3);
+  before = await cluster.state();
+  external = ['--bootstrap-server', cluster.bootstrap, '--out', join(top, 'out')];
+});
+afterEach(async () => {
+  for (const child of running) child.kill('SIGKILL');
+  expect(await cluster.state()).toEqual(before);
+  expect(readdirSync(temporary).filter((name) => name.startsWith('mqlab-'))).toEqual([]);
+});
+afterAll(async () => {
+  await cluster.stop();
+  rmSync(top, { recursive: true });
+});
+
+function start(...args: string[]): { child: ChildProcess; ended: Promise<{ code: number | null; output: string }> } {
+  const child = spawn(process.execPath, [LAUNCHER, ...args], { env: { ...process.env, TMPDIR: temporary } });
+  running.add(child);
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
+  return { child, ended: new Promise((resolve) => child.on('close', (code) => resolve({ code, output }))) };
+}
+
+const until = (isReached: () => unknown) => expect.poll(isReached, { timeout: 90_000, interval: 20 }).toBeTruthy();
+const hasTopic = async (): Promise<boolean> => (await cluster.admin.listTopics()).some((t) => t.startsWith('team.'));
+
+function put(path: string): string {
+  const file = join(top, path);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, 'mine');
+  return file;
+}
+
+test('a lab that finishes', SLOW, async () => {
+  const { code, output } = await start('lab', 'run', 'duplicate-write', '--runs', '1', ...external).ended;
+  expect(output).toMatch(/skipped failover, failover-idempotent-processes\. Each needs\s+--kill-broker/);
+  expect(output).toMatch(/\d+ verdicts in/);
+  expect(code).not.toBe(2);
+});
+
+test.runIf(hasSignals).each([
+  ['lab run rebalance', 'SIGINT', 130],
+  ['lab run capacity', 'SIGTERM', 143],
+  ['bench scale --quick', 'SIGINT', 130],
+] as const)('%s, interrupted by %s', SLOW, async (command, signal, code) => {
+  const { child, ended } = start(...command.split(' '), '--topic-prefix', 'team.', ...external);
+  await until(command.includes('rebalance') ? async () => (await cluster.admin.listGroups()).length > 1 : hasTopic);
+  child.kill(signal);
+  expect(await ended).toEqual({ code, output: expect.not.stringContaining('incomplete') });
+});
+
+test.runIf(hasSignals)('an interrupt restores the broker that the lab killed or paused', SLOW, async () => {
+  const log = join(top, 'commands');
+  const flags = ['kill', 'start', 'pause', 'resume'].flatMap((word) => [
+    `--${word}-broker`,
+    `echo ${word} {id} >> '${log}'; sleep 0.5`,
+  ]);
+  const { child, ended } = start('lab', 'run', 'replication', ...flags, ...external);
+  await until(() => existsSync(log));
+  child.kill('SIGINT');
+  expect((await ended).code).toBe(130);
+  expect(readFileSync(log, 'utf8')).toMatch(/^(kill (\d)\nstart \2\n)+$/);
+});
+
+test('perf consume deletes its temporary group', SLOW, async () => {
+  const flags = ['--bootstrap-server', cluster.bootstrap, '--topic', 'orders', '--num-records', '1'];
+  expect((await start('perf', 'consume', ...flags).ended).code).toBe(0);
+});
+
+test('a failed cleanup prints commands that remove what is left', SLOW, async () => {
+  const kafka = await startBroker({ settings: { 'delete.topic.enable': 'false' } });
+  const flags = ['--bootstrap-server', kafka.bootstrapServers, '--out', join(top, 'out')];
+  const { code, output } = await start('lab', 'run', 'capacity', ...flags).ended.finally(() => kafka.stop());
+  expect(code).toBe(1);
+  expect(output).toContain('TOPIC_DELETION_DISABLED');
+  expect(output).toMatch(/npx mqlab topics --bootstrap-server \S+ --delete --topic mqlab-[0-9a-f]{12}-load\n/);
+});
+
+test('a lab without external scenarios says why and exits with 3', SLOW, async () => {
+  const { code, output } = await start('lab', 'run', 'dedup', ...external).ended;
+  expect(output).toMatch(/dedup: skipped [\s\S]* runs\s+only\s+with\s+--target\s+sim/);
+  expect(code).toBe(3);
+});
+
+test("the user's files are not overwritten", SLOW, async () => {
+  const cases: [file: string, args: string[]][] = [
+    [put('site/index.html'), ['lab', 'run', 'dedup', '--out', join(top, 'site')]],
+    [put('sim/bench-sim.json'), ['bench', 'sim', '--out', join(top, 'sim')]],
+    [put('table/mutations.md'), ['lab', 'mutations', '--out', join(top, 'table')]],
+    [put('notes.txt'), ['lab', 'run', 'dedup', '--replay', 'token', '--history', join(top, 'notes.txt')]],
+    [put('keys/security/ca.key'), ['cluster', '--secure', '--data', join(top, 'keys')]],
+  ];
+  for (const [file, args] of cases) {
+    const { code, output } = await start(...args).ended;
+    expect([args, code, readFileSync(file, 'utf8')]).toEqual([args, 2, 'mine']);
+    expect(output).toMatch(/Refusing to overwrite|already exists/);
+  }
+});
+
+test('earlier output of the same kind is replaced', () => {
+  const file = join(top, 'history.ndjson');
+  outputFile(file, 'history')('{"history":1,"operations":0,"overflowed":false}\n');
+  outputFile(file, 'history')('second');
+  expect(readFileSync(file, 'utf8')).toBe('second');
+});

@@ -1,0 +1,40 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import { LabRunner } from './lab-runner.ts';
+import { runLabs } from './run-lab.ts';
+
+const module = new URL('../testing/toy-lab.ts', import.meta.url).href;
+const options = { profile: 'quick', targets: ['sim'], runs: 20, workers: 1, module } as const;
+
+afterEach(() => vi.restoreAllMocks());
+
+/** Opens the toy lab under each name, and breaks one phase of the lab that is named after it. */
+function breakPhases(): void {
+  const open = LabRunner.open;
+  vi.spyOn(LabRunner, 'open').mockImplementation(async (name, settings) => {
+    const fail = (): Promise<never> => Promise.reject(new Error(`${name} broke`));
+    if (name === 'open') return fail();
+    const runner = await open(name, settings);
+    return Object.assign(runner, { lab: { ...runner.lab, name } }, name in runner ? { [name]: fail } : {});
+  });
+}
+
+test('the other labs finish when one fails in any phase', async () => {
+  breakPhases();
+  const finished: string[] = [];
+  const failed: string[] = [];
+  await runLabs(
+    ['open', 'first', 'search', 'reproduce', 'measure', 'last'],
+    options,
+    ({ data }) => finished.push(data.lab),
+    (lab, error) => failed.push(`${lab}: ${(error as Error).message}`),
+  );
+  expect(finished).toEqual(['first', 'last']);
+  expect(failed.sort()).toEqual(['measure', 'open', 'reproduce', 'search'].map((lab) => `${lab}: ${lab} broke`));
+});
+
+test('without an error handler the error is thrown after the other labs', async () => {
+  breakPhases();
+  const finished: string[] = [];
+  await expect(runLabs(['measure', 'last'], options, ({ data }) => finished.push(data.lab))).rejects.toThrow('broke');
+  expect(finished).toEqual(['last']);
+});

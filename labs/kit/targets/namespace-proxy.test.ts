@@ -1,0 +1,86 @@
+import { ClusterResources } from '@mqlab/bench/cleanup/cluster-resources.ts';
+import { Admin } from '@mqlab/core/client/admin/admin.ts';
+import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
+import { Producer } from '@mqlab/core/client/producer/producer.ts';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { CLIENT_NAMES } from '../drivers/driver.ts';
+import { startUserCluster, USER_TRANSACTION, type UserCluster } from '../testing/user-cluster.ts';
+import { openExternalTarget } from './external-target.ts';
+
+let cluster: UserCluster;
+let before: unknown;
+beforeAll(async () => {
+  cluster = await startUserCluster(3);
+  before = await cluster.state();
+});
+afterEach(async () => expect(await cluster.state()).toEqual(before));
+afterAll(() => cluster.stop());
+
+const open = () => openExternalTarget({ seed: 1, bootstrap: cluster.bootstrap, topicPrefix: 'team.' });
+
+test.each(CLIENT_NAMES)("%s uses the user's topic and group names without touching them", async (client) => {
+  const target = await open();
+  const driver = target.app('app').client(client);
+  await (await target.app('admin').client('mqlab').admin()).createTopic('orders', 1);
+  await expect.poll(async () => (await target.partitionOf('orders', 0))?.leader).toBeGreaterThan(0);
+  const producer = await driver.producer({ acks: -1 });
+  expect(await producer.send({ topic: 'orders', key: 'k', value: 'lab' })).toMatchObject({ offset: 0 });
+  const consumer = await driver.consumer({ group: 'billing', topics: ['orders'], fromBeginning: true });
+  await expect.poll(() => consumer.poll(200), { timeout: 15_000 }).toMatchObject([{ topic: 'orders', value: 'lab' }]);
+  expect(await cluster.admin.listTopics()).toContainEqual(expect.stringMatching(/^team\.[0-9a-f]{12}-orders$/));
+  await target.close();
+});
+
+test("a lab cannot see, delete or change the user's resources", async () => {
+  const target = await open();
+  const admin = new Admin(target.app('operator').ports, { 'bootstrap.servers': target.bootstrap });
+  expect([await admin.listTopics(), await admin.listGroups(), await admin.listTransactions()]).toEqual([[], [], []]);
+  await expect(admin.deleteTopics(['orders'])).rejects.toThrow('UNKNOWN_TOPIC_OR_PARTITION');
+  await expect(admin.deleteGroups(['billing'])).rejects.toThrow('GROUP_ID_NOT_FOUND');
+  const changes = [{ name: 'log.retention.ms', value: '1', operation: 'set' } as const];
+  await expect(admin.alterConfigs([{ type: 'broker', name: '', changes }])).rejects.toThrow('does not have it');
+  const quota = admin.alterQuotas([{ type: 'client-id', name: 'app' }], { producer_byte_rate: 1 });
+  await expect(quota).rejects.toThrow('does not have it');
+  await admin.close();
+  await target.close();
+});
+
+test.each(['classic', 'consumer'])(
+  'cleanup aborts an open transaction and removes a live %s member, and the clients recreate nothing',
+  async (protocol) => {
+    const target = await open();
+    const { ports } = target.app('left-running');
+    const servers = { 'bootstrap.servers': target.bootstrap };
+    await (await target.app('admin').client('mqlab').admin()).createTopic('results', 1);
+    const producer = new Producer<string, string>(ports, { ...servers, 'transactional.id': USER_TRANSACTION });
+    await producer.initTransactions();
+    producer.beginTransaction();
+    await producer.send({ topic: 'results', value: 'open' });
+    const group = { 'group.id': 'billing', 'group.protocol': protocol, 'auto.offset.reset': 'earliest' };
+    const consumer = new Consumer(ports, { ...servers, ...group });
+    consumer.subscribe(['results', 'never-created']);
+    await expect.poll(() => consumer.poll(200), { timeout: 15_000 }).toHaveLength(1);
+    await producer.sendOffsetsToTransaction([{ topic: 'results', partition: 0, offset: 1 }], consumer.groupMetadata());
+    await target.close();
+    await consumer.poll(300).catch(() => {});
+    await Promise.allSettled([consumer.close({ timeoutMs: 0 }), producer.close({ timeoutMs: 0 })]);
+  },
+);
+
+test('a name collision is an error, and the existing topic is not deleted', async () => {
+  const resources = new ClusterResources({ bootstrap: cluster.bootstrap });
+  const topics = ['orders', `${resources.prefix}new`].map((name) => ({ name, partitions: 1, replicationFactor: 1 }));
+  await expect(resources.createTopics(topics)).rejects.toThrow('TOPIC_ALREADY_EXISTS');
+  await resources.remove();
+});
+
+test("an error in a lab's background code fails the run", async () => {
+  const target = await open();
+  const run = target.run(async () => {
+    await (await target.app('admin').client('mqlab').admin()).createTopic('flights', 1);
+    target.app('app').spawn(() => Promise.reject(new Error('a bug')));
+    await new Promise(() => {});
+  });
+  await expect(run).rejects.toThrow('a bug');
+  await target.close();
+});

@@ -1,0 +1,71 @@
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { buildReports } from './build.ts';
+import { MARKDOWN_MARK } from './generated-files.ts';
+import { loadQuestions } from './study/load-questions.ts';
+import { microRun, orderingRun } from './test/fixture.ts';
+
+const questions = loadQuestions();
+let outDir = '';
+beforeEach(() => {
+  outDir = mkdtempSync(join(tmpdir(), 'mqlab-generated-'));
+});
+afterEach(() => rmSync(outDir, { recursive: true }));
+
+const read = (path: string): string => readFileSync(join(outDir, path), 'utf8');
+const build = (options = {}): string[] =>
+  buildReports({ runs: [orderingRun, microRun], runDataDir: join(outDir, 'data'), outDir, ...options });
+
+function put(path: string, text: string): void {
+  mkdirSync(dirname(join(outDir, path)), { recursive: true });
+  writeFileSync(join(outDir, path), text);
+}
+
+test("the user's other files survive a build", () => {
+  const files = {
+    'README.md': '# Mine\n',
+    'charts/sales.2024.svg': '<svg/>',
+    'charts/ordering.sketch.svg': '<svg/>',
+    'data/customers.json': '[1]',
+  };
+  for (const [path, text] of Object.entries(files)) put(path, text);
+  build();
+  build();
+  for (const [path, text] of Object.entries(files)) expect(read(path)).toBe(text);
+});
+
+test.each(['index.html', 'index.md', 'ordering.md', 'charts/ordering.drain.svg', 'data/ordering.json'])(
+  "the user's %s is not overwritten, also after an earlier build",
+  (path) => {
+    const mine = '# My notes\n\nWhat I found out about ordering.\n';
+    put(path, mine);
+    expect(build).toThrow(`Refusing to overwrite ${join(outDir, path)}: not written by mqlab`);
+    expect(existsSync(join(outDir, 'bench-micro.md'))).toBe(false);
+    rmSync(join(outDir, path));
+    build();
+    put(path, mine);
+    expect(build).toThrow('Refusing to overwrite');
+    expect(read(path)).toBe(mine);
+  },
+);
+
+test('the results are saved when a file is in the way', () => {
+  put('index.html', '<h1>My site</h1>');
+  expect(build).toThrow('The results are saved');
+  expect(readdirSync(join(outDir, 'data')).sort()).toEqual(['bench-micro.json', 'ordering.json']);
+});
+
+test.each(['en', 'zh'])(
+  'every generated file is recognized, also without the mark of this release (%s)',
+  (language) => {
+    const written = build({ questions, language });
+    build({ questions, language });
+    const markdown = written.filter((path) => path.endsWith('.md'));
+    for (const path of markdown) put(path, read(path).replace(`\n${MARKDOWN_MARK}\n`, ''));
+    expect(read('index.md')).not.toContain(MARKDOWN_MARK);
+    expect(build({ questions, language })).toEqual(written);
+    expect(read('index.md')).toContain(MARKDOWN_MARK);
+  },
+);
