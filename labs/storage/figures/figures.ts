@@ -1,7 +1,8 @@
 /** The lab's figures: lookups and index files, fetches by sendfile and by copy, the folder of a partition, and the disk under it. Small files in a temporary folder that is removed. */
 
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured } from '../../kit/figures.ts';
