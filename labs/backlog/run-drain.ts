@@ -59,6 +59,10 @@ export async function runDrain(plan: BacklogPlan, context: RunContext, strategy:
   const late = flightsOf(plan.late, input, backlog.length);
   const unitMs = WORK_UNIT_MS[target.kind];
   const workMs = new Map([...backlog, ...late].map(({ value, work }) => [value, work * unitMs]));
+  // The simulator can reorder records of equal work by network jitter alone. Real processes rarely do, so there the
+  // first record takes one unit longer.
+  const [first] = backlog;
+  if (target.kind !== 'sim' && first !== undefined) workMs.set(first.value, (first.work + 1) * unitMs);
   const store = new Store(
     (process, { key, value, topic, partition }) =>
       recorder.note(process, { type: 'effect', key, value, generation: -1, topic, partition }),
