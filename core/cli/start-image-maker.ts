@@ -6,8 +6,8 @@ import { rolldown } from 'rolldown';
 import { type ImageManifest, type ImageSource, sourceOf } from './start-image.ts';
 
 const NATIVE = ['@node-rs/crc32', 'koffi', 'lz4-napi', 'snappy'];
-/** Large libraries that only TLS needs. They stay out of the image, and are loaded with the module that imports them. */
-const ON_DEMAND = ['asn1js', 'node-forge', 'pkijs'];
+/** Large modules that only TLS and OAuth need. They are loaded when the module that imports them runs. */
+const ON_DEMAND = ['asn1js', 'node-forge', 'pkijs', 'node:http', 'node:https', 'node:tls'];
 const LOADER = '\0on-demand:';
 const core = resolve(import.meta.dirname, '..');
 const folder = process.argv[2]!;
@@ -15,7 +15,7 @@ const folder = process.argv[2]!;
 const bundle = await rolldown({
   input: join(import.meta.dirname, 'broker-main.ts'),
   platform: 'node',
-  external: [/^node:/, ...NATIVE],
+  external: (source) => NATIVE.includes(source) || (source.startsWith('node:') && !ON_DEMAND.includes(source)),
   // A plain external would be required at the top of the image.
   plugins: [
     {
