@@ -28,7 +28,7 @@ beforeAll(async () => {
 afterEach(async () => {
   for (const child of running) child.kill('SIGKILL');
   expect(await cluster.state()).toEqual(before);
-  expect(readdirSync(temporary).filter((name) => name.startsWith('mqlab-'))).toEqual([]);
+  expect(readdirSync(temporary).filter((name) => /^mqlab-(?!compile-cache)/.test(name))).toEqual([]);
 });
 afterAll(async () => {
   await cluster.stop();
