@@ -6,11 +6,11 @@ import {
 import { joinPath } from '../log/file-names.ts';
 import type { Files } from '../ports/files.ts';
 import { readSnapshot, writeSnapshotPart } from '../quorum/snapshot-file.ts';
-import { FINALIZED_FEATURES } from './features.ts';
+import { FINALIZED_FEATURES, isSupported } from './features.ts';
 
 /**
  * `bootstrap.checkpoint` in metadata.log.dir, as Kafka's `storage format` writes it: records with which a new cluster begins. The first active controller appends them,
- * so each controller needs the same file. Here they are users' credentials, by which nodes and people log in before anybody could have been asked to make some.
+ * so each controller needs the same file. It holds the feature levels, and the SCRAM credentials that nodes need for their first connections.
  */
 const NAME = 'bootstrap.checkpoint';
 const FIRST = { offset: 0, epoch: 0 };
@@ -20,8 +20,9 @@ export async function writeBootstrapFile(
   directory: string,
   nowMs: number,
   records: readonly NewMetadataRecord[],
+  levels: ReadonlyMap<string, number> = new Map(),
 ): Promise<void> {
-  const features = [...FINALIZED_FEATURES].map(
+  const features = [...new Map([...FINALIZED_FEATURES, ...levels])].map(
     ([name, featureLevel]): NewMetadataRecord => ({ kind: 'featureLevel', name, featureLevel }),
   );
   const values = [...features, ...records].map(encodeMetadataRecord);
@@ -30,7 +31,7 @@ export async function writeBootstrapFile(
   await files.flushDirectory(directory);
 }
 
-/** Credentials only: features are what this program has. Throws for a file that is damaged. */
+/** The credentials, and the feature levels that this broker supports. Throws if the file is corrupt. */
 export function readBootstrapFile(files: Files, directory: string): NewMetadataRecord[] {
   const path = joinPath(directory, NAME);
   if (!files.exists(path)) return [];
@@ -41,6 +42,7 @@ export function readBootstrapFile(files: Files, directory: string): NewMetadataR
       for (const value of values) {
         const record = decodeMetadataRecord(value);
         if (record?.kind === 'userScramCredential') found.push(record);
+        if (record?.kind === 'featureLevel' && isSupported(record.name, record.featureLevel)) found.push(record);
       }
     },
   });

@@ -234,18 +234,18 @@ export class BrokerRole {
     );
   }
 
-  /** Removes the folders of partitions that were reassigned or deleted while this broker was down. */
+  /** Deletes the logs of partitions that were reassigned while this broker was down, and sets aside those of unknown topics. */
   removeStrayLogs(onLog: (message: string) => void): void {
     const { image, nodeId } = this.services;
     for (const log of [...this.logManager.logs()]) {
       const topicId = this.logManager.topicId(log.topic, log.partition);
       const topic = image.topics.get(log.topic);
-      const isThere = topic !== undefined && (topicId === null || topicId === topic.topicId);
-      if (isThere && topic.partitions[log.partition]?.replicas.includes(nodeId)) continue;
-      onLog(
-        `${log.directory}: ${isThere ? 'the partition lies on other brokers' : 'no topic of the cluster has it'}; it is removed`,
-      );
-      this.logManager.delete(log.topic, log.partition);
+      const partition = topicId === null || topicId === topic?.topicId ? topic?.partitions[log.partition] : undefined;
+      if (partition === undefined) this.logManager.setAside(log);
+      else if (!partition.replicas.includes(nodeId)) {
+        onLog(`${log.directory}: the partition was reassigned to other brokers; deleting it`);
+        this.logManager.delete(log.topic, log.partition);
+      }
     }
   }
 

@@ -1,9 +1,10 @@
 import { newId } from '../controller/controller.ts';
 import { ClusterImage } from '../controller/image.ts';
 import type { LogDirectory } from '../log/log-directory.ts';
-import { clusterIdOf, type LogDirs, openLogDirs, previousBrokerEpochOf } from '../log/log-dirs.ts';
+import { clusterIdOf, confirmClusterId, type LogDirs, openLogDirs, previousBrokerEpochOf } from '../log/log-dirs.ts';
 import { LogManager } from '../log/log-manager.ts';
 import { intervalsOf } from '../log/log-manager-options.ts';
+import { findMissingData } from '../log/missing-data.ts';
 import { addressText } from '../ports/address.ts';
 import type { Address } from '../ports/network.ts';
 import type { Ports } from '../ports/ports.ts';
@@ -243,7 +244,7 @@ export class Broker {
   private async startController(): Promise<void> {
     const { files, random } = this.ports;
     const { nodeId, metadataLogDir } = this.config;
-    const clusterId = await this.clusterId();
+    const { clusterId, isClusterIdProvisional } = await this.clusterId();
     const dirs = await openLogDirs({
       files,
       random,
@@ -251,16 +252,19 @@ export class Broker {
       metadataLogDir,
       nodeId,
       clusterId,
+      isClusterIdProvisional,
       onProblem: this.onLog,
     });
     this.metadataDirectory = dirs.metadata;
-    this.openNode(dirs, clusterId);
+    this.openNode(dirs, clusterId)
+      .whenControllerKnown.then((problem) => (problem === undefined ? confirmClusterId(dirs) : undefined))
+      .catch(this.onFatal);
   }
 
   private async startBroker(): Promise<void> {
     const { ports, config, settings } = this;
     const { files, clock, random } = ports;
-    const clusterId = await this.clusterId();
+    const { clusterId, isClusterIdProvisional } = await this.clusterId();
     const logManager = await LogManager.open({
       files,
       clock,
@@ -269,7 +273,10 @@ export class Broker {
       metadataLogDir: config.metadataLogDir,
       nodeId: config.nodeId,
       clusterId,
+      isClusterIdProvisional,
       configOf: (topic) => settings.logConfigOf(topic),
+      isOnlyReplica: ({ topic, partition }) =>
+        (this.image.topics.get(topic)?.partitions[partition]?.replicas.length ?? 1) === 1,
       onProblem: this.onLog,
       whenLocked: (dirs) => Promise.race([this.enterCluster(dirs, clusterId), this.startFailed]),
       intervals: intervalsOf(
@@ -288,6 +295,8 @@ export class Broker {
     const role = new BrokerRole({ ports, node, logManager, lifecycle, onProblem: this.onLog });
     this.role = role;
     role.removeStrayLogs(this.onLog);
+    const reported = role.directories.reportLost(config.number('initial.broker.registration.timeout.ms'));
+    await Promise.race([reported, this.startFailed]);
     role.apply();
     this.applySettings();
     node.whenReplayed(() => {
@@ -318,7 +327,7 @@ export class Broker {
       endPoints: () => this.endPoints,
       protocolOf: (listener) => protocolNumber(config, listener),
       logDirs: () => dirs.directories.map((each) => each.directoryId),
-      previousBrokerEpoch: previousBrokerEpochOf(dirs),
+      previousBrokerEpoch: this.previousBrokerEpoch(dirs),
       offlineLogDirs: () => dirs.directories.filter((each) => each.offline !== null).map((each) => each.directoryId),
       metadataOffset: () => node.quorum.lastAppliedOffset - 1,
       heartbeatIntervalMs: config.number('broker.heartbeat.interval.ms'),
@@ -339,8 +348,17 @@ export class Broker {
     if (problem !== undefined) {
       throw new RegistrationError(`broker ${config.nodeId} of cluster ${clusterId} was not registered: ${problem}`);
     }
+    await confirmClusterId(dirs);
     const brokerEpoch = await lifecycle.register();
     await node.quorum.whenApplied(brokerEpoch + 1);
+  }
+
+  /** −1 unless the last shutdown was clean and the logs are still complete. */
+  private previousBrokerEpoch(dirs: LogDirs): number {
+    const missing = this.isAlone ? null : findMissingData(this.ports.files, dirs.directories);
+    if (missing === null) return previousBrokerEpochOf(dirs);
+    this.onLog(`${missing}; registering as after an unclean shutdown`);
+    return -1;
   }
 
   private openNode(dirs: LogDirs, clusterId: string): MetadataNode {
@@ -366,11 +384,13 @@ export class Broker {
     return node;
   }
 
-  private async clusterId(): Promise<string> {
+  /** An unformatted node of a quorum derives an id from the voters, which is wrong if the others were formatted. */
+  private async clusterId(): Promise<{ readonly clusterId: string; readonly isClusterIdProvisional: boolean }> {
     const { files, random } = this.ports;
     const { metadataLogDir, logDirs } = this.config;
     const known = await clusterIdOf(files, [metadataLogDir, ...(this.config.isBroker ? logDirs : [])]);
-    return known ?? clusterIdOfVoters(this.config) ?? newId(random);
+    const derived = known === null ? clusterIdOfVoters(this.config) : null;
+    return { clusterId: known ?? derived ?? newId(random), isClusterIdProvisional: derived !== null };
   }
 
   /** Moves leadership to other brokers, completes parked requests, closes connections and logs. Idempotent. */

@@ -1,3 +1,4 @@
+import { ELR_FEATURE } from '../controller/eligible-leaders.ts';
 import type { FeatureRange } from '../controller/registration.ts';
 
 /**
@@ -8,6 +9,8 @@ import type { FeatureRange } from '../controller/registration.ts';
  * group.version 1 is KIP-848, the consumer group protocol.
  *
  * share.version 1 is KIP-932, share groups.
+ *
+ * eligible.leader.replicas.version 1 is KIP-966. As in Kafka 4.1 and later, new clusters have it enabled.
  *
  * metadata.version 25 is Kafka 4.0: the level that the records in `controller/records/` are written at.
  */
@@ -21,12 +24,14 @@ export const METADATA_VERSION = 25;
 export const TRANSACTION_VERSION = 2;
 export const GROUP_VERSION = 1;
 export const SHARE_VERSION = 1;
+const ELR_VERSION = 1;
 
 export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
   { name: 'metadata.version', minVersion: METADATA_VERSION, maxVersion: METADATA_VERSION },
   { name: 'transaction.version', minVersion: 0, maxVersion: TRANSACTION_VERSION },
   { name: 'group.version', minVersion: 0, maxVersion: GROUP_VERSION },
   { name: 'share.version', minVersion: 0, maxVersion: SHARE_VERSION },
+  { name: ELR_FEATURE, minVersion: 0, maxVersion: ELR_VERSION },
 ];
 
 export const FINALIZED_FEATURES: ReadonlyMap<string, number> = new Map([
@@ -34,7 +39,14 @@ export const FINALIZED_FEATURES: ReadonlyMap<string, number> = new Map([
   ['transaction.version', TRANSACTION_VERSION],
   ['group.version', GROUP_VERSION],
   ['share.version', SHARE_VERSION],
+  [ELR_FEATURE, ELR_VERSION],
 ]);
+
+export function isSupported(feature: string, level: number): boolean {
+  return SUPPORTED_FEATURES.some(
+    ({ name, minVersion, maxVersion }) => name === feature && level >= minVersion && level <= maxVersion,
+  );
+}
 
 /** As brokers register them. */
 export function supportedRanges(): FeatureRange[] {

@@ -225,7 +225,7 @@ export class MetadataNode {
   /** A voter reports that this node's log dir belongs to another cluster. */
   private isStranger(voter: number): void {
     const { clusterId } = this.services;
-    const text = `INCONSISTENT_CLUSTER_ID: controller ${voter} belongs to another cluster than ${clusterId}; cluster.id in meta.properties of log.dirs must be the controller's`;
+    const text = `INCONSISTENT_CLUSTER_ID: controller ${voter} belongs to another cluster than ${clusterId}; cluster.id in meta.properties of log.dirs must be the controller's. Format an empty directory with: mqlab storage format --cluster-id ID --config FILE`;
     if (!this.isTold) this.onProblem(text);
     this.isTold = true;
     this.controllerKnown(text);
@@ -293,7 +293,7 @@ export class MetadataNode {
       return readBootstrapFile(this.files, this.logDir);
     } catch (error) {
       this.onProblem(
-        `the cluster begins without the credentials that it was formatted with: ${(error as Error).message}`,
+        `the cluster starts without the credentials and feature levels in bootstrap.checkpoint: ${(error as Error).message}`,
       );
       return [];
     }

@@ -1,5 +1,6 @@
 import { ZERO_UUID } from '../protocol/writer.ts';
 import type { BrokerConfigRules } from './config-decisions.ts';
+import { elrThreshold } from './eligible-leaders.ts';
 import { type ClusterImage, directoryIdOf, NO_LEADER, TOPIC_RESOURCE } from './image.ts';
 import { type BrokerFacts, changePartition, type Election, type PartitionChange } from './partition-change.ts';
 import { type PartitionImage, UNASSIGNED_DIRECTORY } from './partition-image.ts';
@@ -8,7 +9,7 @@ import type { BrokerRegistration } from './registration.ts';
 /**
  * What the image says of brokers that elections ask for, and what becomes of partitions when one of them changes. Pure.
  *
- * Invariant: a broker that may not lead is in sync only where nobody else is: its records may be the only ones.
+ * Invariant: a broker that cannot lead is in no ISR. Without ELR it stays where it is the last member.
  */
 
 /** One broker as it will be once the decision that is being made holds. */
@@ -17,6 +18,8 @@ export interface ChangedBroker {
   readonly isActive: boolean;
   /** Log dirs that it cannot use; left out: as its registration says. */
   readonly isLost?: (directoryId: string) => boolean;
+  /** It registers after an unclean shutdown, and may have lost records that were not flushed. */
+  readonly isUnclean?: boolean;
 }
 
 export function factsOf(image: ClusterImage, changed: ChangedBroker | null = null): BrokerFacts {
@@ -28,6 +31,7 @@ export function factsOf(image: ClusterImage, changed: ChangedBroker | null = nul
       return changed.isActive && !lostTo(image, changed)(directoryId);
     },
     defaultDirectory: (brokerId) => defaultDirectory(image.brokers.get(brokerId)),
+    elrThreshold: (topicId) => elrThreshold(image, topicId),
   };
 }
 
@@ -76,17 +80,19 @@ export function leaderUpdates(
   const records: PartitionChange[] = [];
   const facts = factsOf(image, changed);
   const isLost = lostTo(image, changed);
-  const { brokerId } = changed;
+  const { brokerId, isUnclean = false } = changed;
+  const unclean = isUnclean ? { uncleanReplica: brokerId } : {};
   for (const { name, topicId, partitions } of image.topics.values()) {
     for (const partition of partitions) {
       if (records.length >= limit) return records;
       if (!partition.replicas.includes(brokerId)) continue;
       const canLead = changed.isActive && !isLost(directoryIdOf(partition, brokerId));
-      if (!isAffected(partition, brokerId, canLead)) continue;
+      const leavesElr = isUnclean && partition.eligibleLeaderReplicas.includes(brokerId);
+      if (!leavesElr && !isAffected(partition, brokerId, canLead)) continue;
       const inSyncReplicas = canLead
         ? partition.inSyncReplicas
         : partition.inSyncReplicas.filter((id) => id !== brokerId);
-      const target = { inSyncReplicas, election: electionFor(allowed, name) };
+      const target = { inSyncReplicas, election: electionFor(allowed, name), ...unclean };
       const record = changePartition(facts, topicId, partition, target);
       if (record !== null) records.push(record);
     }

@@ -3,6 +3,7 @@ import { type BrokerSetting, checkTopicConfigs, TOPIC_CONFIGS } from '../log/log
 import { ErrorCode } from '../protocol/errors.ts';
 import { CLIENT_METRICS_CONFIGS, checkClientMetricsConfigs } from './client-metrics-config.ts';
 import { ACCEPTED, type Decision, type Outcome, refused } from './decision.ts';
+import { minInSyncProblem, recordsToClearElr } from './eligible-leaders.ts';
 import { checkGroupConfigs, GROUP_CONFIGS } from './group-config.ts';
 import {
   BROKER_RESOURCE,
@@ -68,7 +69,7 @@ export function alterConfigs(
         : alterResource(image, resource, rules, mode, records);
     return { ...outcome, resourceType: resource.resourceType, resourceName: resource.resourceName };
   });
-  return { records, response };
+  return { records: [...records, ...recordsToClearElr(image, records)], response };
 }
 
 function alterResource(
@@ -94,6 +95,8 @@ function alterResource(
       const problem = value === undefined ? null : rules.alterationProblem(name, value, resourceName === '');
       if (problem !== null) return refused(ErrorCode.INVALID_REQUEST, problem);
     }
+    const problem = minInSyncProblem(image, resourceName, resource.changes, after);
+    if (problem !== null) return problem;
   }
   if (resourceType === TOPIC_RESOURCE) {
     const problem = checkTopicConfigs(after, rules.inheritedByTopics);

@@ -40,7 +40,8 @@ import {
   electUncleanLeaders,
   type TopicPartitions,
 } from './election.ts';
-import { type FeatureUpdate, type SupportedFeature, updateFeatures } from './feature-decisions.ts';
+import { MIN_IN_SYNC } from './eligible-leaders.ts';
+import { type FeatureUpdate, featureRecords, type SupportedFeature, updateFeatures } from './feature-decisions.ts';
 import {
   fenceBroker,
   type Heartbeat,
@@ -165,19 +166,19 @@ export class Controller {
     this.tasks.stop();
   }
 
-  /** First records of a new cluster's log, or nothing when the log has some. `others`: what it was formatted with. */
+  /** Writes the first records of a new cluster. `others` are those it was formatted with; their feature levels override `features`. */
   bootstrap(
     features: ReadonlyMap<string, number>,
     others: () => readonly NewMetadataRecord[] = () => [],
   ): Promise<void> {
     return this.commit(() => {
-      const records: NewMetadataRecord[] = [];
-      // Levels of a cluster that exists are changed by its owner (UpdateFeatures), not by a new version of the program.
-      if (this.image.features.size > 0) return { records, response: undefined };
-      for (const [name, featureLevel] of features) {
-        if (featureLevel > 0) records.push({ kind: 'featureLevel', name, featureLevel });
-      }
-      records.push(...others());
+      // The levels of an existing cluster change only through UpdateFeatures, never through a software upgrade.
+      if (this.image.features.size > 0) return { records: [], response: undefined };
+      const levels = new Map(features);
+      const formatted = others();
+      for (const each of formatted) if (each.kind === 'featureLevel') levels.set(each.name, each.featureLevel);
+      const records = featureRecords(this.image, levels, this.rules.valueOf(MIN_IN_SYNC));
+      records.push(...formatted.filter(({ kind }) => kind !== 'featureLevel'));
       return { records, response: undefined };
     });
   }
@@ -276,7 +277,10 @@ export class Controller {
     updates: readonly FeatureUpdate[],
     options: { readonly validateOnly: boolean },
   ): Promise<Outcome> {
-    return this.commit(() => updateFeatures(this.image, controllerId, supported, updates), options.validateOnly);
+    return this.commit(
+      () => updateFeatures(this.image, controllerId, supported, updates, this.rules.valueOf(MIN_IN_SYNC)),
+      options.validateOnly,
+    );
   }
 
   /** The broker chose log dirs for its replicas, or moved them: as AssignReplicasToDirs says it. */

@@ -4,6 +4,7 @@ import { electionFor, factsOf, leaderUpdates, type UncleanAllowed } from './brok
 import { CHANGES_PER_BATCH_MAX, type Decision } from './decision.ts';
 import { type ClusterImage, directoryIdOf } from './image.ts';
 import { changePartition } from './partition-change.ts';
+import { LOST_DIRECTORY } from './partition-image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
 /** Decisions about log dirs (KIP-858): in which one a broker keeps its replica, and what becomes of those in one that failed. Pure. */
@@ -41,6 +42,7 @@ export function assignDirectories(
       inSyncReplicas,
       directories: new Map([[brokerId, directoryId]]),
       election: electionFor(allowed, topic.name),
+      ...(directoryId === LOST_DIRECTORY && before.replicas.length > 1 ? { emptyReplica: brokerId } : {}),
     });
     if (record !== null) records.push(record);
     return 0;

@@ -1,5 +1,6 @@
 import { ErrorCode } from '../protocol/errors.ts';
 import { ACCEPTED, type Decision, type Outcome, refused } from './decision.ts';
+import { ELR_FEATURE, recordsToEnableElr } from './eligible-leaders.ts';
 import type { ClusterImage } from './image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
@@ -24,11 +25,13 @@ export interface FeatureUpdate {
 const UPGRADE = 1;
 const UNSAFE_DOWNGRADE = 3;
 
+/** `minInSyncReplicas` is the controller's static setting. Enabling ELR makes it the cluster-level config. */
 export function updateFeatures(
   image: ClusterImage,
   controllerId: number,
   supported: readonly SupportedFeature[],
   updates: readonly FeatureUpdate[],
+  minInSyncReplicas = '1',
 ): Decision<Outcome> {
   const levels = new Map<string, number>();
   for (const { feature, level, upgradeType } of updates) {
@@ -42,11 +45,22 @@ export function updateFeatures(
     }
     levels.set(feature, level);
   }
+  return { records: featureRecords(image, levels, minInSyncReplicas), response: ACCEPTED };
+}
+
+/** The records that finalize `levels`, and what these require. */
+export function featureRecords(
+  image: ClusterImage,
+  levels: ReadonlyMap<string, number>,
+  minInSyncReplicas: string,
+): NewMetadataRecord[] {
   const records: NewMetadataRecord[] = [];
   for (const [name, featureLevel] of levels) {
-    if ((image.features.get(name) ?? 0) !== featureLevel) records.push({ kind: 'featureLevel', name, featureLevel });
+    if ((image.features.get(name) ?? 0) === featureLevel) continue;
+    if (name === ELR_FEATURE && featureLevel > 0) records.push(...recordsToEnableElr(image, minInSyncReplicas));
+    records.push({ kind: 'featureLevel', name, featureLevel });
   }
-  return { records, response: ACCEPTED };
+  return records;
 }
 
 /** Every broker and controller has to support it; those that named no features are not asked. */

@@ -55,7 +55,7 @@ function* nodeRecords({ brokers, controllers }: ImageContent): Iterable<NewMetad
 }
 
 function partitionRecord(topicId: string, image: PartitionImage): NewMetadataRecord {
-  const { eligibleLeaderReplicas } = image;
+  const { eligibleLeaderReplicas, lastKnownElr } = image;
   return {
     kind: 'partition',
     partitionId: image.partition,
@@ -70,5 +70,6 @@ function partitionRecord(topicId: string, image: PartitionImage): NewMetadataRec
     partitionEpoch: image.partitionEpoch,
     directories: image.directories,
     eligibleLeaderReplicas: eligibleLeaderReplicas.length > 0 ? eligibleLeaderReplicas : null,
+    lastKnownElr: lastKnownElr.length > 0 ? lastKnownElr : null,
   };
 }

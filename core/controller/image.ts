@@ -3,7 +3,7 @@ import { ClientQuotas } from './client-quotas.ts';
 import { DelegationTokens } from './delegation-tokens.ts';
 import type { ImageContent, TopicImage } from './image-content.ts';
 import { imageRecords } from './image-records.ts';
-import { changedPartitionImage, newPartitionImage, type PartitionImage } from './partition-image.ts';
+import { changedPartitionImage, newPartitionImage, type PartitionImage, withoutElr } from './partition-image.ts';
 import type { MetadataRecord, NewMetadataRecord } from './records/metadata-record.ts';
 import {
   type BrokerRegistration,
@@ -152,6 +152,12 @@ export class ClusterImage implements ImageContent {
         partitions[record.partitionId] = changedPartitionImage(before, record);
         return;
       }
+      case 'clearElr':
+        for (const { name, partitions } of this.topicsByName.values()) {
+          if (record.topicName !== '' && record.topicName !== name) continue;
+          for (const [at, partition] of partitions.entries()) partitions[at] = withoutElr(partition);
+        }
+        return;
       case 'config': {
         this.configChanges++;
         const key = configKey(record.resourceType as ResourceType, record.resourceName);

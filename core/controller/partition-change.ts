@@ -2,11 +2,13 @@ import { directoryIdOf, NO_LEADER, type PartitionImage, RECOVERING, UNASSIGNED_D
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
 /**
- * One change of a partition: what is wanted of it (other in-sync replicas, other replicas, a leader) becomes the record that does it, with everything that
- * follows: a reassignment that is now complete, the election that is now needed, epochs. Pure.
+ * Builds the record for one change of a partition, including its consequences: a completed reassignment, a leader election
+ * and the eligible leader replicas (ELR, KIP-966). Pure.
  *
- * Invariant: the record leaves a partition whose leader is in sync and may lead, or that has none; no replica comes in sync but those that were named, and
- * the winner of an unclean election, who is then alone in it.
+ * Invariants:
+ * - A leader is in the ISR and on an active broker. A replica joins the ISR only if the target names it, or if it is elected.
+ * - Members of ISR and ELR have every committed record. The high watermark does not advance while the ISR is smaller than
+ *   min.insync.replicas, so a replica that leaves such an ISR stays complete until it loses data itself.
  */
 export interface PartitionTarget {
   readonly inSyncReplicas?: readonly number[];
@@ -17,11 +19,18 @@ export interface PartitionTarget {
   readonly directories?: ReadonlyMap<number, string>;
   readonly leaderRecoveryState?: number;
   readonly election?: Election;
+  /** A replica that may have lost records, as after an unclean shutdown. It does not enter the ELR, or leaves it. */
+  readonly uncleanReplica?: number;
+  /** A replica whose log is gone. Like `uncleanReplica`, and any other replica is a better last resort. */
+  readonly emptyReplica?: number;
 }
 
 /**
- * online: the leader stays when it may; else the first in-sync replica, in the order of assignment, that may lead. preferred: the first replica of the
- * assignment takes over when it may. unclean: as online, and when nobody in sync may lead, the first replica that may, whatever that loses.
+ * | election | candidates, in order |
+ * |---|---|
+ * | online | the current leader; the ISR; the ELR if the ISR is empty; the last known ELR if both are empty (unclean) |
+ * | preferred | the first replica if it is in the ISR, then as `online` |
+ * | unclean | as `online`, then any replica |
  */
 export type Election = 'online' | 'preferred' | 'unclean';
 
@@ -31,6 +40,8 @@ export interface BrokerFacts {
   mayLead(brokerId: number, directoryId: string): boolean;
   /** Where a new replica lies: the broker's only log dir, or not chosen yet. */
   defaultDirectory(brokerId: number): string;
+  /** The topic's min.insync.replicas if ELR is enabled, otherwise null. */
+  elrThreshold?(topicId: string): number | null;
 }
 
 export type PartitionChange = Extract<NewMetadataRecord, { kind: 'partitionChange' }>;
@@ -50,14 +61,14 @@ export function changePartition(
   });
   const { replicas, adding, removing } = assignment;
   const directories = replicas.map((id) => directoryOf(facts, before, target, id));
-  const elected = elect(facts, before, assignment, directories, target.election ?? 'online');
-  const leader = elected.leader;
-  // The last in-sync replicas stay what they are while there is no leader: nobody else has all records.
-  const isr = elected.isr.length === 0 ? before.inSyncReplicas : elected.isr;
-  const recoveryState = elected.isUnclean ? RECOVERING : (target.leaderRecoveryState ?? before.leaderRecoveryState);
-  // Once somebody leads, records may be committed without them.
-  const stillEligible = leader === NO_LEADER && before.leader === NO_LEADER;
-  const eligible = stillEligible ? before.eligibleLeaderReplicas : [];
+  const minInSync = facts.elrThreshold?.(topicId) ?? null;
+  const candidates = candidatesOf(before, assignment, target, minInSync);
+  const { leader, isr, isUnclean } = elect(facts, { ...before, replicas, directories }, candidates, target.election);
+  const recoveryState = isUnclean ? RECOVERING : (target.leaderRecoveryState ?? before.leaderRecoveryState);
+  const isNewHistory = isUnclean || target.leaderRecoveryState === RECOVERING;
+  const canCommit = leader !== NO_LEADER && isr.length >= Math.min(minInSync ?? 0, replicas.length);
+  const eligible = isNewHistory || canCommit ? [] : candidates.eligible.filter((id) => id !== leader);
+  const lastKnownElr = leader === NO_LEADER ? candidates.lastKnown : [];
   // Who is not a replica any more has to learn that, and with it the leader's epoch that others have from then on.
   const lostReplica = before.replicas.some((id) => !replicas.includes(id));
   const change = {
@@ -68,6 +79,7 @@ export function changePartition(
     ...(same(removing, before.removingReplicas) ? {} : { removingReplicas: removing }),
     ...(same(directories, before.directories) ? {} : { directories }),
     ...(same(eligible, before.eligibleLeaderReplicas) ? {} : { eligibleLeaderReplicas: eligible }),
+    ...(same(lastKnownElr, before.lastKnownElr) ? {} : { lastKnownElr }),
     ...(recoveryState === before.leaderRecoveryState ? {} : { leaderRecoveryState: recoveryState }),
   };
   if (Object.keys(change).length === 0) return null;
@@ -97,29 +109,59 @@ function directoryOf(facts: BrokerFacts, before: PartitionImage, target: Partiti
   return at < 0 ? facts.defaultDirectory(brokerId) : (before.directories[at] ?? UNASSIGNED_DIRECTORY);
 }
 
+/** The replicas that an election chooses from, the best first. */
+interface Candidates {
+  readonly isr: readonly number[];
+  readonly eligible: readonly number[];
+  readonly lastKnown: readonly number[];
+}
+
+function candidatesOf(
+  before: PartitionImage,
+  { replicas, isr }: Assignment,
+  { uncleanReplica, emptyReplica }: PartitionTarget,
+  minInSync: number | null,
+): Candidates {
+  const isElrEnabled = minInSync !== null;
+  const others = replicas.filter((id) => id !== emptyReplica);
+  const complete = others.filter(
+    (id) => before.inSyncReplicas.includes(id) || before.eligibleLeaderReplicas.includes(id),
+  );
+  // A partition that lost its leader before ELR was enabled still has that leader in its ISR.
+  const lastLeader = before.leader === NO_LEADER ? [...before.lastKnownElr, ...before.inSyncReplicas] : [before.leader];
+  let lastKnown: readonly number[] = others.filter((id) => lastLeader.includes(id));
+  if (lastKnown.length === 0 && emptyReplica !== undefined) lastKnown = complete.length > 0 ? complete : others;
+  if (!isElrEnabled && isr.length > 0) return { isr, eligible: [], lastKnown: [] };
+  // Without ELR the last members stay in the ISR: no other replica is known to have every committed record.
+  const lastInSync = before.inSyncReplicas.filter((id) => id !== emptyReplica);
+  if (!isElrEnabled && lastInSync.length > 0) return { isr: lastInSync, eligible: [], lastKnown: [] };
+  if (isElrEnabled && isr.length >= Math.min(minInSync, replicas.length)) return { isr, eligible: [], lastKnown };
+  const eligible = complete.filter((id) => !isr.includes(id) && id !== uncleanReplica);
+  return { isr, eligible: eligible.sort((a, b) => a - b), lastKnown };
+}
+
 interface Elected {
   readonly leader: number;
   readonly isr: readonly number[];
   readonly isUnclean: boolean;
 }
 
+/** `partition` has the current leader and the new assignment. */
 function elect(
   facts: BrokerFacts,
-  before: PartitionImage,
-  { replicas, isr }: Assignment,
-  directories: readonly string[],
-  election: Election,
+  partition: PartitionImage,
+  { isr, eligible, lastKnown }: Candidates,
+  election: Election = 'online',
 ): Elected {
-  const placed = { ...before, replicas, directories };
-  const isAble = (id: number) => replicas.includes(id) && facts.mayLead(id, directoryIdOf(placed, id));
-  const isSure = (id: number) =>
-    isr.includes(id) || (isr.length === 0 && before.leader === NO_LEADER && before.eligibleLeaderReplicas.includes(id));
-  const isClean = (id: number) => isSure(id) && isAble(id);
-  const current = before.leader;
+  const { replicas, leader: current } = partition;
+  const isAble = (id: number) => replicas.includes(id) && facts.mayLead(id, directoryIdOf(partition, id));
+  const complete = isr.length > 0 ? isr : eligible;
+  const isClean = (id: number) => complete.includes(id) && isAble(id);
   const first = election === 'preferred' && isClean(replicas[0]!) ? replicas[0] : undefined;
   const clean = first ?? (isClean(current) ? current : replicas.find(isClean));
   if (clean !== undefined) return { leader: clean, isr: isr.length === 0 ? [clean] : isr, isUnclean: false };
-  const unclean = election === 'unclean' ? replicas.find(isAble) : undefined;
+  const lastResort = complete.length === 0 ? lastKnown.find(isAble) : undefined;
+  const unclean = lastResort ?? (election === 'unclean' ? replicas.find(isAble) : undefined);
   if (unclean !== undefined) return { leader: unclean, isr: [unclean], isUnclean: true };
   return { leader: NO_LEADER, isr, isUnclean: false };
 }

@@ -11,8 +11,10 @@ export interface PartitionImage {
   readonly partition: number;
   readonly replicas: readonly number[];
   readonly inSyncReplicas: readonly number[];
-  /** Not in sync any more, but sure to have every committed record (KIP-966); from logs that Kafka wrote. */
+  /** The ELR: replicas outside the ISR that have every committed record (KIP-966). */
   readonly eligibleLeaderReplicas: readonly number[];
+  /** While there is no leader: the replicas to elect once ISR and ELR are empty. Normally the last leader. */
+  readonly lastKnownElr: readonly number[];
   /** −1 = none. */
   readonly leader: number;
   /** RECOVERED, or RECOVERING: the leader came by an unclean election and did not yet say that it is done with it. */
@@ -34,6 +36,9 @@ const RECOVERY_STATE_UNCHANGED = -1;
 /** A log dir that the broker is still to choose (KIP-858). The zero id says the same, of partitions older than that. */
 export const UNASSIGNED_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAQ';
 
+/** Assigned by a broker to a replica whose log it no longer has (KIP-858). */
+export const LOST_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAg';
+
 /** The log dir of a broker's replica; the zero id when the broker has not chosen one. */
 export function directoryIdOf({ replicas, directories }: PartitionImage, brokerId: number): string {
   const directoryId = directories[replicas.indexOf(brokerId)] ?? ZERO_UUID;
@@ -49,6 +54,7 @@ export function newPartitionImage(record: PartitionRecord): PartitionImage {
     replicas: record.replicas,
     inSyncReplicas: record.isr,
     eligibleLeaderReplicas: record.eligibleLeaderReplicas ?? [],
+    lastKnownElr: record.lastKnownElr ?? [],
     leader: record.leader,
     leaderRecoveryState: record.leaderRecoveryState,
     leaderEpoch: record.leaderEpoch,
@@ -68,6 +74,7 @@ export function changedPartitionImage(before: PartitionImage, record: PartitionC
     replicas: record.replicas ?? before.replicas,
     inSyncReplicas: record.isr ?? before.inSyncReplicas,
     eligibleLeaderReplicas: record.eligibleLeaderReplicas ?? before.eligibleLeaderReplicas,
+    lastKnownElr: record.lastKnownElr ?? before.lastKnownElr,
     leader: isNewLeader ? leader : before.leader,
     leaderRecoveryState:
       leaderRecoveryState === RECOVERY_STATE_UNCHANGED ? before.leaderRecoveryState : leaderRecoveryState,
@@ -77,4 +84,10 @@ export function changedPartitionImage(before: PartitionImage, record: PartitionC
     addingReplicas: record.addingReplicas ?? before.addingReplicas,
     removingReplicas: record.removingReplicas ?? before.removingReplicas,
   };
+}
+
+/** The effect of a ClearElrRecord. */
+export function withoutElr(before: PartitionImage): PartitionImage {
+  if (before.eligibleLeaderReplicas.length + before.lastKnownElr.length === 0) return before;
+  return { ...before, eligibleLeaderReplicas: [], lastKnownElr: [], partitionEpoch: before.partitionEpoch + 1 };
 }

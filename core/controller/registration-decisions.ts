@@ -78,6 +78,7 @@ export function registerBroker(
       brokerId: broker.brokerId,
       isActive: isSameLife ? image.isActive(broker.brokerId) : !isFenced,
       isLost: (directoryId) => directoryId !== ZERO_UUID && !broker.logDirs.includes(directoryId),
+      isUnclean: !isSameLife && !wasCleanShutdown(existing, broker),
     },
     CHANGES_PER_BATCH_MAX,
   );
@@ -106,13 +107,18 @@ export function registerBroker(
   return { records: [record, ...changes, ...forgotten], response };
 }
 
-/** The new life needs no fence. */
+/** The broker's log dirs were closed cleanly by the incarnation that is registered (KIP-966). */
+function wasCleanShutdown(last: BrokerRegistration | undefined, { previousBrokerEpoch }: BrokerToRegister): boolean {
+  return last !== undefined && last.brokerEpoch === previousBrokerEpoch;
+}
+
+/** The new incarnation does not have to start fenced. */
 function goesOn(
   last: BrokerRegistration | undefined,
-  { previousBrokerEpoch }: BrokerToRegister,
+  broker: BrokerToRegister,
   { isAlone = false }: RegistrationContext,
 ): boolean {
-  return isAlone && last !== undefined && !last.isFenced && last.brokerEpoch === previousBrokerEpoch;
+  return isAlone && last?.isFenced === false && wasCleanShutdown(last, broker);
 }
 
 /** Where a replica lay in a log dir that is not there any more, its broker is to choose again. */

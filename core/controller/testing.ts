@@ -58,6 +58,7 @@ export interface PartitionShape {
   readonly directories?: readonly string[];
   readonly leaderRecoveryState?: number;
   readonly eligibleLeaderReplicas?: readonly number[];
+  readonly lastKnownElr?: readonly number[];
 }
 
 /** A topic with these partitions, each in leader epoch 5 and partition epoch 7; its id. */
@@ -80,6 +81,7 @@ export function addTopic(image: ClusterImage, name: string, partitions: readonly
         partitionEpoch: 7,
         directories: shape.directories ?? shape.replicas.map((id) => idOf(100 + id)),
         eligibleLeaderReplicas: shape.eligibleLeaderReplicas ?? null,
+        lastKnownElr: shape.lastKnownElr ?? null,
       }),
     ),
   ]);

@@ -48,6 +48,8 @@ interface ClosingLog {
 
 /** With more of them a log is opened from its folder: the file of all logs stays small. */
 const PRODUCERS_MAX = 100;
+/** Equal to no `Files.changedAt`. */
+const NEVER = -1;
 
 /** `log` was closed, and nothing is on its way to its folder. null: the next start has to look at the folder. */
 export function closedLog(files: Files, log: ClosingLog, topicId: string | null): ClosedLog | null {
@@ -71,6 +73,12 @@ export function closedLog(files: Files, log: ClosingLog, topicId: string | null)
     if (!(error instanceof FilesError)) throw error;
     return null;
   }
+}
+
+/** For a log that the next start must load from its directory: only the sizes, which show later whether data is missing. */
+export function closedSizes(log: ClosingLog, topicId: string | null): ClosedLog {
+  const segments = log.segments.map(({ sealed }) => ({ ...sealed, changedAt: NEVER }));
+  return { topicId, changedAt: NEVER, endOffset: log.logEndOffset, epochs: [], producers: [], segments };
 }
 
 /** Nothing happened to the folder, nor to a segment in it, since the log was closed. */

@@ -20,7 +20,6 @@ const OFFSET_DIGITS = 20;
 const FOLDER = /^(.+)-(\d+)$/;
 const DELETED_FOLDER = /^(.+)-(\d+)\.([0-9a-f]{32})-delete$/;
 const FUTURE_FOLDER = /^(.+)-(\d+)\.([0-9a-f]{32})-future$/;
-const TOPIC_NAME_MAX_IN_DELETED = 249;
 /** What file systems take. */
 export const FOLDER_NAME_MAX = 255;
 
@@ -57,8 +56,16 @@ export function parseFolderName(name: string): TopicPartition | null {
 
 /** The name of a folder that waits for its removal; long topic names are cut, as in Kafka, to stay a legal file name. */
 export function deletedFolderName(topic: string, partition: number, uid: string): string {
-  const suffix = `-${partition}.${uid}-delete`;
-  return topic.slice(0, Math.min(topic.length, TOPIC_NAME_MAX_IN_DELETED + 6 - suffix.length)) + suffix;
+  return suffixedFolderName(topic, `-${partition}.${uid}-delete`);
+}
+
+/** The name of a directory whose partition the metadata does not know. It is neither loaded nor deleted. */
+export function strayFolderName(topic: string, partition: number, uid: string): string {
+  return suffixedFolderName(topic, `-${partition}.${uid}-stray`);
+}
+
+function suffixedFolderName(topic: string, suffix: string): string {
+  return topic.slice(0, FOLDER_NAME_MAX - suffix.length) + suffix;
 }
 
 export function isDeletedFolderName(name: string): boolean {

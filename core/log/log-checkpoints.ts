@@ -11,7 +11,8 @@ import type { ManagedLogs } from './managed-logs.ts';
  *
  * Not here: how often (`log-manager.ts`), the files themselves (`log-directory.ts`).
  */
-export type CheckpointKind = 'recoveryPoints' | 'logStarts' | 'highWatermarks';
+export type CheckpointKind = (typeof KINDS)[number];
+const KINDS = ['recoveryPoints', 'logStarts', 'highWatermarks'] as const;
 
 export interface LogCheckpointsOptions {
   readonly clock: Clock;
@@ -23,6 +24,7 @@ export interface LogCheckpointsOptions {
 export class LogCheckpoints {
   private readonly options: LogCheckpointsOptions;
   private soon: Promise<void> | null = null;
+  private isAllDue = false;
 
   constructor(options: LogCheckpointsOptions) {
     this.options = options;
@@ -56,9 +58,19 @@ export class LogCheckpoints {
     return this.soon;
   }
 
+  /** All kinds, once for all deletions of a tick. */
+  allSoon(): void {
+    if (this.isAllDue) return;
+    this.isAllDue = true;
+    this.options.clock.defer(() => {
+      if (!this.isAllDue) return;
+      this.isAllDue = false;
+      for (const kind of KINDS) void this.write(kind);
+    });
+  }
+
   async writeAll(): Promise<void> {
-    await this.write('recoveryPoints');
-    await this.write('logStarts');
-    await this.write('highWatermarks');
+    this.isAllDue = false;
+    for (const kind of KINDS) await this.write(kind);
   }
 }

@@ -16,8 +16,6 @@ import { type CleanEnd, type ClosedLogs, readCleanEnd, writeCleanEnd } from './c
 import { isDeletedFolderName, joinPath, parentOf } from './file-names.ts';
 import type { Log } from './log.ts';
 
-const LOG_FILE = /^(\d{20}\.(log|index|timeindex|txnindex|snapshot)|partition\.metadata|leader-epoch-checkpoint)/;
-
 /**
  * One of log.dirs: whose it is (lock, meta.properties), whether it was closed cleanly, and its checkpoints.
  *
@@ -63,6 +61,7 @@ export class LogDirectory {
   /** Nothing new is put here (cordoned.log.dirs). */
   isCordoned = false;
   private failure: string | null = null;
+  private isFormatted = false;
   private readonly files: Files;
   private readonly lock: FileLock;
   private readonly recoveryPoints: OffsetCheckpoint;
@@ -86,13 +85,17 @@ export class LogDirectory {
     this.previousBrokerEpoch = cleanEnd?.brokerEpoch ?? -1;
   }
 
-  /** Locks the folder, checks whose it is (and marks a new one), removes what waits for its removal and the mark of the clean shutdown. */
+  /**
+   * Locks the directory, checks its owner, and removes deleted partitions and the clean shutdown file. An unformatted
+   * directory is formatted now, or by `confirmClusterId` if the id is provisional.
+   */
   static async open(
     files: Files,
     random: Random,
     path: string,
     nodeId: number,
     clusterId: string,
+    isClusterIdProvisional = false,
   ): Promise<LogDirectory> {
     files.makeDirectory(path);
     const lock = files.lock(joinPath(path, '.lock'));
@@ -107,12 +110,11 @@ export class LogDirectory {
         checkOwner(path, 'node.id', meta.nodeId, nodeId);
         checkOwner(path, 'cluster.id', meta.clusterId, clusterId);
       }
-      if (meta === null || meta.directoryId === '') {
-        meta = { clusterId, nodeId, directoryId: newDirectoryId(random) };
-        const text = `version=1\ncluster.id=${clusterId}\nnode.id=${nodeId}\ndirectory.id=${meta.directoryId}\n`;
-        await new AtomicFile(files, path, META_PROPERTIES).write(text);
-      }
+      const isNew = meta === null || meta.directoryId === '';
+      if (meta === null || isNew) meta = { clusterId, nodeId, directoryId: newDirectoryId(random) };
       const directory = new LogDirectory(files, path, lock, meta);
+      directory.isFormatted = !isNew;
+      if (!isClusterIdProvisional) await directory.confirmClusterId();
       for (const { name, kind } of files.list(path)) {
         if (kind === 'directory' && isDeletedFolderName(name)) files.remove(joinPath(path, name));
       }
@@ -124,6 +126,15 @@ export class LogDirectory {
       lock.release();
       throw error;
     }
+  }
+
+  /** Writes meta.properties unless it is already complete. */
+  async confirmClusterId(): Promise<void> {
+    if (this.isFormatted) return;
+    const { clusterId, nodeId, directoryId } = this.meta;
+    const text = `version=1\ncluster.id=${clusterId}\nnode.id=${nodeId}\ndirectory.id=${directoryId}\n`;
+    await new AtomicFile(this.files, this.path, META_PROPERTIES).write(text);
+    this.isFormatted = true;
   }
 
   get directoryId(): string {
@@ -146,16 +157,6 @@ export class LogDirectory {
       .list(this.path)
       .filter((entry) => entry.kind === 'directory')
       .map((entry) => entry.name);
-  }
-
-  /** Whether a subdirectory has files, but none of a log. It is then the user's, whatever its name: `photos-2024`. */
-  holdsOtherFiles(folder: string): boolean {
-    try {
-      const entries = this.files.list(joinPath(this.path, folder));
-      return entries.length > 0 && !entries.some(({ name }) => LOG_FILE.test(name));
-    } catch {
-      return false; // Opening the log reports the error.
-    }
   }
 
   readCheckpoints(): {

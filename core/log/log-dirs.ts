@@ -20,6 +20,8 @@ export interface LogDirsOptions {
   readonly metadataLogDir?: string | undefined;
   readonly nodeId: number;
   readonly clusterId: string;
+  /** The id is a guess until the quorum accepts it: see `LogDirectory.confirmClusterId`. */
+  readonly isClusterIdProvisional?: boolean;
   readonly onProblem: (message: string) => void;
 }
 
@@ -44,7 +46,7 @@ export async function openLogDirs(options: LogDirsOptions): Promise<LogDirs> {
   const failed: FailedLogDir[] = [];
   let metadata: LogDirectory | undefined;
   const open = (path: string): Promise<LogDirectory> =>
-    patiently(files, () => LogDirectory.open(files, random, path, nodeId, clusterId));
+    patiently(files, () => LogDirectory.open(files, random, path, nodeId, clusterId, options.isClusterIdProvisional));
   try {
     for (const path of logDirs) {
       try {
@@ -66,6 +68,11 @@ export async function openLogDirs(options: LogDirsOptions): Promise<LogDirs> {
     }
     throw error;
   }
+}
+
+/** The quorum accepted the cluster id: formats the directories that were waiting for that. */
+export async function confirmClusterId({ directories, metadata }: LogDirs): Promise<void> {
+  for (const directory of new Set([metadata, ...directories])) await directory.confirmClusterId();
 }
 
 /** Of the broker that closed all of them cleanly (KIP-966); −1 when there is none such. */

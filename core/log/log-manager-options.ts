@@ -2,6 +2,7 @@ import { defaultNumber, type NumberOf } from '../config/broker-config-lookup.ts'
 import type { Clock } from '../ports/clock.ts';
 import type { Files } from '../ports/files.ts';
 import type { Random } from '../ports/random.ts';
+import type { TopicPartition } from './file-names.ts';
 import type { Log } from './log.ts';
 import type { CleanerSettings } from './log-cleaner.ts';
 import type { LogConfig } from './log-config.ts';
@@ -19,8 +20,12 @@ export interface LogManagerOptions {
   readonly metadataLogDir?: string | undefined;
   readonly nodeId: number;
   readonly clusterId: string;
+  /** See `LogDirsOptions`. */
+  readonly isClusterIdProvisional?: boolean;
   /** The settings of a topic that lies in log.dirs at the start. */
   readonly configOf: (topic: string) => LogConfig;
+  /** Whether no other broker has a replica of a partition that is found at the start. Default: false. */
+  readonly isOnlyReplica?: (partition: TopicPartition) => boolean;
   readonly onProblem: (message: string) => void;
   /** Called when the folders are locked; no log is opened before it resolves: here the metadata is caught up with, which `configOf` needs. */
   readonly whenLocked?: (dirs: LogDirs) => void | Promise<void>;

@@ -1,6 +1,6 @@
 import { FilesError } from '../ports/files.ts';
 import type { ClosedLogs } from './clean-end.ts';
-import { type ClosedLog, closedLog, isAsClosed } from './closed-log.ts';
+import { type ClosedLog, closedLog, closedSizes, isAsClosed } from './closed-log.ts';
 import {
   deletedFolderName,
   folderName,
@@ -18,15 +18,23 @@ import { type LogDirectory, LogDirectoryError } from './log-directory.ts';
 import { type FailedLogDir, type LogDirs, openLogDirs } from './log-dirs.ts';
 import { DEFAULT_INTERVALS, type LogManagerIntervals, type LogManagerOptions } from './log-manager-options.ts';
 import { LogMoves, type MoveRequest } from './log-moves.ts';
+import type { LogOptions } from './log-options.ts';
 import { lostDirectory, NO_DIRECTORY, placesForNew } from './log-placement.ts';
 import { type ManagedLog, ManagedLogs } from './managed-logs.ts';
 import { RepeatingTimers } from './repeating-timers.ts';
 import { SegmentHandles, segmentHandlesMax } from './segment-handles.ts';
+import { isForeignDirectory, markStray } from './stray-directories.ts';
 import { TopicIds } from './topic-ids.ts';
 import { roomFor } from './turns.ts';
 
 /** Logs whose flushes wait for the device together. */
 const CLOSES_AT_ONCE_MAX = 32;
+
+/** What the log dir knows of a log before it is opened. */
+type LogState = Omit<
+  LogOptions,
+  'files' | 'clock' | 'random' | 'directory' | 'config' | 'onProblem' | keyof TopicPartition
+>;
 
 /** A log as DescribeLogDirs tells of it. */
 export interface DescribedLog {
@@ -98,8 +106,7 @@ export class LogManager {
     }
     const manager = new LogManager(options, dirs);
     await roomFor(options.files);
-    for (const directory of dirs.directories) manager.loadAll(directory);
-    await manager.flushCut();
+    await flushAll(dirs.directories.flatMap((directory) => manager.loadAll(directory)));
     manager.isOpen = true;
     const broken = manager.whyUseless();
     if (broken !== null) {
@@ -110,7 +117,10 @@ export class LogManager {
     return manager;
   }
 
-  private loadAll(directory: LogDirectory): void {
+  /** Returns the logs that recovery changed. */
+  private loadAll(directory: LogDirectory): Log[] {
+    const { files, onProblem } = this.options;
+    const repaired: Log[] = [];
     const checkpoints = directory.readCheckpoints();
     const { closedLogs } = directory;
     directory.closedLogs = new Map();
@@ -123,23 +133,32 @@ export class LogManager {
       const found = parseFolderName(folder);
       // The metadata log is the quorum's: it is opened by its own owner.
       if (found === null || found.topic === '__cluster_metadata') continue;
-      if (!checkpoints.recoveryPoints.has(folder) && directory.holdsOtherFiles(folder)) continue;
       const path = joinPath(directory.path, folder);
       const logStartOffset = checkpoints.logStarts.get(folder) ?? 0;
       const known = closedLogs.get(folder);
-      const isKnown =
-        known !== undefined && logStartOffset <= known.endOffset && isAsClosed(this.options.files, path, known);
+      const isKnown = known !== undefined && logStartOffset <= known.endOffset && isAsClosed(files, path, known);
       const closed = isKnown ? known : undefined;
+      const topicId = closed?.topicId ?? this.topicIds.read(path);
+      if (topicId === null && closed === undefined && isForeignDirectory(files, path)) {
+        onProblem(`${path} is named like a partition but holds no log; it is ignored`);
+        continue;
+      }
+      const recoveryPoint = checkpoints.recoveryPoints.get(folder) ?? 0;
       const log = this.openLog(directory, folder, found, this.options.configOf(found.topic), {
         isClean: directory.wasClean,
-        recoveryPoint: checkpoints.recoveryPoints.get(folder) ?? 0,
+        recoveryPoint,
         highWatermark: checkpoints.highWatermarks.get(folder) ?? 0,
         logStartOffset,
         closed,
+        segmentsAtShutdown: known?.segments,
+        isOnlyReplica: this.options.isOnlyReplica?.(found) ?? false,
       });
-      this.loaded(folder, { log, directory, topicId: closed?.topicId ?? this.topicIds.read(path) });
+      // Rebuilt indexes hold the recovery point back until they are flushed.
+      if (log.wasCut || log.recoveryPoint < recoveryPoint) repaired.push(log);
+      this.loaded(folder, { log, directory, topicId });
     }
     this.spreadFailure(directory);
+    return repaired;
   }
 
   /** Two folders of one partition: a move was interrupted after the change of places. The one that holds more is the partition; the other goes. */
@@ -158,25 +177,12 @@ export class LogManager {
     this.removeFolder(gone.directory as LogDirectory, folder, gone.log);
   }
 
-  /** What recovery took away stays away, before anybody appends. A disk that refuses puts the log offline by itself. */
-  private async flushCut(): Promise<void> {
-    const cut = [...this.managed.values()].filter(({ log }) => log.wasCut && log.offline === null);
-    await Promise.all(cut.map(({ log }) => log.flush().catch(() => {})));
-  }
-
   private openLog(
     directory: LogDirectory | FailedLogDir,
     folder: string,
     { topic, partition }: TopicPartition,
     config: LogConfig,
-    state: {
-      readonly isClean: boolean;
-      readonly recoveryPoint: number;
-      readonly highWatermark: number;
-      readonly logStartOffset: number;
-      readonly closed?: ClosedLog | undefined;
-      readonly offlineReason?: string;
-    },
+    state: LogState,
   ): Log {
     const { files, clock, random, onProblem } = this.options;
     const log: Log = new Log({
@@ -318,16 +324,31 @@ export class LogManager {
     return this.directories[0]!;
   }
 
-  /** Renames the folder out of the way at once; its bytes go after file.delete.delay.ms. False when there is no such log. */
+  /** Renames the directory at once, and deletes it after file.delete.delay.ms. Returns false if there is no such log. */
   delete(topic: string, partition: number): boolean {
     const folder = folderName(topic, partition);
+    const known = this.release(folder);
+    if (known !== undefined && 'directoryId' in known.directory) this.removeFolder(known.directory, folder, known.log);
+    return known !== undefined;
+  }
+
+  /** Stops serving a log that the metadata does not know, and keeps its files in a `-stray` directory. */
+  setAside({ topic, partition }: TopicPartition): void {
+    const known = this.release(folderName(topic, partition));
+    if (known === undefined || !('directoryId' in known.directory)) return;
+    this.cleaner.forget(known.log, known.directory);
+    this.options.onProblem(markStray(this.options, known.log));
+  }
+
+  private release(folder: string): ManagedLog | undefined {
     const known = this.managed.get(folder);
-    if (known === undefined) return false;
+    if (known === undefined) return undefined;
     this.moves.cancel(folder);
     this.managed.delete(folder);
     known.log.closeFiles();
-    if ('directoryId' in known.directory) this.removeFolder(known.directory, folder, known.log);
-    return true;
+    // After a crash, its checkpointed offsets would be applied to a new topic of the same name.
+    if (known.log.logEndOffset > 0) this.checkpoints.allSoon();
+    return known;
   }
 
   private removeFolder(directory: LogDirectory, folder: string, log: Log): void {
@@ -497,9 +518,15 @@ export class LogManager {
   private closedLogsIn(directory: LogDirectory): ClosedLogs {
     const logs = new Map<string, ClosedLog>();
     for (const { log, directory: of, topicId } of this.managed.values()) {
-      const closed = of === directory ? closedLog(this.options.files, log, topicId) : null;
-      if (closed !== null) logs.set(folderName(log.topic, log.partition), closed);
+      if (of !== directory || log.segments.length === 0) continue;
+      const closed = closedLog(this.options.files, log, topicId) ?? closedSizes(log, topicId);
+      logs.set(folderName(log.topic, log.partition), closed);
     }
     return logs;
   }
+}
+
+/** Makes the changes of recovery durable before the first append. A log whose flush fails takes itself offline. */
+async function flushAll(logs: readonly Log[]): Promise<void> {
+  await Promise.all(logs.filter((log) => log.offline === null).map((log) => log.flush().catch(() => {})));
 }

@@ -47,7 +47,10 @@ export function openLog(
     epochs.truncateFromEnd(logEndOffset);
     epochs.truncateFromStart(logStartOffset);
     if (closed !== undefined) producers.restore(closed.producers, logEndOffset);
-    else replayProducers(producers, segments, logStartOffset, logEndOffset, loaded.rebuilt, loaded.snapshots);
+    else {
+      const { rebuilt, snapshots } = loaded;
+      replayProducers(producers, segments, logStartOffset, logEndOffset, rebuilt, snapshots, opened.flushed.offset);
+    }
     epochs.loaded();
     return opened;
   } catch (error) {

@@ -4,6 +4,7 @@ import type { Random } from '../ports/random.ts';
 import type { Rejected } from './append-result.ts';
 import type { ClosedLog } from './closed-log.ts';
 import type { LogConfig } from './log-config.ts';
+import type { SealedSegment } from './segment.ts';
 import type { SegmentHandles } from './segment-handles.ts';
 
 /** What a log is opened with, and what a read asks and gets. */
@@ -20,6 +21,10 @@ export interface LogOptions {
   readonly isClean: boolean;
   /** What lies in the folder, when it is exactly that which was closed. */
   readonly closed?: ClosedLog | undefined;
+  /** The segments at the last clean shutdown, if the directory has changed since. */
+  readonly segmentsAtShutdown?: readonly SealedSegment[] | undefined;
+  /** No other broker has this partition, so what recovery removes cannot be fetched again. Default: false. */
+  readonly isOnlyReplica?: boolean;
   /** From the checkpoints; 0 when unknown. */
   readonly recoveryPoint: number;
   readonly logStartOffset: number;

@@ -258,6 +258,17 @@ export class ProducerState {
     }
   }
 
+  /** Replaces the state with the snapshot at `offset`. Returns false, and changes nothing, if it is missing or corrupt. */
+  loadSnapshot(offset: number): boolean {
+    const entries = this.files.exists(this.snapshotPath(offset)) ? this.readSnapshot(offset) : null;
+    if (entries === null) return false;
+    this.clear();
+    this.take(entries);
+    this.endOffset = offset;
+    this.snapshotOffset = offset;
+    return true;
+  }
+
   /** The state with which the log was closed: a snapshot of it lies at the log's end. */
   restore(closed: readonly ClosedProducer[], logEndOffset: number): void {
     this.take(closed.map(ProducerEntry.from));

@@ -1,34 +1,30 @@
+/**
+ * Loads the segments of a partition directory and repairs them.
+ *
+ * The recovery point divides the log. After a clean shutdown the whole log is below it.
+ *
+ * | finding | below the recovery point | at or above it |
+ * |---|---|---|
+ * | missing or corrupt index | rebuilt | always rebuilt |
+ * | corrupt or partial batch | this segment is truncated; later segments are kept | torn write: the log is truncated |
+ * | offset gap between segments | legal | lost write: see `lostTail` |
+ *
+ * Invariant: no segment is deleted because of damage below the recovery point.
+ */
 import { type Files, FilesError } from '../ports/files.ts';
 import { readBatch, scanBatches, scanHeaders } from './batch-scan.ts';
 import type { ClosedLog } from './closed-log.ts';
-import {
-  ABORTED_INDEX_SUFFIX,
-  CLEANED_SUFFIX,
-  DELETED_SUFFIX,
-  isLeftover,
-  joinPath,
-  LOG_SUFFIX,
-  OFFSET_INDEX_SUFFIX,
-  offsetFileName,
-  offsetOfFileName,
-  SNAPSHOT_SUFFIX,
-  SWAP_SUFFIX,
-  TIME_INDEX_SUFFIX,
-} from './file-names.ts';
+import { isLeftover, LOG_SUFFIX, offsetFileName, offsetOfFileName, SNAPSHOT_SUFFIX } from './file-names.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
+import { removeLeftovers, removeOrphanIndexes, removeSegmentFiles } from './leftovers.ts';
 import { isCompacted, type LogConfig } from './log-config.ts';
 import type { ProducerState } from './producer-state.ts';
 import { restoreTails } from './producer-tails.ts';
-import { Segment } from './segment.ts';
+import { type SealedSegment, Segment } from './segment.ts';
 import type { SegmentHandles } from './segment-handles.ts';
 
-/**
- * Opens the segments of a folder and makes them sound.
- *
- * After a clean end only the tail behind the last index entry is read. Otherwise every batch of each segment that reaches the recovery point is
- * checked (size, magic, CRC, rising offsets); the log is cut before the first one that is not sound, later segments go, and the indexes are
- * built anew. Below the recovery point the bytes were on the device: they are believed, as in Kafka, and only their indexes looked at.
- */
+export { removeSegmentFiles };
+
 export interface LoadOptions {
   readonly files: Files;
   readonly directory: string;
@@ -37,6 +33,8 @@ export interface LoadOptions {
   readonly isClean: boolean;
   readonly recoveryPoint: number;
   readonly logStartOffset: number;
+  readonly isOnlyReplica?: boolean;
+  readonly segmentsAtShutdown?: readonly SealedSegment[] | undefined;
   readonly epochs: LeaderEpochs;
   readonly handles?: SegmentHandles;
   readonly onProblem: (message: string) => void;
@@ -66,60 +64,105 @@ export function loadSegments(options: LoadOptions): LoadedSegments {
   }
   const bases = offsetsIn(names, LOG_SUFFIX);
   removeOrphanIndexes(files, directory, names, new Set(bases));
+  const loaded = recoverSegments(options, bases);
+  const { segments, rebuilt } = loaded;
+  let { logEndOffset, wasCut } = loaded;
+  if (segments.length > 0 && logEndOffset < options.logStartOffset) {
+    // Every remaining record was deleted by DeleteRecords, and its offset must not be used again.
+    options.onProblem(
+      `the log end offset ${logEndOffset} is below the log start offset ${options.logStartOffset}; the log now starts there`,
+    );
+    for (const segment of segments.splice(0)) segment.remove();
+    logEndOffset = options.logStartOffset;
+    wasCut = true;
+    rebuilt.clear();
+  }
+  const endOffset = endOffsetAfterLoss(options, logEndOffset);
+  if (segments.length === 0 || endOffset > logEndOffset) {
+    segments.at(-1)?.seal();
+    segments.push(new Segment(files, directory, endOffset, config, nowMs, false, '', handles));
+    wasCut ||= endOffset > logEndOffset;
+  }
+  for (const segment of segments) segment.closeIndexes();
+  const isUnchanged = bases.length > 0 && bases.length === segments.length && !hasLeftovers && !wasCut;
+  const snapshots = offsetsIn(names, SNAPSHOT_SUFFIX);
+  const isFolderFlushed = options.isClean && isUnchanged;
+  return { segments, logEndOffset: endOffset, rebuilt, snapshots, wasCut, isFolderFlushed };
+}
+
+function recoverSegments(
+  options: LoadOptions,
+  bases: readonly number[],
+): { segments: Segment[]; rebuilt: Set<Segment>; logEndOffset: number; wasCut: boolean } {
+  const { files, directory, config, nowMs, handles = null, isClean, recoveryPoint, onProblem } = options;
+  const atShutdown = new Map(options.segmentsAtShutdown?.map((each) => [each.baseOffset, each]));
   const segments: Segment[] = [];
   const rebuilt = new Set<Segment>();
   let logEndOffset = options.logStartOffset;
   let wasCut = false;
+  let wasCompacted = isCompacted(config);
   for (const [index, base] of bases.entries()) {
+    const name = offsetFileName(base, LOG_SUFFIX);
     const nextBase = bases[index + 1];
-    // A segment that ends at the recovery point may have been the active one when that was written, its indexes not on the device.
-    const isUnflushed = !options.isClean && (nextBase === undefined || nextBase >= options.recoveryPoint);
+    // A segment that ends at the recovery point may have been active at the checkpoint, with its indexes not flushed.
+    const isUnflushed = !isClean && (nextBase === undefined || nextBase >= recoveryPoint);
     const segment = new Segment(files, directory, base, config, nowMs, !isUnflushed, '', handles);
     segments.push(segment);
-    const indexProblem = segment.checkIndexes();
-    if (!isUnflushed && indexProblem === null) {
-      logEndOffset = nextBase ?? segment.loadTail();
-      continue;
+    if (!isUnflushed) {
+      const problem = segment.checkIndexes(atShutdown.get(base));
+      if (problem === null) {
+        logEndOffset = nextBase ?? segment.loadTail();
+        continue;
+      }
+      onProblem(`${name}: ${problem}; the indexes are rebuilt`);
     }
-    if (!isUnflushed)
-      options.onProblem(`${offsetFileName(base, LOG_SUFFIX)}: ${indexProblem}; the indexes are rebuilt`);
-    // What the batches say counts: the file of epochs may be older, or of what was cut. A cleaned segment no longer has a batch of every epoch.
+    // The epoch checkpoint may be older than the batches. A compacted segment no longer has a batch of every epoch.
     if (isUnflushed && !isCompacted(config)) options.epochs.truncateFromEnd(base);
     const end = rebuild(segment, options.epochs);
     rebuilt.add(segment);
     logEndOffset = end.nextOffset;
-    // A power cut can take the whole of a file's end and leave the file behind it. Only compaction makes such gaps on purpose.
-    const isShort = nextBase !== undefined && logEndOffset !== nextBase && !isCompacted(config);
-    const problem = end.problem ?? (isShort ? `it ends there, and the next segment begins at ${nextBase}` : null);
+    wasCompacted ||= end.hasGaps;
+    const isFlushed = isClean || logEndOffset < recoveryPoint;
+    const problem = end.problem ?? (isFlushed ? null : lostTail(options, logEndOffset, nextBase, wasCompacted));
+    const removed = problem === null || isFlushed ? [] : bases.slice(index + 1);
     if (problem !== null) {
       wasCut = true;
-      const later = bases.slice(index + 1);
-      options.onProblem(
-        `${offsetFileName(base, LOG_SUFFIX)} was cut to ${segment.size} bytes, offset ${logEndOffset}: ${problem}` +
-          (later.length === 0 ? '' : `; ${later.length} later segments were removed: ${later.join(', ')}`),
+      onProblem(
+        `${name} was truncated to ${segment.size} bytes, offset ${logEndOffset}: ${problem}` +
+          (removed.length === 0 ? '' : `; ${removed.length} later segments were removed: ${removed.join(', ')}`),
       );
-      for (const lost of later) removeSegmentFiles(files, directory, lost);
-      break;
     }
+    for (const lost of removed) removeSegmentFiles(files, directory, lost);
+    if (removed.length > 0) break;
     if (nextBase !== undefined) segment.seal();
   }
-  if (segments.length > 0 && logEndOffset < options.logStartOffset) {
-    // What DeleteRecords left is gone: nothing below the log start may be written again.
-    options.onProblem(
-      `the log ends at ${logEndOffset}, before its start ${options.logStartOffset}; it begins anew there`,
-    );
-    for (const segment of segments.splice(0)) segment.remove();
-    wasCut = true;
-    rebuilt.clear();
-  }
-  if (segments.length === 0) {
-    logEndOffset = options.logStartOffset;
-    segments.push(new Segment(files, directory, logEndOffset, config, nowMs, false, '', handles));
-  }
-  for (const segment of segments) segment.closeIndexes();
-  const isFolderFlushed = options.isClean && bases.length > 0 && bases.length === segments.length && !hasLeftovers;
-  const snapshots = offsetsIn(names, SNAPSHOT_SUFFIX);
-  return { segments, logEndOffset, rebuilt, snapshots, wasCut, isFolderFlushed };
+  return { segments, rebuilt, logEndOffset, wasCut };
+}
+
+/**
+ * Whether an unflushed segment that ends at `endOffset` lost its tail; null if the log may continue at `nextBase`.
+ *
+ * A power failure can drop whole batches from one file and keep the next file. A replica with such a hole would rejoin the
+ * ISR without the records, so it is truncated and fetches them again. The only replica has nowhere to fetch from, and
+ * keeps what it has. The cleaner works below the recovery point, so its gaps appear here only if that checkpoint is lost.
+ */
+function lostTail(
+  { isOnlyReplica = false, recoveryPoint }: LoadOptions,
+  endOffset: number,
+  nextBase: number | undefined,
+  wasCompacted: boolean,
+): string | null {
+  if (nextBase === undefined || nextBase === endOffset) return null;
+  if (endOffset < nextBase && (isOnlyReplica || (wasCompacted && recoveryPoint === 0))) return null;
+  return `the next segment starts at ${nextBase}`;
+}
+
+/** Where a log continues that lost flushed records at its end. The only replica skips their offsets; others fetch them again. */
+function endOffsetAfterLoss({ isOnlyReplica, recoveryPoint, onProblem }: LoadOptions, logEndOffset: number): number {
+  if (logEndOffset >= recoveryPoint) return logEndOffset;
+  const lost = `offsets ${logEndOffset} to ${recoveryPoint - 1} were flushed and are missing`;
+  onProblem(isOnlyReplica ? `${lost}; the log continues at ${recoveryPoint}` : lost);
+  return isOnlyReplica ? recoveryPoint : logEndOffset;
 }
 
 /** As they were closed: no file is opened before somebody uses it. */
@@ -162,16 +205,18 @@ function offsetsIn(names: readonly string[], suffix: string): number[] {
 function rebuild(
   segment: Segment,
   epochs: LeaderEpochs,
-): { readonly nextOffset: number; readonly problem: string | null } {
+): { readonly nextOffset: number; readonly hasGaps: boolean; readonly problem: string | null } {
   let nextOffset = segment.baseOffset;
+  let hasGaps = false;
   segment.resetIndexes();
   const { validBytes, problem } = scanBatches(segment.reader, 0, segment.baseOffset, (batch, position, bytes) => {
+    hasGaps ||= batch.baseOffset > nextOffset;
     nextOffset = batch.nextOffset;
     segment.noteBatch(batch.lastOffset, batch.maxTimestamp, position, bytes);
     if (batch.partitionLeaderEpoch > epochs.latestEpoch) epochs.assign(batch.partitionLeaderEpoch, batch.baseOffset);
   });
   if (validBytes < segment.size) segment.file.truncate(validBytes);
-  return { nextOffset, problem };
+  return { nextOffset, hasGaps, problem };
 }
 
 /**
@@ -185,6 +230,7 @@ export function replayProducers(
   logEndOffset: number,
   rebuilt: ReadonlySet<Segment>,
   snapshots?: readonly number[],
+  flushedOffset = 0,
 ): void {
   const firstRebuilt = segments.find((segment) => rebuilt.has(segment));
   producers.load(
@@ -198,75 +244,20 @@ export function replayProducers(
     const endOffset = segments[index + 1]?.baseOffset ?? logEndOffset;
     if (endOffset <= producers.endOffset) continue;
     const first = segment.findBatch(producers.endOffset);
+    let nextOffset = producers.endOffset;
     if (first !== null) {
       scanHeaders(segment.reader, first.position, segment.size, (header, position, bytes) => {
         const batch = header.isControl ? readBatch(segment.file, position, bytes) : header;
+        nextOffset = batch.nextOffset;
         const aborted = producers.update(batch);
         if (aborted !== null && rebuilt.has(segment)) segment.abortedIndex.append(aborted);
         return true;
       });
     }
+    // A transaction marker may be among the missing batches. The snapshot was taken while they were there.
+    const isAfterGap = nextOffset < endOffset && endOffset <= flushedOffset;
+    if (isAfterGap && producers.loadSnapshot(endOffset)) restoreTails(producers, segments);
     producers.endOffset = endOffset;
     if (endOffset < logEndOffset) producers.takeSnapshot();
-  }
-}
-
-/** What an interrupted deletion or compaction left: `.deleted` and `.cleaned` go, a complete `.swap` takes its place. */
-function removeLeftovers(files: Files, directory: string, names: readonly string[]): void {
-  for (const name of names) {
-    const path = joinPath(directory, name);
-    if (name.endsWith(DELETED_SUFFIX) || name.endsWith(CLEANED_SUFFIX) || name.endsWith('.tmp')) files.remove(path);
-  }
-  for (const name of names) {
-    if (!name.endsWith(`${LOG_SUFFIX}${SWAP_SUFFIX}`)) continue;
-    swapIn(files, directory, name);
-  }
-  for (const name of names) {
-    if (name.endsWith(SWAP_SUFFIX)) files.remove(joinPath(directory, name));
-  }
-}
-
-/** A `.log.swap` was complete before it got this name: it replaces every segment whose offsets it covers. Its indexes are built anew. */
-function swapIn(files: Files, directory: string, name: string): void {
-  const base = offsetOfFileName(name.slice(0, -SWAP_SUFFIX.length), LOG_SUFFIX);
-  const path = joinPath(directory, name);
-  if (base === null) return files.remove(path);
-  const file = files.open(path, 'read');
-  let endOffset = base;
-  try {
-    scanBatches(file, 0, base, (batch) => {
-      endOffset = batch.nextOffset;
-    });
-  } finally {
-    file.close();
-  }
-  for (const entry of files.list(directory)) {
-    const replaced = offsetOfFileName(entry.name, LOG_SUFFIX);
-    if (replaced !== null && replaced >= base && replaced < Math.max(endOffset, base + 1)) {
-      removeSegmentFiles(files, directory, replaced);
-    }
-  }
-  // Its batches may have gone already and left an index behind, which is none of the new batches.
-  removeSegmentFiles(files, directory, base);
-  files.rename(path, joinPath(directory, offsetFileName(base, LOG_SUFFIX)));
-}
-
-export function removeSegmentFiles(files: Files, directory: string, base: number, nameSuffix = ''): void {
-  for (const suffix of [LOG_SUFFIX, OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, ABORTED_INDEX_SUFFIX]) {
-    files.remove(joinPath(directory, offsetFileName(base, suffix) + nameSuffix));
-  }
-}
-
-function removeOrphanIndexes(
-  files: Files,
-  directory: string,
-  names: readonly string[],
-  bases: ReadonlySet<number>,
-): void {
-  for (const name of names) {
-    for (const suffix of [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, ABORTED_INDEX_SUFFIX]) {
-      const base = offsetOfFileName(name, suffix);
-      if (base !== null && !bases.has(base)) files.remove(joinPath(directory, name));
-    }
   }
 }

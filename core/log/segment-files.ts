@@ -1,8 +1,8 @@
 import type { Clock } from '../ports/clock.ts';
 import type { Files } from '../ports/files.ts';
 import { CLEANED_SUFFIX } from './file-names.ts';
+import { removeSegmentFiles } from './leftovers.ts';
 import type { LogConfig } from './log-config.ts';
-import { removeSegmentFiles } from './recovery.ts';
 import { Segment } from './segment.ts';
 import type { SegmentHandles } from './segment-handles.ts';
 

@@ -13,6 +13,7 @@ import {
   offsetFileName,
   TIME_INDEX_SUFFIX,
 } from './file-names.ts';
+import { indexProblem } from './index-check.ts';
 import type { LogConfig } from './log-config.ts';
 import { OffsetIndex } from './offset-index.ts';
 import type { HandleHolder, SegmentHandles } from './segment-handles.ts';
@@ -447,19 +448,9 @@ export class Segment implements HandleHolder {
     }
   }
 
-  /** Right after opening: null, or why the indexes cannot be used as they lie on disk. */
-  checkIndexes(): string | null {
-    const { offsetIndex, timeIndex } = this;
-    if (this.size > 0 && offsetIndex.entries.foundBytes === null) return 'the offset index is missing';
-    if (this.size > 0 && timeIndex.entries.foundBytes === null) return 'the time index is missing';
-    const offsetProblem = offsetIndex.check(this.size);
-    if (offsetProblem !== null) return `offset index: ${offsetProblem}`;
-    const { lastPosition, lastOffset } = offsetIndex;
-    if (this.size > 0 && !isBatchStart(this.log, lastPosition, lastOffset)) {
-      return `offset index: at ${lastPosition} there is no batch with the offset ${lastOffset}`;
-    }
-    const timeProblem = timeIndex.check();
-    return timeProblem === null ? null : `time index: ${timeProblem}`;
+  /** Right after opening: null, or why the indexes on disk must be rebuilt. */
+  checkIndexes(atShutdown?: SealedSegment): string | null {
+    return indexProblem(this, atShutdown?.abortedIndexBytes);
   }
 
   /** Gives the indexes' descriptors back; what is not written yet stays in memory. */

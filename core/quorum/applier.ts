@@ -62,6 +62,11 @@ export class Applier {
       }
       for (const batch of batchesIn(bytes)) {
         const { baseOffset, lastOffset, partitionLeaderEpoch: epoch, maxTimestamp: appendTimeMs } = batch;
+        if (baseOffset > this.appliedOffset) {
+          throw new Error(
+            `${this.log.directory} is missing offsets ${this.appliedOffset} to ${baseOffset - 1}. Restore the segment, or delete this directory if other controllers have the metadata log.`,
+          );
+        }
         if (!batch.isControl) {
           const values: Buffer[] = [];
           for (const { value } of recordsOf(batch)) if (value !== null) values.push(value);

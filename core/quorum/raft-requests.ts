@@ -58,6 +58,8 @@ function handleVote(raft: Raft, token: number, request: VoteRequest): void {
 
 function canGrant(raft: Raft, request: VoteRequest): boolean {
   const { role, votedId } = raft;
+  // This voter may have lost its disk, and cannot tell whether the candidate has everything that was committed.
+  if (raft.log.endOffset === 0 && request.endOffset > 0 && raft.nowMs < raft.abstainsUntilMs) return false;
   const isUpToDate = isAsUpToDate(raft.log, { offset: request.endOffset, epoch: request.lastEpoch });
   if (request.isPreVote) {
     // A node that hears its leader rejects every pre-vote.

@@ -33,6 +33,8 @@ export interface RaftOptions {
 const POLLS_MAX = 20;
 const ELECTION_BACKOFF_BASE_MS = 100;
 const BACKOFF_DOUBLINGS_MAX = 10;
+/** Long enough for the other voters to start and hold an election. */
+const ABSTENTION_FETCH_TIMEOUTS = 3;
 
 export class Raft {
   readonly self: number;
@@ -53,6 +55,8 @@ export class Raft {
   nowMs: number;
   /** The leader that this node followed last; null when this node has led since. */
   lastLeader: HeardLeader | null = null;
+  /** Until then, a voter that started with an empty disk votes only for candidates with an empty log. */
+  readonly abstainsUntilMs: number;
   private readonly random: () => number;
   private effects: Effect[] = [];
   private persisted: ElectionState;
@@ -75,6 +79,7 @@ export class Raft {
     this.nowMs = nowMs;
     // The log can be ahead of the file: the file is missing, or older.
     this.epoch = Math.max(election.epoch, options.log.lastEpoch);
+    this.abstainsUntilMs = this.epoch === 0 ? nowMs + ABSTENTION_FETCH_TIMEOUTS * this.settings.fetchTimeoutMs : nowMs;
     const isCurrent = this.epoch === election.epoch;
     this.votedId = isCurrent ? election.votedId : -1;
     this.highWatermark = options.highWatermark;

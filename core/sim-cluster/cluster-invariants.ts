@@ -64,6 +64,8 @@ interface SharedLog {
   /** Exclusive end of what some leader's high watermark covered, and the epoch of that leader. */
   committedEnd: number;
   committedEpoch: number;
+  /** Its batches may have been rewritten, whatever its cleanup.policy is now. */
+  wasCompacted: boolean;
 }
 
 /** A node's copy in one life. */
@@ -135,7 +137,8 @@ export class ClusterInvariants {
     if (copy.life !== life) Object.assign(copy, newCopy(copy.shared), { life });
     if (log.isLeader) this.#checkLeader(nodeId, log, copy);
     this.#checkHighWatermark(nodeId, log, copy);
-    if (!log.isCompacted) this.#checkCommitted(nodeId, log, copy);
+    copy.shared.wasCompacted ||= log.isCompacted;
+    if (!copy.shared.wasCompacted) this.#checkCommitted(nodeId, log, copy);
     copy.highWatermark = log.highWatermark;
     copy.leaderEpoch = log.leaderEpoch;
     copy.logEndOffset = log.logEndOffset;
@@ -147,7 +150,15 @@ export class ClusterInvariants {
     let shared = this.#logs.get(key);
     if (shared === undefined) {
       const name = `${log.topic}-${log.partition}`;
-      shared = { name, names, leaders: new Map(), committed: new Map(), committedEnd: 0, committedEpoch: -1 };
+      shared = {
+        name,
+        names,
+        leaders: new Map(),
+        committed: new Map(),
+        committedEnd: 0,
+        committedEpoch: -1,
+        wasCompacted: false,
+      };
       this.#logs.set(key, shared);
     }
     return shared;

@@ -20,6 +20,7 @@ import type { Ports } from '../ports/ports.ts';
 import type { ClockSettings } from '../ports/sim/process.ts';
 import type { SimWorld } from '../ports/sim/world.ts';
 import { ClusterInvariants, type InvariantViolation } from './cluster-invariants.ts';
+import { damageLog, eraseDisk, type LogDamage, type OffsetRange } from './disk-damage.ts';
 import { SimNode } from './sim-node.ts';
 import type { StartNode } from './start-node.ts';
 
@@ -184,6 +185,21 @@ export class SimCluster {
     node.process.disk.capacityBytes = this.#diskBytes;
     for (const mend of this.#failed.get(node) ?? []) mend();
     this.#failed.delete(node);
+  }
+
+  /** The node must be down. It returns with an empty disk, and so with new directory ids. */
+  replaceDisk(id?: number): Promise<void> {
+    return this.node(id).whileDown(({ files }) => eraseDisk(files));
+  }
+
+  /** The node must be down. `partition` is named as its directory, `orders-0`. Returns the offsets that may be gone. */
+  damageLog(id: number, partition: string, damage: LogDamage): Promise<OffsetRange> {
+    return this.node(id).whileDown(({ files, random }) => damageLog(files, random, LOG_DIR, partition, damage));
+  }
+
+  /** A clean shutdown of all nodes at once. The last ones have no quorum to hand over to. */
+  async stopAll(): Promise<void> {
+    await Promise.all(this.nodes.map((node) => node.stop()));
   }
 
   /** How many files the node may have open; null: as many as it wants. */

@@ -83,6 +83,18 @@ export class SimNode {
     return this.#stopping;
   }
 
+  /** Runs `use` on the host of a node that is down, without starting the broker. */
+  async whileDown<T>(use: (ports: Ports) => Promise<T>): Promise<T> {
+    const { process } = this;
+    if (process.alive) throw new Error(`node ${this.id} is running; stop it first`);
+    process.restart();
+    try {
+      return await new Promise<T>((resolve, reject) => process.spawn((ports) => use(ports).then(resolve, reject)));
+    } finally {
+      process.crash();
+    }
+  }
+
   /** Its life is over, whoever ended it: nobody waits for it any more. */
   ended(): void {
     this.#running = null;

@@ -48,9 +48,11 @@ test('the map: safe rows hold, and unclean elections lose', async () => {
   for (const row of loss.rows.filter((name) => !name.endsWith('flush'))) {
     expect([row, toneOf(row, 'power, all')]).toEqual([row, 'bad']);
   }
-  for (const row of ['acks=0', 'acks=1', 'all, 1 replica', 'all, min ISR 1', 'all, min ISR 2']) {
+  for (const row of ['acks=0', 'acks=1', 'all, 1 replica', 'all, min ISR 1']) {
     expect([row, toneOf(row, 'alone, power')]).toEqual([row, 'bad']);
   }
+  // The followers are in the ELR.
+  expect(toneOf('all, min ISR 2', 'alone, power')).toBe('good');
 }, 120_000);
 
 test('acks=1 below min.insync.replicas: acknowledged, and no consumer sees it until enough are in sync', async () => {

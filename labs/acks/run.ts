@@ -11,7 +11,7 @@ import type { ProducerDriver } from '../kit/drivers/driver.ts';
 import { FaultSchedule } from '../kit/faults/schedule.ts';
 import type { RunContext } from '../kit/lab.ts';
 import type { Target } from '../kit/targets/target.ts';
-import { makeTopic, openWriter, type Setup } from './app/writer.ts';
+import { disableElr, makeTopic, openWriter, type Setup } from './app/writer.ts';
 import { LAG_MS, SESSION_MS } from './cluster.ts';
 import { type AcksPlan, faultsOf } from './plan.ts';
 import { ReplicaWatch } from './replica-watch.ts';
@@ -58,6 +58,7 @@ export async function runAcks(
   const { answerMs = ANSWER_MS[target.kind], settleMs = SETTLE_MS, isWatched = true } = options;
   const app = target.app('p1');
   const driver = app.client(client);
+  if (target.kind === 'sim' && setups.some(({ withoutElr }) => withoutElr)) await disableElr(app, target.bootstrap);
   for (const setup of setups) await makeTopic(app, target.bootstrap, setup);
   const writers: Writer[] = [];
   for (const setup of setups) {

@@ -97,22 +97,17 @@ const NO_POWER_CUT: PlanLimits = {
   sendsMax: 5,
 };
 const POWER_OF_ONE: PlanLimits = { groups: [{ kinds: ['power-cut'], nodes: ['leader', 'follower'] }] };
-/** Records are acknowledged by all; the followers go, and then the last one loses power. */
-const LAST_STANDING: PlanLimits = {
-  groups: [
-    {
-      kinds: ['kill-broker', 'cut-nodes'],
-      nodes: ['followers'],
-      peers: ['leader'],
-      isLong: true,
-      stepMin: 1,
-      stepMax: 1,
-    },
-    { kinds: ['power-cut'], nodes: ['leader'], stepMin: 2 },
-  ],
-  sendsMin: 2,
-  pausesMs: [0, 20],
-};
+/** A record is acknowledged by all replicas. The followers leave the ISR in one of these ways, and the leader loses power. */
+function lastStanding(kinds: FaultGroup['kinds']): PlanLimits {
+  return {
+    groups: [
+      { kinds, nodes: ['followers'], peers: ['leader'], isLong: true, stepMin: 1, stepMax: 1 },
+      { kinds: ['power-cut'], nodes: ['leader'], stepMin: 2 },
+    ],
+    sendsMin: 2,
+    pausesMs: [0, 20],
+  };
+}
 /** What commands can do to brokers that nobody here started: the followers stand still, and then the leader is killed. */
 const LEADER_DIES_AHEAD: PlanLimits = {
   groups: [
@@ -226,11 +221,29 @@ export const POWER_IN_TURN: Parts = {
 
 export const LAST: Parts = {
   id: 'last-standing',
-  title: 'acks=all, min.insync.replicas=2, the followers gone, and the last replica in sync loses power',
+  title: 'acks=all, min.insync.replicas=2, ELR disabled: the followers leave the ISR, and the leader loses power',
   claims: ['C27', 'C29'],
+  setup: { ...SAFE, withoutElr: true },
+  limits: lastStanding(['cut-nodes', 'stop-broker']),
+  witnessTitle: 'Without ELR: two replicas still have the record, and the one that lost it becomes leader',
+};
+export const LAST_ALL_UNCLEAN: Parts = {
+  id: 'last-standing-all-unclean',
+  title: 'acks=all, min.insync.replicas=2, ELR enabled: the followers are killed, and the leader loses power',
+  claims: ['C29'],
   setup: SAFE,
-  limits: LAST_STANDING,
-  witnessTitle: 'Three replicas had it, two of them have it still, and the one without it leads',
+  limits: lastStanding(['kill-broker']),
+  witnessTitle: 'With ELR: after three unclean shutdowns no replica is eligible, and the last leader is elected',
+};
+export const LAST_WITH_ELR: Parts = {
+  id: 'last-standing-elr',
+  title: 'acks=all, min.insync.replicas=2, ELR enabled: the followers leave the ISR, and the leader loses power',
+  claims: ['C29'],
+  setup: SAFE,
+  limits: LAST.limits,
+  exercised: ['fault:cut-nodes', 'fault:stop-broker', 'fault:power-cut leader', GOALS.refused],
+  fixes: 'last-standing',
+  runs: { quick: { sim: 24 } },
 };
 
 export const SAFE_PARTS: Parts = {
@@ -293,7 +306,7 @@ export const FLUSH: Parts = {
   limits: ANY_POWER_CUTS,
   exercised: ['fault:power-cut', 'fault:power-cut all'],
   fixes: 'common-power-cut',
-  fixesAlso: ['power-cuts-in-turn', 'last-standing', 'one-replica', 'all-min-1'],
+  fixesAlso: ['power-cuts-in-turn', 'last-standing', 'last-standing-all-unclean', 'one-replica', 'all-min-1'],
   runs: { quick: { sim: 24 } },
 };
 
@@ -307,8 +320,17 @@ export const BEFORE: readonly Parts[] = [
   POWER,
   POWER_IN_TURN,
   LAST,
+  LAST_ALL_UNCLEAN,
 ];
-export const AFTER: readonly Parts[] = [SAFE_PARTS, SAFE_PROCESSES, SAFE_OUTSIDE, SAFE_POWER, MIN_1_KILLS, FLUSH];
+export const AFTER: readonly Parts[] = [
+  SAFE_PARTS,
+  SAFE_PROCESSES,
+  SAFE_OUTSIDE,
+  SAFE_POWER,
+  LAST_WITH_ELR,
+  MIN_1_KILLS,
+  FLUSH,
+];
 
 export const SCENARIOS: readonly Scenario<AcksPlan>[] = [
   ...BEFORE.map((parts) => scenarioOf(parts, 'before')),

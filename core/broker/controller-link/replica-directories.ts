@@ -1,7 +1,9 @@
 import type { ReplicaPlacement } from '../../controller/directory-decisions.ts';
 import { type ClusterImage, directoryIdOf } from '../../controller/image.ts';
+import { LOST_DIRECTORY } from '../../controller/partition-image.ts';
 import type { Log } from '../../log/log.ts';
 import type { LogManager } from '../../log/log-manager.ts';
+import { lostDirectory } from '../../log/log-placement.ts';
 import { ErrorCode, errorOf } from '../../protocol/errors.ts';
 import { AssignReplicasToDirs } from '../../protocol/messages/73-assign-replicas-to-dirs.ts';
 import type { ReplicaManager } from '../../replica/replica-manager.ts';
@@ -67,21 +69,46 @@ export class ReplicaDirectories {
     );
   }
 
-  private async tell(placements: readonly ReplicaPlacement[]): Promise<void> {
+  /**
+   * Reports replicas that are candidates for leader and have no log here, for example after a disk was replaced. Call it
+   * while the broker is fenced and before logs are created: an empty leader would make the other replicas truncate.
+   */
+  async reportLost(timeoutMs: number): Promise<void> {
+    const { image, nodeId, logManager } = this;
+    const lost: ReplicaPlacement[] = [];
+    for (const { name, topicId, partitions } of image.topics.values()) {
+      for (const each of partitions) {
+        const { partition, replicas, inSyncReplicas, eligibleLeaderReplicas, lastKnownElr } = each;
+        if (replicas.length === 1 || logManager.get(name, partition) !== undefined) continue;
+        if (![inSyncReplicas, eligibleLeaderReplicas, lastKnownElr].some((ids) => ids.includes(nodeId))) continue;
+        // The log may be in a log dir that is offline.
+        if (lostDirectory(directoryIdOf(each, nodeId), logManager.directories, logManager.failedDirectories) !== null)
+          continue;
+        lost.push({ topicId, partition, directoryId: LOST_DIRECTORY });
+      }
+    }
+    if (lost.length > 0)
+      this.onProblem(`${lost.length} replicas have no log on this broker; they will be fetched from other brokers`);
+    for (let at = 0; at < lost.length; at += PLACEMENTS_MAX)
+      await this.tell(lost.slice(at, at + PLACEMENTS_MAX), timeoutMs);
+  }
+
+  private async tell(placements: readonly ReplicaPlacement[], timeoutMs?: number): Promise<void> {
     const directories = new Map<string, Map<string, { partitionIndex: number }[]>>();
     for (const { topicId, partition, directoryId } of placements) {
       const topics = directories.get(directoryId) ?? new Map<string, { partitionIndex: number }[]>();
       directories.set(directoryId, topics);
       topics.set(topicId, [...(topics.get(topicId) ?? []), { partitionIndex: partition }]);
     }
-    const { errorCode } = await this.gateway.askUntil(AssignReplicasToDirs, {
+    const request = {
       brokerId: this.nodeId,
       brokerEpoch: this.brokerEpoch(),
       directories: [...directories].map(([id, topics]) => ({
         id,
         topics: [...topics].map(([topicId, partitions]) => ({ topicId, partitions })),
       })),
-    });
+    };
+    const { errorCode } = await this.gateway.askUntil(AssignReplicasToDirs, request, timeoutMs);
     if (errorCode !== ErrorCode.NONE) throw new Error(errorOf(errorCode).name);
   }
 

@@ -52,14 +52,15 @@ export const describeTopicPartitionsHandler = handlerOf(DescribeTopicPartitions,
       isInternal: isInternalTopic(name),
       topicAuthorizedOperations: TOPIC_OPERATIONS,
       partitions: page.map((each) => ({
-        errorCode: live.has(each.leader) ? ErrorCode.NONE : ErrorCode.LEADER_NOT_AVAILABLE,
+        // Unlike in Metadata, a partition without a leader is not an error.
+        errorCode: ErrorCode.NONE,
         partitionIndex: each.partition,
         leaderId: each.leader,
         leaderEpoch: each.leaderEpoch,
         replicaNodes: each.replicas,
         isrNodes: each.inSyncReplicas,
-        eligibleLeaderReplicas: [],
-        lastKnownElr: [],
+        eligibleLeaderReplicas: each.eligibleLeaderReplicas,
+        lastKnownElr: each.lastKnownElr,
         offlineReplicas: each.replicas.filter((id) => !live.has(id)),
       })),
     });

@@ -22,9 +22,8 @@ interface FormatFlags {
   readonly standalone?: boolean;
   readonly initialControllers?: boolean;
   readonly addScram?: readonly string[];
+  readonly feature?: readonly string[];
 }
-
-const OWN_FEATURES = 'a broker begins with the features that it has';
 
 export function storageCommand(): Command {
   const storage = command({ name: 'storage', about: 'the log dirs of a node, before it runs', flags: [] });
@@ -43,8 +42,11 @@ export function storageCommand(): Command {
         flag('-s, --standalone', 'the node is the whole quorum').not('--no-initial-controllers'),
         flag('-N, --no-initial-controllers', 'the node joins a quorum that is there'),
         refused('-I, --initial-controllers <list>', 'name the quorum by controller.quorum.voters'),
-        refused('-r, --release-version <release>', OWN_FEATURES),
-        refused('-f, --feature <name=level>', OWN_FEATURES),
+        refused('-r, --release-version <release>', 'set single features with --feature'),
+        flag(
+          '-f, --feature <name=level>',
+          'initial level of a feature, such as eligible.leader.replicas.version=0',
+        ).many(),
         flag(
           '-S, --add-scram <credential>',
           'a user to begin with: SCRAM-SHA-512=[name=NAME,password=…]; the same on each controller',
@@ -99,6 +101,7 @@ async function format(flags: FormatFlags): Promise<void> {
   const { realPorts } = await import('../../ports/real/ports.ts');
   const { files, random, clock } = realPorts();
   const users = (flags.addScram ?? []).map((text) => scramRecord(text, random));
+  const levels = await featureLevels(flags.feature ?? []);
   const { clusterId } = flags;
   if (clusterId === undefined) throw new UsageError('--cluster-id is needed: mqlab storage random-uuid makes one');
   if (!/^[A-Za-z0-9_-]{1,64}$/.test(clusterId))
@@ -129,9 +132,23 @@ async function format(flags: FormatFlags): Promise<void> {
     say(`Formatted ${folder} as that of node ${config.nodeId} of cluster ${clusterId}.`);
   }
   const { metadataLogDir } = config;
-  if (users.length > 0 && !formatted.includes(metadataLogDir)) {
+  if (users.length + levels.size > 0 && !formatted.includes(metadataLogDir)) {
     const { writeBootstrapFile } = await import('../../broker/bootstrap-file.ts');
-    await writeBootstrapFile(files, metadataLogDir, clock.now(), users);
+    await writeBootstrapFile(files, metadataLogDir, clock.now(), users, levels);
   }
   if (formatted.length === folders.length) say('All of the log directories are already formatted.');
+}
+
+async function featureLevels(given: readonly string[]): Promise<Map<string, number>> {
+  const { isSupported, SUPPORTED_FEATURES } = await import('../../broker/features.ts');
+  const levels = new Map<string, number>();
+  for (const text of given) {
+    const [, name = '', level] = /^([^=]+)=(\d+)$/.exec(text) ?? [];
+    if (!isSupported(name, Number(level))) {
+      const allowed = SUPPORTED_FEATURES.map((each) => `${each.name}=${each.minVersion}..${each.maxVersion}`);
+      throw new UsageError(`--feature ${text}: expected one of ${allowed.join(', ')}`);
+    }
+    levels.set(name, Number(level));
+  }
+  return levels;
 }

@@ -1,4 +1,5 @@
 import type { Admin, ConfigEntry } from '../../client/admin/admin.ts';
+import type { EligibleLeaders } from '../../client/admin/eligible-leaders.ts';
 import type { PartitionMetadata, TopicMetadata } from '../../client/metadata.ts';
 import { say, sayJson } from '../kit/output.ts';
 import type { NameChoice } from '../values/names.ts';
@@ -23,7 +24,12 @@ export async function describeTopics(admin: Admin, flags: DescribeFlags, choice:
   const topics = await chosen(admin, flags, choice);
   const shown = topics.filter((topic) => !(flags.excludeInternal && topic.isInternal));
   const configs = await admin.describeConfigs(shown.map(({ name }) => ({ type: 'topic', name })));
-  for (const topic of shown) describe(topic, configs.get(`topic:${topic.name}`) ?? [], flags);
+  const eligible = await admin.describeEligibleLeaders(shown.map(({ name }) => name)).catch((error: unknown) => {
+    if (error instanceof Error && 'kind' in error && error.kind === 'UNSUPPORTED_VERSION') return null;
+    throw error;
+  });
+  for (const topic of shown)
+    describe(topic, configs.get(`topic:${topic.name}`) ?? [], eligible?.get(topic.name), flags);
 }
 
 async function chosen(
@@ -52,6 +58,7 @@ async function chosen(
 function describe(
   { name, topicId, partitions: all }: TopicMetadata,
   entries: readonly ConfigEntry[],
+  eligible: ReadonlyMap<number, EligibleLeaders> | undefined,
   flags: DescribeFlags,
 ): void {
   const own = entries.filter((entry) => entry.source === TOPIC_SOURCE);
@@ -67,6 +74,8 @@ function describe(
       leaderEpoch,
       replicas,
       isr,
+      elr: eligible?.get(index)?.elr ?? null,
+      lastKnownElr: eligible?.get(index)?.lastKnownElr ?? null,
     }));
     sayJson({ name, topicId, configs: settings, partitions: shapes });
     return;
@@ -80,8 +89,9 @@ function describe(
   if (flags.topicsWithOverrides) return;
   for (const { index, leader, replicas: of, isr } of partitions) {
     const leaderText = leader < 0 ? 'none' : leader;
+    const { elr = ['N/A'], lastKnownElr = ['N/A'] } = eligible?.get(index) ?? {};
     say(
-      `\tTopic: ${name}\tPartition: ${index}\tLeader: ${leaderText}\tReplicas: ${of.join(',')}\tIsr: ${isr.join(',')}`,
+      `\tTopic: ${name}\tPartition: ${index}\tLeader: ${leaderText}\tReplicas: ${of.join(',')}\tIsr: ${isr.join(',')}\tElr: ${elr.join(',')}\tLastKnownElr: ${lastKnownElr.join(',')}`,
     );
   }
 }

@@ -29,6 +29,7 @@ import {
   type ScramChange,
   type ScramDescription,
 } from './credentials.ts';
+import { describeEligibleLeaders, type EligibleLeaders } from './eligible-leaders.ts';
 import {
   alterGroupOffsets,
   alterShareGroupOffsets,
@@ -165,6 +166,19 @@ export class Admin extends ClusterAdmin {
   /** The same with an answer for each: a topic that does not exist takes nothing from the others. */
   describeTopicsEach(names: readonly string[], options: CallOptions = {}): Promise<PartResults<TopicMetadata>> {
     return describeTopicsEach(this.calls, names, options);
+  }
+
+  /**
+   * Describes the eligible leader replicas (KIP-966) of topics.
+   *
+   * @param names The topics.
+   * @returns The ELR and last known ELR, by topic and partition.
+   * @throws ClientError if a topic does not exist, or the broker lacks DescribeTopicPartitions (before Kafka 3.8).
+   * @example
+   * const { elr } = (await admin.describeEligibleLeaders(['orders'])).get('orders').get(0);
+   */
+  describeEligibleLeaders(names: readonly string[]): Promise<Map<string, Map<number, EligibleLeaders>>> {
+    return describeEligibleLeaders(this.calls, names);
   }
 
   private async askMetadata(names: readonly string[] | null): Promise<readonly TopicMetadata[]> {

@@ -22,6 +22,7 @@ import { NoOpRecord } from './20-no-op.ts';
 import { RemoveUserScramCredentialRecord } from './22-remove-user-scram-credential.ts';
 import { RemoveDelegationTokenRecord } from './26-remove-delegation-token.ts';
 import { RegisterControllerRecord } from './27-register-controller.ts';
+import { ClearElrRecord } from './28-clear-elr.ts';
 
 /**
  * The value of a record of `__cluster_metadata`:
@@ -55,6 +56,7 @@ const TYPES = {
   removeUserScramCredential: { type: 22, version: 0, message: RemoveUserScramCredentialRecord },
   removeDelegationToken: { type: 26, version: 0, message: RemoveDelegationTokenRecord },
   registerController: { type: 27, version: 0, message: RegisterControllerRecord },
+  clearElr: { type: 28, version: 0, message: ClearElrRecord },
 } as const;
 
 type Kind = keyof typeof TYPES;

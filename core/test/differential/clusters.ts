@@ -4,11 +4,14 @@ import { freePorts } from '../../local-cluster/free-ports.ts';
 import { KillableCluster } from '../failover/cluster.ts';
 import { type ApacheKafka, startApacheKafka } from '../foreign/apache-kafka.ts';
 import { startBroker } from '../foreign/harness.ts';
+import type { NodeAction } from './flow.ts';
 
 export interface Clusters {
   /** `HOST:PORT` of each broker, in the order of their ids. */
   readonly ours: readonly string[];
   readonly kafka: readonly string[];
+  /** Does the same to one broker of each cluster. Only for flows with `restartsBrokers`. */
+  act?(id: number, action: NodeAction): Promise<void>;
   dispose(): Promise<void>;
 }
 

@@ -38,8 +38,16 @@ export interface RawStep {
   readonly connection?: string;
 }
 
+export type NodeAction = 'stop' | 'kill' | 'restart' | 'replace-disk';
+
+/** Done to the same broker on both sides. */
+export interface NodeStep {
+  readonly node: number;
+  readonly action: NodeAction;
+}
+
 /** Steps in a list are sent side by side, each on its own connection. */
-export type Play = Step | RawStep | readonly Step[];
+export type Play = Step | RawStep | NodeStep | readonly Step[];
 
 export interface Flow {
   readonly name: string;
@@ -48,6 +56,8 @@ export interface Flow {
   readonly brokers?: number;
   /** For brokers with logins and an authorizer. */
   readonly needsLogin?: boolean;
+  /** It has `NodeStep`s, for any broker but 1. */
+  readonly restartsBrokers?: boolean;
   /** `name` makes a topic's, group's or transactional id's name that no other flow has. */
   steps(version: number, name: (stem: string) => string): readonly Play[];
 }

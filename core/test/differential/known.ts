@@ -31,31 +31,27 @@ export const KNOWN: readonly Known[] = [
   },
   {
     reason:
-      'The metadata log is written at metadata.version 25 (Kafka 4.0), and only what works is finalized: no eligible leader replicas (cluster), no streams groups, no dynamic quorum.',
+      'The metadata log is written at metadata.version 25 (Kafka 4.0), and only what works is finalized: no streams groups, no dynamic quorum.',
     api: 'ApiVersions',
-    path: /^(supportedFeatures|finalizedFeatures)\.(metadata\.version|eligible\.leader\.replicas\.version|streams\.version|kraft\.version)/,
+    path: /^(supportedFeatures|finalizedFeatures)\.(metadata\.version|streams\.version|kraft\.version)/,
+  },
+  {
+    reason: 'The ISR is a set. Kafka lists it in the order of a hash set, and this broker in the order of joining.',
+    flow: /^eligible leader replicas /,
+    what: /^a member of the ELR is elected$/,
+    path: /\.isrNodes\[\d\]$/,
   },
   {
     reason:
-      'With eligible leader replicas Kafka sets min.insync.replicas for the whole cluster; without them it is a default.',
-    api: ['CreateTopics', 'DescribeConfigs'],
-    path: /configs\.min\.insync\.replicas\.(configSource|synonyms)/,
-  },
-  {
-    reason: 'As above: with eligible leader replicas Kafka lets nobody alter it for one broker.',
-    api: ['IncrementalAlterConfigs', 'DescribeConfigs'],
-    what: /^min\.insync\.replicas (is|was) /,
+      'A replica that reports an empty disk is not kept as the last known leader. Kafka would elect it once the ELR is empty, and the other replicas would truncate their logs to zero.',
+    flow: /^eligible leader replicas /,
+    what: /^the last leader returns with an empty disk$/,
+    path: /\.lastKnownElr\[0\]$/,
   },
   {
     reason: 'A load factor with which the cleaner could never fill its map is refused.',
     api: 'IncrementalAlterConfigs',
     what: /^a load factor below 0$/,
-  },
-  {
-    reason: 'As above: Kafka has that one setting of all brokers.',
-    api: 'DescribeConfigs',
-    path: /^results\.\.configs$/,
-    what: /^the default broker$/,
   },
   {
     reason:

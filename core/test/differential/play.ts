@@ -1,6 +1,7 @@
 // Plays flows on two brokers at the same time, step by step, and hands over each pair of answers.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json, Outcome, WireProbe } from '../foreign/wire-probe.ts';
+import type { Clusters } from './clusters.ts';
 import { type Flow, PASSING_ERRORS, type RawStep, type Step, type Vars } from './flow.ts';
 
 const passingMsMax = 20_000;
@@ -27,12 +28,16 @@ export async function play(
   probe: WireProbe,
   flow: Flow,
   version: number,
-  addresses: { readonly ours: readonly string[]; readonly kafka: readonly string[] },
+  clusters: Clusters,
   onPair: (pair: Pair) => void,
 ): Promise<void> {
   const stem = `${flow.name.replaceAll(/[^a-z0-9]+/gi, '-')}-v${version}`;
-  const sides: readonly Side[] = [addresses.ours, addresses.kafka].map((of) => ({ addresses: of, vars: {} }));
+  const sides: readonly Side[] = [clusters.ours, clusters.kafka].map((of) => ({ addresses: of, vars: {} }));
   for (const steps of flow.steps(version, (name) => `${stem}-${name}`)) {
+    if ('action' in steps) {
+      await clusters.act!(steps.node, steps.action);
+      continue;
+    }
     const list: readonly (Step | RawStep)[] = Array.isArray(steps) ? steps : [steps as Step | RawStep];
     const outcomes = await Promise.all(
       sides.map((side) => Promise.all(list.map((step) => ask(probe, side, step, flow.name, version)))),

@@ -20,6 +20,7 @@ import { FLOWS } from './flows/all.ts';
 import { explain, KNOWN, type Known } from './known.ts';
 import { type Pair, play, userConnection } from './play.ts';
 import { render } from './report.ts';
+import { startRestartableClusters } from './restartable-clusters.ts';
 
 /** Of both brokers. Coordinators with few partitions load sooner; no session or transaction may end while flows are played, but where it is to. */
 const SETTINGS = {
@@ -45,6 +46,13 @@ const SETTINGS_OF_SEVERAL = {
   'log.roll.hours': 200,
   'log.flush.scheduler.interval.ms': 600_000,
   'log.cleaner.max.compaction.lag.ms': 800_000_000_000,
+};
+/** A killed broker is fenced soon, and leaders move only when the flow makes them. */
+const SETTINGS_OF_RESTARTS = {
+  ...SETTINGS_OF_ONE,
+  'broker.session.timeout.ms': 6000,
+  'broker.heartbeat.interval.ms': 500,
+  'auto.leader.rebalance.enable': false,
 };
 /** Clients log in; the broker itself and its controller are super users. */
 const SETTINGS_WITH_LOGIN = {
@@ -101,12 +109,17 @@ async function main(): Promise<number> {
   const chosen = FLOWS.filter(
     ({ name }) => positionals.length === 0 || positionals.some((part) => name.includes(part)),
   );
-  const kinds = Map.groupBy(chosen, ({ brokers = 1, needsLogin = false }) => `${brokers} ${needsLogin}`);
+  const kinds = Map.groupBy(
+    chosen,
+    ({ brokers = 1, needsLogin = false, restartsBrokers = false }) => `${brokers} ${needsLogin} ${restartsBrokers}`,
+  );
   try {
     for (const [, flows] of [...kinds].sort(([a], [b]) => (a < b ? -1 : 1))) {
-      const { brokers = 1, needsLogin } = flows[0]!;
+      const { brokers = 1, needsLogin, restartsBrokers } = flows[0]!;
       const own = needsLogin ? SETTINGS_WITH_LOGIN : brokers === 1 ? SETTINGS_OF_ONE : SETTINGS_OF_SEVERAL;
-      const clusters = await startClusters(brokers, { ...SETTINGS, ...own });
+      const clusters = await (restartsBrokers
+        ? startRestartableClusters(brokers, { ...SETTINGS, ...SETTINGS_OF_RESTARTS })
+        : startClusters(brokers, { ...SETTINGS, ...own }));
       try {
         // Flows for several brokers alter their settings: one after the other.
         await playAll(probe, flows, clusters, brokers === 1 ? flowsAtOnce : 1, pairs);

@@ -1,7 +1,8 @@
 // A real Apache Kafka (KRaft, broker and controller in one process) from the jars that java/pom.xml names, to be asked the same questions.
 // The caller ends it; it is killed with its parent in any case.
-import { spawn, spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,6 +17,10 @@ export interface ApacheKafka {
   readonly dataDir: string;
   /** A clean end. */
   stop(): Promise<void>;
+  /** SIGKILL. */
+  kill(): Promise<void>;
+  /** Starts it again after `stop` or `kill`. A data directory that was deleted is formatted first. */
+  restart(): Promise<void>;
   dispose(): Promise<void>;
 }
 
@@ -46,46 +51,57 @@ export async function startApacheKafka(
   const jvm = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
   const run = (level: string) => [...jvm, `-Dorg.slf4j.simpleLogger.defaultLogLevel=${level}`, '-cp', at.classpath];
   if (folder !== undefined) cpSync(folder, dataDir, { recursive: true });
-  else {
-    const format = ['-Xmx128m', ...run('warn'), 'kafka.tools.StorageTool', 'format'];
-    const formatted = spawnSync('java', [...format, '-t', clusterId, '-c', properties], { encoding: 'utf8' });
-    if (formatted.status !== 0) throw new Error(`not formatted: ${formatted.stdout}${formatted.stderr}`);
-  }
-  const child = spawn('java', ['-Xms128m', '-Xmx512m', ...run('info'), 'kafka.Kafka', properties], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  const kill = (): void => void child.kill('SIGKILL');
+  let child: ChildProcess | undefined;
+  const kill = (): void => void child?.kill('SIGKILL');
   process.once('exit', kill);
+  const start = (): Promise<void> => {
+    if (!existsSync(dataDir)) {
+      const format = ['-Xmx128m', ...run('warn'), 'kafka.tools.StorageTool', 'format'];
+      const formatted = spawnSync('java', [...format, '-t', clusterId, '-c', properties], { encoding: 'utf8' });
+      if (formatted.status !== 0) throw new Error(`not formatted: ${formatted.stdout}${formatted.stderr}`);
+    }
+    child = spawn('java', ['-Xms128m', '-Xmx512m', ...run('info'), 'kafka.Kafka', properties], {
+      stdio: ['ignore', 'ignore', 'pipe'],
+    });
+    return started(child);
+  };
+  const end = async (signal: NodeJS.Signals): Promise<void> => {
+    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
+    const ended = once(child, 'close');
+    child.kill(signal);
+    await ended;
+  };
+  await start();
+  return {
+    bootstrap: `127.0.0.1:${port}`,
+    dataDir,
+    stop: () => end('SIGTERM'),
+    kill: () => end('SIGKILL'),
+    restart: start,
+    dispose: async () => {
+      await end('SIGKILL');
+      process.off('exit', kill);
+      rmSync(dir, { recursive: true, force: true });
+    },
+  };
+}
+
+function started(child: ChildProcess): Promise<void> {
   let log = '';
-  await new Promise<void>((resolve, reject) => {
-    const fail = (why: string): void => reject(new Error(`Apache Kafka did not start: ${why}\n${log.slice(-3000)}`));
+  return new Promise<void>((resolve, reject) => {
     const timer = setTimeout(() => fail(`nothing within ${startMsMax} ms`), startMsMax);
+    const fail = (why: string): void => {
+      clearTimeout(timer);
+      reject(new Error(`Apache Kafka did not start: ${why}\n${log.slice(-3000)}`));
+    };
     child.once('close', (code) => fail(`exit ${code}`));
-    child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    child.stderr!.setEncoding('utf8').on('data', (text: string) => {
       log = (log + text).slice(-20_000);
       if (!text.includes('Kafka Server started')) return;
       clearTimeout(timer);
       resolve();
     });
   });
-  return {
-    bootstrap: `127.0.0.1:${port}`,
-    dataDir,
-    stop: async () => {
-      const ended = new Promise((resolve) => child.once('close', resolve));
-      child.kill('SIGTERM');
-      await ended;
-    },
-    dispose: async () => {
-      if (child.exitCode === null && child.signalCode === null) {
-        const ended = new Promise((resolve) => child.once('close', resolve));
-        kill();
-        await ended;
-      }
-      process.off('exit', kill);
-      rmSync(dir, { recursive: true, force: true });
-    },
-  };
 }
 
 function freePort(): Promise<number> {

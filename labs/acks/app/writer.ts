@@ -21,6 +21,8 @@ export interface Setup {
   readonly unclean?: boolean;
   /** A flush to the device with each record; default: none. */
   readonly flushes?: boolean;
+  /** Of the whole cluster: eligible.leader.replicas.version=0, as before Kafka 4.1. Default: ELR is enabled. */
+  readonly withoutElr?: boolean;
   /** 0: the first refusal is final. Default: the client's. */
   readonly retries?: number;
 }
@@ -40,6 +42,13 @@ export const SAFE: Setup = {
   unclean: false, //         unclean.leader.election.enable=false
 };
 // #end
+
+/** Only for simulated clusters: the feature level holds for every topic. */
+export async function disableElr(app: AppProcess, bootstrap: string): Promise<void> {
+  const admin = new Admin(app.ports, { 'bootstrap.servers': bootstrap });
+  await admin.updateFeatures([{ name: 'eligible.leader.replicas.version', level: 0, type: 'safe-downgrade' }]);
+  await admin.close();
+}
 
 // #excerpt topic
 export async function makeTopic(app: AppProcess, bootstrap: string, setup: Setup): Promise<void> {

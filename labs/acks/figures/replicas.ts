@@ -3,7 +3,7 @@
  * min.insync.replicas=1 the leader acknowledges alone, and loses what it acknowledged; with 2 it refuses.
  *
  * Invariant: both topics live through the same run. What a power cut takes is decided by a seed, and for each file by itself: the first seed is taken with which the first topic loses
- * and the second does not. That the second may lose too is a scenario of its own (`last-standing`).
+ * and the second does not. Without ELR the second can lose too: see `last-standing`.
  */
 
 import type { AxisMark, LineChart } from '@mqlab/reports/chart-spec.ts';

@@ -6,8 +6,8 @@ import { plantMutation } from './mutation-loader.ts';
 
 export interface MutationJob {
   readonly mutation: Mutation;
-  /** Plans of a scenario, or of the simulation of replicas alone. */
-  readonly task: CampaignTask | 'replicas';
+  /** Plans of a scenario, of the simulation of replicas alone, or of the storage search. */
+  readonly task: CampaignTask | 'replicas' | 'storage';
   readonly from: number;
   readonly until: number;
 }
@@ -30,7 +30,11 @@ export type MutationMessage =
 const { mutation, task, from, until } = workerData as MutationJob;
 const planted = plantMutation(mutation);
 const say = (message: MutationMessage): void => parentPort?.postMessage(message);
-const { seedOf, violationsOf } = task === 'replicas' ? await replicas() : await campaign(task);
+const { seedOf, violationsOf } = await (task === 'replicas'
+  ? replicas()
+  : task === 'storage'
+    ? storage()
+    : campaign(task));
 
 for (const index of task === 'replicas' ? replicaPlans() : plans()) {
   const planSeed = seedOf(index);
@@ -81,6 +85,19 @@ async function replicas(): Promise<Plans> {
     async violationsOf(index) {
       const name = await brokenInvariant({ seed: seedOf(index), kind: index % 2 === 0 ? 'crash' : 'flushed' });
       return name === null ? [] : [name];
+    },
+  };
+}
+
+async function storage(): Promise<Plans> {
+  const { searchStorage } = await import('@mqlab/core/sim-cluster/storage-search.ts');
+  const seedOf = (index: number): number => index + 1;
+  return {
+    seedOf,
+    async violationsOf(index) {
+      const violation = await searchStorage(seedOf(index));
+      if (violation?.name === 'ERROR') throw new Error(violation.text);
+      return violation === null ? [] : [violation.name];
     },
   };
 }

@@ -21,6 +21,8 @@ export interface Mutation {
   readonly caughtBy: readonly CheckerName[];
   /** What is run with it: its plans hold without. */
   readonly scenario?: MutationScenario;
+  /** Run with the storage search (`core/sim-cluster/storage-search.ts`) instead of a scenario. Any violation counts. */
+  readonly isOfStorage?: boolean;
   /** The plan of the simulation of replicas alone (`core/test/replication`) that showed it last: run before the others. Any invariant there may see it. */
   readonly planOfReplicas?: number;
 }

@@ -12,6 +12,7 @@ import type { Mutation, MutationScenario } from './mutation.ts';
 import type { MutationJob, MutationMessage, MutationRun } from './mutation-worker.ts';
 
 export const PLANS_MAX_DEFAULT = 500;
+const SEARCH_NAMES = { replicas: 'replicas alone', storage: 'storage search' } as const;
 
 export interface MutationOptions {
   readonly seed?: number;
@@ -73,7 +74,8 @@ function taskOf({ lab, id }: MutationScenario, options: MutationOptions): Campai
 
 async function runMutation(mutation: Mutation, options: MutationOptions): Promise<MutationResult> {
   const scenario = options.inReplicas === true ? undefined : mutation.scenario;
-  const task = scenario === undefined ? 'replicas' : taskOf(scenario, options);
+  const search = mutation.isOfStorage === true ? 'storage' : 'replicas';
+  const task = scenario === undefined ? search : taskOf(scenario, options);
   const began = performance.now();
   const runs: MutationRun[] = [];
   const isLoaded = await inWorker({ mutation, task, from: 0, until: options.plansMax ?? PLANS_MAX_DEFAULT }, (run) =>
@@ -96,7 +98,7 @@ async function runMutation(mutation: Mutation, options: MutationOptions): Promis
     id: mutation.id,
     file: mutation.file,
     why: mutation.why,
-    scenario: scenario === undefined ? 'replicas alone' : `${scenario.lab}/${scenario.id}`,
+    scenario: scenario === undefined ? SEARCH_NAMES[search] : `${scenario.lab}/${scenario.id}`,
     status,
     caughtBy: seen,
     wanted,

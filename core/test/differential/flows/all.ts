@@ -4,6 +4,7 @@ import { access } from './access.ts';
 import { classicGroups } from './classic-groups.ts';
 import { configs } from './configs.ts';
 import { consumerGroups } from './consumer-groups.ts';
+import { eligibleLeaders } from './eligible-leaders.ts';
 import { framing } from './framing.ts';
 import { operations } from './operations.ts';
 import { records } from './records.ts';
@@ -25,5 +26,6 @@ export const FLOWS: readonly Flow[] = [
   ...operations,
   ...security,
   ...severalBrokers,
+  ...eligibleLeaders,
   ...access,
 ];
