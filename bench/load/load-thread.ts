@@ -21,6 +21,14 @@ type Kind = 'producer' | 'consumer' | 'peer-producer' | 'peer-consumer';
 type Report = ProducerReport | ConsumerReport;
 type Task = ProducerTask | ConsumerTask | PeerProducerTask | PeerConsumerTask;
 
+/** Literal paths, because the package build finds the programs to bundle by them. */
+const WORKERS: Readonly<Record<Kind, URL>> = {
+  producer: new URL('./producer-worker.ts', import.meta.url),
+  consumer: new URL('./consumer-worker.ts', import.meta.url),
+  'peer-producer': new URL('./peer-producer-worker.ts', import.meta.url),
+  'peer-consumer': new URL('./peer-consumer-worker.ts', import.meta.url),
+};
+
 const IDLE = new Map<string, Worker[]>();
 
 function idleOf(kind: Kind, task: Task): Worker[] {
@@ -31,7 +39,7 @@ function idleOf(kind: Kind, task: Task): Worker[] {
 }
 
 function newWorker(kind: Kind): Worker {
-  const worker = new Worker(new URL(`./${kind}-worker.ts`, import.meta.url), {
+  const worker = new Worker(WORKERS[kind], {
     // Records and their callbacks live for milliseconds: room for them to die young.
     resourceLimits: { maxYoungGenerationSizeMb: 96 },
   });

@@ -11,6 +11,7 @@ export const OTHERS = 'others-';
 const OWN = /^(core|labs|bench|reports)\//;
 /** `new URL('./thread.ts', import.meta.url)`: a program, unless its text is what is wanted. */
 const MODULE_URL = /(readFile(?:Sync)?\(\s*)?new URL\(\s*(['"])([^'"]+\.ts)\2\s*,\s*import\.meta\.url,?\s*\)/g;
+const COMPUTED_MODULE_URL = /new URL\(\s*`[^`]*\.ts`\s*,\s*import\.meta\.url/;
 const OWN_PACKAGE = /import\.meta\.resolve\(\s*'@mqlab\/([^']+)'\s*\)/g;
 const PLACE = /__place\("([^"]+)"\)/g;
 /** Modules of the runtime of which an older one lacks something: `older-node/` has it. */
@@ -41,6 +42,7 @@ export function placesPlugin(top: string, format: 'esm' | 'cjs', modules: Set<st
       if (others !== null && code.includes('import.meta.url'))
         return code.replaceAll('import.meta.url', `__place("packages/${others[1]}")`);
       if (!OWN.test(path) || path.startsWith('labs/package/older-node/')) return null;
+      if (COMPUTED_MODULE_URL.test(code)) throw new Error(`${path}: a computed module path cannot be bundled`);
       const isProgram = format === 'esm' && (this.getModuleInfo(id)?.isEntry ?? false);
       if (!isProgram && !code.includes('import.meta')) return null;
       const placed = code
