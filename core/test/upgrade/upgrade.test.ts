@@ -1,10 +1,14 @@
-// Whoever used release b5f3c82 goes on: the folder that it wrote opens whole, and a program written against its API runs.
+// The data directories of releases b5f3c82 and 3dd8182 open whole, and programs written against their APIs still run.
 import { spawn } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
+import { AUTHORIZER } from '../../broker/security/test/guarded-broker.ts';
+import { Admin } from '../../client/admin/admin.ts';
+import { ELR_FEATURE } from '../../controller/eligible-leaders.ts';
+import { realPorts } from '../../ports/real/ports.ts';
 import { startBroker } from '../foreign/harness.ts';
 
 interface Held {
@@ -17,9 +21,9 @@ const at = (name: string): string => fileURLToPath(new URL(name, import.meta.url
 const expected = JSON.parse(readFileSync(at('expected.json'), 'utf8')) as Held;
 const RUN_MS_MAX = 100_000;
 
-function program(command: 'write' | 'read', bootstrap: string): Promise<string> {
+function program(command: 'write' | 'read', bootstrap: string, file = 'program.ts'): Promise<string> {
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [at('program.ts'), command, bootstrap], { timeout: RUN_MS_MAX });
+    const child = spawn(process.execPath, [at(file), command, bootstrap], { timeout: RUN_MS_MAX });
     let stdout = '';
     let stderr = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => void (stdout += text));
@@ -29,10 +33,10 @@ function program(command: 'write' | 'read', bootstrap: string): Promise<string> 
   });
 }
 
-async function brokerOver(folder: string) {
+async function brokerOver(folder: string, set: Readonly<Record<string, string>> = {}) {
   const broker = await startBroker({
     // Committed offsets of a group without members are as old as the folder.
-    set: { 'log.dirs': folder, 'offsets.retention.minutes': 2_147_483_647 },
+    set: { 'log.dirs': folder, 'offsets.retention.minutes': 2_147_483_647, ...set },
   });
   onTestFinished(() => broker.dispose());
   return broker;
@@ -57,4 +61,35 @@ test('a program written against its API runs', { timeout: 240_000 }, async () =>
   await program('write', broker.bootstrap);
   const { committed, records } = JSON.parse(await program('read', broker.bootstrap)) as Held;
   expect({ committed, records }).toEqual({ committed: expected.committed, records: expected.records });
+});
+
+const WITH_ACLS = { 'authorizer.class.name': AUTHORIZER, 'super.users': 'User:ANONYMOUS' };
+const expectedOf3dd8182: unknown = JSON.parse(readFileSync(at('expected-3dd8182.json'), 'utf8'));
+const read3dd8182 = async (bootstrap: string): Promise<unknown> =>
+  JSON.parse(await program('read', bootstrap, 'program-3dd8182.ts'));
+
+test('the directory of 3dd8182 opens with ELR disabled, and ELR can be enabled', { timeout: 120_000 }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  cpSync(at('written-by-3dd8182'), folder, { recursive: true });
+  const broker = await brokerOver(folder, WITH_ACLS);
+  expect(await read3dd8182(broker.bootstrap)).toEqual(expectedOf3dd8182);
+  expect(broker.stderr()).toBe('');
+  const admin = new Admin(realPorts(), { 'bootstrap.servers': broker.bootstrap });
+  onTestFinished(() => admin.close());
+  const elrLevel = async () => (await admin.describeFeatures()).finalized.get(ELR_FEATURE)?.max;
+  expect(await elrLevel()).toBeUndefined();
+  await admin.updateFeatures([{ name: ELR_FEATURE, level: 1 }]);
+  await broker.kill();
+  await broker.restart();
+  expect(await elrLevel()).toBe(1);
+  expect(await read3dd8182(broker.bootstrap)).toEqual(expectedOf3dd8182);
+});
+
+test('a program written against the API of 3dd8182 runs', { timeout: 120_000 }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const broker = await brokerOver(folder, WITH_ACLS);
+  await program('write', broker.bootstrap, 'program-3dd8182.ts');
+  expect(await read3dd8182(broker.bootstrap)).toEqual(expectedOf3dd8182);
 });

@@ -51,3 +51,9 @@ test('faults of a cluster are caught: the watermark too early, a leader that doe
     ['deposed-leader-leads', 'caught'],
   ]);
 }, 120_000);
+
+test('the storage search catches reused offsets and an empty leader', async () => {
+  const ids = ['end-offset-moves-back', 'empty-replica-leads'];
+  const results = await runMutations(await Promise.all(ids.map(loadMutation)), { workers: 2, plansMax: 12 });
+  expect(results.map(({ status }) => status)).toEqual(['caught', 'caught']);
+}, 120_000);
