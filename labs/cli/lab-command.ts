@@ -257,7 +257,7 @@ async function runLabs(named: readonly string[], flags: RunFlags): Promise<numbe
     say(
       rows.length === 0
         ? 'No verdicts: no scenario ran.'
-        : `${rows.length} verdicts in ${seconds} s: ${OUTCOMES[code]}`,
+        : `${rows.length} ${rows.length === 1 ? 'verdict' : 'verdicts'} in ${seconds} s: ${OUTCOMES[code]}`,
     );
     if (names.length > 1) say(`Read ${relative('.', join(flags.out, 'index.html'))}, or: ${called('report serve')}`);
     else if (rows.length > 0) printLesson(names[0]!, flags.out);

@@ -92,7 +92,8 @@ function figuresOf(
   for (const way of PRICED) Object.assign(figures, priceFigures(way, price[way]));
   return {
     figures,
-    verdicts: judgeMeasured(MEASURED_CLAIMS, first, kind),
+    // The first commit is never measured on an external cluster.
+    verdicts: judgeMeasured(MEASURED_CLAIMS, first, 'local'),
     charts: { 'truth-table': truthChart(rows, kind) },
     tables: { 'first-commit': firstCommitTable(first), 'truth-words': truthTable(rows) },
     price: PRICE_ROWS,
