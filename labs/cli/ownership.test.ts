@@ -54,9 +54,10 @@ function put(path: string): string {
 }
 
 test('a lab that finishes', SLOW, async () => {
-  const { code, output } = await start('lab', 'run', 'duplicate-write', '--runs', '1', ...external).ended;
-  expect(output).toMatch(/skipped failover, failover-idempotent-processes\. Each needs\s+--kill-broker/);
+  const flags = ['--runs', '1', '--client', 'platformatic'];
+  const { code, output } = await start('lab', 'run', 'partition-growth', ...flags, ...external).ended;
   expect(output).toMatch(/\d+ verdicts in/);
+  expect(output).not.toContain('no verdict comes from the external cluster');
   expect(code).not.toBe(2);
 });
 
@@ -77,7 +78,7 @@ test.runIf(hasSignals)('an interrupt restores the broker that the lab killed or 
     `--${word}-broker`,
     `echo ${word} {id} >> '${log}'; sleep 0.5`,
   ]);
-  const { child, ended } = start('lab', 'run', 'replication', ...flags, ...external);
+  const { child, ended } = start('lab', 'run', 'reorder', '--runs', '1', ...flags, ...external);
   await until(() => existsSync(log));
   child.kill('SIGINT');
   expect((await ended).code).toBe(130);
@@ -98,9 +99,11 @@ test('a failed cleanup prints commands that remove what is left', SLOW, async ()
   expect(output).toMatch(/npx mqlab topics --bootstrap-server \S+ --delete --topic mqlab-[0-9a-f]{12}-load\n/);
 });
 
-test('a lab without external scenarios says why and exits with 3', SLOW, async () => {
-  const { code, output } = await start('lab', 'run', 'dedup', ...external).ended;
-  expect(output).toMatch(/dedup: skipped [\s\S]* runs\s+only\s+with\s+--target\s+sim/);
+test('a lab whose scenarios are all skipped says why and exits with 3', SLOW, async () => {
+  const { code, output } = await start('lab', 'run', 'reorder', ...external).ended;
+  expect(output).toMatch(/skipped five-in-flight-leader, idempotent-leader\. Each needs\s+--kill-broker/);
+  expect(output).toContain('no verdict comes from the external cluster');
+  expect(output).toMatch(/reorder: skipped [\s\S]* runs\s+only\s+with\s+--target\s+sim/);
   expect(code).toBe(3);
 });
 
