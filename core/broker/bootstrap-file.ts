@@ -31,7 +31,7 @@ export async function writeBootstrapFile(
   await files.flushDirectory(directory);
 }
 
-/** The credentials, and the feature levels that this broker supports. Throws if the file is corrupt. */
+/** The credentials, and the supported feature levels that differ from the defaults. Throws if the file is corrupt. */
 export function readBootstrapFile(files: Files, directory: string): NewMetadataRecord[] {
   const path = joinPath(directory, NAME);
   if (!files.exists(path)) return [];
@@ -42,7 +42,8 @@ export function readBootstrapFile(files: Files, directory: string): NewMetadataR
       for (const value of values) {
         const record = decodeMetadataRecord(value);
         if (record?.kind === 'userScramCredential') found.push(record);
-        if (record?.kind === 'featureLevel' && isSupported(record.name, record.featureLevel)) found.push(record);
+        if (record?.kind !== 'featureLevel' || FINALIZED_FEATURES.get(record.name) === record.featureLevel) continue;
+        if (isSupported(record.name, record.featureLevel)) found.push(record);
       }
     },
   });

@@ -83,7 +83,7 @@ export function labCommand(): Command {
     .option('--client <clients...>', 'mqlab, kafkajs, platformatic (default: each that a lab names)')
     .option('--profile <profile>', 'quick or full', 'quick')
     .option('--seed <n>', 'the seed of the search')
-    .option('--runs <n>', 'plans for each scenario')
+    .option('--runs <n>', 'plans for each scenario, at least 1 (default: set by the scenario and profile)')
     .option('--replay <token>', 'one run, from the token that a verdict names')
     .option(
       '--input <file>',
@@ -217,7 +217,7 @@ async function runLabs(named: readonly string[], flags: RunFlags): Promise<numbe
   if (flags.bootstrapServer !== undefined && (targets?.includes('external') ?? true)) {
     const prefix = options.topicPrefix ?? TOPIC_PREFIX_DEFAULT;
     note(
-      `Topics and groups on ${flags.bootstrapServer} get the prefix ${prefix}<run id>- and are deleted after each run.`,
+      `Topics and groups on ${flags.bootstrapServer} get the prefix ${prefix}<run id>- and are deleted after each run. Transactional ids stay until they expire.`,
     );
   }
   const progress = new Progress();

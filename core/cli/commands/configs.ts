@@ -24,6 +24,7 @@ const SOURCES: Readonly<Record<number, string>> = {
   7: 'client metrics',
   8: 'group',
 };
+const CLUSTER_SOURCE = 3;
 const DEFAULT_SOURCE = 5;
 
 const RESOURCES = {
@@ -185,6 +186,12 @@ async function alterResource(
   told(options, `${resource.type} ${resource.name === '' ? 'default' : resource.name}`, changes);
 }
 
+/** With ELR, min.insync.replicas is always set for the cluster. Where its default value is inherited, it counts as a default. */
+function isDefault(resource: ConfigResource, { name, value, source }: ConfigEntry): boolean {
+  const isInherited = source === CLUSTER_SOURCE && resource.name !== '';
+  return source === DEFAULT_SOURCE || (isInherited && name === 'min.insync.replicas' && value === '1');
+}
+
 async function describeResources(
   admin: Admin,
   entity: Entity,
@@ -197,7 +204,7 @@ async function describeResources(
   const rows: (string | null)[][] = [];
   for (const resource of resources) {
     const entries = (described.get(`${resource.type}:${resource.name}`) ?? []).filter(
-      (each) => options.all || each.source !== DEFAULT_SOURCE,
+      (each) => options.all || !isDefault(resource, each),
     );
     entries.sort((a, b) => (a.name < b.name ? -1 : 1));
     if (options.json) for (const each of entries) sayJson({ ...resource, ...each });

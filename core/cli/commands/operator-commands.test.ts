@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readBootstrapFile } from '../../broker/bootstrap-file.ts';
+import { Admin } from '../../client/admin/admin.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { realPorts } from '../../ports/real/ports.ts';
+import { startBroker } from '../../test/foreign/harness.ts';
 import { type RunHere, runHere } from '../testing-program.ts';
 
 /** What operators do to a cluster, on one of two brokers. */
@@ -161,4 +163,20 @@ test('storage: a cluster is formatted with its first users', async () => {
   expect((await format('SCRAM-SHA-256=[name=joe,password=geheim]')).error).toBeNull();
   const records = readBootstrapFile(realPorts().files, data);
   expect(records).toMatchObject([{ kind: 'userScramCredential', name: 'joe', mechanism: 1, iterations: 4096 }]);
+});
+
+test('storage: a cluster that is formatted without ELR starts without it', async () => {
+  const data = join(folder, 'without-elr');
+  const config = join(folder, 'without-elr.properties');
+  writeFileSync(config, `log.dirs=${data}\n`);
+  const format = (text: string) =>
+    runHere('storage', 'format', '--config', config, '--cluster-id', 'x', '--feature', text);
+  const wrong = await format('eligible.leader.replicas.version=2');
+  expect(String(wrong.error)).toContain('eligible.leader.replicas.version=0..1');
+  expect((await format('eligible.leader.replicas.version=0')).error).toBeNull();
+  const broker = await startBroker({ set: { 'log.dirs': data } });
+  const admin = new Admin(realPorts(), { 'bootstrap.servers': broker.bootstrap });
+  const { finalized } = await admin.describeFeatures();
+  await Promise.all([admin.close(), broker.dispose()]);
+  expect([finalized.has('group.version'), finalized.has('eligible.leader.replicas.version')]).toEqual([true, false]);
 });

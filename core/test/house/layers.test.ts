@@ -34,7 +34,7 @@ const ROOMS: Readonly<Record<string, readonly string[]>> = {
   ],
   client: ['ports', 'protocol', 'security', 'rpc'],
   'local-cluster': ['ports', 'security', 'broker'],
-  'sim-cluster': ['ports', 'rpc', 'broker', 'local-cluster'],
+  'sim-cluster': ['ports', 'protocol', 'rpc', 'log', 'controller', 'broker', 'client', 'local-cluster'],
   testing: ['ports', 'controller', 'broker', 'client', 'local-cluster'],
   cli: [
     'ports',
