@@ -29,7 +29,7 @@ export function removeLeftovers(files: Files, directory: string, names: readonly
   }
 }
 
-/** A `.log.swap` was complete before it got this name: it replaces every segment whose offsets it covers. Its indexes are built anew. */
+/** A `.log.swap` was complete before it got this name: it replaces every segment whose offsets it covers. Its indexes are rebuilt. */
 function swapIn(files: Files, directory: string, name: string): void {
   const base = offsetOfFileName(name.slice(0, -SWAP_SUFFIX.length), LOG_SUFFIX);
   const path = joinPath(directory, name);
