@@ -43,7 +43,8 @@ test.runIf(CAN_IMITATE)(
         'log.dirs': `${a},${b}`,
         'log.segment.delete.delay.ms': '0',
         'log.cleaner.backoff.ms': '100',
-        'log.initial.task.delay.ms': '0',
+        // The producer's next metadata request would create the deleted topic again.
+        'auto.create.topics.enable': 'false',
         'log.retention.check.interval.ms': '100',
         'log.flush.offset.checkpoint.interval.ms': '100',
       },
