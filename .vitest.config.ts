@@ -22,7 +22,7 @@ const withProcesses = [
   'core/test/behaviours/',
   'bench/',
   'labs/external/',
-  'labs/poison/',
+  'labs/catalog/poison/',
   'labs/console/console.test.ts',
   'labs/console/page.test.ts',
   'labs/console/transactions.test.ts',

@@ -1,8 +1,8 @@
 /** A plan as text for a terminal: a line a number, its label beside it, the notes' figure in its own column, how it came to be below what does not fit. Pure. */
 
 import { formatFigure } from '@mqlab/reports/index.ts';
-import type { MeasuredBy } from '../capacity/measured-figures.ts';
-import type { Plan, PlanLine } from '../capacity/plan.ts';
+import type { MeasuredBy } from '../catalog/capacity/measured-figures.ts';
+import type { Plan, PlanLine } from '../catalog/capacity/plan.ts';
 
 const WIDTH_MIN = 72;
 const WIDTH_MAX = 140;

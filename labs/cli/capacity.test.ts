@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { NOTES_INPUTS } from '../capacity/inputs.ts';
-import { type MeasuredBy, measured } from '../capacity/measured-figures.ts';
-import { planCapacity } from '../capacity/plan.ts';
+import { NOTES_INPUTS } from '../catalog/capacity/inputs.ts';
+import { type MeasuredBy, measured } from '../catalog/capacity/measured-figures.ts';
+import { planCapacity } from '../catalog/capacity/plan.ts';
 import { durationSeconds, parseCapacityFlags } from './capacity-inputs.ts';
 import { planText } from './capacity-print.ts';
 

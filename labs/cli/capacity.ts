@@ -6,7 +6,7 @@ import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
 import { Command } from 'commander';
-import type { MeasuredBy } from '../capacity/measured-figures.ts';
+import type { MeasuredBy } from '../catalog/capacity/measured-figures.ts';
 import { type CapacityFlags, parseCapacityFlags } from './capacity-inputs.ts';
 
 /**
@@ -59,8 +59,8 @@ export function capacityCommand(): Command {
 
 async function run(flags: Flags): Promise<void> {
   const { inputs: given } = parseCapacityFlags(flags);
-  const { PLAN_INPUTS } = await import('../capacity/inputs.ts');
-  const { planCapacity } = await import('../capacity/plan.ts');
+  const { PLAN_INPUTS } = await import('../catalog/capacity/inputs.ts');
+  const { planCapacity } = await import('../catalog/capacity/plan.ts');
   const inputs = { ...PLAN_INPUTS, ...given } as typeof PLAN_INPUTS;
   const by = await measuredBy(flags, inputs.recordBytes);
   const plan = planCapacity(inputs, by.figures, new Set(Object.keys(given)) as ReadonlySet<keyof typeof inputs>);
@@ -77,7 +77,7 @@ async function run(flags: Flags): Promise<void> {
 }
 
 async function measuredBy(flags: Flags, recordBytes: number): Promise<MeasuredBy> {
-  const { measuredByRun } = await import('../capacity/measured-figures.ts');
+  const { measuredByRun } = await import('../catalog/capacity/measured-figures.ts');
   const { readRunData } = await import('@mqlab/reports/index.ts');
   const file = flags.measured ?? LAST_RUN;
   if (flags.measured !== undefined && !existsSync(file))
@@ -109,9 +109,9 @@ async function measuredBy(flags: Flags, recordBytes: number): Promise<MeasuredBy
 const RECORD_BYTES_MAX = 900_000;
 
 async function measureNow(flags: Flags, recordBytes: number): Promise<MeasuredBy> {
-  const { measureCapacity } = await import('../capacity/measure.ts');
-  const { shortPlan } = await import('../capacity/measure-plans.ts');
-  const { figuresOf } = await import('../capacity/measured-figures.ts');
+  const { measureCapacity } = await import('../catalog/capacity/measure.ts');
+  const { shortPlan } = await import('../catalog/capacity/measure-plans.ts');
+  const { figuresOf } = await import('../catalog/capacity/measured-figures.ts');
   const { sharedInputWithNotes } = await import('../kit/records-file/input.ts');
   const { thisMachine } = await import('@mqlab/bench/machine.ts');
   const progress = new Progress();

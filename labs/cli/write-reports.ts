@@ -20,7 +20,7 @@ export async function checkReportDirectory(out: string, reports: readonly string
 /** Returns the paths written, relative to `out`. */
 export async function writeReports(out: string, { onProblem, ...options }: Options = {}): Promise<string[]> {
   const { buildReports, loadQuestions } = await import('@mqlab/reports/index.ts');
-  const { enginePack } = await import('../browser/engine.ts');
+  const { enginePack } = await import('../playground/engine/engine.ts');
   return buildReports({
     ...options,
     runDataDir: join(out, 'data'),

@@ -45,7 +45,7 @@ test('the table has a flip for every measured claim, and no others', () => {
 });
 
 test.each(labs)('$name reports measured verdicts only through its declared claims', ({ name, measuredClaims }) => {
-  const directory = new URL(`../${name}/`, import.meta.url);
+  const directory = new URL(`../catalog/${name}/`, import.meta.url);
   const source = readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'))
     .map((file) => readFileSync(new URL(file, directory), 'utf8'))

@@ -13,7 +13,7 @@ export function quotedCode(
     const code: Record<string, CodeExcerpt> = {};
     for (const [path, excerpts] of Object.entries(names)) {
       const source = await readFile(new URL(path, lab), 'utf8');
-      for (const name of excerpts) code[name] = extractCode(source, `labs/${folder}/${path}`, name);
+      for (const name of excerpts) code[name] = extractCode(source, `labs/catalog/${folder}/${path}`, name);
     }
     return code;
   };

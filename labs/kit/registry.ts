@@ -8,7 +8,7 @@ import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Lab, Scenario } from './lab.ts';
 
-const LABS = new URL('../', import.meta.url);
+const LABS = new URL('../catalog/', import.meta.url);
 /** Source in a checkout, compiled in the installed package. */
 const MODULE = `lab${extname(import.meta.url)}`;
 
@@ -22,9 +22,7 @@ export class UnknownLabError extends Error {
 /** Names, sorted. */
 export function labNames(): string[] {
   return readdirSync(fileURLToPath(LABS), { withFileTypes: true })
-    .filter(
-      (entry) => entry.isDirectory() && entry.name !== 'kit' && existsSync(new URL(`${entry.name}/${MODULE}`, LABS)),
-    )
+    .filter((entry) => entry.isDirectory() && existsSync(new URL(`${entry.name}/${MODULE}`, LABS)))
     .map((entry) => entry.name)
     .sort();
 }
@@ -37,7 +35,7 @@ export function labModule(name: string): string {
 
 export async function loadLab(name: string): Promise<Lab> {
   const lab = await loadLabModule(labModule(name));
-  if (lab.name !== name) throw new Error(`labs/${name}/lab.ts calls itself ${lab.name}`);
+  if (lab.name !== name) throw new Error(`labs/catalog/${name}/lab.ts calls itself ${lab.name}`);
   return lab;
 }
 

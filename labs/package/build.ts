@@ -8,11 +8,12 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, r
 import { createRequire } from 'node:module';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type OutputOptions, type RolldownOptions, rolldown } from 'rolldown';
-import { bundleEngine } from '../browser/bundle.ts';
-import { SHIPPED } from '../browser/engine.ts';
 import { bundlePage } from '../console/bundle-page.ts';
 import { SHIPPED_SCRIPT } from '../console/page-files.ts';
+import { labNames } from '../kit/registry.ts';
 import { readManifest } from '../kit/release.ts';
+import { bundleEngine } from '../playground/engine/bundle.ts';
+import { SHIPPED } from '../playground/engine/engine.ts';
 import { licencesOf } from './licences.ts';
 import { OTHERS, placesPlugin } from './places.ts';
 import { writeTypes } from './types.ts';
@@ -75,9 +76,7 @@ const programs: Record<string, string> = {
   'core/cli/broker-main': join(TOP, 'core/cli/broker-main.ts'),
   'core/testing/test-node': join(TOP, 'core/testing/test-node.ts'),
 };
-for (const name of readdirSync(join(TOP, 'labs'))) {
-  if (existsSync(join(TOP, 'labs', name, 'lab.ts'))) programs[`labs/${name}/lab`] = join(TOP, 'labs', name, 'lab.ts');
-}
+for (const name of labNames()) programs[`labs/catalog/${name}/lab`] = join(TOP, 'labs/catalog', name, 'lab.ts');
 const tool = await rolldown({ ...common, input: programs, plugins: [placesPlugin(TOP, 'esm', modules)] });
 await tool.write({
   ...output,

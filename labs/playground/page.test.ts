@@ -9,7 +9,7 @@ import { orderingRun } from '@mqlab/reports/test/fixture.ts';
 import { lowContrast } from '@mqlab/reports/test/low-contrast.ts';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { enginePack } from '../browser/engine.ts';
+import { enginePack } from './engine/engine.ts';
 import { replaySession } from './replay.ts';
 
 const STEPS_MAX = 80;

@@ -21,7 +21,7 @@ type Played = Omit<ToldStory, 'steps'> & {
   readonly command: string;
 };
 type Moment = { readonly moment: number; readonly after: string; readonly held: boolean };
-/** As `labs/browser/lab-program.ts` answers. */
+/** As `labs/playground/engine/lab-program.ts` answers. */
 export type Answer = { readonly id: number } & (
   | { readonly kind: 'story'; readonly story: Played }
   | { readonly kind: 'moment'; readonly moment: Moment }

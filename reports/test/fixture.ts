@@ -419,7 +419,7 @@ export const orderingRun: LabRunData = {
   ],
   code: {
     before: {
-      path: 'labs/ordering/before.ts',
+      path: 'labs/catalog/ordering/before.ts',
       language: 'ts',
       text: 'for (const record of batch) {\n  pool.run(() => effect(record)); // whichever thread is free\n}\nawait consumer.commit(batch.lastOffset + 1);',
     },

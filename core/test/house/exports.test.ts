@@ -1,18 +1,34 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from './source-files.ts';
 
-/** Programs import files by their paths. What has moved is still found at its old one: `exports` of the package leads on. */
-test.each(['core', 'labs'])('a path of %s that has moved leads to its file', (name) => {
-  const folder = join(ROOT, name);
-  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
-    exports: Record<string, string>;
-  };
-  const moved = Object.entries(manifest.exports).filter(([from]) => !['.', './*'].includes(from));
-  expect(moved.filter(([, to]) => !existsSync(join(folder, to)))).toEqual([]);
-  // Else the file that stands there could not be imported.
-  expect(moved.filter(([from]) => existsSync(join(folder, from)))).toEqual([]);
-  const [from, to] = moved[0]!;
-  expect(import.meta.resolve(`@mqlab/${name}/${from.slice(2)}`)).toMatch(new RegExp(`/${name}/${to.slice(2)}$`));
+const require = createRequire(import.meta.url);
+
+function resolves(specifier: string): boolean {
+  try {
+    return existsSync(require.resolve(specifier));
+  } catch {
+    return false;
+  }
+}
+
+test('every deep import of release 3dd8182 resolves', () => {
+  // One line per directory: its path, then its modules.
+  const lines = readFileSync(new URL('./modules-3dd8182.txt', import.meta.url), 'utf8').trim();
+  const specifiers = lines.split('\n').flatMap((line) => {
+    const [directory, ...modules] = line.split(' ');
+    return modules.map((name) => `@mqlab/${directory}/${name}.ts`);
+  });
+  expect(specifiers.length).toBeGreaterThan(1000);
+  expect(specifiers.filter((specifier) => !resolves(specifier))).toEqual([]);
+});
+
+test.each(['core', 'labs', 'bench', 'reports'])('the export aliases of %s have a target and hide no file', (name) => {
+  const manifest = JSON.parse(readFileSync(join(ROOT, name, 'package.json'), 'utf8'));
+  const exists = (path: string) => existsSync(join(ROOT, name, path.replace(/\*$/, '')));
+  const aliases = Object.entries<string>(manifest.exports).filter(([from]) => !['.', './*'].includes(from));
+  expect(aliases.filter(([, to]) => !exists(to))).toEqual([]);
+  expect(aliases.filter(([from]) => exists(from))).toEqual([]);
 });

@@ -33,7 +33,7 @@ export interface MutationScenario {
   readonly id: string;
 }
 
-const FOLDER = new URL('./planted/', import.meta.url);
+const FOLDER = new URL('./definitions/', import.meta.url);
 const TOP = new URL('../../../', import.meta.url);
 
 export class StaleMutationError extends Error {

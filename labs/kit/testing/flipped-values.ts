@@ -2,8 +2,8 @@
  * Test inputs for every measured claim. The values are invented. `passing` gives the expected verdict of every claim of
  * a lab, and each flip changes only what its claim measures.
  */
-import { NOTES_INPUTS } from '../../capacity/inputs.ts';
-import { RECORDED_FIGURES } from '../../capacity/recorded.ts';
+import { NOTES_INPUTS } from '../../catalog/capacity/inputs.ts';
+import { RECORDED_FIGURES } from '../../catalog/capacity/recorded.ts';
 import { measured } from '../figures.ts';
 
 /** Replaces the value at each path. A path separates keys with `/`. */

@@ -6,8 +6,8 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type * as Wasm from 'node-sqlite3-wasm';
-import { CompiledDatabase } from '../../browser/compiled-sqlite.ts';
 import { packageFolder } from '../../kit/package-folder.ts';
+import { CompiledDatabase } from '../../playground/engine/compiled-sqlite.ts';
 
 function runtimes(): typeof import('node:sqlite') | undefined {
   const { emitWarning } = process;

@@ -1,0 +1,24 @@
+/** Records one broker's throughput, for plans that are computed on a busy machine. A disturbed run is rejected. */
+import type { LabRecorder } from '../../kit/recording.ts';
+import { readInput } from '../../kit/records-file/input.ts';
+import { measureCapacity } from './measure.ts';
+import { MEASURE_PLANS } from './measure-plans.ts';
+import { type Figures, figuresOf } from './measured-figures.ts';
+import { isDisturbed } from './recorded.ts';
+
+export const recorder: LabRecorder<Figures> = {
+  systems: ['mqlab'],
+  async measure(_system, progress) {
+    const { quick } = MEASURE_PLANS;
+    const taken = await measureCapacity({
+      plan: { ...quick, sizes: quick.sizes.map((size) => ({ ...size, pairs: 5, fractions: [0.25, 0.5, 0.75, 0.9] })) },
+      records: (await readInput()).map(({ value }) => value),
+      recordsName: 'records of the input',
+      deadline: Number.POSITIVE_INFINITY,
+      progress,
+    });
+    const result = figuresOf(taken);
+    if (!isDisturbed(result)) return { versions: {}, result };
+    return { unavailable: `other programs used ${Math.round(result['others-per-core']!.value * 100)} % of the CPUs` };
+  },
+};

@@ -1,0 +1,213 @@
+/**
+ * One run: departures into a topic, a consumer that makes their effects in a store, a second one when the first stands still, faults between any two
+ * steps; at the end the stores and the topic are read afresh.
+ *
+ * Invariant: redelivery is the broker's own doing. A crash restarts the consumer, which waits for its old session to end; a pause outlasts the
+ * session (or not), and the second consumer gets the partition while the first still holds its records. The stores outlive every consumer.
+ */
+
+import { finalRead } from '../../kit/application/finish-run.ts';
+import { flightsOf } from '../../kit/application/flights.ts';
+import { memberOf } from '../../kit/application/group-settings.ts';
+import { type Life, Members } from '../../kit/application/members.ts';
+import { sendInOrder } from '../../kit/application/recorded-send.ts';
+import type { Fault } from '../../kit/faults/plan.ts';
+import type { TopicPartition } from '../../kit/history/history.ts';
+import type { RunContext } from '../../kit/lab.ts';
+import { type OpenStores, openStores } from '../../kit/stores/open-stores.ts';
+import type { DatabaseSession, KeyValueSession } from '../../kit/stores/store.ts';
+import { consume } from './application.ts';
+import { type EffectKind, type InHand, linkConsumer, linkStores } from './links.ts';
+import type { DedupPlan } from './plan.ts';
+import { momentOf, noProgress } from './progress.ts';
+import { type Flight, readFlight, type Strategy } from './strategies/strategy.ts';
+
+export const TOPIC = 'flights';
+export const GROUP = 'departures';
+
+/** Small sessions, so that a run is short: a member that says nothing for this long is removed. */
+export const SESSION_MS = { sim: 100, local: 500, external: 6000 } as const;
+/** Virtual time in which everything must be drained; on real processes it is real time. */
+export const DRAIN_MS_MAX = 20_000;
+const LOOK_MS = 10;
+const CONSUMERS = ['c1', 'c2'] as const;
+
+export interface RunSettings {
+  readonly strategy: Strategy;
+  readonly effect: EffectKind;
+  /** The way to consume writes an id beside the effect. */
+  readonly usesId: boolean;
+}
+
+export async function runDedup(plan: DedupPlan, settings: RunSettings, context: RunContext): Promise<void> {
+  const stores = await openStores(context.target.kind, context.target.clock, settings.strategy.tables, context.options);
+  const connections = new Connections(stores);
+  try {
+    await runWith(stores, connections, plan, settings, context);
+  } finally {
+    connections.end();
+    await stores.database.close().finally(() => stores.redis.close());
+  }
+}
+
+async function runWith(
+  stores: OpenStores,
+  connections: Connections,
+  plan: DedupPlan,
+  { strategy, effect, usesId }: RunSettings,
+  context: RunContext,
+): Promise<void> {
+  const { target, recorder, client } = context;
+  const sessionTimeoutMs = SESSION_MS[target.kind];
+  const flights = flightsOf(plan.records, context.input);
+  const driver = target.app('p1').client(client);
+  const admin = await driver.admin();
+  await admin.createTopic(TOPIC, 1);
+  const producer = await driver.producer({ acks: -1 });
+  let logEnd = 0;
+  let sending = 0;
+  const send = async (flight: (typeof flights)[number]): Promise<void> => {
+    sending++;
+    await sendInOrder(producer, recorder, 'p1', [{ topic: TOPIC, ...flight }]);
+    sending--;
+    logEnd++;
+  };
+  for (const flight of flights) await send(flight);
+
+  /** By consumer, over all its lives. */
+  const inHand = new Map(CONSUMERS.map((name): [string, InHand] => [name, { flights: [], progress: noProgress() }]));
+  const delivered = new Set<string>();
+  let committed = 0;
+  const onPolled = (life: Life, records: readonly Flight[]): void => {
+    const others = members.lives.filter(({ name }) => name !== life.name);
+    for (const { id } of records) {
+      if (delivered.has(id)) recorder.reach('redelivered');
+      delivered.add(id);
+      if (others.some(({ name }) => inHand.get(name)!.flights.some((flight) => flight.id === id)))
+        recorder.reach('two at once');
+    }
+  };
+  const noteMoment = (life: Life, { kind }: Fault): void => {
+    const moment = momentOf(inHand.get(life.name)!.progress, usesId);
+    recorder.reach(`${kind === 'crash-app' ? 'crash' : 'pause'}: ${moment}`);
+  };
+
+  const main = async (life: Life): Promise<void> => {
+    const own = inHand.get(life.name)!;
+    const { database, redis } = await connections.open(life);
+    const noteOwner = (type: 'assign' | 'revoke') => (partitions: readonly TopicPartition[], generation: number) => {
+      if (partitions.length > 0) recorder.note(life.name, { type, group: GROUP, generation, partitions });
+    };
+    const consumer = await life.app.client(client).consumer({
+      ...memberOf(GROUP, [TOPIC], sessionTimeoutMs),
+      maxPollRecords: plan.pollRecords,
+      onAssigned: noteOwner('assign'),
+      onRevoked: noteOwner('revoke'),
+    });
+    const link = {
+      life,
+      inHand: own,
+      recorder,
+      clock: target.clock,
+      storeMs: plan.storeMs,
+      effect,
+      recordOf: (id: string) => flights[Number(id.slice(1))]?.value ?? id,
+      generation: () => consumer.generation,
+    };
+    const linked = linkConsumer(consumer, {
+      ...link,
+      group: GROUP,
+      polled: (records) => onPolled(life, records),
+      committed: (offset) => {
+        committed = Math.max(committed, offset);
+      },
+    });
+    const followed: Strategy = {
+      ...strategy,
+      handle: (flight, its) => {
+        own.progress = noProgress();
+        return strategy.handle(flight, its);
+      },
+      afterPoll: async (its) => {
+        life.isBusy = true;
+        await strategy.afterPoll?.(its);
+        life.rounds++;
+      },
+    };
+    await consume(linked, followed, linkStores(database, redis, link));
+  };
+
+  const members = new Members(context, {
+    names: CONSUMERS,
+    faults: plan.faults,
+    main,
+    // Pauses and downtimes of the plan are made for the simulator's sessions.
+    slower: sessionTimeoutMs / SESSION_MS.sim,
+    lookMs: LOOK_MS,
+    standbyOf: (name) => (name === 'c1' ? 'c2' : 'c1'),
+    holds: ({ name }) => inHand.get(name)!.flights.length > 0,
+    on: {
+      'crash-app': noteMoment,
+      'pause-app': noteMoment,
+      // The producing application does not trust its first send, and sends the same departure again.
+      redeliver: ({ name }) => {
+        const id = inHand.get(name)!.flights[0]?.id;
+        const flight = flights.find((one) => readFlight(one).id === id);
+        if (flight !== undefined) void send(flight);
+      },
+    },
+    ended: (life, how) => {
+      connections.close(life);
+      if (how === 'crashed') inHand.get(life.name)!.flights = [];
+    },
+  });
+  members.start('c1');
+  const isDone = (): boolean => sending === 0 && committed >= logEnd && members.lives.every(({ rounds }) => rounds > 0);
+  await members.finish(isDone, DRAIN_MS_MAX);
+
+  const read = flights.map(readFlight);
+  const readers = { database: await stores.database.connect(), redis: await stores.redis.connect() };
+  const found = new Map(await strategy.effects(readers, read));
+  readers.database.disconnect();
+  readers.redis.disconnect();
+  const counts = read.map(({ id, text }) => [text, found.get(id) ?? 0] as const);
+  recorder.note('kit', { type: 'effects-read', counts });
+  await finalRead(target, recorder, [TOPIC], { client });
+  await admin.close();
+}
+
+interface Sessions {
+  readonly database: DatabaseSession;
+  readonly redis: KeyValueSession;
+}
+
+/** The consumers' connections to the stores: they end with the process that opened them, and nothing of a run reaches a store that is closed. */
+class Connections {
+  readonly #stores: OpenStores;
+  readonly #open = new Map<Life, Sessions>();
+
+  constructor(stores: OpenStores) {
+    this.#stores = stores;
+  }
+
+  async open(life: Life): Promise<Sessions> {
+    const [database, redis] = await Promise.all([this.#stores.database.connect(), this.#stores.redis.connect()]);
+    const sessions = { database, redis };
+    this.#open.set(life, sessions);
+    // Killed while it connected.
+    if (!life.isCurrent) this.close(life);
+    await life.goOn();
+    return sessions;
+  }
+
+  close(life: Life): void {
+    const sessions = this.#open.get(life);
+    this.#open.delete(life);
+    sessions?.database.disconnect();
+    sessions?.redis.disconnect();
+  }
+
+  end(): void {
+    for (const life of this.#open.keys()) this.close(life);
+  }
+}

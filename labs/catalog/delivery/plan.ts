@@ -1,0 +1,74 @@
+/**
+ * Plans of this lab: a few departures, and faults between any two steps of the application, or while a request is on its way.
+ *
+ * Plain data. A step counts what the process that the fault names does, over all its lives: a poll that returned, before each request, and while it is under way.
+ */
+import type { PlanOperation } from '@mqlab/reports/run-data.ts';
+import fc from 'fast-check';
+import { describeFlights } from '../../kit/application/flights.ts';
+import {
+  describeStrike,
+  type Fault,
+  type FaultKind,
+  faultsArbitrary,
+  type PlannedRecord,
+  recordsArbitrary,
+} from '../../kit/faults/plan.ts';
+
+export interface DeliveryPlan {
+  readonly records: readonly PlannedRecord[];
+  readonly faults: readonly Fault[];
+  readonly pollRecords: number;
+  /** How far a request has come when a fault strikes it: there and back takes about half a millisecond. */
+  readonly inFlightMs: number;
+}
+
+export interface PlanLimits {
+  readonly kinds: readonly FaultKind[];
+  readonly recordsMax?: number;
+  readonly faultsMax?: number;
+  readonly stepMax?: number;
+}
+
+/** Longer than a session. */
+const PAUSE_MS = 300;
+const RESTART_MS_MAX = 50;
+
+export function planArbitrary(limits: PlanLimits): fc.Arbitrary<DeliveryPlan> {
+  const { kinds, recordsMax = 3, faultsMax = 2, stepMax = 12 } = limits;
+  return fc.record({
+    records: recordsArbitrary(recordsMax, 2),
+    faults: faultsArbitrary({
+      kinds,
+      apps: ['c1'],
+      stepMax,
+      countMin: Math.min(1, faultsMax),
+      countMax: faultsMax,
+      durationMsMax: RESTART_MS_MAX,
+    }).map((faults) =>
+      faults.map((fault) => (fault.kind === 'pause-app' ? { ...fault, durationMs: PAUSE_MS } : fault)),
+    ),
+    pollRecords: fc.integer({ min: 1, max: 3 }),
+    inFlightMs: fc.constantFrom(0, 0.15, 0.3, 0.5, 1),
+  });
+}
+
+const WORDS: Partial<Readonly<Record<FaultKind, string>>> = {
+  'crash-app': 'is killed and comes back after',
+  'pause-app': 'stands still, and a second consumer is started, for',
+};
+
+export function describePlan({ records, faults, pollRecords }: DeliveryPlan): readonly PlanOperation[] {
+  return [
+    ...describeFlights(records),
+    { kind: 'operation', text: `c1 consumes, ${pollRecords} a poll` },
+    ...faults.map((fault) => {
+      const { kind, durationMs = 0 } = fault;
+      const text =
+        kind === 'drop-response'
+          ? 'the next answer to it is lost, and the connection with it'
+          : `it ${WORDS[kind] ?? kind} ${durationMs} ms`;
+      return describeStrike(fault, text);
+    }),
+  ];
+}

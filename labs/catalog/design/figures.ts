@@ -1,0 +1,107 @@
+/**
+ * What each step costs: orders a second that one shop gets acknowledged, one after the other, with real files on this machine.
+ *
+ * Invariant: the queues are those of `steps/`, in one process, and take turns. Machines call each other directly, so the network's time is not in it.
+ */
+
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { spreadOf } from '@mqlab/bench/statistics.ts';
+import type { Files } from '@mqlab/core/ports/files.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import type { BarChart } from '@mqlab/reports/chart-spec.ts';
+import type { Figure } from '@mqlab/reports/run-data.ts';
+import type { FigureContext, LabFigures } from '../../kit/lab.ts';
+import type { Machine, Queue } from './queue.ts';
+import type { Design } from './run.ts';
+import { DESIGNS } from './scenarios.ts';
+
+const MEASURED = ['array', 'file', 'flush', 'partitions', 'copies', 'numbers'] as const;
+type Measured = (typeof MEASURED)[number];
+const ROUNDS = { quick: 3, full: 9 } as const;
+const ROUND_MS = 40;
+/** The log of a step with copies is searched from its start for each order: kept short. */
+const ORDERS_MAX = 20_000;
+
+export async function designFigures({ profile, input }: FigureContext): Promise<LabFigures> {
+  const rates = new Map<Measured, number[]>(MEASURED.map((name) => [name, []]));
+  for (let round = -1; round < ROUNDS[profile]; round++) {
+    for (const name of MEASURED) {
+      const rate = await rateOf(DESIGNS[name], input);
+      if (round >= 0) rates.get(name)!.push(rate);
+    }
+  }
+  const figures: Record<string, Figure> = {};
+  for (const [name, samples] of rates) {
+    const { median, min, max, samples: count } = spreadOf(samples);
+    const source = 'one process with real files, one order after the other, without a network';
+    figures[`rate.${name}`] = { value: median, unit: 'records/s', label: 'measured', samples: count, min, max, source };
+  }
+  const chart: BarChart = {
+    type: 'bar',
+    title: 'Waiting for the disk is what costs',
+    caption: 'Real queues put many orders into one flush, and get most of it back.',
+    source: 'this machine’s disk, one process, one order after the other',
+    x: { name: 'the queue after this step', unit: '' },
+    y: { name: 'orders acknowledged', unit: 'records/s', scale: 'log' },
+    categories: MEASURED,
+    series: [{ name: 'orders acknowledged', values: MEASURED.map((name) => figures[`rate.${name}`]!.value) }],
+  };
+  return {
+    figures,
+    charts: { price: chart },
+    price: [
+      { metric: 'survives its process', before: 'rate.array', after: 'rate.file' },
+      { metric: 'survives a power cut', before: 'rate.file', after: 'rate.flush' },
+      { metric: 'survives its machine', before: 'rate.partitions', after: 'rate.copies' },
+      { metric: 'no order twice', before: 'rate.copies', after: 'rate.numbers' },
+    ],
+  };
+}
+
+async function rateOf({ open, elect }: Design, input: FigureContext['input']): Promise<number> {
+  const folder = scratchFolder('design');
+  try {
+    const names = elect === undefined ? ['queue'] : ['queue-1', 'queue-2', 'queue-3'];
+    const queues = new Map<string, Queue>();
+    const call: Machine['call'] = async <Answer>(name: string, method: string, given: unknown) =>
+      (queues.get(name) as unknown as Record<string, (argument: unknown) => Answer>)[method]!(given);
+    for (const name of names) {
+      mkdirSync(join(folder, name));
+      const files = filesIn(realPorts().files, join(folder, name));
+      const others = names.filter((other) => other !== name);
+      queues.set(name, await open({ name, files, isFirstStart: true, others, call }));
+    }
+    const leader = elect === undefined ? names[0]! : await elect(names, call, 1);
+    const queue = queues.get(leader)!;
+    const began = performance.now();
+    let sent = 0;
+    while (performance.now() - began < ROUND_MS && sent < ORDERS_MAX) {
+      const { key, value } = input[sent % input.length]!;
+      await queue.send({ key: key ?? '', value, producer: 'shop', sequence: sent++ });
+    }
+    return (sent / (performance.now() - began)) * 1000;
+  } finally {
+    removeScratch(folder);
+  }
+}
+
+/** The same files, by names within a folder. */
+function filesIn(files: Files, folder: string): Files {
+  const at = (path: string): string => join(folder, path);
+  return {
+    open: (path, mode) => files.open(at(path), mode),
+    exists: (path) => files.exists(at(path)),
+    sizeOf: (path) => files.sizeOf(at(path)),
+    list: (path) => files.list(at(path)),
+    makeDirectory: (path) => files.makeDirectory(at(path)),
+    rename: (from, to) => files.rename(at(from), at(to)),
+    remove: (path) => files.remove(at(path)),
+    flushDirectory: (path) => files.flushDirectory(at(path)),
+    lock: (path) => files.lock(at(path)),
+    freeBytes: (path) => files.freeBytes(at(path)),
+    totalBytes: (path) => files.totalBytes(at(path)),
+    absolutePath: (path) => files.absolutePath(at(path)),
+  };
+}

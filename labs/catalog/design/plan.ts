@@ -1,0 +1,85 @@
+/** Plans of this lab: orders that a shop sends one after another, and what befalls machines, answers and workers meanwhile. Plain data. */
+import type { PlanOperation } from '@mqlab/reports/run-data.ts';
+import fc from 'fast-check';
+import { type PlannedRecord, recordsArbitrary } from '../../kit/faults/plan.ts';
+
+export const MISHAPS = [
+  'kill',
+  'power-cut',
+  'lose-machine',
+  'pause',
+  'cut-off',
+  'lose-answer',
+  'crash-worker',
+  'slow-work',
+] as const;
+export type MishapKind = (typeof MISHAPS)[number];
+
+export interface Mishap {
+  readonly kind: MishapKind;
+  /** While this order is sent, or worked on, counted from zero. */
+  readonly order: number;
+  /** After the sending began; not of what happens to workers. */
+  readonly afterMs: number;
+}
+
+export interface DesignPlan {
+  readonly orders: readonly PlannedRecord[];
+  readonly mishaps: readonly Mishap[];
+}
+
+export interface PlanLimits {
+  readonly kinds: readonly MishapKind[];
+  readonly mishapsMax: number;
+  readonly ordersMin?: number;
+}
+
+const ORDERS_MAX = 6;
+const CUSTOMERS_MAX = 2;
+const AFTER_MS_MAX = 4;
+
+export function planArbitrary({ kinds, mishapsMax, ordersMin = 1 }: PlanLimits): fc.Arbitrary<DesignPlan> {
+  const mishap = fc.record({
+    kind: fc.constantFrom(...kinds),
+    order: fc.nat(ORDERS_MAX - 1),
+    afterMs: fc.nat(AFTER_MS_MAX),
+  });
+  return fc
+    .record({
+      orders: recordsArbitrary(ORDERS_MAX, CUSTOMERS_MAX, ordersMin),
+      mishaps: fc.array(mishap, { minLength: 1, maxLength: mishapsMax }),
+    })
+    .map(({ orders, mishaps }) => ({
+      orders,
+      mishaps: mishaps.map((one) => ({ ...one, order: one.order % orders.length })).filter(onceOnly),
+    }));
+}
+
+/** Two of three machines keep what two have: a second disk that is lost is one too many for any queue of three. */
+function onceOnly({ kind }: Mishap, at: number, all: readonly Mishap[]): boolean {
+  return kind !== 'lose-machine' || all.findIndex((one) => one.kind === kind) === at;
+}
+
+const WORDS: Readonly<Record<MishapKind, string>> = {
+  kill: 'the queue’s process is killed, and started again',
+  'power-cut': 'the power of the queue’s machine fails, and comes back',
+  'lose-machine': 'the queue’s machine burns down with its disk; an empty one takes its place',
+  pause: 'the leader stands still, and goes on later',
+  'cut-off': 'the watcher hears nothing from the leader, and everybody else does',
+  'lose-answer': 'the answer to the shop is lost',
+  'crash-worker': 'the worker crashes before its work is done, and starts again',
+  'slow-work': 'this work takes long',
+};
+
+export function describePlan({ orders, mishaps }: DesignPlan): readonly PlanOperation[] {
+  return [
+    ...orders.map(
+      ({ key }, at): PlanOperation => ({ kind: 'operation', text: `the shop sends order v${at} of customer k${key}` }),
+    ),
+    ...mishaps.map(({ kind, order, afterMs }): PlanOperation => {
+      const isOfWork = kind === 'crash-worker' || kind === 'slow-work';
+      const when = isOfWork ? `with v${order} in hand` : `${afterMs} ms after v${order} was sent`;
+      return { kind: 'fault', text: `${when}: ${WORDS[kind]}` };
+    }),
+  ];
+}

@@ -1,0 +1,159 @@
+/**
+ * The scenarios: each queue is broken by the mishap that the next one cures, and the next one holds against it and against all that were cured before.
+ *
+ * Invariant: every queue is as its file has it; nothing is switched on or off for a scenario but the number of workers.
+ */
+import { type Check, oneCheck, only } from '../../kit/checkers/check.ts';
+import { duplicate } from '../../kit/checkers/duplicate.ts';
+import { effectCount } from '../../kit/checkers/effect-count.ts';
+import { inconsistentOffset } from '../../kit/checkers/inconsistent-offset.ts';
+import { keyOrder } from '../../kit/checkers/key-order.ts';
+import type { Scenario, Variant } from '../../kit/lab.ts';
+import { scenario } from '../../kit/scenario.ts';
+import { type DesignPlan, describePlan, type MishapKind, type PlanLimits, planArbitrary } from './plan.ts';
+import { type Design, runDesign, TOPIC } from './run.ts';
+import { array } from './steps/1-array.ts';
+import { file } from './steps/2-file.ts';
+import { flush } from './steps/3-flush.ts';
+import { offsets } from './steps/4-offsets.ts';
+import { PARTITIONS, partitions } from './steps/5-partitions.ts';
+import { copies, electLongest } from './steps/6-copies.ts';
+import { electByEpoch, epochs } from './steps/7-epochs.ts';
+import { numbers } from './steps/8-numbers.ts';
+
+/** Every mishap is over in less time than the shop tries. */
+const ANSWERED = oneCheck('LIVENESS', (index, findings) => {
+  for (const { start, end, outcome, data } of index.sends) {
+    if (outcome === 'ok') continue;
+    findings.add({ operations: [start, end!], values: [data.value] }, () => `Nobody took ${data.value} in the end.`);
+  }
+});
+const LOSS = only(effectCount({ topics: [TOPIC] }), 'EFFECT-LOSS');
+
+/** In the order of an interview. */
+export const DESIGNS = {
+  array: { open: array, workers: 1, forgets: true },
+  file: { open: file, workers: 1, forgets: true },
+  flush: { open: flush, workers: 1, forgets: true },
+  offsets: { open: offsets, workers: 1 },
+  'offsets, two workers': { open: offsets, workers: 2 },
+  partitions: { open: partitions, workers: PARTITIONS },
+  copies: { open: copies, workers: 1, elect: electLongest },
+  epochs: { open: epochs(), workers: 1, elect: electByEpoch },
+  numbers: { open: numbers, workers: 1, elect: electByEpoch },
+} as const satisfies Readonly<Record<string, Design>>;
+
+interface Step {
+  readonly breaks: string;
+  readonly broken: keyof typeof DESIGNS;
+  readonly cured: keyof typeof DESIGNS;
+  readonly limits: PlanLimits;
+  /** What the cure also stands. */
+  readonly also?: readonly MishapKind[];
+  readonly checks: readonly Check[];
+  readonly cureChecks?: readonly Check[];
+  readonly witnessTitle: string;
+}
+
+const STEPS: readonly Step[] = [
+  {
+    breaks: 'process-ends',
+    broken: 'array',
+    cured: 'file',
+    limits: { kinds: ['kill'], mishapsMax: 1 },
+    checks: [LOSS],
+    witnessTitle: 'An array ends with its process',
+  },
+  {
+    breaks: 'power-fails',
+    broken: 'file',
+    cured: 'flush',
+    limits: { kinds: ['power-cut'], mishapsMax: 1 },
+    also: ['kill'],
+    checks: [LOSS],
+    witnessTitle: 'Written is not yet on the disk',
+  },
+  {
+    breaks: 'worker-crashes',
+    broken: 'flush',
+    cured: 'offsets',
+    limits: { kinds: ['crash-worker'], mishapsMax: 1 },
+    also: ['kill', 'power-cut'],
+    checks: [LOSS],
+    witnessTitle: 'Taken is not yet done',
+  },
+  {
+    breaks: 'second-worker',
+    broken: 'offsets, two workers',
+    cured: 'partitions',
+    limits: { kinds: ['slow-work'], mishapsMax: 1, ordersMin: 2 },
+    also: ['kill', 'power-cut', 'crash-worker'],
+    checks: [keyOrder, LOSS],
+    witnessTitle: 'Two workers overtake each other',
+  },
+  {
+    breaks: 'machine-lost',
+    broken: 'partitions',
+    cured: 'copies',
+    limits: { kinds: ['lose-machine'], mishapsMax: 1 },
+    checks: [LOSS],
+    cureChecks: [ANSWERED],
+    witnessTitle: 'One disk is no disk',
+  },
+  {
+    breaks: 'two-leaders',
+    broken: 'copies',
+    cured: 'epochs',
+    limits: { kinds: ['cut-off'], mishapsMax: 1, ordersMin: 3 },
+    also: ['pause', 'kill', 'power-cut', 'lose-machine', 'crash-worker'],
+    checks: [inconsistentOffset, LOSS],
+    cureChecks: [ANSWERED],
+    witnessTitle: 'The old leader does not know that it is one no more',
+  },
+  {
+    breaks: 'answer-lost',
+    broken: 'epochs',
+    cured: 'numbers',
+    limits: { kinds: ['lose-answer'], mishapsMax: 1 },
+    also: ['cut-off', 'pause', 'kill', 'power-cut', 'lose-machine', 'crash-worker'],
+    checks: [duplicate, LOSS, inconsistentOffset],
+    cureChecks: [ANSWERED],
+    witnessTitle: 'Sent again is there twice',
+  },
+];
+
+export const SCENARIOS: readonly Scenario<DesignPlan>[] = STEPS.flatMap((step) => {
+  const { breaks, broken, cured, limits, also = [] } = step;
+  const cure = {
+    ...limits,
+    kinds: [...limits.kinds, ...also],
+    mishapsMax: limits.mishapsMax + (also.length > 0 ? 1 : 0),
+  };
+  return [
+    scenarioOf(step, 'before', broken, breaks, limits, {}),
+    scenarioOf(step, 'after', cured, `${breaks}-cured`, cure, { fixes: breaks }),
+  ];
+});
+
+function scenarioOf(
+  { checks, cureChecks = [], witnessTitle }: Step,
+  variant: Variant,
+  design: keyof typeof DESIGNS,
+  id: string,
+  limits: PlanLimits,
+  parts: Pick<Scenario, 'fixes'>,
+): Scenario<DesignPlan> {
+  return scenario(variant, {
+    id,
+    title: design,
+    claims: ['C97'],
+    plan: planArbitrary(limits),
+    describe: describePlan,
+    checks: variant === 'before' ? checks : [...checks, ...cureChecks],
+    exercised: limits.kinds.map((kind) => `fault:${kind}`),
+    withoutBroker: true,
+    witnessTitle,
+    ...parts,
+    run: (plan, context) => runDesign(plan, context, DESIGNS[design]),
+  });
+}

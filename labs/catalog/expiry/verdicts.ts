@@ -1,0 +1,29 @@
+/** Judges C63 from where the mqlab consumer starts when its offset is missing, expired or out of range. */
+import { type MeasuredClaim, verdictIf } from '../../kit/measured-claim.ts';
+import type { Began, ResetRow } from './figures/reset-table.ts';
+
+const STARTS: Readonly<Record<string, Began>> = {
+  'mqlab: default': 'end',
+  'mqlab: earliest': 'first left',
+  'mqlab: none': 'error',
+};
+
+export const MEASURED_CLAIMS: readonly MeasuredClaim<readonly ResetRow[]>[] = [
+  {
+    claim: 'C63',
+    expected: ['confirmed'],
+    judge: (rows) => {
+      const cases = Object.entries(STARTS).flatMap(([title, expected]) =>
+        Object.values(rows.find((row) => row.title === title)!.cells).map(({ began }) => ({ began, expected })),
+      );
+      // A consumer that received nothing in time says nothing about where it started.
+      const started = cases.filter(({ began }) => began !== 'nothing');
+      const right = started.filter(({ began, expected }) => began === expected).length;
+      return {
+        verdict: verdictIf(right === started.length, right === cases.length ? 'confirmed' : 'inconclusive'),
+        scope: `the consumer followed auto.offset.reset in ${right} of ${cases.length} cases, and timed out in ${cases.length - started.length}`,
+        runs: cases.length,
+      };
+    },
+  },
+];

@@ -1,0 +1,59 @@
+/** What the applications showed, in a table: those that ran now, and the others as recorded. */
+
+import type { Figure, Table } from '@mqlab/reports/run-data.ts';
+import { judgeMeasured } from '../../kit/figures.ts';
+import type { FigureContext, LabFigures } from '../../kit/lab.ts';
+import type { Conclusion } from '../../kit/verdict.ts';
+import { FRAMEWORKS, type Framework, runApplications, type Shown } from './applications.ts';
+import { RECORDED, RECORDED_ON } from './recorded.ts';
+import { judgeFrameworks, MEASURED_CLAIMS } from './verdicts.ts';
+
+const NAMES = Object.keys(FRAMEWORKS) as Framework[];
+const nameOf = (framework: Framework): string => FRAMEWORKS[framework];
+
+/** NestJS takes two seconds; the others need Java, and a minute where the machine is slow. */
+export function observeFrameworks({ profile, progress }: FigureContext): Promise<readonly Shown[]> {
+  const names = profile === 'full' ? NAMES : (['nestjs'] as const);
+  progress(names.map(nameOf).join(', '));
+  return runApplications(names);
+}
+
+export async function frameworkFigures({ observed }: FigureContext): Promise<LabFigures> {
+  const now = observed as readonly Shown[];
+  const isNow = (framework: Framework): boolean => now.some((one) => one.framework === framework);
+  const shown = NAMES.flatMap((name) => (isNow(name) ? now : RECORDED).filter(({ framework }) => framework === name));
+  const absent = NAMES.filter((name) => !isNow(name));
+  const recorded = absent.length === 0 ? null : `${absent.map(nameOf).join(', ')}: ${RECORDED_ON}`;
+  const count = (value: number): Figure => ({
+    value,
+    unit: 'count',
+    label: recorded === null ? 'measured' : 'recorded',
+    source: recorded ?? 'run on this machine',
+  });
+  return {
+    figures: { held: count(shown.filter(({ held }) => held).length), shown: count(shown.length) },
+    tables: { applications: applicationsTable(shown, isNow) },
+    verdicts: judgeMeasured(MEASURED_CLAIMS, { shown, recorded }, 'local', 'each framework’s own'),
+    limits: NAMES.filter((name) => !isNow(name)).map(
+      (name) => `${FRAMEWORKS[name]} did not run this time: ${RECORDED_ON}.`,
+    ),
+  };
+}
+
+/** @deprecated Use `MEASURED_CLAIMS` in `verdicts.ts`. */
+export function conclude(shown: readonly Shown[], isAllNow: boolean): Conclusion {
+  return { claim: 'C96', ...judgeFrameworks({ shown, recorded: isAllNow ? null : RECORDED_ON }) };
+}
+
+function applicationsTable(shown: readonly Shown[], isNow: (framework: Framework) => boolean): Table {
+  return {
+    title: 'What the applications showed',
+    columns: [{ name: 'framework' }, { name: 'what had to hold' }, { name: 'it did' }],
+    rows: shown.map(({ framework, what, held }) => [
+      isNow(framework) ? FRAMEWORKS[framework] : `${FRAMEWORKS[framework]} (recorded)`,
+      what,
+      held ? { text: 'yes', tone: 'good' } : { text: 'no', tone: 'bad' },
+    ]),
+    note: NAMES.map((name) => `${nameOf(name)}: ${isNow(name) ? 'run now' : RECORDED_ON}.`).join(' '),
+  };
+}

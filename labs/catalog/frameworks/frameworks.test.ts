@@ -1,0 +1,49 @@
+/** What the applications' tests say is told as it is: one thing that did not hold refutes the claim, and what was skipped shows nothing. */
+import { expect, test } from 'vitest';
+import type { FigureContext } from '../../kit/lab.ts';
+import { exitCodeOf } from '../../kit/verdict.ts';
+import { shownIn } from './applications.ts';
+import { conclude } from './figures.ts';
+import { lab } from './lab.ts';
+
+const report = (statuses: readonly string[]) => ({
+  testResults: [
+    {
+      name: '/somewhere/core/test/frameworks/spring/spring.test.ts',
+      assertionResults: statuses.map((status, at) => ({ title: `thing ${at}`, status })),
+    },
+  ],
+});
+
+test('passed, failed and skipped are three things', () => {
+  const shown = shownIn(report(['passed', 'failed', 'pending']));
+  expect(shown.map(({ what, held }) => [what, held])).toEqual([
+    ['thing 0', true],
+    ['thing 1', false],
+  ]);
+  expect(conclude(shown, true)).toMatchObject({
+    verdict: 'refuted',
+    scope: expect.stringContaining('Spring Boot failed: thing 1'),
+  });
+  expect(conclude(shown.slice(0, 1), true).verdict).toBe('confirmed');
+  expect(shownIn(report(['pending']))).toEqual([]);
+});
+
+test('an application that does not start fails, although its tests are skipped', () => {
+  const [file] = report(['skipped']).testResults;
+  expect(shownIn({ testResults: [{ ...file!, status: 'failed', message: 'no broker' }] })).toEqual([
+    { framework: 'spring', what: 'the application starts and stops (no broker)', held: false },
+  ]);
+});
+
+test('a failing NestJS run exits 1, whatever is recorded', async () => {
+  const exitCode = async (held: boolean): Promise<number> => {
+    const observed = [{ framework: 'nestjs', what: 'events', held }];
+    return exitCodeOf((await lab.figures!({ observed } as FigureContext)).verdicts!);
+  };
+  expect([await exitCode(true), await exitCode(false)]).toEqual([0, 1]);
+});
+
+test('the quoted listener is there', async () => {
+  expect((await lab.code!()).listener!.text).toContain('@KafkaListener');
+});

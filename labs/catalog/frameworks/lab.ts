@@ -1,0 +1,32 @@
+/**
+ * The lab `frameworks`: applications of Spring Boot, NestJS and Kafka Streams on this project's broker (C96).
+ *
+ * Invariant: the applications are those of the tests (`core/test/frameworks/`), and the tests judge them. NestJS runs always; what needs Java runs in the full profile.
+ */
+import { readFile } from 'node:fs/promises';
+import { extractCode } from '@mqlab/reports/code-excerpt.ts';
+import type { CodeExcerpt } from '@mqlab/reports/run-data.ts';
+import type { Lab } from '../../kit/lab.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
+
+/** A listener that the study page quotes too: compiled and run in one application with all of its Java. */
+async function code(): Promise<Record<string, CodeExcerpt>> {
+  const path = 'reports/questions/04-consume-once/ConsumeOnce.java';
+  const source = await readFile(new URL(`../../../${path}`, import.meta.url), 'utf8');
+  return { listener: extractCode(source, path, 'after') };
+}
+
+export const lab: Lab = {
+  name: 'frameworks',
+  title: 'Spring Boot and NestJS on it',
+  question: 'Does an application framework work with it as it does with Kafka?',
+  claims: ['C96'],
+  scenarios: [],
+  conclusions: [],
+  measuredClaims: MEASURED_CLAIMS,
+  text: { en: new URL('./text.en.md', import.meta.url) },
+  observe: async (context) => (await import('./figures.ts')).observeFrameworks(context),
+  figures: async (context) => (await import('./figures.ts')).frameworkFigures(context),
+  code,
+  limits: [],
+};

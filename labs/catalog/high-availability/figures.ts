@@ -1,0 +1,127 @@
+/** How long nobody could write, and what was lost, by system; and what becomes of the claims. */
+
+import type { LineChart } from '@mqlab/reports/chart-spec.ts';
+import { formatNumber } from '@mqlab/reports/index.ts';
+import type { Figure, Table } from '@mqlab/reports/run-data.ts';
+import { judgeMeasured } from '../../kit/figures.ts';
+import type { FigureContext, LabFigures } from '../../kit/lab.ts';
+import type { Conclusion } from '../../kit/verdict.ts';
+import { type Outage, RETRY_MS, TIMES } from './outage.ts';
+import { RECORDED, RECORDED_ON } from './recorded.ts';
+import { SYSTEMS, type System, TITLES } from './systems.ts';
+import { MEASURED_CLAIMS, type Values } from './verdicts.ts';
+
+interface Taken {
+  readonly version: string;
+  readonly outage: Outage;
+  readonly source: string;
+  readonly isRecorded: boolean;
+}
+type All = Readonly<Record<System, Taken>>;
+
+export async function availabilityFigures(context: FigureContext): Promise<LabFigures> {
+  const all = await takeAll(context);
+  const figures: Record<string, Figure> = {
+    'down-for': { value: TIMES.downMs / 1_000, unit: 's', label: 'given', source: 'the plan' },
+  };
+  for (const system of SYSTEMS) {
+    const { outage, source, isRecorded } = all[system];
+    const label = isRecorded ? 'recorded' : 'measured';
+    const seconds = Math.round(outage.unavailableMs / 10) / 100;
+    figures[`outage.${system}`] = { value: seconds, unit: 's', label, source };
+    figures[`lost.${system}`] = { value: outage.lost, unit: 'count', label, source };
+    figures[`confirmed.${system}`] = { value: outage.confirmed, unit: 'count', label, source };
+  }
+  return {
+    figures,
+    charts: { writes: writesChart(all) },
+    tables: { systems: systemsTable(all) },
+    verdicts: judgeMeasured(MEASURED_CLAIMS, all, context.profile === 'full' ? 'local' : 'sim'),
+    limits: SYSTEMS.filter((system) => all[system].isRecorded).map(
+      (system) => `${TITLES[system]} did not run this time: ${RECORDED_ON}.`,
+    ),
+  };
+}
+
+/** The simulator's always; clusters of processes take minutes, so only the full profile starts them. */
+async function takeAll({ profile, simulated, seed, progress }: FigureContext): Promise<All> {
+  const taken = { ...recorded() };
+  taken.mqlab = {
+    ...taken.mqlab,
+    outage: simulated as Outage,
+    source: 'one run in the simulator, virtual time',
+    isRecorded: false,
+  };
+  if (profile !== 'full') return taken;
+  const { measureSystem } = await import('./measure.ts');
+  for (const system of SYSTEMS) {
+    progress(TITLES[system]);
+    const measured = await measureSystem(system, seed);
+    if (measured !== null)
+      taken[system] = { ...measured, source: 'one run on this machine, three processes', isRecorded: false };
+  }
+  return taken;
+}
+
+function recorded(): Record<System, Taken> {
+  const entries = SYSTEMS.map((system) => [system, { ...RECORDED[system], source: RECORDED_ON, isRecorded: true }]);
+  return Object.fromEntries(entries) as Record<System, Taken>;
+}
+
+/** @deprecated Use `MEASURED_CLAIMS` in `verdicts.ts`. */
+export function conclude(all: Values): Conclusion[] {
+  return MEASURED_CLAIMS.map(({ claim, judge }) => ({ claim, ...judge(all)! }));
+}
+
+function writesChart(all: All): LineChart {
+  return {
+    type: 'line',
+    title: 'The leader is killed: who can still write?',
+    caption: 'A steep peak is what had waited at the client.',
+    source: `one run each; ${RECORDED_ON} where a system did not run now`,
+    x: { name: 'time', unit: 's' },
+    y: { name: 'messages confirmed so far', unit: '' },
+    // What is confirmed and kept nowhere is no write.
+    series: SYSTEMS.filter((system) => system !== 'rabbitmq-unasked').map((system) => {
+      let sum = 0;
+      const points = all[system].outage.perSecond.map((count, at): [number, number] => [at + 1, (sum += count)]);
+      return { name: `${TITLES[system]}${all[system].isRecorded ? ' (recorded)' : ''}`, points: [[0, 0], ...points] };
+    }),
+    marks: [
+      { at: TIMES.beforeMs / 1_000, label: 'killed', tone: 'bad' },
+      { at: (TIMES.beforeMs + TIMES.downMs) / 1_000, label: 'started again', tone: 'good' },
+    ],
+  };
+}
+
+function systemsTable(all: All): Table {
+  return {
+    title: 'Three nodes, and the leader is killed',
+    columns: [
+      { name: 'system' },
+      { name: 'version' },
+      { name: 'nobody could write for', align: 'right' },
+      { name: 'confirmed', align: 'right' },
+      { name: 'of these lost', align: 'right' },
+    ],
+    rows: SYSTEMS.map((system) => [
+      TITLES[system],
+      all[system].version,
+      { figure: `outage.${system}` },
+      { figure: `confirmed.${system}` },
+      all[system].outage.lost === 0 ? 'none' : { text: formatNumber(all[system].outage.lost), tone: 'bad' },
+    ]),
+    note: `A message every ${TIMES.gapMs} ms; the node was started again after ${TIMES.downMs / 1_000} s, so a longer outage means that there was no failover. Clients retry every ${RETRY_MS} ms. ${sourcesOf(all)}.`,
+  };
+}
+
+/** Each source once, with the systems that it is of. */
+function sourcesOf(all: All): string {
+  const sources = [...new Set(SYSTEMS.map((system) => all[system].source))];
+  if (sources.length === 1) return `Each: ${sources[0]}`;
+  const ofOne = (source: string): string => {
+    const titles = SYSTEMS.filter((system) => all[system].source === source).map((system) => TITLES[system]);
+    return `${titles.join('; ')}: ${source}`;
+  };
+  return sources.map(ofOne).join('. ');
+}

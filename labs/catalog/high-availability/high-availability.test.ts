@@ -1,0 +1,58 @@
+/** A killed leader costs its session and no message; and what a system confirms without keeping it, the lab sees. */
+import { sleep } from '@mqlab/core/ports/clock.ts';
+import { expect, test } from 'vitest';
+import { openTarget } from '../../kit/targets/open-target.ts';
+import { conclude } from './figures.ts';
+import { type Cluster, loseANode, type Outage, TIMES } from './outage.ts';
+import { simulateOutage } from './simulate.ts';
+
+test('this project’s cluster goes on with another leader, and nothing confirmed is missing', async () => {
+  const outage = await simulateOutage({ profile: 'quick', seed: 3, input: [], options: {} });
+  expect(outage.unavailableMs).toBeGreaterThan(3_000);
+  expect(outage.unavailableMs).toBeLessThan(15_000);
+  expect(outage).toMatchObject({ lost: 0, twice: 0 });
+  expect(outage.confirmed).toBeGreaterThan(1_500);
+});
+
+/** A queue on one node, which confirms while it is down and keeps nothing of that. */
+async function forgetful(keeps: boolean): Promise<Outage> {
+  const target = await openTarget('sim', { seed: 1, withoutBroker: true });
+  const { clock } = target;
+  const kept: string[] = [];
+  let isDown = false;
+  const cluster: Cluster = {
+    clock,
+    send: async (value) => {
+      while (keeps && isDown) await sleep(clock, 10);
+      if (!isDown) kept.push(value);
+    },
+    killLeader: async () => {
+      isDown = true;
+    },
+    startAgain: async () => {
+      isDown = false;
+    },
+    readAll: async () => kept,
+  };
+  const outage = await target.run(() => loseANode(cluster));
+  await target.close();
+  return outage;
+}
+
+test('what is confirmed into nothing is counted as lost, and a queue that waits for its node as down for as long', async () => {
+  const [careless, waiting] = [await forgetful(false), await forgetful(true)];
+  expect(careless.lost).toBeGreaterThan(900);
+  // Acknowledgements of lost messages do not end the outage.
+  expect(careless.unavailableMs).toBeGreaterThanOrEqual(TIMES.downMs);
+  expect(waiting.lost).toBe(0);
+  expect(waiting.unavailableMs).toBeGreaterThanOrEqual(TIMES.downMs);
+});
+
+test('the claims follow from who waited for the node', () => {
+  const of = (unavailableMs: number) => ({ outage: { unavailableMs, lost: 0 } });
+  const [spread, alone] = [of(9_000), of(TIMES.downMs + 500)];
+  const all = { mqlab: spread, kafka: spread, 'rabbitmq-quorum': spread, 'rabbitmq-classic': alone };
+  expect(conclude(all).map(({ verdict }) => verdict)).toEqual(['conditional', 'conditional']);
+  expect(conclude({ ...all, kafka: alone }).map(({ verdict }) => verdict)).toEqual(['refuted', 'refuted']);
+  expect(conclude({ ...all, 'rabbitmq-classic': spread })[1]!.verdict).toBe('refuted');
+});

@@ -1,0 +1,45 @@
+/**
+ * The lab `high-availability`: a node dies under load, in this project's cluster, Apache Kafka's and RabbitMQ's (C46, C94): how long nobody can write, and what is lost.
+ *
+ * Invariant: systems that are not on this machine, or not started in a quick run, are shown as one recorded run had them, with machine and day.
+ */
+import { usedClient } from '../../kit/drivers/versions.ts';
+import type { Lab } from '../../kit/lab.ts';
+import { RETRY_MS } from './outage.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
+
+export const lab: Lab = {
+  name: 'high-availability',
+  title: 'A node dies under load',
+  question: 'A machine of your queue dies. How long can nobody write, and what is lost?',
+  claims: ['C46', 'C94'],
+  scenarios: [],
+  conclusions: [],
+  measuredClaims: MEASURED_CLAIMS,
+  text: { en: new URL('./text.en.md', import.meta.url) },
+  simulate: async (context) => (await import('./simulate.ts')).simulateOutage(context),
+  figures: async (context) => (await import('./figures.ts')).availabilityFigures(context),
+  clients: [
+    usedClient('mqlab', {
+      'used for': 'this project’s broker and Apache Kafka',
+      acks: 'all',
+      'min.insync.replicas': '2 of 3',
+      'retry.backoff.ms, reconnect.backoff.ms': `${RETRY_MS}, without exponential growth`,
+    }),
+    {
+      name: 'amqplib',
+      version: '2.3.1',
+      settings: {
+        'without a publisher confirm':
+          'opens a new channel after 250 ms, and sends again; the measured outage can be that much too long',
+        mandatory: 'true: what no queue took is sent again',
+        'after a lost connection': `connects to the next node immediately, and retries every ${RETRY_MS} ms`,
+      },
+    },
+  ],
+  limits: [
+    'Processes are killed, on one machine: the others see the connection close. A machine that falls silent is missed later: RabbitMQ waits for its net tick, a minute by default; Kafka counts heartbeats either way.',
+    'The clients retry almost immediately, so the outage is that of the servers. An application also waits for its own reconnect delay or retry backoff.',
+    'One run each: it shows the order of the time, not its spread.',
+  ],
+};

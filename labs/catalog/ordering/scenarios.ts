@@ -1,0 +1,159 @@
+import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
+import { type Check, only } from '../../kit/checkers/check.ts';
+import { commitOrder } from '../../kit/checkers/commit-order.ts';
+import { conservation } from '../../kit/checkers/conservation.ts';
+import { effectCount } from '../../kit/checkers/effect-count.ts';
+import { keyOrder } from '../../kit/checkers/key-order.ts';
+import { liveness } from '../../kit/checkers/liveness.ts';
+import { owner } from '../../kit/checkers/owner.ts';
+import { CLIENT_NAMES } from '../../kit/drivers/driver.ts';
+import type { Scenario, Variant } from '../../kit/lab.ts';
+import { type OwnParts, scenario } from '../../kit/scenario.ts';
+import type { Setup } from './app/setup.ts';
+import { GOALS } from './observer.ts';
+import { describePlan, type OrderingPlan, type PlanLimits, planArbitrary, smallerOrderingPlans } from './plan.ts';
+import { repeatsOnly, stateOrder } from './repeats.ts';
+import { runOrdering } from './run.ts';
+
+const DRAIN_MS_MAX = 8000;
+
+/** What a crash did: a commit that is too early harms only then. */
+const LOSSES: readonly Check[] = [only(effectCount(), 'EFFECT-LOSS'), conservation()];
+const COMMITS: readonly Check[] = [
+  only(effectCount(), 'EFFECT-LOSS'),
+  ...[commitOrder(), conservation(), owner, liveness({ drainMsMax: DRAIN_MS_MAX })],
+];
+
+type Parts = OwnParts<OrderingPlan> & {
+  readonly variant: Variant;
+  readonly setup: Setup;
+  readonly limits: PlanLimits;
+};
+
+export function scenarioFrom({ variant, setup, limits, ...parts }: Parts): Scenario<OrderingPlan> {
+  return scenario(variant, {
+    targets: ['sim', 'local'],
+    clients: CLIENT_NAMES,
+    ...parts,
+    plan: planArbitrary(limits),
+    describe: describePlan,
+    smaller: smallerOrderingPlans,
+    broker: QUICK_GROUPS,
+    run: (plan, context) => runOrdering(plan, context, setup),
+  });
+}
+
+const PROCESS_RUNS = { quick: { local: 1 } } as const;
+const CRASHES: PlanLimits = { faultKinds: ['crash-app', 'rebalance'] };
+const TAKEOVERS: PlanLimits = { faultKinds: ['crash-app', 'pause-app'] };
+
+export const threadPool: Parts = {
+  id: 'thread-pool',
+  title: 'any free worker takes the next record',
+  claims: ['C74'],
+  variant: 'before',
+  setup: { dispatcher: 'thread-pool', policy: 'watermark', store: 'plain' },
+  limits: { faultKinds: [] },
+  checks: [keyOrder],
+  exercised: [GOALS.overtaking],
+  clients: ['mqlab', 'kafkajs'],
+  witnessTitle: 'Two records of one key in work at once: the quicker one overtakes',
+};
+
+export const keyedQueues: Parts = {
+  id: 'keyed-queues',
+  title: 'the hash of its key decides a record’s queue, one worker a queue',
+  claims: ['C74', 'C75'],
+  variant: 'after',
+  fixes: 'thread-pool',
+  setup: { dispatcher: 'keyed-queues', policy: 'watermark', store: 'plain' },
+  limits: { faultKinds: [] },
+  checks: [keyOrder, stateOrder, effectCount(), ...COMMITS],
+  exercised: [GOALS.overtaking, GOALS.full],
+  targets: ['sim'],
+};
+
+/** The same with real processes and threads: first what the simulator found in the pool. */
+export const keyedQueuesProcesses: Parts = {
+  ...keyedQueues,
+  id: 'keyed-queues-processes',
+  exercised: [GOALS.overtaking],
+  targets: ['local'],
+  clients: ['mqlab', 'kafkajs'],
+  runs: PROCESS_RUNS,
+};
+
+export const commitPolled: Parts = {
+  id: 'commit-polled',
+  title: 'keyed queues, committing what was polled',
+  claims: ['C75'],
+  variant: 'before',
+  setup: { dispatcher: 'keyed-queues', policy: 'highest-polled', store: 'plain' },
+  limits: { faultKinds: ['crash-app'] },
+  checks: LOSSES,
+  exercised: ['fault:crash-app'],
+  targets: ['sim'],
+  witnessTitle: 'Committed when it was polled: a crash loses what waited in the queues',
+};
+
+export const commitHighest: Parts = {
+  id: 'commit-highest',
+  title: 'keyed queues, committing behind the highest finished record',
+  claims: ['C75'],
+  variant: 'before',
+  setup: { dispatcher: 'keyed-queues', policy: 'highest-finished', store: 'plain' },
+  limits: { faultKinds: ['crash-app'] },
+  checks: LOSSES,
+  exercised: ['fault:crash-app', GOALS.hole],
+  witnessTitle: 'Committed behind the highest finished record: a crash loses the slower one below',
+};
+
+export const commitWatermark: Parts = {
+  id: 'commit-watermark',
+  title: 'keyed queues, committing the contiguous watermark',
+  claims: ['C75'],
+  variant: 'after',
+  fixes: 'commit-highest',
+  setup: { dispatcher: 'keyed-queues', policy: 'watermark', store: 'plain' },
+  limits: CRASHES,
+  checks: [...COMMITS, keyOrder, repeatsOnly],
+  exercised: ['fault:crash-app', 'fault:rebalance', GOALS.full, GOALS.hole, GOALS.repeat, GOALS.takeover],
+  targets: ['sim'],
+};
+
+/** The same with real processes, killed by SIGKILL when a record is done and one below it is not. */
+export const commitWatermarkProcesses: Parts = {
+  ...commitWatermark,
+  fixes: undefined,
+  id: 'commit-watermark-processes',
+  limits: { faultKinds: ['crash-app'], hasHole: true },
+  exercised: ['fault:crash-app', GOALS.hole, GOALS.repeat],
+  targets: ['local'],
+  runs: PROCESS_RUNS,
+};
+
+export const plainEffects: Parts = {
+  id: 'plain-effects',
+  title: 'the watermark’s repeats in a store that takes whatever comes',
+  claims: ['C75'],
+  variant: 'before',
+  setup: { dispatcher: 'keyed-queues', policy: 'watermark', store: 'plain' },
+  limits: TAKEOVERS,
+  checks: [stateOrder],
+  exercised: ['fault:crash-app', 'fault:pause-app', GOALS.repeat],
+  targets: ['sim'],
+  witnessTitle: 'A repeat of an older record after a newer one: the key’s state goes back',
+};
+
+export const fencedEffects: Parts = {
+  id: 'fenced-effects',
+  title: 'the watermark’s repeats in a store that refuses what is older or not the owner’s',
+  claims: ['C75'],
+  variant: 'after',
+  fixes: 'plain-effects',
+  setup: { dispatcher: 'keyed-queues', policy: 'watermark', store: 'fenced' },
+  limits: TAKEOVERS,
+  checks: [stateOrder, keyOrder, effectCount(), ...COMMITS],
+  exercised: ['fault:crash-app', 'fault:pause-app', GOALS.hole, GOALS.refused, GOALS.takeover],
+  targets: ['sim'],
+};

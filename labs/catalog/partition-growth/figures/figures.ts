@@ -1,0 +1,29 @@
+/** The lab's figures: which keys a growth moves, where each client puts the same keys, and how long a drain stops the producers. */
+
+import { judgeMeasured } from '../../../kit/figures.ts';
+import type { FigureContext, LabFigures } from '../../../kit/lab.ts';
+import { MEASURED_CLAIMS } from '../verdicts.ts';
+import { CLIENT_PARTITIONS, growthOfKeys, keysOfClients } from './keys.ts';
+import { measurePause } from './pause.ts';
+
+export async function growthFigures(context: FigureContext): Promise<LabFigures> {
+  const growth = growthOfKeys(context);
+  context.progress('where clients put keys');
+  const target = await context.open('local');
+  const clients = await keysOfClients(context, target).finally(() => target.close());
+  context.progress('pauses');
+  const pause = await measurePause(context);
+  const values = {
+    hashedPercent: Math.min(...CLIENT_PARTITIONS.map((count) => clients.figures[`same.mqlab.${count}`]!.value)),
+    keylessPartitions: clients.figures['keyless.mqlab']!.value,
+    partitions: CLIENT_PARTITIONS[1],
+  };
+  return {
+    verdicts: judgeMeasured(MEASURED_CLAIMS, values, 'local'),
+    figures: { ...growth.figures, ...clients.figures, ...pause.figures },
+    charts: { ...growth.charts, ...pause.charts },
+    tables: { ...growth.tables, ...clients.tables },
+    price: pause.price,
+    limits: clients.limits,
+  };
+}

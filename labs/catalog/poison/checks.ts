@@ -1,0 +1,33 @@
+/** What the other customers are owed: that one message's trouble is not theirs. */
+import { type Check, oneCheck } from '../../kit/checkers/check.ts';
+import { countEffects } from '../../kit/checkers/effects.ts';
+import type { HistoryIndex } from '../../kit/checkers/index-history.ts';
+import { ORDERS } from './app/retry-topics.ts';
+
+/** More than any work, crash and rebalance of a run takes, and less than the bug lasts. */
+const PATIENCE_MS = 4_000;
+
+/** Orders that were stored, with when that was and when they were done; never: infinity. */
+export function ordersOf(index: HistoryIndex) {
+  const timeOf = (operation: number): number => index.history.operations[operation]!.time;
+  const stored = index.sends.filter(({ data, outcome }) => data.topic === ORDERS && outcome === 'ok');
+  return stored.map(({ data: { key, value }, end }) => {
+    const done = countEffects(index).get(value)?.first ?? null;
+    const doneMs = done === null ? Number.POSITIVE_INFINITY : timeOf(done);
+    return { key, value, end: end!, sentMs: timeOf(end!), done, doneMs };
+  });
+}
+
+/** LIVENESS: a message waits behind another customer's that fails. */
+export const othersGoOn: Check = oneCheck('LIVENESS', (index, findings) => {
+  const failed = index.calls.find(({ data, outcome }) => data.type === 'effect' && outcome === 'fail');
+  if (failed?.data.type !== 'effect') return;
+  const { key: troubled, value: before } = failed.data;
+  for (const { key, value, end, sentMs, done, doneMs } of ordersOf(index)) {
+    if (key === troubled || done === null || doneMs - sentMs <= PATIENCE_MS) continue;
+    findings.add(
+      { operations: [end, failed.end!, done], values: [before, value] },
+      () => `${value} waited ${Math.round(doneMs - sentMs)} ms behind ${before}, which is another customer's.`,
+    );
+  }
+});

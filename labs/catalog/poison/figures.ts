@@ -1,0 +1,123 @@
+/** More messages, one of which meets a bug until somebody repairs it: what each way to treat it does, what somebody outside sees, and what becomes of C95. */
+import type { LineChart } from '@mqlab/reports/chart-spec.ts';
+import type { Table } from '@mqlab/reports/run-data.ts';
+import { type Look, lookTable, watchFromOutside } from '../../console/from-outside.ts';
+import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
+import { simulateRun } from '../../kit/application/in-simulator.ts';
+import { indexHistory } from '../../kit/checkers/index-history.ts';
+import { judgeMeasured, measured, VIRTUAL } from '../../kit/figures.ts';
+import type { History } from '../../kit/history/history.ts';
+import type { FigureContext, LabFigures, SimulateContext } from '../../kit/lab.ts';
+import { ORDERS } from './app/retry-topics.ts';
+import { ordersOf } from './checks.ts';
+import { failingOf, type PoisonPlan } from './plan.ts';
+import { GROUP, runPoison } from './run.ts';
+import { WAYS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
+
+type WayName = keyof typeof WAYS;
+const TITLES: Readonly<Record<WayName, string>> = {
+  block: 'tried until it works',
+  skip: 'logged and skipped',
+  retry: 'retry topics, then dead letters',
+  park: 'parked with its key',
+};
+const NAMES = Object.keys(TITLES) as WayName[];
+const CUSTOMERS = 5;
+const GAP_MS = 200;
+const REPAIRED_MS = 12_000;
+const PLAN: PoisonPlan = {
+  messages: Array.from({ length: 80 }, (_, at) => ({ key: at % CUSTOMERS })),
+  failing: 10,
+  failsMs: REPAIRED_MS,
+  faults: [],
+};
+/** When the message is sent. */
+const BEGINS_MS = PLAN.failing * GAP_MS;
+
+type Treated = ReturnType<typeof whatCameOf> & { readonly looks: readonly Look[] };
+type Simulated = Readonly<Record<WayName, Treated>>;
+
+export async function simulatePoison(context: SimulateContext): Promise<Simulated> {
+  const ways = {} as Record<WayName, Treated>;
+  for (const name of NAMES) {
+    // Where it stalls, also the rest of the cluster is looked at.
+    const brokers = name === 'block' ? 3 : 1;
+    const broker = { ...QUICK_GROUPS, 'default.replication.factor': `${brokers}` };
+    ways[name] = await simulateRun(context, { broker, brokers }, async (run) => {
+      const watch = watchFromOutside(run.target.app('monitor'), GROUP, ORDERS);
+      await runPoison(PLAN, run, WAYS[name], GAP_MS);
+      return { ...whatCameOf(run.recorder), looks: await watch.end() };
+    });
+  }
+  return ways;
+}
+
+function whatCameOf(history: History) {
+  const messages = ordersOf(indexHistory(history));
+  const troubled = messages.find(({ value }) => value === failingOf(PLAN))!;
+  const isDead = history.operations.some(({ data }) => data.type === 'dead-letter');
+  const others = messages.filter(({ key }) => key !== troubled.key);
+  const later = messages.filter(({ key, sentMs }) => key === troubled.key && sentMs > troubled.sentMs);
+  return {
+    othersWaitedMs: Math.round(Math.max(...others.map(({ sentMs, doneMs }) => doneMs - sentMs))),
+    overtaken: later.filter(({ doneMs }) => doneMs < troubled.doneMs).length,
+    fate: isDead
+      ? 'a dead letter: somebody must look'
+      : troubled.doneMs === Number.POSITIVE_INFINITY
+        ? 'lost'
+        : 'done, when repaired',
+  };
+}
+
+export async function poisonFigures(context: FigureContext): Promise<LabFigures> {
+  const ways = context.simulated as Simulated;
+  const { looks } = ways.block;
+  // When the trouble is nearly over.
+  const seen = looks.find(({ ms }) => ms >= BEGINS_MS + 0.8 * REPAIRED_MS)!;
+  return {
+    figures: {
+      ...Object.fromEntries(NAMES.map((name) => [`waited.${name}`, measured(ways[name].othersWaitedMs, 'ms')])),
+      ...Object.fromEntries(NAMES.map((name) => [`overtaken.${name}`, measured(ways[name].overtaken)])),
+      'repaired-after': { ...measured(REPAIRED_MS / 1_000, 's'), label: 'given' },
+      'seen.idle': measured(Math.round(seen.idleSeconds), 's'),
+    },
+    charts: { lag: lagChart(ways) },
+    tables: { ways: waysTable(ways), seen: lookTable('What mqlab console shows while the consumer stalls', seen) },
+    verdicts: judgeMeasured(MEASURED_CLAIMS, { stalled: seen, lastLag: looks.at(-1)!.lag }, 'sim'),
+  };
+}
+
+function lagChart(ways: Simulated): LineChart {
+  const series = (name: WayName, line: 'solid' | 'dashed') => {
+    return { name: TITLES[name], points: ways[name].looks.map(({ ms, lag }) => [ms / 1_000, lag] as const), line };
+  };
+  return {
+    type: 'line',
+    title: 'One message that fails holds up everybody, unless it is put aside',
+    source: `${VIRTUAL}; as mqlab console sees it`,
+    x: { name: 'time', unit: 's' },
+    y: { name: 'lag', unit: 'messages' },
+    series: [series('block', 'solid'), series('park', 'dashed')],
+    marks: [
+      { at: BEGINS_MS / 1_000, label: 'it fails', tone: 'bad' },
+      { at: (BEGINS_MS + REPAIRED_MS) / 1_000, label: 'repaired', tone: 'good' },
+    ],
+  };
+}
+
+function waysTable(ways: Simulated): Table {
+  return {
+    title: 'One message fails until somebody repairs the bug',
+    columns: [
+      { name: 'what the consumer does with it' },
+      { name: 'other customers waited up to', align: 'right' },
+      { name: 'later messages of its customer that overtook', align: 'right' },
+      { name: 'the message itself' },
+    ],
+    rows: NAMES.map((name) => {
+      return [TITLES[name], { figure: `waited.${name}` }, { figure: `overtaken.${name}` }, ways[name].fate];
+    }),
+    note: `${CUSTOMERS} customers, a message every ${GAP_MS} ms, repaired after ${REPAIRED_MS / 1_000} s; ${VIRTUAL}.`,
+  };
+}

@@ -1,0 +1,40 @@
+/**
+ * The lab `poison`: one message always fails. What each way to treat it does to the others and to the order (C79), and how that looks from outside (C95).
+ *
+ * Invariant: the message fails in the same way for each of them, and works again when somebody has repaired it.
+ */
+import { usedClient } from '../../kit/drivers/versions.ts';
+import type { Lab } from '../../kit/lab.ts';
+import { quotedCode } from '../../kit/quoted-code.ts';
+import { SCENARIOS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
+
+export const lab: Lab = {
+  name: 'poison',
+  title: 'One message always fails',
+  question: 'A message fails again and again. What do you do with it?',
+  claims: ['C79', 'C95'],
+  scenarios: SCENARIOS,
+  conclusions: [
+    {
+      claim: 'C79',
+      verdict: 'conditional',
+      scope:
+        'true where order does not matter; otherwise later messages of its key must wait with it, or they overtake',
+    },
+  ],
+  measuredClaims: MEASURED_CLAIMS,
+  text: { en: new URL('./text.en.md', import.meta.url) },
+  simulate: async (context) => (await import('./figures.ts')).simulatePoison(context),
+  figures: async (context) => (await import('./figures.ts')).poisonFigures(context),
+  clients: [usedClient('mqlab', { 'enable.auto.commit': 'false', acks: 'all' })],
+  code: quotedCode(import.meta.url, {
+    'app/in-place.ts': ['block', 'skip'],
+    'app/retry-topics.ts': ['retry'],
+    'app/park-by-key.ts': ['park', 'again'],
+  }),
+  limits: [
+    'The work is idempotent by the message’s id: that a crash repeats it is the question of the lab `dedup`.',
+    'The table of parked messages is in memory, outlives the processes, and changes in one step, as a row in a database does.',
+  ],
+};

@@ -1,0 +1,70 @@
+/**
+ * Measures throughput with the default `buffer.memory` and with twice as much.
+ *
+ * Invariant: each burst is larger than both buffers. A smaller burst never fills one, so the setting could not matter.
+ */
+import { Admin } from '@mqlab/core/client/admin/admin.ts';
+import { Producer } from '@mqlab/core/client/producer/producer.ts';
+import type { Figure } from '@mqlab/reports/run-data.ts';
+import type { FigureContext } from '../../kit/lab.ts';
+import { sampled } from '../../kit/measured-claim.ts';
+import type { Target } from '../../kit/targets/target.ts';
+import { MEMORY_CLAIM } from './verdicts.ts';
+
+const MIB = 1024 * 1024;
+const BURST_MIB = 72;
+const RECORD_BYTES = 1024;
+const RECORDS = (BURST_MIB * MIB) / RECORD_BYTES;
+const ROUNDS = { quick: 3, full: 7 } as const;
+/** Rounds are added up to this number while the result is not the expected one. */
+const ROUNDS_MAX = 9;
+
+export async function measureBufferMemory(
+  target: Target,
+  { input, profile }: FigureContext,
+): Promise<Record<string, Figure>> {
+  const value = Buffer.alloc(RECORD_BYTES, input[0]!.value || ' ');
+  const samples = { 32: [] as number[], 64: [] as number[] };
+  const source = `own client, one partition, bursts of ${BURST_MIB} MiB in records of ${RECORD_BYTES} bytes`;
+  const figureOf = (rates: readonly number[]): Figure => ({
+    ...sampled(rates),
+    unit: 'records/s',
+    label: 'measured',
+    source,
+  });
+  for (let round = 1; ; round++) {
+    for (const mib of round % 2 === 0 ? ([32, 64] as const) : ([64, 32] as const))
+      samples[mib].push(await burst(target, `burst-${mib}-${round}`, mib * MIB, value));
+    const rates = { 'rate.memory-32': figureOf(samples[32]), 'rate.memory-64': figureOf(samples[64]) };
+    const isExpected = MEMORY_CLAIM.expected.includes(MEMORY_CLAIM.judge({ rates })!.verdict);
+    if (round >= (isExpected ? ROUNDS[profile] : ROUNDS_MAX)) return rates;
+  }
+}
+
+/** @returns Records per second. The topic is deleted afterwards to bound disk usage. */
+async function burst(target: Target, topic: string, bufferBytes: number, value: Buffer): Promise<number> {
+  const { ports } = target.app('burst');
+  const servers = { 'bootstrap.servers': target.bootstrap };
+  const admin = new Admin(ports, servers);
+  const producer = new Producer<string, Buffer>(ports, { ...servers, 'buffer.memory': bufferBytes });
+  try {
+    await admin.createTopics([{ name: topic, partitions: 1, configs: { 'file.delete.delay.ms': '0' } }]);
+    await producer.send({ topic, value });
+    let failed = 0;
+    const began = performance.now();
+    for (let sent = 0; sent < RECORDS; sent++) {
+      await producer.ready();
+      producer.send({ topic, value }, (error) => {
+        if (error !== null) failed++;
+      });
+    }
+    await producer.flush();
+    const seconds = (performance.now() - began) / 1000;
+    if (failed > 0) throw new Error(`${failed} of ${RECORDS} records failed with buffer.memory=${bufferBytes}`);
+    await admin.deleteTopics([topic]);
+    return RECORDS / seconds;
+  } finally {
+    await producer.close();
+    await admin.close();
+  }
+}

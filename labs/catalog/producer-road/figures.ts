@@ -1,0 +1,160 @@
+/**
+ * What the producer's settings are worth on this machine: ways to send, memory, compression. And the road, drawn.
+ *
+ * Invariant: settings take turns on one broker process, so what else the machine does hits all alike.
+ */
+import { spreadOf } from '@mqlab/bench/statistics.ts';
+import type { ProducerConfigInput } from '@mqlab/core/client/client-config.ts';
+import { Producer } from '@mqlab/core/client/producer/producer.ts';
+import type { BarChart } from '@mqlab/reports/chart-spec.ts';
+import type { Figure, Table } from '@mqlab/reports/run-data.ts';
+import { judgeMeasured } from '../../kit/figures.ts';
+import type { FigureContext, LabFigures } from '../../kit/lab.ts';
+import { measureBufferMemory } from './buffer-memory.ts';
+import { oneByOne, TOPIC, type Way, withCallback } from './sends.ts';
+import { RECORDS, type Simulated } from './simulate.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
+
+interface Setting {
+  readonly title: string;
+  readonly way: Way;
+  readonly records: number;
+  readonly config?: ProducerConfigInput;
+}
+
+const SETTINGS = {
+  forget: {
+    title: 'nobody waits (acks=0)',
+    way: withCallback,
+    records: 20_000,
+    config: { acks: 0, 'enable.idempotence': false },
+  },
+  callback: { title: 'told by a callback', way: withCallback, records: 20_000 },
+  // With the default linger.ms, each send would wait 5 ms for its batch, and the result would measure that timer.
+  sync: { title: 'waits for each', way: oneByOne, records: 400, config: { 'linger.ms': 0 } },
+  lz4: { title: 'compressed, lz4', way: withCallback, records: 20_000, config: { 'compression.type': 'lz4' } },
+  zstd: { title: 'compressed, zstd', way: withCallback, records: 20_000, config: { 'compression.type': 'zstd' } },
+} as const satisfies Readonly<Record<string, Setting>>;
+type Name = keyof typeof SETTINGS;
+const NAMES = Object.keys(SETTINGS) as Name[];
+const ROUNDS = { quick: 3, full: 9 } as const;
+/** Of a way's records: the quick profile sends half. */
+const SHARE = { quick: 0.5, full: 1 } as const;
+const SHOWN: readonly Name[] = ['forget', 'callback', 'sync'];
+
+export async function roadFigures(context: FigureContext): Promise<LabFigures> {
+  const simulated = context.simulated as Simulated;
+  const { lingered, retry, buffer, road } = simulated;
+  const virtual = (value: number, unit: string): Figure => ({
+    value,
+    unit,
+    label: 'measured',
+    source: 'one run in the simulator, virtual time',
+  });
+  const rates = await measureRates(context);
+  const requests = Object.fromEntries(
+    lingered.map(({ lingerMs, requests }) => [`requests.linger-${lingerMs}`, virtual(requests, 'count')]),
+  );
+  return {
+    figures: {
+      ...rates,
+      ...requests,
+      'road.ms': virtual(Math.round(road.at(-1)!.ms * 10) / 10, 'ms'),
+      'linger.records': { ...virtual(RECORDS, 'count'), label: 'given' },
+      'retry.sent': virtual(retry.sent, 'count'),
+      'retry.stored': virtual(retry.stored, 'count'),
+      'buffer.size': { ...virtual(buffer.bytes, 'bytes'), label: 'given' },
+      'buffer.through': virtual(buffer.through, 'bytes'),
+    },
+    charts: { ways: waysChart(rates) },
+    tables: tablesOf(simulated),
+    verdicts: [
+      ...judgeMeasured(MEASURED_CLAIMS, { simulated }, 'sim'),
+      ...judgeMeasured(MEASURED_CLAIMS, { rates }, 'local'),
+    ].sort((a, b) => a.claim.localeCompare(b.claim)),
+  };
+}
+
+async function measureRates(context: FigureContext): Promise<Record<string, Figure>> {
+  const target = await context.open('local');
+  const rates = new Map<Name, number[]>(NAMES.map((name) => [name, []]));
+  let memory: Record<string, Figure>;
+  try {
+    const admin = await target.app('operator').client('mqlab').admin();
+    await admin.createTopic(TOPIC, 1);
+    await admin.close();
+    const { ports } = target.app('shop');
+    const parcels = Array.from({ length: 20_000 }, (_, at) => context.input[at % context.input.length]!.value);
+    for (let round = -1; round < ROUNDS[context.profile]; round++) {
+      for (const name of NAMES) {
+        const { way, records: recordsMax, config = {} }: Setting = SETTINGS[name];
+        const records = recordsMax * SHARE[context.profile];
+        const producer = new Producer<string, string>(ports, { 'bootstrap.servers': target.bootstrap, ...config });
+        await producer.send({ topic: TOPIC, value: 'the first asks where partitions are' });
+        let failed = 0;
+        const began = performance.now();
+        await way(producer, parcels.slice(0, records), (error) => {
+          if (error !== null) failed++;
+        });
+        const rate = (records / (performance.now() - began)) * 1000;
+        await producer.close();
+        if (failed > 0) throw new Error(`${name}: ${failed} records failed`);
+        if (round >= 0) rates.get(name)!.push(rate);
+      }
+    }
+    memory = await measureBufferMemory(target, context);
+  } finally {
+    await target.close();
+  }
+  const figures = Object.fromEntries(
+    [...rates].map(([name, samples]) => {
+      const { median, min, max, samples: count } = spreadOf(samples);
+      const source =
+        'own client, one partition of one broker on this machine, its settings by default but for this one';
+      const figure: Figure = { value: median, unit: 'records/s', label: 'measured', samples: count, min, max, source };
+      return [`rate.${name}`, figure];
+    }),
+  );
+  return { ...figures, ...memory };
+}
+
+function waysChart(rates: Readonly<Record<string, Figure>>): BarChart {
+  const of = (pick: (figure: Figure) => number) => SHOWN.map((name) => pick(rates[`rate.${name}`]!));
+  return {
+    type: 'bar',
+    title: 'Waiting for each answer is what is slow',
+    source: 'own client, one broker on this machine',
+    x: { name: 'way to send', unit: '' },
+    y: { name: 'records sent', unit: 'records/s', scale: 'log' },
+    categories: SHOWN.map((name) => SETTINGS[name].title),
+    series: [
+      {
+        name: 'records sent',
+        values: of(({ value }) => value),
+        min: of(({ min }) => min!),
+        max: of(({ max }) => max!),
+      },
+    ],
+  };
+}
+
+function tablesOf({ road, byRule, sought }: Simulated): Record<string, Table> {
+  return {
+    road: {
+      title: 'One record, from send to callback',
+      columns: [{ name: 'stage' }, { name: 'after', unit: 'ms', align: 'right' }],
+      rows: road.map(({ stage, ms }) => [stage, Math.round(ms * 10) / 10]),
+      note: 'With linger.ms=5: most of the time it waits for company.',
+    },
+    rule: {
+      title: 'By a rule of one’s own',
+      columns: [{ name: 'partition', align: 'right' }, { name: 'records' }],
+      rows: byRule.map((values, partition) => [partition, values.join(', ')]),
+    },
+    seek: {
+      title: 'Where a consumer may begin',
+      columns: [{ name: 'sought' }, { name: 'offset', align: 'right' }, { name: 'first record' }],
+      rows: sought.map(({ to, offset, value }) => [to, offset, value]),
+    },
+  };
+}

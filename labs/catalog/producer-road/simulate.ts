@@ -1,0 +1,247 @@
+/**
+ * The road of a record, in virtual time: each stage as the application, its hooks and the link see it; how many requests lingering saves; and what seeking finds.
+ *
+ * Invariant: one broker and the own client, as they ship. What is told of the road is noted where it happens, by the client's own hooks and on the link.
+ */
+
+import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
+import type { Partitioner } from '@mqlab/core/client/producer/partitioner.ts';
+import { Producer } from '@mqlab/core/client/producer/producer.ts';
+import { stringDeserializer, stringSerializer } from '@mqlab/core/client/producer/serializers.ts';
+import { sleep } from '@mqlab/core/ports/clock.ts';
+import { inSimulator } from '../../kit/application/in-simulator.ts';
+import type { SimulateContext } from '../../kit/lab.ts';
+import type { SimTarget } from '../../kit/targets/sim-target.ts';
+
+const TOPIC = 'parcels';
+const SHOP = 'shop';
+/** Behind the frame's length: the number of the API. */
+const API_KEY_AT = 4;
+const PRODUCE = 0;
+
+export interface Stage {
+  readonly stage: string;
+  readonly ms: number;
+}
+
+export interface Lingered {
+  readonly lingerMs: number;
+  readonly requests: number;
+}
+
+export interface Sought {
+  readonly to: string;
+  readonly offset: number;
+  readonly value: string;
+}
+
+export interface Simulated {
+  readonly road: readonly Stage[];
+  readonly lingered: readonly Lingered[];
+  /** Produce requests with the default linger.ms. */
+  readonly defaultRequests: number;
+  /** By partition, the offsets of records that were sent to alternating partitions. */
+  readonly offsets: readonly (readonly number[])[];
+  /** Records by partition, by a rule of the application's own. */
+  readonly byRule: readonly (readonly string[])[];
+  readonly sought: readonly Sought[];
+  /** A lost answer: how often the record was sent, and how often it is stored. */
+  readonly retry: { readonly sent: number; readonly stored: number };
+  /** Through a buffer of that size went so many bytes. */
+  readonly buffer: { readonly bytes: number; readonly through: number };
+}
+
+export const LINGER_MS = [0, 5, 50] as const;
+export const RECORDS = 500;
+
+/** What the notes have as an example: parcels with a word in them go to the first partition, the others to the second. */
+// #excerpt partitioner
+export const expressFirst: Partitioner = ({ value }) => (value?.toString().includes('express') ? 0 : 1);
+// #end
+
+export async function simulateRoad({ seed }: SimulateContext): Promise<Simulated> {
+  const lingered: Lingered[] = [];
+  for (const lingerMs of LINGER_MS) lingered.push({ lingerMs, requests: await onTarget(seed, requestsOf(lingerMs)) });
+  return {
+    road: await onTarget(seed, followOne),
+    lingered,
+    defaultRequests: await onTarget(seed, requestsOf()),
+    offsets: await onTarget(seed, alternate),
+    byRule: await onTarget(seed, partitionByRule),
+    sought: await onTarget(seed, seekAround),
+    retry: await onTarget(seed, loseAnAnswer),
+    buffer: await onTarget(seed, throughSmallBuffer),
+  };
+}
+
+function onTarget<T>(seed: number, body: (target: SimTarget) => Promise<T>): Promise<T> {
+  return inSimulator({ seed }, async (target) => {
+    const admin = await target.app('operator').client('mqlab').admin();
+    await admin.createTopic(TOPIC, 2);
+    await admin.close();
+    return body(target);
+  });
+}
+
+async function followOne(target: SimTarget): Promise<readonly Stage[]> {
+  const { ports } = target.app(SHOP);
+  const { clock } = ports;
+  const noted: Stage[] = [];
+  let began = 0;
+  const note = (stage: string): void => {
+    noted.push({ stage, ms: clock.monotonic() - began });
+  };
+  const through = <T>(stage: string, value: T): T => {
+    note(stage);
+    return value;
+  };
+  const producer = new Producer<string, string>(
+    ports,
+    { 'bootstrap.servers': target.bootstrap, 'linger.ms': 5 },
+    {
+      interceptors: [
+        { onSend: (record) => through('interceptor', record), onAcknowledgement: () => note('interceptor told') },
+      ],
+      valueSerializer: (topic, value) => through('serializer', stringSerializer(topic, value)),
+      partitioner: () => through('partitioner', 0),
+    },
+  );
+  // The first record also asks where the partitions are.
+  await producer.send({ topic: TOPIC, value: 'parcel 0' });
+  noted.length = 0;
+  began = clock.monotonic();
+  target.world.network.intercept(({ kind, from, to }) => {
+    if (kind === 'send' && from === SHOP) note('sender: the batch leaves');
+    else if (kind === 'send' && to === SHOP) note('broker: stored, answers');
+    return 'deliver';
+  });
+  await new Promise<void>((resolve) => {
+    producer.send({ topic: TOPIC, value: 'parcel 1' }, () => {
+      note('callback');
+      resolve();
+    });
+    note('accumulator: waits in its batch');
+  });
+  await producer.close();
+  const end = noted.findIndex(({ stage }) => stage === 'callback');
+  return noted.slice(0, end + 1);
+}
+
+/** One record a millisecond. */
+function requestsOf(lingerMs?: number): (target: SimTarget) => Promise<number> {
+  return async (target) => {
+    const { ports } = target.app(SHOP);
+    const producer = new Producer<string, string>(ports, {
+      'bootstrap.servers': target.bootstrap,
+      ...(lingerMs === undefined ? {} : { 'linger.ms': lingerMs }),
+    });
+    await producer.send({ topic: TOPIC, partition: 0, value: 'parcel' });
+    let requests = 0;
+    target.world.network.intercept((event) => {
+      if (event.kind === 'send' && event.from === SHOP && event.data().readInt16BE(API_KEY_AT) === PRODUCE) requests++;
+      return 'deliver';
+    });
+    const sends: Promise<unknown>[] = [];
+    for (let at = 0; at < RECORDS; at++) {
+      sends.push(producer.send({ topic: TOPIC, partition: 0, value: `parcel ${at}` }));
+      await sleep(ports.clock, 1);
+    }
+    await Promise.all(sends);
+    await producer.close();
+    return requests;
+  };
+}
+
+async function alternate(target: SimTarget): Promise<Simulated['offsets']> {
+  const producer = new Producer<string, string>(target.app(SHOP).ports, { 'bootstrap.servers': target.bootstrap });
+  const offsets: number[][] = [[], []];
+  for (const partition of [0, 1, 0, 1, 0, 1])
+    offsets[partition]!.push((await producer.send({ topic: TOPIC, partition, value: 'parcel' })).offset);
+  await producer.close();
+  return offsets;
+}
+
+async function partitionByRule(target: SimTarget): Promise<readonly (readonly string[])[]> {
+  const { ports } = target.app(SHOP);
+  const servers = { 'bootstrap.servers': target.bootstrap };
+  const producer = new Producer<string, string>(ports, servers, { partitioner: expressFirst });
+  const partitions: string[][] = [[], []];
+  for (const value of ['express 1', 'letter 2', 'letter 3', 'express 4']) {
+    const { partition } = await producer.send({ topic: TOPIC, value });
+    partitions[partition]!.push(value);
+  }
+  await producer.close();
+  return partitions;
+}
+
+async function seekAround(target: SimTarget): Promise<readonly Sought[]> {
+  const { ports } = target.app(SHOP);
+  const servers = { 'bootstrap.servers': target.bootstrap };
+  const producer = new Producer<string, string>(ports, servers);
+  const at = { topic: TOPIC, partition: 0 };
+  const times: number[] = [];
+  for (let parcel = 0; parcel < 6; parcel++) {
+    times.push(ports.clock.now());
+    await producer.send({ ...at, value: `parcel ${parcel}` });
+    await sleep(ports.clock, 1000);
+  }
+  await producer.close();
+  const consumer = new Consumer<Buffer, string>(ports, servers, { valueDeserializer: stringDeserializer });
+  consumer.assign([at]);
+  const first = async (to: string): Promise<Sought> => {
+    for (;;) for (const { offset, value } of await consumer.poll(1000)) return { to, offset, value: value ?? '' };
+  };
+  const sought: Sought[] = [];
+  consumer.seekToBeginning();
+  sought.push(await first('the beginning'));
+  consumer.seek(at, 4);
+  sought.push(await first('an offset'));
+  // Half a second after the third: the first record at that time or later.
+  const [found] = await consumer
+    .offsetsForTimes([{ ...at, timestamp: times[2]! + 500 }])
+    .then((all) => [...all.values()]);
+  consumer.seek(at, found!.offset);
+  sought.push(await first('a time'));
+  consumer.seek(at, (await consumer.endOffsets([at])).get(`${TOPIC}-0`)! - 1);
+  sought.push(await first('the last before the end'));
+  await consumer.close();
+  return sought;
+}
+
+async function loseAnAnswer(target: SimTarget): Promise<Simulated['retry']> {
+  const { ports } = target.app(SHOP);
+  const producer = new Producer<string, string>(ports, { 'bootstrap.servers': target.bootstrap });
+  const at = { topic: TOPIC, partition: 0 };
+  await producer.send({ ...at, value: 'parcel 0' });
+  let sent = 0;
+  target.world.network.intercept((event) => {
+    if (event.kind === 'send' && event.from === SHOP && event.data().includes('parcel 1')) sent++;
+    return 'deliver';
+  });
+  target.dropNextResponse(SHOP);
+  const { offset } = await producer.send({ ...at, value: 'parcel 1' });
+  const admin = await target.app('operator').client('mqlab').admin();
+  const [log] = await admin.offsets(TOPIC);
+  await admin.close();
+  await producer.close();
+  return { sent, stored: log!.end - offset };
+}
+
+async function throughSmallBuffer(target: SimTarget): Promise<Simulated['buffer']> {
+  const { ports } = target.app(SHOP);
+  const bytes = 64 * 1024;
+  const settings = { 'bootstrap.servers': target.bootstrap, 'buffer.memory': bytes };
+  const producer = new Producer<string, string>(ports, settings);
+  const value = 'x'.repeat(1024);
+  let through = 0;
+  for (let at = 0; at < 10 * (bytes / 1024); at++) {
+    // `send` waits while the buffer is full: what is acknowledged makes room.
+    await producer.ready();
+    void producer.send({ topic: TOPIC, partition: 0, value }).then(() => {
+      through += value.length;
+    });
+  }
+  await producer.flush();
+  await producer.close();
+  return { bytes, through };
+}

@@ -1,0 +1,182 @@
+/** The lab's figures: lookups and index files, fetches by sendfile and by copy, the folder of a partition, and the disk under it. Small files in a temporary folder that is removed. */
+
+import { statfs } from 'node:fs/promises';
+import { join } from 'node:path';
+import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import type { BarChart } from '@mqlab/reports/chart-spec.ts';
+import type { Figure } from '@mqlab/reports/run-data.ts';
+import { judgeMeasured } from '../../../kit/figures.ts';
+import type { FigureContext, LabFigures } from '../../../kit/lab.ts';
+import { CLAIMED, MEASURED_CLAIMS } from '../verdicts.ts';
+import { type DiskFigures, measureDisk } from './disk.ts';
+import { LOOKUP_WAYS, type LookupWay, measureLookups } from './lookups.ts';
+import { notMeasuredHere } from './not-measured.ts';
+import { readSegments } from './segments.ts';
+import { measureTransfers } from './transfer.ts';
+
+/** The statfs types of tmpfs and ramfs. */
+const MEMORY_FILE_SYSTEMS = [0x0102_1994, 0x8584_58f6];
+
+export async function storageFigures({ progress, input, profile }: FigureContext): Promise<LabFigures> {
+  const folder = scratchFolder('storage');
+  try {
+    progress('lookups with and without an index');
+    const lookups = measureLookups(folder, input);
+    progress('the same fetch by sendfile and by copy');
+    const transfer = await measureTransfers(folder, input, profile);
+    progress('the disk');
+    const disk = measureDisk(folder, profile);
+    const figures: Record<string, Figure> = {
+      ...lookups,
+      ...transfer.figures,
+      ...disk.figures,
+      'claimed.sequential': { value: CLAIMED.sequentialBytes, unit: 'bytes/s', label: 'borrowed', source: 'the claim' },
+      'claimed.writes': { value: CLAIMED.writes, unit: 'records/s', label: 'borrowed', source: 'the claim' },
+    };
+    const values = {
+      figures,
+      segments: readSegments(join(folder, 'sendfile', 'storage-0')),
+      isInMemory: MEMORY_FILE_SYSTEMS.includes((await statfs(folder)).type),
+      sendfileSkipped: transfer.noComparison ?? undefined,
+    };
+    return {
+      figures,
+      charts: {
+        'lookup-time': lookupChart(figures, 'us', 'Time to find an offset', 'time a lookup', 'µs'),
+        'lookup-bytes': lookupChart(figures, 'bytes', 'Bytes read to find an offset', 'read a lookup', 'bytes'),
+        ...fetchCharts(figures),
+        disk: diskChart(figures, disk),
+      },
+      tables: transfer.tables,
+      price: [
+        { metric: 'a fetch: by copy → by sendfile', before: 'fetch.rate.copy', after: 'fetch.rate.sendfile' },
+        {
+          metric: 'processor of the broker: by copy → by sendfile',
+          before: 'fetch.cpu.copy',
+          after: 'fetch.cpu.sendfile',
+        },
+        { metric: 'a lookup: segment names → and index', before: 'lookup.us.names', after: 'lookup.us.index' },
+        {
+          metric: 'a lookup, bytes: segment names → and index',
+          before: 'lookup.bytes.names',
+          after: 'lookup.bytes.index',
+        },
+      ].filter(({ after }) => after in figures),
+      verdicts: judgeMeasured(MEASURED_CLAIMS, values, 'local'),
+      limits: [
+        ...disk.limits,
+        ...(transfer.noComparison === null
+          ? []
+          : [`The CPU time of sendfile was not measured: ${transfer.noComparison}.`]),
+      ],
+      notMeasured: notMeasuredHere(),
+    };
+  } finally {
+    removeScratch(folder);
+  }
+}
+
+function lookupChart(
+  figures: Readonly<Record<string, Figure>>,
+  metric: 'us' | 'bytes',
+  title: string,
+  name: string,
+  unit: string,
+): BarChart {
+  const ways = Object.keys(LOOKUP_WAYS) as LookupWay[];
+  const of = (way: LookupWay): Figure => figures[`lookup.${metric}.${way}`]!;
+  return {
+    type: 'bar',
+    title,
+    caption: 'The scale is logarithmic: each aid is worth about an order of magnitude or more.',
+    source: (of('index').source ?? '').replace(/^[^;]*segment names and index; /, ''),
+    x: { name: 'what the log has for it', unit: '' },
+    y: { name, unit, scale: 'log' },
+    categories: ways.map((way) => LOOKUP_WAYS[way].title),
+    series: [
+      {
+        name,
+        values: ways.map((way) => of(way).value),
+        ...(metric === 'us' ? { min: ways.map((way) => of(way).min!), max: ways.map((way) => of(way).max!) } : {}),
+      },
+    ],
+  };
+}
+
+function fetchCharts(figures: Readonly<Record<string, Figure>>): Record<string, BarChart> {
+  const charts: Record<string, BarChart> = {};
+  if ('fetch.rate.sendfile' in figures)
+    charts['fetch-rate'] = fetchChart(figures, 'rate', 'The same fetch: throughput', 'throughput', 'MB/s', 1e6);
+  if ('fetch.cpu.sendfile' in figures)
+    charts['fetch-cpu'] = fetchChart(
+      figures,
+      'cpu',
+      'The same fetch: the broker’s CPU time',
+      'CPU time',
+      'cpu-s/GB',
+      1,
+    );
+  return charts;
+}
+
+function fetchChart(
+  figures: Readonly<Record<string, Figure>>,
+  metric: 'rate' | 'cpu',
+  title: string,
+  name: string,
+  unit: string,
+  by: number,
+): BarChart {
+  const both = ['copy', 'sendfile'].map((way) => figures[`fetch.${metric}.${way}`]!);
+  return {
+    type: 'bar',
+    title,
+    source: both[0]!.source ?? '',
+    x: { name: 'how the bytes go from file to socket', unit: '' },
+    y: { name, unit },
+    categories: ['copied through user space', 'sendfile'],
+    series: [
+      {
+        name,
+        values: both.map(({ value }) => value / by),
+        min: both.map(({ min }) => min! / by),
+        max: both.map(({ max }) => max! / by),
+      },
+    ],
+  };
+}
+
+const DISK_BARS: Readonly<Record<string, string>> = {
+  'write.seq.cache': 'write, sequential, page cache',
+  'write.random.cache': 'write, random, page cache',
+  'write.seq.device': 'write, sequential, one flush',
+  'write.random.device': 'write, random, one flush',
+  'write.random.each': 'write, random, a flush each',
+  'read.seq.hot': 'read, sequential, hot',
+  'read.random.hot': 'read, random, hot',
+  'read.seq.cold': 'read, sequential, cold',
+  'read.random.cold': 'read, random, cold',
+};
+
+function diskChart(figures: Readonly<Record<string, Figure>>, { isColdKnown }: DiskFigures): BarChart {
+  const names = Object.keys(DISK_BARS).filter((name) => isColdKnown || !name.endsWith('.cold'));
+  const of = (name: string): Figure => figures[`disk.${name}`]!;
+  return {
+    type: 'bar',
+    title: 'What this disk does, and what the page cache makes of it',
+    caption: 'The scale is logarithmic. A virtual disk: what is called device may be the host’s memory.',
+    source: of('write.seq.cache').source ?? '',
+    x: { name: 'access', unit: '' },
+    y: { name: 'throughput', unit: 'MB/s', scale: 'log' },
+    horizontal: true,
+    categories: names.map((name) => DISK_BARS[name]!),
+    series: [
+      {
+        name: 'throughput',
+        values: names.map((name) => of(name).value / 1e6),
+        min: names.map((name) => of(name).min! / 1e6),
+        max: names.map((name) => of(name).max! / 1e6),
+      },
+    ],
+  };
+}

@@ -1,0 +1,82 @@
+/** Promises turn when their condition is taken out, and say nothing where nothing was deleted; the checks on their smallest cases. */
+import { expect, test } from 'vitest';
+import { applyChecks, type Check } from '../../kit/checkers/check.ts';
+import { handwritten, record } from '../../kit/checkers/valid-history.ts';
+import type { History, SeenRecord } from '../../kit/history/history.ts';
+import { simulate, violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { changesOf, tableOf } from './app/readers.ts';
+import { DELETED, everyChange, goneAfter, keptFor, lastValues } from './checks.ts';
+import type { StoragePlan } from './plan.ts';
+import { AS_TABLE, GONE_IN_TIME, type Parts, SMALL_SEGMENTS, scenarioOf } from './scenarios.ts';
+
+test.each<readonly [string, Parts]>([
+  ['retention deletes what should be a table', { ...AS_TABLE, configs: { 'segment.ms': '20', 'retention.ms': '100' } }],
+  ['segments are large', { ...SMALL_SEGMENTS, configs: GONE_IN_TIME.configs }],
+  ['retention is shorter than promised', { ...SMALL_SEGMENTS, configs: { 'segment.ms': '20', 'retention.ms': '100' } }],
+])('taken out, and the verdict turns: %s', async (_what, parts) => {
+  expect(await violationsIn(scenarioOf(parts, 'after'), 60)).not.toEqual([]);
+});
+
+test('where nothing was compacted or expired nothing is exercised', async () => {
+  const plan: StoragePlan = { writes: [{ key: 0, isDelete: false, gapMs: 0 }], waitMs: 0 };
+  for (const parts of [AS_TABLE, SMALL_SEGMENTS]) {
+    const { outcome, goals } = await simulate(scenarioOf(parts, 'after'), plan);
+    expect([parts.id, outcome.status, goals]).toEqual([parts.id, 'valid', []]);
+  }
+});
+
+/** Writes at the given times, in order, each of key k; read at `readMs`. */
+function written(
+  times: readonly number[],
+  readMs: number,
+  left: readonly SeenRecord[],
+  names?: readonly string[],
+): History {
+  const { operations } = handwritten();
+  const push = (time: number, data: (typeof operations)[number]['data']): void => {
+    operations.push({ index: operations.length, time, process: 'p1', phase: 'ok', data });
+  };
+  times.forEach((time, offset) => {
+    push(time, { type: 'send', topic: 't', partition: 0, offset, key: 'k', value: names?.[offset] ?? `v${offset}` });
+  });
+  push(readMs, {
+    type: 'final-read',
+    topic: 't',
+    partition: 0,
+    logStartOffset: 0,
+    logEndOffset: times.length,
+    records: left,
+  });
+  return { operations, overflowed: false };
+}
+
+const found = (check: Check, history: History): string[] =>
+  applyChecks([check], history).flatMap(({ findings }) => findings.map(({ name }) => name));
+
+test('the checks: smallest positive and legal neighbour', () => {
+  const compacted = written([0, 1], 2, [record(1, 'v1')]);
+  expect(found(everyChange, compacted)).toEqual(['EFFECT-LOSS']);
+  expect(found(lastValues, compacted)).toEqual([]);
+  expect(found(lastValues, written([0, 1], 2, [record(0, 'v0')]))).toEqual(['LOST-WRITE']);
+  const names = ['v0', `v1${DELETED}`];
+  expect(found(lastValues, written([0, 1], 2, [], names))).toEqual([]);
+  expect(found(lastValues, written([0, 1], 2, [record(0, 'v0')], names))).toEqual(['LOST-WRITE']);
+  expect(found(goneAfter(10, 5), written([0], 16, [record(0, 'v0')]))).toEqual(['CONSERVATION']);
+  expect(found(goneAfter(10, 5), written([0], 15, [record(0, 'v0')]))).toEqual([]);
+  expect(found(keptFor(10), written([0], 9, []))).toEqual(['LOST-BY-POLICY']);
+  expect(found(keptFor(10), written([0], 10, []))).toEqual([]);
+});
+
+test('a log counts, a table keeps the last', () => {
+  const changes = [
+    { key: 'a', value: 'x' },
+    { key: 'a', value: 'y' },
+    { key: 'b', value: 'z' },
+    { key: 'b', value: null },
+  ] as unknown as Parameters<typeof tableOf>[0];
+  expect([...changesOf(changes)]).toEqual([
+    ['a', 2],
+    ['b', 2],
+  ]);
+  expect([...tableOf(changes)]).toEqual([['a', 'y']]);
+});

@@ -1,0 +1,127 @@
+/** Who got what, drawn and in a table, with RabbitMQ beside it; and what becomes of the claims that this decides. */
+import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
+import type { LanesChart } from '@mqlab/reports/chart-spec.ts';
+import type { Table } from '@mqlab/reports/run-data.ts';
+import { judgeMeasured, measured, VIRTUAL } from '../../kit/figures.ts';
+import type { FigureContext, LabFigures } from '../../kit/lab.ts';
+import { serviceOf } from './checks.ts';
+import type { RabbitWay } from './rabbitmq.ts';
+import { type RabbitRun, RECORDED } from './recorded.ts';
+import { MESSAGES, SHOWN, type Shown, type ShownName, type Simulated } from './simulate.ts';
+import { MEASURED_CLAIMS, type OffsetsRun } from './verdicts.ts';
+
+export async function modelsFigures(context: FigureContext): Promise<LabFigures> {
+  const simulated = context.simulated as Simulated;
+  const rabbit = await rabbitRun(context);
+  const { left } = simulated['group-each'];
+  return {
+    figures: {
+      messages: { ...measured(MESSAGES), label: 'given' },
+      'kafka.later': measured(left.afterReading),
+      'kafka.after-retention': measured(left.afterRetention),
+      'rabbitmq.later': {
+        ...measured(rabbit.shown.fanout.later, 'count', rabbitSource(rabbit)),
+        label: rabbit.recorded === null ? 'measured' : 'recorded',
+      },
+      'offsets.stored': measured(simulated['group-each'].stored),
+      'offsets.positions': measured(simulated['group-each'].positions.length),
+    },
+    charts: { lanes: lanesChart(simulated) },
+    tables: { models: modelsTable(simulated, rabbit), offsets: offsetsTable(simulated['group-each']) },
+    verdicts: judgeMeasured(MEASURED_CLAIMS, offsetsRuns(simulated), 'sim'),
+    limits:
+      rabbit.recorded === null
+        ? []
+        : [
+            `RabbitMQ did not run this time: its rows were recorded on ${rabbit.recorded.on}, ${rabbit.recorded.machine}.`,
+          ],
+  };
+}
+
+/** Its server takes many seconds to start: only the full profile waits for it. */
+async function rabbitRun({ profile, progress }: FigureContext): Promise<RabbitRun> {
+  const found = findRabbitmq();
+  if (profile !== 'full' || !found.isThere) return RECORDED;
+  progress('RabbitMQ');
+  const { showRabbitmq } = await import('./rabbitmq.ts');
+  return { version: found.version, recorded: null, shown: await showRabbitmq() };
+}
+
+function rabbitSource({ version, recorded }: RabbitRun): string {
+  return `RabbitMQ ${version}, ${recorded === null ? 'on this machine' : `recorded on ${recorded.on}`}`;
+}
+
+function offsetsRuns(simulated: Simulated): OffsetsRun[] {
+  return (['one-group', 'group-each'] as const).map((name) => {
+    const { members, partitions } = SHOWN[name];
+    const { positions, stored } = simulated[name];
+    const groups = new Set(members.map(({ group }) => group)).size;
+    return { groups, partitions, messages: MESSAGES, offsets: positions.map(({ offset }) => offset), stored };
+  });
+}
+
+const TITLES: Readonly<Record<ShownName, string>> = {
+  'one-group': 'one group',
+  'group-each': 'a group each',
+  'share-group': 'share group',
+};
+const NAMES = Object.keys(TITLES) as ShownName[];
+
+function lanesChart(simulated: Simulated): LanesChart {
+  const lanes = NAMES.flatMap((way) => SHOWN[way].members.map(({ name }) => ({ way, name })));
+  return {
+    type: 'lanes',
+    title: 'Members of one group share the messages; groups each get them all',
+    caption: 'Two partitions: in one group the third member has nothing to do. A share group keeps all three busy.',
+    source: VIRTUAL,
+    x: { name: 'time since the first message', unit: 'ms' },
+    y: { name: 'who did the work', unit: '' },
+    lanes: lanes.map(
+      ({ way, name }) => `${TITLES[way]}: ${way === 'group-each' ? serviceOf(name) : name.replace('-', ' ')}`,
+    ),
+    points: lanes.flatMap(({ way, name }, lane) =>
+      simulated[way].taken
+        .filter(({ member }) => member === name)
+        .map(({ message, atMs }) => ({ lane, at: atMs, label: `${message}`, tone: 'neutral' as const })),
+    ),
+  };
+}
+
+const RABBIT_TITLES: Readonly<Record<RabbitWay, string>> = {
+  queue: 'one queue, three workers',
+  fanout: 'fanout exchange, a queue each',
+  stream: 'a stream',
+};
+
+function modelsTable(simulated: Simulated, rabbit: RabbitRun): Table {
+  const got = ({ taken }: Shown, way: ShownName): string =>
+    SHOWN[way].members
+      .map(({ name }) => taken.filter(({ member }) => member === name).length)
+      .sort((a, b) => b - a)
+      .join(' + ');
+  return {
+    title: `${MESSAGES} messages, three readers`,
+    columns: [
+      { name: 'system' },
+      { name: 'set up as' },
+      { name: 'each reader got' },
+      { name: 'one who comes later finds', align: 'right' },
+    ],
+    rows: [
+      ...NAMES.map((way) => ['Kafka', TITLES[way], got(simulated[way], way), simulated[way].left.afterReading]),
+      ...Object.entries(RABBIT_TITLES).map(([way, title]) => {
+        const { got, later } = rabbit.shown[way as RabbitWay];
+        return [rabbit.recorded === null ? 'RabbitMQ' : 'RabbitMQ (recorded)', title, got.join(' + '), later];
+      }),
+    ],
+    note: `Kafka: ${VIRTUAL}. ${rabbitSource(rabbit)}.`,
+  };
+}
+
+function offsetsTable({ positions }: Shown): Table {
+  return {
+    title: 'What the offsets topic says in the end',
+    columns: [{ name: 'group' }, { name: 'partition', align: 'right' }, { name: 'goes on at offset', align: 'right' }],
+    rows: positions.map(({ group, partition, offset }) => [group, partition, offset]),
+  };
+}

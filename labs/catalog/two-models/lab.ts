@@ -1,0 +1,52 @@
+/**
+ * The lab `two-models`: a queue hands each message to one, a topic to everybody who asks (C05–C07); what a group remembers, and where (C60).
+ *
+ * Invariant: one topic for all of it. What is a queue and what a broadcast follows from `group.id` alone.
+ */
+import { usedClient } from '../../kit/drivers/versions.ts';
+import type { Lab } from '../../kit/lab.ts';
+import { quotedCode } from '../../kit/quoted-code.ts';
+import { SCENARIOS } from './scenarios.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
+
+export const lab: Lab = {
+  name: 'two-models',
+  title: 'Queue or topic',
+  question: 'Queue or topic: what is the difference?',
+  claims: ['C05', 'C06', 'C07', 'C60'],
+  scenarios: SCENARIOS,
+  conclusions: [
+    {
+      claim: 'C05',
+      verdict: 'conditional',
+      scope:
+        'true while nobody dies: who took a message and dies before accepting it leaves it to another, who does the work again; and Kafka keeps the message until retention deletes it',
+    },
+    {
+      claim: 'C06',
+      verdict: 'confirmed',
+      scope: 'each group gets each message, also one that comes when the others have read',
+    },
+    {
+      claim: 'C07',
+      verdict: 'confirmed',
+      scope: 'group.id alone decides: one too few and a service misses messages, one too many and work is done twice',
+    },
+  ],
+  measuredClaims: MEASURED_CLAIMS,
+  text: { en: new URL('./text.en.md', import.meta.url) },
+  simulate: async (context) => (await import('./simulate.ts')).simulateModels(context),
+  figures: async (context) => (await import('./figures.ts')).modelsFigures(context),
+  clients: [
+    usedClient('mqlab', {
+      'enable.auto.commit': 'false',
+      'auto.offset.reset': 'earliest',
+      'share.acquire.mode': 'record_limit, one message at a time',
+      'share.acknowledgement.mode': 'explicit',
+    }),
+  ],
+  code: quotedCode(import.meta.url, {
+    'app/services.ts': ['group', 'share'],
+  }),
+  limits: ['Share groups are read by the project’s own client: the other clients under test have none yet.'],
+};

@@ -1,0 +1,21 @@
+/** Loads the recorded RabbitMQ run, for quick runs and for machines without RabbitMQ. */
+import { dayOf, entryOf, machineOf, type Recording } from '../../kit/recording.ts';
+import type { RabbitShown, RabbitWay } from './rabbitmq.ts';
+import data from './recorded.json' with { type: 'json' };
+
+export interface RabbitRun {
+  readonly version: string;
+  /** null: in this run, on this machine. */
+  readonly recorded: { readonly on: string; readonly machine: string } | null;
+  readonly shown: Readonly<Record<RabbitWay, RabbitShown>>;
+}
+
+export const RECORDING: Recording<RabbitRun['shown']> = data;
+
+const entry = entryOf(RECORDING, 'rabbitmq');
+
+export const RECORDED: RabbitRun = {
+  version: entry.versions.rabbitmq!,
+  recorded: { on: dayOf(entry), machine: machineOf(entry) },
+  shown: entry.result,
+};

@@ -1,0 +1,114 @@
+/** The scenarios: a group too few, a group too many, a taker that dies, and a queue where order matters; each with its cure. */
+import { keyOrder } from '../../kit/checkers/key-order.ts';
+import { CLIENT_NAMES } from '../../kit/drivers/driver.ts';
+import type { FaultLimits } from '../../kit/faults/plan.ts';
+import type { Scenario, Variant } from '../../kit/lab.ts';
+import { type OwnParts, scenario } from '../../kit/scenario.ts';
+import { onceEach } from './checks.ts';
+import { describePlan, type ModelsPlan, planArbitrary } from './plan.ts';
+import { BROKER, runModels, type Way } from './run.ts';
+
+const BILLING = ['billing-1', 'billing-2'] as const;
+
+export const WAYS = {
+  /** A copied configuration: two services, one group.id. */
+  'one-group-for-two': {
+    members: [
+      { name: 'billing-1', group: 'shop' },
+      { name: 'mail-1', group: 'shop' },
+    ],
+    partitions: 2,
+  },
+  'group-a-service': {
+    members: [
+      { name: 'billing-1', group: 'billing' },
+      { name: 'mail-1', group: 'mail' },
+    ],
+    partitions: 2,
+  },
+  /** A group.id made from the host's name: two instances, two groups. */
+  'group-an-instance': { members: BILLING.map((name) => ({ name, group: name })), partitions: 2 },
+  'one-group': { members: BILLING.map((name) => ({ name, group: 'billing' })), partitions: 2 },
+  'share-group': { members: BILLING.map((name) => ({ name, group: 'billing' })), partitions: 1, isShared: true },
+} as const satisfies Readonly<Record<string, Way>>;
+
+const TAKER_DIES: FaultLimits = {
+  kinds: ['crash-app'],
+  apps: BILLING,
+  stepMax: 8,
+  countMin: 1,
+  countMax: 1,
+};
+
+type Parts = OwnParts<ModelsPlan> & { readonly way: Way; readonly faults?: FaultLimits };
+
+function scenarioOf(variant: Variant, { way, faults, ...parts }: Parts): Scenario<ModelsPlan> {
+  return scenario(variant, {
+    runs: { quick: { sim: 60, local: 1 }, full: { sim: 1_000, local: 5 } },
+    exercised: faults === undefined ? [] : ['fault:crash-app'],
+    broker: BROKER,
+    ...parts,
+    plan: planArbitrary(faults),
+    describe: describePlan,
+    run: (plan, context) => runModels(plan, context, way),
+  });
+}
+
+const REAL = ['sim', 'local'] as const;
+
+export const SCENARIOS: readonly Scenario<ModelsPlan>[] = [
+  scenarioOf('before', {
+    id: 'one-group-for-two',
+    title: 'billing and mail with one group.id',
+    claims: ['C06', 'C07'],
+    way: WAYS['one-group-for-two'],
+    checks: [onceEach(['billing', 'mail'])],
+    witnessTitle: 'Two services, and each gets half',
+    targets: REAL,
+    clients: CLIENT_NAMES,
+  }),
+  scenarioOf('after', {
+    id: 'group-a-service',
+    title: 'a group for each service',
+    claims: ['C06', 'C07'],
+    way: WAYS['group-a-service'],
+    checks: [onceEach(['billing', 'mail'])],
+    fixes: 'one-group-for-two',
+    targets: REAL,
+  }),
+  scenarioOf('before', {
+    id: 'group-an-instance',
+    title: 'two instances of billing, each with a group of its own',
+    claims: ['C07'],
+    way: WAYS['group-an-instance'],
+    checks: [onceEach(['billing'])],
+    witnessTitle: 'Billed by both',
+  }),
+  scenarioOf('after', {
+    id: 'one-group',
+    title: 'two instances of billing in one group',
+    claims: ['C05', 'C07'],
+    way: WAYS['one-group'],
+    checks: [onceEach(['billing']), keyOrder],
+    fixes: 'group-an-instance',
+    fixesAlso: ['share-group-order'],
+  }),
+  scenarioOf('before', {
+    id: 'taker-dies',
+    title: 'a share group, and who took the message dies before accepting it',
+    claims: ['C05'],
+    way: WAYS['share-group'],
+    checks: [onceEach(['billing'])],
+    faults: TAKER_DIES,
+    witnessTitle: 'Taken by one, then by another',
+  }),
+  scenarioOf('before', {
+    id: 'share-group-order',
+    title: 'a share group where the order of a key matters',
+    claims: ['C05'],
+    way: WAYS['share-group'],
+    checks: [keyOrder],
+    witnessTitle: 'The second message is quicker than the first',
+    targets: REAL,
+  }),
+];

@@ -1,0 +1,49 @@
+/**
+ * The lab `which-queue`: Kafka, RabbitMQ, RocketMQ or ActiveMQ. The notes' table filled with what runs on this machine, each system with its own client and durable settings.
+ *
+ * Invariant: this project's broker always runs; others where they are installed, and only in the full profile, since most take many seconds to start. No scenario is searched: real servers have no seed.
+ */
+import { usedClient } from '../../kit/drivers/versions.ts';
+import { judgeMeasured } from '../../kit/figures.ts';
+import type { FigureContext, Lab, LabFigures } from '../../kit/lab.ts';
+import { quotedCode } from '../../kit/quoted-code.ts';
+import { figuresOf } from './figures.ts';
+import { chartsOf, comparisonTable, recordedTable, settingsTable } from './pictures.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
+
+async function takeFigures(context: FigureContext): Promise<LabFigures> {
+  // Loaded when they are taken: drivers of every system come with it.
+  const { measureWhichQueue } = await import('./measure.ts');
+  const taken = await measureWhichQueue(context.profile, context.progress);
+  return {
+    figures: figuresOf(taken),
+    charts: chartsOf(taken),
+    tables: { recorded: recordedTable(), comparison: comparisonTable(taken), settings: settingsTable(taken) },
+    verdicts: judgeMeasured(MEASURED_CLAIMS, taken, 'local', 'each system’s own'),
+    limits: taken.absent.map(({ title, why }) => `${title} was not measured: ${why}.`),
+  };
+}
+
+export const lab: Lab = {
+  name: 'which-queue',
+  title: 'Kafka, RabbitMQ, RocketMQ or ActiveMQ',
+  question: 'Which message queue would you take, and why?',
+  claims: ['C90', 'C91', 'C92', 'C93'],
+  scenarios: [],
+  conclusions: [],
+  measuredClaims: MEASURED_CLAIMS,
+  text: { en: new URL('./text.en.md', import.meta.url) },
+  figures: takeFigures,
+  clients: [
+    usedClient('mqlab', {
+      'used for': 'this project’s broker and Apache Kafka',
+      acks: 'all',
+      'batch.size': 'in the table of settings',
+    }),
+  ],
+  code: quotedCode(import.meta.url, { 'crash.ts': ['crash'] }),
+  limits: [
+    'One server and one producer on one machine, without a network and without replicas.',
+    'Minutes, not days: no write-back of hours, no full disk, no compaction of what a queue forgets.',
+  ],
+};

@@ -1,0 +1,17 @@
+/** Records one system at a time with the full profile. */
+import { PEERS } from '@mqlab/bench/peers/peers.ts';
+import type { LabRecorder } from '../../kit/recording.ts';
+import { measureWhichQueue } from './measure.ts';
+import type { SystemMeasured } from './measured.ts';
+
+export const recorder: LabRecorder<SystemMeasured> = {
+  systems: PEERS.map(({ name }) => name),
+  async measure(name, progress) {
+    const peers = PEERS.filter((peer) => peer.name === name);
+    const { systems, absent } = await measureWhichQueue('full', progress, peers);
+    const [result] = systems;
+    if (result === undefined) return { unavailable: absent[0]!.why };
+    if (result.recordsPerSecond.length === 0) return { unavailable: result.problems.join('; ') };
+    return { versions: { [name]: result.version }, result };
+  },
+};

@@ -1,0 +1,43 @@
+/** Loads one recorded run of each system, for quick runs and for machines that do not have the system. */
+import { dayOf, machineOf, type Recording } from '../../kit/recording.ts';
+import type { SystemMeasured } from './measured.ts';
+import data from './recorded.json' with { type: 'json' };
+
+export interface RecordedRun {
+  /** The day, in ISO 8601. */
+  readonly on: string;
+  readonly machine: string;
+  readonly command: string;
+}
+
+export interface RecordedSystem extends SystemMeasured {
+  /** Where a message is when it is acknowledged. */
+  readonly confirmed: string;
+}
+
+export const RECORDING: Recording<SystemMeasured> = data;
+
+const entries = Object.values(RECORDING.systems);
+const distinct = (texts: readonly string[]): string => [...new Set(texts)].sort().join(' and ');
+
+export const RECORDED_RUN: RecordedRun = {
+  on: distinct(entries.map(dayOf)),
+  machine: distinct(entries.map(machineOf)),
+  command: 'npm run record -- --lab which-queue',
+};
+/** @deprecated The topic results are part of {@link RECORDED_RUN}. */
+export const KAFKA_TOPICS_RUN: RecordedRun = RECORDED_RUN;
+/** @deprecated Use the length of `recordsPerSecond`. */
+export const RECORDED_SAMPLES: number = Math.min(...entries.map(({ result }) => result.recordsPerSecond.length));
+
+/** This follows from the configuration of each system (see its `settings`). It is not a measurement. */
+function durabilityOf({ name, version }: SystemMeasured): string {
+  const isSynced = name === 'rabbitmq-quorum' || (name === 'rabbitmq-classic' && Number.parseInt(version, 10) < 4);
+  if (isSynced) return 'on the device, many at a time';
+  return name === 'artemis' ? 'in the page cache (as it comes: synced)' : 'in the page cache';
+}
+
+export const RECORDED: readonly RecordedSystem[] = entries.map(({ result }) => ({
+  ...result,
+  confirmed: durabilityOf(result),
+}));

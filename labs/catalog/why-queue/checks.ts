@@ -1,0 +1,62 @@
+/** What a shop owes: an answer to each customer, each part of each order that it took, and all parts or none. */
+import { type Check, oneCheck } from '../../kit/checkers/check.ts';
+import type { HistoryIndex } from '../../kit/checkers/index-history.ts';
+import { SERVICES } from './run.ts';
+
+/** LIVENESS as the customer sees it: the order was taken while the shop itself was up. */
+export const answered: Check = oneCheck('LIVENESS', (index, findings) => {
+  for (const { data, start, end } of index.calls) {
+    if (data.type !== 'store' || !data.text.startsWith('an error')) continue;
+    findings.add(
+      { operations: [start, end!], values: [data.value!] },
+      () => `The customer of ${data.value} got an error.`,
+    );
+  }
+});
+
+/** `ORDER/SERVICE`. */
+interface Parts {
+  readonly done: ReadonlySet<string>;
+  readonly undone: ReadonlySet<string>;
+}
+
+function partsOf(index: HistoryIndex): Parts {
+  const done = new Set<string>();
+  const undone = new Set<string>();
+  for (const { data, process } of index.calls) {
+    if (data.type === 'effect') done.add(`${data.value}/${process}`);
+    else if (data.type === 'dead-letter') undone.add(`${data.value}/${process}`);
+  }
+  return { done, undone };
+}
+
+/** EFFECT-LOSS: an order that the customer was told of, or finds in the account, and of which nobody did a part. `also`: who wants to know of it besides. */
+export function eachPart(also: readonly string[] = []): Check {
+  return oneCheck('EFFECT-LOSS', (index, findings) => {
+    const { done } = partsOf(index);
+    for (const { data, outcome, start, end } of index.sends) {
+      if (data.topic !== 'shop' || outcome !== 'ok') continue;
+      const missing = [...SERVICES, ...also].filter((name) => !done.has(`${data.value}/${name}`));
+      if (missing.length === 0) continue;
+      findings.add(
+        { operations: [start, end!], values: [data.value] },
+        () => `${data.value} stands in the customer's account, and never reached ${missing.join(', ')}.`,
+      );
+    }
+  });
+}
+
+/** TORN: a part was refused for good, and others stand as if nothing had happened. */
+export const allOrNone: Check = oneCheck('TORN', (index, findings) => {
+  const { done, undone } = partsOf(index);
+  for (const { data, start } of index.calls) {
+    if (data.type !== 'store' || data.text !== 'sold out') continue;
+    const order = data.value!;
+    const left = SERVICES.filter((name) => done.has(`${order}/${name}`) && !undone.has(`${order}/${name}`));
+    if (left.length === 0) continue;
+    findings.add(
+      { operations: [start], values: [order] },
+      () => `${order} is sold out, and ${left.join(' and ')} did their part all the same.`,
+    );
+  }
+});

@@ -1,0 +1,103 @@
+/** The lab's figures and pictures: a request with and without a queue, the peak, idle pulling; and what handing a record to a real broker takes on this machine. */
+
+import { spreadOf } from '@mqlab/bench/statistics.ts';
+import type { ChartSpec, GanttChart } from '@mqlab/reports/chart-spec.ts';
+import type { Figure } from '@mqlab/reports/run-data.ts';
+import { judgeMeasured, measured, VIRTUAL } from '../../kit/figures.ts';
+import type { FigureContext, LabFigures } from '../../kit/lab.ts';
+import { OWN_WRITE_MS, SERVICES, WORK_MS } from './run.ts';
+import { PEAK, type Request, type Simulated } from './simulate.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
+
+const SENDS = { quick: 200, full: 2_000 } as const;
+
+export async function shopFigures(context: FigureContext): Promise<LabFigures> {
+  const simulated = context.simulated as Simulated;
+  const { calls, queue, peakAlone, peakQueued, idleFetches } = simulated;
+  const ms = (value: number): Figure => measured(Math.round(value), 'ms');
+  const count = (value: number): Figure => measured(value);
+  const given = (value: number, unit: string): Figure => ({ value, unit, label: 'given', source: 'the notes' });
+  return {
+    figures: {
+      'enqueue.local': await enqueueMs(context),
+      'calls.answered': ms(calls.answeredMs),
+      'queue.answered': ms(queue.answeredMs),
+      'queue.done': ms(queue.doneMs),
+      'own-write': given(OWN_WRITE_MS, 'ms'),
+      'peak.sent': count(peakAlone.sent),
+      'peak.failed.alone': count(peakAlone.failed),
+      'peak.failed.queued': count(peakQueued.failed),
+      'peak.recovered': { ...ms(peakQueued.recoveredMs), value: Math.round(peakQueued.recoveredMs / 1000), unit: 's' },
+      'peak.rate': { ...given(PEAK.peak, 'requests/s'), source: 'a tenth of the notes’' },
+      'peak.capacity': { ...given(PEAK.capacity, 'requests/s'), source: 'a tenth of the notes’' },
+      'idle.short': { ...count(idleFetches['0']), unit: 'requests/s' },
+      'idle.long': { ...count(idleFetches['500']), unit: 'requests/s' },
+    },
+    charts: {
+      'request-calls': requestChart('The customer waits for everybody', calls),
+      'request-queue': requestChart('The customer waits for the shop’s own write', queue),
+      peak: peakChart(simulated),
+    },
+    verdicts: judgeMeasured(MEASURED_CLAIMS, simulated, 'sim'),
+  };
+}
+
+function requestChart(title: string, { answeredMs, work }: Request): GanttChart {
+  const rows = ['customer waits', ...SERVICES];
+  return {
+    type: 'gantt',
+    title,
+    source: VIRTUAL,
+    x: { name: 'time since the order', unit: 'ms', max: SERVICES.reduce((sum, name) => sum + WORK_MS[name], 50) },
+    y: { name: 'who', unit: '' },
+    rows,
+    bars: [
+      { row: 0, from: 0, until: answeredMs, group: 'waiting' },
+      ...work.map(({ who, from, until }) => ({ row: rows.indexOf(who), from, until, group: 'working' })),
+    ],
+  };
+}
+
+function peakChart({ peakAlone, peakQueued }: Simulated): ChartSpec {
+  return {
+    type: 'line',
+    title: 'The same mountain of work; only with a queue is it of use',
+    caption: 'Without a queue most of this work is for customers who have given up.',
+    source: VIRTUAL,
+    x: { name: 'time', unit: 's' },
+    y: { name: 'requests waiting', unit: '' },
+    series: [
+      { name: 'in the queue', points: peakQueued.depth },
+      { name: 'at the service, without a queue', points: peakAlone.depth, line: 'dashed' },
+    ],
+    marks: [
+      { at: PEAK.beforeMs / 1000, label: 'peak', tone: 'warn' },
+      { at: (PEAK.beforeMs + PEAK.peakMs) / 1000, label: 'over', tone: 'good' },
+    ],
+  };
+}
+
+/** From `send` to the acknowledgement, one record at a time. */
+async function enqueueMs(context: FigureContext): Promise<Figure> {
+  const target = await context.open('local');
+  try {
+    const driver = target.app('shop').client('mqlab');
+    const admin = await driver.admin();
+    await admin.createTopic('orders', 1);
+    await admin.close();
+    const producer = await driver.producer({ lingerMs: 0 });
+    const took: number[] = [];
+    for (let sent = 0; sent < SENDS[context.profile]; sent++) {
+      const { key, value } = context.input[sent % context.input.length]!;
+      const began = performance.now();
+      await producer.send({ topic: 'orders', key, value });
+      took.push(performance.now() - began);
+    }
+    await producer.close();
+    const { median, min, max, samples } = spreadOf(took);
+    const source = 'own client, acks=all, one broker on this machine, one record at a time';
+    return { value: median, unit: 'ms', label: 'measured', samples, min, max, source };
+  } finally {
+    await target.close();
+  }
+}

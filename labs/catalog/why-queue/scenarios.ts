@@ -1,0 +1,125 @@
+/** The scenarios: a service that is down, a queue that is down, a shop that dies between two writes, and an article that is sold out; each with what people build first, and its cure. */
+import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
+import type { FaultLimits } from '../../kit/faults/plan.ts';
+import type { Scenario, Variant } from '../../kit/lab.ts';
+import { type OwnParts, scenario } from '../../kit/scenario.ts';
+import { alone, together } from './app/service.ts';
+import { calls, outbox, queue } from './app/shop.ts';
+import { allOrNone, answered, eachPart } from './checks.ts';
+import { describePlan, type PlanLimits, planArbitrary, type ShopPlan } from './plan.ts';
+import { NEWCOMER, runShop, type Way } from './run.ts';
+
+export const WAYS = {
+  calls: { takeOrder: calls },
+  queue: { takeOrder: queue, service: alone },
+  outbox: { takeOrder: outbox, hasRelay: true, service: alone },
+  together: { takeOrder: outbox, hasRelay: true, service: together },
+} as const satisfies Readonly<Record<string, Way>>;
+
+const SERVICE_DOWN: FaultLimits = {
+  kinds: ['crash-app'],
+  apps: ['mail'],
+  stepMax: 2,
+  countMin: 1,
+  countMax: 1,
+  durationMsMax: 3_000,
+};
+const SHOP_DIES: FaultLimits = { kinds: ['crash-app'], apps: ['shop'], stepMax: 3, countMin: 1, countMax: 1 };
+const QUEUE_DOWN: FaultLimits = { kinds: ['kill-broker'], msMax: 300, countMin: 1, countMax: 1, durationMsMax: 4_000 };
+
+type Parts = OwnParts<ShopPlan> & { readonly way: Way; readonly limits: PlanLimits };
+
+function scenarioOf(variant: Variant, { way, limits, ...parts }: Parts): Scenario<ShopPlan> {
+  return scenario(variant, {
+    // Each run starts a broker and ends when all groups are at their end.
+    runs: { quick: { sim: 60 } },
+    broker: QUICK_GROUPS,
+    ...parts,
+    plan: planArbitrary(limits),
+    describe: describePlan,
+    run: (plan, context) => runShop(plan, context, way),
+  });
+}
+
+export const SCENARIOS: readonly Scenario<ShopPlan>[] = [
+  scenarioOf('before', {
+    id: 'calls-service-down',
+    title: 'the shop calls the others, one is down',
+    claims: ['C01'],
+    way: WAYS.calls,
+    limits: { faults: SERVICE_DOWN },
+    checks: [answered],
+    exercised: ['fault:crash-app'],
+    witnessTitle: 'No mail, no order',
+  }),
+  scenarioOf('after', {
+    id: 'queue-service-down',
+    title: 'the shop tells a queue, one service is down and another comes later',
+    claims: ['C01'],
+    way: WAYS.queue,
+    limits: { faults: SERVICE_DOWN },
+    checks: [answered, eachPart([NEWCOMER])],
+    exercised: ['fault:crash-app'],
+    fixes: 'calls-service-down',
+  }),
+  scenarioOf('before', {
+    id: 'queue-down',
+    title: 'the queue itself is down',
+    claims: ['C04'],
+    way: WAYS.queue,
+    limits: { faults: QUEUE_DOWN },
+    checks: [answered],
+    exercised: ['fault:kill-broker'],
+    witnessTitle: 'One more thing that can be down',
+  }),
+  scenarioOf('after', {
+    id: 'queue-down-outbox',
+    title: 'an outbox, and the queue is down',
+    claims: ['C04'],
+    way: WAYS.outbox,
+    limits: { faults: QUEUE_DOWN },
+    checks: [answered, eachPart()],
+    exercised: ['fault:kill-broker'],
+    fixes: 'queue-down',
+  }),
+  scenarioOf('before', {
+    id: 'shop-dies',
+    title: 'the shop dies between its database and the queue',
+    claims: ['C04'],
+    way: WAYS.queue,
+    limits: { faults: SHOP_DIES },
+    checks: [eachPart()],
+    exercised: ['fault:crash-app'],
+    witnessTitle: 'Answered, and nobody did it',
+  }),
+  scenarioOf('after', {
+    id: 'shop-dies-outbox',
+    title: 'an outbox in the same transaction',
+    claims: ['C04'],
+    way: WAYS.outbox,
+    limits: { faults: SHOP_DIES },
+    checks: [eachPart()],
+    exercised: ['fault:crash-app'],
+    fixes: 'shop-dies',
+  }),
+  scenarioOf('before', {
+    id: 'sold-out',
+    title: 'one service cannot do its part',
+    claims: ['C04'],
+    way: WAYS.outbox,
+    limits: { isSoldOut: true },
+    checks: [allOrNone],
+    exercised: ['sold out'],
+    witnessTitle: 'Sold out, and thanked by mail',
+  }),
+  scenarioOf('after', {
+    id: 'sold-out-undone',
+    title: 'who cannot says so, and the others take it back',
+    claims: ['C04'],
+    way: WAYS.together,
+    limits: { faults: { ...SERVICE_DOWN, countMin: 0 }, isSoldOut: true },
+    checks: [allOrNone],
+    exercised: ['sold out'],
+    fixes: 'sold-out',
+  }),
+];

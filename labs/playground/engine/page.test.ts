@@ -1,0 +1,82 @@
+/** The study page as a reader has it: a file, no server, no network, and a story that is played, changed, and comes out otherwise. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { chromiumPath, launchChromium } from '@mqlab/reports/test/chromium.ts';
+import { microRun } from '@mqlab/reports/test/fixture.ts';
+import type { Browser, Locator, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { writeReports } from '../../cli/write-reports.ts';
+
+describe.skipIf(chromiumPath === undefined)('a story in the page', () => {
+  const problems: string[] = [];
+  const outDir = mkdtempSync(join(tmpdir(), 'mqlab-played-'));
+  let browser: Browser;
+
+  beforeAll(async () => {
+    // As a benchmark writes it: the study page stays whole.
+    [browser] = await Promise.all([launchChromium(), writeReports(outDir, { runs: [microRun] })]);
+  }, 120_000);
+
+  afterAll(async () => {
+    await browser?.close();
+    rmSync(outDir, { recursive: true, force: true });
+  });
+
+  async function open(part: string): Promise<{ readonly page: Page; readonly story: Locator }> {
+    const page = await browser.newPage({ locale: 'en-US' });
+    page.setDefaultTimeout(60_000);
+    page.on('console', (message) => problems.push(message.text()));
+    page.on('pageerror', (error) => problems.push(String(error)));
+    page.on('request', (request) => {
+      if (!/^(file|blob|data):/.test(request.url())) problems.push(request.url());
+    });
+    await page.goto(`${pathToFileURL(join(outDir, 'index.html')).href}#${part}`);
+    return { page, story: page.locator(`[id="${part}"] .story`).first() };
+  }
+
+  test('is played to its end by real brokers, and comes out otherwise when one thing is changed', async () => {
+    const { page, story } = await open('consume-once');
+    expect(page.workers()).toEqual([]);
+    expect(await page.locator('#bench-micro').count()).toBe(1);
+    const [told, outcome, scene] = ['.told', 'figcaption', '.story-scene'].map((part) => story.locator(part)) as [
+      Locator,
+      Locator,
+      Locator,
+    ];
+    const steps = await story.locator('li').count();
+    await story.getByRole('button', { name: 'Step' }).first().click();
+    await scene.waitFor();
+    expect(page.workers()).toHaveLength(1);
+    for (let step = 1; step < steps; step++) await page.keyboard.press('ArrowRight');
+    expect(await told.textContent()).toBe('The consumer commits its offset: done up to here.');
+    expect(await scene.locator('[data-state=down]').count()).toBe(0);
+    await story.getByRole('button', { name: 'Decisive step' }).click();
+    expect(await told.textContent()).toContain('The consumer crashes.');
+    expect(await scene.locator('[data-state=down]').textContent()).toContain('the consumer');
+    await story.getByRole('button', { name: 'Show all' }).click();
+    expect(await told.textContent()).toBe('✘ Order 17 was never paid.');
+
+    await story.getByRole('button', { name: 'Change one thing' }).click();
+    await story.getByLabel('Id and work in one transaction').check();
+    await outcome.getByText('Order 17 was paid once.').waitFor();
+    await story.getByLabel('Just do the work').check();
+    await outcome.getByText('The work for order 17 was done twice.').waitFor();
+    await story.getByLabel('After “The consumer reads order 17”').check();
+    await outcome.getByText('Order 17 was paid once.').waitFor();
+    expect(problems).toEqual([]);
+    await page.close();
+  }, 120_000);
+
+  test('speaks the reader’s language, on a phone too', async () => {
+    const { page, story } = await open('zh.consume-once');
+    await page.setViewportSize({ width: 390, height: 844 });
+    await story.getByRole('button', { name: '换个条件再跑' }).click();
+    await story.getByLabel('ID 和业务放在同一个事务里').check();
+    await story.locator('figcaption').getByText('订单 17 只付款一次。').waitFor();
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    expect(problems).toEqual([]);
+    await page.close();
+  }, 120_000);
+});

@@ -1,0 +1,8 @@
+/** The programs that the page can start, by name. Each is loaded when it is asked for. */
+import type { Program } from './program.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: each has messages of its own
+export const PROGRAMS: Readonly<Record<string, () => Promise<Program<any, any>>>> = {
+  lab: () => import('./lab-program.ts'),
+  playground: () => import('../player.ts'),
+};

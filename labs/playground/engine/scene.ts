@@ -1,0 +1,155 @@
+/**
+ * The scene of a story's step: what stood in the cluster, in people's hands and in the stores when the step was done.
+ *
+ * Invariant: everything shown stands in the history or was seen on the nodes. Pure.
+ */
+import type { ScenePerson, SceneStore, StoryScene } from '@mqlab/reports/cluster-view/scene.ts';
+import type { GroupSnapshot, Harm, InHand, ProcessState } from '@mqlab/reports/cluster-view/snapshot.ts';
+import type { CheckerName, Finding } from '../../kit/checkers/finding.ts';
+import { type History, memberOf, type Operation } from '../../kit/history/history.ts';
+import type { Cluster } from './cluster-timeline.ts';
+
+const HARMS: Partial<Readonly<Record<CheckerName, Harm>>> = {
+  'EFFECT-LOSS': 'unpaid',
+  CONSERVATION: 'unpaid',
+  'EFFECT-DUPLICATE': 'paid-twice',
+  DUPLICATE: 'stored-twice',
+  'LOST-WRITE': 'lost',
+  UNSEEN: 'lost',
+  'KEY-ORDER': 'overtaken',
+  'NONMONOTONIC-SEND': 'overtaken',
+  'INT-NONMONOTONIC-SEND': 'overtaken',
+};
+const ROWS_SHOWN = 24;
+
+interface Held extends InHand {
+  readonly offset: number;
+  isWorked: boolean;
+  isCommitted: boolean;
+}
+
+class Person {
+  readonly isSender: boolean;
+  state: ProcessState = 'up';
+  hand: Held[] = [];
+
+  constructor(id: string, { operations }: History) {
+    const does = (type: string): boolean =>
+      operations.some(({ process, data }) => process === id && data.type === type);
+    this.isSender = does('send') && !does('poll');
+  }
+}
+
+/** Follows a history from its beginning; asked for scenes at later and later operations. */
+export class SceneMaker {
+  readonly #history: History;
+  readonly #people: ReadonlyMap<string, Person>;
+  readonly #effects: { value: string; key: string | null }[] = [];
+  readonly #ids: { value: string; key: null }[] = [];
+  readonly #committed = new Map<string, GroupSnapshot['offsets'][number]>();
+  #next = 0;
+
+  /** `people`: processes of the story; what a worker has in hand is its consumer's. */
+  constructor(history: History, people: readonly string[]) {
+    this.#history = history;
+    this.#people = new Map(people.filter((id) => !/^node |\//.test(id)).map((id) => [id, new Person(id, history)]));
+  }
+
+  /** After the operation at this index; `finding` where the harm is done by now. */
+  sceneAt(index: number, cluster: Cluster, finding: Finding | null): StoryScene {
+    for (; this.#next <= index; this.#next++) this.#follow(this.#history.operations[this.#next]!);
+    const people = [...this.#people].map(
+      ([id, { state, isSender, hand }]): ScenePerson => ({
+        id,
+        state,
+        isSender,
+        inHand: hand.map(({ value, key, since }) => ({ value, key, since })),
+      }),
+    );
+    const isThere = (has: (operation: Operation) => boolean): boolean => this.#history.operations.some(has);
+    const stores: SceneStore[] = [];
+    if (isThere(({ data }) => data.type === 'effect' || data.type === 'effects-read'))
+      stores.push({ kind: 'work', rows: this.#effects.slice(-ROWS_SHOWN) });
+    if (isThere(isIdWritten)) stores.push({ kind: 'redis', rows: this.#ids.slice(-ROWS_SHOWN) });
+    const harm = finding === null ? undefined : HARMS[finding.name];
+    return {
+      ...cluster,
+      groups: isThere(({ data }) => data.type === 'commit')
+        ? [{ group: '', offsets: [...this.#committed.values()] }]
+        : [],
+      people,
+      stores,
+      harmed: harm === undefined ? {} : Object.fromEntries(finding!.values.map((value) => [value, [harm]])),
+    };
+  }
+
+  #follow(operation: Operation): void {
+    const { data, phase, process, time } = operation;
+    const person = this.#people.get(process) ?? this.#people.get(memberOf(process));
+    if (data.type === 'fault') return this.#strike(data.kind, data.detail);
+    if (data.type === 'crash') return person === undefined ? undefined : fall(person);
+    // Who does something runs; an answer may reach somebody who has gone.
+    if (person !== undefined && phase !== 'info' && operation.invoked === undefined) person.state = 'up';
+    if (phase !== 'ok') return;
+    switch (data.type) {
+      case 'poll':
+        if (person !== undefined)
+          person.hand = data.records.map(({ value, key, offset }) => ({
+            ...{ value, key, offset, since: time },
+            isWorked: false,
+            isCommitted: false,
+          }));
+        return;
+      case 'effect':
+        this.#effects.push({ value: data.value, key: data.key });
+        putDown(person, (held) => held.value === data.value && (held.isWorked = true));
+        return;
+      case 'commit': {
+        const { topic, partition, offset } = data;
+        this.#committed.set(`${topic}-${partition}`, { topic, partition, committed: offset, lag: null });
+        putDown(person, (held) => {
+          if (held.offset >= offset) return;
+          held.isCommitted = true;
+          // What it will not work on any more was skipped, or put aside.
+          held.isWorked ||= !this.#willWork(memberOf(process), held.value);
+        });
+        return;
+      }
+      case 'store':
+        if (isIdWritten(operation)) this.#ids.push({ value: data.value!, key: null });
+        return;
+      default:
+    }
+  }
+
+  #willWork(member: string, value: string): boolean {
+    return this.#history.operations.some(
+      ({ index, process, data }) =>
+        index > this.#next && data.type === 'effect' && data.value === value && memberOf(process) === member,
+    );
+  }
+
+  #strike(kind: string, detail: string | undefined): void {
+    const person = detail === undefined ? undefined : this.#people.get(detail);
+    if (person === undefined) return;
+    if (kind === 'crash-app' || kind === 'stop-app') fall(person);
+    else if (kind === 'pause-app') person.state = 'paused';
+    else if (kind === 'cut-link') person.state = 'cut';
+  }
+}
+
+function fall(person: Person): void {
+  person.state = 'down';
+  person.hand = [];
+}
+
+/** Done with is what was worked on and committed. */
+function putDown(person: Person | undefined, mark: (held: Held) => unknown): void {
+  if (person === undefined) return;
+  person.hand.forEach(mark);
+  person.hand = person.hand.filter((held) => !held.isWorked || !held.isCommitted);
+}
+
+function isIdWritten({ data }: Operation): boolean {
+  return data.type === 'store' && data.value !== undefined && /^SET id:/.test(data.text) && data.answer !== 'refused';
+}

@@ -1,0 +1,71 @@
+/**
+ * Prints, as JSON, a run of each lab that runs in the simulator (its name, replay token and history's hash), and which ways that questions offer do not play. A process of its own: it loads every lab,
+ * quicker than a test runner does.
+ */
+
+import { wordsOf } from '@mqlab/reports/language/words.ts';
+import { storyRunOf } from '@mqlab/reports/story/story-run.ts';
+import { castOf, tellStory } from '@mqlab/reports/story/tell.ts';
+import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
+import { replayToken } from '../../../kit/engine/replay-token.ts';
+import { runPlan } from '../../../kit/engine/run-plan.ts';
+import { planOf } from '../../../kit/engine/search.ts';
+import { nameInput, sharedInput } from '../../../kit/records-file/input.ts';
+import { labNames, loadLab } from '../../../kit/registry.ts';
+import { playStory } from '../story-run.ts';
+
+const SEED = 7;
+
+export interface KnownHistory {
+  readonly name: string;
+  readonly token: string;
+  readonly historyHash: string;
+}
+
+export interface Runs {
+  readonly histories: readonly KnownHistory[];
+  /** How many ways were tried, and what went wrong. */
+  readonly ways: number;
+  readonly problems: readonly string[];
+}
+
+const input = await sharedInput();
+const known: KnownHistory[] = [];
+for (const name of labNames()) {
+  const { scenarios } = await loadLab(name);
+  const simulated = scenarios.filter((scenario) => scenario.targets.includes('sim'));
+  // What breaks something says more than what holds.
+  const scenario = simulated.find((each) => each.expected === 'violated') ?? simulated[0];
+  if (scenario === undefined) continue;
+  const plan = planOf(scenario.plan, SEED);
+  const run = { target: 'sim', client: 'mqlab', seed: SEED } as const;
+  const { historyHash } = await runPlan(scenario, plan, { ...run, input, options: {} });
+  const { id, variant } = scenario;
+  const token = replayToken({ ...run, lab: name, scenario: id, variant, input: nameInput(input), plan });
+  known.push({ name: `${name} ${id}`, token, historyHash });
+}
+
+const { written, recorded } = loadQuestions();
+const labs = new Map(recorded.map((run) => [run.lab, run]));
+const problems: string[] = [];
+let ways = 0;
+for (const { id, texts } of written) {
+  // Both languages offer the same.
+  const text = texts.en;
+  const [, lab = '', name = ''] = /\{\{story:([\w-]+)\/([\w-]+)\}\}/.exec(text.source) ?? [];
+  const story = labs.get(lab)?.witnesses[name];
+  const told = story === undefined ? undefined : tellStory(story, 'en', castOf(text));
+  if (story === undefined || told === undefined) continue;
+  const run = storyRunOf({ lab, name, story }, told, text, wordsOf('en'))!;
+  const held = new Set<boolean>();
+  for (const [scenario] of run.ways) {
+    ways++;
+    try {
+      held.add((await playStory({ ...run, scenario, language: 'en' }, loadLab)).held);
+    } catch (error) {
+      problems.push(`${id}: ${lab}/${scenario}: ${error}`);
+    }
+  }
+  if (held.size < 2) problems.push(`${id}: whatever the reader chooses, the same comes of it`);
+}
+console.log(JSON.stringify({ histories: known, ways, problems } satisfies Runs));
