@@ -100,8 +100,8 @@ writeFileSync(join(made, 'index.js'), `import face from './index.cjs';\nexport c
 
 for (const each of PACKAGES) {
   copyFiles(join(TOP, each), join(made, each));
-  const { version } = JSON.parse(readFileSync(join(TOP, each, 'package.json'), 'utf8')) as { version: string };
-  const text = JSON.stringify({ name: `@mqlab/${each}`, version, type: 'module', commit });
+  const { version, config } = JSON.parse(readFileSync(join(TOP, each, 'package.json'), 'utf8'));
+  const text = JSON.stringify({ name: `@mqlab/${each}`, version, type: 'module', commit, config });
   writeFileSync(join(folder(join(made, each)), 'package.json'), text);
 }
 for (const name of VERSIONED) {

@@ -6,8 +6,8 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { extractCode } from '../code-excerpt.ts';
+import { QUESTIONS_DIRECTORY } from '../content-paths.ts';
 import { type Language, languages } from '../language/languages.ts';
 import { type PartName, parseQuestionText, type QuestionText } from '../question-text.ts';
 import type { CodeExcerpt, LabRunData } from '../run-data.ts';
@@ -43,9 +43,10 @@ export type Questions = {
 
 type Entry = { readonly name: string; readonly group: Question['group']; readonly without?: readonly PartName[] };
 
-export const questionsFolder = fileURLToPath(new URL('../questions/', import.meta.url));
+/** @deprecated Use `QUESTIONS_DIRECTORY`. */
+export const questionsFolder = QUESTIONS_DIRECTORY;
 
-export function loadQuestions(folder: string = questionsFolder): Questions {
+export function loadQuestions(folder: string = QUESTIONS_DIRECTORY): Questions {
   const entries = JSON.parse(readFileSync(join(folder, 'contents.json'), 'utf8')) as readonly Entry[];
   const unlisted = readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && existsSync(join(folder, entry.name, 'text.en.md')))

@@ -11,7 +11,7 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 
 /** A listener that the study page quotes too: compiled and run in one application with all of its Java. */
 async function code(): Promise<Record<string, CodeExcerpt>> {
-  const path = 'reports/questions/04-consume-once/ConsumeOnce.java';
+  const path = 'labs/questions/04-consume-once/ConsumeOnce.java';
   const source = await readFile(new URL(`../../../${path}`, import.meta.url), 'utf8');
   return { listener: extractCode(source, path, 'after') };
 }

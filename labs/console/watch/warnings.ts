@@ -35,7 +35,7 @@ export interface WarningSubject {
 export interface Warning {
   readonly kind: WarningKind;
   readonly isBad: boolean;
-  /** The folder of `reports/questions` without its number. */
+  /** The folder of `labs/questions` without its number. */
   readonly question: string;
   readonly count: number;
   /** The first ones. */

@@ -1,4 +1,4 @@
-// The Java that the study page quotes (`reports/questions/*/*.java`): all of it is compiled, and what it claims is run against the broker, in one Spring Boot
+// The Java that the study page quotes (`labs/questions/*/*.java`): all of it is compiled, and what it claims is run against the broker, in one Spring Boot
 // application. Each question that has Java has a check.
 // Skipped, with a printed reason, where Java, Maven or the jars are not to be had.
 import { existsSync, readdirSync } from 'node:fs';
