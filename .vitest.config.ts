@@ -21,7 +21,6 @@ const withProcesses = [
   'core/test/upgrade/',
   'core/test/behaviours/',
   'bench/',
-  'labs/external/',
   'labs/catalog/poison/',
   'labs/console/console.test.ts',
   'labs/console/page.test.ts',

@@ -5,15 +5,14 @@
  */
 
 import { loadPeer } from '../load/peer-load.ts';
+import { measureRounds } from '../measure/rounds.ts';
 import { type Payload, randomTextPayload } from '../payload.ts';
-import { kafkaToolsMissing } from '../peers/kafka/tools.ts';
 import { mqlabBroker } from '../peers/mqlab/mqlab.ts';
 import { type ServerProcess, startNullRelay, startNullSink } from '../peers/mqlab/server-process.ts';
 import type { RunningPeer } from '../peers/peer.ts';
-import { measureNeutral } from './neutral.ts';
 import type { Recorder } from './recorder.ts';
 import type { System } from './session.ts';
-import type { CompareWorkload } from './workload.ts';
+import { type CompareWorkload, producerSetting } from './workload.ts';
 
 const PAYLOAD_SEED = 20_260_106;
 const GROUP = 'What the generators reach';
@@ -52,8 +51,6 @@ export async function measureCeilings(
   options: {
     readonly workloads: readonly CompareWorkload[];
     readonly pairs: number;
-    /** Of Kafka's own tool against the sink alone. For ratios, give `nullSink` to `measureNeutral` among the other systems instead. */
-    readonly toolRecords?: number;
     readonly progress: (text: string) => void;
   },
   recorder: Recorder,
@@ -69,23 +66,17 @@ export async function measureCeilings(
         name: `null-${index}`,
         partitions: workload.partitions,
       }));
-      for (let pair = 0; pair < options.pairs; pair++) {
-        const target = { driver: mqlabBroker.driver, address: sink.bootstrap, pids: [sink.pid] };
-        const { acks, keys, batchBytes, lingerMs, producers, outstandingBytesMax, drainMsMax, measureMs } = workload;
-        const fixed = { topics, acks, keys, batchBytes, lingerMs, producers, outstandingBytesMax, drainMsMax };
-        const setting = { ...fixed, warmupMs: Math.max(500, workload.warmupMs), measureMs, consumers: 0 };
-        const result = await loadPeer(target, { ...setting, recordsPerSecond: 'max' }, payload);
-        recorder.add(GROUP, workload.name, 'produce throughput', nullSink, pair, result.bytesPerSecond);
-        recorder.add(GROUP, workload.name, 'produce rate', nullSink, pair, result.recordsPerSecond);
-      }
+      const target = { driver: mqlabBroker.driver, address: sink.bootstrap, pids: [sink.pid] };
+      const setting = { ...producerSetting(workload), topics, warmupMs: Math.max(500, workload.warmupMs) };
+      await measureRounds([nullSink], { rounds: options.pairs }, async (system, { index }) => {
+        const result = await loadPeer(target, setting, payload);
+        recorder.add(GROUP, workload.name, 'produce throughput', system, index, result.bytesPerSecond);
+        recorder.add(GROUP, workload.name, 'produce rate', system, index, result.recordsPerSecond);
+      });
     } catch (error) {
       failures.push(`${workload.name}, the generator alone: ${(error as Error).message}`);
     } finally {
       await sink.stop();
     }
   }
-  const { pairs, progress, toolRecords: records = 0 } = options;
-  if (records === 0 || kafkaToolsMissing() !== null) return;
-  const setting = { pairs, records, recordBytes: 1024, endToEndRecords: 0, progress };
-  await measureNeutral({ systems: [nullSink], ...setting }, recorder, failures);
 }

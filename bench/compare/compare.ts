@@ -7,17 +7,19 @@
  *
  * Invariants: one system is under load at a time; a system that fails leaves the workload, with its reason in `failures`, and the others go on.
  */
-import { inRound } from '../load/interleave.ts';
+
 import { writeBack } from '../load/page-cache.ts';
 import { drainPeer, loadPeer, type PeerLoadResult } from '../load/peer-load.ts';
 import { usageOfAll } from '../load/process-usage.ts';
+import { measureRounds } from '../measure/rounds.ts';
+import { median } from '../measure/statistics.ts';
 import { type Payload, randomTextPayload } from '../payload.ts';
-import { spreadOf } from '../statistics.ts';
+import type { PeerTopic } from '../peers/peer.ts';
 import { Recorder } from './recorder.ts';
 import type { Sample } from './samples.ts';
 import { Session, type System } from './session.ts';
 import { measureStartUp, START_UP } from './start-up.ts';
-import type { CompareWorkload } from './workload.ts';
+import { type CompareWorkload, producerSetting } from './workload.ts';
 
 export interface CompareOptions {
   readonly workloads: readonly CompareWorkload[];
@@ -53,23 +55,17 @@ export async function measureStartUps(
   { recorder, failures }: Findings,
 ): Promise<void> {
   const { systems, pairs, idleMs, progress } = options;
-  const failed = new Set<System>();
-  for (let pair = 0; pair < pairs; pair++)
-    for (const system of inRound(systems, pair)) {
-      if (failed.has(system)) continue;
-      progress(`${START_UP}: ${system.peer.name}, round ${pair + 1} of ${pairs}`);
-      try {
-        const { firstAcknowledgedMs, rssBytesIdle, cpuPercentIdle } = await measureStartUp(system, idleMs);
-        const add = (metric: string, value: number | null): void =>
-          recorder.add('Start and rest', START_UP, metric, system, pair, value);
-        add('start to first acknowledged produce', firstAcknowledgedMs);
-        add('memory idle', rssBytesIdle);
-        add('processor idle', cpuPercentIdle);
-      } catch (error) {
-        failed.add(system);
-        failures.push(`${START_UP}, ${system.peer.name}: ${(error as Error).message}`);
-      }
-    }
+  const onFailure = ({ peer }: System, error: Error): unknown =>
+    failures.push(`${START_UP}, ${peer.name}: ${error.message}`);
+  await measureRounds(systems, { rounds: pairs, onFailure }, async (system, { index, label }) => {
+    progress(`${START_UP}: ${system.peer.name}, ${label}`);
+    const { firstAcknowledgedMs, rssBytesIdle, cpuPercentIdle } = await measureStartUp(system, idleMs);
+    const add = (metric: string, value: number | null): void =>
+      recorder.add('Start and rest', START_UP, metric, system, index, value);
+    add('start to first acknowledged produce', firstAcknowledgedMs);
+    add('memory idle', rssBytesIdle);
+    add('processor idle', cpuPercentIdle);
+  });
 }
 
 export function measureWorkload(
@@ -105,46 +101,40 @@ class WorkloadComparison {
     const { workload, options } = this;
     try {
       for (const system of options.systems)
-        await this.guarded(system, 'start', async () => {
-          this.sessions.set(system, await Session.open(system, workload.flushBeforeAck));
-        });
-      await this.eachInRound(0, 'warm-up', (session) => this.warmUp(session));
-      const { recordsPerSecond } = workload;
-      for (let pair = 0; pair < options.pairs; pair++)
-        if (recordsPerSecond === 'max')
-          await this.eachInRound(pair, 'maximum', (session) => this.maximum(session, pair));
-        else
-          await this.eachInRound(pair, 'rate', (session) =>
-            this.atRate(session, pair, recordsPerSecond, ratePhrase(recordsPerSecond)),
-          );
-      for (let pair = 0; pair < options.pairs; pair++)
-        await this.eachInRound(pair, 'latency', (session) => this.latencies(session, pair));
+        await Session.open(system, workload.flushBeforeAck).then(
+          (session) => this.sessions.set(system, session),
+          (error) => this.dropOut(system, 'start', error),
+        );
+      const { recordsPerSecond: rate } = workload;
+      await this.phase(rate === 'max' ? 'maximum' : 'rate', 1, (session, pair) => {
+        if (pair < 0) return this.warmUp(session);
+        return rate === 'max' ? this.maximum(session, pair) : this.atRate(session, pair, rate, ratePhrase(rate));
+      });
+      await this.phase('latency', 0, (session, pair) => this.latencies(session, pair));
       for (const [system, session] of this.sessions) this.peakMemory(system, session);
     } finally {
       await this.closeAll();
     }
   }
 
-  private async eachInRound(round: number, what: string, use: (session: Session) => Promise<void>): Promise<void> {
-    const { options, workload } = this;
-    for (const system of inRound(options.systems, round)) {
-      const session = this.sessions.get(system);
-      if (session === undefined) continue;
-      options.progress(`${workload.name}: ${system.peer.name}, ${what}, round ${round + 1} of ${options.pairs}`);
-      await this.guarded(system, what, () => use(session));
-    }
+  private async phase(
+    name: string,
+    warmupRounds: number,
+    measure: (session: Session, pair: number) => Promise<void>,
+  ): Promise<void> {
+    const { pairs: rounds, progress } = this.options;
+    const onFailure = ({ system }: Session, error: Error): Promise<void> => this.dropOut(system, name, error);
+    await measureRounds([...this.sessions.values()], { rounds, warmupRounds, onFailure }, (session, round) => {
+      progress(`${this.workload.name}: ${session.system.peer.name}, ${name}, ${round.label}`);
+      return measure(session, round.index);
+    });
   }
 
-  /** A system that fails is out of this workload. */
-  private async guarded(system: System, what: string, use: () => Promise<void>): Promise<void> {
-    try {
-      await use();
-    } catch (error) {
-      this.failures.push(`${this.workload.name}, ${system.peer.name}, ${what}: ${(error as Error).message}`);
-      const session = this.sessions.get(system);
-      this.sessions.delete(system);
-      await session?.close().catch(() => {});
-    }
+  private async dropOut(system: System, phase: string, error: Error): Promise<void> {
+    this.failures.push(`${this.workload.name}, ${system.peer.name}, ${phase}: ${error.message}`);
+    const session = this.sessions.get(system);
+    this.sessions.delete(system);
+    await session?.close().catch(() => {});
   }
 
   private async warmUp(session: Session): Promise<void> {
@@ -187,7 +177,7 @@ class WorkloadComparison {
     const maxima = this.maxima.get(session.system);
     for (const percent of loadPercents) {
       if (maxima === undefined) break;
-      const rate = Math.max(1, Math.round((spreadOf(maxima).median * percent) / 100));
+      const rate = Math.max(1, Math.round((median(maxima) * percent) / 100));
       await this.atRate(session, pair, rate, `at ${percent} % of its maximum`);
     }
     for (const rate of equalRates) await this.atRate(session, pair, rate, ratePhrase(rate));
@@ -215,10 +205,7 @@ class WorkloadComparison {
     });
   }
 
-  private async withTopics(
-    session: Session,
-    use: (topics: Awaited<ReturnType<Session['newTopics']>>) => Promise<void>,
-  ): Promise<void> {
+  private async withTopics(session: Session, use: (topics: readonly PeerTopic[]) => Promise<void>): Promise<void> {
     const topics = await session.newTopics(this.workload.topics, this.workload.partitions);
     try {
       if (this.workload.topics > 1) await session.touch(topics);
@@ -230,15 +217,14 @@ class WorkloadComparison {
 
   private async load(
     session: Session,
-    topics: Awaited<ReturnType<Session['newTopics']>>,
+    topics: readonly PeerTopic[],
     recordsPerSecond: number | 'max',
     consumers: number,
     times: { readonly warmupMs: number; readonly measureMs: number },
   ): Promise<PeerLoadResult> {
-    const { acks, keys, batchBytes, lingerMs, producers, outstandingBytesMax, drainMsMax } = this.workload;
-    const setting = { topics, acks, keys, batchBytes, lingerMs, producers, consumers, outstandingBytesMax, drainMsMax };
     await writeBack();
-    return loadPeer(session.target, { ...setting, recordsPerSecond, ...times }, this.payload);
+    const setting = { ...producerSetting(this.workload), topics, consumers, recordsPerSecond, ...times };
+    return loadPeer(session.target, setting, this.payload);
   }
 
   private backlogRecords(produced: PeerLoadResult): number {

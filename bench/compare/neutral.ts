@@ -6,12 +6,13 @@
  * reads what the producer has just written, from the page cache (`cached-window.ts`); what a server read from the device all the same is a figure.
  * Systems take turns at each step of a round, so that the two sides of a ratio lie seconds apart.
  */
+
 import { cachedWindow } from '../load/cached-window.ts';
-import { inRound } from '../load/interleave.ts';
 import { withMemoryAtHand } from '../load/memory-reserve.ts';
 import { cacheSegments, writeBack } from '../load/page-cache.ts';
 import { cpuPer } from '../load/peer-load.ts';
 import { deviceBytesRead, usageOfAll } from '../load/process-usage.ts';
+import { measureRounds } from '../measure/rounds.ts';
 import { consumerPerformance, endToEndLatency, producerPerformance } from '../peers/kafka/tools.ts';
 import type { Recorder } from './recorder.ts';
 import { Session, type System } from './session.ts';
@@ -56,23 +57,23 @@ export async function measureNeutral(options: NeutralOptions, recorder: Recorder
   try {
     for (const system of options.systems.filter(({ peer }) => peer.speaksKafka))
       sessions.set(system, await Session.open(system, false));
-    // Rounds below 0 are the warm-up: their figures are thrown away.
-    for (let pair = -WARMUP_ROUNDS; pair < options.pairs; pair++)
-      for (const step of STEPS)
-        for (const [system, session] of inRound([...sessions], Math.abs(pair))) {
-          if (system.isSink && pair < -1) continue; // It has little to compile.
-          const round = pair < 0 ? 'warm-up' : `round ${pair + 1} of ${options.pairs}`;
-          options.progress(`${NEUTRAL}: ${system.peer.name}, ${round}`);
-          try {
-            await step(options, session, (workload, metric, value) => {
-              if (pair >= 0) recorder.add(GROUP, workload, metric, system, pair, value);
-            });
-          } catch (error) {
-            failures.push(`${NEUTRAL}, ${system.peer.name}: ${(error as Error).message}`);
-            sessions.delete(system);
-            await session.close().catch(() => {});
-          }
-        }
+    // All systems finish one step before the next step begins, so the two sides of a ratio are seconds apart.
+    const turns = STEPS.flatMap((step) => [...sessions.values()].map((session) => ({ step, session })));
+    const onFailure = async ({ session }: (typeof turns)[number], error: Error): Promise<void> => {
+      failures.push(`${NEUTRAL}, ${session.system.peer.name}: ${error.message}`);
+      sessions.delete(session.system);
+      await session.close().catch(() => {});
+    };
+    const rounds = { rounds: options.pairs, warmupRounds: WARMUP_ROUNDS, onFailure };
+    await measureRounds(turns, rounds, async ({ step, session }, { index, isWarmup, label }) => {
+      const { system } = session;
+      // One warm-up round is enough for the null sink.
+      if (!sessions.has(system) || (system.isSink && index < -1)) return;
+      options.progress(`${NEUTRAL}: ${system.peer.name}, ${label}`);
+      await step(options, session, (workload, metric, value) => {
+        if (!isWarmup) recorder.add(GROUP, workload, metric, system, index, value);
+      });
+    });
     for (const [system, session] of sessions)
       if (!system.isSink)
         recorder.add(GROUP, NEUTRAL, 'memory peak', system, 0, usageOfAll(session.running.pids)?.rssBytesPeak ?? null);

@@ -4,8 +4,9 @@
  * Invariants: a sample belongs to one pair (round); a ratio to Kafka is taken pair by pair, within a round, and the median of those stands for all; a system that has
  * no Kafka beside it in any round has no ratio.
  */
+
 import type { BenchResult } from '@mqlab/reports/run-data.ts';
-import { type Spread, spreadOf } from '../statistics.ts';
+import { pairedRatios, type Spread, spreadOf } from '../measure/statistics.ts';
 
 export const REFERENCE = 'kafka';
 
@@ -49,12 +50,11 @@ export function figuresOf(samples: readonly Sample[]): BenchResult[] {
 /** Pair by pair; null where the reference was not measured beside it. */
 export function ratioOf(own: readonly Sample[], all: readonly Sample[], to: string = REFERENCE): Spread | null {
   const { workload, metric } = own[0]!;
-  const ratios = own.flatMap(({ pair, value }) => {
-    const reference = all.find(
-      (each) => each.system === to && each.workload === workload && each.metric === metric && each.pair === pair,
-    );
-    return reference === undefined || reference.value === 0 ? [] : [value / reference.value];
-  });
+  const reference = all.filter((each) => each.system === to && each.workload === workload && each.metric === metric);
+  const ratios = pairedRatios(
+    own.map(({ value }) => value),
+    own.map(({ pair }) => reference.find((each) => each.pair === pair)?.value),
+  );
   return ratios.length === 0 ? null : spreadOf(ratios);
 }
 

@@ -3,9 +3,11 @@
  *
  * The time runs from the start of the process until the record is acknowledged; the making of the topic is in it, what a system does once before its first start (formatting) is not.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicMs } from '../load/monotonic.ts';
 import { writeBack } from '../load/page-cache.ts';
 import { usageOfAll } from '../load/process-usage.ts';
+import type { PeerTopic } from '../peers/peer.ts';
 import { Session, type System } from './session.ts';
 
 /** The workload’s name in figures. */
@@ -24,16 +26,13 @@ export async function measureStartUp(system: System, idleMs: number): Promise<St
   await rehearseStart(system);
   const session = await Session.open(system, false);
   try {
-    const readyMs = monotonicMs();
-    const [topic] = await session.newTopics(1, 1);
-    await session.produceOne(topic!);
-    const firstAcknowledgedMs = session.running.startMs + monotonicMs() - readyMs;
+    const startMs = await firstAcknowledgedMs(session);
     await sleep(SETTLE_MS);
     const before = usageOfAll(session.running.pids);
     await sleep(idleMs);
     const after = usageOfAll(session.running.pids);
     return {
-      firstAcknowledgedMs,
+      firstAcknowledgedMs: startMs,
       rssBytesIdle: after?.rssBytes ?? null,
       cpuPercentIdle:
         before === null || after === null ? null : ((after.cpuSeconds - before.cpuSeconds) / (idleMs / 1000)) * 100,
@@ -53,6 +52,9 @@ export async function rehearseStart(system: System, dataDir?: string): Promise<v
   await writeBack();
 }
 
-function sleep(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
+/** Call right after `Session.open`. Without `topic`, creating one is part of the time. */
+export async function firstAcknowledgedMs(session: Session, topic?: PeerTopic): Promise<number> {
+  const readyMs = monotonicMs();
+  await session.produceOne(topic ?? (await session.newTopics(1, 1))[0]!);
+  return session.running.startMs + monotonicMs() - readyMs;
 }

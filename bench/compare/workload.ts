@@ -4,10 +4,12 @@
  *
  * Invariant: a parsed workload is complete and within limits; an unknown, missing or wrong property is refused by its name, with what is allowed.
  */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { decodeText } from '@mqlab/core/cli/kit/text-file.ts';
 import { KEYS, type Keys } from '../load/partition-chooser.ts';
+import type { PeerLoadSetting } from '../load/peer-load.ts';
 import { ACKS, WorkloadError } from '../load/workload.ts';
 
 export interface CompareWorkload {
@@ -181,4 +183,12 @@ export function shortened(workload: CompareWorkload): CompareWorkload {
     loadPercents: workload.loadPercents.slice(0, 2),
     equalRates: workload.equalRates.slice(0, 1),
   };
+}
+
+/** Returns the load setting that runs only the workload's producers, at their maximum rate. */
+export function producerSetting(workload: CompareWorkload): Omit<PeerLoadSetting, 'topics'> {
+  const { acks, keys, batchBytes, lingerMs, producers, outstandingBytesMax, drainMsMax, warmupMs, measureMs } =
+    workload;
+  const limits = { outstandingBytesMax, drainMsMax, warmupMs, measureMs };
+  return { acks, keys, batchBytes, lingerMs, producers, ...limits, consumers: 0, recordsPerSecond: 'max' };
 }

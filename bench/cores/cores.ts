@@ -14,12 +14,12 @@ import { Worker } from 'node:worker_threads';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { interleaved, type Pair } from '../load/interleave.ts';
 import { withMemoryAtHand } from '../load/memory-reserve.ts';
 import { usageOfAll } from '../load/process-usage.ts';
+import { compared, interleaved, type Pair } from '../measure/rounds.ts';
+import { type Spread, spreadOf } from '../measure/statistics.ts';
 import { type CoreBroker, type CoresProcess, startCores } from '../peers/mqlab/cores-process.ts';
 import { removeScratch, scratchFolder } from '../scratch-folder.ts';
-import { type Spread, spreadOf } from '../statistics.ts';
 import type { FramesReport, FramesTask } from './frames-worker.ts';
 
 export interface CoresOptions {
@@ -76,6 +76,8 @@ export async function measureCores(options: CoresOptions): Promise<CoresMeasured
       (pair) => run([brokers[pair % brokers.length]!], `one broker, pair ${pair + 1}`),
       (pair) => run(brokers, `${brokers.length} brokers, pair ${pair + 1}`),
     );
+    if (pairs.every(({ a }) => a.brokerSecondsPerGb === 0))
+      throw new Error(`${options.megabytes} MB is too little to measure the broker's CPU time. Increase --megabytes.`);
     const ones = pairs.map(({ a }) => a);
     const alls = pairs.map(({ b }) => b);
     const one = spreads(ones);
@@ -86,8 +88,8 @@ export async function measureCores(options: CoresOptions): Promise<CoresMeasured
       runs: pairs,
       one,
       all,
-      speedup: spreadOf(pairs.map(({ a, b }) => b.bytesPerSecond / a.bytesPerSecond)),
-      costRatio: spreadOf(pairs.map(({ a, b }) => b.brokerSecondsPerGb / a.brokerSecondsPerGb)),
+      speedup: compared(pairs, (run) => run.bytesPerSecond).ratio,
+      costRatio: compared(pairs, (run) => run.brokerSecondsPerGb).ratio,
       speedupByModel: speedupByModel(brokers.length, one),
     };
   } finally {

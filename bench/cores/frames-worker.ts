@@ -1,7 +1,7 @@
 /** A thread that sends one broker prebuilt frames: it says when it could begin, begins when told, and says when the last answer came. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { prebuiltBatch, produceFrames } from '../hot-path/prebuilt-frames.ts';
 import { monotonicMs } from '../load/monotonic.ts';
+import { prebuiltBatch, produceFrames } from '../load/prebuilt-frames.ts';
 
 export interface FramesTask {
   readonly port: number;

@@ -4,7 +4,7 @@
  * Invariant: a goal is reached when each of its demands holds for the median; a demand without a measurement behind it makes the goal `not measured`, never reached.
  */
 import { ratioOf, type Sample } from '../compare/samples.ts';
-import { type Spread, spreadOf } from '../statistics.ts';
+import { type Spread, spreadOf } from '../measure/statistics.ts';
 
 export interface Demand {
   /** Of mqlab's value, or of its ratio to a peer, pair by pair. */

@@ -5,7 +5,7 @@ import type { BenchRunData, Table, TableCell } from '@mqlab/reports/run-data.ts'
 import { benchRunSchema } from '@mqlab/reports/run-data.ts';
 import { type CompareReport, sampleTable, versionsOf } from '../compare/report.ts';
 import { figuresOf, REFERENCE } from '../compare/samples.ts';
-import type { Spread } from '../statistics.ts';
+import type { Spread } from '../measure/statistics.ts';
 import type { GoalLine, Reached } from './goal.ts';
 
 export interface GoalsReport extends Omit<CompareReport, 'workloads'> {

@@ -1,15 +1,14 @@
 /** `mqlab bench goals`: one command, one run: the table of performance.md's goals. */
 
-import { join } from 'node:path';
 import type { BenchRunData } from '@mqlab/reports/run-data.ts';
 import { toolSettings } from '../compare/neutral.ts';
 import { Recorder } from '../compare/recorder.ts';
 import { findSystems, type Skipped, type System } from '../compare/session.ts';
-import { checkOut, type Revision } from '../guard/revision.ts';
 import { withMemoryReserve } from '../load/memory-reserve.ts';
 import { thisMachine } from '../machine.ts';
-import { mqlabBroker, mqlabPeer } from '../peers/mqlab/mqlab.ts';
+import { mqlabBroker } from '../peers/mqlab/mqlab.ts';
 import type { Peer } from '../peers/peer.ts';
+import { withRevision } from '../revision/revision.ts';
 import { type GoalLine, judge } from './goal.ts';
 import { FLUSH_PEER, GOALS } from './goals.ts';
 import type { Part } from './part.ts';
@@ -35,24 +34,12 @@ export interface GoalsRun {
 
 const SYSTEMS = ['mqlab', 'kafka', FLUSH_PEER];
 
-export async function runGoals(options: RunGoalsOptions): Promise<GoalsRun> {
-  const revision = options.against === undefined ? undefined : checkOut(options.against);
-  const measure = (touched: string) => measureGoals(options, touched, revision && systemOf(revision));
-  try {
-    return await (options.quick ? measure('none') : withMemoryReserve(measure));
-  } finally {
-    revision?.remove();
-  }
-}
-
-function systemOf({ commit, directory }: Revision): System {
-  const name = commit.slice(0, 7);
-  const launcher = join(directory, 'core/cli/mqlab.js');
-  return {
-    peer: mqlabPeer({ name, title: `mqlab at ${name}`, version: name, launcher }),
-    version: name,
-    otherLauncher: launcher,
-  };
+export function runGoals(options: RunGoalsOptions): Promise<GoalsRun> {
+  const run = (other?: System): Promise<GoalsRun> =>
+    options.quick
+      ? measureGoals(options, 'none', other)
+      : withMemoryReserve((touched) => measureGoals(options, touched, other));
+  return options.against === undefined ? run() : withRevision(options.against, run);
 }
 
 async function measureGoals(options: RunGoalsOptions, touched: string, other?: System): Promise<GoalsRun> {

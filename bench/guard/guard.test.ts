@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { checkOut, resolveRevision } from '../revision/revision.ts';
 import { ratiosOf } from './guard.ts';
-import { checkOut, resolveRevision } from './revision.ts';
 
 test('above 1 is better, whichever way the metric goes, pair by pair', () => {
   const round = (rate: number, ms: number) =>

@@ -6,19 +6,18 @@
  *
  * Left to others: what a ratio means. A machine that does something else shows in the range.
  */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { Session, type System } from '../compare/session.ts';
-import { inRound } from '../load/interleave.ts';
+import { pathToFileURL } from 'node:url';
+import { Session } from '../compare/session.ts';
 import { withMemoryReserve } from '../load/memory-reserve.ts';
 import { drainPeer, loadPeer, type PeerLoadSetting } from '../load/peer-load.ts';
+import { pairedRatios, type Spread, spreadOf } from '../measure/statistics.ts';
 import { type Payload, randomTextPayload } from '../payload.ts';
-import { mqlabPeer } from '../peers/mqlab/mqlab.ts';
-import { type Spread, spreadOf } from '../statistics.ts';
-import { checkOut, type Revision } from './revision.ts';
+import { type Build, compareWithRevision } from '../revision/revision.ts';
 
-export { resolveRevision } from './revision.ts';
+export { resolveRevision } from '../revision/revision.ts';
 
 export interface GuardOptions {
   readonly commit: string;
@@ -52,63 +51,43 @@ export function runGuard(options: GuardOptions): Promise<GuardRatio[]> {
 async function guard(options: GuardOptions): Promise<GuardRatio[]> {
   const { commit, pairs, measureMs, progress } = options;
   progress(`checking out ${commit.slice(0, 10)}`);
-  const revision = checkOut(commit);
-  const sessions: Session[] = [];
-  try {
-    const here = system('here', fileURLToPath(import.meta.resolve('@mqlab/core/cli/mqlab.js')));
-    const there = system('there', join(revision.directory, 'core/cli/mqlab.js'));
-    for (const each of [here, there])
-      for (const flushBeforeAck of [false, true]) sessions.push(await Session.open(each, flushBeforeAck));
-    const drivers = driversOf(revision);
-    const rounds: { here: Round; there: Round }[] = [];
-    // Round −1 is the warm-up.
-    for (let pair = -1; pair < pairs; pair++) {
-      const found = new Map<string, Round>();
-      for (const at of inRound([0, 1] as const, Math.abs(pair))) {
-        const [session, flushing] = [sessions[2 * at]!, sessions[2 * at + 1]!];
-        const { name } = session.system.peer;
-        progress(`${name}, ${pair < 0 ? 'warm-up' : `pair ${pair + 1} of ${pairs}`}`);
-        found.set(name, {
-          ...(await oneRound(session, drivers[at], measureMs)),
-          ...(await flushRound(flushing, measureMs)),
-        });
-      }
-      if (pair >= 0) rounds.push({ here: found.get('here')!, there: found.get('there')! });
-    }
-    return ratiosOf(rounds).map((each) =>
-      each.what === OWN_CLIENT
-        ? { ...each, what: `${OWN_CLIENT}, ${drivers[1] === undefined ? 'this client on both' : 'own client each'}` }
-        : each,
-    );
-  } finally {
-    for (const session of sessions) await session.close();
-    revision.remove();
-  }
+  let hasBothClients = true;
+  const results = await compareWithRevision({
+    against: commit,
+    pairs,
+    warmupRounds: 1,
+    async open(build, onClose) {
+      const session = await Session.open(build, false);
+      onClose(() => session.close());
+      const flushing = await Session.open(build, true);
+      onClose(() => flushing.close());
+      const driver = driverOf(build);
+      hasBothClients &&= driver !== undefined;
+      return async (pair): Promise<Round> => {
+        progress(`${build.peer.name}, ${pair < 0 ? 'warm-up' : `round ${pair + 1} of ${pairs}`}`);
+        return { ...(await oneRound(session, driver, measureMs)), ...(await flushRound(flushing, measureMs)) };
+      };
+    },
+  });
+  const ownClient = `${OWN_CLIENT}, ${hasBothClients ? 'own client each' : 'this client on both'}`;
+  return ratiosOf(results.map(({ a, b }) => ({ here: b, there: a }))).map((each) =>
+    each.what === OWN_CLIENT ? { ...each, what: ownClient } : each,
+  );
 }
 
 /** Pair by pair, and such that above 1 is better. Pure. */
 export function ratiosOf(rounds: readonly { readonly here: Round; readonly there: Round }[]): GuardRatio[] {
-  return Object.keys(rounds[0]?.here ?? {}).map((what) => ({
-    what,
-    ratio: spreadOf(
-      rounds.map(({ here, there }) => {
-        const [ours, theirs] = [here[what]!, there[what]!];
-        return ours.betterIs === 'higher' ? ours.value / theirs.value : theirs.value / ours.value;
-      }),
-    ),
-  }));
+  return Object.entries(rounds[0]?.here ?? {}).map(([what, { betterIs }]) => {
+    const ours = rounds.map(({ here }) => here[what]?.value);
+    const theirs = rounds.map(({ there }) => there[what]?.value);
+    return { what, ratio: spreadOf(betterIs === 'higher' ? pairedRatios(ours, theirs) : pairedRatios(theirs, ours)) };
+  });
 }
 
-function system(name: string, launcher: string): System {
-  return { peer: mqlabPeer({ name, title: name, version: name, launcher }), version: name };
-}
-
-/** Of here and of there; undefined where the revision has none. */
-function driversOf({ directory }: Revision): readonly [URL, URL | undefined] {
-  const path = 'bench/peers/kafka-driver.ts';
-  const there = join(directory, path);
-  const here = new URL('../peers/kafka-driver.ts', import.meta.url);
-  return existsSync(there) ? [here, pathToFileURL(there)] : [here, undefined];
+/** Returns the build's client driver. Early revisions have none. */
+function driverOf({ directory }: Build): URL | undefined {
+  const path = join(directory, 'bench/peers/kafka-driver.ts');
+  return existsSync(path) ? pathToFileURL(path) : undefined;
 }
 
 interface Run {

@@ -1,17 +1,15 @@
 // Broker processor seconds per GB on the hot path, of this tree or of it against another checkout, interleaved:
-//   node bench/hot-path/run.ts [--against DIR] [--batch 16384] [--fetch 1048576] [--in-flight 5] [--pairs 101] [--megabytes 30] [--set key=value]…
+//   node bench/hot-path/run.ts [--against REV] [--batch 16384] [--fetch 1048576] [--in-flight 5] [--pairs 101] [--megabytes 30] [--set key=value]…
 // Prints one JSON object a line for each metric. Processor time is asked, not the clock: what else the machine does disturbs it least. Many short pairs, since a
 // shared machine changes its pace within a second: the median of their ratios shows a few percent.
-import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { compared, interleaved } from '../load/interleave.ts';
 import { monotonicMs } from '../load/monotonic.ts';
+import { fetchFrames, prebuiltBatch, produceFrames } from '../load/prebuilt-frames.ts';
 import { threadSeconds } from '../load/process-usage.ts';
 import { type ServerProcess, startBroker } from '../peers/mqlab/server-process.ts';
-import { fetchFrames, prebuiltBatch, produceFrames } from './prebuilt-frames.ts';
+import { printComparison } from './print-comparison.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -35,16 +33,9 @@ const batch = prebuiltBatch(Number(flags.batch), Number(flags.record));
 const count = Math.ceil((Number(flags.megabytes) * 1e6) / batch.bytes.length);
 const bytes = count * batch.bytes.length;
 
-interface Figures {
-  readonly produceCpuSecondsPerGb: number;
-  readonly produceMegabytesPerSecond: number;
-  readonly fetchCpuSecondsPerGb: number;
-  readonly fetchMegabytesPerSecond: number;
-}
-
 let topics = 0;
 
-async function measure(server: ServerProcess): Promise<Figures> {
+async function measure(server: ServerProcess): Promise<Record<string, number>> {
   const port = Number(server.bootstrap.split(':').at(-1));
   const topic = `hot-${topics++}`;
   const admin = new Admin(realPorts(), { 'bootstrap.servers': server.bootstrap });
@@ -68,32 +59,16 @@ async function measure(server: ServerProcess): Promise<Figures> {
   };
 }
 
-const here = fileURLToPath(new URL('../../', import.meta.url));
-const launcherOf = (folder: string): string => resolve(folder, 'core/cli/mqlab.js');
-const mine = await startBroker(settings, launcherOf(here));
-const other = await startBroker(settings, launcherOf(flags.against ?? here));
-try {
-  // A warm-up of each, not counted: the compilers are busy in it.
-  for (let sent = 0; sent < WARMUP_REQUESTS && sent * batch.bytes.length < WARMUP_BYTES_MAX; sent += count)
-    for (const server of [mine, other]) await measure(server);
-  const pairs = await interleaved(
-    Number(flags.pairs),
-    () => measure(other),
-    () => measure(mine),
-  );
-  for (const metric of Object.keys(pairs[0]!.a) as (keyof Figures)[]) {
-    const { a, b, ratio } = compared(pairs, (figures) => figures[metric]);
-    const line = {
-      metric,
-      batchBytes: batch.bytes.length,
-      against: flags.against ?? 'itself',
-      other: a,
-      here: b,
-      ratio,
-    };
-    process.stdout.write(`${JSON.stringify(line)}\n`);
-  }
-} finally {
-  await mine.stop();
-  await other.stop();
-}
+await printComparison(
+  {
+    against: flags.against,
+    pairs: Number(flags.pairs),
+    warmupRounds: Math.ceil(Math.min(WARMUP_REQUESTS, WARMUP_BYTES_MAX / batch.bytes.length) / count),
+    async open({ otherLauncher }, onClose) {
+      const server = await startBroker(settings, otherLauncher);
+      onClose(server.stop);
+      return () => measure(server);
+    },
+  },
+  { batchBytes: batch.bytes.length },
+);

@@ -1,18 +1,16 @@
 // How long a broker answers nobody while a log rolls and when it is deleted, of this tree against another checkout, interleaved:
-//   node bench/hot-path/stalls.ts [--against DIR] [--pairs 5] [--megabytes 1800] [--rate 200]
+//   node bench/hot-path/stalls.ts [--against REV] [--pairs 5] [--megabytes 1800] [--rate 200]
 // One connection writes at the rate (MB/s), past the end of a segment; another asks for the API versions again and again. Prints one JSON object a line for each metric.
-import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { ApiVersions } from '@mqlab/core/protocol/messages/18-api-versions.ts';
 import { RpcClient } from '@mqlab/core/rpc/rpc-client.ts';
-import { compared, interleaved } from '../load/interleave.ts';
 import { writeBack } from '../load/page-cache.ts';
+import { prebuiltBatch, produceFrames } from '../load/prebuilt-frames.ts';
 import driver from '../peers/kafka-driver.ts';
 import { startBroker } from '../peers/mqlab/server-process.ts';
-import { prebuiltBatch, produceFrames } from './prebuilt-frames.ts';
+import { printComparison } from './print-comparison.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -47,9 +45,9 @@ async function write(port: number): Promise<void> {
     await Promise.all([produceFrames(port, TOPIC.name, batch, count, IN_FLIGHT), sleep(stepMs)]);
 }
 
-async function measure(folder: string) {
+async function measure(launcher: string): Promise<Record<string, number>> {
   await writeBack();
-  const server = await startBroker({ 'log.segment.delete.delay.ms': '0' }, resolve(folder, 'core/cli/mqlab.js'));
+  const server = await startBroker({ 'log.segment.delete.delay.ms': '0' }, launcher);
   try {
     const port = Number(server.bootstrap.split(':').at(-1));
     await driver.createTopics(server.bootstrap, [TOPIC]);
@@ -64,13 +62,9 @@ async function measure(folder: string) {
   }
 }
 
-const here = fileURLToPath(new URL('../../', import.meta.url));
-const pairs = await interleaved(
-  Number(flags.pairs),
-  () => measure(flags.against ?? here),
-  () => measure(here),
-);
-for (const metric of ['longestWhileWritingMs', 'longestWhileDeletingMs'] as const) {
-  const { a, b, ratio } = compared(pairs, (figures) => figures[metric]);
-  console.log(JSON.stringify({ metric, against: flags.against ?? 'itself', other: a, here: b, ratio }));
-}
+await printComparison({
+  against: flags.against,
+  pairs: Number(flags.pairs),
+  warmupRounds: 0,
+  open: async (build) => () => measure(build.otherLauncher),
+});

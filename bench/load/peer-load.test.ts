@@ -2,7 +2,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Session } from '../compare/session.ts';
 import { randomTextPayload } from '../payload.ts';
 import { mqlabBroker } from '../peers/mqlab/mqlab.ts';
-import { inRound } from './interleave.ts';
 import { partitionChooser } from './partition-chooser.ts';
 import { drainPeer, loadPeer, type PeerLoadSetting } from './peer-load.ts';
 import { usageOfAll } from './process-usage.ts';
@@ -24,11 +23,6 @@ test('without keys a partition is kept until a batch is full; with them records 
   expect(places('round-robin', 4)).toEqual(['a1', 'b0', 'a0', 'a1']);
   expect(new Set(places('random', 200))).toEqual(new Set(['a0', 'a1', 'b0']));
   expect(() => partitionChooser([], 'none', 1, 0)).toThrow('no partition');
-});
-
-test('any number of systems in turn, back and forth', () => {
-  expect(inRound(['a', 'b', 'c'], 0)).toEqual(['a', 'b', 'c']);
-  expect(inRound(['a', 'b', 'c'], 1)).toEqual(['c', 'b', 'a']);
 });
 
 let session: Session;

@@ -2,7 +2,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { meanBytes, randomTextPayload, recordPayload, valuesOf } from '../payload.ts';
 import { type ServerProcess, startNullSink } from '../peers/mqlab/server-process.ts';
 import { generatorCeiling } from './generator-ceiling.ts';
-import { compared, interleaved } from './interleave.ts';
 import { processUsage } from './process-usage.ts';
 import { runLoad } from './run-load.ts';
 import { namedWorkload, parseWorkload, type Workload } from './workload.ts';
@@ -66,15 +65,4 @@ test('a workload is refused by the name of what is wrong', () => {
   expect(() => parseWorkload({ ...short, colour: 1 }, 'x')).toThrow('unknown property colour');
   expect(() => parseWorkload({ ...short, recordsPerSecond: 0 }, 'x')).toThrow('or "max"');
   expect(() => parseWorkload([], 'x')).toThrow('an object');
-});
-
-test('pairs are interleaved, and the ratio is taken pair by pair', async () => {
-  const order: string[] = [];
-  const pairs = await interleaved(
-    3,
-    async (pair) => order.push(`a${pair}`) && 10 * (pair + 1),
-    async (pair) => order.push(`b${pair}`) && 20 * (pair + 1),
-  );
-  expect(order).toEqual(['a0', 'b0', 'b1', 'a1', 'a2', 'b2']);
-  expect(compared(pairs, (value) => value).ratio).toEqual({ median: 2, min: 2, max: 2, samples: 3 });
 });

@@ -4,7 +4,7 @@ import type { BenchResult, BenchRunData, Figure } from '@mqlab/reports/run-data.
 import { benchRunSchema } from '@mqlab/reports/run-data.ts';
 import { Bench } from 'tinybench';
 import { thisMachine } from '../machine.ts';
-import { spreadOf } from '../statistics.ts';
+import { medianFigure, spreadOf } from '../measure/statistics.ts';
 import { microTasks } from './tasks.ts';
 import { measureTransfer, type TransferPair } from './transfer.ts';
 
@@ -137,10 +137,7 @@ function transferResults(pairs: readonly TransferPair[], version: string): Bench
 }
 
 function transferFigures(pairs: readonly TransferPair[]): Record<string, Figure> {
-  const figure = (unit: string, values: number[]): Figure => {
-    const { median, min, max, samples } = spreadOf(values);
-    return { value: median, unit, label: 'measured', min, max, samples };
-  };
+  const figure = (unit: string, values: number[]): Figure => medianFigure(values, unit);
   return {
     'transfer.sendfile.throughput': figure(
       'bytes/s',

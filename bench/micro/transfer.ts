@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { measureRounds } from '../measure/rounds.ts';
 import { removeScratch, scratchFolder } from '../scratch-folder.ts';
 import type { Usage } from './transfer-server.ts';
 
@@ -48,19 +49,11 @@ export async function measureTransfer(
     servers.push(sendfile);
     const copy = await TransferServer.start(path, options, 'off');
     servers.push(copy);
-    const pairs: TransferPair[] = [];
-    for (let i = -1; i < options.pairs; i++) {
-      const first = i % 2 === 0 ? sendfile : copy;
-      const second = first === sendfile ? copy : sendfile;
-      const samples = new Map([
-        [first, await first.sample(options.fileBytes)],
-        [second, await second.sample(options.fileBytes)],
-      ]);
-      if (i < 0) continue;
-      pairs.push({ sendfile: samples.get(sendfile) as TransferSample, copy: samples.get(copy) as TransferSample });
-      progress(`transfer: pair ${i + 1} of ${options.pairs}`);
-    }
-    return pairs;
+    const results = await measureRounds(servers, { rounds: options.pairs, warmupRounds: 1 }, (server, { label }) => {
+      progress(`transfer: ${label}`);
+      return server.sample(options.fileBytes);
+    });
+    return results.get(sendfile)!.map((sample, pair) => ({ sendfile: sample, copy: results.get(copy)![pair]! }));
   } finally {
     for (const server of servers) server.stop();
     removeScratch(folder);

@@ -1,7 +1,8 @@
 /** The samples of a scale run as run data: a row a figure, and plots with what linear growth would be. Pure. */
+
 import type { BarChart, ChartSpec, LineChart } from '@mqlab/reports/chart-spec.ts';
 import type { BenchResult } from '@mqlab/reports/run-data.ts';
-import { spreadOf } from '../statistics.ts';
+import { median, spreadOf } from '../measure/statistics.ts';
 import type { ScaleData } from './scale.ts';
 import { PARTITIONS_PER_TOPIC } from './scale-plan.ts';
 import type { PartitionsSample } from './starts.ts';
@@ -165,7 +166,7 @@ function growth(
     const points: [number, number][] = [];
     for (const [partitions, samples] of starts) {
       const values = samples.map(of).filter((value) => value !== null);
-      if (values.length > 0) points.push([partitions, spreadOf(values).median]);
+      if (values.length > 0) points.push([partitions, median(values)]);
     }
     series.push({ name, points });
     const [from, next] = points;

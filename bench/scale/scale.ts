@@ -4,10 +4,12 @@
  * Method: samples of all sizes in rounds, so that what else the machine does hits all alike; throughput of each number of topics is compared with the fewest
  * of the same round. Of a server that runs already (`bootstrap`) only the throughput is measured, while its topics grow: it cannot be had in several sizes at once.
  */
+
 import { join } from 'node:path';
 import { registerCleanup } from '../cleanup/cleanups.ts';
 import { type ClusterAccess, ClusterResources } from '../cleanup/cluster-resources.ts';
 import { processUsage } from '../load/process-usage.ts';
+import { measureRounds } from '../measure/rounds.ts';
 import { removeScratch, scratchFolder } from '../scratch-folder.ts';
 import { QuietConnections } from './connections.ts';
 import { createOwnTopics, makeTopics, topicNames } from './many-partitions.ts';
@@ -58,25 +60,21 @@ export async function measureScale(options: ScaleParts): Promise<ScaleData> {
 
 async function measureStarts(plan: ScalePlan, progress: (text: string) => void): Promise<ScaleData['starts']> {
   const sizes: ManyPartitions[] = [];
-  const samples = new Map<number, PartitionsSample[]>();
   try {
     for (const partitions of plan.partitions) {
       progress(`making ${partitions} partitions`);
       sizes.push(await ManyPartitions.make(partitions));
-      samples.set(partitions, []);
     }
     // The first start makes the caches of the code, and warms this process's client.
     await sizes[0]!.sample({ ...plan, settleMs: 0, idleMs: 0 });
-    for (let round = 0; round < plan.starts; round++) {
-      for (const size of sizes) {
-        progress(`starts with ${size.partitions} partitions, ${round + 1} of ${plan.starts}`);
-        samples.get(size.partitions)!.push(await size.sample(plan));
-      }
-    }
+    const samples = await measureRounds(sizes, { rounds: plan.starts }, (size, { label }) => {
+      progress(`starts with ${size.partitions} partitions, ${label}`);
+      return size.sample(plan);
+    });
+    return new Map(sizes.map((size) => [size.partitions, samples.get(size)!]));
   } finally {
     for (const size of sizes) size.remove();
   }
-  return samples;
 }
 
 /** A node for each number of topics, all running, one under load at a time. */
@@ -84,29 +82,22 @@ async function measureThroughput(plan: ScalePlan, progress: (text: string) => vo
   const folder = scratchFolder('scale');
   const nodes = new Map<number, TimedNode>();
   const load = new SpreadLoad();
-  const samples = new Map<number, SpreadSample[]>();
   try {
     for (const topics of plan.topics) {
       progress(`making ${topics} topics`);
       const node = await startTimed(join(folder, String(topics)));
       nodes.set(topics, node);
       await makeTopics(node.bootstrap, topics);
-      samples.set(topics, []);
-      await load.run(node, topicNames(topics), plan);
     }
-    for (let round = 0; round < plan.rounds; round++) {
-      const order = round % 2 === 0 ? plan.topics : plan.topics.toReversed();
-      for (const topics of order) {
-        progress(`throughput over ${topics} topics, ${round + 1} of ${plan.rounds}`);
-        samples.get(topics)!.push(await load.run(nodes.get(topics)!, topicNames(topics), plan));
-      }
-    }
+    return await measureRounds(plan.topics, { rounds: plan.rounds, warmupRounds: 1 }, (topics, { label }) => {
+      progress(`throughput over ${topics} topics, ${label}`);
+      return load.run(nodes.get(topics)!, topicNames(topics), plan);
+    });
   } finally {
     await load.close();
     for (const node of nodes.values()) await node.kill();
     removeScratch(folder);
   }
-  return samples;
 }
 
 /** One server whose topics become more. */
@@ -119,18 +110,17 @@ async function measureGrowing(
   const load = new SpreadLoad();
   // The producer stops first, or it would auto-create the deleted topics.
   const stopLoad = registerCleanup({ run: () => load.close(), leftovers: () => null });
-  const samples = new Map<number, SpreadSample[]>();
+  const samples = new Map<number, readonly SpreadSample[]>();
   const names: string[] = [];
   try {
     for (const topics of plan.topics) {
       progress(`creating ${topics} topics`);
       names.push(...(await createOwnTopics(resources, topics, names.length)));
-      await load.run(cluster, names, plan);
-      samples.set(topics, []);
-      for (let round = 0; round < plan.rounds; round++) {
-        progress(`throughput over ${topics} topics, ${round + 1} of ${plan.rounds}`);
-        samples.get(topics)!.push(await load.run(cluster, names, plan));
-      }
+      const results = await measureRounds([topics], { rounds: plan.rounds, warmupRounds: 1 }, (_, { label }) => {
+        progress(`throughput over ${topics} topics, ${label}`);
+        return load.run(cluster, names, plan);
+      });
+      samples.set(topics, results.get(topics)!);
     }
   } finally {
     await stopLoad.run();

@@ -1,8 +1,8 @@
 /** A start over a data folder with 1,000 partitions that a clean shutdown left, until a record to one of them is acknowledged. */
+
 import { Session, type System } from '../../compare/session.ts';
-import { rehearseStart } from '../../compare/start-up.ts';
-import { inRound } from '../../load/interleave.ts';
-import { monotonicMs } from '../../load/monotonic.ts';
+import { firstAcknowledgedMs, rehearseStart } from '../../compare/start-up.ts';
+import { measureRounds } from '../../measure/rounds.ts';
 import type { PeerTopic } from '../../peers/peer.ts';
 import { removeScratch, scratchFolder } from '../../scratch-folder.ts';
 import { START_WITH_PARTITIONS } from '../goals.ts';
@@ -38,20 +38,17 @@ export const startWithPartitions: Part = {
           await session.close(true);
         }
       }
-      for (let pair = 0; pair < pairs; pair++)
-        for (const { system, dataDir, topic } of inRound(folders, pair)) {
-          progress(`${START_WITH_PARTITIONS}: ${system.peer.name}, round ${pair + 1} of ${pairs}`);
-          await rehearseStart(system, dataDir);
-          const session = await Session.open(system, false, dataDir);
-          try {
-            const readyMs = monotonicMs();
-            await session.produceOne(topic);
-            const ms = session.running.startMs + monotonicMs() - readyMs;
-            recorder.add(GROUP, START_WITH_PARTITIONS, 'start to first acknowledged produce', system, pair, ms);
-          } finally {
-            await session.close(true);
-          }
+      await measureRounds(folders, { rounds: pairs }, async ({ system, dataDir, topic }, { index, label }) => {
+        progress(`${START_WITH_PARTITIONS}: ${system.peer.name}, ${label}`);
+        await rehearseStart(system, dataDir);
+        const session = await Session.open(system, false, dataDir);
+        try {
+          const ms = await firstAcknowledgedMs(session, topic);
+          recorder.add(GROUP, START_WITH_PARTITIONS, 'start to first acknowledged produce', system, index, ms);
+        } finally {
+          await session.close(true);
         }
+      });
     } catch (error) {
       failures.push(`${START_WITH_PARTITIONS}: ${(error as Error).message}`);
     } finally {

@@ -9,11 +9,12 @@
  * cache with (20 GB for three servers with 10,560 partitions: Kafka then wrote 6 MB/s where one server alone with 8,000 wrote 110 to 180). Why not topics that become more: after some
  * fifteen gigabytes of page cache every write slows down (memory that the virtual machine has not had yet), and that befalls the later windows alone.
  */
+
 import { Session, type System } from '../../compare/session.ts';
-import { type CompareWorkload, loadWorkload, shortened } from '../../compare/workload.ts';
-import { inRound } from '../../load/interleave.ts';
+import { type CompareWorkload, loadWorkload, producerSetting, shortened } from '../../compare/workload.ts';
 import { forgetSegments } from '../../load/page-cache.ts';
 import { loadPeer } from '../../load/peer-load.ts';
+import { inRound, measureRounds, type Round } from '../../measure/rounds.ts';
 import { randomTextPayload } from '../../payload.ts';
 import type { PeerTopic } from '../../peers/peer.ts';
 import { TOPIC_COUNTS, topicsWorkload } from '../goals.ts';
@@ -45,11 +46,8 @@ async function inTurn(context: PartContext, systems: readonly System[]): Promise
   const workload = isQuick ? shortened(asked) : asked;
   const counts = isQuick ? QUICK_COUNTS : TOPIC_COUNTS;
   const sessions: Session[] = [];
-  const servers = new Map<System, Server>();
-  const leave = (system: System, error: unknown): void => {
-    failures.push(`topics, ${system.peer.name}: ${(error as Error).message}`);
-    servers.delete(system);
-  };
+  const servers: Server[] = [];
+  const fail = ({ peer }: System, error: Error): unknown => failures.push(`topics, ${peer.name}: ${error.message}`);
   try {
     for (const system of systems)
       try {
@@ -58,34 +56,35 @@ async function inTurn(context: PartContext, systems: readonly System[]): Promise
         sessions.push(session);
         const topics = await session.newTopics(counts.at(-1)!, workload.partitions);
         await session.touch(topics);
-        servers.set(system, { session, topics });
+        servers.push({ session, topics });
       } catch (error) {
-        leave(system, error);
+        fail(system, error as Error);
       }
-    // The round below 0 is the warm-up.
-    for (let pair = -1; pair < pairs; pair++)
-      for (const [system, server] of inRound([...servers], Math.abs(pair)))
-        await round(context, workload, counts, server, pair).catch((error) => leave(system, error));
+    await measureRounds(
+      servers,
+      { rounds: pairs, warmupRounds: 1, onFailure: ({ session }, error) => fail(session.system, error) },
+      (server, round) => measureCounts(context, workload, counts, server, round),
+    );
   } finally {
     await Promise.all(sessions.map((session) => session.close()));
   }
 }
 
-async function round(
-  { pairs, recorder, progress }: PartContext,
+async function measureCounts(
+  { recorder, progress }: PartContext,
   workload: CompareWorkload,
   counts: readonly number[],
   { session, topics }: Server,
-  pair: number,
+  { index: pair, isWarmup, label }: Round,
 ): Promise<void> {
   const { system } = session;
   const rates = new Map<number, number>();
-  for (const count of inRound(counts, Math.abs(pair))) {
-    progress(`topics: ${system.peer.name}, ${count}, ${pair < 0 ? 'warm-up' : `round ${pair + 1} of ${pairs}`}`);
+  for (const count of inRound(counts, pair)) {
+    progress(`topics: ${system.peer.name}, ${count}, ${label}`);
     rates.set(count, await rateOver(topics.slice(0, count), session, workload));
     await forgetSegments(session.dataDir);
   }
-  if (pair < 0) return;
+  if (isWarmup) return;
   for (const [count, rate] of rates) {
     recorder.add(GROUP, topicsWorkload(count), 'produce throughput', system, pair, rate);
     if (count === TOPIC_COUNTS[0]) continue;
@@ -96,17 +95,8 @@ async function round(
 
 /** In bytes a second. */
 async function rateOver(topics: readonly PeerTopic[], session: Session, workload: CompareWorkload): Promise<number> {
-  const { acks, keys, batchBytes, lingerMs, producers, outstandingBytesMax, drainMsMax, warmupMs, measureMs } =
-    workload;
-  const result = await loadPeer(
-    session.target,
-    {
-      ...{ topics, acks, keys, batchBytes, lingerMs, producers, outstandingBytesMax, drainMsMax, warmupMs, measureMs },
-      consumers: 0,
-      recordsPerSecond: 'max',
-    },
-    randomTextPayload(workload.recordBytes, SEED),
-  );
+  const payload = randomTextPayload(workload.recordBytes, SEED);
+  const result = await loadPeer(session.target, { ...producerSetting(workload), topics }, payload);
   if (result.failed > 0) throw new Error(`${topics.length} topics: ${result.failed} failed: ${result.failure}`);
   return result.bytesPerSecond;
 }

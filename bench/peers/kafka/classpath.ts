@@ -10,6 +10,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { pomVersion } from '../maven.ts';
 
 const pom = fileURLToPath(new URL('pom.xml', import.meta.url));
 const cacheDir = import.meta.url.endsWith('.ts')
@@ -24,7 +25,7 @@ function pomText(): string {
 }
 
 export function kafkaVersion(): string {
-  return /<kafka.version>(.*)</.exec(pomText())![1]!;
+  return pomVersion(new URL('pom.xml', import.meta.url), 'kafka');
 }
 
 function classpathFile(): string {
@@ -62,6 +63,7 @@ export function installKafka(print: (line: string) => void): void {
   if (!canRun('mvn', '-version')) throw new Error('mvn cannot be run (Maven 3.6 or newer is needed)');
   print(`resolving Apache Kafka ${version} and its tools by Maven into ${join(homedir(), '.m2', 'repository')}`);
   const output = resolve([]);
+  found = undefined;
   const classpath = whole(classpathFile());
   if (classpath === null) throw new Error(`Maven resolved no class path\n${output.slice(-2000)}`);
   print(

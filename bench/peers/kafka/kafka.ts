@@ -3,20 +3,14 @@
  *
  * Logging is at WARN but for the line that says that it started: less work for it than its own default.
  */
-import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
-import { startServer } from '../../start-server.ts';
 import type { Peer } from '../peer.ts';
 import { kafkaClasspath } from './classpath.ts';
+import { nodeSettings, startKafkaNode } from './node.ts';
 
-const START_MS_MAX = 120_000;
-/** A clean end of thousands of partitions is as many flushes. */
-const STOP_MS_MAX = 60_000;
-/** Any 16 bytes in base64url. */
-const CLUSTER_ID = 'bXFsYWItYmVuY2hfXy1rYQ';
 /** Those of kafka-run-class.sh and kafka-server-start.sh. */
 const JVM = [
   '-Xms1G',
@@ -27,10 +21,6 @@ const JVM = [
   '-XX:InitiatingHeapOccupancyPercent=35',
   '-XX:+ExplicitGCInvokesConcurrent',
   '-Djava.awt.headless=true',
-];
-const LOGGING = [
-  '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn',
-  '-Dorg.slf4j.simpleLogger.log.kafka.server.KafkaRaftServer=info',
 ];
 
 /** Its defaults, where there are no more cores than that: it is to take all of the machine. */
@@ -59,23 +49,15 @@ export const kafka: Peer = {
     return 'missing' in at ? { isThere: false, why: at.missing } : { isThere: true, version: at.version };
   },
   async start({ dataDir, flushBeforeAck }) {
-    const at = kafkaClasspath();
-    if ('missing' in at) throw new Error(at.missing);
     const properties = join(dataDir, 'server.properties');
     const logs = join(dataDir, 'logs');
     const isFormatted = existsSync(join(logs, 'meta.properties'));
     // The controller's port is part of what is stored: a second start keeps it.
     const kept = isFormatted ? /@127\.0\.0\.1:(\d+)/.exec(readFileSync(properties, 'utf8'))?.[1] : undefined;
     const [port, free] = await freePorts(2);
-    const controllerPort = kept ?? free;
-    const settings: Readonly<Record<string, string | number>> = {
-      'process.roles': 'broker,controller',
-      'node.id': 1,
-      'controller.quorum.voters': `1@127.0.0.1:${controllerPort}`,
-      listeners: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
-      'controller.listener.names': 'CONTROLLER',
-      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
-      'log.dirs': logs,
+    const node = { id: 1, port: port!, controllerPort: Number(kept ?? free) };
+    const settings = {
+      ...nodeSettings(node, [node], logs),
       'offsets.topic.replication.factor': 1,
       'transaction.state.log.replication.factor': 1,
       'transaction.state.log.min.isr': 1,
@@ -83,24 +65,7 @@ export const kafka: Peer = {
       ...THREADS,
       ...(flushBeforeAck ? { 'log.flush.interval.messages': 1 } : {}),
     };
-    const lines = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
-    writeFileSync(properties, `${lines.join('\n')}\n`);
-    if (!isFormatted) format(at.classpath, properties);
-    const server = await startServer({
-      name: 'Apache Kafka',
-      command: 'java',
-      args: [...JVM, ...LOGGING, '-cp', at.classpath, 'kafka.Kafka', properties],
-      ready: { line: /Kafka Server started/ },
-      startMsMax: START_MS_MAX,
-      stopMsMax: STOP_MS_MAX,
-    });
+    const server = await startKafkaNode(properties, settings, JVM);
     return { address: `127.0.0.1:${port}`, pids: [server.pid], startMs: server.startMs, stop: server.stop };
   },
 };
-
-function format(classpath: string, properties: string): void {
-  const jvm = ['-Xmx128m', '-XX:TieredStopAtLevel=1', '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'];
-  const tool = ['-cp', classpath, 'kafka.tools.StorageTool', 'format', '-t', CLUSTER_ID, '-c', properties];
-  const { status, stdout, stderr, error } = spawnSync('java', [...jvm, ...tool], { encoding: 'utf8' });
-  if (status !== 0) throw new Error(`Kafka's storage was not formatted: ${error?.message ?? ''}${stdout}${stderr}`);
-}

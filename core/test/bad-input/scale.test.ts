@@ -1,6 +1,8 @@
 // 2,000 connections, most of them idle, some in the middle of a frame, some waiting for records, and 1,000 partitions: one broker carries them, in bounded
 // memory, and still answers at once who wants something.
+
 import { readFileSync } from 'node:fs';
+import { median } from '@mqlab/bench/measure/statistics.ts';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Produce } from '../../protocol/messages/00-produce.ts';
 import { Fetch } from '../../protocol/messages/01-fetch.ts';
@@ -79,8 +81,7 @@ describe.skipIf(reason !== null && skipped('scale', reason))('scale', { timeout:
       expect((await wire.ask(Metadata, 9, { topics: [{ name: topic }] })).topics[0]!.errorCode).toBe(0);
       times.push(performance.now() - began);
     }
-    times.sort((a, b) => a - b);
-    return { medianMs: times[5]!, longestMs: times[9]! };
+    return { medianMs: median(times), longestMs: Math.max(...times) };
   }
 
   test(`${PARTITIONS} partitions`, async () => {

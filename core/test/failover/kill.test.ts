@@ -28,7 +28,7 @@ test('gaps are told apart by whether the active controller died too', () => {
     log: [],
   });
   const kills = [kill(true, [4100, 3900]), kill(false, [2500]), kill(true, [3000])];
-  expect(summarize(gapsOf(kills), 4000)).toEqual({ count: 4, medianMs: 3900, worstMs: 4100, over: 1 });
+  expect(summarize(gapsOf(kills), 4000)).toEqual({ count: 4, medianMs: 3450, worstMs: 4100, over: 1 });
   expect(gapsOf(kills, true)).toEqual([4100, 3900, 3000]);
   expect(gapsOf(kills, false)).toEqual([2500]);
   expect(summarize([], 4000)).toEqual({ count: 0, medianMs: 0, worstMs: 0, over: 0 });

@@ -1,3 +1,4 @@
+import { median } from '@mqlab/bench/measure/statistics.ts';
 /**
  * One kill of a broker that leads, as data: who died, what else it was, and how long each partition that it led took no writes.
  *
@@ -76,7 +77,7 @@ export function summarize(gapsMs: readonly number[], goalMs: number): GapSummary
   const sorted = gapsMs.toSorted((a, b) => a - b);
   return {
     count: sorted.length,
-    medianMs: sorted[Math.floor(sorted.length / 2)] ?? 0,
+    medianMs: sorted.length === 0 ? 0 : median(sorted),
     worstMs: sorted.at(-1) ?? 0,
     over: sorted.filter((gap) => gap > goalMs).length,
   };

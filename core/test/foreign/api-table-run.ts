@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { kafkaVersion } from '@mqlab/bench/peers/kafka/classpath.ts';
 import { CONTROLLER_GUARDS, GUARDS } from '../../broker/guards/all.ts';
 import { CONTROLLER_HANDLERS, HANDLERS } from '../../broker/handlers/all.ts';
 import type { TallyEntry } from '../../broker/telemetry/request-tally.ts';
@@ -20,7 +21,6 @@ const tableFile = join(root, 'core/APIS.md');
 const differential = 'differential';
 /** kafkajs does not name itself on the wire. */
 const kafkajsId = /kafkajs/;
-const kafkaVersion = /<kafka.version>(.*)</.exec(readFileSync(join(here, 'java/pom.xml'), 'utf8'))![1]!;
 
 /** Clients by the name that they give on the wire. Others, our own among them, prove nothing. */
 const names: Readonly<Record<string, string>> = {
@@ -114,7 +114,7 @@ function clientOf(
   { software, clientId }: TallyEntry,
   softwareOf: ReadonlyMap<string | null, string>,
 ): string | undefined {
-  if (clientId === 'wire-probe') return `Kafka’s message classes ${kafkaVersion}`;
+  if (clientId === 'wire-probe') return `Kafka’s message classes ${kafkaVersion()}`;
   const named = software ?? softwareOf.get(clientId) ?? null;
   if (named === null) return kafkajsId.test(clientId ?? '') ? `kafkajs ${versionOf('kafkajs')}` : undefined;
   const [name, version] = named.split(' ') as [string, string];

@@ -1,17 +1,10 @@
-// Apache Kafka's own command-line tools, in one JVM for all calls of a process but a few. Finds the classpath, or says why there is none:
-// 1. MQLAB_KAFKA_CLASSPATH, a classpath or @FILE that holds one; 2. what an earlier run resolved from java/pom.xml (kept under
-// node_modules/.cache); 3. Maven: offline from the local repository, or from the network when MQLAB_JAVA=1 asks for it.
-import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+// Runs Apache Kafka's command-line tools, most of them in one shared JVM. `bench/peers/kafka/classpath.ts` finds the jars.
+// With MQLAB_JAVA=1, missing jars are downloaded.
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { installKafka, kafkaClasspath as kafkaJars } from '@mqlab/bench/peers/kafka/classpath.ts';
 import { withOwnClasses } from './java-classes.ts';
 import { type JavaResult, JavaToolsHost, javaAlone } from './java-tools-host.ts';
-
-const pom = fileURLToPath(new URL('java/pom.xml', import.meta.url));
-const cacheDir = fileURLToPath(new URL('../../../node_modules/.cache/mqlab/', import.meta.url));
 
 export const tools = {
   topics: 'org.apache.kafka.tools.TopicCommand',
@@ -151,36 +144,10 @@ export function dataFiles(dataDir: string): {
 }
 
 function find(): Classpath {
-  if (spawnSync('java', ['-version'], { stdio: 'ignore' }).error !== undefined)
-    return { missing: 'java cannot be run' };
-  const given = process.env.MQLAB_KAFKA_CLASSPATH;
-  if (given !== undefined)
-    return { classpath: given.startsWith('@') ? readFileSync(given.slice(1), 'utf8').trim() : given };
-  const text = readFileSync(pom, 'utf8');
-  const cached = join(cacheDir, `kafka-classpath-${createHash('sha256').update(text).digest('hex').slice(0, 16)}.txt`);
-  const kept = whole(cached);
-  if (kept !== undefined) return { classpath: kept };
-  const online = process.env.MQLAB_JAVA === '1';
-  const version = /<kafka.version>(.*)</.exec(text)![1]!;
-  const jar = join(homedir(), '.m2/repository/org/apache/kafka/kafka-tools', version, `kafka-tools-${version}.jar`);
-  if (!online && !existsSync(jar))
-    return { missing: `Kafka ${version} is not in the local Maven repository (MQLAB_JAVA=1 fetches it)` };
-  mkdirSync(dirname(cached), { recursive: true });
-  const goal = ['dependency:build-classpath', `-Dmdep.outputFile=${cached}`];
-  const mvn = spawnSync('mvn', ['-q', '-B', ...(online ? [] : ['-o']), '-f', pom, ...goal], {
-    encoding: 'utf8',
-    timeout: 300_000,
-  });
-  if (mvn.error !== undefined) return { missing: `mvn cannot be run (${mvn.error.message})` };
-  const resolved = whole(cached);
-  return resolved !== undefined
-    ? { classpath: resolved }
-    : { missing: `mvn resolved no classpath: ${mvn.stdout.slice(-500)}` };
-}
-
-/** The classpath in `file`, if each of its jars is still there. */
-function whole(file: string): string | undefined {
-  if (!existsSync(file)) return undefined;
-  const classpath = readFileSync(file, 'utf8').trim();
-  return classpath !== '' && classpath.split(delimiter).every((jar) => existsSync(jar)) ? classpath : undefined;
+  try {
+    if ('missing' in kafkaJars() && process.env.MQLAB_JAVA === '1') installKafka(() => {});
+    return kafkaJars();
+  } catch (error) {
+    return { missing: (error as Error).message };
+  }
 }

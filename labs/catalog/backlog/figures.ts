@@ -6,6 +6,8 @@
  */
 
 import { availableParallelism } from 'node:os';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { ChartSpec } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow, Table } from '@mqlab/reports/run-data.ts';
@@ -15,7 +17,7 @@ import { judgeMeasured } from '../../kit/figures.ts';
 import type { FigureContext, FigureVerdict, LabFigures, SimulateContext } from '../../kit/lab.ts';
 import { openTarget } from '../../kit/targets/open-target.ts';
 import type { Target } from '../../kit/targets/target.ts';
-import { type DispatchCost, measureDispatch } from './figures/dispatch-cost.ts';
+import { measureDispatch } from './figures/dispatch-cost.ts';
 import {
   type DrainCurve,
   type DrainLayout,
@@ -356,32 +358,20 @@ async function dispatchPrice(
   figures: Record<string, Figure>,
   price: PriceRow[],
 ): Promise<void> {
-  const taken: Record<'before' | 'after', DispatchCost[]> = { before: [], after: [] };
-  // Interleaved, and the first pair is for warming up.
-  for (let round = 0; round <= PRICE_ROUNDS; round++) {
-    for (const side of ['before', 'after'] as const) {
-      const name = `price-${side}-${round}`;
-      const isByKey = side === 'after';
-      const cost = await measureDispatch(target, { isByKey, records: PRICE_RECORDS, input: context.input, name });
-      if (round > 0) taken[side].push(cost);
-    }
-  }
+  const sides = ['before', 'after'] as const;
+  const taken = await measureRounds(sides, { rounds: PRICE_ROUNDS, warmupRounds: 1 }, (side, { index }) => {
+    const name = `price-${side}-${index + 1}`;
+    return measureDispatch(target, { isByKey: side === 'after', records: PRICE_RECORDS, input: context.input, name });
+  });
   for (const [metric, key, unit] of [
     ['dispatcher throughput', 'recordsPerSecond', 'records/s'],
     ['p99 from forwarding to acknowledgement', 'p99Ms', 'ms'],
   ] as const) {
     const names = { before: '', after: '' };
-    for (const side of ['before', 'after'] as const) {
-      const values = taken[side].map((cost) => cost[key]).sort((a, b) => a - b);
+    for (const side of sides) {
+      const values = taken.get(side)!.map((cost) => cost[key]);
       names[side] = `price-${side}-${key === 'p99Ms' ? 'latency' : 'throughput'}`;
-      figures[names[side]] = {
-        value: values[values.length >> 1]!,
-        unit,
-        label: 'measured',
-        samples: values.length,
-        min: values[0]!,
-        max: values.at(-1)!,
-      };
+      figures[names[side]] = medianFigure(values, unit);
     }
     price.push({ metric, ...names });
   }

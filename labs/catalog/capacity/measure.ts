@@ -5,16 +5,18 @@
  * Method: ceiling and broker in interleaved pairs in a closed loop; then open loops at fractions of what the broker took. Plain data comes out;
  * figures, charts and verdicts are made of it elsewhere.
  */
+
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
 import { ClusterResources } from '@mqlab/bench/cleanup/cluster-resources.ts';
 import { type DrainResult, drainTopic } from '@mqlab/bench/load/drain.ts';
 import { generatorCeiling } from '@mqlab/bench/load/generator-ceiling.ts';
-import { interleaved, type Pair } from '@mqlab/bench/load/interleave.ts';
 import { usageOfAll } from '@mqlab/bench/load/process-usage.ts';
 import { type LoadResult, runLoad, type ServerUnderLoad } from '@mqlab/bench/load/run-load.ts';
 import { namedWorkload, type Workload } from '@mqlab/bench/load/workload.ts';
+import { interleaved, type Pair } from '@mqlab/bench/measure/rounds.ts';
+import { median } from '@mqlab/bench/measure/statistics.ts';
 import { recordPayload } from '@mqlab/bench/payload.ts';
 import { type CoresProcess, startCores } from '@mqlab/bench/peers/mqlab/cores-process.ts';
 import { startNullSink } from '@mqlab/bench/peers/mqlab/server-process.ts';
@@ -231,7 +233,7 @@ async function measureSize(
       return runLoad({ workload, payload, server });
     },
   );
-  const maximum = medianOf(pairs.map((pair) => pair.b.recordsPerSecond));
+  const maximum = median(pairs.map((pair) => pair.b.recordsPerSecond));
   const open: { fraction: number; result: LoadResult }[] = [];
   for (const fraction of size.fractions) {
     progress(`${recordBytes} B: open loop at ${Math.round(fraction * 100)} %`);
@@ -242,15 +244,9 @@ async function measureSize(
   return { recordBytes, pairs, open };
 }
 
-export function medianOf(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  const middle = sorted.length >> 1;
-  return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
-}
-
 function measureEndToEnd(options: MeasureOptions, size: SizeMeasured, server: ServerUnderLoad): Promise<LoadResult> {
   options.progress('from due to received, with a consumer');
-  const maximum = medianOf(size.pairs.map((pair) => pair.b.recordsPerSecond));
+  const maximum = median(size.pairs.map((pair) => pair.b.recordsPerSecond));
   const workload = {
     ...baseOf(options.plan, size.recordBytes),
     ...options.plan.open,

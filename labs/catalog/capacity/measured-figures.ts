@@ -4,7 +4,7 @@
  * Invariant: a figure stands here only if a run produced it; what was not measured (a broker of another machine has no processor time here) is left out, and a
  * plan says so. Throughput is in bytes of values.
  */
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { medianFigure, pairedRatios } from '@mqlab/bench/measure/statistics.ts';
 import type { Figure, LabRunData, Machine } from '@mqlab/reports/run-data.ts';
 import type { CapacityMeasured, SizeMeasured } from './measure.ts';
 
@@ -39,11 +39,6 @@ export function borrowed(value: number, unit: string, source: string): Figure {
 
 export function given(value: number, unit: string, source: string): Figure {
   return { value, unit, label: 'given', source };
-}
-
-function spread(samples: readonly number[], unit: string, source: string): Figure {
-  const { median, min, max, samples: count } = spreadOf(samples);
-  return measured(median, unit, { min, max, samples: count, source });
 }
 
 /** Latency counts as kept while the 99th percentile stays below this. */
@@ -85,13 +80,13 @@ export function figuresOf(taken: CapacityMeasured): Figures {
   }
   const partitions = taken.partitionPairs[0]?.b.workload.partitions;
   if (partitions !== undefined) {
-    figures[`max-partitions-${partitions}`] = spread(
+    figures[`max-partitions-${partitions}`] = medianFigure(
       taken.partitionPairs.map((pair) => pair.b.bytesPerSecond),
       'bytes/s',
       `closed loop, ${partitions} partitions`,
     );
-    figures[`partitions-${partitions}-ratio`] = spread(
-      taken.partitionPairs.map((pair) => pair.b.bytesPerSecond / pair.a.bytesPerSecond),
+    figures[`partitions-${partitions}-ratio`] = medianFigure(
+      throughputRatios(taken.partitionPairs),
       'ratio',
       `${partitions} partitions over one, pair by pair`,
     );
@@ -131,34 +126,41 @@ export function figuresOf(taken: CapacityMeasured): Figures {
   return figures;
 }
 
+function throughputRatios(pairs: SizeMeasured['pairs']): number[] {
+  return pairedRatios(
+    pairs.map(({ b }) => b.bytesPerSecond),
+    pairs.map(({ a }) => a.bytesPerSecond),
+  );
+}
+
 function sizeFigures(size: SizeMeasured): Figures {
   const tag = sizeTag(size.recordBytes);
   const how = `closed loop, ${size.recordBytes} B records, one partition, one producer, acks=all`;
   const figures: Figures = {
     [`record-bytes-${tag}`]: { value: size.recordBytes, unit: 'B', label: 'given', source: 'of one value' },
-    [`max-${tag}`]: spread(
+    [`max-${tag}`]: medianFigure(
       size.pairs.map((pair) => pair.b.bytesPerSecond),
       'bytes/s',
       `${how}; the broker`,
     ),
-    [`max-records-${tag}`]: spread(
+    [`max-records-${tag}`]: medianFigure(
       size.pairs.map((pair) => pair.b.recordsPerSecond),
       'records/s',
       `${how}; the broker`,
     ),
-    [`ceiling-${tag}`]: spread(
+    [`ceiling-${tag}`]: medianFigure(
       size.pairs.map((pair) => pair.a.bytesPerSecond),
       'bytes/s',
       `${how}; a broker that keeps nothing`,
     ),
-    [`ceiling-ratio-${tag}`]: spread(
-      size.pairs.map((pair) => pair.b.bytesPerSecond / pair.a.bytesPerSecond),
+    [`ceiling-ratio-${tag}`]: medianFigure(
+      throughputRatios(size.pairs),
       'ratio',
       "the broker over the generator's ceiling, pair by pair",
     ),
   };
   const cpu = size.pairs.flatMap((pair) => pair.b.cpuSecondsPerGb ?? []);
-  if (cpu.length > 0) figures[`cpu-produce-${tag}`] = spread(cpu, 's per GB', 'processor time of the broker');
+  if (cpu.length > 0) figures[`cpu-produce-${tag}`] = medianFigure(cpu, 's per GB', 'processor time of the broker');
   for (const { fraction, result } of size.open) {
     const { latency } = result;
     if (latency === null) continue;

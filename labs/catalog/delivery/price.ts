@@ -7,8 +7,9 @@
  */
 
 import { join } from 'node:path';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
 import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
-import { spreadOf } from '@mqlab/bench/statistics.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import { QUICK_TRANSACTIONS } from '../../kit/application/group-settings.ts';
@@ -61,16 +62,13 @@ export async function measurePrice(context: FigureContext): Promise<{
       ...SIZES.flatMap((size) => KAFKA_WAYS.map((way) => ({ way, size, records: RECORDS[size], rates: [], p99s: [] }))),
       ...DATABASE_WAYS.map((way) => ({ way, size: 1, records: DATABASE_RECORDS, rates: [], p99s: [] })),
     ];
-    for (const cell of cells) await takeRound(cell, driver, folder, 'warm');
-    for (let round = 0; round < ROUNDS[context.profile]; round++) {
-      for (const cell of cells) {
-        const took = await takeRound(cell, driver, folder, String(round));
-        const totalMs = took.reduce((sum, ms) => sum + ms, 0);
-        cell.rates.push((cell.records / totalMs) * 1000);
-        took.sort((a, b) => a - b);
-        cell.p99s.push(took[Math.min(took.length - 1, Math.ceil(took.length * 0.99) - 1)]!);
-      }
-    }
+    await measureRounds(cells, { rounds: ROUNDS[context.profile], warmupRounds: 1 }, async (cell, round) => {
+      const took = await takeRound(cell, driver, folder, round.isWarmup ? 'warm' : String(round.index));
+      if (round.isWarmup) return;
+      const totalMs = took.reduce((sum, ms) => sum + ms, 0);
+      cell.rates.push((cell.records / totalMs) * 1000);
+      cell.p99s.push(percentile(took, 99));
+    });
     await admin.close();
     return priceOf(cells);
   } finally {
@@ -153,12 +151,8 @@ function priceOf(cells: readonly Cell[]) {
   const figures: Record<string, Figure> = {};
   for (const { way, size, rates, p99s } of cells) {
     const source = `own client, ${size} records a poll, each result sent and awaited, local target${WAYS[way].effect === 'database' ? ', SQLite in a file, a flush for each commit' : ''}`;
-    const measured = (samples: readonly number[], unit: string, more: string): Figure => {
-      const { median, min, max, samples: count } = spreadOf(samples);
-      return { value: median, unit, label: 'measured', samples: count, min, max, source: source + more };
-    };
-    figures[`rate.${way}.${size}`] = measured(rates, 'records/s', '');
-    figures[`p99.${way}.${size}`] = measured(p99s, 'ms', '; from one poll that returned to the next');
+    figures[`rate.${way}.${size}`] = medianFigure(rates, 'records/s', source);
+    figures[`p99.${way}.${size}`] = medianFigure(p99s, 'ms', `${source}; time between two polls`);
   }
   const categories = SIZES.map(String);
   const bars = (metric: 'rate' | 'p99', title: string, name: string, unit: string): BarChart => ({

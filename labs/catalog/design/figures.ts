@@ -6,8 +6,9 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
 import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
-import { spreadOf } from '@mqlab/bench/statistics.ts';
 import type { Files } from '@mqlab/core/ports/files.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
@@ -18,25 +19,19 @@ import type { Design } from './run.ts';
 import { DESIGNS } from './scenarios.ts';
 
 const MEASURED = ['array', 'file', 'flush', 'partitions', 'copies', 'numbers'] as const;
-type Measured = (typeof MEASURED)[number];
 const ROUNDS = { quick: 3, full: 9 } as const;
 const ROUND_MS = 40;
 /** The log of a step with copies is searched from its start for each order: kept short. */
 const ORDERS_MAX = 20_000;
 
 export async function designFigures({ profile, input }: FigureContext): Promise<LabFigures> {
-  const rates = new Map<Measured, number[]>(MEASURED.map((name) => [name, []]));
-  for (let round = -1; round < ROUNDS[profile]; round++) {
-    for (const name of MEASURED) {
-      const rate = await rateOf(DESIGNS[name], input);
-      if (round >= 0) rates.get(name)!.push(rate);
-    }
-  }
+  const rates = await measureRounds(MEASURED, { rounds: ROUNDS[profile], warmupRounds: 1 }, (name) =>
+    rateOf(DESIGNS[name], input),
+  );
   const figures: Record<string, Figure> = {};
   for (const [name, samples] of rates) {
-    const { median, min, max, samples: count } = spreadOf(samples);
     const source = 'one process with real files, one order after the other, without a network';
-    figures[`rate.${name}`] = { value: median, unit: 'records/s', label: 'measured', samples: count, min, max, source };
+    figures[`rate.${name}`] = medianFigure(samples, 'records/s', source);
   }
   const chart: BarChart = {
     type: 'bar',

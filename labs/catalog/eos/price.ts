@@ -5,7 +5,8 @@
  * latency is taken at half of that rate, from the time at which a record was due to the time at which its batch was acknowledged or its transaction committed.
  */
 
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { median, medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import { QUICK_TRANSACTIONS } from '../../kit/application/group-settings.ts';
@@ -52,16 +53,15 @@ export async function measurePrice(context: FigureContext): Promise<Price> {
     const batchOf = { plain: () => plainBatch(plain, value), transaction: () => transaction(transactional, value) };
     const cells = SIZES.flatMap((size) => WAYS.map((way): Cell => ({ way, size, rates: [], p99s: [] })));
     const roundMs = ROUND_MS[profile];
-    for (const { way, size } of cells) await rateOf(batchOf[way](), size, roundMs / 4);
-    for (let round = 0; round < ROUNDS[profile]; round++) {
-      for (const cell of cells) cell.rates.push(await rateOf(batchOf[cell.way](), cell.size, roundMs));
-    }
-    for (let round = 0; round < ROUNDS[profile]; round++) {
-      for (const cell of cells) {
-        const load = LOAD * spreadOf(cellOf(cells, 'transaction', cell.size).rates).median;
-        cell.p99s.push(await p99At(batchOf[cell.way](), cell.size, load, roundMs));
-      }
-    }
+    const rounds = ROUNDS[profile];
+    await measureRounds(cells, { rounds, warmupRounds: 1 }, async ({ way, size, rates }, { isWarmup }) => {
+      const rate = await rateOf(batchOf[way](), size, isWarmup ? roundMs / 4 : roundMs);
+      if (!isWarmup) rates.push(rate);
+    });
+    await measureRounds(cells, { rounds }, async ({ way, size, p99s }) => {
+      const load = LOAD * median(cellOf(cells, 'transaction', size).rates);
+      p99s.push(await p99At(batchOf[way](), size, load, roundMs));
+    });
     await plain.close();
     await transactional.close();
     await admin.close();
@@ -123,8 +123,7 @@ async function p99At(batch: Batch, size: number, recordsPerS: number, ms: number
     const done = performance.now();
     for (let record = 0; record < size; record++) took.push(done - (dueMs - (size - 1 - record) * gapMs));
   }
-  took.sort((a, b) => a - b);
-  return took[Math.min(took.length - 1, Math.ceil(took.length * 0.99) - 1)]!;
+  return percentile(took, 99);
 }
 
 function cellOf(cells: readonly Cell[], way: WayName, size: number): Cell {
@@ -133,14 +132,10 @@ function cellOf(cells: readonly Cell[], way: WayName, size: number): Cell {
 
 function priceOf(cells: readonly Cell[]): Price {
   const figures: Record<string, Figure> = {};
-  const measured = (samples: readonly number[], unit: string, source: string): Figure => {
-    const { median, min, max, samples: count } = spreadOf(samples);
-    return { value: median, unit, label: 'measured', samples: count, min, max, source };
-  };
   for (const { way, size, rates, p99s } of cells) {
     const source = `own client, one producer, ${size} records to one partition at a time, local target, no flush to the device`;
-    figures[`rate.${way}.${size}`] = measured(rates, 'records/s', source);
-    figures[`p99.${way}.${size}`] = measured(
+    figures[`rate.${way}.${size}`] = medianFigure(rates, 'records/s', source);
+    figures[`p99.${way}.${size}`] = medianFigure(
       p99s,
       'ms',
       `${source}; from when a record was due, at half the rate that transactions of this size reach`,

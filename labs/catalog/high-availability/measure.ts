@@ -1,13 +1,14 @@
 /** The outage of each system, one after the other: each with a cluster of its own on this machine, taken away afterwards. */
 
 import { kafkaClasspath } from '@mqlab/bench/peers/kafka/classpath.ts';
+import { startKafkaCluster } from '@mqlab/bench/peers/kafka/cluster.ts';
 import { startRabbitmqCluster } from '@mqlab/bench/peers/rabbitmq/cluster.ts';
 import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { clientVersion } from '../../kit/drivers/versions.ts';
 import { openTarget } from '../../kit/targets/open-target.ts';
-import { nodesOf, openKafka, startKafkaNodes } from './kafka-clusters.ts';
+import { nodesOf, openKafka } from './kafka-clusters.ts';
 import { type Cluster, loseANode, type Outage } from './outage.ts';
 import { openRabbitmq, type QueueKind } from './rabbitmq-cluster.ts';
 import type { System } from './systems.ts';
@@ -53,7 +54,7 @@ async function measureKafka(): Promise<Measured | null> {
   const at = kafkaClasspath();
   if ('missing' in at) return null;
   return inFolder(async (dataDir) => {
-    const nodes = await startKafkaNodes(dataDir);
+    const nodes = await startKafkaCluster(dataDir, SIZE);
     try {
       return { version: at.version, outage: await judged(await openKafka(realPorts(), nodes.bootstrap, nodes)) };
     } finally {

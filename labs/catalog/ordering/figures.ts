@@ -3,7 +3,8 @@
  * crash costs under each commit policy. And the pictures, from runs in the simulator.
  */
 
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { median, medianFigure, percentile, spreadOf } from '@mqlab/bench/measure/statistics.ts';
 import type { BarChart, LineChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow, Table } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured } from '../../kit/figures.ts';
@@ -22,7 +23,6 @@ import {
   type Measured,
   measureCells,
   openThreads,
-  percentile,
   poolOf,
   QUEUE_RECORDS_MAX,
   queuesOf,
@@ -53,11 +53,6 @@ const CELLS: readonly Cell[] = [
   ...LANES.map((lanes): Cell => ({ kind: 'wait', spread: 'hot', lanes })),
 ];
 
-function measured(samples: readonly number[], unit: string): Figure {
-  const { median, min, max, samples: count } = spreadOf(samples);
-  return { value: median, unit, label: 'measured', samples: count, min, max };
-}
-
 export async function figures(context: FigureContext): Promise<LabFigures> {
   const { profile, input, progress } = context;
   const inputKeys = input.map(({ key }) => key);
@@ -75,11 +70,11 @@ export async function figures(context: FigureContext): Promise<LabFigures> {
   } finally {
     await threads.close();
   }
-  for (const { cell, perSecond } of cells) all[nameOf(cell)] = measured(perSecond, 'records/s');
+  for (const { cell, perSecond } of cells) all[nameOf(cell)] = medianFigure(perSecond, 'records/s');
   Object.assign(all, speedUps(cells, inputKeys));
 
   progress('the price of the watermark');
-  Object.assign(all, policyPrice(PAIRS[profile]));
+  Object.assign(all, await policyPrice(PAIRS[profile]));
   const recordBytes = input.reduce((sum, { key, value }) => sum + key.length + value.length, 0) / input.length;
   all['queues.bytes'] = {
     value: LANES_MAX * QUEUE_RECORDS_MAX * recordBytes,
@@ -138,33 +133,24 @@ async function orderPrice(
   const workers = threads.wait.workers.slice(0, PAIR_LANES);
   const sides = { pool: poolOf, keyed: queuesOf } as const;
   const names = ['pool', 'keyed'] as const;
-  const perSecond = { pool: [] as number[], keyed: [] as number[] };
   const keys = keysOf('input', RECORDS.wait, inputKeys);
-  for (let pair = 0; pair < pairs; pair++) {
-    for (const name of pair % 2 === 0 ? names : names.toReversed()) {
-      perSecond[name].push(await throughput(sides[name](workers), keys));
-    }
-  }
-  const rate = spreadOf(perSecond.keyed).median * LATENCY_LOAD;
-  const took = {
-    pool: { p50: [] as number[], p99: [] as number[] },
-    keyed: { p50: [] as number[], p99: [] as number[] },
-  };
+  const perSecond = await measureRounds(names, { rounds: pairs }, (name) => throughput(sides[name](workers), keys));
+  const rate = median(perSecond.get('keyed')!) * LATENCY_LOAD;
   const latencyKeys = keysOf('input', LATENCY_RECORDS, inputKeys);
-  for (let pair = 0; pair < pairs; pair++) {
-    for (const name of pair % 2 === 0 ? names : names.toReversed()) {
-      const values = await latencies(sides[name](workers), latencyKeys, rate);
-      took[name].p50.push(percentile(values, 0.5));
-      took[name].p99.push(percentile(values, 0.99));
-    }
-  }
+  const took = await measureRounds(names, { rounds: pairs }, (name) =>
+    latencies(sides[name](workers), latencyKeys, rate),
+  );
+  const latency = (name: (typeof names)[number], percent: number): Figure => {
+    const perRound = took.get(name)!.map((values) => percentile(values, percent));
+    return medianFigure(perRound, 'ms');
+  };
   return {
-    'pool.throughput': measured(perSecond.pool, 'records/s'),
-    'keyed.throughput': measured(perSecond.keyed, 'records/s'),
-    'pool.p50': measured(took.pool.p50, 'ms'),
-    'keyed.p50': measured(took.keyed.p50, 'ms'),
-    'pool.p99': measured(took.pool.p99, 'ms'),
-    'keyed.p99': measured(took.keyed.p99, 'ms'),
+    'pool.throughput': medianFigure(perSecond.get('pool')!, 'records/s'),
+    'keyed.throughput': medianFigure(perSecond.get('keyed')!, 'records/s'),
+    'pool.p50': latency('pool', 50),
+    'keyed.p50': latency('keyed', 50),
+    'pool.p99': latency('pool', 99),
+    'keyed.p99': latency('keyed', 99),
     'latency.rate': {
       value: rate,
       unit: 'records/s',
@@ -175,8 +161,7 @@ async function orderPrice(
 }
 
 /** Nanoseconds a record with so many in flight that finish out of order. */
-function policyPrice(pairs: number): Record<string, Figure> {
-  const took = { highest: [] as number[], watermark: [] as number[] };
+async function policyPrice(pairs: number): Promise<Record<string, Figure>> {
   // One order of finishing for both: a fixed permutation of each window.
   const order = Array.from({ length: IN_FLIGHT }, (_, at) => (at * 97) % IN_FLIGHT);
   const run = (policy: CommitPolicy): number => {
@@ -192,17 +177,14 @@ function policyPrice(pairs: number): Record<string, Figure> {
     if (sum < 0) throw new Error('unreachable');
     return ((performance.now() - began) * 1e6) / POLICY_RECORDS;
   };
-  for (let pair = -1; pair < pairs; pair++) {
-    const both = { highest: run(new HighestFinished()), watermark: run(new Watermark()) };
-    if (pair < 0) continue; // the first one compiles
-    took.highest.push(both.highest);
-    took.watermark.push(both.watermark);
-  }
-  return { 'policy.highest': measured(took.highest, 'ns'), 'policy.watermark': measured(took.watermark, 'ns') };
+  const took = await measureRounds(['highest', 'watermark'], { rounds: pairs, warmupRounds: 1 }, (name) =>
+    run(name === 'highest' ? new HighestFinished() : new Watermark()),
+  );
+  return Object.fromEntries([...took].map(([name, samples]) => [`policy.${name}`, medianFigure(samples, 'ns')]));
 }
 
 function medianOf(cells: readonly Measured[], wanted: Cell): number {
-  return spreadOf(cells.find(({ cell }) => nameOf(cell) === nameOf(wanted))!.perSecond).median;
+  return median(cells.find(({ cell }) => nameOf(cell) === nameOf(wanted))!.perSecond);
 }
 
 function speedUps(cells: readonly Measured[], inputKeys: readonly string[]): Record<string, Figure> {
@@ -215,7 +197,7 @@ function speedUps(cells: readonly Measured[], inputKeys: readonly string[]): Rec
       const one = cells.find(({ cell }) => nameOf(cell) === `throughput.${kind}.${spread}.1`)!.perSecond;
       const most = cells.find(({ cell }) => nameOf(cell) === `throughput.${kind}.${spread}.${LANES_MAX}`)!.perSecond;
       // Rounds are pairs: the same minute of the machine.
-      result[`speedup.${kind}.${spread}`] = measured(
+      result[`speedup.${kind}.${spread}`] = medianFigure(
         most.map((value, round) => value / one[round]!),
         'ratio',
       );

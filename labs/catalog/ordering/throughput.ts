@@ -5,6 +5,7 @@
  * turns with the round, so that a slow minute of the machine hits all alike; the spread over the rounds is part of the figure. Latency counts from the
  * intended time of each record.
  */
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { KeyedQueues, laneByHash } from './app/keyed-queues.ts';
 import { ThreadPool } from './app/thread-pool.ts';
 import { openThreadWorkers, type ThreadWorkers } from './app/thread-workers.ts';
@@ -114,16 +115,13 @@ export async function measureCells(
   roundsMax: number,
   deadline: number,
 ): Promise<Measured[]> {
-  const measured = cells.map((cell): Measured => ({ cell, perSecond: [] }));
-  for (let round = 0; round < roundsMax && (round < 2 || performance.now() < deadline); round++) {
-    for (let at = 0; at < measured.length; at++) {
-      const { cell, perSecond } = measured[(at * 7 + round * 5) % measured.length]!;
-      const workers = threads[cell.kind].workers.slice(0, cell.lanes);
-      const keys = keysOf(cell.spread, records[cell.kind], inputKeys);
-      perSecond.push(await throughput(new KeyedQueues(workers, QUEUE_RECORDS_MAX), keys));
-    }
-  }
-  return measured;
+  const needsMore = (_: unknown, roundsDone: number): boolean => roundsDone < roundsMax && performance.now() < deadline;
+  const results = await measureRounds(cells, { rounds: Math.min(2, roundsMax), needsMore }, (cell) => {
+    const workers = threads[cell.kind].workers.slice(0, cell.lanes);
+    const keys = keysOf(cell.spread, records[cell.kind], inputKeys);
+    return throughput(new KeyedQueues(workers, QUEUE_RECORDS_MAX), keys);
+  });
+  return cells.map((cell) => ({ cell, perSecond: [...results.get(cell)!] }));
 }
 
 /** Latencies in milliseconds, from each record's intended time to its effect, at a fixed rate. */
@@ -150,11 +148,6 @@ export function latencies(dispatcher: Dispatcher, keys: readonly string[], perSe
     };
     feed();
   });
-}
-
-export function percentile(values: readonly number[], share: number): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  return sorted[Math.min(sorted.length - 1, Math.ceil(sorted.length * share) - 1)]!;
 }
 
 export function poolOf(workers: readonly Worker[]): Dispatcher {

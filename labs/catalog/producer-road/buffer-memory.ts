@@ -3,11 +3,12 @@
  *
  * Invariant: each burst is larger than both buffers. A smaller burst never fills one, so the setting could not matter.
  */
+import { measureRounds, type Results } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import type { FigureContext } from '../../kit/lab.ts';
-import { sampled } from '../../kit/measured-claim.ts';
 import type { Target } from '../../kit/targets/target.ts';
 import { MEMORY_CLAIM } from './verdicts.ts';
 
@@ -24,21 +25,18 @@ export async function measureBufferMemory(
   { input, profile }: FigureContext,
 ): Promise<Record<string, Figure>> {
   const value = Buffer.alloc(RECORD_BYTES, input[0]!.value || ' ');
-  const samples = { 32: [] as number[], 64: [] as number[] };
   const source = `own client, one partition, bursts of ${BURST_MIB} MiB in records of ${RECORD_BYTES} bytes`;
-  const figureOf = (rates: readonly number[]): Figure => ({
-    ...sampled(rates),
-    unit: 'records/s',
-    label: 'measured',
-    source,
-  });
-  for (let round = 1; ; round++) {
-    for (const mib of round % 2 === 0 ? ([32, 64] as const) : ([64, 32] as const))
-      samples[mib].push(await burst(target, `burst-${mib}-${round}`, mib * MIB, value));
-    const rates = { 'rate.memory-32': figureOf(samples[32]), 'rate.memory-64': figureOf(samples[64]) };
-    const isExpected = MEMORY_CLAIM.expected.includes(MEMORY_CLAIM.judge({ rates })!.verdict);
-    if (round >= (isExpected ? ROUNDS[profile] : ROUNDS_MAX)) return rates;
-  }
+  const figuresOf = (results: Results<number, number>): Record<string, Figure> =>
+    Object.fromEntries(
+      [...results].map(([mib, rates]) => [`rate.memory-${mib}`, medianFigure(rates, 'records/s', source)]),
+    );
+  const needsMore = (results: Results<number, number>, roundsDone: number): boolean =>
+    roundsDone < ROUNDS_MAX &&
+    !MEMORY_CLAIM.expected.includes(MEMORY_CLAIM.judge({ rates: figuresOf(results) })!.verdict);
+  const results = await measureRounds([32, 64], { rounds: ROUNDS[profile], needsMore }, (mib, { index }) =>
+    burst(target, `burst-${mib}-${index}`, mib * MIB, value),
+  );
+  return figuresOf(results);
 }
 
 /** @returns Records per second. The topic is deleted afterwards to bound disk usage. */

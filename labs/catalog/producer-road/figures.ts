@@ -3,7 +3,8 @@
  *
  * Invariant: settings take turns on one broker process, so what else the machine does hits all alike.
  */
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
 import type { ProducerConfigInput } from '@mqlab/core/client/client-config.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
@@ -77,45 +78,33 @@ export async function roadFigures(context: FigureContext): Promise<LabFigures> {
 
 async function measureRates(context: FigureContext): Promise<Record<string, Figure>> {
   const target = await context.open('local');
-  const rates = new Map<Name, number[]>(NAMES.map((name) => [name, []]));
-  let memory: Record<string, Figure>;
   try {
     const admin = await target.app('operator').client('mqlab').admin();
     await admin.createTopic(TOPIC, 1);
     await admin.close();
     const { ports } = target.app('shop');
     const parcels = Array.from({ length: 20_000 }, (_, at) => context.input[at % context.input.length]!.value);
-    for (let round = -1; round < ROUNDS[context.profile]; round++) {
-      for (const name of NAMES) {
-        const { way, records: recordsMax, config = {} }: Setting = SETTINGS[name];
-        const records = recordsMax * SHARE[context.profile];
-        const producer = new Producer<string, string>(ports, { 'bootstrap.servers': target.bootstrap, ...config });
-        await producer.send({ topic: TOPIC, value: 'the first asks where partitions are' });
-        let failed = 0;
-        const began = performance.now();
-        await way(producer, parcels.slice(0, records), (error) => {
-          if (error !== null) failed++;
-        });
-        const rate = (records / (performance.now() - began)) * 1000;
-        await producer.close();
-        if (failed > 0) throw new Error(`${name}: ${failed} records failed`);
-        if (round >= 0) rates.get(name)!.push(rate);
-      }
-    }
-    memory = await measureBufferMemory(target, context);
+    const rates = await measureRounds(NAMES, { rounds: ROUNDS[context.profile], warmupRounds: 1 }, async (name) => {
+      const { way, records: recordsMax, config = {} }: Setting = SETTINGS[name];
+      const records = recordsMax * SHARE[context.profile];
+      const producer = new Producer<string, string>(ports, { 'bootstrap.servers': target.bootstrap, ...config });
+      await producer.send({ topic: TOPIC, value: 'the first asks where partitions are' });
+      let failed = 0;
+      const began = performance.now();
+      await way(producer, parcels.slice(0, records), (error) => {
+        if (error !== null) failed++;
+      });
+      const rate = (records / (performance.now() - began)) * 1000;
+      await producer.close();
+      if (failed > 0) throw new Error(`${name}: ${failed} records failed`);
+      return rate;
+    });
+    const source = 'mqlab client, one partition on one local broker, all other settings at their defaults';
+    const figures = [...rates].map(([name, samples]) => [`rate.${name}`, medianFigure(samples, 'records/s', source)]);
+    return { ...Object.fromEntries(figures), ...(await measureBufferMemory(target, context)) };
   } finally {
     await target.close();
   }
-  const figures = Object.fromEntries(
-    [...rates].map(([name, samples]) => {
-      const { median, min, max, samples: count } = spreadOf(samples);
-      const source =
-        'own client, one partition of one broker on this machine, its settings by default but for this one';
-      const figure: Figure = { value: median, unit: 'records/s', label: 'measured', samples: count, min, max, source };
-      return [`rate.${name}`, figure];
-    }),
-  );
-  return { ...figures, ...memory };
 }
 
 function waysChart(rates: Readonly<Record<string, Figure>>): BarChart {

@@ -4,7 +4,7 @@
  * A product that is not on the machine is judged by the recorded run, and the scope says so with its machine and day. That nothing was lost in a few kills
  * proves nothing: it leaves its part of a claim open.
  */
-import { type Spread, spreadOf } from '@mqlab/bench/statistics.ts';
+import { median, type Spread, spreadOf } from '@mqlab/bench/measure/statistics.ts';
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import type { ClaimVerdict } from '@mqlab/reports/run-data.ts';
 import type { Conclusion } from '../../kit/verdict.ts';
@@ -151,7 +151,7 @@ function throughputPart(partOf: PartOf, family: Family): Part {
   const said = family === 'ActiveMQ' || family === 'RabbitMQ' ? TENS : HUNDREDS;
   return partOf(family, ({ recordsPerSecond }) => {
     if (recordsPerSecond.length === 0) return NOT_MEASURED;
-    const rate = medianOf(recordsPerSecond);
+    const rate = median(recordsPerSecond);
     const isNoisy = straddles(spreadOf(recordsPerSecond), [said.min, said.max]);
     return { holds: rate >= said.min && rate < said.max, isNoisy, words: formatQuantity(rate, 'records/s') };
   });
@@ -202,8 +202,4 @@ function crashPart(partOf: PartOf, family: Family): Part {
     if (lost === 0) return { holds: null, wasTried: true, words: `lost none of ${confirmed}, which proves nothing` };
     return { holds: family === 'ActiveMQ', words: `lost ${lost} of ${confirmed}` };
   });
-}
-
-export function medianOf(samples: readonly number[]): number {
-  return spreadOf(samples).median;
 }

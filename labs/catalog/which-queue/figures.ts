@@ -1,5 +1,5 @@
 /** The figures that the lab's words name: of this project's broker, which is always there, and the borrowed ones that they are set beside. */
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { medianFigure, spreadOf } from '@mqlab/bench/measure/statistics.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { type Kept, keptOfFewest } from './kept.ts';
 import { problemsOf, type SystemMeasured, type WhichQueueMeasured } from './measured.ts';
@@ -87,8 +87,7 @@ function keptFigure({ title, version }: SystemMeasured, { from, to, share }: Kep
 }
 
 function rateOf({ title, version, recordsPerSecond }: SystemMeasured): Figure {
-  const { median, min, max, samples } = spreadOf(recordsPerSecond);
-  return measured(median, 'records/s', `confirmed records of 1 KiB, ${title} ${version}`, { min, max, samples });
+  return medianFigure(recordsPerSecond, 'records/s', `confirmed records of 1 KiB, ${title} ${version}`);
 }
 
 function ownFigures(own: SystemMeasured): Record<string, Figure> {

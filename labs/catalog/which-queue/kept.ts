@@ -3,7 +3,7 @@
  *
  * Invariant: a share is of the same window of both sizes, the first of each, the second of each; over the windows it has a median and a range. A size that was missed has no share.
  */
-import { type Spread, spreadOf } from '@mqlab/bench/statistics.ts';
+import { pairedRatios, type Spread, spreadOf } from '@mqlab/bench/measure/statistics.ts';
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import type { SystemMeasured } from './measured.ts';
 
@@ -19,10 +19,7 @@ export interface Kept {
 export function keptBetween({ topics }: SystemMeasured, from: number, to: number): Kept | null {
   const [few, many] = [from, to].map((size) => topics.find((one) => one.topics === size && one.missed === null));
   if (few === undefined || many === undefined) return null;
-  const shares = few.recordsPerSecond.flatMap((rate, round) => {
-    const other = many.recordsPerSecond[round];
-    return rate > 0 && other !== undefined ? [other / rate] : [];
-  });
+  const shares = pairedRatios(many.recordsPerSecond, few.recordsPerSecond);
   return shares.length === 0 ? null : { from, to, share: spreadOf(shares) };
 }
 

@@ -3,15 +3,16 @@
  *
  * Invariants: one system is under load at a time. A part that fails is named in the system's `problems`, and the other parts and systems go on.
  */
+
 import { findSystems, Session, type System } from '@mqlab/bench/compare/session.ts';
-import { inRound } from '@mqlab/bench/load/interleave.ts';
 import { withMemoryReserve } from '@mqlab/bench/load/memory-reserve.ts';
 import type { PeerLoadResult } from '@mqlab/bench/load/peer-load.ts';
 import { usageOfAll } from '@mqlab/bench/load/process-usage.ts';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { median } from '@mqlab/bench/measure/statistics.ts';
 import type { Peer } from '@mqlab/bench/peers/peer.ts';
 import { PEERS } from '@mqlab/bench/peers/peers.ts';
 import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
-import { spreadOf } from '@mqlab/bench/statistics.ts';
 import type { Profile } from '../../kit/lab.ts';
 import { within } from './bound.ts';
 import { measureCrash } from './crash.ts';
@@ -98,8 +99,9 @@ async function measure(
   try {
     for (const run of runs) await run.part('start', () => run.start());
     for (const run of runs) await run.part('warm-up', () => run.warmUp());
-    for (let round = 0; round < plan.rounds; round++)
-      for (const run of inRound(runs, round)) await run.part(`maximum, round ${round + 1}`, () => run.maximum());
+    await measureRounds(runs, { rounds: plan.rounds }, (run, { index }) =>
+      run.part(`maximum, round ${index + 1}`, () => run.maximum()),
+    );
     for (const run of runs) await run.part('latency', () => run.atRate());
   } finally {
     for (const run of runs) await run.end();
@@ -223,7 +225,7 @@ class SystemRun {
       latency: this.latency,
       topics: this.topics,
       crash: this.crashed,
-      cpuSecondsPerGb: this.cpu.length === 0 ? null : spreadOf(this.cpu).median,
+      cpuSecondsPerGb: this.cpu.length === 0 ? null : median(this.cpu),
       rssBytesPeak: this.rssBytesPeak,
       problems: this.problems,
     };

@@ -1,8 +1,9 @@
 /** The lab's tables and charts: the notes' table filled anew, what the settings were, throughput against topics, latency, and what a kill left. */
 
+import { median } from '@mqlab/bench/measure/statistics.ts';
 import type { BarChart, ChartSpec, LineChart } from '@mqlab/reports/chart-spec.ts';
 import type { Table, TableCell } from '@mqlab/reports/run-data.ts';
-import { judgeClaims, medianOf } from './conclusions.ts';
+import { judgeClaims } from './conclusions.ts';
 import { keptOfFewest, shareText } from './kept.ts';
 import {
   LATENCY_RATE,
@@ -55,7 +56,7 @@ export function comparisonTable({ systems }: WhichQueueMeasured): Table {
       const round = (value: number | null): number | null => (value === null ? null : Number(value.toPrecision(3)));
       return [
         `${system.title} ${system.version}`,
-        rates.length === 0 ? null : Math.round(medianOf(rates)),
+        rates.length === 0 ? null : Math.round(median(rates)),
         rates.length < 2 ? '–' : `${Math.round(Math.min(...rates))}–${Math.round(Math.max(...rates))}`,
         round(system.cpuSecondsPerGb),
         round(latency?.p50Ms ?? null),
@@ -92,7 +93,7 @@ export function recordedTable(): Table {
     rows: RECORDED.map((system): TableCell[] => [
       `${system.title} ${system.version}`,
       system.confirmed,
-      Math.round(medianOf(system.recordsPerSecond)),
+      Math.round(median(system.recordsPerSecond)),
       system.latency === null ? null : Number(system.latency.p50Ms.toPrecision(3)),
       keptOver(system, 1_000),
     ]),
@@ -140,7 +141,7 @@ function throughputChart(taken: WhichQueueMeasured): BarChart {
     series: [
       {
         name: 'records/s',
-        values: each(medianOf),
+        values: each(median),
         min: each((samples) => Math.min(...samples)),
         max: each((samples) => Math.max(...samples)),
       },

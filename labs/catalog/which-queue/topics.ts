@@ -9,10 +9,11 @@
  * Invariant: what fails, or takes too long, ends the server. Where topics cannot be made, that size and all larger ones say so, and a new server has the smaller ones. Where a
  * window fails, the windows that were taken stand, and every size that has not all of its own says why.
  */
+
 import { Session, type System } from '@mqlab/bench/compare/session.ts';
-import { inRound } from '@mqlab/bench/load/interleave.ts';
 import { forgetSegments } from '@mqlab/bench/load/page-cache.ts';
 import type { PeerLoadResult } from '@mqlab/bench/load/peer-load.ts';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import type { PeerTopic } from '@mqlab/bench/peers/peer.ts';
 import { within } from './bound.ts';
 import { killAll } from './crash.ts';
@@ -108,19 +109,19 @@ async function takeTurns(
   progress: (text: string) => void,
 ): Promise<void> {
   for (const size of sizes) windows.set(size, []);
-  for (let round = 0; round < rounds; round++)
-    for (const topics of inRound(sizes, round)) {
-      progress(`${topics} topics, window ${round + 1}`);
-      try {
-        windows.get(topics)!.push(await within(windowMsMax, place.window(topics)));
-      } catch (error) {
-        const why = reason(error);
-        for (const size of sizes)
-          if (windows.get(size)!.length < rounds)
-            missed.set(size, size === topics ? why : `ended with a window over ${topics} topics: ${why}`);
-        return;
-      }
-    }
+  let current = 0;
+  try {
+    await measureRounds(sizes, { rounds }, async (topics, { index }) => {
+      current = topics;
+      progress(`${topics} topics, window ${index + 1}`);
+      windows.get(topics)!.push(await within(windowMsMax, place.window(topics)));
+    });
+  } catch (error) {
+    const why = reason(error);
+    for (const size of sizes)
+      if (windows.get(size)!.length < rounds)
+        missed.set(size, size === current ? why : `ended with a window over ${current} topics: ${why}`);
+  }
 }
 
 function reason(error: unknown): string {

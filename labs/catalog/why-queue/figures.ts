@@ -1,6 +1,6 @@
 /** The lab's figures and pictures: a request with and without a queue, the peak, idle pulling; and what handing a record to a real broker takes on this machine. */
 
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
 import type { ChartSpec, GanttChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured, measured, VIRTUAL } from '../../kit/figures.ts';
@@ -94,9 +94,8 @@ async function enqueueMs(context: FigureContext): Promise<Figure> {
       took.push(performance.now() - began);
     }
     await producer.close();
-    const { median, min, max, samples } = spreadOf(took);
     const source = 'own client, acks=all, one broker on this machine, one record at a time';
-    return { value: median, unit: 'ms', label: 'measured', samples, min, max, source };
+    return medianFigure(took, 'ms', source);
   } finally {
     await target.close();
   }

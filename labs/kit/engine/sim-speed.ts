@@ -4,7 +4,7 @@
  * Invariant: the plans are those of a campaign with the same seed, checks and hash of the history included. Time is this process's processor time, so that work of others
  * on the machine counts little; plans that only warm the engine up come first and count nothing. Nothing is judged here but that no plan broke anything.
  */
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { spreadOf } from '@mqlab/bench/measure/statistics.ts';
 import { loadLab, scenarioOf } from '../registry.ts';
 import { openTarget } from '../targets/open-target.ts';
 import type { SimTarget } from '../targets/sim-target.ts';

@@ -4,7 +4,8 @@
  * Invariant: the cells take turns, so that what else the machine does hits all alike. Throughput is what one producer reaches that keeps a window of records under way, and counts
  * once the leader has them all; latency is of single records at one rate for all cells, from the time at which each was due.
  */
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import { untilDue } from '../../../kit/application/until-due.ts';
@@ -82,18 +83,17 @@ export async function measurePrice({ profile, input, seed }: FigureContext): Pro
     let next = 0;
     const value = (): string => input[next++ % input.length]!.value;
     const roundMs = ROUND_MS[profile];
-    // A round that does not count: connections, and code that has not been compiled yet.
-    for (const cell of cells) await rateOf(cell, admin, value, roundMs / 3);
     const isExpected = (): boolean =>
       COST_CLAIM.expected.includes(COST_CLAIM.judge({ cost: priceOf(cells).figures })!.verdict);
-    for (let round = 0; round < ROUNDS[profile] || (round < ROUNDS_MAX && !isExpected()); round++) {
-      for (const cell of cells) cell.rates.push(await rateOf(cell, admin, value, roundMs));
-      for (const cell of cells) {
-        const took = await latenciesOf(cell, value, roundMs * 2);
-        cell.p50s.push(quantile(took, 0.5));
-        cell.p99s.push(quantile(took, 0.99));
-      }
-    }
+    const needsMore = (_: unknown, roundsDone: number): boolean => roundsDone < ROUNDS_MAX && !isExpected();
+    await measureRounds(cells, { rounds: ROUNDS[profile], warmupRounds: 1, needsMore }, async (cell, { isWarmup }) => {
+      const rate = await rateOf(cell, admin, value, isWarmup ? roundMs / 3 : roundMs);
+      if (isWarmup) return;
+      const took = await latenciesOf(cell, value, roundMs * 2);
+      cell.rates.push(rate);
+      cell.p50s.push(percentile(took, 50));
+      cell.p99s.push(percentile(took, 99));
+    });
     for (const { producer } of cells) await producer?.close();
     await admin.close();
     return priceOf(cells);
@@ -135,11 +135,7 @@ async function latenciesOf(cell: Cell, value: () => string, ms: number): Promise
     open.push(sendOne(cell, value()).then(() => void took.push(performance.now() - due)));
   }
   await Promise.all(open);
-  return took.sort((a, b) => a - b);
-}
-
-function quantile(sorted: readonly number[], q: number): number {
-  return sorted[Math.min(sorted.length - 1, Math.max(0, Math.ceil(sorted.length * q) - 1))]!;
+  return took;
 }
 
 function percent({ value }: Figure): number {
@@ -148,17 +144,13 @@ function percent({ value }: Figure): number {
 
 function priceOf(cells: readonly Cell[]): Price {
   const figures: Record<string, Figure> = {};
-  const measured = (samples: readonly number[], unit: string, source: string): Figure => {
-    const { median, min, max, samples: count } = spreadOf(samples);
-    return { value: median, unit, label: 'measured', samples: count, min, max, source };
-  };
   const where = 'local target: three brokers, a controller and the own client on one machine; one partition';
   for (const cell of cells) {
     const { name, rates, p50s, p99s } = cell;
-    figures[`rate.${name}`] = measured(rates, 'records/s', `${where}; one producer, ${WINDOW} records under way`);
+    figures[`rate.${name}`] = medianFigure(rates, 'records/s', `${where}; one producer, ${WINDOW} records under way`);
     const rate = `${where}; ${RECORDS_PER_S} records/s, from when a record was due`;
-    figures[`p50.${name}`] = measured(p50s, 'ms', rate);
-    figures[`p99.${name}`] = measured(p99s, 'ms', rate);
+    figures[`p50.${name}`] = medianFigure(p50s, 'ms', rate);
+    figures[`p99.${name}`] = medianFigure(p99s, 'ms', rate);
   }
   const ratio = (to: string, of: string, what: string): Figure => ({
     value: figures[`rate.${to}`]!.value / figures[`rate.${of}`]!.value,

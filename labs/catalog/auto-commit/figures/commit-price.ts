@@ -5,6 +5,7 @@
  * over the rounds is part of the figure. A consumer that has nothing else to do: the price is highest here.
  */
 
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { flightsOf } from '../../../kit/application/flights.ts';
@@ -55,20 +56,14 @@ export async function measurePrice(
   );
   await Promise.all(flights.map(({ key, value }) => producer.send({ topic: TOPIC, key, value, partition: 0 })));
   await producer.close();
-  const samples = Object.fromEntries(PRICED.map((way) => [way, { perSecond: [], callMs: [] }])) as unknown as Record<
-    Priced,
-    PriceSamples
-  >;
-  // The first round warms up and does not count.
-  for (let round = 0; round <= rounds; round++) {
-    for (const way of PRICED) {
-      const { perSecond, callMs } = await consume(target.bootstrap, way, `${way}-${round}`);
-      if (round === 0) continue;
-      samples[way].perSecond.push(perSecond);
-      for (const ms of callMs) samples[way].callMs.push(ms);
-    }
-  }
-  return samples;
+  const results = await measureRounds(PRICED, { rounds, warmupRounds: 1 }, (way, { index }) =>
+    consume(target.bootstrap, way, `${way}-${index + 1}`),
+  );
+  const samples = [...results].map(([way, each]) => [
+    way,
+    { perSecond: each.map(({ perSecond }) => perSecond), callMs: each.flatMap(({ callMs }) => callMs) },
+  ]);
+  return Object.fromEntries(samples);
 }
 
 async function consume(

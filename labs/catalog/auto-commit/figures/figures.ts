@@ -1,5 +1,6 @@
 /** The lab's figures: the truth table, the moment of the first automatic commit, and the price of each way to commit. Taken on real processes. */
 
+import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
 import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import type { HeatMapChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow, Table, TableCell } from '@mqlab/reports/run-data.ts';
@@ -185,17 +186,10 @@ function firstCommitTable(first: FirstCommits): Table {
 
 function priceFigures(way: Priced, { perSecond, callMs }: PriceSamples): Record<string, Figure> {
   const source = `${PRICED_TITLES[way]}: own client, one partition, one consumer that does nothing else; ways in turns`;
-  const spread = (values: readonly number[], unit: string, at: number): Figure => {
-    const sorted = values.toSorted((a, b) => a - b);
-    const value = sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * at))]!;
-    return { value, unit, label: 'measured', samples: sorted.length, min: sorted[0]!, max: sorted.at(-1)!, source };
-  };
-  return {
-    [`rate.${way}`]: spread(perSecond, 'records/s', 0.5),
-    ...(callMs.length === 0
-      ? {}
-      : { [`call.${way}`]: spread(callMs, 'ms', 0.5), [`p99.${way}`]: spread(callMs, 'ms', 0.99) }),
-  };
+  const rate = { [`rate.${way}`]: medianFigure(perSecond, 'records/s', source) };
+  if (callMs.length === 0) return rate;
+  const call = medianFigure(callMs, 'ms', source);
+  return { ...rate, [`call.${way}`]: call, [`p99.${way}`]: { ...call, value: percentile(callMs, 99) } };
 }
 
 const PRICE_ROWS: readonly PriceRow[] = [

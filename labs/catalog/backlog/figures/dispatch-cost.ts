@@ -3,6 +3,7 @@
  *
  * Invariant: same records, same client settings (acks=all, idempotent), nothing else running in between. Latency is from the send of a record to its acknowledgement.
  */
+import { percentile } from '@mqlab/bench/measure/statistics.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { InputRecord } from '../../../kit/records-file/input.ts';
 import type { Target } from '../../../kit/targets/target.ts';
@@ -67,9 +68,8 @@ export async function measureDispatch(
   const from = { topic: source, group: `${name}-group`, pollMs: 50 };
   const to = { topic: temporary, partitions: FACTOR };
   await (isByKey ? dispatchByKey : dispatchRoundRobin)(env, from, to);
-  latencies.sort((a, b) => a - b);
   return {
     recordsPerSecond: (records / Math.max(1e-3, last - first)) * 1000,
-    p99Ms: latencies[Math.floor(latencies.length * 0.99)]!,
+    p99Ms: percentile(latencies, 99),
   };
 }

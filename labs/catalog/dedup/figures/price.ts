@@ -7,6 +7,8 @@
  */
 
 import { join } from 'node:path';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
 import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
@@ -81,17 +83,13 @@ export async function measurePrice(
       }
       return took;
     };
-    // A first round that does not count: statements are prepared, pages are there.
-    for (const bench of benches) await handleFor(bench, roundMs / 4);
-    for (let round = 0; round < ROUNDS; round++) {
-      for (const bench of benches) {
-        const took = await handleFor(bench, roundMs);
-        const totalMs = took.reduce((sum, ms) => sum + ms, 0);
-        bench.rates.push((took.length / totalMs) * 1000);
-        took.sort((a, b) => a - b);
-        bench.p99s.push(took[Math.min(took.length - 1, Math.ceil(took.length * 0.99) - 1)]!);
-      }
-    }
+    await measureRounds(benches, { rounds: ROUNDS, warmupRounds: 1 }, async (bench, { isWarmup }) => {
+      const took = await handleFor(bench, isWarmup ? roundMs / 4 : roundMs);
+      if (isWarmup) return;
+      const totalMs = took.reduce((sum, ms) => sum + ms, 0);
+      bench.rates.push((took.length / totalMs) * 1000);
+      bench.p99s.push(percentile(took, 99));
+    });
     return priceOf(benches, name);
   } finally {
     for (const { close } of benches) await close();
@@ -140,18 +138,12 @@ async function openBench(
   return { bench, storesName: `${database.name}${postgres === undefined ? ' in a file' : ''}, ${keyValueName}` };
 }
 
-function figureOf(values: readonly number[], unit: string, source: string): Figure {
-  const sorted = values.toSorted((a, b) => a - b);
-  const value = sorted[Math.floor(sorted.length / 2)]!;
-  return { value, unit, label: 'measured', samples: sorted.length, min: sorted[0]!, max: sorted.at(-1)!, source };
-}
-
 function priceOf(benches: readonly Bench[], stores: string): Price {
   const figures: Record<string, Figure> = {};
   const source = `${stores}; one consumer, one record at a time, median of interleaved rounds`;
   for (const { strategy, rates, p99s } of benches) {
-    figures[`throughput.${strategy.id}`] = figureOf(rates, 'records/s', source);
-    figures[`p99.${strategy.id}`] = figureOf(p99s, 'ms', source);
+    figures[`throughput.${strategy.id}`] = medianFigure(rates, 'records/s', source);
+    figures[`p99.${strategy.id}`] = medianFigure(p99s, 'ms', source);
   }
   const bars = (metric: 'throughput' | 'p99', title: string, unit: string): BarChart => {
     const of = benches.map(({ strategy }) => figures[`${metric}.${strategy.id}`]!);

@@ -5,7 +5,8 @@
  * was due.
  */
 
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { measureRounds, type Results } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure, pairedRatios, percentile } from '@mqlab/bench/measure/statistics.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import { QUICK_TRANSACTIONS } from '../../../kit/application/group-settings.ts';
@@ -44,26 +45,19 @@ export async function measurePrice(context: FigureContext): Promise<Price> {
     let next = 0;
     const send = (producer: ProducerDriver): Promise<SendAnswer> =>
       producer.send({ topic: TOPIC, partition: 0, key: null, value: input[next++ % input.length]!.value });
-    const rates: Record<Kind, number[]> = { plain: [], idempotent: [] };
-    const p99s: Record<Kind, number[]> = { plain: [], idempotent: [] };
-    for (const kind of KINDS) await rateOf(() => send(producers[kind]), RATE_MS[profile]);
-    for (let pair = 0; pair < PAIRS[profile]; pair++) {
-      for (const kind of inTurn(pair)) rates[kind].push(await rateOf(() => send(producers[kind]), RATE_MS[profile]));
-    }
-    for (let pair = 0; pair < PAIRS[profile]; pair++) {
-      for (const kind of inTurn(pair)) p99s[kind].push(await p99Of(() => send(producers[kind]), DUE_RECORDS[profile]));
-    }
+    const rounds = PAIRS[profile];
+    const rates = await measureRounds(KINDS, { rounds, warmupRounds: 1 }, (kind) =>
+      rateOf(() => send(producers[kind]), RATE_MS[profile]),
+    );
+    const p99s = await measureRounds(KINDS, { rounds }, (kind) =>
+      p99Of(() => send(producers[kind]), DUE_RECORDS[profile]),
+    );
     for (const kind of KINDS) await producers[kind].close();
     await admin.close();
     return priceOf(rates, p99s);
   } finally {
     await target.close();
   }
-}
-
-/** Who goes first changes from pair to pair. */
-function inTurn(pair: number): readonly Kind[] {
-  return pair % 2 === 0 ? KINDS : KINDS.toReversed();
 }
 
 function check(answers: readonly SendAnswer[]): void {
@@ -99,32 +93,24 @@ async function p99Of(send: () => Promise<SendAnswer>, records: number): Promise<
     );
   }
   await Promise.all(sent);
-  took.sort((a, b) => a - b);
-  return took[Math.ceil(took.length * 0.99) - 1]!;
+  return percentile(took, 99);
 }
 
-function priceOf(rates: Readonly<Record<Kind, number[]>>, p99s: Readonly<Record<Kind, number[]>>): Price {
+function priceOf(rates: Results<Kind, number>, p99s: Results<Kind, number>): Price {
   const figures: Record<string, Figure> = {};
   const source = 'own client, acks=all, one partition, local target, no flush to the device';
   for (const kind of KINDS) {
     for (const [metric, unit, samples, more] of [
-      ['rate', 'records/s', rates[kind], `waves of ${WAVE} records`],
-      ['p99', 'ms', p99s[kind], `a record every ${DUE_GAP_MS} ms, from when it was due, linger.ms=5`],
+      ['rate', 'records/s', rates.get(kind)!, `waves of ${WAVE} records`],
+      ['p99', 'ms', p99s.get(kind)!, `a record every ${DUE_GAP_MS} ms, from when it was due, linger.ms=5`],
     ] as const) {
-      const { median, min, max, samples: count } = spreadOf(samples);
-      const figure = { value: median, unit, label: 'measured', samples: count, min, max } as const;
-      figures[`${metric}.${kind}`] = { ...figure, source: `${source}; ${more}` };
+      figures[`${metric}.${kind}`] = medianFigure(samples, unit, `${source}; ${more}`);
     }
   }
-  const ratios = spreadOf(rates.idempotent.map((rate, pair) => rate / rates.plain[pair]!));
+  const ratios = pairedRatios(rates.get('idempotent')!, rates.get('plain')!);
   figures['rate.ratio'] = {
-    value: ratios.median,
-    unit: 'ratio',
+    ...medianFigure(ratios, 'ratio', 'throughput with idempotence / throughput without, per round'),
     label: 'derived',
-    samples: ratios.samples,
-    min: ratios.min,
-    max: ratios.max,
-    source: 'throughput with idempotence over throughput without, pair by pair',
   };
   const bars = (metric: 'rate' | 'p99', title: string, name: string, unit: string): BarChart => ({
     type: 'bar',

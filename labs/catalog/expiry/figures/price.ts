@@ -6,8 +6,9 @@
 
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
 import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
-import { spreadOf } from '@mqlab/bench/statistics.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import type { ClientDriver } from '../../../kit/drivers/driver.ts';
 import { openDriver } from '../../../kit/drivers/open-driver.ts';
@@ -41,52 +42,42 @@ export async function measurePrice(
     insert.run(id, key, value);
   }
   database.exec('COMMIT');
-  const samples = { plain: [], noted: [], earliest: [], handled: [], refill: [] } as Record<string, number[]>;
-  const rate = async (name: string, counts: boolean, work: () => Promise<void>): Promise<void> => {
-    const began = performance.now();
-    await work();
-    if (counts) samples[name]!.push((RECORDS / (performance.now() - began)) * 1000);
+  const samples = new Map<string, readonly number[]>();
+  /** Each function gets a topic name that is unique to the round. */
+  const measure = async (ways: Readonly<Record<string, (topic: string) => Promise<void>>>): Promise<void> => {
+    const options = { rounds: ROUNDS[profile], warmupRounds: 1 };
+    const rates = await measureRounds(Object.keys(ways), options, async (name, { index }) => {
+      const began = performance.now();
+      await ways[name]!(`${TOPIC}-${index + 1}`);
+      return (RECORDS / (performance.now() - began)) * 1000;
+    });
+    for (const [name, each] of rates) samples.set(name, each);
   };
   try {
-    for (let round = 0; round <= ROUNDS[profile]; round++) {
-      const counts = round > 0;
-      await admin.createTopic(`${TOPIC}-${round}`, 1);
-      await admin.createTopic(`${TOPIC}-${round}-noted`, 1);
-      await rate('plain', counts, () => sendAll(driver, database, `${TOPIC}-${round}`, false));
-      await rate('noted', counts, () => sendAll(driver, database, `${TOPIC}-${round}-noted`, true));
-      // Both from one topic, and now the one first, now the other.
-      const ways = [
-        ['earliest', 'earliest'],
-        ['handled', 'none'],
-      ] as const;
-      for (const [name, reset] of round % 2 === 0 ? ways : ways.toReversed()) {
-        await rate(name, counts, () => consumeAll(driver, `${TOPIC}-${round}`, reset));
-      }
-      await rate('refill', counts, async () => {
+    for (let round = 0; round <= ROUNDS[profile]; round++)
+      for (const suffix of ['', '-noted']) await admin.createTopic(`${TOPIC}-${round}${suffix}`, 1);
+    await measure({
+      plain: (topic) => sendAll(driver, database, topic, false),
+      noted: (topic) => sendAll(driver, database, `${topic}-noted`, true),
+    });
+    await measure({
+      earliest: (topic) => consumeAll(driver, topic, 'earliest'),
+      handled: (topic) => consumeAll(driver, topic, 'none'),
+      refill: async () => {
         const rows = database
           .prepare('SELECT airport, body FROM departures WHERE queued_at >= ? AND queued_at < ?')
           .all(0, RECORDS);
-        if (rows.length !== RECORDS) throw new Error(`${rows.length} rows of ${RECORDS}`);
-      });
-    }
+        if (rows.length !== RECORDS) throw new Error(`Expected ${RECORDS} rows, got ${rows.length}`);
+      },
+    });
     await admin.close();
   } finally {
     database.close();
     removeScratch(folder);
   }
   const source = `${RECORDS} departures, own client, one partition, local target`;
-  const figure = (name: string, more: string): Figure => {
-    const { median, min, max, samples: count } = spreadOf(samples[name]!);
-    return {
-      value: median,
-      unit: 'records/s',
-      label: 'measured',
-      samples: count,
-      min,
-      max,
-      source: `${source}; ${more}`,
-    };
-  };
+  const figure = (name: string, more: string): Figure =>
+    medianFigure(samples.get(name)!, 'records/s', `${source}; ${more}`);
   return {
     figures: {
       'rate.plain': figure('plain', 'rows read from SQLite and sent, acknowledged two hundred at a time'),

@@ -4,7 +4,8 @@
  * Invariant: the pause is that of the scenario's own run, from the moment at which sending stops to the moment at which the partitions are there.
  */
 
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
 import type { LineChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import { QUICK_GROUPS } from '../../../kit/application/group-settings.ts';
@@ -70,21 +71,16 @@ export async function measurePause(context: FigureContext): Promise<{
   figures['pause.real-backlog'] = { value: REAL_BACKLOG, unit: 'count', label: 'given', source: 'records that wait' };
   figures['pause.real-work'] = { value: WORK_UNIT_MS.local, unit: 'ms', label: 'given', source: 'work of a record' };
   const target = await context.open('local', QUICK_GROUPS);
-  const samples = { 'at-once': [] as number[], 'drain-first': [] as number[] };
   try {
-    for (let round = 0; round < ROUNDS[context.profile]; round++) {
-      for (const name of Object.keys(WAYS) as (keyof typeof WAYS)[]) {
-        const { ms } = await pauseOf(context, target, WAYS[name], REAL_BACKLOG, `${name}-${round}`);
-        samples[name].push(ms);
-      }
-    }
+    const names = Object.keys(WAYS) as (keyof typeof WAYS)[];
+    const pauses = await measureRounds(names, { rounds: ROUNDS[context.profile] }, async (name, { index }) => {
+      const { ms } = await pauseOf(context, target, WAYS[name], REAL_BACKLOG, `${name}-${index}`);
+      return ms;
+    });
+    const source = 'local target, one broker process; time during which producers were stopped';
+    for (const [name, samples] of pauses) figures[`pause.${name}`] = medianFigure(samples, 'ms', source);
   } finally {
     await target.close();
-  }
-  for (const name of Object.keys(WAYS) as (keyof typeof WAYS)[]) {
-    const { median, min, max, samples: count } = spreadOf(samples[name]);
-    const source = 'local target, one broker process; nobody could send for so long';
-    figures[`pause.${name}`] = { value: median, unit: 'ms', label: 'measured', samples: count, min, max, source };
   }
   return {
     figures,

@@ -4,7 +4,8 @@
  * Invariant: the settings take turns, so that what else the machine does hits all alike. Records come at a fixed rate in the second measurement, and the wait counts from the intended time.
  */
 
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
@@ -45,20 +46,18 @@ export async function measurePrice(context: FigureContext): Promise<{
     await admin.close();
     const trips = Object.keys(TRIPS) as Trip[];
     const cells = trips.flatMap((trip) => NAMES.map((setting): Cell => ({ setting, trip, rates: [], p99s: [] })));
-    for (let round = -1; round < ROUNDS[context.profile]; round++) {
-      for (const cell of cells) {
-        const { oneWayMs, records } = TRIPS[cell.trip];
-        const network = oneWayMs === 0 ? ports.network : slowNetwork(ports.network, ports.clock, oneWayMs);
-        const producer = openProducer({ ...ports, network }, target.bootstrap, cell.setting);
-        const rate = await throughput(producer, context, records);
-        // Without an added way there is nothing to wait for but the machine itself.
-        const p99 = cell.trip === 'far' ? await waitP99(producer, context) : 0;
-        await producer.close();
-        if (round < 0) continue;
-        cell.rates.push(rate);
-        if (cell.trip === 'far') cell.p99s.push(p99);
-      }
-    }
+    await measureRounds(cells, { rounds: ROUNDS[context.profile], warmupRounds: 1 }, async (cell, { isWarmup }) => {
+      const { oneWayMs, records } = TRIPS[cell.trip];
+      const network = oneWayMs === 0 ? ports.network : slowNetwork(ports.network, ports.clock, oneWayMs);
+      const producer = openProducer({ ...ports, network }, target.bootstrap, cell.setting);
+      const rate = await throughput(producer, context, records);
+      // Without an added way there is nothing to wait for but the machine itself.
+      const p99 = cell.trip === 'far' ? await waitP99(producer, context) : 0;
+      await producer.close();
+      if (isWarmup) return;
+      cell.rates.push(rate);
+      if (cell.trip === 'far') cell.p99s.push(p99);
+    });
     return priceOf(cells);
   } finally {
     await target.close();
@@ -106,25 +105,20 @@ async function waitP99(producer: Producer<string, string>, { input }: FigureCont
     await new Promise((resolve) => setTimeout(resolve, 1));
   }
   await Promise.all(sends);
-  waits.sort((a, b) => a - b);
-  return waits[Math.min(waits.length - 1, Math.ceil(waits.length * 0.99) - 1)]!;
+  return percentile(waits, 99);
 }
 
 function priceOf(cells: readonly Cell[]) {
   const figures: Record<string, Figure> = {};
-  const measured = (samples: readonly number[], unit: string, source: string): Figure => {
-    const { median, min, max, samples: count } = spreadOf(samples);
-    return { value: median, unit, label: 'measured', samples: count, min, max, source };
-  };
   for (const { setting, trip, rates, p99s } of cells) {
     const way = trip === 'far' ? 'a round trip added in the client' : 'loopback';
-    figures[`rate.${trip}.${setting}`] = measured(
+    figures[`rate.${trip}.${setting}`] = medianFigure(
       rates,
       'records/s',
       `own client, batch.size 16 KiB, real records, one partition, closed loop, local target, ${way}`,
     );
     if (p99s.length > 0) {
-      figures[`p99.${trip}.${setting}`] = measured(
+      figures[`p99.${trip}.${setting}`] = medianFigure(
         p99s,
         'ms',
         `the same at ${RATE.perSecond} records/s, from the time at which each was due`,

@@ -8,7 +8,7 @@
 import { randomFillSync } from 'node:crypto';
 import { closeSync, fdatasyncSync, openSync, readSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { median, medianFigure } from '@mqlab/bench/measure/statistics.ts';
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { posix } from '@mqlab/core/ports/real/posix.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
@@ -87,17 +87,14 @@ export function measureDisk(folder: string, profile: 'quick' | 'full'): DiskFigu
   } finally {
     closeSync(fd);
   }
-  const of = (name: string): number => spreadOf(samples[name]!).median;
+  const of = (name: string): number => median(samples[name]!);
   const isColdKnown =
     noEviction === null &&
     of('read.seq.cold') < of('read.seq.hot') * 0.8 &&
     of('read.random.cold') < of('read.random.hot') * 0.5;
   const source = `a file of ${FILE_BYTES / 2 ** 20} MiB, ${LARGE / 2 ** 20} MiB at a time in sequence, ${SMALL} bytes at random; file system type ${statfsSync(folder).type.toString(16)}`;
   const figures: Record<string, Figure> = {};
-  for (const [name, each] of Object.entries(samples)) {
-    const { median, min, max, samples: count } = spreadOf(each);
-    figures[`disk.${name}`] = { value: median, unit: 'bytes/s', label: 'measured', samples: count, min, max, source };
-  }
+  for (const [name, each] of Object.entries(samples)) figures[`disk.${name}`] = medianFigure(each, 'bytes/s', source);
   const ratio = (above: string, below: string, what: string): Figure => ({
     value: of(above) / of(below),
     unit: 'ratio',

@@ -6,7 +6,7 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
 import { Log } from '@mqlab/core/log/log.ts';
 import { DEFAULT_LOG_CONFIG } from '@mqlab/core/log/log-config.ts';
 import type { File, Files } from '@mqlab/core/ports/files.ts';
@@ -103,8 +103,7 @@ export function measureLookups(folder: string, input: readonly InputRecord[]): R
       micros.push(((performance.now() - began) / perRound) * 1000);
     }
     const source = `${way.title}; the shipped log, ${LOG_BYTES / 2 ** 20} MiB, batches of ${batch.length} bytes, offsets at random, page cache hot`;
-    const { median, min, max } = spreadOf(micros);
-    figures[`lookup.us.${name}`] = { value: median, unit: 'us', label: 'measured', samples: ROUNDS, min, max, source };
+    figures[`lookup.us.${name}`] = medianFigure(micros, 'us', source);
     figures[`lookup.bytes.${name}`] = {
       value: Math.round(counter.bytes / (perRound * ROUNDS)),
       unit: 'bytes',
@@ -157,10 +156,9 @@ function indexDensity(folder: string): Record<string, Figure> {
     indexBytes += count * 8;
     logBytes += statSync(join(folder, file.replace('.index', '.log'))).size;
   }
-  const { median, min, max, samples } = spreadOf(steps);
   const source = 'read from the .index and .log files';
   return {
-    'index.step': { value: median, unit: 'bytes', label: 'measured', samples, min, max, source },
+    'index.step': medianFigure(steps, 'bytes', source),
     'index.entries': measured(entries, 'count', source),
     'index.wrong': {
       value: wrong,

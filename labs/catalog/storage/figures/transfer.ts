@@ -7,7 +7,8 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { threadSeconds } from '@mqlab/bench/load/process-usage.ts';
-import { spreadOf } from '@mqlab/bench/statistics.ts';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { median, medianFigure } from '@mqlab/bench/measure/statistics.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { LATEST_TIMESTAMP } from '@mqlab/core/client/consumer/timestamps.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
@@ -87,32 +88,26 @@ export async function measureTransfers(
     sides.push(await open('sendfile', 'auto'));
     sides.push(await open('copy', 'off'));
     const request = fetchFrame(TOPIC, 0, FETCH_BYTES);
-    for (let pair = -1; pair < PAIRS[profile]; pair++) {
-      for (const side of pair % 2 === 0 ? sides : sides.toReversed()) {
-        const { broker, client, rates, cpus } = side;
-        const pid = broker.pid!;
-        const bytesBefore = client.bytes;
-        const cpuBefore = noComparison === null ? threadSeconds(pid) : null;
-        const began = performance.now();
-        await client.repeat(request, FETCHES, 2);
-        const seconds = (performance.now() - began) / 1000;
-        const bytes = client.bytes - bytesBefore;
-        if (bytes < FETCHES * FETCH_BYTES * 0.9) throw new Error(`${bytes} bytes of ${FETCHES} fetches`);
-        if (pair < 0) continue;
-        rates.push(bytes / seconds);
-        if (cpuBefore !== null) cpus.push((threadSeconds(pid) - cpuBefore) / (bytes / 1e9));
-      }
-    }
+    await measureRounds(sides, { rounds: PAIRS[profile], warmupRounds: 1 }, async (side, { isWarmup }) => {
+      const { broker, client, rates, cpus } = side;
+      const pid = broker.pid!;
+      const bytesBefore = client.bytes;
+      const cpuBefore = noComparison === null ? threadSeconds(pid) : null;
+      const began = performance.now();
+      await client.repeat(request, FETCHES, 2);
+      const seconds = (performance.now() - began) / 1000;
+      const bytes = client.bytes - bytesBefore;
+      if (bytes < FETCHES * FETCH_BYTES * 0.9) throw new Error(`${bytes} bytes of ${FETCHES} fetches`);
+      if (isWarmup) return;
+      rates.push(bytes / seconds);
+      if (cpuBefore !== null) cpus.push((threadSeconds(pid) - cpuBefore) / (bytes / 1e9));
+    });
     const source = `${FETCH_BYTES / 2 ** 20} MiB a fetch, one broker process each, asked in turn by a reader that discards, page cache hot`;
-    const spread = (samples: readonly number[], unit: string, from: string): Figure => {
-      const { median, min, max, samples: count } = spreadOf(samples);
-      return { value: median, unit, label: 'measured', samples: count, min, max, source: from };
-    };
     const [sendfile, copy] = sides as [Side, Side];
-    const cpu = (side: Side): number => spreadOf(side.cpus).median;
+    const cpu = (side: Side): number => median(side.cpus);
     const cpuFigures = (): Record<string, Figure> => ({
-      'fetch.cpu.sendfile': spread(sendfile.cpus, 'cpu-s/GB', `${source}; CPU seconds of the broker`),
-      'fetch.cpu.copy': spread(copy.cpus, 'cpu-s/GB', `${source}; CPU seconds of the broker`),
+      'fetch.cpu.sendfile': medianFigure(sendfile.cpus, 'cpu-s/GB', `${source}; CPU seconds of the broker`),
+      'fetch.cpu.copy': medianFigure(copy.cpus, 'cpu-s/GB', `${source}; CPU seconds of the broker`),
       'fetch.cpu.ratio': {
         value: cpu(copy) / cpu(sendfile),
         unit: 'ratio',
@@ -122,10 +117,10 @@ export async function measureTransfers(
     });
     return {
       figures: {
-        ...(platformHas('sendfile') ? { 'fetch.rate.sendfile': spread(sendfile.rates, 'bytes/s', source) } : {}),
-        'fetch.rate.copy': spread(copy.rates, 'bytes/s', source),
+        ...(platformHas('sendfile') ? { 'fetch.rate.sendfile': medianFigure(sendfile.rates, 'bytes/s', source) } : {}),
+        'fetch.rate.copy': medianFigure(copy.rates, 'bytes/s', source),
         ...(noComparison === null ? cpuFigures() : {}),
-        'writes.rate': spread(
+        'writes.rate': medianFigure(
           writes,
           'records/s',
           `one broker, one connection, one partition, batches of ${RECORDS_PER_BATCH} records of about ${RECORD_BYTES} bytes made beforehand, acks=1, not flushed`,

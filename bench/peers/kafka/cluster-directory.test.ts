@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { CLUSTER_ID, configOf, createNodes, dataOf, deleteNodes, logOf, ownNodes } from './cluster-directory.ts';
+import { configOf, createNodes, dataOf, deleteNodes, logOf, ownNodes } from './cluster-directory.ts';
+import { CLUSTER_ID } from './node.ts';
 
 const top = mkdtempSync(join(tmpdir(), 'mqlab-kafka-directory-'));
 afterAll(() => rmSync(top, { recursive: true }));

@@ -7,9 +7,8 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { CLUSTER_ID, type KafkaSettings, propertiesText } from './node.ts';
 
-/** Any 16 bytes in base64url. */
-export const CLUSTER_ID = 'bXFsYWItZXh0ZXJuYWwtMA';
 const HEADER = '# Written by kafka-cluster.ts of mqlab.\n';
 const DIRECTORY_EXISTED = '# The directory existed before.\n';
 
@@ -36,15 +35,13 @@ export function ownNodes(dir: string): readonly number[] {
 }
 
 /** @throws UsageError if a file of one of the nodes already exists. Nothing is written then. */
-export function createNodes(dir: string, nodes: ReadonlyMap<number, Readonly<Record<string, string>>>): void {
+export function createNodes(dir: string, nodes: ReadonlyMap<number, KafkaSettings>): void {
   const paths = [...nodes.keys()].flatMap((id) => pathsOf(dir, id));
   const taken = paths.find((path) => lstatSync(path, { throwIfNoEntry: false }) !== undefined);
   if (taken !== undefined) throw new UsageError(`${taken} already exists. Use another directory.`);
   const header = mkdirSync(dir, { recursive: true }) === undefined ? HEADER + DIRECTORY_EXISTED : HEADER;
-  for (const [id, properties] of nodes) {
-    const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`);
-    writeFileSync(configOf(dir, id), header + lines.join(''), { flag: 'wx' });
-  }
+  for (const [id, settings] of nodes)
+    writeFileSync(configOf(dir, id), header + propertiesText(settings), { flag: 'wx' });
 }
 
 export function deleteNodes(dir: string): void {

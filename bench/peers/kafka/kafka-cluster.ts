@@ -1,12 +1,11 @@
 /**
- * A cluster of real Apache Kafka processes on this machine, for the labs to run against: formatted, started, and each node killed, stopped in its tracks and started again by its pid.
+ * Runs an Apache Kafka cluster on this machine, for the labs to run against. The nodes outlive this script.
  *
- *   node labs/external/kafka-cluster.ts up DIR [BROKERS]     formats and starts them, prints how the labs reach them
- *   node labs/external/kafka-cluster.ts start DIR ID         one that was killed
- *   node labs/external/kafka-cluster.ts down DIR             stops all of them and deletes their files
+ *   kafka-cluster.ts up DIR [BROKERS]   formats and starts the nodes, and prints a `mqlab lab run` command for them
+ *   kafka-cluster.ts start DIR ID       restarts a node that was killed
+ *   kafka-cluster.ts down DIR           stops the nodes and deletes their files
  *
- * Invariant: a signal goes only to a pid that this program wrote to DIR and that still runs the configuration of that node. Nodes outlive this program: `down` ends them.
- * The jars are those of the tests with Kafka's own tools (`core/test/foreign/java.ts`).
+ * Invariant: a signal is sent only to a pid that this script wrote to DIR and that still runs that node's configuration.
  */
 
 import { spawn, spawnSync } from 'node:child_process';
@@ -17,31 +16,18 @@ import { fileURLToPath } from 'node:url';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
-import { kafkaClasspath } from '@mqlab/core/test/foreign/java.ts';
-import {
-  CLUSTER_ID,
-  configOf,
-  createNodes,
-  dataOf,
-  deleteNodes,
-  logOf,
-  ownNodes,
-  pidFileOf,
-} from './cluster-directory.ts';
+import { kafkaClasspath } from './classpath.ts';
+import { configOf, createNodes, dataOf, deleteNodes, logOf, ownNodes, pidFileOf } from './cluster-directory.ts';
+import { formatStorage, nodeAddresses, nodeSettings, SMALL_JVM, STARTED, serverArgs } from './node.ts';
 
 const BROKERS_DEFAULT = 3;
 /** Before the lab's patience with a command is over. */
 const START_MS_MAX = 110_000;
-const END_MS_MAX = 60_000;
-const LOOK_MS = 50;
-const STARTED = 'Kafka Server started';
-const JVM = ['-Xms128m', '-Xmx384m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
+const STOP_MS_MAX = 60_000;
+const POLL_MS = 50;
 
 /** Sessions are shorter than Kafka's defaults, so that a leader that was killed is replaced soon; and long enough for processes that share a few cores. */
 const SETTINGS: Readonly<Record<string, string>> = {
-  'process.roles': 'broker,controller',
-  'controller.listener.names': 'CONTROLLER',
-  'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
   'broker.session.timeout.ms': '3000',
   'broker.heartbeat.interval.ms': '500',
   'replica.lag.time.max.ms': '2000',
@@ -56,12 +42,6 @@ const SETTINGS: Readonly<Record<string, string>> = {
   'auto.leader.rebalance.enable': 'false',
   'auto.create.topics.enable': 'false',
 };
-
-function classpath(): string {
-  const found = kafkaClasspath();
-  if ('missing' in found) throw new UsageError(found.missing);
-  return found.classpath;
-}
 
 /** null: not ours, or gone. */
 function pidOf(dir: string, id: number): number | null {
@@ -79,32 +59,20 @@ function nodesIn(dir: string): readonly number[] {
 }
 
 async function configure(dir: string, brokers: number): Promise<readonly number[]> {
-  const ids = Array.from({ length: brokers }, (_, at) => at + 1);
-  const ports = await freePorts(2 * brokers);
-  const voters = ids.map((id, at) => `${id}@127.0.0.1:${ports[brokers + at]}`).join(',');
-  const jars = classpath();
-  const propertiesOf = (id: number, at: number): Record<string, string> => ({
-    'node.id': String(id),
-    listeners: `PLAINTEXT://127.0.0.1:${ports[at]},CONTROLLER://127.0.0.1:${ports[brokers + at]}`,
-    'controller.quorum.voters': voters,
-    'log.dirs': dataOf(dir, id),
-    ...SETTINGS,
-  });
-  createNodes(dir, new Map(ids.map((id, at) => [id, propertiesOf(id, at)])));
-  for (const id of ids) {
-    const format = ['kafka.tools.StorageTool', 'format', '-t', CLUSTER_ID, '-c', configOf(dir, id)];
-    const { status, stdout, stderr } = spawnSync('java', [...JVM, '-cp', jars, ...format], { encoding: 'utf8' });
-    if (status !== 0) throw new Error(`node ${id} was not formatted: ${stdout}${stderr}`);
-  }
-  return ids;
+  const found = kafkaClasspath();
+  if ('missing' in found) throw new UsageError(found.missing);
+  const nodes = nodeAddresses(await freePorts(2 * brokers));
+  const settings = nodes.map((node) => ({ ...nodeSettings(node, nodes, dataOf(dir, node.id)), ...SETTINGS }));
+  createNodes(dir, new Map(nodes.map(({ id }, i) => [id, settings[i]!])));
+  for (const { id } of nodes) formatStorage(configOf(dir, id), dataOf(dir, id));
+  return nodes.map(({ id }) => id);
 }
 
 /** Resolves when it says that it has started. */
 async function start(dir: string, id: number): Promise<void> {
   if (pidOf(dir, id) !== null) return;
   const log = openSync(logOf(dir, id), 'w');
-  const args = [...JVM, '-Dorg.slf4j.simpleLogger.defaultLogLevel=info', '-cp', classpath()];
-  const child = spawn('java', [...args, 'kafka.Kafka', configOf(dir, id)], {
+  const child = spawn('java', serverArgs(configOf(dir, id), SMALL_JVM, 'info'), {
     detached: true,
     stdio: ['ignore', log, log],
   });
@@ -116,20 +84,20 @@ async function start(dir: string, id: number): Promise<void> {
     if (child.exitCode !== null || child.signalCode !== null || performance.now() > deadline) {
       throw new Error(`node ${id} did not start:\n${readFileSync(logOf(dir, id), 'utf8').slice(-3000)}`);
     }
-    await wait(LOOK_MS);
+    await wait(POLL_MS);
   }
 }
 
-async function end(dir: string, id: number): Promise<void> {
+async function stop(dir: string, id: number): Promise<void> {
   const pid = pidOf(dir, id);
   if (pid === null) return;
   // One that stands still hears nothing else.
   process.kill(pid, 'SIGCONT');
   process.kill(pid, 'SIGTERM');
-  const deadline = performance.now() + END_MS_MAX;
+  const deadline = performance.now() + STOP_MS_MAX;
   while (pidOf(dir, id) !== null) {
     if (performance.now() > deadline) process.kill(pid, 'SIGKILL');
-    await wait(LOOK_MS);
+    await wait(POLL_MS);
   }
 }
 
@@ -141,7 +109,7 @@ function bootstrapOf(dir: string): string {
 }
 
 /** Signals go by the shell: that is quicker than a program that starts first. */
-function tell(dir: string): void {
+function printCommands(dir: string): void {
   const signal = (name: string): string => `kill -${name} $(cat ${pidFileOf(dir, 0).replace('-0.', '-{id}.')})`;
   const self = fileURLToPath(import.meta.url);
   const flags = [
@@ -152,9 +120,7 @@ function tell(dir: string): void {
     `--resume-broker '${signal('CONT')}'`,
   ];
   for (const id of nodesIn(dir)) console.log(`node ${id}: pid ${pidOf(dir, id) ?? '(ended)'}`);
-  console.log(
-    `\nnpx mqlab lab run acks \\\n  ${flags.join(' \\\n  ')}\n\nnode labs/external/kafka-cluster.ts down ${dir}`,
-  );
+  console.log(`\nnpx mqlab lab run acks \\\n  ${flags.join(' \\\n  ')}\n\n${process.execPath} ${self} down ${dir}`);
 }
 
 async function main([command, folder, argument]: readonly string[]): Promise<void> {
@@ -170,7 +136,7 @@ async function main([command, folder, argument]: readonly string[]): Promise<voi
       const ids = isNew ? await configure(dir, brokers) : nodesIn(dir);
       // Together: none is ready before a majority is there.
       await Promise.all(ids.map((id) => start(dir, id)));
-      tell(dir);
+      printCommands(dir);
       return;
     }
     case 'start':
@@ -178,7 +144,7 @@ async function main([command, folder, argument]: readonly string[]): Promise<voi
       await start(dir, Number(argument));
       return;
     case 'down':
-      await Promise.all(nodesIn(dir).map((id) => end(dir, id)));
+      await Promise.all(nodesIn(dir).map((id) => stop(dir, id)));
       deleteNodes(dir);
       return;
     default:

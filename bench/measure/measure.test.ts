@@ -1,0 +1,60 @@
+import { expect, test } from 'vitest';
+import { compared, interleaved, measureRounds } from './rounds.ts';
+import { median, medianFigure, pairedRatios, percentile, spreadOf } from './statistics.ts';
+
+test('the median of an even number of samples is the mean of the middle two', () => {
+  expect([median([9, 1, 5]), median([10, 1, 2, 4])]).toEqual([5, 3]);
+  expect(spreadOf([10, 1, 2, 4])).toEqual({ median: 3, min: 1, max: 10, samples: 4 });
+  expect(medianFigure([2, 1], 'ms')).toEqual({ value: 1.5, unit: 'ms', label: 'measured', min: 1, max: 2, samples: 2 });
+  expect(() => median([])).toThrow('at least one sample');
+});
+
+test('percentiles use the nearest rank', () => {
+  const thousand = Array.from({ length: 1000 }, (_, i) => 1000 - i);
+  expect([0, 50, 99, 99.9, 100].map((percent) => percentile(thousand, percent))).toEqual([1, 500, 990, 999, 1000]);
+  expect([30, 40, 50, 99].map((percent) => percentile([15, 20, 35, 40, 50], percent))).toEqual([20, 20, 35, 50]);
+  expect(() => percentile([1], 101)).toThrow('from 0 to 100, got 101');
+});
+
+test('paired ratios leave out incomplete rounds', () => {
+  expect(pairedRatios([2, undefined, 9, 5, 7], [1, 4, 3, 0])).toEqual([2, 3]);
+});
+
+test('the order alternates, and warm-up results are discarded', async () => {
+  const calls: string[] = [];
+  const results = await measureRounds(['a', 'b', 'c'], { rounds: 2, warmupRounds: 1 }, (name, { index, label }) => {
+    calls.push(name);
+    return `${index}: ${label}`;
+  });
+  expect(calls.join('')).toBe('cba' + 'abc' + 'cba');
+  expect(results.get('b')).toEqual(['0: round 1 of 2', '1: round 2 of 2']);
+});
+
+test('a contender that fails drops out and keeps its earlier results', async () => {
+  const failures: string[] = [];
+  const measure = (name: string, { index }: { index: number }): number => {
+    if (name === 'b' && index === 1) throw new Error('crashed');
+    return index;
+  };
+  const onFailure = (name: string, error: Error): unknown => failures.push(`${name} ${error.message}`);
+  const results = await measureRounds(['a', 'b'], { rounds: 3, onFailure }, measure);
+  expect(Object.fromEntries(results)).toEqual({ a: [0, 1, 2], b: [0] });
+  expect(failures).toEqual(['b crashed']);
+  await expect(measureRounds(['a', 'b'], { rounds: 3 }, measure)).rejects.toThrow('crashed');
+});
+
+test('needsMore adds rounds after the planned ones', async () => {
+  const results = await measureRounds(['a'], { rounds: 2, needsMore: (_, done) => done < 4 }, (_, { index }) => index);
+  expect(results.get('a')).toEqual([0, 1, 2, 3]);
+});
+
+test('the ratio of two contenders is computed per pair', async () => {
+  const order: string[] = [];
+  const pairs = await interleaved(
+    3,
+    async (pair) => order.push(`a${pair}`) && [1, 10, 100][pair]!,
+    async (pair) => order.push(`b${pair}`) && [3, 10, 200][pair]!,
+  );
+  expect(order).toEqual(['a0', 'b0', 'b1', 'a1', 'a2', 'b2']);
+  expect(compared(pairs, (value) => value).ratio).toEqual({ median: 2, min: 1, max: 3, samples: 3 });
+});

@@ -1,0 +1,62 @@
+/** Summary statistics for benchmarks and labs. Every function needs at least one sample and leaves its input unchanged. */
+import type { Figure } from '@mqlab/reports/run-data.ts';
+
+/** The median and the range of some samples. */
+export interface Spread {
+  readonly median: number;
+  readonly min: number;
+  readonly max: number;
+  /** The number of samples. */
+  readonly samples: number;
+}
+
+function sorted(samples: readonly number[]): number[] {
+  if (samples.length === 0) throw new RangeError('Expected at least one sample, got none');
+  return samples.toSorted((a, b) => a - b);
+}
+
+export function spreadOf(samples: readonly number[]): Spread {
+  const values = sorted(samples);
+  const last = values.length - 1;
+  const middle = (values[Math.floor(last / 2)]! + values[Math.ceil(last / 2)]!) / 2;
+  return { median: middle, min: values[0]!, max: values[last]!, samples: values.length };
+}
+
+/** Returns the middle sample, or the mean of the two middle samples if their number is even. */
+export function median(samples: readonly number[]): number {
+  return spreadOf(samples).median;
+}
+
+/**
+ * Returns the nearest-rank percentile: the smallest sample that at least `percent` % of the samples do not exceed.
+ * It is always one of the samples, so p99 of fewer than 100 samples is their maximum. The load generator has too many
+ * samples to keep, and uses an HdrHistogram instead (`load/latency.ts`).
+ *
+ * @param percent From 0 to 100.
+ */
+export function percentile(samples: readonly number[], percent: number): number {
+  if (!(percent >= 0 && percent <= 100)) throw new RangeError(`Expected a percentile from 0 to 100, got ${percent}`);
+  const values = sorted(samples);
+  // The epsilon absorbs rounding errors: 99.9 % of 1,000 samples is rank 999.
+  return values[Math.max(1, Math.ceil((values.length * percent) / 100 - 1e-9)) - 1]!;
+}
+
+/**
+ * Divides samples of the same round, so that a slow period of the machine cancels out. A round is left out if one of
+ * its samples is missing or its denominator is 0, so the result can be empty.
+ */
+export function pairedRatios(
+  numerators: readonly (number | undefined)[],
+  denominators: readonly (number | undefined)[],
+): number[] {
+  return numerators.flatMap((numerator, round) => {
+    const denominator = denominators[round];
+    return numerator === undefined || denominator === undefined || denominator === 0 ? [] : [numerator / denominator];
+  });
+}
+
+/** Returns the median and the range in the form that reports display. */
+export function medianFigure(samples: readonly number[], unit: string, source?: string): Figure {
+  const { median: value, ...range } = spreadOf(samples);
+  return { value, unit, label: 'measured', ...range, ...(source === undefined ? {} : { source }) };
+}
