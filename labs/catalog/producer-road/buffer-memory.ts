@@ -33,8 +33,10 @@ export async function measureBufferMemory(
   const needsMore = (results: Results<number, number>, roundsDone: number): boolean =>
     roundsDone < ROUNDS_MAX &&
     !MEMORY_CLAIM.expected.includes(MEMORY_CLAIM.judge({ rates: figuresOf(results) })!.verdict);
-  const results = await measureRounds([32, 64], { rounds: ROUNDS[profile], needsMore }, (mib, { index }) =>
-    burst(target, `burst-${mib}-${index}`, mib * MIB, value),
+  const results = await measureRounds<number, number>(
+    [32, 64],
+    { rounds: ROUNDS[profile], needsMore },
+    (mib, { index }) => burst(target, `burst-${mib}-${index}`, mib * MIB, value),
   );
   return figuresOf(results);
 }
