@@ -8,7 +8,7 @@ const WIDTH_MIN = 72;
 const WIDTH_MAX = 140;
 const LABEL_WIDTH = 8;
 const VALUE_WIDTH = 16;
-const NOTES_WIDTH = 11;
+const RULE_WIDTH = 11;
 /** Narrower than this, how a number came to be stands below it. */
 const HOW_WIDTH_MIN = 44;
 
@@ -46,8 +46,8 @@ export function planText(plan: Plan, by: MeasuredBy, options: PrintOptions): str
   const width = Math.max(WIDTH_MIN, Math.min(WIDTH_MAX, options.columns)) - 1;
   const paint = (code: string, text: string): string => (options.color ? `${code}${text}\u001b[0m` : text);
   const bold = (text: string): string => paint('\u001b[1m', text);
-  const wordsWidth = Math.min(44, width - 2 - VALUE_WIDTH - 2 - LABEL_WIDTH - 1 - NOTES_WIDTH - 1);
-  const howWidth = width - 2 - wordsWidth - VALUE_WIDTH - 2 - LABEL_WIDTH - 2 - NOTES_WIDTH - 2;
+  const wordsWidth = Math.min(44, width - 2 - VALUE_WIDTH - 2 - LABEL_WIDTH - 1 - RULE_WIDTH - 1);
+  const howWidth = width - 2 - wordsWidth - VALUE_WIDTH - 2 - LABEL_WIDTH - 2 - RULE_WIDTH - 2;
   const hasHowColumn = howWidth >= HOW_WIDTH_MIN;
   const out: string[] = [];
 
@@ -67,7 +67,7 @@ export function planText(plan: Plan, by: MeasuredBy, options: PrintOptions): str
         `  ${(wordLines[i] ?? '').padEnd(wordsWidth)}`,
         (isFirst ? value : '').padStart(VALUE_WIDTH),
         `  ${paint(COLORS[label] ?? '', (isFirst ? label : '').padEnd(LABEL_WIDTH))}`,
-        `  ${(isFirst ? says : '').padStart(NOTES_WIDTH)}`,
+        `  ${(isFirst ? says : '').padStart(RULE_WIDTH)}`,
         hasHowColumn ? `  ${howLines[i] ?? ''}` : '',
       ];
       out.push(cells.join('').trimEnd());
@@ -78,12 +78,12 @@ export function planText(plan: Plan, by: MeasuredBy, options: PrintOptions): str
 
   const head = (title: string): string => {
     const left = bold(title.padEnd(2 + wordsWidth + VALUE_WIDTH + 2 + LABEL_WIDTH + 2));
-    return `${left}${paint('\u001b[90m', 'the notes'.padStart(NOTES_WIDTH))}`;
+    return `${left}${paint('\u001b[90m', 'the notes'.padStart(RULE_WIDTH))}`;
   };
 
   for (const { title, lines } of plan.sections) {
-    const hasNotes = lines.some(({ notes }) => notes !== undefined);
-    out.push(hasNotes ? head(title) : bold(title));
+    const hasRule = lines.some(({ notes }) => notes !== undefined);
+    out.push(hasRule ? head(title) : bold(title));
     for (const each of lines) row(each);
     out.push('');
   }

@@ -3,9 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { measured } from '@mqlab/bench/capacity/figures.ts';
+import { EXAMPLE_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
 import { expect, test } from 'vitest';
-import { NOTES_INPUTS } from '../catalog/capacity/inputs.ts';
-import { type MeasuredBy, measured } from '../catalog/capacity/measured-figures.ts';
+import type { MeasuredBy } from '../catalog/capacity/measured-figures.ts';
 import { planCapacity } from '../catalog/capacity/plan.ts';
 import { durationSeconds, parseCapacityFlags } from './capacity-inputs.ts';
 import { planText } from './capacity-print.ts';
@@ -79,7 +80,7 @@ const by: MeasuredBy = {
 };
 
 test.each([80, 100, 120, 200])('the plan fits in %i columns, with a label at every number', (columns) => {
-  const text = planText(planCapacity(NOTES_INPUTS, by.figures), by, { columns, color: false });
+  const text = planText(planCapacity(EXAMPLE_INPUTS, by.figures), by, { columns, color: false });
   const lines = text.split('\n');
   expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(Math.min(140, columns));
   expect(text).toContain("the load generator's own ceiling");

@@ -59,7 +59,7 @@ export function capacityCommand(): Command {
 
 async function run(flags: Flags): Promise<void> {
   const { inputs: given } = parseCapacityFlags(flags);
-  const { PLAN_INPUTS } = await import('../catalog/capacity/inputs.ts');
+  const { PLAN_INPUTS } = await import('@mqlab/bench/capacity/inputs.ts');
   const { planCapacity } = await import('../catalog/capacity/plan.ts');
   const inputs = { ...PLAN_INPUTS, ...given } as typeof PLAN_INPUTS;
   const by = await measuredBy(flags, inputs.recordBytes);

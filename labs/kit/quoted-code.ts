@@ -13,7 +13,8 @@ export function quotedCode(
     const code: Record<string, CodeExcerpt> = {};
     for (const [path, excerpts] of Object.entries(names)) {
       const source = await readFile(new URL(path, lab), 'utf8');
-      for (const name of excerpts) code[name] = extractCode(source, `labs/catalog/${folder}/${path}`, name);
+      const shownPath = new URL(path, `file:///labs/catalog/${folder}/`).pathname.slice(1);
+      for (const name of excerpts) code[name] = extractCode(source, shownPath, name);
     }
     return code;
   };

@@ -1,11 +1,12 @@
 /** The lab's pictures: the knee of latency against load, and what the number of brokers hangs on. */
+
+import { brokersOf } from '@mqlab/bench/capacity/brokers.ts';
+import { type Figures, sizeTag } from '@mqlab/bench/capacity/figures.ts';
+import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
+import { EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
+import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import type { ChartSpec, LineChart, LineSeries } from '@mqlab/reports/chart-spec.ts';
-import { brokersOf } from './brokers.ts';
-import type { CapacityInputs } from './inputs.ts';
-import { NOTES_INPUTS, PLAN_INPUTS } from './inputs.ts';
 import type { CapacityMeasured } from './measure.ts';
-import { type Figures, sizeTag } from './measured-figures.ts';
-import { notesFormula } from './notes-formula.ts';
 import { figuresToPlanWith } from './recorded.ts';
 
 export function chartsOf(taken: CapacityMeasured, figures: Readonly<Figures>): Record<string, ChartSpec> {
@@ -76,11 +77,11 @@ function brokersLine(
 
 function peakChart(figures: Readonly<Figures>): LineChart {
   const planned = (inputs: CapacityInputs): number => brokersOf(inputs, figures).count;
-  const isSafetys = (peakFactor: number): boolean => {
+  const isSetByReplication = (peakFactor: number): boolean => {
     const { count, bySafety } = brokersOf({ ...PLAN_INPUTS, peakFactor }, figures);
     return count === bySafety.value;
   };
-  const flatUntil = PEAK_FACTORS.findLast(isSafetys) ?? 1;
+  const flatUntil = PEAK_FACTORS.findLast(isSetByReplication) ?? 1;
   return {
     type: 'line',
     title: `Up to a peak of ${flatUntil} times the average safety decides the machines, beyond it the load`,
@@ -93,15 +94,15 @@ function peakChart(figures: Readonly<Figures>): LineChart {
         brokersLine(
           `plan, ${replicas} ${replicas === 1 ? 'replica' : 'replicas'}`,
           PEAK_FACTORS,
-          (peakFactor) => ({ ...NOTES_INPUTS, peakFactor, replicas }),
+          (peakFactor) => ({ ...EXAMPLE_INPUTS, peakFactor, replicas }),
           planned,
         ),
       ),
       brokersLine(
         'notes, 2 replicas',
         PEAK_FACTORS,
-        (peakFactor) => ({ ...NOTES_INPUTS, peakFactor }),
-        (inputs) => notesFormula(inputs).brokers,
+        (peakFactor) => ({ ...EXAMPLE_INPUTS, peakFactor }),
+        (inputs) => ruleOfThumb(inputs).brokers,
         'dashed',
       ),
     ],
@@ -122,15 +123,15 @@ function sizeChart(figures: Readonly<Figures>): LineChart {
         brokersLine(
           `plan, busy to ${targetUtilization * 100} %`,
           RECORD_SIZES,
-          (recordBytes) => ({ ...NOTES_INPUTS, recordBytes, targetUtilization }),
+          (recordBytes) => ({ ...EXAMPLE_INPUTS, recordBytes, targetUtilization }),
           (inputs) => brokersOf(inputs, figures).count,
         ),
       ),
       brokersLine(
         'notes',
         RECORD_SIZES,
-        (recordBytes) => ({ ...NOTES_INPUTS, recordBytes }),
-        (inputs) => notesFormula(inputs).brokers,
+        (recordBytes) => ({ ...EXAMPLE_INPUTS, recordBytes }),
+        (inputs) => ruleOfThumb(inputs).brokers,
         'dashed',
       ),
     ],

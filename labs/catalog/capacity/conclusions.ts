@@ -2,20 +2,21 @@
  * What becomes of the claims C80 to C84: decided by arithmetic on the notes' own numbers and by what was just measured. No verdict is typed: each follows from
  * the figures, and its scope says them.
  */
+
+import { brokersOf } from '@mqlab/bench/capacity/brokers.ts';
+import type { Figures } from '@mqlab/bench/capacity/figures.ts';
+import { type CapacityInputs, EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
+import { RULE_BROKER_BYTES_PER_SECOND, RULE_HEAP_BYTES, ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import { formatFigure, formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import type { ClaimVerdict, Figure, Measurement } from '@mqlab/reports/run-data.ts';
 import { verdictIf } from '../../kit/measured-claim.ts';
 import { atLeast, type Comparison } from '../../kit/noise.ts';
 import type { Conclusion } from '../../kit/verdict.ts';
-import { brokersOf } from './brokers.ts';
-import { type CapacityInputs, NOTES_INPUTS, PLAN_INPUTS } from './inputs.ts';
-import type { Figures } from './measured-figures.ts';
-import { NOTES_BROKER_BYTES_PER_SECOND, NOTES_HEAP_BYTES, notesFormula } from './notes-formula.ts';
 import { KAFKA_HEAP_BYTES } from './plan.ts';
 import { isDisturbed } from './recorded.ts';
 
 /** What the notes say comes out. */
-export const NOTES_SAY = {
+export const CLAIMED = {
   recordsPerSecond: 1_150,
   bytesPerSecond: 1e6,
   peakBytesPerSecond: 20e6,
@@ -23,6 +24,8 @@ export const NOTES_SAY = {
   bytesPerDay: 100e9,
   diskBytes: 1e12,
 } as const;
+/** @deprecated Use CLAIMED. */
+export const NOTES_SAY = CLAIMED;
 
 /** "About": within this share. */
 const ABOUT = 0.05;
@@ -55,7 +58,7 @@ function percentOff(value: number, said: number): string {
   return `${off >= 0 ? '+' : '−'}${formatNumber(Number(Math.abs(off).toPrecision(2)))} %`;
 }
 
-export function judgeClaims(figures: Readonly<Figures>, inputs: CapacityInputs = NOTES_INPUTS): Judged[] {
+export function judgeClaims(figures: Readonly<Figures>, inputs: CapacityInputs = EXAMPLE_INPUTS): Judged[] {
   return [
     judgeLoad(figures, inputs),
     judgeBrokers(figures, inputs),
@@ -66,12 +69,12 @@ export function judgeClaims(figures: Readonly<Figures>, inputs: CapacityInputs =
 }
 
 function judgeLoad(figures: Readonly<Figures>, inputs: CapacityInputs): Judged {
-  const exact = notesFormula(inputs);
-  const decimal = notesFormula({ ...inputs, recordBytes: 1000 });
-  const rateHolds = isAbout(exact.recordsPerSecond, NOTES_SAY.recordsPerSecond);
+  const exact = ruleOfThumb(inputs);
+  const decimal = ruleOfThumb({ ...inputs, recordBytes: 1000 });
+  const rateHolds = isAbout(exact.recordsPerSecond, CLAIMED.recordsPerSecond);
   const bytesHold =
-    isAbout(exact.bytesPerSecond, NOTES_SAY.bytesPerSecond) &&
-    isAbout(exact.peakBytesPerSecond, NOTES_SAY.peakBytesPerSecond);
+    isAbout(exact.bytesPerSecond, CLAIMED.bytesPerSecond) &&
+    isAbout(exact.peakBytesPerSecond, CLAIMED.peakBytesPerSecond);
   const verdict: ClaimVerdict = rateHolds && bytesHold ? 'confirmed' : rateHolds ? 'conditional' : 'refuted';
   const share = (inputs.peakFactor / 24) * 100;
   const hour = figures['hour-peak-factor'];
@@ -80,18 +83,18 @@ function judgeLoad(figures: Readonly<Figures>, inputs: CapacityInputs): Judged {
     verdict,
     isMeasured: false,
     basis: 'derived',
-    scope: `The average is ${formatNumber(Math.round(exact.recordsPerSecond))}/s (${percentOff(exact.recordsPerSecond, NOTES_SAY.recordsPerSecond)} of what is said), but ${inputs.recordBytes} B each make ${formatQuantity(exact.bytesPerSecond, 'bytes/s')} and ${formatQuantity(exact.peakBytesPerSecond, 'bytes/s')} at the peak (${percentOff(exact.peakBytesPerSecond, NOTES_SAY.peakBytesPerSecond)}; ${percentOff(decimal.peakBytesPerSecond, NOTES_SAY.peakBytesPerSecond)} with 1,000 B); a peak of ${inputs.peakFactor}× that lasted an hour would hold ${formatNumber(Number(share.toPrecision(2)))} % of the day${hour === undefined ? '' : `, where the given records' fullest hour is ${formatFigure(hour)} the mean one`}: the factor is an assumption to be measured.`,
+    scope: `The average is ${formatNumber(Math.round(exact.recordsPerSecond))}/s (${percentOff(exact.recordsPerSecond, CLAIMED.recordsPerSecond)} of what is said), but ${inputs.recordBytes} B each make ${formatQuantity(exact.bytesPerSecond, 'bytes/s')} and ${formatQuantity(exact.peakBytesPerSecond, 'bytes/s')} at the peak (${percentOff(exact.peakBytesPerSecond, CLAIMED.peakBytesPerSecond)}; ${percentOff(decimal.peakBytesPerSecond, CLAIMED.peakBytesPerSecond)} with 1,000 B); a peak of ${inputs.peakFactor}× that lasted an hour would hold ${formatNumber(Number(share.toPrecision(2)))} % of the day${hour === undefined ? '' : `, where the given records' fullest hour is ${formatFigure(hour)} the mean one`}: the factor is an assumption to be measured.`,
   };
 }
 
 function judgeBrokers(figures: Readonly<Figures>, inputs: CapacityInputs): Judged {
-  const exact = notesFormula(inputs);
+  const exact = ruleOfThumb(inputs);
   const plan = brokersOf({ ...inputs, replicas: Math.max(inputs.replicas, PLAN_INPUTS.replicas) }, figures);
-  const asWritten = Math.abs(exact.brokers - NOTES_SAY.brokers) < 0.05;
-  const withMeasured = notesFormula(inputs, plan.machine.value);
-  const isNotesRate = isAbout(plan.machine.value, NOTES_BROKER_BYTES_PER_SECOND);
+  const asWritten = Math.abs(exact.brokers - CLAIMED.brokers) < 0.05;
+  const withMeasured = ruleOfThumb(inputs, plan.machine.value);
+  const isRuleRate = isAbout(plan.machine.value, RULE_BROKER_BYTES_PER_SECOND);
   const byFormula: ClaimVerdict =
-    asWritten && isNotesRate ? 'confirmed' : exact.brokersBracketUp === NOTES_SAY.brokers ? 'conditional' : 'refuted';
+    asWritten && isRuleRate ? 'confirmed' : exact.brokersBracketUp === CLAIMED.brokers ? 'conditional' : 'refuted';
   // With the measured rate in place of 100 MB/s, the bracket rounds up to 1 only if one broker carries the whole peak.
   const rate = writeRateOf(figures) ?? plan.machine;
   const needed = exact.peakBytesPerSecond * inputs.replicas;
@@ -110,16 +113,16 @@ function decider(byThroughput: number, bySafety: number): string {
 }
 
 function judgeDisk(figures: Readonly<Figures>, inputs: CapacityInputs): Judged {
-  const exact = notesFormula(inputs);
-  const decimal = notesFormula({ ...inputs, recordBytes: 1000 });
+  const exact = ruleOfThumb(inputs);
+  const decimal = ruleOfThumb({ ...inputs, recordBytes: 1000 });
   const none = figures['disk-factor-none'];
   const perRecord = figures['disk-per-record-none'];
   // Batch headers, record headers and indexes cost about the same per record, whatever its size.
   const overhead = none === undefined || perRecord === undefined ? null : perRecord.value * (1 - 1 / none.value);
-  const diskBytes = notesFormula({ ...inputs, recordBytes: 1000 + (overhead ?? 0) }).diskBytes;
-  const verdict: ClaimVerdict = isAbout(diskBytes, NOTES_SAY.diskBytes)
+  const diskBytes = ruleOfThumb({ ...inputs, recordBytes: 1000 + (overhead ?? 0) }).diskBytes;
+  const verdict: ClaimVerdict = isAbout(diskBytes, CLAIMED.diskBytes)
     ? 'confirmed'
-    : diskBytes < 2 * NOTES_SAY.diskBytes
+    : diskBytes < 2 * CLAIMED.diskBytes
       ? 'conditional'
       : 'refuted';
   const packed = Object.entries(figures).filter(
@@ -134,7 +137,7 @@ function judgeDisk(figures: Readonly<Figures>, inputs: CapacityInputs): Judged {
     verdict,
     isMeasured: overhead !== null,
     basis: overhead === null ? 'derived' : 'measured',
-    scope: `The product is ${formatQuantity(decimal.diskBytes, 'bytes')} (${formatQuantity(exact.diskBytes, 'bytes')} with ${inputs.recordBytes} B): ${percentOff(decimal.diskBytes, NOTES_SAY.diskBytes)} of "about 1 TB"${overhead === null ? '' : `, and ${formatQuantity(diskBytes, 'bytes')} with the measured overhead per record`}${measured}; whole segments only are deleted, which the formula leaves out. Three replicas, which survive the loss of a broker, take half as much again.`,
+    scope: `The product is ${formatQuantity(decimal.diskBytes, 'bytes')} (${formatQuantity(exact.diskBytes, 'bytes')} with ${inputs.recordBytes} B): ${percentOff(decimal.diskBytes, CLAIMED.diskBytes)} of "about 1 TB"${overhead === null ? '' : `, and ${formatQuantity(diskBytes, 'bytes')} with the measured overhead per record`}${measured}; whole segments only are deleted, which the formula leaves out. Three replicas, which survive the loss of a broker, take half as much again.`,
   };
 }
 
@@ -149,14 +152,14 @@ function judgeMemory(figures: Readonly<Figures>): Judged {
       scope:
         'The memory of the broker cannot be read: it runs on another machine, or this platform does not report it.',
     };
-  const isInRange = peak.value >= NOTES_HEAP_BYTES.min;
+  const isInRange = peak.value >= RULE_HEAP_BYTES.min;
   return {
     claim: 'C83',
-    verdict: peak.value > NOTES_HEAP_BYTES.max ? 'refuted' : isInRange ? 'confirmed' : 'conditional',
+    verdict: peak.value > RULE_HEAP_BYTES.max ? 'refuted' : isInRange ? 'confirmed' : 'conditional',
     isMeasured: true,
     scope:
       `The mqlab brokers used ${formatFigure(idle)} when idle and at most ${formatFigure(peak)} under full load. ` +
-      `The claim reserves at least ${formatQuantity(NOTES_HEAP_BYTES.min, 'bytes')} for the process. ` +
+      `The claim reserves at least ${formatQuantity(RULE_HEAP_BYTES.min, 'bytes')} for the process. ` +
       `This run does not measure a JVM heap; Kafka's operations guide uses ${formatQuantity(KAFKA_HEAP_BYTES, 'bytes')}. ` +
       'The page cache is additional, and must hold what is written while the slowest consumer lags.',
   };

@@ -4,17 +4,19 @@
  *
  * It measures real processes: with the target `external` the cluster that is given, in any other case a broker of this machine (virtual time measures nothing).
  */
+
+import { derived, type Figures } from '@mqlab/bench/capacity/figures.ts';
+import { EXAMPLE_INPUT_NAMES, EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
+import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
 import { judgeMeasured } from '../../kit/figures.ts';
 import type { FigureContext, Lab, LabFigures } from '../../kit/lab.ts';
 import { quotedCode } from '../../kit/quoted-code.ts';
 import { chartsOf } from './charts.ts';
-import { NOTES_INPUTS, NOTES_SAY_INPUTS, PLAN_INPUTS } from './inputs.ts';
 import { measureCapacity } from './measure.ts';
 import { MEASURE_PLANS } from './measure-plans.ts';
-import { derived, type Figures, figuresOf } from './measured-figures.ts';
-import { notesFormula } from './notes-formula.ts';
+import { figuresOf } from './measured-figures.ts';
 import { peakHourFactor } from './peak-hour.ts';
 import { planCapacity } from './plan.ts';
 import { figuresToPlanWith } from './recorded.ts';
@@ -45,8 +47,8 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
       'ratio',
       "fullest hour of the day over the mean hour, by the records' own dates",
     );
-  const said = new Set(NOTES_SAY_INPUTS.filter((name) => name !== 'replicas'));
-  const plan = planCapacity(PLAN_INPUTS, measured, said, NOTES_INPUTS);
+  const said = new Set(EXAMPLE_INPUT_NAMES.filter((name) => name !== 'replicas'));
+  const plan = planCapacity(PLAN_INPUTS, measured, said, EXAMPLE_INPUTS);
   const runs = taken.sizes.reduce(
     (sum, { pairs, open }) => sum + 2 * pairs.length + open.length,
     taken.sweep.length + 2 * taken.partitionPairs.length,
@@ -54,7 +56,7 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
   const values = { figures: figuresToPlanWith(measured), runs };
   const verdicts = judgeMeasured(MEASURED_CLAIMS, values, isExternal ? 'external' : 'local');
   return {
-    figures: { ...measured, ...notesFigures(), ...planFigures(plan.sections.flatMap(({ lines }) => lines)) },
+    figures: { ...measured, ...ruleFigures(), ...planFigures(plan.sections.flatMap(({ lines }) => lines)) },
     charts: chartsOf(taken, measured),
     tables: {
       plan: planTable(plan),
@@ -69,9 +71,9 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
   };
 }
 
-function notesFigures(): Figures {
-  const exact = notesFormula(NOTES_INPUTS);
-  const decimal = notesFormula({ ...NOTES_INPUTS, recordBytes: 1000 });
+function ruleFigures(): Figures {
+  const exact = ruleOfThumb(EXAMPLE_INPUTS);
+  const decimal = ruleOfThumb({ ...EXAMPLE_INPUTS, recordBytes: 1000 });
   const from = (formula: string): string => `the notes' formula, exactly: ${formula}`;
   return {
     'notes-average': derived(exact.recordsPerSecond, 'records/s', from('users × messages / 86,400')),
@@ -83,7 +85,7 @@ function notesFigures(): Figures {
     'notes-disk': derived(exact.diskBytes, 'bytes', from('a day × 2 × 3 / 0.7, 1,024 B')),
     'notes-disk-decimal': derived(decimal.diskBytes, 'bytes', from('a day × 2 × 3 / 0.7, 1,000 B')),
     'hour-share': derived(
-      (NOTES_INPUTS.peakFactor / 24) * 100,
+      (EXAMPLE_INPUTS.peakFactor / 24) * 100,
       '%',
       'of a day in one hour, if the peak lasts an hour: peak factor / 24',
     ),
@@ -117,7 +119,7 @@ export const lab: Lab = {
     }),
   ],
   code: quotedCode(import.meta.url, {
-    'brokers.ts': ['brokers'],
+    '../../../bench/capacity/brokers.ts': ['brokers'],
   }),
   limits: [
     'One broker on one machine: replication and the loss of a broker are derived by formula, not measured.',

@@ -4,11 +4,14 @@
  * Invariant: a figure stands here only if a run produced it; what was not measured (a broker of another machine has no processor time here) is left out, and a
  * plan says so. Throughput is in bytes of values.
  */
+
+import { type Figures, measured, sizeTag } from '@mqlab/bench/capacity/figures.ts';
 import { medianFigure, pairedRatios } from '@mqlab/bench/measure/statistics.ts';
-import type { Figure, LabRunData, Machine } from '@mqlab/reports/run-data.ts';
+import type { LabRunData, Machine } from '@mqlab/reports/run-data.ts';
 import type { CapacityMeasured, SizeMeasured } from './measure.ts';
 
-export type Figures = Record<string, Figure>;
+/** @deprecated Import these from `@mqlab/bench/capacity/figures.ts`. */
+export { borrowed, derived, type Figures, given, measured, sizeTag } from '@mqlab/bench/capacity/figures.ts';
 
 /** What a plan goes by: figures, and where and when they were taken. */
 export interface MeasuredBy {
@@ -18,27 +21,6 @@ export interface MeasuredBy {
   readonly at: string;
   /** What takes them again. */
   readonly command: string;
-}
-
-/** `1k`, `100b`: how a size stands in the names of figures. */
-export function sizeTag(recordBytes: number): string {
-  return recordBytes % 1024 === 0 ? `${recordBytes / 1024}k` : `${recordBytes}b`;
-}
-
-export function measured(value: number, unit: string, more: Partial<Figure> = {}): Figure {
-  return { value, unit, label: 'measured', ...more };
-}
-
-export function derived(value: number, unit: string, source: string): Figure {
-  return { value, unit, label: 'derived', source };
-}
-
-export function borrowed(value: number, unit: string, source: string): Figure {
-  return { value, unit, label: 'borrowed', source };
-}
-
-export function given(value: number, unit: string, source: string): Figure {
-  return { value, unit, label: 'given', source };
 }
 
 /** Latency counts as kept while the 99th percentile stays below this. */

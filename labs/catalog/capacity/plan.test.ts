@@ -1,14 +1,15 @@
+import { type Figures, measured } from '@mqlab/bench/capacity/figures.ts';
+import { DAY_SECONDS, EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
+import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
+import { measuredSizes, writeRecordsPerSecond } from '@mqlab/bench/capacity/write-model.ts';
 import type { LoadResult } from '@mqlab/bench/load/run-load.ts';
 import { expect, test } from 'vitest';
 import { judgeClaims } from './conclusions.ts';
-import { DAY_SECONDS, NOTES_INPUTS, PLAN_INPUTS } from './inputs.ts';
 import type { SizeMeasured } from './measure.ts';
-import { type Figures, kneeOf, measured } from './measured-figures.ts';
-import { notesFormula } from './notes-formula.ts';
+import { kneeOf } from './measured-figures.ts';
 import { peakHourFactor } from './peak-hour.ts';
 import { planCapacity } from './plan.ts';
 import { RECORDED_FIGURES } from './recorded.ts';
-import { measuredSizes, writeRecordsPerSecond } from './write-model.ts';
 
 /** Invented figures of a broker that takes 200,000 records/s of 1 KiB and 1,000,000 of 100 B. */
 const figures: Figures = {
@@ -31,7 +32,7 @@ const figures: Figures = {
   'rss-peak': measured(180e6, 'bytes'),
 };
 
-function plannedValue(name: string, inputs = NOTES_INPUTS, from: Figures = figures): number {
+function plannedValue(name: string, inputs = EXAMPLE_INPUTS, from: Figures = figures): number {
   const found = planCapacity(inputs, from)
     .sections.flatMap(({ lines }) => lines)
     .find((line) => line.name === name);
@@ -40,14 +41,14 @@ function plannedValue(name: string, inputs = NOTES_INPUTS, from: Figures = figur
 }
 
 test('the formula of the notes, exactly: 1.8 brokers at 20 MB/s, 3 only with the bracket rounded up', () => {
-  const exact = notesFormula({ ...NOTES_INPUTS, recordBytes: 1000 });
+  const exact = ruleOfThumb({ ...EXAMPLE_INPUTS, recordBytes: 1000 });
   expect(exact.recordsPerSecond).toBeCloseTo(1157.407, 3);
   expect(exact.bytesPerSecond).toBeCloseTo(1_157_407, 0);
   expect(exact.peakBytesPerSecond).toBeCloseTo(23_148_148, 0);
   expect(exact.diskBytes).toBeCloseTo(857.142857e9, -6);
   expect(exact.brokersBracketUp).toBe(3);
   // With the 20 MB/s that the notes round to.
-  const rounded = notesFormula({ ...NOTES_INPUTS, recordBytes: 864 });
+  const rounded = ruleOfThumb({ ...EXAMPLE_INPUTS, recordBytes: 864 });
   expect(rounded.peakBytesPerSecond).toBeCloseTo(20e6, 0);
   expect(rounded.brokers).toBeCloseTo(1.8, 6);
 });
@@ -82,12 +83,12 @@ test('brokers: throughput and safety are kept apart', () => {
   expect(plannedValue('brokers-by-throughput')).toBe(1);
   expect(plannedValue('brokers')).toBe(3);
   // Twenty times the peak: 474 MB/s × 2 / 180 + 474 × 2 / 500 = 5.27 + 1.9 … busy; / 0.6 → 12; one more to lose one.
-  const heavy = { ...NOTES_INPUTS, peakFactor: 400 };
+  const heavy = { ...EXAMPLE_INPUTS, peakFactor: 400 };
   const peak = (1e8 * 1024 * 400) / DAY_SECONDS;
   const busy = (peak * 2) / 180e6 + (peak * 2) / 500e6;
   expect(plannedValue('busy', heavy)).toBeCloseTo(busy, 9);
   expect(plannedValue('brokers', heavy)).toBe(Math.ceil(busy / 0.6) + 1);
-  expect(plannedValue('brokers', { ...NOTES_INPUTS, replicas: 1 })).toBe(1);
+  expect(plannedValue('brokers', { ...EXAMPLE_INPUTS, replicas: 1 })).toBe(1);
 });
 
 test('a machine has a broker for each core, and takes as many times as much, less a tenth', () => {
@@ -108,17 +109,17 @@ test('disk, memory, partitions and consumers', () => {
   const kept = 102.4e9 * 1.01 * 2 * 3;
   expect(plannedValue('kept')).toBeCloseTo(kept, -3);
   expect(plannedValue('disk')).toBeCloseTo((kept + 3 * 2 * 2 ** 30) / 0.7, -3);
-  expect(plannedValue('kept', { ...NOTES_INPUTS, compression: 'zstd' })).toBeCloseTo(102.4e9 * 0.2 * 2 * 3, -3);
+  expect(plannedValue('kept', { ...EXAMPLE_INPUTS, compression: 'zstd' })).toBeCloseTo(102.4e9 * 0.2 * 2 * 3, -3);
   expect(plannedValue('page-cache')).toBeCloseTo(((23_703_703.7 * 2) / 3) * 300, -3);
   expect(plannedValue('consumers')).toBe(1);
   // 23,148/s at the peak, 10 ms each: 100/s a consumer, busy to 60 %.
-  const slow = { ...NOTES_INPUTS, consumerMsPerRecord: 10 };
+  const slow = { ...EXAMPLE_INPUTS, consumerMsPerRecord: 10 };
   expect(plannedValue('consumers', slow)).toBe(Math.ceil(23_148.148 / 60));
   expect(plannedValue('partitions', slow)).toBe(386);
 });
 
 test('every number of a plan says what it is and where it came from', () => {
-  const lines = planCapacity(NOTES_INPUTS, figures, new Set(['users'])).sections.flatMap((section) => section.lines);
+  const lines = planCapacity(EXAMPLE_INPUTS, figures, new Set(['users'])).sections.flatMap((section) => section.lines);
   expect(lines.length).toBeGreaterThan(30);
   for (const { name, figure, notes } of lines) {
     expect(figure, name).not.toBeNull();
@@ -141,7 +142,7 @@ test('what no run took is missing and says why; nothing is made up', () => {
     'disk-factor-none': _disk,
     ...rest
   } = figures;
-  const plan = planCapacity(NOTES_INPUTS, rest);
+  const plan = planCapacity(EXAMPLE_INPUTS, rest);
   const lines = plan.sections.flatMap((section) => section.lines);
   for (const name of ['own-process', 'broker-fetch', 'disk-factor', 'per-consumer', 'consumers']) {
     const found = lines.find((line) => line.name === name)!;
@@ -164,7 +165,7 @@ test('a size that was not measured is derived by a line through two that were; n
 });
 
 test('figures that cannot be true are called so', () => {
-  const limits = (more: Figures) => planCapacity(NOTES_INPUTS, { ...figures, ...more }).limits.join(' ');
+  const limits = (more: Figures) => planCapacity(EXAMPLE_INPUTS, { ...figures, ...more }).limits.join(' ');
   expect(limits({})).not.toMatch(/quiet machine|near the generator|disturbed/);
   expect(limits({ 'ceiling-ratio-1k': measured(1.3, 'ratio') })).toContain('Measure again on a quiet machine');
   expect(limits({ 'ceiling-ratio-1k': measured(0.9, 'ratio') })).toContain("near the generator's own ceiling");
@@ -189,11 +190,11 @@ test('a plan made on a busy machine goes by a recorded run, and says so', () => 
 });
 
 test('claims are judged by numbers: other numbers, another verdict', () => {
-  const of = (claim: string, from: Figures = figures, inputs = NOTES_INPUTS) =>
+  const of = (claim: string, from: Figures = figures, inputs = EXAMPLE_INPUTS) =>
     judgeClaims(from, inputs).find((judged) => judged.claim === claim)!;
   expect(of('C80').verdict).toBe('conditional');
-  expect(of('C80', figures, { ...NOTES_INPUTS, recordBytes: 864 }).verdict).toBe('confirmed');
-  expect(of('C80', figures, { ...NOTES_INPUTS, users: 5e6 }).verdict).toBe('refuted');
+  expect(of('C80', figures, { ...EXAMPLE_INPUTS, recordBytes: 864 }).verdict).toBe('confirmed');
+  expect(of('C80', figures, { ...EXAMPLE_INPUTS, users: 5e6 }).verdict).toBe('refuted');
   expect(of('C81').verdict).toBe('conditional');
   expect(of('C81').scope).toContain('As written the formula gives 1.95');
   expect(of('C82').verdict).toBe('conditional');

@@ -1,9 +1,11 @@
 /** Records one broker's throughput, for plans that are computed on a busy machine. A disturbed run is rejected. */
+
+import type { Figures } from '@mqlab/bench/capacity/figures.ts';
 import type { LabRecorder } from '../../kit/recording.ts';
 import { readInput } from '../../kit/records-file/input.ts';
 import { measureCapacity } from './measure.ts';
 import { MEASURE_PLANS } from './measure-plans.ts';
-import { type Figures, figuresOf } from './measured-figures.ts';
+import { figuresOf } from './measured-figures.ts';
 import { isDisturbed } from './recorded.ts';
 
 export const recorder: LabRecorder<Figures> = {

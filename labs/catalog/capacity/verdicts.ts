@@ -1,9 +1,10 @@
 /** The expected verdicts of C80 to C84. `conclusions.ts` computes the actual ones. */
+
+import type { Figures } from '@mqlab/bench/capacity/figures.ts';
+import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
 import type { ClaimVerdict } from '@mqlab/reports/run-data.ts';
 import type { MeasuredClaim } from '../../kit/measured-claim.ts';
 import { judgeClaims } from './conclusions.ts';
-import type { CapacityInputs } from './inputs.ts';
-import type { Figures } from './measured-figures.ts';
 
 export interface Values {
   readonly figures: Readonly<Figures>;

@@ -2,7 +2,7 @@
  * Test inputs for every measured claim. The values are invented. `passing` gives the expected verdict of every claim of
  * a lab, and each flip changes only what its claim measures.
  */
-import { NOTES_INPUTS } from '../../catalog/capacity/inputs.ts';
+import { EXAMPLE_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
 import { RECORDED_FIGURES } from '../../catalog/capacity/recorded.ts';
 import { measured } from '../figures.ts';
 
@@ -71,7 +71,7 @@ export const VALUES: Readonly<Record<string, LabValues>> = {
   },
   capacity: {
     passing: {
-      inputs: NOTES_INPUTS,
+      inputs: EXAMPLE_INPUTS,
       figures: {
         ...RECORDED_FIGURES,
         'max-1k': measured(500e6, 'bytes/s'),

@@ -26,7 +26,7 @@ export interface CapacityInputs {
 export const DAY_SECONDS = 86_400;
 
 /** The example of the notes; what the notes do not say stands at this tool's defaults. */
-export const NOTES_INPUTS: CapacityInputs = {
+export const EXAMPLE_INPUTS: CapacityInputs = {
   users: 1e6,
   messagesPerUser: 100,
   recordBytes: 1024,
@@ -42,10 +42,10 @@ export const NOTES_INPUTS: CapacityInputs = {
 };
 
 /** The same load, planned so that an acknowledged record survives the loss of a broker: three replicas, as the lab `acks` found. */
-export const PLAN_INPUTS: CapacityInputs = { ...NOTES_INPUTS, replicas: 3 };
+export const PLAN_INPUTS: CapacityInputs = { ...EXAMPLE_INPUTS, replicas: 3 };
 
 /** Which of them the notes name. */
-export const NOTES_SAY_INPUTS = [
+export const EXAMPLE_INPUT_NAMES = [
   'users',
   'messagesPerUser',
   'recordBytes',

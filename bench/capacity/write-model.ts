@@ -5,7 +5,7 @@
  * source says so. Neither a nor b is ever below zero: noise must not make a larger record quicker.
  */
 import type { Figure } from '@mqlab/reports/run-data.ts';
-import { derived, type Figures } from './measured-figures.ts';
+import { derived, type Figures } from './figures.ts';
 
 export interface MeasuredSize {
   readonly recordBytes: number;

@@ -1,11 +1,11 @@
 /** What a plan does not know, and what the figures themselves say about how far to trust them. Pure. */
 import { formatNumber } from '@mqlab/reports/format.ts';
+import type { Figures } from './figures.ts';
+import { isDisturbed } from './figures.ts';
 import type { CapacityInputs } from './inputs.ts';
-import type { Figures } from './measured-figures.ts';
-import { isDisturbed } from './recorded.ts';
 import { measuredSizes } from './write-model.ts';
 
-export function limitsOf(inputs: CapacityInputs, figures: Readonly<Figures>): string[] {
+export function limitsOf(inputs: CapacityInputs, figures: Readonly<Figures>, usesFallback = false): string[] {
   const limits = [
     "Measured was this project's broker. For Kafka's own figures run the same against your cluster: npx mqlab lab run capacity --target external --bootstrap-server HOST:PORT.",
     'Producer, broker and consumer shared the processors of this machine, over loopback: no network card and no second disk was measured.',
@@ -34,16 +34,16 @@ export function limitsOf(inputs: CapacityInputs, figures: Readonly<Figures>): st
     limits.push(
       `Records of ${inputs.recordBytes} B were not measured; measured sizes: ${sizes.map((size) => `${size.recordBytes} B`).join(', ')}.`,
     );
-  limits.push(...disturbances(figures));
+  limits.push(...disturbances(figures, usesFallback));
   return limits;
 }
 
 /** What the figures themselves say about how far to trust them. */
-function disturbances(figures: Readonly<Figures>): string[] {
+function disturbances(figures: Readonly<Figures>, usesFallback: boolean): string[] {
   const found: string[] = [];
   if (isDisturbed(figures))
     found.push(
-      `Other programs used ${formatNumber(Number((figures['others-per-core']!.value * 100).toPrecision(2)))} % of this machine while it was measured, so what one core takes ${figures['rss-peak'] === undefined ? 'came out too low' : 'is taken from a recorded run'}. Measure again when it is quiet.`,
+      `Other programs used ${formatNumber(Number((figures['others-per-core']!.value * 100).toPrecision(2)))} % of this machine while it was measured, so what one core takes ${usesFallback ? 'comes from a recorded run' : 'is too low'}. Measure again when it is quiet.`,
     );
   for (const [name, { value }] of Object.entries(figures)) {
     const tag = /^ceiling-ratio-(.+)$/.exec(name)?.[1];

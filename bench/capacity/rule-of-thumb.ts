@@ -5,15 +5,15 @@
 import { type CapacityInputs, DAY_SECONDS } from './inputs.ts';
 
 /** MB/s that one broker is taken to carry. */
-export const NOTES_BROKER_BYTES_PER_SECOND = 100e6;
+export const RULE_BROKER_BYTES_PER_SECOND = 100e6;
 /** Part of a disk that may be filled. */
-export const NOTES_DISK_FILL = 0.7;
-export const NOTES_HEAP_BYTES = { min: 10e9, max: 15e9 } as const;
-export const NOTES_SEGMENT_BYTES = 2 ** 30;
+export const RULE_DISK_FILL = 0.7;
+export const RULE_HEAP_BYTES = { min: 10e9, max: 15e9 } as const;
+export const RULE_SEGMENT_BYTES = 2 ** 30;
 /** Part of a leader's active segment that should be in memory. */
-export const NOTES_CACHED_SHARE = 0.25;
+export const RULE_CACHED_SHARE = 0.25;
 
-export interface NotesFormula {
+export interface RuleOfThumb {
   readonly recordsPerDay: number;
   readonly recordsPerSecond: number;
   readonly bytesPerSecond: number;
@@ -29,10 +29,10 @@ export interface NotesFormula {
   readonly cacheBytesPerLeader: number;
 }
 
-export function notesFormula(
+export function ruleOfThumb(
   inputs: CapacityInputs,
-  brokerBytesPerSecond: number = NOTES_BROKER_BYTES_PER_SECOND,
-): NotesFormula {
+  brokerBytesPerSecond: number = RULE_BROKER_BYTES_PER_SECOND,
+): RuleOfThumb {
   const recordsPerDay = inputs.users * inputs.messagesPerUser;
   const recordsPerSecond = recordsPerDay / DAY_SECONDS;
   const bytesPerDay = recordsPerDay * inputs.recordBytes;
@@ -48,7 +48,7 @@ export function notesFormula(
     bytesPerDay,
     brokers: 2 * bracket + 1,
     brokersBracketUp: 2 * Math.ceil(bracket) + 1,
-    diskBytes: (bytesPerDay * inputs.replicas * (inputs.retentionSeconds / DAY_SECONDS)) / NOTES_DISK_FILL,
-    cacheBytesPerLeader: NOTES_SEGMENT_BYTES * NOTES_CACHED_SHARE,
+    diskBytes: (bytesPerDay * inputs.replicas * (inputs.retentionSeconds / DAY_SECONDS)) / RULE_DISK_FILL,
+    cacheBytesPerLeader: RULE_SEGMENT_BYTES * RULE_CACHED_SHARE,
   };
 }

@@ -5,9 +5,9 @@
  * Figures of a cluster elsewhere are a machine's already.
  */
 import type { Figure } from '@mqlab/reports/run-data.ts';
+import { derived, type Figures } from './figures.ts';
 import type { CapacityInputs } from './inputs.ts';
-import { derived, type Figures } from './measured-figures.ts';
-import { notesFormula } from './notes-formula.ts';
+import { ruleOfThumb } from './rule-of-thumb.ts';
 import { measuredSizes, writeRecordsPerSecond } from './write-model.ts';
 
 /** One broker may be gone, and two copies are still there. */
@@ -53,7 +53,7 @@ function kneeOf(figures: Readonly<Figures>, recordBytes: number, maximum: Figure
 /** Also for sensitivity: how many machines other inputs would need. */
 export function brokersOf(inputs: CapacityInputs, figures: Readonly<Figures>) {
   const { replicas, recordBytes, consumerGroups, targetUtilization } = inputs;
-  const { peakBytesPerSecond: peak } = notesFormula(inputs);
+  const { peakBytesPerSecond: peak } = ruleOfThumb(inputs);
   const records = writeRecordsPerSecond(measuredSizes(figures), recordBytes);
   const [nearest] = sizeTagsByDistance(figures, recordBytes);
   const isMeasured = nearest !== undefined && figures[`record-bytes-${nearest}`]!.value === recordBytes;

@@ -1,0 +1,10 @@
+/** The public API of the bench workspace: the measurement loop, statistics, the capacity planner and the peers. */
+export type { Figures } from './capacity/figures.ts';
+export { type CapacityInputs, PLAN_INPUTS } from './capacity/inputs.ts';
+export { type Plan, type PlanOptions, type PlanSection, planCapacity } from './capacity/plan.ts';
+export type { PlanLine } from './capacity/plan-line.ts';
+export { measureRounds, type Results, type Round, type RoundsOptions } from './measure/rounds.ts';
+export { median, pairedRatios, percentile, type Spread, spreadOf } from './measure/statistics.ts';
+export { type KafkaCluster, startKafkaCluster } from './peers/kafka/cluster.ts';
+export type { Peer, PeerDriver, RunningPeer } from './peers/peer.ts';
+export { PEERS } from './peers/peers.ts';
