@@ -18,14 +18,14 @@ interface SimFlags {
 
 export function benchSimCommand(): Command {
   return new Command('sim')
-    .description('plans a second and core of the simulated cluster')
-    .option('--lab <name>', 'the lab whose plans are run (default: replication)')
-    .option('--scenario <id>', 'its scenario (default: storm, three brokers)')
-    .option('--plans <n>', 'plans that count', '200')
-    .option('--warmup <n>', 'plans before them', '100')
-    .option('--seed <n>', 'the seed of the plans', '1')
-    .option('--out <dir>', 'where the run data is written', REPORTS_OUT)
-    .option('--json', 'one JSON object')
+    .description('Measure the speed of the simulator, in plans per second per core')
+    .option('--lab <name>', 'Lab whose plans are run (default: replication)')
+    .option('--scenario <id>', 'Scenario of that lab (default: storm, which has three brokers)')
+    .option('--plans <n>', 'Number of plans to measure', '200')
+    .option('--warmup <n>', 'Number of warm-up plans', '100')
+    .option('--seed <n>', 'Seed of the plans', '1')
+    .option('--out <dir>', 'Directory for the run data', REPORTS_OUT)
+    .option('--json', 'Print the result as one JSON object')
     .action(async (flags: SimFlags) => {
       const { measureSimSpeed, STANDARD } = await import('../kit/engine/sim-speed.ts');
       const { thisMachine } = await import('@mqlab/bench/machine.ts');
@@ -46,14 +46,14 @@ export function benchSimCommand(): Command {
       else {
         const { median, min, max } = speed.plansPerSecond;
         const n = (value: number): string => value.toFixed(1);
-        console.log(`plans a second and core      ${n(median)} (${n(min)} to ${n(max)})`);
-        console.log(`… of ten virtual seconds     ${n(speed.plansOf10VirtualSecondsPerSecond)}`);
-        console.log(`events a second              ${speed.eventsPerSecond.toFixed(0)}`);
-        console.log(`a plan                       ${n(speed.processorMsPerPlan)} ms of processor time,`);
+        console.log(`Plans per second per core    ${n(median)} (${n(min)} to ${n(max)})`);
+        console.log(`  at 10 simulated s per plan ${n(speed.plansOf10VirtualSecondsPerSecond)}`);
+        console.log(`Events per second            ${speed.eventsPerSecond.toFixed(0)}`);
+        console.log(`Per plan                     ${n(speed.processorMsPerPlan)} ms of CPU time,`);
         console.log(
-          `${' '.repeat(28)} ${speed.eventsPerPlan.toFixed(0)} events, ${speed.virtualMsPerPlan.toFixed(0)} ms of virtual time`,
+          `${' '.repeat(28)} ${speed.eventsPerPlan.toFixed(0)} events, ${speed.virtualMsPerPlan.toFixed(0)} ms of simulated time`,
         );
-        if (speed.violations.length > 0) console.log(`broke something: plans ${speed.violations.join(', ')}`);
+        if (speed.violations.length > 0) console.log(`Plans with a violation: ${speed.violations.join(', ')}`);
       }
       process.exitCode = speed.violations.length > 0 ? 1 : 0;
     });

@@ -22,19 +22,19 @@ interface MutationFlags {
 
 export function mutationsCommand(): Command {
   return new Command('mutations')
-    .description('plant faults in the broker and see who notices')
-    .argument('[ids...]', 'which ones (default: all)')
-    .option('--runs <n>', 'plans until a fault counts as not noticed')
-    .option('--seed <n>', 'the seed of the plans')
-    .option('--out <dir>', 'where the table is written', REPORTS_OUT)
-    .option('--json', 'one JSON object a line for each fault')
+    .description('Insert known bugs into the broker and check that the tests detect them')
+    .argument('[ids...]', 'Mutations to run (default: all)')
+    .option('--runs <n>', 'Number of plans after which a mutation counts as undetected')
+    .option('--seed <n>', 'Seed of the plans')
+    .option('--out <dir>', 'Directory for mutations.md and mutations.json', REPORTS_OUT)
+    .option('--json', 'Print one JSON object per mutation')
     .action(async (ids: string[], flags: MutationFlags) => {
       needSources('lab mutations');
       const { loadMutation, mutationNames } = await import('../kit/mutations/mutation.ts');
       const { mutationsMarkdown, runMutations } = await import('../kit/mutations/run-mutations.ts');
       const known = mutationNames();
       const unknown = ids.find((id) => !known.includes(id));
-      if (unknown !== undefined) throw new UsageError(`no fault is called ${unknown}; allowed are ${known.join(', ')}`);
+      if (unknown !== undefined) throw new UsageError(`Unknown mutation "${unknown}". Allowed: ${known.join(', ')}`);
       const mutations = await Promise.all((ids.length > 0 ? ids : known).map(loadMutation));
       const writeJson = outputFile(join(flags.out, 'mutations.json'), 'mutations-json');
       const writeTable = outputFile(join(flags.out, 'mutations.md'), 'mutations-markdown');
@@ -45,7 +45,7 @@ export function mutationsCommand(): Command {
         ...(flags.runs === undefined ? {} : { plansMax: wholeNumber('--runs', flags.runs, 1) }),
         ...(flags.seed === undefined ? {} : { seed: wholeNumber('--seed', flags.seed, 0, 0xffff_ffff) }),
         onResult: (result) => {
-          progress.show('planted faults', ++done, mutations.length, `${result.id}: ${result.status}`);
+          progress.show('mutations', ++done, mutations.length, `${result.id}: ${result.status}`);
           if (!flags.json) return;
           progress.clear();
           console.log(JSON.stringify(result));

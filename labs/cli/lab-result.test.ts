@@ -1,54 +1,85 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Measurement } from '@mqlab/reports/run-data.ts';
+import type { Measurement, VerdictRow } from '@mqlab/reports/run-data.ts';
 import { orderingRun } from '@mqlab/reports/test/fixture.ts';
 import { expect, test } from 'vitest';
 import { labResult, lessonOf } from './lab-result.ts';
+import { summaryTable, totalLine } from './lab-summary.ts';
 
 const SAMPLE = join(import.meta.dirname, '../../reports/sample');
 
-test('a way is a line, whatever it was tried with, and a surprise says so', () => {
-  const [row] = orderingRun.verdicts;
-  const broken = { ...row!, scenario: 'any free worker', variant: 'before', findings: ['KEY-ORDER'] } as const;
-  const found = { ...broken, expected: 'violated', verdict: 'violated' } as const;
-  const text = labResult({ ...orderingRun, verdicts: [found, { ...found, client: 'kafkajs 2.2.4' }] });
-  expect(text.split('\n').slice(-1)).toEqual(['  ✗ breaks  any free worker: out of order']);
-  const other = labResult({ ...orderingRun, verdicts: [{ ...found, verdict: 'holds', runs: 1200 }] });
-  expect(other.split('\n').slice(-2)).toEqual([
-    '  ✓ holds   any free worker: in 1,200 runs',
-    '             not what this lab expects: violated',
-  ]);
-  expect(
-    Math.max(
-      ...labResult(orderingRun)
-        .split('\n')
-        .map((line) => line.length),
-    ),
-  ).toBeLessThanOrEqual(80);
+const broken = {
+  ...orderingRun.verdicts[0]!,
+  scenario: 'any free worker',
+  variant: 'before',
+  findings: ['KEY-ORDER'],
+  expected: 'violated',
+  verdict: 'violated',
+} as const;
+const bodyOf = (...verdicts: VerdictRow[]) =>
+  labResult({ ...orderingRun, verdicts })
+    .split('\n\n')
+    .slice(1)
+    .join('|')
+    .replace(/\s+/g, ' ');
+
+test('a scenario takes one line for all clients, under the heading of its outcome', () => {
+  expect(bodyOf(broken, { ...broken, client: 'kafkajs 2.2.4' })).toBe(
+    'Failures reproduced - any free worker → processed out of order',
+  );
+  expect(bodyOf({ ...broken, expected: 'holds', verdict: 'holds', runs: 60 })).toBe(
+    'No violation found - any free worker (60 runs)',
+  );
+  for (const line of labResult(orderingRun).split('\n')) expect(line.length).toBeLessThanOrEqual(80);
+});
+
+test('an unexpected or inconclusive scenario says what was expected or missing', () => {
+  expect(bodyOf({ ...broken, verdict: 'holds', runs: 1200 })).toBe(
+    'UNEXPECTED - any free worker → holds in 1,200 runs. Expected a violation. A higher --runs may find it.',
+  );
+  expect(bodyOf({ ...broken, expected: 'holds' })).toBe(
+    'UNEXPECTED - any free worker → processed out of order. Expected no violation.',
+  );
+  const exercised = [{ goal: 'fault:crash-app', reached: 0, of: 1 }];
+  expect(bodyOf({ ...broken, verdict: 'inconclusive', runs: 1, exercised })).toBe(
+    'INCONCLUSIVE - any free worker (1 run). Never exercised: fault:crash-app.',
+  );
 });
 
 test('a measured claim shows its verdict, and the values if they are not as expected', () => {
-  const claims = [{ ...orderingRun.claims[0]!, id: 'C22', text: 'More memory is faster.' }];
-  const linesOf = (outcome: Measurement['outcome'], found: Measurement['found']): string[] => {
-    const measurement: Measurement = {
-      outcome,
-      found,
-      expected: ['refuted'],
-      basis: 'measured',
-      detail: 'twice as fast',
-    };
-    const row = { ...orderingRun.verdicts[0]!, claim: 'C22', scenario: undefined, measurement };
-    return labResult({ ...orderingRun, claims, verdicts: [row] })
-      .split('\n\n')[1]!
-      .split('\n');
+  const textOf = (outcome: Measurement['outcome'], found: Measurement['found'], verdict: VerdictRow['verdict']) => {
+    const measurement: Measurement = { outcome, found, expected: ['refuted'], basis: 'measured', detail: '2× faster' };
+    const expected = outcome === 'skipped' ? 'inconclusive' : 'measured';
+    return bodyOf({ ...broken, claim: 'C22', scenario: 'It is faster.', measurement, expected, verdict });
   };
-  expect(linesOf('as expected', 'refuted')).toEqual(['  ✓ C22     refuted (measured): More memory is faster.']);
-  expect(linesOf('differs', 'confirmed')).toEqual([
-    '  ✗ C22     confirmed (measured): More memory is faster.',
-    '            Expected refuted. Result: twice as fast',
-  ]);
-  expect(linesOf('inconclusive', 'inconclusive')[0]).toContain('? C22     inconclusive');
-  expect(linesOf('skipped', 'not measurable here')[1]).toContain('Reason: twice as fast');
+  expect(textOf('as expected', 'refuted', 'measured')).toBe(
+    'Measured claims - C22 refuted (measured): "It is faster."',
+  );
+  expect(textOf('differs', 'confirmed', 'violated')).toBe(
+    'UNEXPECTED - C22 confirmed (measured): "It is faster." Expected refuted. Result: 2× faster',
+  );
+  expect(textOf('inconclusive', 'inconclusive', 'inconclusive')).toMatch(/^INCONCLUSIVE - C22 inconclusive/);
+  expect(textOf('skipped', 'not measurable here', 'inconclusive')).toBe(
+    'Measured claims - C22 skipped: "It is faster." Reason: 2× faster',
+  );
+});
+
+test('the summary has one row per lab and names every problem', () => {
+  const held = { ...broken, expected: 'holds', verdict: 'holds' } as const;
+  const labOf = (lab: string, ...verdicts: VerdictRow[]) => ({ ...orderingRun, lab, verdicts });
+  const odd = labOf('odd', held, { ...broken, verdict: 'holds' }, { ...held, verdict: 'inconclusive' });
+  expect(summaryTable([labOf('fine', broken, broken, held), odd], ['crashed'], new Map([['fine', 2]]))).toBe(
+    [
+      'LAB      REPRODUCED  HELD  MEASURED  RESULT',
+      'fine              2     1         0  as expected (2 skipped)',
+      'odd               0     1         0  1 UNEXPECTED, 1 INCONCLUSIVE',
+      'crashed           -     -         -  ERROR',
+      '',
+      'For details, run one lab or add --verbose.',
+    ].join('\n'),
+  );
+  expect(totalLine(odd.verdicts, 2.2)).toBe('3 verdicts in 2 s: at least one is unexpected.');
+  expect(totalLine([broken], 0)).toBe('1 verdict in 0 s: all as expected.');
 });
 
 test('every lab has a lesson of two sentences on its page', () => {

@@ -1,95 +1,102 @@
 /**
- * What `mqlab lab run` says of a lab that ran: which ways broke and how, which held, what is to be learnt from it, and where to read on.
+ * What `mqlab lab run` prints for one lab. Pure.
  *
- * Invariant: pure. A way that was tried with several clients, in the simulator and on real processes, is one line; what came out otherwise than the lab expects
- * has a line of its own that says so.
+ * Results are grouped by outcome. A scenario that ran with several clients and targets takes one line.
  */
-
 import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
-import type { LabRunData, Measurement, RunVerdict, VerdictRow } from '@mqlab/reports/run-data.ts';
+import type { LabRunData, VerdictRow } from '@mqlab/reports/run-data.ts';
 
-/** What went wrong, for people. Names that stand here are the checkers'. */
-const HARM: Readonly<Record<string, string>> = {
-  'EFFECT-DUPLICATE': 'done twice',
-  'EFFECT-LOSS': 'never done',
-  CONSERVATION: 'gone without a trace',
-  DUPLICATE: 'stored twice',
-  'LOST-WRITE': 'acknowledged and lost',
+/** Descriptions of the checkers' findings. */
+const FINDINGS: Readonly<Record<string, string>> = {
+  'EFFECT-DUPLICATE': 'processed twice',
+  'EFFECT-LOSS': 'never processed',
+  CONSERVATION: 'silently lost',
+  DUPLICATE: 'duplicate write',
+  'LOST-WRITE': 'acknowledged write lost',
   UNSEEN: 'never read',
-  'KEY-ORDER': 'out of order',
-  'COMMIT-SAFE': 'committed before it was done',
-  'COMMIT-MONOTONIC': 'commits go back',
-  OWNER: 'worked on by two at once',
-  'ABORTED-READ': 'an aborted record was read',
-  TORN: 'half a transaction was read',
-  LIVENESS: 'stands still',
-  'NONMONOTONIC-SEND': 'stored out of order',
-  'INT-NONMONOTONIC-SEND': 'stored out of order',
+  'KEY-ORDER': 'processed out of order',
+  'COMMIT-SAFE': 'committed before processing',
+  'COMMIT-MONOTONIC': 'committed offset moved back',
+  OWNER: 'processed without owning the partition',
+  'ABORTED-READ': 'aborted record read',
+  TORN: 'partial transaction read',
+  LIVENESS: 'no progress',
+  'NONMONOTONIC-SEND': 'written out of order',
+  'INT-NONMONOTONIC-SEND': 'written out of order',
   'NONMONOTONIC-POLL': 'read again',
-  'POLL-SKIP': 'skipped',
+  'POLL-SKIP': 'records skipped',
 };
 
-const MARKS: Readonly<Record<RunVerdict, string>> = {
-  violated: '✗ breaks',
-  holds: '✓ holds ',
-  'legal anomaly': '· legal ',
-  inconclusive: '? open  ',
-  measured: '· figure',
-};
+/** In the order of the output, so that problems are printed last. */
+const HEADINGS = {
+  reproduced: 'Failures reproduced',
+  held: 'No violation found',
+  legal: 'Anomalies that Kafka allows',
+  measured: 'Measured claims',
+  inconclusive: 'INCONCLUSIVE',
+  unexpected: 'UNEXPECTED',
+} as const;
+
+export type Section = keyof typeof HEADINGS;
+
+export function sectionOf({ verdict, expected, measurement }: VerdictRow): Section {
+  if (verdict !== expected) return verdict === 'inconclusive' ? 'inconclusive' : 'unexpected';
+  if (measurement !== undefined) return 'measured';
+  if (verdict === 'violated') return 'reproduced';
+  return verdict === 'holds' ? 'held' : verdict === 'legal anomaly' ? 'legal' : 'measured';
+}
 
 export function labResult(run: LabRunData): string {
   const claims = new Map(run.claims.map(({ id, text }) => [id, text]));
-  const ways = Map.groupBy(run.verdicts, (row) => JSON.stringify(keyOf(row, claims)));
-  const lines = [wrap(`${run.lab}: ${run.question}`), ''];
-  for (const rows of ways.values()) lines.push(...wayLines(rows, titleOf(rows[0]!, claims)));
+  const titleOf = (row: VerdictRow): string => row.scenario ?? claims.get(row.claim) ?? row.claim;
+  const keyOf = (row: VerdictRow): string =>
+    row.measurement === undefined
+      ? `${row.variant} ${row.verdict} ${titleOf(row)}`
+      : measurementText(row, titleOf(row));
+  const lines = [wrap(`${run.lab}: ${run.question}`)];
+  for (const [section, heading] of Object.entries(HEADINGS)) {
+    const rows = run.verdicts.filter((row) => sectionOf(row) === section);
+    if (rows.length > 0) lines.push('', heading);
+    for (const [key, same] of Map.groupBy(rows, keyOf)) {
+      const text = same[0]!.measurement === undefined ? scenarioText(same, titleOf(same[0]!)) : key;
+      lines.push(`  - ${wrap(text, '    ').trimStart()}`);
+    }
+  }
   return lines.join('\n');
 }
 
-function keyOf(row: VerdictRow, claims: ReadonlyMap<string, string>): readonly string[] {
-  if (row.measurement === undefined) return [row.variant, titleOf(row, claims), row.verdict];
-  const { outcome, found, detail } = row.measurement;
-  return [row.claim, found, outcome === 'as expected' ? '' : detail];
-}
-
-const OUTCOME_SIGNS: Readonly<Record<Measurement['outcome'], string>> = {
-  'as expected': '✓',
-  differs: '✗',
-  inconclusive: '?',
-  skipped: '-',
-};
-
 /** The claim and its verdict. Anything but the expected verdict is followed by the measured values or the reason. */
-function measurementLines(claim: string, title: string, measurement: Measurement): string[] {
-  const { outcome, expected, found, basis, detail } = measurement;
-  const indent = ' '.repeat(12);
-  const result = outcome === 'skipped' ? 'skipped' : `${found} (${basis})`;
-  const head = `  ${`${OUTCOME_SIGNS[outcome]} ${claim}`.padEnd(8)}  ${wrap(`${result}: ${title}`, indent).trimStart()}`;
-  if (outcome === 'as expected') return [head];
-  const lead = outcome === 'skipped' ? 'Reason' : `Expected ${expected.join(' or ')}. Result`;
-  return [head, wrap(`${lead}: ${detail}`, indent)];
+function measurementText({ claim, measurement }: VerdictRow, title: string): string {
+  const { outcome, expected, found, basis, detail } = measurement!;
+  if (outcome === 'skipped') return `${claim} skipped: "${title}" Reason: ${detail}`;
+  const text = `${claim} ${found} (${basis}): "${title}"`;
+  return outcome === 'as expected' ? text : `${text} Expected ${expected.join(' or ')}. Result: ${detail}`;
 }
 
-function titleOf(row: VerdictRow, claims: ReadonlyMap<string, string>): string {
-  return row.scenario ?? claims.get(row.claim) ?? row.claim;
-}
-
-function wayLines(rows: readonly VerdictRow[], title: string): string[] {
-  const { verdict, expected, claim, measurement } = rows[0]!;
-  if (measurement !== undefined) return measurementLines(claim, title, measurement);
-  const mark = MARKS[verdict];
-  const harms = new Set(rows.flatMap((row) => row.findings ?? []).map((name) => HARM[name] ?? name.toLowerCase()));
-  const runs = Math.max(...rows.map((row) => row.runs));
-  const what =
-    verdict === 'violated' ? [...harms].join(', ') : `in ${runs.toLocaleString('en')} ${runs === 1 ? 'run' : 'runs'}`;
-  const text = what === '' ? title : `${title}: ${what}`;
-  const surprise = verdict === expected ? [] : [wrap(`not what this lab expects: ${expected}`, ' '.repeat(13))];
-  return [`  ${mark}  ${wrap(text, ' '.repeat(12)).trimStart()}`, ...surprise];
+function scenarioText(rows: readonly VerdictRow[], title: string): string {
+  const { verdict, expected } = rows[0]!;
+  const names = rows.flatMap((row) => row.findings ?? []);
+  const findings = [...new Set(names.map((name) => FINDINGS[name] ?? name.toLowerCase()))].join(', ');
+  const count = Math.max(...rows.map((row) => row.runs));
+  const runs = `${count.toLocaleString('en')} ${count === 1 ? 'run' : 'runs'}`;
+  if (verdict === 'violated') {
+    return `${title} → ${findings || 'violated'}${verdict === expected ? '' : '. Expected no violation.'}`;
+  }
+  if (verdict === expected) return `${title} (${runs})`;
+  if (verdict === 'inconclusive') {
+    const missed = rows.flatMap((row) => row.exercised).filter(({ reached }) => reached === 0);
+    const goals = [...new Set(missed.map(({ goal }) => goal))].join(', ');
+    return `${title} (${runs}). ${goals === '' ? 'Some runs could not be judged.' : `Never exercised: ${goals}.`}`;
+  }
+  const wanted =
+    expected === 'violated' ? 'Expected a violation. A higher --runs may find it.' : `Expected "${expected}".`;
+  return `${title} → ${verdict} in ${runs}. ${wanted}`;
 }
 
 const ANSWER = /^#+ The 30-second answer\s+([\s\S]*?)\n\s*(?:\*\*Verdicts|#|>)/m;
 const SENTENCE = /[^.!?]+(?:[.!?](?![\s)*_"]|$)[^.!?]*)*[.!?][)*_"]*/g;
 
-/** The answer in two sentences, of a lab's page: how it begins, and what its author made bold. */
+/** Returns two sentences of a report's short answer: the first one, and the one with the most bold text. */
 export function lessonOf(page: string): string | null {
   const answer = ANSWER.exec(page)?.[1]?.replace(/\s+/g, ' ').trim();
   if (answer === undefined) return null;
@@ -103,7 +110,7 @@ export function lessonOf(page: string): string | null {
     .replace(/\*\*|`|(?<![A-Za-z0-9])_|_(?![A-Za-z0-9])|\\/g, '');
 }
 
-/** Characters of the longest bold part, verdicts left out. */
+/** The length of the longest bold part, ignoring verdicts. */
 function boldIn(sentence: string): number {
   const parts = sentence.replace(/\(\*\*\w+\*\*/g, '').matchAll(/\*\*(.+?)\*\*/g);
   return Math.max(0, ...[...parts].map((part) => part[1]!.length));

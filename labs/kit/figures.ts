@@ -7,7 +7,7 @@ import type { TargetKind } from './targets/target.ts';
 import type { Conclusion } from './verdict.ts';
 
 /** Of figures that need no other words. */
-export const VIRTUAL = 'one run in the simulator, virtual time';
+export const VIRTUAL = 'one run in the simulator, in simulated time';
 
 export function measured(value: number, unit = 'count', source = VIRTUAL): Figure {
   return { value, unit, label: 'measured', source };

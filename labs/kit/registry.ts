@@ -14,7 +14,7 @@ const MODULE = `lab${extname(import.meta.url)}`;
 
 export class UnknownLabError extends Error {
   constructor(name: string, known: readonly string[]) {
-    super(`no lab "${name}"; labs: ${known.join(', ') || '(none)'}`);
+    super(`Unknown lab "${name}". Available labs: ${known.join(', ') || '(none)'}`);
     this.name = 'UnknownLabError';
   }
 }
@@ -35,7 +35,7 @@ export function labModule(name: string): string {
 
 export async function loadLab(name: string): Promise<Lab> {
   const lab = await loadLabModule(labModule(name));
-  if (lab.name !== name) throw new Error(`labs/catalog/${name}/lab.ts calls itself ${lab.name}`);
+  if (lab.name !== name) throw new Error(`labs/catalog/${name}/lab.ts defines lab ${lab.name}. The names must match`);
   return lab;
 }
 
@@ -43,14 +43,16 @@ export async function loadLabModule(module: string): Promise<Lab> {
   const { lab } = (await import(module)) as { readonly lab?: Lab };
   if (lab === undefined) throw new Error(`${module} exports no lab`);
   const ids = lab.scenarios.map((scenario) => scenario.id);
-  if (new Set(ids).size !== ids.length) throw new Error(`${module}: two scenarios have one id`);
+  if (new Set(ids).size !== ids.length) throw new Error(`${module}: two scenarios have the same id`);
   return lab;
 }
 
 export function scenarioOf(lab: Lab, id: string): Scenario {
   const found = lab.scenarios.find((scenario) => scenario.id === id);
   if (found === undefined) {
-    throw new Error(`lab ${lab.name} has no scenario "${id}"; scenarios: ${lab.scenarios.map((s) => s.id).join(', ')}`);
+    throw new Error(
+      `Lab ${lab.name} has no scenario "${id}". Available scenarios: ${lab.scenarios.map((s) => s.id).join(', ')}`,
+    );
   }
   return found as Scenario;
 }

@@ -89,7 +89,7 @@ export function decide(coverage: Coverage, runsMin: number): Decision {
   if (invalid > 0)
     return {
       verdict: 'violated',
-      because: `${invalid} of ${runs} runs broke the invariant`,
+      because: `${invalid} of ${runs} runs violated the invariant`,
     };
   const missed = exercised.filter((goal) => goal.reached === 0);
   if (missed.length > 0) {
@@ -107,12 +107,12 @@ export function decide(coverage: Coverage, runsMin: number): Decision {
   if (runs < runsMin)
     return {
       verdict: 'inconclusive',
-      because: `${runs} runs done where ${runsMin} were promised`,
+      because: `only ${runs} of the required ${runsMin} runs were completed`,
     };
   if (legal > 0) {
     return {
       verdict: 'legal anomaly',
-      because: `${legal} of ${runs} runs show what Kafka allows, none breaks the invariant`,
+      because: `${legal} of ${runs} runs show an anomaly that Kafka allows, and none violates the invariant`,
     };
   }
   return { verdict: 'holds', because: `holds in ${runs} runs` };
@@ -144,7 +144,7 @@ export function concludeClaim(
     };
   const off = rows.find((row) => row.verdict !== row.expected);
   if (off !== undefined) {
-    const scope = `undecided: the ${off.variant} variant came out as ${off.verdict} where ${off.expected} was expected`;
+    const scope = `the ${off.variant} scenario was expected to be "${off.expected}" but was "${off.verdict}"`;
     return { claim, verdict: 'inconclusive', scope };
   }
   return conclusion;
@@ -166,7 +166,7 @@ export function concludeRows(
   };
   const unexpected = first('differs') ?? first('inconclusive');
   if (unexpected !== undefined) return unexpected;
-  const none: Conclusion = { claim, verdict: 'inconclusive', scope: 'the lab concludes nothing on this claim' };
+  const none: Conclusion = { claim, verdict: 'inconclusive', scope: 'the lab has no conclusion for this claim' };
   const measured = first('as expected') ?? first('skipped') ?? none;
   // The lab's conclusion describes its scenarios, so it does not apply if none of them ran.
   return concludeClaim(measurements.length === rows.length ? measured : (conclusion ?? measured), rows);

@@ -118,7 +118,7 @@ writeTypes(FACE, TOP, made);
 
 rmSync(DIST, { recursive: true, force: true });
 renameSync(made, DIST);
-console.log(`dist/ made in ${((performance.now() - began) / 1000).toFixed(1)} s`);
+console.log(`Built dist/ in ${((performance.now() - began) / 1000).toFixed(1)} s`);
 
 function packageOf(id: string): string | null {
   const found = /^.*\/node_modules\/(?:@([^/]+)\/)?([^/]+)\//.exec(id.replaceAll('\\', '/'));

@@ -17,5 +17,5 @@ export function licencesOf(modules: ReadonlySet<string>): string {
     const file = readdirSync(folder).find((each) => /^licen[cs]e/i.test(each));
     return `${name} ${version} (${license})\n\n${file === undefined ? '' : readFileSync(join(folder, file), 'utf8').trim()}\n`;
   });
-  return `What this package contains of others, with their licences.\n\n${texts.join('\n---\n\n')}`;
+  return `Third-party software in this package, and its licenses.\n\n${texts.join('\n---\n\n')}`;
 }

@@ -9,8 +9,9 @@ import { chromiumPath, launchChromium } from '@mqlab/reports/test/chromium.ts';
 
 const REPORTS = resolve(import.meta.dirname, '../../reports');
 const [file = '', id = 'consume-once'] = (process.argv[2] ?? join(REPORTS, 'out/index.html')).split('#');
-if (chromiumPath === undefined) throw new Error('no Chromium: CHROMIUM=/path/to/it npm run picture');
-if (!existsSync(file)) throw new Error(`no page ${file}: npm run labs writes it`);
+if (chromiumPath === undefined)
+  throw new Error('Chromium was not found. Run CHROMIUM=/path/to/chromium npm run picture');
+if (!existsSync(file)) throw new Error(`${file} does not exist. Run npm run labs first`);
 const browser = await launchChromium();
 try {
   const page = await browser.newPage({ viewport: { width: 1100, height: 760 }, colorScheme: 'light' });
@@ -20,4 +21,4 @@ try {
 } finally {
   await browser.close();
 }
-console.log('reports/sample/page.png is new');
+console.log('Wrote reports/sample/page.png');

@@ -19,6 +19,6 @@ if (packed !== 'null' || !isCheckout) {
   const runtime = join(dirname(manifest), 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
   const build = fileURLToPath(new URL('build.ts', import.meta.url));
   const { status, error } = spawnSync(runtime, [build], { stdio: 'inherit' });
-  if (error !== undefined) console.error(`mqlab: the build needs the runtime ${runtime}: ${error.message}`);
+  if (error !== undefined) console.error(`mqlab: the build needs the Node.js runtime ${runtime}: ${error.message}`);
   process.exitCode = status ?? 1;
 }

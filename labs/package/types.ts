@@ -25,7 +25,7 @@ export function writeTypes(face: string, top: string, made: string): void {
   );
   try {
     const { status, stdout } = spawnSync(process.execPath, [compiler, '-p', config], { encoding: 'utf8' });
-    if (status !== 0) throw new Error(`the types cannot be made:\n${stdout}`);
+    if (status !== 0) throw new Error(`Failed to generate the type declarations:\n${stdout}`);
   } finally {
     rmSync(config, { force: true });
   }

@@ -17,31 +17,31 @@ const BROKER = {
   'replica.lag.time.max.ms': `${LAG_MS} (default 30000)`,
   'broker.session.timeout.ms': `${SESSION_MS} (default 9000)`,
   'replica.socket.timeout.ms': '2000 (default 30000)',
-  'min.insync.replicas': 'as the scenario says; default 1',
-  'unclean.leader.election.enable': 'as the scenario says; default false',
-  'flush.messages': 'as the scenario says; default never',
+  'min.insync.replicas': 'set by the scenario; default 1',
+  'unclean.leader.election.enable': 'set by the scenario; default false',
+  'flush.messages': 'set by the scenario; default never',
 } as const;
 
 const CLIENTS: readonly ClientSettings[] = [
   usedClient('mqlab', {
-    acks: 'as the scenario says; default all (Kafka clients before 3.0: 1)',
+    acks: 'set by the scenario; default all (Kafka clients before 3.0: 1)',
     'enable.idempotence': 'default: true with acks=all, false with acks=0 and 1 (Kafka clients before 3.0: false)',
-    retries: 'default: endless, until delivery.timeout.ms (120 s) is over',
+    retries: 'default: unlimited, until delivery.timeout.ms (120 s) expires',
     'request.timeout.ms': `${REQUEST_TIMEOUT_MS} (default 30000)`,
     'linger.ms': '0',
     ...BROKER,
   }),
   usedClient('platformatic', {
-    acks: '1, which is its default',
-    'enable.idempotence': 'its default: false',
-    retries: 'its default: 3',
+    acks: '1 (the default)',
+    'enable.idempotence': 'false (the default)',
+    retries: '3 (the default)',
   }),
 ];
 
 export const lab: Lab = {
   name: 'acks',
   title: 'Does the broker lose data?',
-  question: 'Does Kafka lose messages, and which settings make sure that it does not?',
+  question: 'Can Kafka lose messages, and which settings prevent it?',
   claims: ['C25', 'C26', 'C27', 'C28', 'C29', 'C30'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -49,25 +49,25 @@ export const lab: Lab = {
       claim: 'C26',
       verdict: 'confirmed',
       scope:
-        'acks=0 loses already when a broker restarts; acks=1 when the leader dies while its followers lag or are cut off, with a clean election and no setting wrong',
+        'acks=0 loses records when a broker restarts. acks=1 loses them when the leader fails while its followers lag or are isolated, even with a clean leader election',
     },
     {
       claim: 'C27',
       verdict: 'refuted',
       scope:
-        'acks=all lost acknowledged records in each of these: the only replica, or the last one in sync, loses power; an unclean election; a power cut of all replicas before they flushed',
+        'acks=all lost acknowledged records in three cases: a power loss of the only replica or the last one in the ISR, an unclean leader election, and a power loss of all replicas before an fsync',
     },
     {
       claim: 'C28',
       verdict: 'conditional',
       scope:
-        'true of one replica, and of min.insync.replicas=1 once the leader is alone in sync; as long as others are in sync acks=all survives the death of the leader that acks=1 does not, and no killed process made it lose',
+        'true with one replica, and with min.insync.replicas=1 once the ISR has shrunk to the leader. While followers are in the ISR, acks=all survives a leader failure and acks=1 does not. Killing processes alone never lost a record',
     },
     {
       claim: 'C29',
       verdict: 'conditional',
       scope:
-        'with unclean elections off it held against any brokers killed, paused and cut off, and against a power cut of one while the others were in sync; with eligible leader replicas (KIP-966) also against a power cut of the last replica in the ISR, unless the others shut down uncleanly too; not against a power cut of all, or of two in turn, unless each record is flushed; the cost is rejected writes while the ISR is too small',
+        'with unclean leader election disabled, it survived killed, paused and isolated brokers, and a power loss of one broker while the others were in the ISR. With eligible leader replicas (KIP-966), it also survived a power loss of the last replica in the ISR, unless the others had shut down uncleanly. A power loss of all replicas, or of two in sequence, needs an fsync per record. The cost is rejected writes while the ISR is too small',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
@@ -79,10 +79,10 @@ export const lab: Lab = {
     'app/writer.ts': ['safe', 'topic'],
   }),
   limits: [
-    'Power cuts are simulated only: a killed process keeps its page cache, and no lab pulls a plug. The simulated disk loses, keeps or tears what was not flushed, by a seed; a device that lies about flushes is not simulated.',
-    'The controller is a process of its own that is killed in no scenario but by the power cut of every node: what a quorum does that loses members is the lab replication.',
-    'Sessions and lag times are shorter than any that production would choose. That shortens runs and changes no order of events; waiting times in the maps are to be read against them.',
+    'Power loss exists only in the simulator, because a killed process keeps its page cache. The simulated disk loses, keeps or tears unflushed data at random. Disks that ignore fsync are not simulated.',
+    'The controller is a separate process, and only the power loss of all nodes stops it. The replication lab covers controller failures.',
+    'Session timeouts and replica lag limits are shorter than in production. This shortens the runs without changing the order of events. Read the waiting times in the heat maps relative to them.',
     'Eligible leader replicas (ELR, KIP-966) are enabled, as in new clusters since Kafka 4.1. Only `last-standing` disables them.',
-    'Three brokers, the controller and the producer share the cores of one machine: what acks=all costs over a network is not measured.',
+    'Three brokers, the controller and the producer share one machine, so the network cost of acks=all is not measured.',
   ],
 };

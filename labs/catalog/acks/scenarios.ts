@@ -153,25 +153,25 @@ export const ACKS_0: Parts = {
   claims: ['C26'],
   setup: { ...DEFAULTS, acks: 0 },
   limits: { groups: [{ kinds: ['kill-broker'], nodes: ['leader'], countMax: 2 }], pausesMs: [0, 20] },
-  witnessTitle: 'acks=0: sent, counted as written, and nobody had it',
+  witnessTitle: 'acks=0: the producer counts the record as written, but no broker stored it',
 };
 export const ACKS_1: Parts = {
   id: 'acks-1',
-  title: 'acks=1, and the leader dies before a follower has the record',
+  title: 'acks=1, and the leader fails before a follower has the record',
   claims: ['C26'],
   setup: { ...DEFAULTS, acks: 1 },
   limits: LEADER_DIES,
-  witnessTitle: 'acks=1: the leader answered, and died before anybody had fetched the record',
+  witnessTitle: 'acks=1: the leader acknowledged the record and failed before a follower fetched it',
   targets: ['sim', 'local'],
   clients: ['mqlab', 'platformatic'],
 };
 export const ACKS_1_AHEAD: Parts = {
   id: 'acks-1-ahead',
-  title: 'acks=1, and the leader is killed while its followers stand still',
+  title: 'acks=1, and the leader is killed while its followers are paused',
   claims: ['C26'],
   setup: { ...DEFAULTS, acks: 1 },
   limits: LEADER_DIES_AHEAD,
-  witnessTitle: 'acks=1: the leader answered while its followers stood still, and then it died',
+  witnessTitle: 'acks=1: the leader acknowledged the record while its followers were paused, and then failed',
   targets: ['external'],
   runs: { quick: { external: 8 } },
 };
@@ -182,7 +182,7 @@ export const MIN_IN_SYNC_1: Parts = {
   setup: DEFAULTS,
   limits: LAST_IN_SYNC,
   exercised: [GOALS.alone],
-  witnessTitle: 'acks=all with nobody else in sync: one copy, in one page cache',
+  witnessTitle: 'acks=all with an ISR of one: a single copy, in one page cache',
 };
 export const ONE_REPLICA: Parts = {
   id: 'one-replica',
@@ -191,16 +191,16 @@ export const ONE_REPLICA: Parts = {
   setup: { ...DEFAULTS, replicas: [1] },
   limits: ONE_POWER_CUT,
   exercised: [GOALS.alone],
-  witnessTitle: 'acks=all of one replica is acks=1',
+  witnessTitle: 'With one replica, acks=all equals acks=1',
 };
 export const UNCLEAN: Parts = {
   id: 'unclean',
-  title: 'acks=all, min.insync.replicas=2, unclean elections allowed',
+  title: 'acks=all, min.insync.replicas=2, unclean leader election enabled',
   claims: ['C27', 'C29'],
   setup: { ...SAFE, unclean: true },
   limits: IN_SYNC_DIE,
   exercised: [GOALS.elected],
-  witnessTitle: 'An unclean election: the one who leads never had the record',
+  witnessTitle: 'Unclean leader election: the new leader never had the record',
 };
 export const POWER: Parts = {
   id: 'common-power-cut',
@@ -208,7 +208,7 @@ export const POWER: Parts = {
   claims: ['C27', 'C29'],
   setup: SAFE,
   limits: COMMON_POWER_CUT,
-  witnessTitle: 'Three copies in three page caches, and one power supply',
+  witnessTitle: 'Three copies in three page caches share one power supply',
 };
 export const POWER_IN_TURN: Parts = {
   id: 'power-cuts-in-turn',
@@ -216,7 +216,7 @@ export const POWER_IN_TURN: Parts = {
   claims: ['C29'],
   setup: { ...SAFE, replicas: [1, 2] },
   limits: POWER_CUTS_IN_TURN,
-  witnessTitle: 'The second power cut comes before the first broker has its records again',
+  witnessTitle: 'The second broker loses power before the first one has replicated the record again',
 };
 
 export const LAST: Parts = {
@@ -248,7 +248,7 @@ export const LAST_WITH_ELR: Parts = {
 
 export const SAFE_PARTS: Parts = {
   id: 'safe',
-  title: 'acks=all, three replicas, min.insync.replicas=2, no unclean election: any faults without power cuts',
+  title: 'acks=all, three replicas, min.insync.replicas=2, no unclean election: any faults except power loss',
   claims: ['C26', 'C27', 'C29'],
   setup: SAFE,
   limits: NO_POWER_CUT,
@@ -260,7 +260,7 @@ export const SAFE_PARTS: Parts = {
 export const SAFE_PROCESSES: Parts = {
   ...SAFE_PARTS,
   id: 'safe-processes',
-  title: 'the same setup on real processes: the leader is killed with its followers cut off',
+  title: 'the same configuration on real processes: the leader is killed while its followers are isolated',
   limits: LEADER_DIES,
   exercised: ['fault:kill-broker'],
   fixesAlso: [],
@@ -269,7 +269,7 @@ export const SAFE_PROCESSES: Parts = {
 };
 export const SAFE_OUTSIDE: Parts = {
   id: 'safe-outside',
-  title: 'acks=all, three replicas, min.insync.replicas=2, no unclean election: brokers killed and standing still',
+  title: 'acks=all, three replicas, min.insync.replicas=2, no unclean election: killed and paused brokers',
   claims: ['C26', 'C29'],
   setup: SAFE,
   limits: KILLED_AND_PAUSED,
@@ -280,7 +280,7 @@ export const SAFE_OUTSIDE: Parts = {
 };
 export const SAFE_POWER: Parts = {
   id: 'safe-power',
-  title: 'acks=all, three replicas, min.insync.replicas=2: one broker loses power, the others are there',
+  title: 'acks=all, three replicas, min.insync.replicas=2: one broker loses power while the others run',
   claims: ['C29'],
   setup: SAFE,
   limits: POWER_OF_ONE,
@@ -290,7 +290,7 @@ export const SAFE_POWER: Parts = {
 };
 export const MIN_1_KILLS: Parts = {
   id: 'all-min-1-kills',
-  title: 'acks=all, min.insync.replicas=1: killed processes and cut links, no power cut',
+  title: 'acks=all, min.insync.replicas=1: killed processes and network partitions, no power loss',
   claims: ['C28'],
   setup: DEFAULTS,
   limits: KILLS,
@@ -300,7 +300,7 @@ export const MIN_1_KILLS: Parts = {
 };
 export const FLUSH: Parts = {
   id: 'flush',
-  title: 'acks=all, min.insync.replicas=2, flush.messages=1, and power cuts of any and all brokers',
+  title: 'acks=all, min.insync.replicas=2, flush.messages=1: any or all brokers lose power',
   claims: ['C29'],
   setup: { ...SAFE, flushes: true },
   limits: ANY_POWER_CUTS,

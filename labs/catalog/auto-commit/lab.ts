@@ -17,28 +17,28 @@ const CLIENTS: readonly ClientSettings[] = [
   usedClient('mqlab', {
     'enable.auto.commit': 'true by default',
     'auto.commit.interval.ms': `5000 by default, also in the simulator; ${ON_REAL_PROCESSES}`,
-    'what it commits': 'the position: behind what poll returned',
-    'on close': 'commits the position, where auto commit is on',
+    'what it commits': 'the position, which is after the last record that poll returned',
+    'on close': 'commits the position if auto-commit is on',
   }),
   usedClient('kafkajs', {
     autoCommit: 'true by default',
     'autoCommitInterval, autoCommitThreshold': `none by default; ${ON_REAL_PROCESSES}`,
     'what it commits':
-      'what is resolved: a message when eachMessage returns, the whole batch when eachBatch returns (eachBatchAutoResolve)',
-    'on disconnect': 'waits for the handler and for its open fetch, then commits what is resolved',
+      'resolved offsets: a message when eachMessage returns, the whole batch when eachBatch returns (eachBatchAutoResolve)',
+    'on disconnect': 'waits for the handler and the pending fetch, then commits the resolved offsets',
   }),
   usedClient('platformatic', {
     autocommit: `true by default; ${ON_REAL_PROCESSES}`,
-    'what it commits': 'behind what a fetch brought, at once or at the interval',
-    'on close': 'commits what was fetched',
+    'what it commits': 'the offset after the last fetched record, immediately or at the interval',
+    'on close': 'commits all fetched records',
   }),
 ];
 
 export const lab: Lab = {
   name: 'auto-commit',
-  title: 'Is auto commit safe?',
+  title: 'Is auto-commit safe?',
   question:
-    'Your consumer commits automatically. What is lost, and what comes twice, when it ends in the middle of its work?',
+    'Your consumer uses auto-commit. What is lost or duplicated when it stops in mid-batch?',
   claims: ['C61', 'C62', 'C67'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -46,19 +46,19 @@ export const lab: Lab = {
       claim: 'C61',
       verdict: 'conditional',
       scope:
-        'on by default in every client here; the interval of the notes is that of the Java semantics and of librdkafka, inside poll: kafkajs commits after each batch, @platformatic/kafka with each fetch. It loses nothing only where a batch is worked off before the next poll and before close, and a kill repeats',
+        'auto-commit is on by default in every client tested. The 5 s interval applies to the Java client and librdkafka. kafkajs commits after each batch, and @platformatic/kafka with each fetch. Nothing is lost only if each batch is processed before the next poll and before close, and a crash still causes duplicates',
     },
     {
       claim: 'C62',
       verdict: 'confirmed',
       scope:
-        'for the own client, which follows the Java one; without offsets both calls commit the position of the last poll, so inside a batch they commit too much, and only a commitSync at the end makes up for a commitAsync that failed',
+        'true for the mqlab client, which follows the Java client. Without arguments, both calls commit the position of the last poll, so in mid-batch they commit unprocessed records. Only a final commitSync makes up for a failed commitAsync',
     },
     {
       claim: 'C67',
       verdict: 'confirmed',
       scope:
-        'a queue in memory with auto commit: own client, kafkajs and @platformatic/kafka lose what the queue held, on a kill; cured by committing only what is finished',
+        'with auto-commit and an in-memory queue, the mqlab client, kafkajs and @platformatic/kafka all lose the queued records in a crash. The fix is to commit only processed records',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
@@ -74,8 +74,8 @@ export const lab: Lab = {
   observe: async (context) => (await import('./figures/figures.ts')).observeCommits(context),
   figures: async (context) => (await import('./figures/figures.ts')).autoCommitFigures(context),
   limits: [
-    'commitSync and commitAsync are calls of the Java semantics: they are judged with the own client. kafkajs and @platformatic/kafka have one commit call, which returns a promise.',
-    'Work is waiting: a second a unit in the simulator, milliseconds on real processes. That changes when things happen, not in which order they can.',
-    'Sessions are shorter than by default, so that a killed consumer is replaced sooner.',
+    'commitSync and commitAsync are Java client methods, and are tested with the mqlab client. kafkajs and @platformatic/kafka have one commit method, which returns a promise.',
+    'Processing is a sleep: one second per unit in the simulator, and milliseconds on real processes. This changes the timing but not the possible orders of events.',
+    'Session timeouts are shorter than the default, so that a killed consumer is replaced sooner.',
   ],
 };

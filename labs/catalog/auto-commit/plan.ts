@@ -67,15 +67,15 @@ export function* smallerCommitPlans(plan: CommitPlan): Generator<unknown> {
 }
 
 const WORDS: Partial<Readonly<Record<FaultKind, string>>> = {
-  'crash-app': 'c1 is killed and started again',
-  'stop-app': 'c1 is asked to end, ends in order and is started again',
-  'kill-broker': 'the broker is killed and started again',
+  'crash-app': 'c1 is killed and restarted',
+  'stop-app': 'c1 shuts down gracefully and is restarted',
+  'kill-broker': 'the broker is killed and restarted',
 };
 
 export function describePlan({ records, pollRecordsMax, faults }: CommitPlan): PlanOperation[] {
   return [
     ...describeFlights(records, ({ units }) => `: ${units} units of work`),
-    { kind: 'operation', text: `c1 consumes, at most ${pollRecordsMax} records a poll` },
+    { kind: 'operation', text: `c1 consumes at most ${pollRecordsMax} records per poll` },
     ...faults.map(({ kind, at }): PlanOperation => {
       return { kind: 'fault', text: `at step ${'step' in at ? at.step : at.ms}: ${WORDS[kind] ?? kind}` };
     }),

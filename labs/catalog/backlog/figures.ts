@@ -33,10 +33,10 @@ import { MEASURED_CLAIMS, type Round } from './verdicts.ts';
 const HOUR_MS = 3_600_000;
 const LAYOUTS: readonly DrainLayout[] = ['unchanged', 'more-consumers', 'round-robin', 'by-key'];
 const LAYOUT_NAMES: Readonly<Record<DrainLayout, string>> = {
-  unchanged: 'nothing changed',
+  unchanged: 'no change',
   'more-consumers': 'ten consumers, one partition',
-  'round-robin': 'ten partitions in turn, ten consumers',
-  'by-key': 'ten partitions by key, ten consumers, repeats dropped',
+  'round-robin': 'ten partitions round-robin, ten consumers',
+  'by-key': 'ten partitions by key, ten consumers, deduplicated',
 };
 
 /** Hours of virtual time. */
@@ -77,9 +77,9 @@ export async function takeFigures(context: FigureContext): Promise<LabFigures> {
   const price: PriceRow[] = [];
   const target = await context.open('local', QUICK_GROUPS);
   try {
-    context.progress('work for processors');
+    context.progress('CPU-bound work');
     await processorBound(context, target, figures);
-    context.progress('price of the cure');
+    context.progress('cost of the fix');
     await dispatchPrice(context, target, figures, price);
   } finally {
     await target.close();
@@ -88,7 +88,7 @@ export async function takeFigures(context: FigureContext): Promise<LabFigures> {
     value: availableParallelism(),
     unit: 'count',
     label: 'measured',
-    source: 'processors that this run could use',
+    source: 'CPU cores available to this run',
   };
   figures.factor = { value: 10, unit: 'count', label: 'given', source: 'the claim' };
   verdicts.unshift(...judgeMeasured(MEASURED_CLAIMS, [roundOf(figures, 'sim')], 'sim'));
@@ -169,7 +169,7 @@ function reportDrains(drains: Drains, kind: 'sim' | 'local', recordMs: number, a
   const isVirtual = kind === 'sim';
   const unitMs = isVirtual ? 60_000 : 1000;
   const unit = isVirtual ? 'min' : 's';
-  const source = isVirtual ? 'virtual time, simulated' : 'measured on real processes, one machine';
+  const source = isVirtual ? 'simulated time' : 'measured on real processes, one machine';
   const measured = (value: number): Figure => ({ value, unit, label: 'measured', source });
   for (const layout of LAYOUTS) {
     const curve = drains[layout];
@@ -186,7 +186,7 @@ function reportDrains(drains: Drains, kind: 'sim' | 'local', recordMs: number, a
       value: drains.unchanged.drainMs / curve.drainMs,
       unit: 'ratio',
       label: 'measured',
-      source: `${source}: drain time with nothing changed over this one`,
+      source: `${source}: drain time with no change divided by this drain time`,
     };
   }
   figures[`${kind}-backlog`] = { value: drains.unchanged.backlog, unit: 'count', label: 'measured', source };
@@ -195,24 +195,24 @@ function reportDrains(drains: Drains, kind: 'sim' | 'local', recordMs: number, a
     value: recordMs,
     unit: 'ms',
     label: isVirtual ? 'given' : 'measured',
-    source: isVirtual ? 'virtual time' : 'a wait, timers included, before the drains',
+    source: isVirtual ? 'simulated time' : 'actual duration of one sleep, measured before the drains',
   };
   figures[`${kind}-largest-share`] = {
     value: drains['by-key'].largestShare * 100,
     unit: '%',
     label: 'measured',
-    source: 'part of the forwarded records in the fullest temporary partition',
+    source: 'share of the forwarded records in the fullest temporary partition',
   };
   if (isVirtual)
-    figures['sim-away'] = { value: SIM.awayMs / HOUR_MS, unit: 'h', label: 'given', source: 'virtual time' };
+    figures['sim-away'] = { value: SIM.awayMs / HOUR_MS, unit: 'h', label: 'given', source: 'simulated time' };
 
   const shown: readonly DrainLayout[] = ['unchanged', 'round-robin', 'by-key'];
   charts[`${kind}-drain`] = {
     type: 'line',
     title: isVirtual ? 'Three hours behind: backlog over time' : 'The same with real processes',
-    caption: 'Solid: as it ran. Dashed: backlog / (capacity − arrivals), known beforehand.',
+    caption: 'Solid lines are measured. Dashed lines are predicted: drain time = backlog / (consume rate − produce rate).',
     source,
-    x: { name: 'time since the consumers are back', unit },
+    x: { name: 'time since the consumers restarted', unit },
     y: { name: 'backlog', unit: 'records', min: 0 },
     series: shown.flatMap((layout) => {
       const curve = drains[layout];
@@ -226,10 +226,10 @@ function reportDrains(drains: Drains, kind: 'sim' | 'local', recordMs: number, a
         },
       ];
     }),
-    marks: [{ at: 0, label: 'consumers are back', tone: 'accent' }],
+    marks: [{ at: 0, label: 'consumers restart', tone: 'accent' }],
   };
   tables[`${kind}-drains`] = {
-    title: isVirtual ? 'Draining three hours of backlog (virtual time)' : 'Draining on real processes',
+    title: isVirtual ? 'Draining three hours of backlog (simulated time)' : 'Draining on real processes',
     columns: [
       { name: 'layout' },
       { name: 'backlog', align: 'right' },
@@ -244,7 +244,7 @@ function reportDrains(drains: Drains, kind: 'sim' | 'local', recordMs: number, a
       { figure: `${kind}-${layout}-drain` },
       { figure: `${kind}-${layout}-speed-up` },
     ]),
-    note: 'Work is a wait, as for a call to a database or a service, so ten consumers really do ten times as much.',
+    note: 'Processing is I/O-bound, like a database or service call, so ten consumers do ten times the work.',
   };
 }
 
@@ -279,7 +279,7 @@ async function pollSizes(context: SimulateContext, target: Target, out: Omit<Out
         value: rate,
         unit: 'records/s',
         label: 'measured',
-        source: kind === 'sim' ? 'virtual time, simulated network' : 'real processes',
+        source: kind === 'sim' ? 'simulated time and network' : 'real processes',
       };
     }
   }
@@ -289,11 +289,11 @@ async function pollSizes(context: SimulateContext, target: Target, out: Omit<Out
     out.figures[`${kind}-poll-${load}-gain`] = { value: gain, unit: 'ratio', label: 'measured' };
   }
   out.tables[`${kind}-polls`] = {
-    title: `Records to a poll, one consumer, a commit after each poll (${kind === 'sim' ? 'virtual time' : 'measured'})`,
+    title: `Records per poll, with one consumer and a commit after each poll (${kind === 'sim' ? 'simulated time' : 'measured'})`,
     columns: [
       { name: 'max.poll.records', align: 'right' },
-      { name: 'hardly any work', align: 'right' },
-      { name: 'work to wait for', align: 'right' },
+      { name: 'light processing', align: 'right' },
+      { name: 'slow processing', align: 'right' },
     ],
     rows: POLL_SIZES.map((size) => [
       size,

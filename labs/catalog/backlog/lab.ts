@@ -13,22 +13,22 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const CLIENTS: readonly ClientSettings[] = [
   usedClient('mqlab', {
-    'enable.auto.commit': 'false: committed after the work, or after the acknowledgement',
+    'enable.auto.commit': 'false: the application commits after processing, or after the acknowledgement',
     'auto.offset.reset': 'earliest',
     'partition.assignment.strategy': 'roundrobin',
     'max.poll.records':
-      'dispatcher: 2 in the search, the default (500) in figures; consumers: the default, 100 in drains',
-    'session.timeout.ms': `${SESSION_MS.sim} in the simulator, ${SESSION_MS.local} on real processes, the default in figures`,
+      'dispatcher: 2 in the search, the default (500) in measurements; consumers: the default, or 100 in drains',
+    'session.timeout.ms': `${SESSION_MS.sim} in the simulator, ${SESSION_MS.local} on real processes, the default in measurements`,
     acks: 'all',
     'enable.idempotence': 'true',
-    'everything else': 'the default of the client',
+    'everything else': 'client defaults',
   }),
 ];
 
 export const lab: Lab = {
   name: 'backlog',
   title: 'A backlog of hours',
-  question: 'Millions of messages have been waiting for hours. How do you clear them?',
+  question: 'Millions of messages have been waiting for hours. How do you drain the backlog?',
   claims: ['C76', 'C77'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -36,13 +36,13 @@ export const lab: Lab = {
       claim: 'C76',
       verdict: 'conditional',
       scope:
-        'the speed is there when the work is waiting and keys may be spread; in turn it breaks the order of a key, a killed dispatcher repeats records, and by key with repeats dropped the fullest partition sets the pace',
+        'true if processing is I/O-bound and the keys can be spread. Round-robin dispatch breaks per-key order, and a dispatcher crash causes duplicates. With dispatch by key and deduplication, the fullest partition limits the speed',
     },
     {
       claim: 'C77',
       verdict: 'conditional',
       scope:
-        'partitions and consumers help together, consumers alone do not; larger polls help where round trips take the time and not where the work does; processors are a limit that neither moves',
+        'more partitions with more consumers help, and more consumers alone do not. Larger polls help when round trips dominate, not when processing does. Neither helps once the CPU is saturated',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
@@ -58,11 +58,11 @@ export const lab: Lab = {
     'app/cut-back.ts': ['at-once', 'when-drained'],
   }),
   limits: [
-    'The simulated hours are virtual time on a simulated network and disk: they show that the arithmetic holds at that scale, and nothing about how fast this machine is.',
-    'Work is a wait of fixed length in the drains, as for a call to a database or a service. That service is taken to bear ten times the calls; if it does not, it is the bottleneck and no layout of a topic helps.',
-    'The store is a stand-in with one transaction over effect and origin. Whether a real store keeps that promise is the question of the lab on deduplication.',
-    'One source partition, four temporary ones (ten in the figures), up to four records and three kills in each plan of the search. Broker failures are left to other labs.',
-    'On real processes the application shares one process with the lab; its crash cuts its connections and stops its code. A unit of work is longer there than in the simulator, so that the same plan has the same races.',
-    'The dispatcher is idempotent and not transactional: the consumers must drop repeats by origin anyway, and that covers its repeats too. What a transaction over forwarded records and offsets does is the lab `eos`.',
+    'The three hours are simulated, including network and disk. They show that the formula holds at that scale, and say nothing about the speed of this machine.',
+    'In the drains, processing is a fixed wait, like a database or service call. That service is assumed to handle ten times the load. If it cannot, it is the bottleneck and more partitions do not help.',
+    'The store is a substitute that writes the result and its source offset in one transaction. The dedup lab tests real stores.',
+    'Each plan has one source partition, four temporary partitions (ten in measurements), and up to four records and three crashes. Other labs cover broker failures.',
+    'On real processes, the application runs in the lab’s process. A crash closes its connections and stops its code. A unit of work takes longer there than in the simulator, so that a plan has the same races.',
+    'The dispatcher is idempotent but not transactional. The consumers deduplicate by source offset, which also removes its duplicates. The `eos` lab covers transactions over forwarded records and offsets.',
   ],
 };

@@ -63,7 +63,7 @@ export function describePlan({ backlog, late, faults }: BacklogPlan): PlanOperat
     }) as const;
   return [
     ...backlog.map(line('backlog record')),
-    ...late.map(line('record after the return')),
+    ...late.map(line('record after the restart')),
     ...faults.map(describeFault),
   ];
 }

@@ -33,8 +33,8 @@ export const lastWriter: Check = oneCheck('KEY-ORDER', (index, findings) => {
       },
       () =>
         stale === undefined
-          ? `Nothing stands at ${key}, though ${value} was sent last.`
-          : `${stale.data.value} stands at ${key} at the end, though ${value} was sent after it.`,
+          ? `${key} has no value, although ${value} was sent last.`
+          : `${key} ends with ${stale.data.value}, although ${value} was sent after it.`,
     );
   }
 });

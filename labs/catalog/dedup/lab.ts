@@ -14,19 +14,19 @@ import { SCENARIOS } from './scenarios.ts';
 
 const CLIENTS: readonly ClientSettings[] = CLIENT_NAMES.map((name) =>
   usedClient(name, {
-    'enable.auto.commit': 'false: the application commits after it has handled a batch',
+    'enable.auto.commit': 'false: the application commits after processing a batch',
     'auto.offset.reset': 'earliest',
     'session.timeout.ms': `${SESSION_MS.sim} in the simulator, ${SESSION_MS.local} on real processes`,
-    'heartbeat.interval.ms': 'a quarter of the session',
+    'heartbeat.interval.ms': 'a quarter of the session timeout',
     acks: 'all',
-    'everything else': "the client's own default",
+    'everything else': 'client defaults',
   }),
 );
 
 export const lab: Lab = {
   name: 'dedup',
-  title: 'Consuming a message twice, once',
-  question: 'A message is delivered again. How do you consume it idempotently?',
+  title: 'Idempotent consumers',
+  question: 'A message is redelivered. How do you make the consumer idempotent?',
   claims: ['C70', 'C71', 'C72', 'C73'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -34,25 +34,25 @@ export const lab: Lab = {
       claim: 'C70',
       verdict: 'conditional',
       scope:
-        'true for one atomic upsert by primary key that overwrites; false for look-up-then-insert without a constraint, and for an upsert that adds',
+        'true for one atomic upsert that overwrites by primary key. False for look-up-then-insert without a constraint, and for an upsert that increments',
     },
     {
       claim: 'C71',
       verdict: 'conditional',
       scope:
-        'true where each record has a key of its own; where a key keeps the latest value, a late consumer writes an old one over it unless the write compares versions',
+        'true if each record has its own Redis key. If a key holds the latest value, a delayed consumer overwrites it with a stale one, unless the write compares versions',
     },
     {
       claim: 'C72',
       verdict: 'refuted',
       scope:
-        'an id in Redis and an effect elsewhere are two steps: id first loses on a crash, effect first repeats, SET NX included, and a lease only delays the repeat',
+        'the id in Redis and the effect are two separate writes. Writing the id first loses the message in a crash, and writing the effect first duplicates it, even with SET NX. A lease only delays the duplicate',
     },
     {
       claim: 'C73',
       verdict: 'conditional',
       scope:
-        'true where the id is inserted in the transaction that makes the effect; apart from it the effect is lost, and what lies outside the database is not covered',
+        'true if the id is inserted in the same transaction as the effect. In a separate transaction the effect can be lost, and side effects outside the database are not covered',
     },
   ],
   text: { en: new URL('./text.en.md', import.meta.url) },
@@ -67,9 +67,9 @@ export const lab: Lab = {
     'strategies/unique-constraint.ts': ['unique-apart', 'unique', 'inbox-then-outside', 'outbox'],
   }),
   limits: [
-    'In the simulator the stores are the embedded ones: SQLite, and Redis commands with Redis semantics on top of it. Real Redis and PostgreSQL run the same scenarios on real processes when they are named.',
-    'Faults strike consumers between two steps. The stores themselves never fail here: a database that loses committed rows, or a Redis that fails over to a replica without the id, adds losses that no way to consume can see.',
-    'On real processes a pause is made by holding back answers and cutting the link to the broker, since the consumer shares its process with the lab.',
-    'Sessions are shorter than any that production would choose. That shortens runs and changes no order of events.',
+    'The simulator uses embedded stores: SQLite, and Redis commands implemented on top of it. With --redis and --postgres, the same scenarios run against real servers.',
+    'Faults hit consumers between two steps. The stores never fail. A database that loses committed rows, or a Redis failover to a replica without the id, causes errors that no consumer can detect.',
+    'On real processes, a pause withholds responses and cuts the connection to the broker, because the consumer runs in the lab’s process.',
+    'Session timeouts are shorter than in production. This shortens the runs without changing the order of events.',
   ],
 };

@@ -65,8 +65,8 @@ export function planArbitrary(limits: PlanLimits): fc.Arbitrary<DedupPlan> {
 }
 
 const WORDS: Partial<Readonly<Record<FaultKind, string>>> = {
-  'crash-app': 'crashes and comes back after',
-  'pause-app': 'stands still, and a second consumer is started, for',
+  'crash-app': 'crashes and restarts after',
+  'pause-app': 'is paused, while a second consumer starts, for',
 };
 
 export function describePlan({ records, faults }: DedupPlan): readonly PlanOperation[] {
@@ -75,7 +75,7 @@ export function describePlan({ records, faults }: DedupPlan): readonly PlanOpera
     ...faults.map((fault) => {
       const { kind, app, durationMs = 0 } = fault;
       const text =
-        kind === 'redeliver' ? `p1 sends again what ${app} is handling` : `it ${WORDS[kind] ?? kind} ${durationMs} ms`;
+        kind === 'redeliver' ? `p1 resends the record that ${app} is processing` : `it ${WORDS[kind] ?? kind} ${durationMs} ms`;
       return describeStrike(fault, text);
     }),
   ];

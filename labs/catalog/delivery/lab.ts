@@ -13,20 +13,20 @@ import { SESSION_MS } from './run.ts';
 import { SCENARIOS } from './scenarios.ts';
 
 const TRANSACTIONS: Readonly<Record<string, string>> = {
-  mqlab: 'offsets with the member and its generation; EndTxn v5',
-  kafkajs: 'offsets by the group alone; EndTxn v1; maxInFlightRequests: 1',
-  platformatic: 'offsets message by message, with the member and its generation; EndTxn v4',
+  mqlab: 'sends offsets with the member id and generation; EndTxn v5',
+  kafkajs: 'sends offsets with the group id only; EndTxn v1; maxInFlightRequests: 1',
+  platformatic: 'sends offsets per message, with the member id and generation; EndTxn v4',
 };
 
 const CLIENTS: readonly ClientSettings[] = CLIENT_NAMES.map((name) =>
   usedClient(name, {
-    'enable.auto.commit': 'false: each way commits by itself',
+    'enable.auto.commit': 'false: each pattern commits explicitly',
     'auto.offset.reset': 'earliest',
-    'isolation.level': 'read_committed where results are read',
+    'isolation.level': 'read_committed for readers of the results',
     'session.timeout.ms': `${SESSION_MS.sim} in the simulator, ${SESSION_MS.local} on real processes`,
-    'heartbeat.interval.ms': 'a quarter of the session',
+    'heartbeat.interval.ms': 'a quarter of the session timeout',
     transactions: TRANSACTIONS[name] ?? '',
-    'everything else': "the client's own default",
+    'everything else': 'client defaults',
   }),
 );
 
@@ -41,19 +41,19 @@ export const lab: Lab = {
       claim: 'C37',
       verdict: 'confirmed',
       scope:
-        'the three differ only in what a crash between effect and commit does; "exactly once" holds for effects that are in the same system as the offset',
+        'the three differ only in the result of a crash between processing and committing. Exactly-once holds for effects that are stored in the same system as the offset',
     },
     {
       claim: 'C66',
       verdict: 'confirmed',
       scope:
-        'one crash in the gap is enough, with each client: committed first it is lost, processed first it is repeated',
+        'one crash between the two steps is enough, with every client. Committing first loses the record, and processing first duplicates it',
     },
     {
       claim: 'C68',
       verdict: 'conditional',
       scope:
-        'true for results in Kafka and offsets in one transaction, read committed; and for a database that moves the offset in the transaction of the result and compares it first; an effect outside both still repeats',
+        'true for results and offsets in one Kafka transaction, read with read_committed. Also true for a database that checks and updates the offset in the same transaction as the result. Side effects outside both are still duplicated',
     },
   ],
   text: { en: new URL('./text.en.md', import.meta.url) },
@@ -66,9 +66,9 @@ export const lab: Lab = {
     'app/database.ts': ['offset-in-database', 'offset-overwritten', 'offset-equal', 'offset-apart'],
   }),
   limits: [
-    'The database is SQLite, embedded in the process of the lab: a statement is a step that a fault may come before, and a life that ends rolls back what it had open. It does not fail itself.',
-    'Faults strike the consumer. What happens when the broker dies or loses its disk belongs to the labs about losing data.',
-    'On real processes an application is killed by cutting its connections and never running its code again, since it shares its process with the lab; the broker cannot tell the difference.',
-    'Sessions are shorter than any that production would choose. That shortens runs and changes no order of events.',
+    'The database is SQLite, embedded in the lab’s process. A fault can occur before any statement, and a crash rolls back the open transaction. The database itself never fails.',
+    'Faults hit only the consumer. The acks and replication labs cover broker and disk failures.',
+    'On real processes, the application runs in the lab’s process. A crash closes its connections and stops its code, which the broker cannot distinguish from a real crash.',
+    'Session timeouts are shorter than in production. This shortens the runs without changing the order of events.',
   ],
 };

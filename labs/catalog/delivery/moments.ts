@@ -74,7 +74,7 @@ export async function momentTable(context: FigureContext): Promise<{
   const cellsOf = (outcome: Outcome): number => cells.filter(({ text }) => text === outcome).length;
   return {
     figures: {
-      'moments.runs': count(runs, 'a run for each step of each way'),
+      'moments.runs': count(runs, 'one run per step of each pattern'),
       'moments.holds': count(cellsOf('holds'), 'cells of the table'),
       'moments.twice': count(cellsOf('twice'), 'cells of the table'),
       'moments.lost': count(cellsOf('lost'), 'cells of the table'),
@@ -82,12 +82,12 @@ export async function momentTable(context: FigureContext): Promise<{
     charts: {
       moments: {
         type: 'heatmap',
-        title: 'Killed at each moment: what becomes of the record',
+        title: 'A crash at each step: what happens to the record',
         caption:
-          'A column says what stood where when the process was killed; a cell shows the worst of its runs, an empty one is a moment that this way does not have. The ways that hold have nothing between effect and offset to be killed in. A second consumer is not in this table: it is what breaks the database’s way that does not compare.',
-        source: `sim target, ${runs} runs, one for each step of each way`,
-        x: { name: 'when it was killed', unit: '' },
-        y: { name: 'way to consume', unit: '' },
+          'Columns are the state at the time of the crash. A cell shows the worst outcome of its runs, and is empty if the pattern has no such state. The safe patterns have no gap between effect and offset. This table has no second consumer, which would break the database pattern that does not check the offset.',
+        source: `simulator, ${runs} runs, one per step of each pattern`,
+        x: { name: 'state at the crash', unit: '' },
+        y: { name: 'consumer pattern', unit: '' },
         value: { name: 'outcome', unit: '' },
         columns: [...MOMENTS],
         rows: names.map((name) => WAYS[name].title),
@@ -171,12 +171,12 @@ function swimLanes(kept: ReadonlyMap<string, History>): ChartSpec {
   }
   return {
     type: 'lanes',
-    title: 'One kill in the gap between offset and effect',
+    title: 'One crash between the offset commit and the effect',
     caption:
-      'Time goes to the right, a step at a time. Offset first: after the kill there is nothing to fetch, and no effect. Effect first: the record is fetched again, and the effect is there twice. Where both are one step there is no gap to be killed in.',
+      'Steps run from left to right. Offset first: after the crash there is nothing to fetch, and the effect is missing. Effect first: the record is fetched again, and the effect happens twice. If both are one atomic step, there is no gap.',
     source: 'runs in the simulator, one record each',
-    x: { name: 'what happened, in order', unit: '' },
-    y: { name: 'way to consume', unit: '' },
+    x: { name: 'step', unit: '' },
+    y: { name: 'consumer pattern', unit: '' },
     lanes,
     points,
   };

@@ -54,19 +54,19 @@ export function planArbitrary(limits: PlanLimits): fc.Arbitrary<DeliveryPlan> {
 }
 
 const WORDS: Partial<Readonly<Record<FaultKind, string>>> = {
-  'crash-app': 'is killed and comes back after',
-  'pause-app': 'stands still, and a second consumer is started, for',
+  'crash-app': 'is killed and restarts after',
+  'pause-app': 'is paused, while a second consumer starts, for',
 };
 
 export function describePlan({ records, faults, pollRecords }: DeliveryPlan): readonly PlanOperation[] {
   return [
     ...describeFlights(records),
-    { kind: 'operation', text: `c1 consumes, ${pollRecords} a poll` },
+    { kind: 'operation', text: `c1 consumes ${pollRecords} per poll` },
     ...faults.map((fault) => {
       const { kind, durationMs = 0 } = fault;
       const text =
         kind === 'drop-response'
-          ? 'the next answer to it is lost, and the connection with it'
+          ? 'its next response is lost and the connection drops'
           : `it ${WORDS[kind] ?? kind} ${durationMs} ms`;
       return describeStrike(fault, text);
     }),

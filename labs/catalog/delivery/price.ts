@@ -1,6 +1,6 @@
 /**
  * What exactly once costs a consumer: the same loop over the same departures, which writes a record for each and then commits, or does both in a transaction; by how many records it takes at a time.
- * And the database: the result alone, or with the offset, in a file with a flush for each commit.
+ * And the database: the result alone, or with the offset, in a file with an fsync per commit.
  *
  * Invariant: the ways take turns, so that what else the machine does hits all alike. A consumer of one partition is a closed loop by nature: the next records wait for it. What is measured
  * is the time from one poll that returned to the next.
@@ -150,7 +150,7 @@ async function takeRound(
 function priceOf(cells: readonly Cell[]) {
   const figures: Record<string, Figure> = {};
   for (const { way, size, rates, p99s } of cells) {
-    const source = `own client, ${size} records a poll, each result sent and awaited, local target${WAYS[way].effect === 'database' ? ', SQLite in a file, a flush for each commit' : ''}`;
+    const source = `mqlab client, ${size} records per poll, each result sent and awaited, real processes${WAYS[way].effect === 'database' ? ', SQLite in a file, an fsync per commit' : ''}`;
     figures[`rate.${way}.${size}`] = medianFigure(rates, 'records/s', source);
     figures[`p99.${way}.${size}`] = medianFigure(p99s, 'ms', `${source}; time between two polls`);
   }
@@ -158,8 +158,8 @@ function priceOf(cells: readonly Cell[]) {
   const bars = (metric: 'rate' | 'p99', title: string, name: string, unit: string): BarChart => ({
     type: 'bar',
     title,
-    source: 'local target, one broker process, the own client',
-    x: { name: 'records a poll, and so a transaction', unit: '' },
+    source: 'one broker process and the mqlab client',
+    x: { name: 'records per poll and transaction', unit: '' },
     y: { name, unit },
     categories,
     series: KAFKA_WAYS.map((way) => ({
@@ -171,17 +171,17 @@ function priceOf(cells: readonly Cell[]) {
   });
   const row = (metric: string, before: string, after: string): PriceRow[] => [
     { metric: `throughput, ${metric}`, before: `rate.${before}`, after: `rate.${after}` },
-    { metric: `p99 of a turn, ${metric}`, before: `p99.${before}`, after: `p99.${after}` },
+    { metric: `p99 time per poll, ${metric}`, before: `p99.${before}`, after: `p99.${after}` },
   ];
   return {
     figures,
     charts: {
-      'price-throughput': bars('rate', 'What a transaction costs a consumer, by its size', 'throughput', 'records/s'),
-      'price-p99': bars('p99', 'From one poll to the next', 'slowest hundredth of turns', 'ms'),
+      'price-throughput': bars('rate', 'Consumer throughput by transaction size', 'throughput', 'records/s'),
+      'price-p99': bars('p99', 'Time from one poll to the next', 'p99 time per poll', 'ms'),
     },
     price: [
       ...SIZES.flatMap((size) =>
-        row(`${size} a poll: commit behind → transaction`, `copy.${size}`, `transaction.${size}`),
+        row(`${size} per poll: commit after processing → transaction`, `copy.${size}`, `transaction.${size}`),
       ),
       ...row('database: two transactions → one', 'offset-apart.1', 'offset-in-database.1'),
     ],

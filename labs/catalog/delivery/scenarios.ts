@@ -57,21 +57,21 @@ const EVERYWHERE = { targets: ['sim', 'local'], clients: CLIENT_NAMES } as const
 export const COMMIT_FIRST: Parts = {
   id: 'commit-first',
   way: 'commit-first',
-  title: 'commit, then process: does it lose?',
+  title: 'commit, then process, with a crash',
   claims: ['C37', 'C66'],
   checks: [NO_LOSS],
   limits: CRASHES,
-  witnessTitle: 'Committed, then killed: nobody will process it',
+  witnessTitle: 'The consumer commits and crashes, so the record is never processed',
   ...EVERYWHERE,
 };
 export const PROCESS_FIRST: Parts = {
   id: 'process-first',
   way: 'process-first',
-  title: 'process, then commit: does it repeat?',
+  title: 'process, then commit, with a crash',
   claims: ['C37', 'C66'],
   checks: [NO_DUPLICATE],
   limits: CRASHES,
-  witnessTitle: 'Processed, then killed before the commit: it is processed again',
+  witnessTitle: 'The consumer crashes before the commit, so the record is processed again',
   ...EVERYWHERE,
 };
 export const AT_MOST_ONCE: Parts = {
@@ -101,16 +101,16 @@ export const COPY: Parts = {
   claims: ['C68'],
   checks: [NO_DUPLICATE],
   limits: CRASHES,
-  witnessTitle: 'Idempotence does not know what the last life wrote: the result stands there twice',
+  witnessTitle: 'Idempotence does not survive a restart, so the result is written twice',
 };
 export const TRANSACTION_APART: Parts = {
   id: 'transaction-apart',
   way: 'transaction-apart',
-  title: 'a transaction that does not hold the offsets',
+  title: 'a transaction that does not include the offsets',
   claims: ['C68'],
   checks: [NO_DUPLICATE],
   limits: CRASHES,
-  witnessTitle: 'The result is committed, the offset is not: the transaction was drawn too small',
+  witnessTitle: 'The result is committed but the offset is not, because it is outside the transaction',
 };
 export const TRANSACTION: Parts = {
   id: 'transaction',
@@ -140,7 +140,7 @@ export const TRANSACTION_MAIL: Parts = {
   claims: ['C68'],
   checks: [NO_DUPLICATE],
   limits: CRASHES,
-  witnessTitle: 'The transaction is aborted, the e-mail is not',
+  witnessTitle: 'The transaction is aborted, but the e-mail was sent',
   targets: ['sim', 'local'],
 };
 export const OFFSET_APART: Parts = {
@@ -150,7 +150,7 @@ export const OFFSET_APART: Parts = {
   claims: ['C68'],
   checks: [NO_DUPLICATE],
   limits: CRASHES,
-  witnessTitle: 'The result is in the database, the offset is not yet',
+  witnessTitle: 'The result is in the database, but the offset is not',
 };
 export const OFFSET_OVERWRITTEN: Parts = {
   id: 'offset-overwritten',
@@ -159,24 +159,24 @@ export const OFFSET_OVERWRITTEN: Parts = {
   claims: ['C68'],
   checks: [NO_DUPLICATE],
   limits: PAUSES,
-  witnessTitle: 'Two consumers, each with its own idea of the offset: the slower one writes over the other',
+  witnessTitle: 'Two consumers hold different offsets, and the slower one overwrites the other',
 };
 export const OFFSET_EQUAL: Parts = {
   id: 'offset-equal',
   way: 'offset-equal',
-  title: 'the stored offset must equal the one of the record, and the source has transactions',
+  title: 'the stored offset must equal the record’s offset, with a transactional source',
   claims: ['C68'],
   checks: [LIVE],
   limits: { kinds: ['crash-app'], faultsMax: 0 },
   exercised: [],
   // What stands still for that long does so for ever: nothing else happens.
   circumstances: { inTransactions: true, drainMsMax: 500 },
-  witnessTitle: 'The end of a transaction takes an offset too: the consumer waits for one that never comes',
+  witnessTitle: 'A transaction marker takes an offset too, so the consumer waits for a record that never comes',
 };
 export const OFFSET_IN_DATABASE: Parts = {
   id: 'offset-in-database',
   way: 'offset-in-database',
-  title: 'result and compared offset in one database transaction',
+  title: 'result and checked offset in one database transaction',
   claims: ['C68'],
   checks: [COUNTS, LIVE],
   limits: BOTH,
@@ -187,7 +187,7 @@ export const OFFSET_IN_DATABASE: Parts = {
 export const OFFSET_GAPS: Parts = {
   ...OFFSET_IN_DATABASE,
   id: 'offset-in-database-gaps',
-  title: 'result and compared offset in one database transaction, and the source has transactions',
+  title: 'result and checked offset in one database transaction, with a transactional source',
   circumstances: { inTransactions: true },
   fixes: 'offset-equal',
   fixesAlso: [],
@@ -196,7 +196,7 @@ export const OFFSET_GAPS: Parts = {
 export const OFFSET_PROCESSES: Parts = {
   ...OFFSET_IN_DATABASE,
   id: 'offset-in-database-processes',
-  title: 'result and compared offset in one database transaction, on real processes',
+  title: 'result and checked offset in one database transaction, on real processes',
   limits: ONE_CRASH,
   fixesAlso: [],
   targets: ['local'],

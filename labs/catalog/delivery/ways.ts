@@ -31,7 +31,7 @@ export const WAYS = {
     main: transaction,
   },
   'transaction-mail': {
-    title: 'transaction, and an e-mail in it',
+    title: 'transaction with an e-mail',
     effect: 'mailbox',
     opens: ['transactional'],
     main: transactionWithMail,
@@ -43,19 +43,19 @@ export const WAYS = {
     main: offsetApart,
   },
   'offset-overwritten': {
-    title: 'database: both at once, not compared',
+    title: 'database: one tx, offset unchecked',
     effect: 'database',
     opens: [],
     main: offsetOverwritten,
   },
   'offset-equal': {
-    title: 'database: both at once, equal or nothing',
+    title: 'database: one tx, offset must be equal',
     effect: 'database',
     opens: [],
     main: offsetEqual,
   },
   'offset-in-database': {
-    title: 'database: both at once, compared',
+    title: 'database: one tx, offset checked',
     effect: 'database',
     opens: [],
     main: offsetInDatabase,

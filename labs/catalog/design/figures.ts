@@ -30,15 +30,15 @@ export async function designFigures({ profile, input }: FigureContext): Promise<
   );
   const figures: Record<string, Figure> = {};
   for (const [name, samples] of rates) {
-    const source = 'one process with real files, one order after the other, without a network';
+    const source = 'one process with real files, sequential orders, no network';
     figures[`rate.${name}`] = medianFigure(samples, 'records/s', source);
   }
   const chart: BarChart = {
     type: 'bar',
-    title: 'Waiting for the disk is what costs',
-    caption: 'Real queues put many orders into one flush, and get most of it back.',
-    source: 'this machine’s disk, one process, one order after the other',
-    x: { name: 'the queue after this step', unit: '' },
+    title: 'The fsync dominates the cost',
+    caption: 'Real brokers batch many records into one fsync and recover most of the throughput.',
+    source: 'this machine’s disk, one process, sequential orders',
+    x: { name: 'design step', unit: '' },
     y: { name: 'orders acknowledged', unit: 'records/s', scale: 'log' },
     categories: MEASURED,
     series: [{ name: 'orders acknowledged', values: MEASURED.map((name) => figures[`rate.${name}`]!.value) }],
@@ -47,10 +47,10 @@ export async function designFigures({ profile, input }: FigureContext): Promise<
     figures,
     charts: { price: chart },
     price: [
-      { metric: 'survives its process', before: 'rate.array', after: 'rate.file' },
-      { metric: 'survives a power cut', before: 'rate.file', after: 'rate.flush' },
-      { metric: 'survives its machine', before: 'rate.partitions', after: 'rate.copies' },
-      { metric: 'no order twice', before: 'rate.copies', after: 'rate.numbers' },
+      { metric: 'survives a process crash', before: 'rate.array', after: 'rate.file' },
+      { metric: 'survives a power loss', before: 'rate.file', after: 'rate.flush' },
+      { metric: 'survives the loss of a machine', before: 'rate.partitions', after: 'rate.copies' },
+      { metric: 'no duplicates', before: 'rate.copies', after: 'rate.numbers' },
     ],
   };
 }

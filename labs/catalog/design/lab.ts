@@ -10,7 +10,7 @@ import { SCENARIOS } from './scenarios.ts';
 export const lab: Lab = {
   name: 'design',
   title: 'A message queue, step by step',
-  question: 'Design a message queue yourself.',
+  question: 'How would you design a message queue?',
   claims: ['C97'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -18,7 +18,7 @@ export const lab: Lab = {
       claim: 'C97',
       verdict: 'conditional',
       scope:
-        'true when the answer waits for a second machine, leaders have numbers and messages have numbers: partitions, sequential writes, copies and an election alone still lose and repeat',
+        'true if the acknowledgement waits for a second replica, leaders have epochs and messages have sequence numbers. Partitions, sequential writes, replication and an election alone still lose and duplicate messages',
     },
   ],
   text: { en: new URL('./text.en.md', import.meta.url) },
@@ -34,8 +34,8 @@ export const lab: Lab = {
     'steps/8-numbers.ts': ['numbers'],
   }),
   limits: [
-    'The process that names the leader is hit by no fault: in a real queue it is a quorum of its own.',
-    'Of three machines one at a time loses its disk. When two do before a third has the order, it is gone, here as anywhere.',
-    'A log is kept in memory as well and never deleted; a consumer of a partition is not replaced by another. The broker of this project does both.',
+    'No fault hits the process that elects the leader. In a real system it is a separate quorum.',
+    'Only one of three machines loses its disk at a time. If two do before the third has the order, it is lost, as in any system.',
+    'The example keeps the whole log in memory, never deletes records and never rebalances. The mqlab broker has none of these limits.',
   ],
 };

@@ -61,14 +61,14 @@ function onceOnly({ kind }: Mishap, at: number, all: readonly Mishap[]): boolean
 }
 
 const WORDS: Readonly<Record<MishapKind, string>> = {
-  kill: 'the queue’s process is killed, and started again',
-  'power-cut': 'the power of the queue’s machine fails, and comes back',
-  'lose-machine': 'the queue’s machine burns down with its disk; an empty one takes its place',
-  pause: 'the leader stands still, and goes on later',
-  'cut-off': 'the watcher hears nothing from the leader, and everybody else does',
-  'lose-answer': 'the answer to the shop is lost',
-  'crash-worker': 'the worker crashes before its work is done, and starts again',
-  'slow-work': 'this work takes long',
+  kill: 'the queue’s process is killed and restarted',
+  'power-cut': 'the queue’s machine loses power and restarts',
+  'lose-machine': 'the queue’s machine is replaced by one with an empty disk',
+  pause: 'the leader is paused and later resumes',
+  'cut-off': 'the controller loses contact with the leader, but the others do not',
+  'lose-answer': 'the response to the shop is lost',
+  'crash-worker': 'the worker crashes during processing and restarts',
+  'slow-work': 'processing is slow',
 };
 
 export function describePlan({ orders, mishaps }: DesignPlan): readonly PlanOperation[] {
@@ -78,7 +78,7 @@ export function describePlan({ orders, mishaps }: DesignPlan): readonly PlanOper
     ),
     ...mishaps.map(({ kind, order, afterMs }): PlanOperation => {
       const isOfWork = kind === 'crash-worker' || kind === 'slow-work';
-      const when = isOfWork ? `with v${order} in hand` : `${afterMs} ms after v${order} was sent`;
+      const when = isOfWork ? `while processing v${order}` : `${afterMs} ms after v${order} was sent`;
       return { kind: 'fault', text: `${when}: ${WORDS[kind]}` };
     }),
   ];

@@ -102,7 +102,7 @@ class Run {
     const isEmpty = (): boolean =>
       this.#emptyLooks.length === workers && this.#emptyLooks.every((looks) => looks >= EMPTY_LOOKS);
     for (const until = clock.monotonic() + DRAIN_MS_MAX; !isEmpty(); await sleep(clock, LOOK_MS)) {
-      if (clock.monotonic() > until) throw new Error('the workers found no end');
+      if (clock.monotonic() > until) throw new Error('The workers did not finish');
     }
     this.#recorder.note('kit', { type: 'drained' });
     if (elect !== undefined) await this.#readAll(ports);

@@ -25,7 +25,7 @@ import { numbers } from './steps/8-numbers.ts';
 const ANSWERED = oneCheck('LIVENESS', (index, findings) => {
   for (const { start, end, outcome, data } of index.sends) {
     if (outcome === 'ok') continue;
-    findings.add({ operations: [start, end!], values: [data.value] }, () => `Nobody took ${data.value} in the end.`);
+    findings.add({ operations: [start, end!], values: [data.value] }, () => `${data.value} was never accepted.`);
   }
 });
 const LOSS = only(effectCount({ topics: [TOPIC] }), 'EFFECT-LOSS');
@@ -62,7 +62,7 @@ const STEPS: readonly Step[] = [
     cured: 'file',
     limits: { kinds: ['kill'], mishapsMax: 1 },
     checks: [LOSS],
-    witnessTitle: 'An array ends with its process',
+    witnessTitle: 'An in-memory array is lost with its process',
   },
   {
     breaks: 'power-fails',
@@ -71,7 +71,7 @@ const STEPS: readonly Step[] = [
     limits: { kinds: ['power-cut'], mishapsMax: 1 },
     also: ['kill'],
     checks: [LOSS],
-    witnessTitle: 'Written is not yet on the disk',
+    witnessTitle: 'A write is not durable until it is fsynced',
   },
   {
     breaks: 'worker-crashes',
@@ -80,7 +80,7 @@ const STEPS: readonly Step[] = [
     limits: { kinds: ['crash-worker'], mishapsMax: 1 },
     also: ['kill', 'power-cut'],
     checks: [LOSS],
-    witnessTitle: 'Taken is not yet done',
+    witnessTitle: 'A delivered message is not yet a processed message',
   },
   {
     breaks: 'second-worker',
@@ -89,7 +89,7 @@ const STEPS: readonly Step[] = [
     limits: { kinds: ['slow-work'], mishapsMax: 1, ordersMin: 2 },
     also: ['kill', 'power-cut', 'crash-worker'],
     checks: [keyOrder, LOSS],
-    witnessTitle: 'Two workers overtake each other',
+    witnessTitle: 'Two workers process messages out of order',
   },
   {
     breaks: 'machine-lost',
@@ -98,7 +98,7 @@ const STEPS: readonly Step[] = [
     limits: { kinds: ['lose-machine'], mishapsMax: 1 },
     checks: [LOSS],
     cureChecks: [ANSWERED],
-    witnessTitle: 'One disk is no disk',
+    witnessTitle: 'One disk is a single point of failure',
   },
   {
     breaks: 'two-leaders',
@@ -108,7 +108,7 @@ const STEPS: readonly Step[] = [
     also: ['pause', 'kill', 'power-cut', 'lose-machine', 'crash-worker'],
     checks: [inconsistentOffset, LOSS],
     cureChecks: [ANSWERED],
-    witnessTitle: 'The old leader does not know that it is one no more',
+    witnessTitle: 'The old leader does not know that it was replaced',
   },
   {
     breaks: 'answer-lost',
@@ -118,7 +118,7 @@ const STEPS: readonly Step[] = [
     also: ['cut-off', 'pause', 'kill', 'power-cut', 'lose-machine', 'crash-worker'],
     checks: [duplicate, LOSS, inconsistentOffset],
     cureChecks: [ANSWERED],
-    witnessTitle: 'Sent again is there twice',
+    witnessTitle: 'A retry writes a duplicate',
   },
 ];
 

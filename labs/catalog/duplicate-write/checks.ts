@@ -18,7 +18,7 @@ export const complete: Check = oneCheck('LOST-WRITE', (index, findings) => {
     if (index.readOf.has(value)) continue;
     findings.add(
       { operations: [end ?? start], values: [value] },
-      () => `${value} was in the outbox and is not in the log at the end.`,
+      () => `${value} was in the outbox but is missing from the log at the end.`,
     );
   }
 });
@@ -43,7 +43,7 @@ export const readTwice: Check = oneCheck('DUPLICATE', (index, findings) => {
     const sends = index.sends.filter(({ data }) => data.value === value).map(({ start }) => start);
     findings.add(
       { operations: [...sends, ...reads], values: [value], places: at },
-      () => `${value} stands at ${at.map(placeText).join(' and at ')}.`,
+      () => `${value} is stored at ${at.map(placeText).join(' and at ')}.`,
     );
   }
 });

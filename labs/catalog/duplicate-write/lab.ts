@@ -16,30 +16,30 @@ import { GIVE_UP_MS } from './ways.ts';
 const CLIENTS: readonly ClientSettings[] = [
   usedClient('mqlab', {
     'enable.idempotence, acks':
-      'true, all: the defaults, as in Kafka since 3.0; "no idempotence" is false and acks=1, the defaults before 3.0, or acks=all where the scenario says so',
+      'true and all, the defaults since Kafka 3.0. "No idempotence" means false and acks=1, the defaults before 3.0, unless the scenario sets acks=all',
     'linger.ms': '0 (the default before 4.0; 5 since)',
-    retries: 'the default: 2147483647, until delivery.timeout.ms (120000) is over',
-    'delivery.timeout.ms': `${GIVE_UP_MS} in the scenario about it`,
-    'patience of the application': `${PATIENCE_MS.sim} ms in the simulator, ${PATIENCE_MS.local} ms on real processes, where it sends again`,
+    retries: 'the default: 2147483647, until delivery.timeout.ms (120000) expires',
+    'delivery.timeout.ms': `${GIVE_UP_MS} in the scenario that tests it`,
+    'application timeout': `${PATIENCE_MS.sim} ms in the simulator and ${PATIENCE_MS.local} ms on real processes, in the scenarios that resend`,
   }),
   usedClient('kafkajs', {
-    idempotent: 'false by default; true where the scenario says so',
+    idempotent: 'false by default; true if the scenario sets it',
     acks: 'all by default',
-    retries: '5 by default, no end with idempotence',
-    'partition of a record without a key': 'chosen anew at each attempt',
+    retries: '5 by default, unlimited with idempotence',
+    'partition of a record without a key': 'chosen again for each attempt',
   }),
   usedClient('platformatic', {
-    idempotent: 'false by default; true where the scenario says so',
+    idempotent: 'false by default; true if the scenario sets it',
     acks: '1 by default, all with idempotence',
-    retries: '3 by default, no end with idempotence',
+    retries: '3 by default, unlimited with idempotence',
     'partition of a record without a key': 'chosen once',
   }),
 ];
 
 export const lab: Lab = {
   name: 'duplicate-write',
-  title: 'Sent once, stored twice',
-  question: 'Why do duplicates appear when sending to Kafka, and how far does an idempotent producer help?',
+  title: 'Duplicate writes',
+  question: 'Why does a producer write duplicates, and how far does idempotence help?',
   claims: ['C31', 'C32', 'C33'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -47,19 +47,19 @@ export const lab: Lab = {
       claim: 'C31',
       verdict: 'conditional',
       scope:
-        'true with acks=all and without idempotence: every in-sync replica has the record, the leader of three dies before it answers, and the retry at its successor is a second record; with idempotence, the default since Kafka 3.0, the successor has id and sequence in the batches that it fetched, and recognises the retry',
+        'true with acks=all and without idempotence. Every in-sync replica has the record, the leader fails before it responds, and the retry becomes a second record on the new leader. With idempotence, the default since Kafka 3.0, the new leader has the replicated producer id and sequence number and recognizes the retry',
     },
     {
       claim: 'C32',
       verdict: 'conditional',
       scope:
-        'one copy of a batch by producer id, epoch, partition and sequence, also across a change of leader and a restart; on by default in Kafka’s own client since 3.0, off in kafkajs and @platformatic/kafka; it helps only a client that retries to the same partition, which kafkajs does not with records that have no key',
+        'the broker deduplicates by producer id, epoch, partition and sequence number, also after a leader change or a broker restart. Idempotence is on by default in the Java client since 3.0, and off in kafkajs and @platformatic/kafka. It requires retries to go to the same partition, which kafkajs does not ensure for records without a key',
     },
     {
       claim: 'C33',
       verdict: 'confirmed',
       scope:
-        'a restarted process, a second send by the application and a retry to another partition each duplicate with idempotence on; a transaction alone does not help either, a transaction that stores the position of the outbox does',
+        'a producer restart, a resend by the application and a retry to another partition each write a duplicate despite idempotence. A transaction helps only if it also stores the outbox position',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
@@ -74,10 +74,10 @@ export const lab: Lab = {
     'app/transactions.ts': ['blind', 'position'],
   }),
   limits: [
-    'Where a leader dies, the controller is a process of its own that no fault hits, and sessions are shorter than Kafka’s default of 9 s. That shortens the time without a leader and changes no order of events.',
-    'On the user’s cluster the links that are cut are those of the application, and only the own client’s can be: it connects through proxies of its own. Its nodes are killed and started by the user’s commands, which take as long as they take.',
-    'A cell of the table of clients is one run: the fault is placed, not searched for.',
-    'On real processes an application is killed by cutting its connections and never running its code again, since it shares its process with the lab; the broker cannot tell the difference.',
-    'The relay sends one record at a time. What several requests in flight do to order is the lab `reorder`.',
+    'In leader failures, the controller is a separate process that no fault hits. Session timeouts are shorter than Kafka’s default of 9 s, which shortens the failover without changing the order of events.',
+    'On an external cluster, only the connections of the mqlab client can be cut. Brokers are killed and started with your commands, so their duration varies.',
+    'Each cell of the client table is one run with a fixed fault.',
+    'On real processes, the application runs in the lab’s process. A crash closes its connections and stops its code, which the broker cannot distinguish from a real crash.',
+    'The relay sends one record at a time. The `reorder` lab covers several requests in flight.',
   ],
 };

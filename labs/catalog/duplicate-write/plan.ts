@@ -91,16 +91,16 @@ function adjusted({ kind, at, durationMs }: Fault, stepMin: number, isCluster: b
 function faultText({ kind, durationMs }: Fault): string {
   switch (kind) {
     case 'crash-app':
-      return `it is killed and comes back after ${durationMs} ms`;
+      return `it is killed and restarts after ${durationMs} ms`;
     case 'pause-app':
-      return `it stands still for ${durationMs} ms, and a second one is started`;
+      return `it is paused for ${durationMs} ms, while a second instance starts`;
     case 'drop-response':
-      return 'the next answer to it is lost, and the connection with it';
+      return 'its next response is lost and the connection drops';
     case 'kill-broker':
       if (durationMs === undefined) {
-        return 'the leader dies with its answer unsent, and comes back when another one has answered';
+        return 'the leader fails before it responds, and restarts after a new leader has responded';
       }
-      return `the broker dies with its answer unsent and comes back after ${durationMs} ms`;
+      return `the broker fails before it responds, and restarts after ${durationMs} ms`;
     default:
       return kind;
   }

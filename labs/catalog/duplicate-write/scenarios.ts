@@ -83,57 +83,57 @@ const NEEDED: Partial<Readonly<Record<FaultKind, readonly Ability[]>>> = {
 export const RETRY: Parts = {
   id: 'retry',
   way: 'plain',
-  title: 'the answer is lost, the client retries, no idempotence',
+  title: 'no idempotence: the response is lost and the client retries',
   claims: ['C32'],
   limits: SOME_DROP,
   exercised: [GOALS.unheard],
-  witnessTitle: 'The broker has it, the producer has not heard so: the retry is one record more',
+  witnessTitle: 'The broker stored the record but the response was lost, so the retry writes a duplicate',
   ...REAL,
   clients: CLIENT_NAMES,
 };
 export const FAILOVER: Parts = {
   id: 'failover',
   way: 'plain-acks-all',
-  title: 'the leader dies with the record replicated and the answer unsent, no idempotence',
+  title: 'no idempotence: the leader fails after replication and before it responds',
   claims: ['C31'],
   limits: SOME_KILL,
   exercised: [GOALS.unheard, GOALS.replaced],
-  witnessTitle: 'On every replica before the leader died, and once more at its successor',
+  witnessTitle: 'The record was on every replica when the leader failed, and the new leader stores it again',
   runs: { quick: { sim: 60, local: 2, external: 6 } },
   ...REAL,
 };
 export const RESTART: Parts = {
   id: 'restart',
   way: 'idempotent',
-  title: 'idempotent; killed before it marks what was sent, and restarted',
+  title: 'idempotent: the producer is killed before it marks the record as sent',
   claims: ['C33'],
   limits: CRASHES,
-  witnessTitle: 'A new process, a new producer id: the broker cannot know the record again',
+  witnessTitle: 'The new process has a new producer id, so the broker cannot detect the duplicate',
   ...OUTSIDE,
 };
 export const RESEND: Parts = {
   id: 'resend',
   way: 'impatient',
-  title: 'idempotent; the application does not wait and sends again',
+  title: 'idempotent: the application times out and resends',
   claims: ['C33'],
   limits: SOME_DROP,
   exercised: [GOALS.unheard],
-  witnessTitle: 'A second send is a second sequence number: two records to the broker',
+  witnessTitle: 'A second send gets a new sequence number, so the broker sees two records',
   ...OUTSIDE,
 };
 export const GIVES_UP: Parts = {
   id: 'resend-after-time-out',
   way: 'gives-up',
-  title: 'idempotent; delivery.timeout.ms is over, and the application sends again',
+  title: 'idempotent: delivery.timeout.ms expires and the application resends',
   claims: ['C33'],
   limits: SOME_DROP,
   exercised: [GOALS.unheard],
-  witnessTitle: 'The client gave up on a record that was stored: "timed out" is not "failed"',
+  witnessTitle: 'The send timed out but the record was stored: a timeout is not a failure',
 };
 export const ELSEWHERE: Parts = {
   id: 'retry-elsewhere',
   way: 'elsewhere',
-  title: 'idempotent, without a key: the client chooses a partition for each attempt',
+  title: 'idempotent, no key: the client chooses a partition for each attempt',
   claims: ['C32', 'C33'],
   limits: DROP,
   exercised: [GOALS.unheard],
@@ -144,25 +144,25 @@ export const ELSEWHERE: Parts = {
 export const BLIND: Parts = {
   id: 'blind-transaction',
   way: 'blind',
-  title: 'a transaction for each record; killed before it marks it as sent',
+  title: 'a transaction per record: the producer is killed before it marks the record as sent',
   claims: ['C33'],
   limits: { ...CRASHES, stepMax: 16 },
-  witnessTitle: 'The transaction was committed, and nothing in it says so to the successor',
+  witnessTitle: 'The transaction was committed, but the next instance cannot tell',
 };
 export const READ_BACK_TWO: Parts = {
   id: 'read-back-two',
   way: 'read-back',
-  title: 'reads the log back; stands still, and a second process takes over',
+  title: 'read the log back before sending, with a paused instance and a second one',
   claims: ['C33'],
   limits: PAUSES,
   exercised: [GOALS.both],
-  witnessTitle: 'What was read back is true until somebody else writes',
+  witnessTitle: 'The result of the read is stale as soon as another instance writes',
 };
 
 export const IDEMPOTENT: Parts = {
   id: 'idempotent',
   way: 'idempotent',
-  title: 'answers are lost, the client retries, idempotent',
+  title: 'idempotent: responses are lost and the client retries',
   claims: ['C32'],
   limits: DROPS,
   exercised: [GOALS.unheard],
@@ -171,7 +171,7 @@ export const IDEMPOTENT: Parts = {
 export const IDEMPOTENT_PROCESSES: Parts = {
   ...IDEMPOTENT,
   id: 'idempotent-processes',
-  title: 'an answer is lost, the client retries, idempotent, on real processes',
+  title: 'idempotent: a response is lost and the client retries, on real processes',
   limits: DROP,
   targets: ['local', 'external'],
   clients: CLIENT_NAMES,
@@ -179,7 +179,7 @@ export const IDEMPOTENT_PROCESSES: Parts = {
 export const FAILOVER_IDEMPOTENT: Parts = {
   id: 'failover-idempotent',
   way: 'idempotent',
-  title: 'the leader dies with the record replicated and the answer unsent, idempotent',
+  title: 'idempotent: the leader fails after replication and before it responds',
   claims: ['C31', 'C32'],
   limits: KILLS,
   exercised: [GOALS.unheard, GOALS.replaced],
@@ -189,7 +189,7 @@ export const FAILOVER_IDEMPOTENT: Parts = {
 export const RESTART_IDEMPOTENT: Parts = {
   id: 'broker-restart-idempotent',
   way: 'idempotent',
-  title: 'the only broker dies with the record stored and the answer unsent, and comes back; idempotent',
+  title: 'idempotent: the only broker fails after the append and before it responds',
   claims: ['C32'],
   limits: RESTARTS,
   exercised: [GOALS.unheard],
@@ -198,7 +198,7 @@ export const RESTART_IDEMPOTENT: Parts = {
 export const FAILOVER_PROCESSES: Parts = {
   ...FAILOVER_IDEMPOTENT,
   id: 'failover-idempotent-processes',
-  title: 'the leader dies with the record replicated and the answer unsent, idempotent, on real processes',
+  title: 'idempotent: the leader fails after replication and before it responds, on real processes',
   limits: KILL,
   targets: ['local', 'external'],
   runs: { quick: { local: 1, external: 2 } },
@@ -206,7 +206,7 @@ export const FAILOVER_PROCESSES: Parts = {
 export const CHOSEN: Parts = {
   id: 'partition-named',
   way: 'chosen',
-  title: 'idempotent, and the application names the partition',
+  title: 'idempotent, with an explicit partition',
   claims: ['C32', 'C33'],
   limits: DROP,
   exercised: [GOALS.unheard],
@@ -217,7 +217,7 @@ export const CHOSEN: Parts = {
 export const READ_BACK: Parts = {
   id: 'read-back',
   way: 'read-back',
-  title: 'one process at a time, which reads the log back before it sends',
+  title: 'a single instance that reads the log back before sending',
   claims: ['C33'],
   limits: ALONE,
   exercised: [GOALS.unheard],
@@ -227,7 +227,7 @@ export const READ_BACK: Parts = {
 export const POSITION: Parts = {
   id: 'position',
   way: 'position',
-  title: 'one transaction for the record and the position in the outbox',
+  title: 'one transaction for the record and the outbox position',
   claims: ['C33'],
   limits: EVERYTHING,
   exercised: [GOALS.fenced],
@@ -237,7 +237,7 @@ export const POSITION: Parts = {
 export const POSITION_PROCESSES: Parts = {
   ...POSITION,
   id: 'position-processes',
-  title: 'one transaction for the record and the position in the outbox, on real processes',
+  title: 'one transaction for the record and the outbox position, on real processes',
   limits: ONE_CRASH,
   exercised: [],
   fixesAlso: [],

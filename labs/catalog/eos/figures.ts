@@ -6,7 +6,7 @@ import { stableOffset } from './stable-offset.ts';
 export async function eosFigures(context: FigureContext): Promise<LabFigures> {
   context.progress('last stable offset');
   const stable = await stableOffset(context);
-  context.progress('price by size');
+  context.progress('cost by transaction size');
   const price = await measurePrice(context);
   return {
     figures: { ...stable.figures, ...price.figures },

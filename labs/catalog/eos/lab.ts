@@ -13,38 +13,38 @@ import { SCENARIOS } from './scenarios.ts';
 
 const COMMON = {
   'enable.auto.commit': 'false',
-  'isolation.level': 'read_committed where results are read',
+  'isolation.level': 'read_committed for readers of the results',
   'session.timeout.ms': `${SESSION_MS.sim} in the simulator, ${SESSION_MS.local} on real processes`,
-  'transaction.timeout.ms': 'the default: 60000 (unless the scenario is about it)',
+  'transaction.timeout.ms': 'the default, 60000, unless the scenario tests it',
 } as const;
 
 const CLIENTS: readonly ClientSettings[] = [
   usedClient('mqlab', {
     ...COMMON,
     protocol:
-      'EndTxn v5 and partitions entered by being written (transaction.version 2); v3 and AddPartitionsToTxn for the older client',
-    'offsets in the transaction': 'with the member and its generation: consumer.groupMetadata()',
-    'after an abort': 'seek back; the consumer keeps its position otherwise',
+      'EndTxn v5 with implicit partition registration (transaction.version 2); v3 and AddPartitionsToTxn for the older client',
+    'offsets in the transaction': 'with the member id and generation: consumer.groupMetadata()',
+    'after an abort': 'seek back, because an abort does not reset the consumer position',
   }),
   usedClient('kafkajs', {
     ...COMMON,
     protocol: 'EndTxn v1: one epoch for all transactions of a producer',
-    'offsets in the transaction': 'by the group alone (consumerGroupId): fence by one transactional.id a partition',
+    'offsets in the transaction': 'with the group id only (consumerGroupId), so use one transactional.id per partition for fencing',
     'in flight': 'maxInFlightRequests: 1, idempotent: true',
   }),
   usedClient('platformatic', {
     ...COMMON,
     protocol: 'EndTxn v4 at most: one epoch for all transactions of a producer',
-    'offsets in the transaction': 'message by message, with the member and generation that it was read under',
-    'after an abort': 'its stream cannot seek: end the process',
+    'offsets in the transaction': 'per message, with the member id and generation of the fetch',
+    'after an abort': 'the stream cannot seek, so exit the process',
   }),
 ];
 
 export const lab: Lab = {
   name: 'eos',
-  title: 'Read, process, write, exactly once',
+  title: 'Exactly-once consume-transform-produce',
   question:
-    'How do you read from Kafka, process, and write to Kafka exactly once, and what goes wrong when one part is missing?',
+    'How do you consume, transform and produce exactly once, and what fails if one part is missing?',
   claims: ['C33', 'C34'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -52,13 +52,13 @@ export const lab: Lab = {
       claim: 'C33',
       verdict: 'confirmed',
       scope:
-        'a processor that was killed and restarted has a new producer id: with idempotence alone its results stand in the log twice',
+        'a restarted processor has a new producer id, so with idempotence alone its results are written twice',
     },
     {
       claim: 'C34',
       verdict: 'conditional',
       scope:
-        'results and offsets are atomic across restarts if the readers read committed, the consumer goes back after an abort, two processors of one partition fence each other (generation or one id for the partition), and the id is stable; late requests are fenced from transaction.version 2 on; nothing outside Kafka is covered',
+        'results and offsets are atomic across restarts under four conditions. Readers use read_committed, the consumer seeks back after an abort, zombies are fenced (by generation or by one id per partition), and the transactional id is stable. Delayed requests are fenced only with transaction.version 2. Nothing outside Kafka is covered',
     },
   ],
   text: { en: new URL('./text.en.md', import.meta.url) },
@@ -70,10 +70,10 @@ export const lab: Lab = {
     'app/downstream.ts': ['downstream'],
   }),
   limits: [
-    'One broker, and three where several producers write at once: that a coordinator moves, or that a marker waits for a partition whose leader is gone, belongs to the lab of replication.',
-    'The late commit is sent by the lab over a connection of its own, with the producer id and epoch that the coordinator had told before the first one: what a network that holds a packet back would deliver.',
-    'The client from before transaction.version 2 is the own one, told to speak so, against a broker that has version 2 finalized; kafkajs and @platformatic/kafka are such clients by themselves.',
-    'On real processes an application stands still by having its link cut and its steps held, since it shares its process with the lab.',
-    'Sessions and time-outs are shorter than any that production would choose. That shortens runs and changes no order of events.',
+    'The scenarios use one broker, or three when several producers write at once. The replication lab covers coordinator failover and markers for partitions without a leader.',
+    'The lab sends the delayed commit over a separate connection, with the producer id and epoch of the first commit. This is what a delayed network packet would deliver.',
+    'The client without transaction.version 2 is the mqlab client using the older protocol against a broker that supports both. kafkajs and @platformatic/kafka always use the older protocol.',
+    'On real processes, a pause cuts the application’s connection and suspends its steps, because it runs in the lab’s process.',
+    'Timeouts are shorter than in production. This shortens the runs without changing the order of events.',
   ],
 };

@@ -81,15 +81,15 @@ function adjusted(fault: Fault, stepMin: number): Fault {
 function faultText({ kind, durationMs }: Fault): string {
   switch (kind) {
     case 'crash-app':
-      return `it is killed and comes back after ${durationMs} ms`;
+      return `it is killed and restarts after ${durationMs} ms`;
     case 'pause-app':
-      return `it stands still, and a second processor is started, for ${durationMs} ms`;
+      return `it is paused for ${durationMs} ms, while a second processor starts`;
     case 'drop-response':
-      return 'the next answer to it is lost, and the connection with it';
+      return 'its next response is lost and the connection drops';
     case 'fail-work':
-      return 'its work fails, and it aborts';
+      return 'processing fails and it aborts';
     case 'late-request':
-      return 'the commit of its transaction before this one arrives once more, late, over an old connection';
+      return 'a delayed duplicate of its previous commit arrives over an old connection';
     default:
       return kind;
   }
@@ -98,7 +98,7 @@ function faultText({ kind, durationMs }: Fault): string {
 export function describePlan({ records, faults, pollRecords }: EosPlan): readonly PlanOperation[] {
   return [
     ...describeFlights(records),
-    { kind: 'operation', text: `c1 reads, processes and writes, at most ${pollRecords} in a transaction` },
+    { kind: 'operation', text: `c1 consumes, transforms and produces at most ${pollRecords} per transaction` },
     ...faults.map((fault) => describeStrike(fault, faultText(fault))),
   ];
 }

@@ -96,7 +96,7 @@ function transaction(producer: TransactionalDriver, value: () => string): Batch 
 
 function check(answers: readonly { readonly outcome: string; readonly error?: string }[]): void {
   const bad = answers.find(({ outcome }) => outcome !== 'ok');
-  if (bad !== undefined) throw new Error(`nothing disturbs the producer, and yet: ${bad.error}`);
+  if (bad !== undefined) throw new Error(`A send failed although no fault was injected: ${bad.error}`);
 }
 
 /** Records a second, one batch after the other. */
@@ -133,12 +133,12 @@ function cellOf(cells: readonly Cell[], way: WayName, size: number): Cell {
 function priceOf(cells: readonly Cell[]): Price {
   const figures: Record<string, Figure> = {};
   for (const { way, size, rates, p99s } of cells) {
-    const source = `own client, one producer, ${size} records to one partition at a time, local target, no flush to the device`;
+    const source = `mqlab client, one producer, ${size} records to one partition at a time, real processes, no fsync`;
     figures[`rate.${way}.${size}`] = medianFigure(rates, 'records/s', source);
     figures[`p99.${way}.${size}`] = medianFigure(
       p99s,
       'ms',
-      `${source}; from when a record was due, at half the rate that transactions of this size reach`,
+      `${source}; measured from the intended send time, at half the maximum rate for this transaction size`,
     );
   }
   for (const size of SIZES) {
@@ -146,18 +146,18 @@ function priceOf(cells: readonly Cell[]): Price {
       value: figures[`rate.transaction.${size}`]!.value / figures[`rate.plain.${size}`]!.value,
       unit: 'ratio',
       label: 'derived',
-      source: 'throughput with transactions over throughput without',
+      source: 'throughput with transactions relative to without',
     };
   }
   const bars = (metric: 'rate' | 'p99', title: string, unit: string): BarChart => ({
     type: 'bar',
     title,
-    source: 'local target, one broker process, the own client',
-    x: { name: 'records in a batch', unit: '' },
-    y: { name: metric === 'rate' ? 'throughput' : 'latency of the slowest hundredth', unit, scale: 'log' },
+    source: 'one broker process and the mqlab client',
+    x: { name: 'records per batch', unit: '' },
+    y: { name: metric === 'rate' ? 'throughput' : 'p99 latency', unit, scale: 'log' },
     categories: SIZES.map(String),
     series: WAYS.map((way) => ({
-      name: way === 'plain' ? 'idempotent producer' : 'a transaction each',
+      name: way === 'plain' ? 'idempotent producer' : 'one transaction per batch',
       values: SIZES.map((size) => figures[`${metric}.${way}.${size}`]!.value),
       min: SIZES.map((size) => figures[`${metric}.${way}.${size}`]!.min!),
       max: SIZES.map((size) => figures[`${metric}.${way}.${size}`]!.max!),
@@ -166,12 +166,12 @@ function priceOf(cells: readonly Cell[]): Price {
   return {
     figures,
     charts: {
-      'price-throughput': bars('rate', 'Throughput by the size of a transaction', 'records/s'),
-      'price-p99': bars('p99', 'Latency by the size of a transaction', 'ms'),
+      'price-throughput': bars('rate', 'Throughput by transaction size', 'records/s'),
+      'price-p99': bars('p99', 'Latency by transaction size', 'ms'),
     },
     price: SIZES.flatMap((size) => [
-      { metric: `throughput, ${size} a transaction`, before: `rate.plain.${size}`, after: `rate.transaction.${size}` },
-      { metric: `p99, ${size} a transaction`, before: `p99.plain.${size}`, after: `p99.transaction.${size}` },
+      { metric: `throughput, ${size} per transaction`, before: `rate.plain.${size}`, after: `rate.transaction.${size}` },
+      { metric: `p99, ${size} per transaction`, before: `p99.plain.${size}`, after: `p99.transaction.${size}` },
     ]),
   };
 }

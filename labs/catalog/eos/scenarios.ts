@@ -83,53 +83,53 @@ export function scenarioOf(
 
 export const PLAIN: Parts = {
   id: 'plain',
-  title: 'an idempotent producer, offsets committed behind it',
+  title: 'an idempotent producer, with offsets committed afterwards',
   claims: ['C33', 'C34'],
   setup: { ...SOUND, transactions: false },
   checks: [NO_DUPLICATE],
   limits: CRASHES,
-  witnessTitle: 'A new life, a new producer id: the broker cannot know the result again',
+  witnessTitle: 'After a restart the producer id is new, so the broker cannot detect the duplicate',
   targets: ['sim', 'local'],
   clients: CLIENT_NAMES,
 };
 export const UNCOMMITTED: Parts = {
   id: 'read-uncommitted',
-  title: 'transactions, and a reader of the results with the default isolation level',
+  title: 'transactions, with a reader that uses the default isolation level',
   claims: ['C34'],
   setup: { ...SOUND, reader: 'read_uncommitted' },
   checks: [NO_DUPLICATE],
   limits: ABORTS,
-  witnessTitle: 'The transaction was aborted; who reads uncommitted acted on it all the same',
+  witnessTitle: 'The transaction was aborted, but a read_uncommitted consumer processed its results',
   targets: ['sim', 'local', 'external'],
 };
 export const NO_SEEK: Parts = {
   id: 'abort-without-seek',
-  title: 'an abort, and the consumer goes on where it was',
+  title: 'an abort without seeking back',
   claims: ['C34'],
   setup: withSetup({ afterAbort: 'go-on' }),
   checks: [NO_LOSS],
   limits: ABORTS,
-  witnessTitle: 'The abort took the offsets back and not the position: the next commit passes over the batch',
+  witnessTitle: 'The abort discards the offsets but not the position, so the next commit skips the batch',
   targets: ['sim', 'external'],
 };
 export const OWN_WRITES: Parts = {
   id: 'own-writes',
-  title: 'looks at its own results, uncommitted, before it commits',
+  title: 'the processor reads its own uncommitted results',
   claims: ['C34'],
   setup: withSetup({ looksBack: true }, { lookBack: 'read_uncommitted' }),
   checks: [NO_OWN_READS],
   // No fault is needed: it reads its own writes without any.
   limits: { ...CRASHES, faultsMin: 0 },
-  witnessTitle: 'Inside the transaction it sees what nobody may count on yet',
+  witnessTitle: 'Inside the transaction, it reads results that may still be aborted',
 };
 export const GROUP_ONLY: Parts = {
   id: 'group-only',
-  title: 'stands still past its session; offsets name the group alone',
+  title: 'a pause beyond the session timeout, with offsets sent by group id only',
   claims: ['C34'],
   setup: withSetup({ offsets: 'group-only' }),
   checks: [NO_DUPLICATE],
   limits: PAUSES,
-  witnessTitle: 'Two live processors, two transactional ids, one partition: nobody is fenced',
+  witnessTitle: 'Two live processors with different transactional ids share a partition, and neither is fenced',
   targets: ['sim', 'local'],
 };
 export const RANDOM_ID: Parts = {
@@ -140,28 +140,28 @@ export const RANDOM_ID: Parts = {
   checks: [LIVE],
   limits: KILLED_OPEN,
   exercised: [GOALS.open],
-  witnessTitle: 'Nobody comes back for the open transaction: the last stable offset stands still',
+  witnessTitle: 'No producer completes the open transaction, so the last stable offset does not advance',
   targets: ['sim', 'local'],
 };
 export const LATE_TAKE_OVER: Parts = {
   id: 'take-over-at-first-record',
-  title: 'an id for the partition, taken over with its first record',
+  title: 'one transactional.id per partition, initialized at its first record',
   claims: ['C34'],
   setup: { ...SOUND, ids: 'by-partition', takeOver: 'at-first-record' },
   checks: [LIVE],
   limits: { ...CRASHES, faultsMax: 1, stepMin: 5, stepMax: 9, recordsMax: 2 },
   exercised: [GOALS.open],
-  witnessTitle: 'The open transaction hides the offset, so no record comes, so nobody takes the id over',
+  witnessTitle: 'The open transaction blocks the offset fetch, so no record arrives and the id is never initialized',
 };
 export const LATE_END_1: Parts = {
   id: 'late-commit-v1',
-  title: 'a late commit, and a client from before KIP-890',
+  title: 'a delayed commit, with a client from before KIP-890',
   claims: ['C34'],
   setup: { ...SOUND, lateRequests: true, transactionVersionMax: 1 },
   checks: [transactionReads, COUNTS],
   limits: LATE,
   exercised: [GOALS.late],
-  witnessTitle: 'One epoch for all transactions: the late commit of one ends the next, half done',
+  witnessTitle: 'All transactions share one epoch, so a delayed commit ends the next transaction halfway',
   targets: ['sim', 'local', 'external'],
 };
 export const MAIL: Parts = {
@@ -171,12 +171,12 @@ export const MAIL: Parts = {
   setup: withSetup({ mails: true }, { mails: true }),
   checks: [NO_DUPLICATE],
   limits: { ...CRASHES, kinds: ['crash-app', 'fail-work'] },
-  witnessTitle: 'The results are aborted, the e-mail has been sent',
+  witnessTitle: 'The results are aborted, but the e-mail was sent',
 };
 
 export const TRANSACTION: Parts = {
   id: 'transaction',
-  title: 'one transaction for results and offsets, read committed',
+  title: 'one transaction for results and offsets, with read_committed',
   claims: ['C34'],
   // It looks back too, and reads committed there: so it sees nothing of its own.
   setup: withSetup({ looksBack: true }),
@@ -200,7 +200,7 @@ export const TRANSACTION_PROCESSES: Parts = {
 };
 export const BY_PARTITION: Parts = {
   id: 'id-by-partition',
-  title: 'stands still past its session; one transactional.id for the partition',
+  title: 'a pause beyond the session timeout, with one transactional.id per partition',
   claims: ['C34'],
   setup: withSetup({ offsets: 'group-only' }, { ids: 'by-partition' }),
   checks: ALL,
@@ -222,7 +222,7 @@ export const TIMEOUT: Parts = {
 };
 export const OPERATOR: Parts = {
   id: 'operator',
-  title: 'a new transactional.id at each start, and an operator who aborts what hangs',
+  title: 'a new transactional.id at each start, and an operator who aborts hanging transactions',
   claims: ['C34'],
   setup: { ...SOUND, ids: 'random', operator: true },
   checks: ALL,
@@ -232,7 +232,7 @@ export const OPERATOR: Parts = {
 };
 export const LATE_END_2: Parts = {
   id: 'late-commit-v2',
-  title: 'a late commit, and a client with transaction.version 2',
+  title: 'a delayed commit, with transaction.version 2',
   claims: ['C34'],
   setup: { ...SOUND, lateRequests: true },
   checks: ALL,
@@ -243,7 +243,7 @@ export const LATE_END_2: Parts = {
 export const LATE_END_2_PROCESSES: Parts = {
   ...LATE_END_2,
   id: 'late-commit-v2-processes',
-  title: 'a late commit, and a client with transaction.version 2, on real processes',
+  title: 'a delayed commit, with transaction.version 2, on real processes',
   limits: LATE,
   exercised: [GOALS.late],
   targets: ['local', 'external'],
@@ -252,7 +252,7 @@ export const LATE_END_2_PROCESSES: Parts = {
 export const ABORTED: Parts = {
   ...TRANSACTION,
   id: 'transaction-aborted',
-  title: 'one transaction for results and offsets, and work that fails',
+  title: 'one transaction for results and offsets, with processing failures',
   limits: ABORTS,
   fixes: 'read-uncommitted',
   fixesAlso: ['abort-without-seek'],

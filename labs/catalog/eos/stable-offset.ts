@@ -93,7 +93,7 @@ export async function stableOffset(context: FigureContext): Promise<{
         hidden = Math.max(hidden, highWatermark - lastStable);
         if (lastStable === highWatermark) break;
       }
-      mark('time-out aborts b', 'warn');
+      mark('timeout aborts b', 'warn');
       stalledMs = now() - diedAt;
       await write(plain, 2);
       isOver = true;
@@ -106,24 +106,24 @@ export async function stableOffset(context: FigureContext): Promise<{
   } finally {
     await target.close();
   }
-  const source = `a run in the simulator, virtual time, transaction.timeout.ms=${TIMEOUT_MS}`;
+  const source = `one simulator run, in simulated time, transaction.timeout.ms=${TIMEOUT_MS}`;
   return {
     figures: {
       'stable.stalled': measured(stalledMs, 'ms', source),
-      'stable.timeout': { value: TIMEOUT_MS, unit: 'ms', label: 'given', source: "the lab's setting for this picture" },
+      'stable.timeout': { value: TIMEOUT_MS, unit: 'ms', label: 'given', source: 'a setting of the lab for this chart' },
       'stable.hidden': {
         value: hidden,
         unit: 'count',
         label: 'measured',
-        source: 'most offsets between last stable offset and high watermark in that run, control records included',
+        source: 'largest gap between the last stable offset and the high watermark in that run, including control records',
       },
     },
     charts: {
       'stable-offset': {
         type: 'line',
-        title: 'What read_committed sees ends at the first open transaction',
+        title: 'A read_committed consumer stops at the first open transaction',
         caption:
-          'Where the two lines part, records stand in the log that a reader of committed ones does not get, also those of others that are in no transaction. A commit or abort closes the gap at once; a dead producer leaves it open until its time is over.',
+          'Between the two lines are records that a read_committed consumer cannot read yet, including non-transactional ones. A commit or abort closes the gap at once. A dead producer leaves it open until the transaction times out.',
         source,
         x: { name: 'time', unit: 'ms' },
         y: { name: 'offset', unit: '' },

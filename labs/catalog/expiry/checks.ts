@@ -37,7 +37,7 @@ export function announced(topic: string): Check {
           values: [value],
           places: [{ topic, partition, offset }],
         },
-        () => `Retention deleted ${value} unread, as it was told to; the consumer went on behind it and told nobody.`,
+        () => `Retention deleted ${value} before it was read. The consumer skipped it without reporting the gap.`,
       );
     }
   });
@@ -69,8 +69,8 @@ export function refilled(topic: string): Check {
         },
         () =>
           polled
-            ? `${value} came from the log and was counted as expired.`
-            : `${value} was refilled and had not expired.`,
+            ? `${value} was read from the log but counted as expired.`
+            : `${value} was backfilled although it had not expired.`,
       );
     }
   });

@@ -13,7 +13,7 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const TOPIC_SETTINGS = {
   'retention.ms': `${RETENTION_MS} (or none, with retention.bytes ${RETENTION_BYTES}); Kafka’s default is 7 days`,
-  'segment.ms': '10, so that every departure is a segment of its own',
+  'segment.ms': '10, so that every record gets its own segment',
   'log.retention.check.interval.ms': `${CHECK_MS}; Kafka’s default is 5 minutes`,
 };
 
@@ -23,9 +23,9 @@ const CLIENTS: readonly ClientSettings[] = [
     'enable.auto.commit': 'false',
     ...TOPIC_SETTINGS,
   }),
-  usedClient('kafkajs', { fromBeginning: 'false by default, which is latest; there is no none' }),
+  usedClient('kafkajs', { fromBeginning: 'false by default, which means latest; there is no equivalent of none' }),
   usedClient('platformatic', {
-    mode: 'latest by default, which does not look at the committed offset at all; committed in the scenarios',
+    mode: 'latest by default, which ignores the committed offset; committed in the scenarios',
     fallbackMode: 'latest by default; earliest, fail',
   }),
 ];
@@ -34,7 +34,7 @@ export const lab: Lab = {
   name: 'expiry',
   title: 'Messages that expire before they are consumed',
   question:
-    'Your consumers were down for longer than the queue keeps messages. What is lost, who notices, and how do you get it back?',
+    'Your consumers were down for longer than the retention. What is lost, how do you notice, and how do you recover it?',
   claims: ['C17', 'C63', 'C78'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -42,19 +42,19 @@ export const lab: Lab = {
       claim: 'C17',
       verdict: 'confirmed',
       scope:
-        'retention by time and by size deletes whole segments, and does not look at any group’s offset; what it has not reached yet is there however often it was read',
+        'retention by time and by size deletes whole segments, regardless of consumer offsets. Until then, records stay however often they are read',
     },
     {
       claim: 'C63',
       verdict: 'confirmed',
       scope:
-        'the three answers, for an offset that never was, that retention deleted and that lies beyond the end; latest also jumps over what retention had kept, and kafkajs has no none',
+        'the setting applies when the offset is missing, deleted by retention or beyond the log end. latest also skips the records that retention kept, and kafkajs has no equivalent of none',
     },
     {
       claim: 'C78',
       verdict: 'confirmed',
       scope:
-        'gone from the queue for good; refilled exactly, without a duplicate, where the source knows under which offset the queue took each row and the position never moves by itself (none)',
+        'expired records are permanently lost from the queue. They can be backfilled without duplicates if the source stores the offset of each row and the consumer uses auto.offset.reset=none',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
@@ -68,9 +68,9 @@ export const lab: Lab = {
   // Loaded when they are taken: a worker of a campaign needs none of it.
   figures: async (context) => (await import('./figures/figures.ts')).expiryFigures(context),
   limits: [
-    'Retention of less than a second and segments of one record: no one would run that. It makes an outage short; what is deleted, and in which order, is decided by the same code as with days.',
-    'On a cluster that the user runs the broker looks for old segments every five minutes, so the lab stays on brokers of its own.',
-    'The source is a list in the run and SQLite where its price is measured; it does not lose rows itself, and no fault touches the producer. A row whose send had no answer has no offset: it must be looked for by its id.',
-    'by_duration, a fourth answer that Kafka’s Java client has since version 4, is in none of the clients here.',
+    'The lab uses a retention below one second and segments of one record, to keep the outage short. The same code decides what is deleted with a retention of days.',
+    'The lab does not run on an external cluster, because Kafka checks retention only every five minutes by default.',
+    'The source is an in-memory list in the scenarios and SQLite in the measurements. It never loses rows, and no fault hits the producer. A row whose send got no response has no offset and must be found by its id.',
+    'None of the clients tested supports auto.offset.reset=by_duration, which the Java client added in Kafka 4.0.',
   ],
 };

@@ -66,16 +66,16 @@ export function describePlan({ retention, departures, outageMs, workMs, faults }
   const limit = retention === 'ms' ? `retention.ms=${RETENTION_MS}` : `retention.bytes=${RETENTION_BYTES}`;
   let now = 0;
   return [
-    { kind: 'operation', text: `a topic with ${limit}; the group stands at its beginning` },
-    { kind: 'fault', text: `c1 is out for ${outageMs} ms` },
+    { kind: 'operation', text: `a topic with ${limit}; the group is at its beginning` },
+    { kind: 'fault', text: `c1 is down for ${outageMs} ms` },
     ...departures.map(({ key, gapMs }, index): PlanOperation => {
       now += gapMs;
       return { kind: 'operation', text: `at ${now} ms: p1 sends departure v${index} of airport ${key}` };
     }),
     {
       kind: 'operation',
-      text: `c1 is back and takes ${workMs} ms for a departure; p1 goes on sending until c1 has one`,
+      text: `c1 restarts and takes ${workMs} ms per record; p1 keeps sending until c1 receives one`,
     },
-    ...faults.map((fault) => describeStrike(fault, `it is killed and comes back after ${fault.durationMs ?? 0} ms`)),
+    ...faults.map((fault) => describeStrike(fault, `it is killed and restarts after ${fault.durationMs ?? 0} ms`)),
   ];
 }

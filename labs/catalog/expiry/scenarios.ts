@@ -48,63 +48,63 @@ export function scenarioOf({ way, limits, ...parts }: Parts, variant: Variant): 
 export const LATEST: Parts = {
   id: 'latest',
   way: { main: consume, isKept: true },
-  title: 'the default, latest: what is left after retention',
+  title: 'auto.offset.reset=latest (the default) after retention',
   claims: ['C63', 'C78'],
   checks: [CONSERVED],
   limits: BY_TIME,
-  witnessTitle: 'Retention took one departure; the consumer jumped over what was still there',
+  witnessTitle: 'Retention deleted one record, and the consumer skipped those that remained',
   targets: ['sim', 'local'],
   clients: CLIENT_NAMES,
 };
 export const EARLIEST: Parts = {
   id: 'earliest',
   way: { main: consume, reset: 'earliest' },
-  title: 'earliest: goes on at the first record that is left',
+  title: 'auto.offset.reset=earliest resumes at the log start offset',
   claims: ['C17', 'C78'],
   checks: [ANNOUNCED],
   limits: BY_TIME,
-  witnessTitle: 'A departure was deleted unread, and nobody has heard of it',
+  witnessTitle: 'A record was deleted unread, and nothing reported it',
   targets: ['sim', 'local'],
 };
 export const EARLIEST_BYTES: Parts = {
   ...EARLIEST,
   id: 'earliest-bytes',
-  title: 'earliest, retention by size',
+  title: 'auto.offset.reset=earliest, with retention by size',
   limits: BY_SIZE,
-  witnessTitle: 'Deleted unread because others came after it: retention by size knows no time',
+  witnessTitle: 'Newer records pushed it out unread, because retention by size ignores age',
   targets: ['sim'],
 };
 export const NONE_UNHANDLED: Parts = {
   id: 'none-unhandled',
   way: { main: consume, reset: 'none' },
-  title: 'none, and nobody handles the error',
+  title: 'auto.offset.reset=none without an error handler',
   claims: ['C63'],
   checks: [LIVE],
   limits: BY_TIME,
-  witnessTitle: 'Ends, is started again, ends: nothing is skipped, and nothing is consumed any more',
+  witnessTitle: 'The consumer crash-loops: it skips nothing, but never consumes again',
 };
 export const CHECK_FIRST: Parts = {
   id: 'check-first',
   way: { main: checkFirst, reset: 'earliest' },
-  title: 'a look at the start of the log, then earliest',
+  title: 'check the log start offset first, then use earliest',
   claims: ['C78'],
   checks: [ANNOUNCED],
   limits: BOTH,
-  witnessTitle: 'The look found nothing; retention came after it',
+  witnessTitle: 'The check found no gap, and retention deleted records right after it',
 };
 export const REFILL_BY_TIME: Parts = {
   id: 'refill-by-time',
   way: { main: refillByTime, reset: 'earliest' },
-  title: 'refilled by time: everything since the last effect',
+  title: 'backfill by time: everything since the last processed record',
   claims: ['C78'],
   checks: [only(COUNTS, 'EFFECT-DUPLICATE')],
   limits: BY_TIME,
-  witnessTitle: 'Refilled from the source, and then consumed from the log as well',
+  witnessTitle: 'The record is backfilled from the source and then also consumed from the log',
 };
 export const TELL: Parts = {
   id: 'tell',
   way: { main: consumeAndTell, reset: 'none' },
-  title: 'none, handled: told, then on with what is left',
+  title: 'none with a handler: alert, then resume at the log start offset',
   claims: ['C63', 'C78'],
   checks: [ANNOUNCED, COUNTS, LIVE],
   limits: BOTH,
@@ -115,7 +115,7 @@ export const TELL: Parts = {
 export const REFILL: Parts = {
   id: 'refill',
   way: { main: consumeAndRefill, reset: 'none' },
-  title: 'none, handled: told, and refilled by offset from the source',
+  title: 'none with a handler: alert, then backfill by offset from the source',
   claims: ['C17', 'C63', 'C78'],
   checks: [CONSERVED, COUNTS, ANNOUNCED, REFILLED, LIVE],
   limits: BOTH,
@@ -126,7 +126,7 @@ export const REFILL: Parts = {
 export const REFILL_PROCESSES: Parts = {
   ...REFILL,
   id: 'refill-processes',
-  title: 'told and refilled, on real processes',
+  title: 'alert and backfill, on real processes',
   limits: LONG,
   fixes: 'earliest',
   fixesAlso: [],
@@ -136,7 +136,7 @@ export const REFILL_PROCESSES: Parts = {
 export const REFILL_CRASHES: Parts = {
   id: 'refill-crashes',
   way: { main: consumeAndRefill, reset: 'none', isUnique: true },
-  title: 'the same, killed at any step; the effect keyed by the departure’s id',
+  title: 'the same with a crash at any step, and processing that is idempotent by record id',
   claims: ['C78'],
   checks: [CONSERVED, COUNTS, ANNOUNCED, LIVE],
   limits: { ...BOTH, crashes: true },
@@ -148,9 +148,9 @@ export const PLAIN_CRASHES: Parts = {
   claims: ['C78'],
   limits: { ...BOTH, crashes: true },
   way: { main: consumeAndRefill, reset: 'none' },
-  title: 'refilled, killed in the middle, and the effect is not keyed',
+  title: 'a crash during the backfill, and processing that is not idempotent',
   checks: [only(COUNTS, 'EFFECT-DUPLICATE')],
-  witnessTitle: 'Killed between a refilled effect and the commit: refilled again',
+  witnessTitle: 'A crash between the backfill and the commit backfills the record again',
 };
 
 const before = (parts: Parts): Scenario<ExpiryPlan> => scenarioOf(parts, 'before');

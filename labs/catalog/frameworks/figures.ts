@@ -33,7 +33,7 @@ export async function frameworkFigures({ observed }: FigureContext): Promise<Lab
   return {
     figures: { held: count(shown.filter(({ held }) => held).length), shown: count(shown.length) },
     tables: { applications: applicationsTable(shown, isNow) },
-    verdicts: judgeMeasured(MEASURED_CLAIMS, { shown, recorded }, 'local', 'each framework’s own'),
+    verdicts: judgeMeasured(MEASURED_CLAIMS, { shown, recorded }, 'local', 'the client of each framework'),
     limits: NAMES.filter((name) => !isNow(name)).map(
       (name) => `${FRAMEWORKS[name]} did not run this time: ${RECORDED_ON}.`,
     ),
@@ -47,8 +47,8 @@ export function conclude(shown: readonly Shown[], isAllNow: boolean): Conclusion
 
 function applicationsTable(shown: readonly Shown[], isNow: (framework: Framework) => boolean): Table {
   return {
-    title: 'What the applications showed',
-    columns: [{ name: 'framework' }, { name: 'what had to hold' }, { name: 'it did' }],
+    title: 'Checks of each application',
+    columns: [{ name: 'framework' }, { name: 'check' }, { name: 'passed' }],
     rows: shown.map(({ framework, what, held }) => [
       isNow(framework) ? FRAMEWORKS[framework] : `${FRAMEWORKS[framework]} (recorded)`,
       what,

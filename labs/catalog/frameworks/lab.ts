@@ -18,8 +18,8 @@ async function code(): Promise<Record<string, CodeExcerpt>> {
 
 export const lab: Lab = {
   name: 'frameworks',
-  title: 'Spring Boot and NestJS on it',
-  question: 'Does an application framework work with it as it does with Kafka?',
+  title: 'Spring Boot, NestJS and Kafka Streams',
+  question: 'Do application frameworks work with this broker as they do with Apache Kafka?',
   claims: ['C96'],
   scenarios: [],
   conclusions: [],

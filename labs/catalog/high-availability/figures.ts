@@ -49,7 +49,7 @@ async function takeAll({ profile, simulated, seed, progress }: FigureContext): P
   taken.mqlab = {
     ...taken.mqlab,
     outage: simulated as Outage,
-    source: 'one run in the simulator, virtual time',
+    source: 'one run in the simulator, in simulated time',
     isRecorded: false,
   };
   if (profile !== 'full') return taken;
@@ -76,11 +76,11 @@ export function conclude(all: Values): Conclusion[] {
 function writesChart(all: All): LineChart {
   return {
     type: 'line',
-    title: 'The leader is killed: who can still write?',
-    caption: 'A steep peak is what had waited at the client.',
-    source: `one run each; ${RECORDED_ON} where a system did not run now`,
+    title: 'Acknowledged writes while the leader is killed',
+    caption: 'A steep rise is the backlog that waited in the client.',
+    source: `one run each; systems that did not run now were ${RECORDED_ON}`,
     x: { name: 'time', unit: 's' },
-    y: { name: 'messages confirmed so far', unit: '' },
+    y: { name: 'messages acknowledged so far', unit: '' },
     // What is confirmed and kept nowhere is no write.
     series: SYSTEMS.filter((system) => system !== 'rabbitmq-unasked').map((system) => {
       let sum = 0;
@@ -89,20 +89,20 @@ function writesChart(all: All): LineChart {
     }),
     marks: [
       { at: TIMES.beforeMs / 1_000, label: 'killed', tone: 'bad' },
-      { at: (TIMES.beforeMs + TIMES.downMs) / 1_000, label: 'started again', tone: 'good' },
+      { at: (TIMES.beforeMs + TIMES.downMs) / 1_000, label: 'restarted', tone: 'good' },
     ],
   };
 }
 
 function systemsTable(all: All): Table {
   return {
-    title: 'Three nodes, and the leader is killed',
+    title: 'Three nodes, with the leader killed',
     columns: [
       { name: 'system' },
       { name: 'version' },
-      { name: 'nobody could write for', align: 'right' },
+      { name: 'write outage', align: 'right' },
       { name: 'confirmed', align: 'right' },
-      { name: 'of these lost', align: 'right' },
+      { name: 'lost', align: 'right' },
     ],
     rows: SYSTEMS.map((system) => [
       TITLES[system],
@@ -111,7 +111,7 @@ function systemsTable(all: All): Table {
       { figure: `confirmed.${system}` },
       all[system].outage.lost === 0 ? 'none' : { text: formatNumber(all[system].outage.lost), tone: 'bad' },
     ]),
-    note: `A message every ${TIMES.gapMs} ms; the node was started again after ${TIMES.downMs / 1_000} s, so a longer outage means that there was no failover. Clients retry every ${RETRY_MS} ms. ${sourcesOf(all)}.`,
+    note: `One message every ${TIMES.gapMs} ms. The node was restarted after ${TIMES.downMs / 1_000} s, so a longer outage means that there was no failover. Clients retry every ${RETRY_MS} ms. ${sourcesOf(all)}.`,
   };
 }
 

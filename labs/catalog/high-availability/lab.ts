@@ -10,8 +10,8 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 
 export const lab: Lab = {
   name: 'high-availability',
-  title: 'A node dies under load',
-  question: 'A machine of your queue dies. How long can nobody write, and what is lost?',
+  title: 'A node fails under load',
+  question: 'A broker fails. How long are writes unavailable, and what is lost?',
   claims: ['C46', 'C94'],
   scenarios: [],
   conclusions: [],
@@ -21,7 +21,7 @@ export const lab: Lab = {
   figures: async (context) => (await import('./figures.ts')).availabilityFigures(context),
   clients: [
     usedClient('mqlab', {
-      'used for': 'this project’s broker and Apache Kafka',
+      'used for': 'mqlab and Apache Kafka',
       acks: 'all',
       'min.insync.replicas': '2 of 3',
       'retry.backoff.ms, reconnect.backoff.ms': `${RETRY_MS}, without exponential growth`,
@@ -31,15 +31,15 @@ export const lab: Lab = {
       version: '2.3.1',
       settings: {
         'without a publisher confirm':
-          'opens a new channel after 250 ms, and sends again; the measured outage can be that much too long',
-        mandatory: 'true: what no queue took is sent again',
+          'opens a new channel after 250 ms and resends, which can add that much to the measured outage',
+        mandatory: 'true: unroutable messages are resent',
         'after a lost connection': `connects to the next node immediately, and retries every ${RETRY_MS} ms`,
       },
     },
   ],
   limits: [
-    'Processes are killed, on one machine: the others see the connection close. A machine that falls silent is missed later: RabbitMQ waits for its net tick, a minute by default; Kafka counts heartbeats either way.',
+    'Processes are killed on one machine, so their peers see the connections close. A machine that hangs is detected later: RabbitMQ waits for its net tick, one minute by default. Kafka relies on heartbeats in both cases.',
     'The clients retry almost immediately, so the outage is that of the servers. An application also waits for its own reconnect delay or retry backoff.',
-    'One run each: it shows the order of the time, not its spread.',
+    'Each result is a single run. It shows the order of magnitude, not the variance.',
   ],
 };

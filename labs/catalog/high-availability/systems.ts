@@ -3,9 +3,9 @@ export const SYSTEMS = ['mqlab', 'kafka', 'rabbitmq-quorum', 'rabbitmq-classic',
 export type System = (typeof SYSTEMS)[number];
 
 export const TITLES: Readonly<Record<System, string>> = {
-  mqlab: 'This project’s broker',
+  mqlab: 'mqlab',
   kafka: 'Apache Kafka',
   'rabbitmq-quorum': 'RabbitMQ, quorum queue',
   'rabbitmq-classic': 'RabbitMQ, classic queue',
-  'rabbitmq-unasked': 'RabbitMQ, classic, writer without mandatory',
+  'rabbitmq-unasked': 'RabbitMQ, classic queue without mandatory',
 };

@@ -15,8 +15,8 @@ const PLANS = { quick: 30, full: 300 } as const;
 const POLICIES: readonly CommitPolicyName[] = ['highest-polled', 'highest-finished', 'watermark'];
 
 const WORDS: Readonly<Record<CommitPolicyName, string>> = {
-  'highest-polled': 'what was polled',
-  'highest-finished': 'behind the highest finished record',
+  'highest-polled': 'the highest polled offset',
+  'highest-finished': 'the highest finished offset',
   watermark: 'the contiguous watermark',
 };
 
@@ -47,7 +47,7 @@ export async function crashCosts(
     value,
     unit: 'count',
     label: 'measured',
-    source: 'sum over the same random plans, each with a crash, in the simulator',
+    source: 'sum over the same random plans in the simulator, each with a crash',
   });
   const figures: Record<string, Figure> = { 'crash.plans': counted(plans), 'crash.records': counted(sent) };
   for (const policy of POLICIES) {
@@ -65,7 +65,7 @@ export async function crashCosts(
           { figure: `crash.lost.${policy}` },
           { figure: `crash.repeated.${policy}` },
         ]),
-        note: 'Records, summed over the plans; keyed queues in all three.',
+        note: 'Records, summed over the plans. All three use per-key queues.',
       },
     },
   };

@@ -60,12 +60,12 @@ export async function figures(context: FigureContext): Promise<LabFigures> {
   const leftMs = Math.max(0, context.deadline - performance.now());
   const cellsDeadline = performance.now() + Math.min(leftMs, profile === 'quick' ? 5_000 : 120_000) * CELLS_SHARE;
 
-  progress('throughput against the number of queues');
+  progress('throughput by number of queues');
   const threads = await openThreads(HASH_ROUNDS, WAIT_MS);
   let cells: Measured[];
   try {
     cells = await measureCells(CELLS, threads, inputKeys, RECORDS, ROUNDS_MAX[profile], cellsDeadline);
-    progress('the price of order');
+    progress('the cost of ordering');
     Object.assign(all, await orderPrice(threads, inputKeys, PAIRS[profile]));
   } finally {
     await threads.close();
@@ -80,16 +80,16 @@ export async function figures(context: FigureContext): Promise<LabFigures> {
     value: LANES_MAX * QUEUE_RECORDS_MAX * recordBytes,
     unit: 'bytes',
     label: 'derived',
-    source: `${LANES_MAX} queues × ${QUEUE_RECORDS_MAX} records × the mean size of a record of the input`,
+    source: `${LANES_MAX} queues × ${QUEUE_RECORDS_MAX} records × the mean size of an input record`,
   };
   all['queues.bound'] = {
     value: QUEUE_RECORDS_MAX,
     unit: 'records',
     label: 'given',
-    source: 'the bound of each queue',
+    source: 'the capacity of each queue',
   };
 
-  progress('what a crash costs');
+  progress('the cost of a crash');
   const crash = await crashCosts(context);
   const drawn = await pictures(context);
   return {
@@ -99,8 +99,8 @@ export async function figures(context: FigureContext): Promise<LabFigures> {
     price: PRICE,
     verdicts: judgeMeasured(MEASURED_CLAIMS, { queues: LANES_MAX, speedUp: all['speedup.wait.even']! }, 'local'),
     limits: [
-      'Throughput is measured with records from memory and real threads on the machine below; more cores move the ceiling of computing work, not that of a hot key.',
-      `Waiting work is ${WAIT_MS} ms of standing still in a thread, as for a remote call; a client that waits without a thread could do more at once with fewer threads.`,
+      'Throughput is measured with in-memory records and real threads. More cores raise the limit for CPU-bound work, but not for a hot key.',
+      `I/O-bound work blocks a thread for ${WAIT_MS} ms, like a remote call. An asynchronous client could reach more concurrency with fewer threads.`,
     ],
   };
 }
@@ -111,14 +111,14 @@ function nameOf({ kind, spread, lanes }: Cell): string {
 
 const PRICE: readonly PriceRow[] = [
   {
-    metric: 'Throughput, four workers, waiting work, keys of the input',
+    metric: 'Throughput with four workers, I/O-bound work and the input keys',
     before: 'pool.throughput',
     after: 'keyed.throughput',
   },
   { metric: 'p50 latency at a fixed rate', before: 'pool.p50', after: 'keyed.p50' },
   { metric: 'p99 latency at a fixed rate', before: 'pool.p99', after: 'keyed.p99' },
   {
-    metric: 'Bookkeeping a record: highest finished, then watermark',
+    metric: 'Bookkeeping per record: highest finished → watermark',
     before: 'policy.highest',
     after: 'policy.watermark',
   },
@@ -155,7 +155,7 @@ async function orderPrice(
       value: rate,
       unit: 'records/s',
       label: 'derived',
-      source: 'half of the throughput that was measured with keyed queues',
+      source: 'half of the throughput measured with per-key queues',
     },
   };
 }
@@ -208,24 +208,24 @@ function speedUps(cells: readonly Measured[], inputKeys: readonly string[]): Rec
     const keys = keysOf(spread, RECORDS.wait, inputKeys);
     result[`bound.${spread}`] = derived(
       speedUpBound(keys, LANES_MAX),
-      `records over those of the fullest of ${LANES_MAX} queues`,
+      `all records divided by those in the fullest of ${LANES_MAX} queues`,
     );
   }
   result['hottest.input'] = derived(
     hottestKeyBound(inputKeys),
-    'all records of the input over those of its busiest key',
+    'all input records divided by those of the hottest key',
   );
   result['hottest.hot'] = derived(
     hottestKeyBound(keysOf('hot', RECORDS.wait, inputKeys)),
-    'records over those of the busiest key',
+    'all records divided by those of the hottest key',
   );
   return result;
 }
 
 const SPREAD_WORDS: Readonly<Record<KeySpread, string>> = {
-  even: 'keys evenly spread',
-  input: 'keys of the input (airports)',
-  hot: 'every other record of one key',
+  even: 'uniform keys',
+  input: 'input keys (airports)',
+  hot: 'one key has half of the records',
 };
 
 function throughputCharts(
@@ -234,13 +234,13 @@ function throughputCharts(
 ): Record<string, BarChart | LineChart> {
   const bars = (kind: WorkKind, spreads: readonly KeySpread[]): BarChart => ({
     type: 'bar',
-    title: kind === 'wait' ? 'Throughput against N, work that waits' : 'Throughput against N, work that computes',
+    title: kind === 'wait' ? 'Throughput by number of queues, I/O-bound work' : 'Throughput by number of queues, CPU-bound work',
     caption:
       kind === 'wait'
         ? 'More queues help until one queue holds most of the records.'
-        : 'More queues than cores do not help work that computes.',
-    source: 'measured, worker threads, records from memory; median, least and most of the rounds',
-    x: { name: 'queues, a worker each', unit: '' },
+        : 'CPU-bound work gains nothing from more queues than cores.',
+    source: 'measured with worker threads and in-memory records; median, minimum and maximum of the rounds',
+    x: { name: 'queues, one worker each', unit: '' },
     y: { name: 'throughput', unit: 'records/s', min: 0 },
     categories: LANES.map(String),
     series: spreads.map((spread) => {
@@ -264,7 +264,7 @@ function throughputCharts(
         points: LANES.map((lanes) => [lanes, medianOf(cells, { kind: 'wait', spread, lanes }) / one] as const),
       },
       {
-        name: `bound: ${SPREAD_WORDS[spread]}`,
+        name: `limit: ${SPREAD_WORDS[spread]}`,
         line: 'dashed',
         points: LANES.map((lanes) => [lanes, speedUpBound(keys, lanes)] as const),
       },
@@ -275,11 +275,11 @@ function throughputCharts(
     'throughput-compute': bars('compute', ['even', 'input']),
     'speed-up': {
       type: 'line',
-      title: 'Speed-up against N and what bounds it',
+      title: 'Speed-up by number of queues, and its limit',
       caption:
-        'The dashed lines are all records over those of the fullest queue: no dispatcher that keeps order does better.',
-      source: 'measured (work that waits, medians) and derived (dashed)',
-      x: { name: 'queues, a worker each', unit: '' },
+        'The dashed lines are all records divided by those in the fullest queue. No dispatcher that keeps per-key order can do better.',
+      source: 'measured (I/O-bound work, medians) and derived (dashed)',
+      x: { name: 'queues, one worker each', unit: '' },
       y: { name: 'speed-up over one queue', unit: '', min: 0 },
       series: [...speed('even'), ...speed('input'), ...speed('hot')],
     },
@@ -289,7 +289,7 @@ function throughputCharts(
 function throughputTable(): Record<string, Table> {
   return {
     throughput: {
-      title: 'Throughput against N',
+      title: 'Throughput by number of queues',
       columns: [
         { name: 'Work' },
         { name: 'Keys' },
@@ -306,7 +306,7 @@ function throughputTable(): Record<string, Table> {
         SPREAD_WORDS[spread as KeySpread],
         ...LANES.map((lanes) => ({ figure: `throughput.${kind}.${spread}.${lanes}` })),
       ]),
-      note: 'Worker threads, records from memory, queues of the bound named in the figures.',
+      note: 'Worker threads, in-memory records and bounded queues.',
     },
   };
 }

@@ -27,30 +27,30 @@ const COMMON = { 'enable.auto.commit': 'false', 'auto.offset.reset': 'earliest',
 const CLIENTS: readonly ClientSettings[] = [
   usedClient('mqlab', {
     ...COMMON,
-    'back-pressure': 'pause and resume; poll goes on',
-    'before a partition is given up': 'onPartitionsRevoked is awaited: drop, wait, commit the watermark',
+    'back-pressure': 'pause and resume, while polling continues',
+    'before a partition is revoked': 'onPartitionsRevoked is awaited: drop queued records, wait for the workers, commit the watermark',
     commit: 'commitSync with offsets',
   }),
   usedClient('kafkajs', {
     ...COMMON,
-    'back-pressure': 'eachBatch does not return, and calls heartbeat meanwhile; or pause and resume',
-    'before a partition is given up': 'REBALANCING is an event: nobody waits for the application',
+    'back-pressure': 'eachBatch blocks and calls heartbeat; or pause and resume',
+    'before a partition is revoked': 'REBALANCING is only an event, and the client does not wait for the application',
     commit: 'commitOffsets, eachBatchAutoResolve off',
-    partitionsConsumedConcurrently: 'workers by partition, not by key: no help with one partition',
+    partitionsConsumedConcurrently: 'concurrency by partition, not by key, so no gain with one partition',
   }),
   usedClient('platformatic', {
     ...COMMON,
     'back-pressure': 'the stream is not read',
-    'before a partition is given up': 'consumer:group:rebalance is an event: nobody waits for the application',
+    'before a partition is revoked': 'consumer:group:rebalance is only an event, and the client does not wait for the application',
     commit: 'consumer.commit with offsets, autocommit off',
   }),
 ];
 
 export const lab: Lab = {
   name: 'ordering',
-  title: 'Order with many workers',
+  title: 'Ordering with parallel workers',
   question:
-    'One topic, one partition, one consumer: how do many workers share its records without losing the order of a key, and what may be committed meanwhile?',
+    'How do parallel workers share one partition without losing per-key order, and which offset can you commit?',
   claims: ['C74', 'C75'],
   scenarios: [
     threadPool,
@@ -68,13 +68,13 @@ export const lab: Lab = {
       claim: 'C74',
       verdict: 'confirmed',
       scope:
-        'two workers and two records of one key are enough, as soon as the second takes less work than the first; no fault is needed',
+        'two workers and two records with one key are enough, if the second record is processed faster. No fault is needed',
     },
     {
       claim: 'C75',
       verdict: 'conditional',
       scope:
-        'order per key holds; nothing is lost only if the contiguous watermark is committed, a crash then repeats; throughput grows until the busiest queue or the cores are full',
+        'per-key order holds. Nothing is lost only if the contiguous watermark is committed, and a crash then causes duplicates. Throughput grows until the busiest queue or the CPU is saturated',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
@@ -90,7 +90,7 @@ export const lab: Lab = {
   // Loaded when they are taken: a worker of a campaign needs none of it.
   figures: async (context) => (await import('./figures.ts')).figures(context),
   limits: [
-    'Workers in the simulator are tasks on virtual time; real threads run on the local target and in the figures.',
-    'kafkajs and @platformatic/kafka do not wait for the application before they give a partition up, so an orderly hand-over is judged with the own client.',
+    'In the simulator, workers are tasks in simulated time. Target local and the measurements use real threads.',
+    'kafkajs and @platformatic/kafka do not wait for the application before they revoke a partition, so a clean handover is tested only with the mqlab client.',
   ],
 };

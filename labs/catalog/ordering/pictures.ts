@@ -26,14 +26,14 @@ const PLAN: OrderingPlan = {
   faults: [],
 };
 const WITH_CRASH: OrderingPlan = { ...PLAN, faults: [{ kind: 'crash-app', at: { step: 5 }, app: 'c1' }] };
-const SOURCE = 'a run in the simulator, virtual time';
+const SOURCE = 'one simulator run, in simulated time';
 
 export async function pictures({ seed, input, options }: FigureContext): Promise<Record<string, ChartSpec>> {
   const run = async (parts: Parameters<typeof scenarioFrom>[0], plan: OrderingPlan): Promise<History> =>
     (await runPlan(scenarioFrom(parts), plan, { target: 'sim', client: 'mqlab', seed, input, options })).history;
   return {
-    'lanes-before': keyLanes(await run(threadPool, PLAN), 'Effects by key: any free worker'),
-    'lanes-after': keyLanes(await run(keyedQueues, PLAN), 'Effects by key: one queue a key'),
+    'lanes-before': keyLanes(await run(threadPool, PLAN), 'Processing order by key: any free worker'),
+    'lanes-after': keyLanes(await run(keyedQueues, PLAN), 'Processing order by key: per-key queues'),
     bitmap: bitmap(await run(commitWatermark, WITH_CRASH)),
   };
 }
@@ -56,7 +56,7 @@ function keyLanes({ operations }: History, title: string): ChartSpec {
   return {
     type: 'lanes',
     title,
-    caption: 'Numbers are the order in which the records were sent; in each lane they must rise.',
+    caption: 'Numbers are the order of sending. They must increase within each row.',
     source: SOURCE,
     x: { name: 'time since the first poll', unit: 'ms' },
     y: { name: 'key', unit: '' },
@@ -111,11 +111,11 @@ function bitmap({ operations }: History): ChartSpec {
   }
   return {
     type: 'heatmap',
-    title: 'What is in flight, and the watermark',
+    title: 'In-flight records and the watermark',
     caption:
-      '· polled, ✓ done above the watermark, ■ below the committed offset, ×n took effect n times. After the kill, what was done above the watermark is done again; nothing below it was unfinished.',
+      '· polled, ✓ finished above the watermark, ■ below the committed offset, ×n processed n times. After the crash, records that were finished above the watermark are processed again. Every record below it was finished.',
     source: SOURCE,
-    x: { name: 'time since the first poll, and what happened', unit: 'ms' },
+    x: { name: 'time since the first poll, and event', unit: 'ms' },
     y: { name: 'offset', unit: '' },
     value: { name: 'state', unit: '' },
     columns,

@@ -115,9 +115,9 @@ export function* smallerOrderingPlans(plan: OrderingPlan): Generator<unknown> {
 }
 
 const FAULT_WORDS: Partial<Readonly<Record<FaultKind, string>>> = {
-  'crash-app': 'c1 is killed and started again',
-  'pause-app': 'c1 stands still',
-  rebalance: 'c2 joins the group, or leaves it',
+  'crash-app': 'c1 is killed and restarted',
+  'pause-app': 'c1 is paused',
+  rebalance: 'c2 joins or leaves the group',
 };
 
 export function describePlan(plan: OrderingPlan): PlanOperation[] {
@@ -127,7 +127,7 @@ export function describePlan(plan: OrderingPlan): PlanOperation[] {
     }),
     {
       kind: 'operation',
-      text: `c1 consumes with ${plan.workers} workers, queues of ${plan.queueRecordsMax}, ${plan.pollRecordsMax} records a poll`,
+      text: `c1 consumes with ${plan.workers} workers, queues of ${plan.queueRecordsMax}, and ${plan.pollRecordsMax} records per poll`,
     },
     ...plan.faults.map(({ kind, at, durationMs }): PlanOperation => {
       const when = 'step' in at ? `after ${at.step + 1} effects and commits` : `at ${at.ms} ms`;
@@ -208,6 +208,6 @@ function briefly(record: InputRecord): string {
 /** The number of a value's record in its plan. */
 export function recordNumber(value: string): number {
   const number = /^v(\d+) /.exec(value)?.[1];
-  if (number === undefined) throw new Error(`a value that no plan made: ${value}`);
+  if (number === undefined) throw new Error(`Unexpected value, which is not in the plan: ${value}`);
   return Number(number);
 }

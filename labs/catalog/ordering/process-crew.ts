@@ -83,7 +83,7 @@ export class ProcessCrew implements Crew {
     observer: Observer,
     events: CrewEvents,
   ): ProcessCrew {
-    if (setup.store !== 'plain') throw new Error('real processes have the plain store only');
+    if (setup.store !== 'plain') throw new Error('Real processes support only the plain store');
     return new ProcessCrew(plan, setup, context, observer, events);
   }
 
@@ -133,7 +133,7 @@ export class ProcessCrew implements Crew {
     const member: Member = {
       child,
       exited: once(child, 'exit').then(([code]) => {
-        if (typeof code === 'number' && code !== 0) this.#failure ??= new Error(`${name} ended with ${code}\n${log}`);
+        if (typeof code === 'number' && code !== 0) this.#failure ??= new Error(`${name} exited with code ${code}\n${log}`);
       }),
       tail: new Tail(path),
       journal: new RecordingJournal(name, recorder, this.#observer, this.#events),

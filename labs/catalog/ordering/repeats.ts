@@ -45,7 +45,7 @@ export const repeatsOnly: Check = oneCheck('EFFECT-DUPLICATE', (index, findings)
       findings.add(
         { operations: known.effects.slice(-2), values: [data.value] },
         () =>
-          `${data.value} took effect ${known.effects.length} times and had to be delivered only ${known.count} times.`,
+          `${data.value} was processed ${known.effects.length} times, but needed only ${known.count} deliveries.`,
       );
     }
   }
@@ -64,7 +64,7 @@ export const stateOrder: Check = oneCheck('KEY-ORDER', (index, findings) => {
     }
     findings.add(
       { operations: [before.operation, end!], values: [before.value, data.value], places: [place] },
-      () => `${process} put the state of ${data.key} back from ${before.value} to ${data.value}.`,
+      () => `${process} reverted the state of ${data.key} from ${before.value} to ${data.value}.`,
     );
   }
 });

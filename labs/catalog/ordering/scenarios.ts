@@ -57,12 +57,12 @@ export const threadPool: Parts = {
   checks: [keyOrder],
   exercised: [GOALS.overtaking],
   clients: ['mqlab', 'kafkajs'],
-  witnessTitle: 'Two records of one key in work at once: the quicker one overtakes',
+  witnessTitle: 'Two records with one key are processed concurrently, and the faster one overtakes',
 };
 
 export const keyedQueues: Parts = {
   id: 'keyed-queues',
-  title: 'the hash of its key decides a record’s queue, one worker a queue',
+  title: 'the key hash selects a queue, with one worker per queue',
   claims: ['C74', 'C75'],
   variant: 'after',
   fixes: 'thread-pool',
@@ -85,7 +85,7 @@ export const keyedQueuesProcesses: Parts = {
 
 export const commitPolled: Parts = {
   id: 'commit-polled',
-  title: 'keyed queues, committing what was polled',
+  title: 'per-key queues, committing the highest polled offset',
   claims: ['C75'],
   variant: 'before',
   setup: { dispatcher: 'keyed-queues', policy: 'highest-polled', store: 'plain' },
@@ -93,24 +93,24 @@ export const commitPolled: Parts = {
   checks: LOSSES,
   exercised: ['fault:crash-app'],
   targets: ['sim'],
-  witnessTitle: 'Committed when it was polled: a crash loses what waited in the queues',
+  witnessTitle: 'Records are committed when polled, so a crash loses those still in the queues',
 };
 
 export const commitHighest: Parts = {
   id: 'commit-highest',
-  title: 'keyed queues, committing behind the highest finished record',
+  title: 'per-key queues, committing the highest finished offset',
   claims: ['C75'],
   variant: 'before',
   setup: { dispatcher: 'keyed-queues', policy: 'highest-finished', store: 'plain' },
   limits: { faultKinds: ['crash-app'] },
   checks: LOSSES,
   exercised: ['fault:crash-app', GOALS.hole],
-  witnessTitle: 'Committed behind the highest finished record: a crash loses the slower one below',
+  witnessTitle: 'The highest finished offset is committed, so a crash loses a slower record below it',
 };
 
 export const commitWatermark: Parts = {
   id: 'commit-watermark',
-  title: 'keyed queues, committing the contiguous watermark',
+  title: 'per-key queues, committing the contiguous watermark',
   claims: ['C75'],
   variant: 'after',
   fixes: 'commit-highest',
@@ -134,7 +134,7 @@ export const commitWatermarkProcesses: Parts = {
 
 export const plainEffects: Parts = {
   id: 'plain-effects',
-  title: 'the watermark’s repeats in a store that takes whatever comes',
+  title: 'redeliveries after a crash, with a store that accepts every write',
   claims: ['C75'],
   variant: 'before',
   setup: { dispatcher: 'keyed-queues', policy: 'watermark', store: 'plain' },
@@ -142,12 +142,12 @@ export const plainEffects: Parts = {
   checks: [stateOrder],
   exercised: ['fault:crash-app', 'fault:pause-app', GOALS.repeat],
   targets: ['sim'],
-  witnessTitle: 'A repeat of an older record after a newer one: the key’s state goes back',
+  witnessTitle: 'An older record is redelivered after a newer one and reverts the state of its key',
 };
 
 export const fencedEffects: Parts = {
   id: 'fenced-effects',
-  title: 'the watermark’s repeats in a store that refuses what is older or not the owner’s',
+  title: 'redeliveries after a crash, with a store that rejects stale writes and former owners',
   claims: ['C75'],
   variant: 'after',
   fixes: 'plain-effects',

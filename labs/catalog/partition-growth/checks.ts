@@ -26,7 +26,7 @@ export const orderOfAll: Check = oneCheck('KEY-ORDER', (index, findings) => {
           places: [one, send].flatMap((call) => index.placesOf.get(call.data.value)?.[0] ?? []),
         },
         () =>
-          `${send.process} sent ${value} after ${one.process} had sent ${one.data.value}, both with key ${key}; ${value} took effect first.`,
+          `${send.process} sent ${value} after ${one.process} had sent ${one.data.value}, both with key ${key}, but ${value} was processed first.`,
       );
     }
     if (before === undefined || effect > before.effect) latest.set(key, { send, effect });

@@ -12,9 +12,9 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 
 export const lab: Lab = {
   name: 'partition-growth',
-  title: 'More partitions, and keys that move',
+  title: 'Adding partitions moves keys',
   question:
-    'A topic needs more partitions. What happens to the order of a key when you add them, and how do you do it?',
+    'What happens to per-key order when you add partitions, and how do you add them safely?',
   claims: ['C12', 'C13', 'C63'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -22,19 +22,19 @@ export const lab: Lab = {
       claim: 'C12',
       verdict: 'confirmed',
       scope:
-        'while a key stays in one partition its order held in every run; where it stood in two, by a growth or by two hashes, it was found broken, without an error and with each send awaited',
+        'per-key order held in every run while a key stayed in one partition. It broke without any error when a key spanned two partitions, after adding partitions or with two hash functions, even though each send was awaited',
     },
     {
       claim: 'C13',
       verdict: 'conditional',
       scope:
-        'same key, same partition holds while the count of partitions and the hash are the same: kafkajs and @platformatic/kafka disagree with their defaults where the count is not a power of two, librdkafka agrees with neither; without a key the own client sticks to one partition for a batch, as Kafka’s does since 2.4, and those two take turns',
+        'a key keeps its partition only while the partition count and the hash function stay the same. The defaults of kafkajs and @platformatic/kafka disagree unless the count is a power of two, and librdkafka agrees with neither. Without a key, the mqlab client uses a sticky partition per batch, like the Java client since 2.4, and the other two use round-robin',
     },
     {
       claim: 'C63',
       verdict: 'conditional',
       scope:
-        'latest, the default, also applies to a partition that was added: what was written to it before the consumer learned of it (up to metadata.max.age.ms, five minutes by default) is passed over; earliest reads it',
+        'the default, latest, also applies to a new partition. Records written to it before the consumer discovers it are skipped, for up to metadata.max.age.ms (five minutes by default). earliest reads them',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
@@ -44,16 +44,16 @@ export const lab: Lab = {
   figures: async (context) => (await import('./figures/figures.ts')).growthFigures(context),
   clients: [
     usedClient('mqlab', {
-      partitioner: 'the default: murmur2, sign cleared; without a key the sticky partition',
-      'metadata.max.age.ms': `${METADATA_AGE_MS.sim} in the simulator, ${METADATA_AGE_MS.local} on real processes, for the consumer that finds partitions late; the default is 300000`,
-      'auto.offset.reset': 'as the scenario says; elsewhere assigned by hand',
+      partitioner: 'the default: murmur2 with the sign bit cleared; the sticky partition without a key',
+      'metadata.max.age.ms': `${METADATA_AGE_MS.sim} in the simulator and ${METADATA_AGE_MS.local} on real processes, for the consumer that discovers partitions late; the default is 300000`,
+      'auto.offset.reset': 'set by the scenario; otherwise partitions are assigned manually',
     }),
     usedClient('kafkajs', {
-      createPartitioner: 'DefaultPartitioner, the default: murmur2 as in Java; without a key in turn',
+      createPartitioner: 'DefaultPartitioner: murmur2 as in Java; round-robin without a key',
     }),
     usedClient('platformatic', {
       partitioner:
-        'the default: murmur2 as a number without a sign; without a key in turn. compatibilityPartitioner is the one that agrees with Java',
+        'the default: murmur2 as an unsigned number; round-robin without a key. compatibilityPartitioner agrees with Java',
     }),
   ],
   code: quotedCode(import.meta.url, {
@@ -62,9 +62,9 @@ export const lab: Lab = {
     'app/hashes.ts': ['hashes'],
   }),
   limits: [
-    'The producer is closed and opened anew at the growth. One that keeps running goes on with the old count for up to metadata.max.age.ms, and two producers disagree for as long: that makes the window larger and is not shown.',
-    'A consumer is one process a partition, assigned by hand, with its position stored beside the effect. How a group moves partitions between its members belongs to the lab on rebalances.',
-    'Work is a wait of fixed length, longer on real processes so that the same plan has the same races.',
-    'Growth on one broker: where new partitions are placed in a cluster plays no part here.',
+    'The producer is recreated when partitions are added. A running producer keeps the old count for up to metadata.max.age.ms, and producers can disagree for that long. The lab does not show this larger window.',
+    'Each partition has one consumer process, assigned manually, that stores its position with the result. The rebalance lab covers consumer groups.',
+    'Processing is a fixed wait. It is longer on real processes, so that a plan has the same races.',
+    'The lab uses one broker, so the placement of new partitions is not covered.',
   ],
 };

@@ -89,7 +89,7 @@ export function describeHashes({ partitions, records }: HashPlan): readonly Plan
     ...records.map(({ key, work, producer }, at) =>
       operation(`p${producer + 1} sends departure v${at} of airport ${key}, ${work} units of work`),
     ),
-    fault(`p1 and p2 hash differently; the topic has ${partitions} partitions`),
+    fault(`p1 and p2 use different hash functions; the topic has ${partitions} partitions`),
   ];
 }
 

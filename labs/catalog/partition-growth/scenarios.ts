@@ -81,16 +81,16 @@ export function newcomerScenario({ reset, ...parts }: NewcomerParts, variant: Va
 
 export const AT_ONCE: GrowthParts = {
   id: 'at-once',
-  title: 'partitions are added while records wait',
+  title: 'partitions are added while there is a backlog',
   claims: ['C12'],
   way: { grow: growAtOnce },
   checks: [keyOrder],
   clients: CLIENT_NAMES,
-  witnessTitle: 'The key moved; its old record still waits in the old partition',
+  witnessTitle: 'The key moved while its older record was still unprocessed in the old partition',
 };
 export const DRAIN_FIRST: GrowthParts = {
   id: 'drain-first',
-  title: 'sending stops, what waits is worked off, partitions are added, sending goes on',
+  title: 'pause the producers, drain the backlog, add partitions, resume',
   claims: ['C12'],
   way: { grow: drainThenGrow },
   checks: [keyOrder, COUNTS, LIVE],
@@ -99,7 +99,7 @@ export const DRAIN_FIRST: GrowthParts = {
 };
 export const KEEP_OLD_KEYS: GrowthParts = {
   id: 'keep-old-keys',
-  title: 'partitions are added at once; a key stays where it was first put',
+  title: 'partitions are added immediately, and each key is pinned to its first partition',
   claims: ['C12'],
   way: { grow: growAtOnce, homes: () => new KeyHomes() },
   checks: [keyOrder, COUNTS, LIVE],
@@ -110,34 +110,34 @@ export const KEEP_OLD_KEYS: GrowthParts = {
 };
 export const OTHER_HASH: HashParts = {
   id: 'librdkafka-hash',
-  title: 'one producer hashes as Kafka’s client does, one as librdkafka does',
+  title: 'one producer hashes like the Java client and one like librdkafka',
   claims: ['C13'],
   writers: [{ hash: javaHash }, { hash: librdkafkaHash }],
   checks: [orderOfAll],
   targets: ['sim'],
-  witnessTitle: 'Same key, same count of partitions, another hash',
+  witnessTitle: 'The same key and partition count, but a different hash function',
 };
 export const UNSIGNED_HASH: HashParts = {
   ...OTHER_HASH,
   id: 'unsigned-hash',
-  title: 'both take murmur2, one clears the sign and one does not',
+  title: 'both use murmur2, but only one clears the sign bit',
   writers: [{ hash: javaHash }, { hash: unsignedHash }],
-  witnessTitle: 'Same key, same hash, another reading of its sign',
+  witnessTitle: 'The same key and hash, but a different treatment of the sign bit',
 };
 export const TWO_CLIENTS: HashParts = {
   id: 'two-clients',
-  title: 'kafkajs and @platformatic/kafka write one topic, with their defaults',
+  title: 'kafkajs and @platformatic/kafka write to one topic with their defaults',
   claims: ['C13'],
   writers: [{ client: DISAGREEING[0] }, { client: DISAGREEING[1] }],
   plan: clientsPlan,
   checks: [orderOfAll],
   targets: ['local', 'external'],
   clients: [DISAGREEING[0]],
-  witnessTitle: 'Two clients of one language, with their defaults, and three partitions',
+  witnessTitle: 'Two Node.js clients with their defaults disagree on three partitions',
 };
 export const NAMED: HashParts = {
   id: 'named-partition',
-  title: 'both producers name the partition, by one function',
+  title: 'both producers set the partition with the same function',
   claims: ['C12', 'C13'],
   writers: [{ hash: javaHash }, { hash: javaHash }],
   checks: [orderOfAll, COUNTS, LIVE],
@@ -150,7 +150,7 @@ export const NAMED: HashParts = {
 export const NAMED_CLIENTS: HashParts = {
   ...NAMED,
   id: 'named-partition-clients',
-  title: 'kafkajs and @platformatic/kafka name the partition, by one function',
+  title: 'kafkajs and @platformatic/kafka set the partition with the same function',
   writers: [
     { client: DISAGREEING[0], hash: javaHash },
     { client: DISAGREEING[1], hash: javaHash },
@@ -163,15 +163,15 @@ export const NAMED_CLIENTS: HashParts = {
 };
 export const LATEST: NewcomerParts = {
   id: 'latest',
-  title: 'the group begins at the end of a partition that it has not seen: auto.offset.reset=latest, the default',
+  title: 'a new partition with auto.offset.reset=latest (the default)',
   claims: ['C63'],
   reset: 'latest',
   checks: [COUNTS],
-  witnessTitle: 'Written before the consumer knew of the partition, and passed over when it did',
+  witnessTitle: 'The record was written before the consumer discovered the partition, and is skipped',
 };
 export const EARLIEST: NewcomerParts = {
   id: 'earliest',
-  title: 'the group begins at the beginning: auto.offset.reset=earliest',
+  title: 'a new partition with auto.offset.reset=earliest',
   claims: ['C63'],
   reset: 'earliest',
   checks: [COUNTS, LIVE],

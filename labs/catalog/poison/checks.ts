@@ -27,7 +27,7 @@ export const othersGoOn: Check = oneCheck('LIVENESS', (index, findings) => {
     if (key === troubled || done === null || doneMs - sentMs <= PATIENCE_MS) continue;
     findings.add(
       { operations: [end, failed.end!, done], values: [before, value] },
-      () => `${value} waited ${Math.round(doneMs - sentMs)} ms behind ${before}, which is another customer's.`,
+      () => `${value} waited ${Math.round(doneMs - sentMs)} ms behind ${before}, which belongs to another customer.`,
     );
   }
 });

@@ -17,10 +17,10 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 
 type WayName = keyof typeof WAYS;
 const TITLES: Readonly<Record<WayName, string>> = {
-  block: 'tried until it works',
-  skip: 'logged and skipped',
-  retry: 'retry topics, then dead letters',
-  park: 'parked with its key',
+  block: 'retry in place',
+  skip: 'log and skip',
+  retry: 'retry topics, then a DLQ',
+  park: 'park the whole key',
 };
 const NAMES = Object.keys(TITLES) as WayName[];
 const CUSTOMERS = 5;
@@ -63,10 +63,10 @@ function whatCameOf(history: History) {
     othersWaitedMs: Math.round(Math.max(...others.map(({ sentMs, doneMs }) => doneMs - sentMs))),
     overtaken: later.filter(({ doneMs }) => doneMs < troubled.doneMs).length,
     fate: isDead
-      ? 'a dead letter: somebody must look'
+      ? 'in the DLQ until it is replayed'
       : troubled.doneMs === Number.POSITIVE_INFINITY
         ? 'lost'
-        : 'done, when repaired',
+        : 'processed after the fix',
   };
 }
 
@@ -94,13 +94,13 @@ function lagChart(ways: Simulated): LineChart {
   };
   return {
     type: 'line',
-    title: 'One message that fails holds up everybody, unless it is put aside',
-    source: `${VIRTUAL}; as mqlab console sees it`,
+    title: 'A poison message blocks its partition unless it is moved aside',
+    source: `${VIRTUAL}; as shown by mqlab console`,
     x: { name: 'time', unit: 's' },
     y: { name: 'lag', unit: 'messages' },
     series: [series('block', 'solid'), series('park', 'dashed')],
     marks: [
-      { at: BEGINS_MS / 1_000, label: 'it fails', tone: 'bad' },
+      { at: BEGINS_MS / 1_000, label: 'first failure', tone: 'bad' },
       { at: (BEGINS_MS + REPAIRED_MS) / 1_000, label: 'repaired', tone: 'good' },
     ],
   };
@@ -108,16 +108,16 @@ function lagChart(ways: Simulated): LineChart {
 
 function waysTable(ways: Simulated): Table {
   return {
-    title: 'One message fails until somebody repairs the bug',
+    title: 'One message fails until the bug is fixed',
     columns: [
-      { name: 'what the consumer does with it' },
-      { name: 'other customers waited up to', align: 'right' },
-      { name: 'later messages of its customer that overtook', align: 'right' },
-      { name: 'the message itself' },
+      { name: 'strategy' },
+      { name: 'longest wait of other customers', align: 'right' },
+      { name: 'later messages of its customer that overtook it', align: 'right' },
+      { name: 'the poison message' },
     ],
     rows: NAMES.map((name) => {
       return [TITLES[name], { figure: `waited.${name}` }, { figure: `overtaken.${name}` }, ways[name].fate];
     }),
-    note: `${CUSTOMERS} customers, a message every ${GAP_MS} ms, repaired after ${REPAIRED_MS / 1_000} s; ${VIRTUAL}.`,
+    note: `${CUSTOMERS} customers, one message every ${GAP_MS} ms, fixed after ${REPAIRED_MS / 1_000} s; ${VIRTUAL}.`,
   };
 }

@@ -11,8 +11,8 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 
 export const lab: Lab = {
   name: 'poison',
-  title: 'One message always fails',
-  question: 'A message fails again and again. What do you do with it?',
+  title: 'Poison messages',
+  question: 'A message fails on every attempt. What do you do with it?',
   claims: ['C79', 'C95'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -20,7 +20,7 @@ export const lab: Lab = {
       claim: 'C79',
       verdict: 'conditional',
       scope:
-        'true where order does not matter; otherwise later messages of its key must wait with it, or they overtake',
+        'true if order does not matter. Otherwise later messages with the same key must be parked too, or they overtake it',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
@@ -34,7 +34,7 @@ export const lab: Lab = {
     'app/park-by-key.ts': ['park', 'again'],
   }),
   limits: [
-    'The work is idempotent by the message’s id: that a crash repeats it is the question of the lab `dedup`.',
-    'The table of parked messages is in memory, outlives the processes, and changes in one step, as a row in a database does.',
+    'Processing is idempotent by message id. The `dedup` lab covers duplicates after a crash.',
+    'The table of parked messages is in memory. Like a database table, it survives process crashes and is updated atomically.',
   ],
 };

@@ -40,7 +40,7 @@ export function failingOf({ messages, failing }: PoisonPlan): string {
 export function describePlan(plan: PoisonPlan): readonly PlanOperation[] {
   return [
     ...plan.messages.map(({ key }, at): PlanOperation => ({ kind: 'operation', text: `message v${at}: key k${key}` })),
-    { kind: 'fault', text: `the work for ${failingOf(plan)} fails for ${plan.failsMs} ms` },
+    { kind: 'fault', text: `processing of ${failingOf(plan)} fails for ${plan.failsMs} ms` },
     ...plan.faults.map(describeFault),
   ];
 }

@@ -25,7 +25,7 @@ export async function measureBufferMemory(
   { input, profile }: FigureContext,
 ): Promise<Record<string, Figure>> {
   const value = Buffer.alloc(RECORD_BYTES, input[0]!.value || ' ');
-  const source = `own client, one partition, bursts of ${BURST_MIB} MiB in records of ${RECORD_BYTES} bytes`;
+  const source = `mqlab client, one partition, bursts of ${BURST_MIB} MiB in records of ${RECORD_BYTES} bytes`;
   const figuresOf = (results: Results<number, number>): Record<string, Figure> =>
     Object.fromEntries(
       [...results].map(([mib, rates]) => [`rate.memory-${mib}`, medianFigure(rates, 'records/s', source)]),

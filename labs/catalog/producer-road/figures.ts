@@ -25,14 +25,14 @@ interface Setting {
 
 const SETTINGS = {
   forget: {
-    title: 'nobody waits (acks=0)',
+    title: 'fire-and-forget (acks=0)',
     way: withCallback,
     records: 20_000,
     config: { acks: 0, 'enable.idempotence': false },
   },
-  callback: { title: 'told by a callback', way: withCallback, records: 20_000 },
+  callback: { title: 'asynchronous, with a callback', way: withCallback, records: 20_000 },
   // With the default linger.ms, each send would wait 5 ms for its batch, and the result would measure that timer.
-  sync: { title: 'waits for each', way: oneByOne, records: 400, config: { 'linger.ms': 0 } },
+  sync: { title: 'synchronous', way: oneByOne, records: 400, config: { 'linger.ms': 0 } },
   lz4: { title: 'compressed, lz4', way: withCallback, records: 20_000, config: { 'compression.type': 'lz4' } },
   zstd: { title: 'compressed, zstd', way: withCallback, records: 20_000, config: { 'compression.type': 'zstd' } },
 } as const satisfies Readonly<Record<string, Setting>>;
@@ -50,7 +50,7 @@ export async function roadFigures(context: FigureContext): Promise<LabFigures> {
     value,
     unit,
     label: 'measured',
-    source: 'one run in the simulator, virtual time',
+    source: 'one run in the simulator, in simulated time',
   });
   const rates = await measureRates(context);
   const requests = Object.fromEntries(
@@ -111,14 +111,14 @@ function waysChart(rates: Readonly<Record<string, Figure>>): BarChart {
   const of = (pick: (figure: Figure) => number) => SHOWN.map((name) => pick(rates[`rate.${name}`]!));
   return {
     type: 'bar',
-    title: 'Waiting for each answer is what is slow',
-    source: 'own client, one broker on this machine',
-    x: { name: 'way to send', unit: '' },
-    y: { name: 'records sent', unit: 'records/s', scale: 'log' },
+    title: 'Synchronous sends are the slowest',
+    source: 'mqlab client, one local broker',
+    x: { name: 'send mode', unit: '' },
+    y: { name: 'throughput', unit: 'records/s', scale: 'log' },
     categories: SHOWN.map((name) => SETTINGS[name].title),
     series: [
       {
-        name: 'records sent',
+        name: 'throughput',
         values: of(({ value }) => value),
         min: of(({ min }) => min!),
         max: of(({ max }) => max!),
@@ -133,15 +133,15 @@ function tablesOf({ road, byRule, sought }: Simulated): Record<string, Table> {
       title: 'One record, from send to callback',
       columns: [{ name: 'stage' }, { name: 'after', unit: 'ms', align: 'right' }],
       rows: road.map(({ stage, ms }) => [stage, Math.round(ms * 10) / 10]),
-      note: 'With linger.ms=5: most of the time it waits for company.',
+      note: 'With linger.ms=5, the record spends most of the time waiting for its batch to fill.',
     },
     rule: {
-      title: 'By a rule of one’s own',
+      title: 'A custom partitioner',
       columns: [{ name: 'partition', align: 'right' }, { name: 'records' }],
       rows: byRule.map((values, partition) => [partition, values.join(', ')]),
     },
     seek: {
-      title: 'Where a consumer may begin',
+      title: 'Where a consumer can seek to',
       columns: [{ name: 'sought' }, { name: 'offset', align: 'right' }, { name: 'first record' }],
       rows: sought.map(({ to, offset, value }) => [to, offset, value]),
     },

@@ -10,8 +10,8 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 
 export const lab: Lab = {
   name: 'producer-road',
-  title: 'From send to the answer',
-  question: 'What happens to a record between send and its acknowledgement, and what makes sending quick?',
+  title: 'The producer path',
+  question: 'What happens to a record between send() and its acknowledgement, and what makes a producer fast?',
   claims: ['C10', 'C11', 'C14', 'C16', 'C20', 'C21', 'C22', 'C23', 'C24'],
   scenarios: [],
   conclusions: [],
@@ -31,7 +31,7 @@ export const lab: Lab = {
     'simulate.ts': ['partitioner'],
   }),
   limits: [
-    'The rates are of one producer, one partition and one broker on one machine: a longer way to the broker makes waiting for each answer worse still.',
-    'Stages are those of the project’s own client, which follows Kafka’s; where a stage begins is noted by the client’s own hooks.',
+    'The rates are for one producer, one partition and one broker on one machine. Network latency makes synchronous sends even slower.',
+    'The stages are those of the mqlab client, which follows the Java client. Its hooks record the start of each stage.',
   ],
 };

@@ -100,7 +100,7 @@ async function followOne(target: SimTarget): Promise<readonly Stage[]> {
     { 'bootstrap.servers': target.bootstrap, 'linger.ms': 5 },
     {
       interceptors: [
-        { onSend: (record) => through('interceptor', record), onAcknowledgement: () => note('interceptor told') },
+        { onSend: (record) => through('interceptor', record), onAcknowledgement: () => note('interceptor onAcknowledgement') },
       ],
       valueSerializer: (topic, value) => through('serializer', stringSerializer(topic, value)),
       partitioner: () => through('partitioner', 0),
@@ -111,8 +111,8 @@ async function followOne(target: SimTarget): Promise<readonly Stage[]> {
   noted.length = 0;
   began = clock.monotonic();
   target.world.network.intercept(({ kind, from, to }) => {
-    if (kind === 'send' && from === SHOP) note('sender: the batch leaves');
-    else if (kind === 'send' && to === SHOP) note('broker: stored, answers');
+    if (kind === 'send' && from === SHOP) note('sender: sends the batch');
+    else if (kind === 'send' && to === SHOP) note('broker: appends and responds');
     return 'deliver';
   });
   await new Promise<void>((resolve) => {
@@ -201,9 +201,9 @@ async function seekAround(target: SimTarget): Promise<readonly Sought[]> {
     .offsetsForTimes([{ ...at, timestamp: times[2]! + 500 }])
     .then((all) => [...all.values()]);
   consumer.seek(at, found!.offset);
-  sought.push(await first('a time'));
+  sought.push(await first('a timestamp'));
   consumer.seek(at, (await consumer.endOffsets([at])).get(`${TOPIC}-0`)! - 1);
-  sought.push(await first('the last before the end'));
+  sought.push(await first('the last record'));
   await consumer.close();
   return sought;
 }

@@ -15,28 +15,28 @@ const SESSION = `${PACES.sim.sessionTimeoutMs} in the simulator, ${PACES.local.s
 
 const CLIENTS: readonly ClientSettings[] = [
   usedClient('mqlab', {
-    'partition.assignment.strategy': 'one of the four, by plan',
+    'partition.assignment.strategy': 'one of the four assignors, chosen by the plan',
     'session.timeout.ms': SESSION,
     'max.poll.interval.ms': `${PACES.sim.maxPollIntervalMs}; by default five minutes`,
-    'before partitions go': 'onPartitionsRevoked is awaited: commits belong there',
+    'before partitions are revoked': 'onPartitionsRevoked is awaited, so commit there',
     'group.protocol': 'classic',
   }),
   usedClient('kafkajs', {
-    sessionTimeout: 'its default: thirty seconds',
-    'before partitions go': 'REBALANCING is an event: nobody waits for the application',
+    sessionTimeout: '30 seconds (the default)',
+    'before partitions are revoked': 'REBALANCING is only an event, and the client does not wait for the application',
     partitionAssigners: 'round robin by default',
   }),
   usedClient('platformatic', {
     sessionTimeout: SESSION,
-    'before partitions go': 'consumer:group:rebalance is an event: nobody waits for the application',
-    groupProtocol: 'classic in the scenarios; consumer (KIP-848) in the figures',
+    'before partitions are revoked': 'consumer:group:rebalance is only an event, and the client does not wait for the application',
+    groupProtocol: 'classic in the scenarios; consumer (KIP-848) in the measurements',
   }),
 ];
 
 export const lab: Lab = {
   name: 'rebalance',
-  title: 'What a rebalance does',
-  question: 'A consumer joins, leaves or hangs. What moves, what stands still, and what comes twice?',
+  title: 'Consumer group rebalances',
+  question: 'A consumer joins, leaves or hangs. Which partitions move, which pause, and what is processed twice?',
   claims: ['C15', 'C64', 'C65'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -44,19 +44,19 @@ export const lab: Lab = {
       claim: 'C15',
       verdict: 'confirmed',
       scope:
-        'a partition has one owner at a time, a member beyond the number of partitions gets nothing and takes over when another leaves; while a member stands still, it and its successor may both work on a record that it had polled before',
+        'a partition has one owner at a time. Extra members get no partitions, and take over when another member leaves. A paused member and its successor may both process a record that it had already polled',
     },
     {
       claim: 'C64',
       verdict: 'confirmed',
       scope:
-        'each of the four assignors, and uniform and range in the broker (KIP-848): the assignments before and after stand in the report; range and round robin may move more than they have to, range may leave the rest uneven, sticky and cooperative sticky move the fewest, and only the cooperative one and KIP-848 let the others go on',
+        'tested with the four classic assignors, and the broker-side uniform and range assignors (KIP-848). Range and round-robin may move more partitions than necessary, and range may be uneven. Sticky and cooperative-sticky move the fewest. Only cooperative-sticky and KIP-848 let the other partitions continue',
     },
     {
       claim: 'C65',
       verdict: 'confirmed',
       scope:
-        'too slow between two polls, silent past its session, or dead: removed, and what it had not committed is consumed again; its own later commits are refused by generation, but only while it is no member: a late commit under the new generation is accepted unless the application settles before partitions go',
+        'a member that exceeds max.poll.interval.ms or its session timeout is removed, and its uncommitted records are consumed again. Its commits are rejected until it rejoins. A late commit in the new generation is accepted, unless the application finishes its work before partitions are revoked',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
@@ -70,8 +70,8 @@ export const lab: Lab = {
   waitsLong: true,
   figures: async (context) => (await import('./figures/figures.ts')).rebalanceFigures(context),
   limits: [
-    'kafkajs and @platformatic/kafka tell of a rebalance and do not wait for the application, so settling before partitions go is judged with the own client.',
-    'The own client speaks the classic protocol; KIP-848 is shown with @platformatic/kafka, on real processes.',
-    'Sessions and poll intervals are far shorter than by default. That shortens runs and changes no order of events.',
+    'kafkajs and @platformatic/kafka do not wait for the application in a rebalance, so finishing work before revocation is tested only with the mqlab client.',
+    'The scenarios use the classic protocol. KIP-848 is measured with @platformatic/kafka on real processes.',
+    'Session timeouts and poll intervals are much shorter than the defaults. This shortens the runs without changing the order of events.',
   ],
 };

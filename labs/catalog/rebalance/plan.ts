@@ -78,9 +78,9 @@ export function planArbitrary(limits: PlanLimits): fc.Arbitrary<RebalancePlan> {
 }
 
 const WORDS: Partial<Readonly<Record<FaultKind, string>>> = {
-  'crash-app': 'is killed and started again',
-  'pause-app': 'stands still',
-  rebalance: 'joins the group, or leaves it',
+  'crash-app': 'is killed and restarted',
+  'pause-app': 'is paused',
+  rebalance: 'joins or leaves the group',
 };
 
 /**
@@ -106,10 +106,10 @@ export function describePlan({
 }: RebalancePlan): PlanOperation[] {
   return [
     ...describeFlights(records, ({ partition, units }) => ` to partition ${partition}: ${units} units of work`),
-    { kind: 'operation', text: `c1 consumes, at most ${pollRecordsMax} records a poll, assignor ${assignor}` },
+    { kind: 'operation', text: `c1 consumes at most ${pollRecordsMax} records per poll, with assignor ${assignor}` },
     ...(hangUnits === 0
       ? []
-      : [{ kind: 'operation', text: `c1 hangs in its first record: ${hangUnits} units more` } as const]),
+      : [{ kind: 'operation', text: `c1 hangs in its first record for ${hangUnits} more units` } as const]),
     ...faults.map(({ kind, at, app, durationMs }): PlanOperation => {
       const lasts = durationMs === undefined ? '' : ` for ${durationMs} ms`;
       return {

@@ -57,14 +57,14 @@ export function scenarioFrom(
 const JOINS: PlanLimits = { kinds: ['rebalance'], faultsMax: 2 };
 
 const LATE_ON_REAL_PROCESSES = {
-  title: 'work in the background, committed after the partition has gone, on real processes',
+  title: 'background work that commits after revocation, on real processes',
   claims: ['C65'],
   variant: 'before',
   settings: 'commit-late',
   checks: [REWIND],
   exercised: ['fault:rebalance', GOALS.moved],
   targets: ['local', 'external'],
-  witnessTitle: 'A generation fences members, not partitions: the old owner commits over the new one',
+  witnessTitle: 'The generation fences members, not partitions, so the old owner overwrites the new owner’s commit',
   runs: { quick: { local: 3 } },
 } as const;
 
@@ -72,18 +72,18 @@ export const PARTS = {
   'by-hand': {
     id: 'by-hand',
     title:
-      'partitions by hand, offsets in a group without members; the consumer stands still and a supervisor replaces it',
+      'manual assignment with offsets in a group without members; a supervisor replaces the paused consumer',
     claims: ['C65'],
     variant: 'before',
     settings: 'by-hand',
     limits: { kinds: ['pause-app'], faultsMax: 1 },
     checks: [REWIND],
     exercised: ['fault:pause-app'],
-    witnessTitle: 'Without a generation nobody is stale: the old consumer wakes up and takes the group back',
+    witnessTitle: 'Without a generation there is no fencing, so the old consumer resumes and moves the offset back',
   },
   'commit-late': {
     id: 'commit-late',
-    title: 'work in the background, committed after the partition has gone',
+    title: 'background work that commits after revocation',
     claims: ['C65'],
     variant: 'before',
     settings: 'commit-late',
@@ -91,7 +91,7 @@ export const PARTS = {
     checks: [REWIND],
     exercised: ['fault:rebalance', GOALS.moved],
     witnessTitle:
-      'Work that outlives a rebalance commits late: accepted under the new generation, and the offset goes back',
+      'Work that outlasts a rebalance commits late. The commit is accepted in the new generation and moves the offset back',
   },
   'commit-late-on-real-processes': {
     ...LATE_ON_REAL_PROCESSES,
@@ -108,7 +108,7 @@ export const PARTS = {
   },
   'slow-loop': {
     id: 'slow-loop',
-    title: 'a batch of work between two polls, longer than max.poll.interval.ms',
+    title: 'a batch that takes longer than max.poll.interval.ms',
     claims: ['C65'],
     variant: 'before',
     settings: 'slow-loop',
@@ -116,13 +116,13 @@ export const PARTS = {
     checks: [only(effectCount(), 'EFFECT-DUPLICATE')],
     exercised: ['fault:rebalance', GOALS.refused],
     targets: ['sim', 'local'],
-    witnessTitle: 'Too slow between two polls: removed, and its batch is consumed again',
+    witnessTitle: 'The consumer polls too slowly and is removed, so its batch is consumed again',
     runs: { quick: { local: 3 } },
   },
   'commit-on-revoke': {
     id: 'commit-on-revoke',
     title:
-      'the same background work, settled and committed before partitions go; members join, leave, stand still and die',
+      'background work that finishes and commits before revocation; members join, leave, pause and crash',
     claims: ['C65'],
     variant: 'after',
     settings: 'commit-on-revoke',
@@ -135,7 +135,7 @@ export const PARTS = {
   },
   orderly: {
     id: 'orderly',
-    title: 'the same, and nobody dies: members join and leave, each assignor',
+    title: 'the same without crashes; members join and leave, with each assignor',
     claims: ['C15', 'C64', 'C65'],
     variant: 'after',
     settings: 'commit-on-revoke',

@@ -34,7 +34,7 @@ export const lastValue: Check = oneCheck('KEY-ORDER', (index, findings) => {
           places: [{ topic, partition, offset }],
         },
         () =>
-          `${send.data.value} was the last that was sent with key ${key}; whoever keeps the last of the log ends with ${value}.`,
+          `${send.data.value} was the last value sent for key ${key}, but the log ends with ${value}.`,
       );
     }
   }

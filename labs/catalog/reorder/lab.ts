@@ -11,30 +11,30 @@ import { SCENARIOS } from './scenarios.ts';
 
 const CLIENTS: readonly ClientSettings[] = [
   usedClient('mqlab', {
-    'enable.idempotence': 'true, the default since Kafka 3.0; false, as before, where a scenario says so',
-    'max.in.flight.requests.per.connection': '5, the default; 1 where a scenario says so',
-    retries: 'without end, the default since Kafka 2.1',
+    'enable.idempotence': 'true, the default since Kafka 3.0; false in the scenarios that say so',
+    'max.in.flight.requests.per.connection': '5, the default; 1 in the scenarios that say so',
+    retries: 'unlimited, the default since Kafka 2.1',
     'linger.ms': '0, the default before Kafka 4.0 (5 since)',
-    'where a retry goes': 'to the front of its partition’s queue; with idempotence to its place by sequence',
+    'where a retry is queued': 'at the front of its partition’s queue; with idempotence, in sequence order',
   }),
   usedClient('kafkajs', {
-    idempotent: 'false, the default; true where a scenario says so',
-    maxInFlightRequests: 'no bound, the default; 1 where a scenario says so',
+    idempotent: 'false, the default; true in the scenarios that say so',
+    maxInFlightRequests: 'unlimited, the default; 1 in the scenarios that say so',
     retries: '5, the default',
-    'where a retry goes': 'nowhere: each send waits by itself and sends again',
+    'where a retry is queued': 'not queued: each send backs off and retries independently',
   }),
   usedClient('platformatic', {
-    idempotent: 'false, the default; true where a scenario says so, which sets maxInflights to 1',
+    idempotent: 'false, the default; true in the scenarios that say so, which sets maxInflights to 1',
     maxInflights: '5, the default',
-    retries: '3, the default, a second apart',
-    'where a retry goes': 'nowhere: each send waits by itself and sends again',
+    retries: '3, the default, one second apart',
+    'where a retry is queued': 'not queued: each send backs off and retries independently',
   }),
 ];
 
 export const lab: Lab = {
   name: 'reorder',
-  title: 'Sent in order, stored out of order',
-  question: 'You sent the records in order. Why does the log have them in another one, and what prevents that?',
+  title: 'Reordering by producer retries',
+  question: 'You sent records in order. Why are they out of order in the log, and how do you prevent it?',
   claims: ['C35', 'C36'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -42,13 +42,13 @@ export const lab: Lab = {
       claim: 'C35',
       verdict: 'conditional',
       scope:
-        'the broker answers a retry of any of the last five batches with its first offset and refuses an older one; with the own client, which numbers and retries as Kafka’s does, nothing was out of order, repeated or lost with five in flight; two other clients break it with idempotence on, unless the application awaits each send',
+        'the broker acknowledges a retry of any of the last five batches with its original offset, and rejects an older one. With the mqlab client, which retries like the Java client, five requests in flight caused no reordering, duplicates or loss. Two other clients reorder even with idempotence, unless the application awaits each send',
     },
     {
       claim: 'C36',
       verdict: 'confirmed',
       scope:
-        'one connection that breaks with two requests on it is enough; a client that retries each send by itself reorders with one request in flight too, so there it is the application that must wait',
+        'one dropped connection with two requests in flight is enough. A client that retries each send independently reorders even with one request in flight, so the application must await each send',
     },
   ],
   text: { en: new URL('./text.en.md', import.meta.url) },
@@ -60,9 +60,9 @@ export const lab: Lab = {
     'app/window-producer.ts': ['recover'],
   }),
   limits: [
-    'Where the leader dies, three brokers have a controller of their own that no fault hits, and sessions are shorter than Kafka’s default of 9 s. A leader that hands over while it lives, and refuses what still comes, is not among the faults.',
-    'A request that was given up is gone here. On a real network it may still arrive, after its own retry; without idempotence that is one more way to disorder, with one in flight too.',
-    'The window of six belongs to a producer written for this lab, since clients refuse the setting. What it does about a refused sequence is what Kafka’s own client does.',
-    'Faults last milliseconds and retries come after at most a second or two. Longer outages, in which the client gives up and the application sends again, belong to the lab on duplicates.',
+    'In leader failures, three brokers have a separate controller that no fault hits, and session timeouts are shorter than Kafka’s default of 9 s. A controlled leader change is not among the faults.',
+    'An abandoned request is discarded here. On a real network it can still arrive after its retry. Without idempotence, that reorders records even with one request in flight.',
+    'Real clients reject a window of six, so the lab has its own producer for it. It handles a rejected sequence number like the Java client.',
+    'Faults last milliseconds, and retries follow within two seconds. The duplicate-write lab covers longer outages, in which the application resends.',
   ],
 };

@@ -64,7 +64,7 @@ export function planArbitrary(limits: PlanLimits): fc.Arbitrary<ReorderPlan> {
 
 export function describePlan({ records, gapMs, faults }: ReorderPlan): readonly PlanOperation[] {
   return [
-    ...describeFlights(records, (_, at) => (at === 0 ? '' : `, ${gapMs} ms after the one before`)),
+    ...describeFlights(records, (_, at) => (at === 0 ? '' : `, ${gapMs} ms after the previous one`)),
     ...faults.map((fault): PlanOperation => ({ kind: 'fault', text: `before v${fault.step}: ${textOf(fault)}` })),
   ];
 }
@@ -72,14 +72,14 @@ export function describePlan({ records, gapMs, faults }: ReorderPlan): readonly 
 function textOf({ kind, deadMs }: LinkFault): string {
   switch (kind) {
     case 'break-link':
-      return `the link carries nothing for ${deadMs} ms, then its connections break`;
+      return `the link stalls for ${deadMs} ms, then its connections drop`;
     case 'drop-response':
-      return 'the next answer is lost, and the connection with it';
+      return 'the next response is lost and the connection drops';
     case 'lose-answers':
-      return `requests arrive, answers do not for ${deadMs} ms, then the connections break`;
+      return `responses are lost for ${deadMs} ms while requests arrive, then the connections drop`;
     case 'kill-broker':
-      return `the link carries nothing for ${deadMs} ms, then the broker is killed and started again`;
+      return `the link stalls for ${deadMs} ms, then the broker is killed and restarted`;
     case 'kill-leader':
-      return `the link carries nothing for ${deadMs} ms, then the leader is killed; it comes back when another one leads`;
+      return `the link stalls for ${deadMs} ms, then the leader is killed and restarts after the election`;
   }
 }

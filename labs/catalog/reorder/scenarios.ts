@@ -77,23 +77,23 @@ const ELSEWHERE = { targets: ['local'], clients: ['kafkajs', 'platformatic'] } a
 
 export const FIVE_IN_FLIGHT: Parts = {
   id: 'five-in-flight',
-  title: 'no idempotence, five in flight: the default of Kafka’s client before 3.0',
+  title: 'no idempotence, five in flight (the Java client’s default before 3.0)',
   claims: ['C36'],
   way: clientWay({ idempotence: false, maxInFlight: 5 }),
   limits: FAILING,
   checks: DISORDER_CHECKS,
   exercised: [],
-  witnessTitle: 'Both were on their way, both were sent again, the second one first',
+  witnessTitle: 'Both requests were in flight and both were retried, the second one first',
 };
 export const TODAYS_DEFAULTS: Parts = {
   id: 'todays-defaults',
-  title: 'sent without waiting, with the client’s defaults of today',
+  title: 'sends that are not awaited, with the client’s current defaults',
   claims: ['C36'],
   way: clientWay({}),
   limits: LOST_ANSWER,
   checks: DISORDER_CHECKS,
   exercised: [],
-  witnessTitle: 'The first answer was lost; while the client waited to send it again, the next ones passed',
+  witnessTitle: 'The first response was lost, and later records overtook it during the retry backoff',
   ...ELSEWHERE,
 };
 export const ONE_ELSEWHERE: Parts = {
@@ -102,11 +102,11 @@ export const ONE_ELSEWHERE: Parts = {
   title: 'kafkajs with maxInFlightRequests: 1',
   way: clientWay({ maxInFlight: 1 }),
   clients: ['kafkajs'],
-  witnessTitle: 'One request at a time, and all the same the next ones passed a record that waited for its retry',
+  witnessTitle: 'Even with one request at a time, later records overtake one that waits for its retry',
 };
 export const ONE_IN_FLIGHT: Parts = {
   id: 'one-in-flight',
-  title: 'no idempotence, one in flight: is the order kept?',
+  title: 'no idempotence, one in flight, checking order',
   claims: ['C36'],
   way: clientWay({ idempotence: false, maxInFlight: 1 }),
   limits: FAILING,
@@ -117,14 +117,14 @@ export const ONE_IN_FLIGHT: Parts = {
 export const ONE_REPEATS: Parts = {
   ...ONE_IN_FLIGHT,
   id: 'one-in-flight-repeats',
-  title: 'no idempotence, one in flight: is each record there once?',
+  title: 'no idempotence, one in flight, checking duplicates',
   checks: [duplicate],
   exercised: [],
-  witnessTitle: 'In order, and twice: one in flight is no idempotence',
+  witnessTitle: 'One request in flight keeps the order but does not prevent duplicates',
 };
 export const AWAIT_EACH: Parts = {
   id: 'await-each',
-  title: 'no idempotence, the application awaits each send',
+  title: 'no idempotence, and the application awaits each send',
   claims: ['C36'],
   way: clientWay({ idempotence: false }, awaitEach),
   limits: { ...FAILING, kinds: ['break-link', 'drop-response'] },
@@ -135,7 +135,7 @@ export const AWAIT_EACH: Parts = {
 };
 export const IDEMPOTENT: Parts = {
   id: 'idempotent',
-  title: 'idempotence, five in flight: the default of Kafka’s client since 3.0',
+  title: 'idempotence, five in flight (the Java client’s default since 3.0)',
   claims: ['C35', 'C36'],
   way: clientWay({}),
   limits: FAILING,
@@ -152,13 +152,13 @@ export const IDEMPOTENT_PROCESSES: Parts = {
 };
 export const IDEMPOTENT_ELSEWHERE: Parts = {
   id: 'idempotent-elsewhere',
-  title: 'idempotence turned on in clients that do not have it on, sent without waiting',
+  title: 'idempotence enabled in clients where it is off by default, with sends that are not awaited',
   claims: ['C35'],
   way: clientWay({ idempotence: true }),
   limits: { ...LOST_ANSWER, gapMsMax: 1 },
   checks: EVERY_CHECK,
   exercised: [],
-  witnessTitle: 'Idempotent by name: what the broker promises depends on what the client does with its numbers',
+  witnessTitle: 'The broker’s guarantee depends on how the client assigns sequence numbers',
   ...ELSEWHERE,
 };
 export const FIVE_AND_LEADER: Parts = {
@@ -169,7 +169,7 @@ export const FIVE_AND_LEADER: Parts = {
   limits: { ...LEADER_DIES, kinds: ['kill-leader'] },
   checks: DISORDER_CHECKS,
   exercised: [OTHER_LEADER],
-  witnessTitle: 'The leader died with both on their way, and its successor got the second one first',
+  witnessTitle: 'The leader failed with both requests in flight, and the new leader received the second one first',
   targets: ['sim', 'external'],
   runs: { quick: { sim: 60, external: 6 } },
 };
@@ -193,11 +193,11 @@ export const SIX_IN_FLIGHT: Parts = {
   limits: WINDOW,
   checks: EVERY_CHECK,
   exercised: [],
-  witnessTitle: 'The sixth pushed the first out of the broker’s memory: its retry is taken for a gap',
+  witnessTitle: 'The sixth batch evicted the first from the producer state, so its retry looks like a sequence gap',
 };
 export const FIVE_REMEMBERED: Parts = {
   id: 'five-remembered',
-  title: 'idempotence, five requests in flight, the same producer',
+  title: 'idempotence, five requests in flight, with the same producer',
   claims: ['C35'],
   way: windowWay(5),
   limits: WINDOW,

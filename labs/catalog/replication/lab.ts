@@ -12,18 +12,18 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const CLIENTS: readonly ClientSettings[] = [
   usedClient('mqlab', {
-    acks: 'all, the default since Kafka 3.0; 1, the default before, where the scenario says so',
-    'enable.idempotence': 'true, the default since Kafka 3.0; false, the default before, where the scenario says so',
+    acks: 'all, the default since Kafka 3.0; 1 in the scenarios that say so',
+    'enable.idempotence': 'true, the default since Kafka 3.0; false in the scenarios that say so',
     'linger.ms': '0',
-    'everything else': 'the default of the client',
+    'everything else': 'client defaults',
   }),
   { name: 'brokers', version: clientVersion('mqlab'), settings: CAREFUL },
 ];
 
 export const lab: Lab = {
   name: 'replication',
-  title: 'How a cluster keeps agreement',
-  question: 'How do the brokers of a cluster keep agreement, and what happens when one of them dies?',
+  title: 'Replication and leader election',
+  question: 'How do replicas stay consistent, and what happens when a broker fails?',
   claims: ['C40', 'C41', 'C42', 'C43', 'C44', 'C45', 'C46', 'C47'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -31,13 +31,13 @@ export const lab: Lab = {
       claim: 'C43',
       verdict: 'conditional',
       scope:
-        'replicas agree under every schedule tried; they cut by leader epoch since 0.11, not by watermark; with acks=1 acknowledged records are cut off, without idempotence a retry stands twice, and both are consistent',
+        'the replicas converged in every schedule tried. Since Kafka 0.11 they truncate by leader epoch, not by high watermark. With acks=1 acknowledged records are truncated, and without idempotence a retry is stored twice. The replicas are consistent in both cases',
     },
     {
       claim: 'C47',
       verdict: 'confirmed',
       scope:
-        'three controllers: with one lost everything goes on after an election; with two lost writes and reads go on, and nobody is elected, no topic is made, no replica leaves or joins the ISR',
+        'with one of three controllers down, everything continues after an election. With two down, reads and writes continue, but leader elections, topic creation and ISR changes stop',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
@@ -46,10 +46,10 @@ export const lab: Lab = {
   figures: async (context) => (await import('./figures/figures.ts')).replicationFigures(context),
   clients: CLIENTS,
   limits: [
-    'Up to five nodes. Sessions, lag and elections are shorter than any that production would choose, and stand in the same order; the outages are given for the default session too.',
-    'What nodes hold (log ends, watermarks) can be looked at in the simulator alone; on real processes the same code runs, and is asked over the wire.',
-    'Time in the simulator is virtual: outages there say what the protocol takes, not what this machine takes.',
-    'Loss that is legal is kept out of the campaign: unclean elections, and power cut of every in-sync replica before anything is flushed. They are the question of the lab acks.',
-    'ZooKeeper is not here to be compared with: Kafka 4 has none.',
+    'Clusters have up to five nodes. Timeouts are shorter than in production but in the same proportions. Outages are also measured with the default session timeout.',
+    'Log end offsets and high watermarks are inspected directly only in the simulator. On real processes, the lab queries them over the network.',
+    'Outages in the simulator are in simulated time. They show what the protocol needs, not the speed of this machine.',
+    'The plans exclude faults that are allowed to lose data: unclean leader election, and a power loss of the whole ISR before an fsync. The acks lab covers them.',
+    'There is no comparison with ZooKeeper, which Kafka 4 has removed.',
   ],
 };

@@ -67,8 +67,8 @@ export const SCENARIOS: readonly Scenario<any>[] = [
   scenarioOf(
     {
       id: 'acks-1',
-      title: 'acks=1, the default before Kafka 3.0: what the deposed leader took is cut off',
-      witnessTitle: 'An acknowledged record on a leader that nobody followed any more, and its end',
+      title: 'acks=1 (the default before Kafka 3.0): the deposed leader truncates its log',
+      witnessTitle: 'An isolated leader acknowledges a record and later truncates it',
       claims: ['C43'],
       limits: CUT_OFF,
       setup: { producer: { acks: 1, idempotence: false } },
@@ -82,7 +82,7 @@ export const SCENARIOS: readonly Scenario<any>[] = [
   scenarioOf(
     {
       id: 'acks-all',
-      title: 'acks=all with two in sync, the same plans',
+      title: 'acks=all with min.insync.replicas=2, on the same plans',
       claims: ['C43'],
       limits: CUT_OFF,
       setup: { producer: { acks: -1, idempotence: true } },
@@ -97,8 +97,8 @@ export const SCENARIOS: readonly Scenario<any>[] = [
   scenarioOf(
     {
       id: 'retries',
-      title: 'acks=all without idempotence, the default before Kafka 3.0: a retry doubles',
-      witnessTitle: 'The replicas agree, on two copies of one record',
+      title: 'acks=all without idempotence (the default before Kafka 3.0): a retry writes a duplicate',
+      witnessTitle: 'The replicas are consistent, and all have two copies of one record',
       claims: ['C43'],
       limits: RETRIES,
       setup: { producer: { acks: -1, idempotence: false } },
@@ -112,7 +112,7 @@ export const SCENARIOS: readonly Scenario<any>[] = [
   scenarioOf(
     {
       id: 'idempotent',
-      title: 'acks=all with idempotence, the same plans',
+      title: 'acks=all with idempotence, on the same plans',
       claims: ['C43'],
       limits: RETRIES,
       setup: { producer: { acks: -1, idempotence: true } },
@@ -126,7 +126,7 @@ export const SCENARIOS: readonly Scenario<any>[] = [
   scenarioOf(
     {
       id: 'idempotent-outside',
-      title: 'acks=all with idempotence, the same plans, on a cluster that is there already',
+      title: 'acks=all with idempotence, on the same plans, on an external cluster',
       claims: ['C43'],
       limits: RETRIES,
       setup: { producer: { acks: -1, idempotence: true } },
@@ -144,7 +144,7 @@ export const SCENARIOS: readonly Scenario<any>[] = [
   scenarioOf(
     {
       id: 'controllers',
-      title: 'controllers are lost, one or two of three: writing goes on',
+      title: 'one or two of three controllers fail, and writes continue',
       claims: ['C47'],
       limits: CONTROLLERS,
       setup: { producer: { acks: -1, idempotence: true, requestTimeoutMs: 1000 }, mustGoOn: true },

@@ -37,7 +37,7 @@ export const everyChange: Check = oneCheck('EFFECT-LOSS', (index, findings) => {
     findings.add(
       { operations: [send.start, send.end!, read.operation], values: [value] },
       () =>
-        `${value} of ${key} was written, and a reader from the beginning does not see it: a count of changes is wrong.`,
+        `${value} was written for ${key}, but a consumer that reads from the beginning does not see it, so it miscounts the changes.`,
     );
   }
 });
@@ -64,7 +64,7 @@ export const lastValues: Check = oneCheck('LOST-WRITE', (index, findings) => {
     if (found === expected) continue;
     findings.add(
       { operations: [send.start, send.end!, read.operation], values: [value] },
-      () => `The last write of ${key} was ${value}; a reader from the beginning ends with ${found ?? 'nothing'}.`,
+      () => `The last write of ${key} was ${value}, but a consumer that reads from the beginning ends with ${found ?? 'nothing'}.`,
     );
   }
 });
@@ -81,7 +81,7 @@ export function goneAfter(retentionMs: number, slackMs: number): Check {
       if (!seen.has(value) || ageMs <= retentionMs + slackMs) continue;
       findings.add(
         { operations: [send.start, send.end!, read.operation], values: [value] },
-        () => `${value} is ${Math.round(ageMs)} ms old and still there; it was to be kept for ${retentionMs} ms.`,
+        () => `${value} is ${Math.round(ageMs)} ms old and still in the log, with a retention of ${retentionMs} ms.`,
       );
     }
   });
@@ -99,7 +99,7 @@ export function keptFor(retentionMs: number): Check {
       if (seen.has(value) || ageMs >= retentionMs) continue;
       findings.add(
         { operations: [send.start, send.end!, read.operation], values: [value] },
-        () => `${value} is ${Math.round(ageMs)} ms old and gone; it was to be kept for ${retentionMs} ms.`,
+        () => `${value} was deleted at an age of ${Math.round(ageMs)} ms, with a retention of ${retentionMs} ms.`,
       );
     }
   });

@@ -11,9 +11,9 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 
 export const lab: Lab = {
   name: 'storage',
-  title: 'A log on disk: how reading is quick, and what is deleted',
+  title: 'The log on disk: fast reads, retention and compaction',
   question:
-    'Kafka writes everything to disk. Why is it quick all the same, how does it find an offset, and when is something really deleted?',
+    'Kafka writes everything to disk. Why is it still fast, how does it find an offset, and when is data deleted?',
   claims: ['C50', 'C51', 'C52', 'C53', 'C54', 'C55', 'C56', 'C57', 'C58'],
   scenarios: SCENARIOS,
   conclusions: [
@@ -21,22 +21,22 @@ export const lab: Lab = {
       claim: 'C53',
       verdict: 'confirmed',
       scope:
-        'whole segments, by the largest timestamp in them: so retention.ms is a least and not a most; a record may outlive it for as long as its segment takes younger ones. Size is off by default (the lab expiry deletes by it)',
+        'retention deletes whole segments by their largest timestamp, so retention.ms is a minimum. A record stays for as long as its segment receives newer records. Retention by size is off by default, and the expiry lab tests it',
     },
     {
       claim: 'C54',
       verdict: 'confirmed',
       scope:
-        'the last value of each key, and tombstones until delete.retention.ms; older values may be gone or still there, so a compacted topic is a table and no log',
+        'compaction keeps the last value of each key, and tombstones until delete.retention.ms. Older values may or may not remain, so read a compacted topic as a table and not as a change log',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   clients: [
     usedClient('mqlab', {
-      'auto.offset.reset': 'earliest, assigned by hand',
-      'retention.ms': `${RETENTION_MS} in the scenarios of retention`,
-      'segment.ms': `${SMALL_SEGMENTS.configs['segment.ms']} where segments are small; Kafka’s default is 7 days`,
+      'auto.offset.reset': 'earliest, with manual assignment',
+      'retention.ms': `${RETENTION_MS} in the retention scenarios`,
+      'segment.ms': `${SMALL_SEGMENTS.configs['segment.ms']} for small segments; Kafka’s default is 7 days`,
     }),
   ],
   code: quotedCode(import.meta.url, {
@@ -45,9 +45,9 @@ export const lab: Lab = {
   // Loaded when they are taken: a worker of a campaign needs none of it.
   figures: async (context) => (await import('./figures/figures.ts')).storageFigures(context),
   limits: [
-    'Files of tens of MiB on one machine’s disk: everything fits the page cache, and whatever lies below it (a host’s cache, a network) answers for the rest. Figures of the disk are of this disk on this day.',
-    'Loopback instead of a network, without TLS: with TLS the bytes have to come through user space, and sendfile is of no use.',
-    'The log without an index is the same log told to make an entry never. Nobody runs it so.',
-    'The rate of writes is of batches that were made beforehand: it shows the broker and not a producer.',
+    'The files are tens of MiB and fit in the page cache. A host cache or network storage may serve the rest. The disk results apply only to this disk.',
+    'Fetches use loopback without TLS. With TLS, the data must pass through user space and sendfile cannot be used.',
+    'The log without an index is the same log with an infinite index interval. It exists only for comparison.',
+    'The write rate uses prebuilt batches, so it measures the broker and not a producer.',
   ],
 };

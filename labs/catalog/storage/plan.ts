@@ -42,6 +42,6 @@ export function describePlan({ writes, waitMs }: StoragePlan): PlanOperation[] {
       const what = isDelete ? `deletes airport ${key}` : `sets airport ${key} to v${at}`;
       return { kind: 'operation', text: `at ${now} ms: p1 ${what}` };
     }),
-    { kind: 'operation', text: `${waitMs} ms later: c1 reads the topic from its beginning` },
+    { kind: 'operation', text: `${waitMs} ms later: c1 reads the topic from the beginning` },
   ];
 }

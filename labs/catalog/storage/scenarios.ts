@@ -49,17 +49,17 @@ export function scenarioOf({ limits, configs, ...parts }: Parts, variant: Varian
 
 export const AS_LOG: Parts = {
   id: 'as-log',
-  title: 'a compacted topic read as a log: every change is there',
+  title: 'a compacted topic read as a change log',
   claims: ['C54'],
   checks: [everyChange],
   limits: WRITES,
   configs: COMPACTED,
   exercised: ['compacted'],
-  witnessTitle: 'Two changes were written; a reader who comes later sees one',
+  witnessTitle: 'Two changes were written, but a later consumer sees only one',
 };
 export const AS_TABLE: Parts = {
   id: 'as-table',
-  title: 'a compacted topic read as a table: the last value of each key',
+  title: 'a compacted topic read as a table of last values',
   claims: ['C54'],
   checks: [lastValues],
   limits: WRITES,
@@ -69,16 +69,16 @@ export const AS_TABLE: Parts = {
 };
 export const GONE_IN_TIME: Parts = {
   id: 'gone-in-time',
-  title: 'retention.ms alone: older records are gone',
+  title: 'retention.ms alone, expecting older records to be deleted',
   claims: ['C53'],
   checks: [goneAfter(RETENTION_MS, SLACK_MS)],
   limits: TIMES,
   configs: RETAINED,
-  witnessTitle: 'Older than retention and still there: a younger one shares its segment',
+  witnessTitle: 'A record outlives retention.ms because a newer one shares its segment',
 };
 export const SMALL_SEGMENTS: Parts = {
   id: 'small-segments',
-  title: 'retention.ms and segment.ms: gone within their sum, and not before retention.ms',
+  title: 'retention.ms with segment.ms: deleted after retention.ms and within their sum',
   claims: ['C53'],
   checks: [goneAfter(RETENTION_MS, SLACK_MS), keptFor(RETENTION_MS)],
   limits: TIMES,

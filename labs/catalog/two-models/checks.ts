@@ -34,7 +34,7 @@ export function onceEach(services: readonly string[]): Check {
         } else if (operations.length > 1)
           findings['EFFECT-DUPLICATE'].add(
             { operations, values },
-            () => `${service} did the work of ${data.value} ${operations.length} times.`,
+            () => `${service} processed ${data.value} ${operations.length} times.`,
           );
       }
     }

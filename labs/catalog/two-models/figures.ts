@@ -33,7 +33,7 @@ export async function modelsFigures(context: FigureContext): Promise<LabFigures>
       rabbit.recorded === null
         ? []
         : [
-            `RabbitMQ did not run this time: its rows were recorded on ${rabbit.recorded.on}, ${rabbit.recorded.machine}.`,
+            `RabbitMQ did not run this time. Its rows were recorded on ${rabbit.recorded.on}, ${rabbit.recorded.machine}.`,
           ],
   };
 }
@@ -62,7 +62,7 @@ function offsetsRuns(simulated: Simulated): OffsetsRun[] {
 
 const TITLES: Readonly<Record<ShownName, string>> = {
   'one-group': 'one group',
-  'group-each': 'a group each',
+  'group-each': 'separate groups',
   'share-group': 'share group',
 };
 const NAMES = Object.keys(TITLES) as ShownName[];
@@ -71,11 +71,11 @@ function lanesChart(simulated: Simulated): LanesChart {
   const lanes = NAMES.flatMap((way) => SHOWN[way].members.map(({ name }) => ({ way, name })));
   return {
     type: 'lanes',
-    title: 'Members of one group share the messages; groups each get them all',
-    caption: 'Two partitions: in one group the third member has nothing to do. A share group keeps all three busy.',
+    title: 'Members of one group share the messages, and separate groups each receive all',
+    caption: 'With two partitions, the third member of a consumer group is idle. A share group keeps all three busy.',
     source: VIRTUAL,
     x: { name: 'time since the first message', unit: 'ms' },
-    y: { name: 'who did the work', unit: '' },
+    y: { name: 'consumer', unit: '' },
     lanes: lanes.map(
       ({ way, name }) => `${TITLES[way]}: ${way === 'group-each' ? serviceOf(name) : name.replace('-', ' ')}`,
     ),
@@ -89,7 +89,7 @@ function lanesChart(simulated: Simulated): LanesChart {
 
 const RABBIT_TITLES: Readonly<Record<RabbitWay, string>> = {
   queue: 'one queue, three workers',
-  fanout: 'fanout exchange, a queue each',
+  fanout: 'fanout exchange, separate queues',
   stream: 'a stream',
 };
 
@@ -100,12 +100,12 @@ function modelsTable(simulated: Simulated, rabbit: RabbitRun): Table {
       .sort((a, b) => b - a)
       .join(' + ');
   return {
-    title: `${MESSAGES} messages, three readers`,
+    title: `${MESSAGES} messages, three consumers`,
     columns: [
       { name: 'system' },
-      { name: 'set up as' },
-      { name: 'each reader got' },
-      { name: 'one who comes later finds', align: 'right' },
+      { name: 'configuration' },
+      { name: 'each consumer received' },
+      { name: 'a later consumer finds', align: 'right' },
     ],
     rows: [
       ...NAMES.map((way) => ['Kafka', TITLES[way], got(simulated[way], way), simulated[way].left.afterReading]),
@@ -120,8 +120,8 @@ function modelsTable(simulated: Simulated, rabbit: RabbitRun): Table {
 
 function offsetsTable({ positions }: Shown): Table {
   return {
-    title: 'What the offsets topic says in the end',
-    columns: [{ name: 'group' }, { name: 'partition', align: 'right' }, { name: 'goes on at offset', align: 'right' }],
+    title: 'The final contents of __consumer_offsets',
+    columns: [{ name: 'group' }, { name: 'partition', align: 'right' }, { name: 'committed offset', align: 'right' }],
     rows: positions.map(({ group, partition, offset }) => [group, partition, offset]),
   };
 }

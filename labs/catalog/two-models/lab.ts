@@ -20,17 +20,17 @@ export const lab: Lab = {
       claim: 'C05',
       verdict: 'conditional',
       scope:
-        'true while nobody dies: who took a message and dies before accepting it leaves it to another, who does the work again; and Kafka keeps the message until retention deletes it',
+        'true only without crashes. If a consumer crashes before it acknowledges a message, another one processes it again. Kafka also keeps the message until retention deletes it',
     },
     {
       claim: 'C06',
       verdict: 'confirmed',
-      scope: 'each group gets each message, also one that comes when the others have read',
+      scope: 'every group receives every message, including a group that starts later',
     },
     {
       claim: 'C07',
       verdict: 'confirmed',
-      scope: 'group.id alone decides: one too few and a service misses messages, one too many and work is done twice',
+      scope: 'group.id alone decides. Two services with one id each miss messages, and two instances with different ids process them twice',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
@@ -48,5 +48,5 @@ export const lab: Lab = {
   code: quotedCode(import.meta.url, {
     'app/services.ts': ['group', 'share'],
   }),
-  limits: ['Share groups are read by the project’s own client: the other clients under test have none yet.'],
+  limits: ['Share groups are tested only with the mqlab client, because the other clients do not support them.'],
 };

@@ -2,7 +2,7 @@
 export async function within<T>(
   msMax: number,
   running: Promise<T>,
-  late = `not done in ${msMax / 1000} s`,
+  late = `timed out after ${msMax / 1000} s`,
 ): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const over = new Promise<never>((_resolve, reject) => {

@@ -71,19 +71,19 @@ export function judgeClaims(taken: WhichQueueMeasured, recorded: readonly System
     concluded(
       'C91',
       (['Kafka', 'RocketMQ'] as const).map((family) => topicsPart(partOf, family)),
-      `Total throughput over many topics of ${PARTITIONS} partitions, the sizes in turn on one server that has all of them`,
+      `Total throughput over many topics of ${PARTITIONS} partitions, with the topic counts interleaved on one server`,
       sum(({ topics }) => topics.reduce((windows, { recordsPerSecond }) => windows + recordsPerSecond.length, 0)),
     ),
     concluded(
       'C92',
       ALL.map((family) => latencyPart(partOf, family)),
-      `Median from due to confirmed at ${LATENCY_RATE} records a second`,
+      `Median time from the intended send to the acknowledgement at ${LATENCY_RATE} records per second`,
       sum(({ latency }) => (latency === null ? 0 : 1)),
     ),
     concluded(
       'C93',
       (['ActiveMQ', 'RocketMQ', 'Kafka'] as const).map((family) => crashPart(partOf, family)),
-      'Killed by kill −9 with confirmed messages and the settings of the table',
+      'Acknowledged messages after kill −9, with the settings in the table',
       sum(({ crash }) => (crash === null ? 0 : 1)),
     ),
   ];
@@ -180,7 +180,7 @@ function whyNot({ topics }: SystemMeasured, wanted: readonly number[]): string {
     if (taken === undefined) return [`no server had ${formatNumber(size)}`];
     return taken.missed === null ? [] : [`${formatNumber(size)}: ${taken.missed}`];
   });
-  return reasons.length === 0 ? 'nothing was confirmed in its windows' : reasons.join('; ');
+  return reasons.length === 0 ? 'no record was acknowledged in its windows' : reasons.join('; ');
 }
 
 function latencyPart(partOf: PartOf, family: Family): Part {

@@ -19,7 +19,7 @@ function recorded(value: number, unit: string, source: string, more: Partial<Fig
 
 export function figuresOf(taken: WhichQueueMeasured): Record<string, Figure> {
   const own = taken.systems.find(({ name }) => name === OWN);
-  if (own === undefined) throw new Error('the broker of this project was not measured');
+  if (own === undefined) throw new Error('The mqlab broker was not measured');
   return {
     systems: measured(taken.systems.length, 'count', 'systems found on this machine and measured'),
     ...claimFigures('kafka', TOPICS_CLAIMS.Kafka),
@@ -51,14 +51,14 @@ function recordedFigures(): Record<string, Figure> {
       return [
         [
           `recorded-rate-${name}`,
-          recorded(median, 'records/s', `confirmed records of 1 KiB, ${what}`, { min, max, samples }),
+          recorded(median, 'records/s', `acknowledged records of 1 KiB, ${what}`, { min, max, samples }),
         ],
         ...(latency === null
           ? []
-          : [[`recorded-p50-${name}`, recorded(latency.p50Ms, 'ms', `from due to confirmed, ${what}`)]]),
+          : [[`recorded-p50-${name}`, recorded(latency.p50Ms, 'ms', `from the intended send to the acknowledgement, ${what}`)]]),
         ...keptOfFewest(system).map((kept) => [
           `recorded-kept-${name}-${kept.to}`,
-          recorded(kept.share.median * 100, '%', `total throughput over ${kept.to} topics over that over 64, ${what}`, {
+          recorded(kept.share.median * 100, '%', `total throughput with ${kept.to} topics relative to 64, ${what}`, {
             min: kept.share.min * 100,
             max: kept.share.max * 100,
             samples: kept.share.samples,
@@ -81,21 +81,21 @@ function claimFigures(name: string, claim: TopicsClaim): Record<string, Figure> 
 }
 
 function keptFigure({ title, version }: SystemMeasured, { from, to, share }: Kept): Figure {
-  const source = `total throughput over ${to} topics over that over ${from}, window by window, ${title} ${version}`;
+  const source = `total throughput with ${to} topics relative to ${from}, paired windows, ${title} ${version}`;
   const { median, min, max, samples } = share;
   return measured(median * 100, '%', source, { min: min * 100, max: max * 100, samples });
 }
 
 function rateOf({ title, version, recordsPerSecond }: SystemMeasured): Figure {
-  return medianFigure(recordsPerSecond, 'records/s', `confirmed records of 1 KiB, ${title} ${version}`);
+  return medianFigure(recordsPerSecond, 'records/s', `acknowledged records of 1 KiB, ${title} ${version}`);
 }
 
 function ownFigures(own: SystemMeasured): Record<string, Figure> {
   const most = keptOfFewest(own).at(-1);
   const { latency, crash } = own;
   if (most === undefined || latency === null || crash === null)
-    throw new Error(`the broker of this project was measured in part only: ${problemsOf(own).join('; ')}`);
-  const due = 'open loop, from the due moment to the confirmation';
+    throw new Error(`The measurement of the mqlab broker is incomplete: ${problemsOf(own).join('; ')}`);
+  const due = 'open loop, from the intended send to the acknowledgement';
   return {
     'own-rate': rateOf(own),
     'own-p50': measured(latency.p50Ms, 'ms', due, { samples: latency.count }),
@@ -103,7 +103,7 @@ function ownFigures(own: SystemMeasured): Record<string, Figure> {
     'own-kept': keptFigure(own, most),
     'own-topics': { value: most.to, unit: 'count', label: 'given' },
     'own-topics-few': { value: most.from, unit: 'count', label: 'given' },
-    'own-lost': measured(crash.lost, 'count', 'confirmed messages that a reader did not find after kill −9'),
-    'own-confirmed': measured(crash.confirmed, 'count', 'confirmed messages before kill −9 and on their way at it'),
+    'own-lost': measured(crash.lost, 'count', 'acknowledged messages that were missing after kill −9'),
+    'own-confirmed': measured(crash.confirmed, 'count', 'messages acknowledged before or during kill −9'),
   };
 }

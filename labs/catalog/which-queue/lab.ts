@@ -19,7 +19,7 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
     figures: figuresOf(taken),
     charts: chartsOf(taken),
     tables: { recorded: recordedTable(), comparison: comparisonTable(taken), settings: settingsTable(taken) },
-    verdicts: judgeMeasured(MEASURED_CLAIMS, taken, 'local', 'each system’s own'),
+    verdicts: judgeMeasured(MEASURED_CLAIMS, taken, 'local', 'the client of each system'),
     limits: taken.absent.map(({ title, why }) => `${title} was not measured: ${why}.`),
   };
 }
@@ -27,7 +27,7 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
 export const lab: Lab = {
   name: 'which-queue',
   title: 'Kafka, RabbitMQ, RocketMQ or ActiveMQ',
-  question: 'Which message queue would you take, and why?',
+  question: 'Which message queue would you choose, and why?',
   claims: ['C90', 'C91', 'C92', 'C93'],
   scenarios: [],
   conclusions: [],
@@ -36,14 +36,14 @@ export const lab: Lab = {
   figures: takeFigures,
   clients: [
     usedClient('mqlab', {
-      'used for': 'this project’s broker and Apache Kafka',
+      'used for': 'mqlab and Apache Kafka',
       acks: 'all',
-      'batch.size': 'in the table of settings',
+      'batch.size': 'see the table of settings',
     }),
   ],
   code: quotedCode(import.meta.url, { 'crash.ts': ['crash'] }),
   limits: [
     'One server and one producer on one machine, without a network and without replicas.',
-    'Minutes, not days: no write-back of hours, no full disk, no compaction of what a queue forgets.',
+    'The runs take minutes, so they do not cover sustained write-back, a full disk or compaction.',
   ],
 };

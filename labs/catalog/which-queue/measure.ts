@@ -70,10 +70,10 @@ const PLANS: Readonly<Record<Profile, Plan>> = {
   },
 };
 const QUICK_ONLY =
-  'the quick profile measures this project’s broker alone: --profile full measures every system that is installed';
+  'the quick profile measures only mqlab, and --profile full measures every installed system';
 /** Of each part of a system but the topics, which have bounds of their own. */
 const PART_MS_MAX = 120_000;
-const OUT_BEFORE = 'the system fell out before';
+const OUT_BEFORE = 'the system failed earlier';
 
 export function measureWhichQueue(
   profile: Profile,
@@ -171,7 +171,7 @@ class SystemRun {
   async atRate(): Promise<void> {
     const { latency, unfinished, failed } = await this.load(LATENCY_RATE);
     if (unfinished + failed === 0) this.latency = latency;
-    else this.problems.push(`${LATENCY_RATE} records/s: ${unfinished + failed} not confirmed in time`);
+    else this.problems.push(`${LATENCY_RATE} records/s: ${unfinished + failed} not acknowledged in time`);
   }
 
   async overTopics(): Promise<void> {

@@ -15,7 +15,7 @@ import {
 } from './measured.ts';
 import { RECORDED, RECORDED_RUN, RECORDING } from './recorded.ts';
 
-const SOURCE = `one server and its clients on one machine; measured now, or recorded on ${RECORDED_RUN.on} where it says so (${RECORDED_RUN.machine})`;
+const SOURCE = `one server and its clients on one machine; systems marked "recorded" were measured on ${RECORDED_RUN.on} (${RECORDED_RUN.machine})`;
 
 /** What ran now, and the rest of the table as it was recorded. */
 function withRecorded({ systems }: WhichQueueMeasured): readonly SystemMeasured[] {
@@ -32,7 +32,7 @@ function sizes(system: SystemMeasured): string {
 
 function crashWords({ crash }: SystemMeasured): TableCell {
   if (crash === null) return null;
-  const text = `${crash.lost} lost, ${crash.twice} twice, of ${crash.confirmed}`;
+  const text = `${crash.lost} lost and ${crash.twice} duplicated out of ${crash.confirmed}`;
   return { text, tone: crash.lost > 0 ? 'bad' : crash.twice > 0 ? 'warn' : 'good' };
 }
 
@@ -43,12 +43,12 @@ export function comparisonTable({ systems }: WhichQueueMeasured): Table {
       { name: 'System' },
       { name: 'Through', unit: 'records/s', align: 'right' },
       { name: 'Range', unit: 'records/s', align: 'right' },
-      { name: 'Server', unit: 's per GB', align: 'right' },
+      { name: 'Server', unit: 'CPU s/GB', align: 'right' },
       { name: 'p50', unit: 'ms', align: 'right' },
       { name: 'p99', unit: 'ms', align: 'right' },
-      { name: 'Kept with many topics' },
+      { name: 'Throughput kept with many topics' },
       { name: 'After kill −9' },
-      { name: 'Memory, peak', unit: 'MB', align: 'right' },
+      { name: 'Peak memory', unit: 'MB', align: 'right' },
       { name: 'Start', unit: 'ms', align: 'right' },
     ],
     rows: systems.map((system): TableCell[] => {
@@ -67,7 +67,7 @@ export function comparisonTable({ systems }: WhichQueueMeasured): Table {
         Number.isFinite(system.startMs) ? Math.round(system.startMs) : null,
       ];
     }),
-    note: `Records of ${RECORD_BYTES} B, each confirmed by the server; latency in an open loop at ${LATENCY_RATE} records/s, from the due moment. Many topics have ${PARTITIONS} partitions or queues each, and memory is that of one topic.`,
+    note: `Records of ${RECORD_BYTES} B, each acknowledged by the server. Latency is open-loop at ${LATENCY_RATE} records/s, from the intended send time. Each of the many topics has ${PARTITIONS} partitions or queues. Memory is measured with one topic.`,
   };
 }
 
@@ -85,10 +85,10 @@ export function recordedTable(): Table {
     title: `The eight systems, recorded on ${on}`,
     columns: [
       { name: 'System' },
-      { name: 'Confirmed means' },
+      { name: 'Acknowledged means' },
       { name: 'Through', unit: 'records/s', align: 'right' },
       { name: 'Latency', unit: 'ms', align: 'right' },
-      { name: 'Kept over 1,000 topics', unit: '%', align: 'right' },
+      { name: 'Throughput kept with 1,000 topics', unit: '%', align: 'right' },
     ],
     rows: RECORDED.map((system): TableCell[] => [
       `${system.title} ${system.version}`,
@@ -97,13 +97,13 @@ export function recordedTable(): Table {
       system.latency === null ? null : Number(system.latency.p50Ms.toPrecision(3)),
       keptOver(system, 1_000),
     ]),
-    note: `On ${machine}. Records of ${RECORD_BYTES} B, one producer; the median latency at ${LATENCY_RATE} records/s.${missing.join('')}`,
+    note: `On ${machine}. Records of ${RECORD_BYTES} B, one producer, median latency at ${LATENCY_RATE} records/s.${missing.join('')}`,
   };
 }
 
 export function settingsTable({ systems, absent }: WhichQueueMeasured): Table {
   return {
-    title: 'What each system promised when it confirmed',
+    title: 'What an acknowledgement guarantees in each system',
     columns: [{ name: 'System' }, { name: 'Settings' }],
     rows: [
       ...systems.map((system): TableCell[] => [
@@ -112,7 +112,7 @@ export function settingsTable({ systems, absent }: WhichQueueMeasured): Table {
       ]),
       ...absent.map(({ title, why }): TableCell[] => [title, { text: `not measured: ${why}`, tone: 'neutral' }]),
     ],
-    note: 'A system that is not on the machine is left out, never guessed.',
+    note: 'Systems that are not installed are omitted.',
   };
 }
 
@@ -130,10 +130,10 @@ function throughputChart(taken: WhichQueueMeasured): BarChart {
     type: 'bar',
     horizontal: true,
     title: isAsSaid
-      ? 'Kafka and RocketMQ confirm hundreds of thousands a second, RabbitMQ and ActiveMQ tens of thousands'
-      : 'Confirmed records a second, one producer',
+      ? 'Kafka and RocketMQ acknowledge hundreds of thousands of records per second, RabbitMQ and ActiveMQ tens of thousands'
+      : 'Acknowledged records per second, one producer',
     caption:
-      'Each system with its own client and durable settings: it is what a Node application gets, and says as much of the client as of the server.',
+      'Each system uses its own client and durable settings. This is what a Node.js application gets, and it depends on the client as much as on the server.',
     source: SOURCE,
     x: { name: 'system', unit: '' },
     y: { name: 'throughput', unit: 'records/s', scale: 'linear', min: 0 },
@@ -153,9 +153,9 @@ function topicsChart(taken: WhichQueueMeasured): LineChart {
   const systems = withRecorded(taken);
   return {
     type: 'line',
-    title: 'Total throughput against the number of topics',
+    title: 'Total throughput by number of topics',
     caption:
-      'Of what the same system carried with the fewest topics, window by window; the median. The total load is the same; it is spread over more of them.',
+      'Median of paired windows, relative to the same system with the fewest topics. The same total load is spread over more topics.',
     source: SOURCE,
     x: { name: 'topics', unit: '', scale: 'log' },
     y: { name: 'kept', unit: '%', min: 0 },
@@ -174,8 +174,8 @@ function latencyChart(taken: WhichQueueMeasured): BarChart {
   return {
     type: 'bar',
     horizontal: true,
-    title: 'From due to confirmed',
-    caption: 'The same rate for all, far below what each can carry. What waits for a device or for a batch shows.',
+    title: 'Acknowledgement latency',
+    caption: 'All systems run at the same rate, far below their maximum. The differences come from waiting for an fsync or for a batch.',
     source: `${SOURCE}; open loop at ${LATENCY_RATE} records/s`,
     x: { name: 'system', unit: '' },
     y: { name: 'latency', unit: 'ms', min: 0 },

@@ -33,8 +33,8 @@ export const RECORDED_SAMPLES: number = Math.min(...entries.map(({ result }) => 
 /** This follows from the configuration of each system (see its `settings`). It is not a measurement. */
 function durabilityOf({ name, version }: SystemMeasured): string {
   const isSynced = name === 'rabbitmq-quorum' || (name === 'rabbitmq-classic' && Number.parseInt(version, 10) < 4);
-  if (isSynced) return 'on the device, many at a time';
-  return name === 'artemis' ? 'in the page cache (as it comes: synced)' : 'in the page cache';
+  if (isSynced) return 'fsynced, with group commit';
+  return name === 'artemis' ? 'in the page cache (its default is fsync)' : 'in the page cache';
 }
 
 export const RECORDED: readonly RecordedSystem[] = entries.map(({ result }) => ({

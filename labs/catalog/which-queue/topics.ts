@@ -87,11 +87,11 @@ async function made(
     if (missed.has(topics)) break;
     try {
       place ??= await opened(open, plan.readyMsMax);
-      progress(`making ${topics} topics`);
+      progress(`creating ${topics} topics`);
       await within(plan.readyMsMax, place.make(topics), `not ready in ${plan.readyMsMax / 1000} s`);
     } catch (error) {
       const why = reason(error);
-      for (const size of plan.sizes) if (size > topics) missed.set(size, `fell out at ${topics} topics: ${why}`);
+      for (const size of plan.sizes) if (size > topics) missed.set(size, `failed at ${topics} topics: ${why}`);
       missed.set(topics, why);
       await closed(place);
       return null;
@@ -120,7 +120,7 @@ async function takeTurns(
     const why = reason(error);
     for (const size of sizes)
       if (windows.get(size)!.length < rounds)
-        missed.set(size, size === current ? why : `ended with a window over ${current} topics: ${why}`);
+        missed.set(size, size === current ? why : `failed during a window with ${current} topics: ${why}`);
   }
 }
 

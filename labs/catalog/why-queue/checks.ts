@@ -9,7 +9,7 @@ export const answered: Check = oneCheck('LIVENESS', (index, findings) => {
     if (data.type !== 'store' || !data.text.startsWith('an error')) continue;
     findings.add(
       { operations: [start, end!], values: [data.value!] },
-      () => `The customer of ${data.value} got an error.`,
+      () => `The customer who ordered ${data.value} got an error.`,
     );
   }
 });
@@ -40,7 +40,7 @@ export function eachPart(also: readonly string[] = []): Check {
       if (missing.length === 0) continue;
       findings.add(
         { operations: [start, end!], values: [data.value] },
-        () => `${data.value} stands in the customer's account, and never reached ${missing.join(', ')}.`,
+        () => `${data.value} is in the customer's account but never reached ${missing.join(', ')}.`,
       );
     }
   });
@@ -56,7 +56,7 @@ export const allOrNone: Check = oneCheck('TORN', (index, findings) => {
     if (left.length === 0) continue;
     findings.add(
       { operations: [start], values: [order] },
-      () => `${order} is sold out, and ${left.join(' and ')} did their part all the same.`,
+      () => `${order} is sold out, but ${left.join(' and ')} processed it anyway.`,
     );
   }
 });

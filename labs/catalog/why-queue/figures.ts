@@ -16,7 +16,7 @@ export async function shopFigures(context: FigureContext): Promise<LabFigures> {
   const { calls, queue, peakAlone, peakQueued, idleFetches } = simulated;
   const ms = (value: number): Figure => measured(Math.round(value), 'ms');
   const count = (value: number): Figure => measured(value);
-  const given = (value: number, unit: string): Figure => ({ value, unit, label: 'given', source: 'the notes' });
+  const given = (value: number, unit: string): Figure => ({ value, unit, label: 'given', source: 'the claim' });
   return {
     figures: {
       'enqueue.local': await enqueueMs(context),
@@ -28,14 +28,14 @@ export async function shopFigures(context: FigureContext): Promise<LabFigures> {
       'peak.failed.alone': count(peakAlone.failed),
       'peak.failed.queued': count(peakQueued.failed),
       'peak.recovered': { ...ms(peakQueued.recoveredMs), value: Math.round(peakQueued.recoveredMs / 1000), unit: 's' },
-      'peak.rate': { ...given(PEAK.peak, 'requests/s'), source: 'a tenth of the notes’' },
-      'peak.capacity': { ...given(PEAK.capacity, 'requests/s'), source: 'a tenth of the notes’' },
+      'peak.rate': { ...given(PEAK.peak, 'requests/s'), source: 'a tenth of the rate in the claim' },
+      'peak.capacity': { ...given(PEAK.capacity, 'requests/s'), source: 'a tenth of the rate in the claim' },
       'idle.short': { ...count(idleFetches['0']), unit: 'requests/s' },
       'idle.long': { ...count(idleFetches['500']), unit: 'requests/s' },
     },
     charts: {
-      'request-calls': requestChart('The customer waits for everybody', calls),
-      'request-queue': requestChart('The customer waits for the shop’s own write', queue),
+      'request-calls': requestChart('With direct calls, the customer waits for every service', calls),
+      'request-queue': requestChart('With a queue, the customer waits only for the shop’s own write', queue),
       peak: peakChart(simulated),
     },
     verdicts: judgeMeasured(MEASURED_CLAIMS, simulated, 'sim'),
@@ -61,8 +61,8 @@ function requestChart(title: string, { answeredMs, work }: Request): GanttChart 
 function peakChart({ peakAlone, peakQueued }: Simulated): ChartSpec {
   return {
     type: 'line',
-    title: 'The same mountain of work; only with a queue is it of use',
-    caption: 'Without a queue most of this work is for customers who have given up.',
+    title: 'The same backlog, with and without a queue',
+    caption: 'Without a queue, most of this work is for customers whose requests have timed out.',
     source: VIRTUAL,
     x: { name: 'time', unit: 's' },
     y: { name: 'requests waiting', unit: '' },
@@ -94,7 +94,7 @@ async function enqueueMs(context: FigureContext): Promise<Figure> {
       took.push(performance.now() - began);
     }
     await producer.close();
-    const source = 'own client, acks=all, one broker on this machine, one record at a time';
+    const source = 'mqlab client, acks=all, one local broker, one record at a time';
     return medianFigure(took, 'ms', source);
   } finally {
     await target.close();

@@ -12,20 +12,20 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 export const lab: Lab = {
   name: 'why-queue',
   title: 'What a queue is for, and what it costs',
-  question: 'How did you use a message queue, and why there? What does it cost?',
+  question: 'Why use a message queue, and what does it cost?',
   claims: ['C01', 'C02', 'C03', 'C04', 'C08'],
   scenarios: SCENARIOS,
   conclusions: [
     {
       claim: 'C01',
       verdict: 'confirmed',
-      scope: 'a service that is down, and one that comes later, do every order; the shop is not touched',
+      scope: 'a service that was down and one that is added later both process every order, without a change to the shop',
     },
     {
       claim: 'C04',
       verdict: 'confirmed',
       scope:
-        'the queue can be down, the shop can die between database and queue, one service can refuse: each needs a cure of its own',
+        'the queue can be down, the shop can crash between its database and the queue, and a service can reject an order. Each case needs its own fix',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
@@ -38,8 +38,8 @@ export const lab: Lab = {
     'app/service.ts': ['alone', 'together'],
   }),
   limits: [
-    'What the services do takes the notes’ times and nothing else: no database of theirs, no network of theirs that fails.',
-    'The peak has a tenth of the notes’ rates, and lasts a second: depth and time to drain grow with both.',
-    'An order may be done twice after a crash: that is the question of the lab `dedup`.',
+    'The services only wait for the times given in the claim. They have no databases or networks that fail.',
+    'The peak has a tenth of the rates in the claim and lasts one second. Queue depth and drain time grow with both.',
+    'An order may be processed twice after a crash. The `dedup` lab covers that.',
   ],
 };

@@ -21,7 +21,8 @@ export class Places {
   /** Records that are sent earlier go to whoever joined first. */
   async until(clock: Clock, isPlaced: () => boolean, lookMs = LOOK_MS): Promise<void> {
     for (const deadline = clock.monotonic() + JOIN_MS_MAX; !isPlaced(); await sleep(clock, lookMs)) {
-      if (clock.monotonic() > deadline) throw new Error(`no place for everybody in ${JOIN_MS_MAX} ms`);
+      if (clock.monotonic() > deadline)
+        throw new Error(`The members did not all join the group within ${JOIN_MS_MAX} ms`);
     }
   }
 }

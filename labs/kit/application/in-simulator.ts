@@ -7,7 +7,7 @@ import type { TargetSettings } from '../targets/target.ts';
 
 export async function inSimulator<T>(settings: TargetSettings, body: (target: SimTarget) => Promise<T>): Promise<T> {
   const target = await openTarget('sim', settings);
-  if (!(target instanceof SimTarget)) throw new Error('not the simulator');
+  if (!(target instanceof SimTarget)) throw new Error('This measurement requires the simulator');
   try {
     return await target.run(() => body(target));
   } finally {

@@ -192,7 +192,7 @@ export class Members {
 
   #of(name: string): Member {
     const member = this.#members.get(name);
-    if (member === undefined) throw new Error(`no application process ${name}`);
+    if (member === undefined) throw new Error(`Unknown application process ${name}`);
     return member;
   }
 

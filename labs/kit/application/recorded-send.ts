@@ -43,7 +43,8 @@ export async function sendInOrder(
   const ends = new Map<number, number>();
   for (const record of records) {
     const answer = await sendRecorded(producer, recorder, process, record);
-    if (answer.outcome !== 'ok') throw new Error(`no fault touches ${process}, and its send was ${answer.error}`);
+    if (answer.outcome !== 'ok')
+      throw new Error(`A send of ${process} failed with ${answer.error}, although no fault affects it`);
     const { partition, offset = ends.get(partition) ?? 0 } = answer;
     ends.set(partition, offset + 1);
   }

@@ -57,7 +57,7 @@ export async function whenInSync(target: Target, topic: string, partition: numbe
     const isWhole = state !== null && state.inSyncReplicas.length === state.replicas.length;
     if (isWhole && state.leader !== null && state.replicas.length > 0) return;
     if (clock.monotonic() - began > IN_SYNC_MS_MAX) {
-      throw new Error(`${topic}-${partition} has not all its replicas in sync after ${IN_SYNC_MS_MAX} ms`);
+      throw new Error(`The ISR of ${topic}-${partition} is still incomplete after ${IN_SYNC_MS_MAX} ms`);
     }
     await sleep(clock, LOOK_MS);
   }

@@ -114,7 +114,7 @@ export function commitOrder(options: CommitOptions = {}): Check {
               places: [place],
             },
             () =>
-              `${call.process} committed ${data.offset} while ${missing.value} at ${placeText(place)} had had no effect.`,
+              `${call.process} committed ${data.offset} before ${missing.value} at ${placeText(place)} was processed.`,
           );
           break;
         }

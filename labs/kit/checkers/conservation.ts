@@ -48,7 +48,7 @@ export function conservation(options: EffectOptions = {}): Check {
             legal: true,
           },
           () =>
-            `${value} at ${placeText(expired.place)} was deleted by retention (log start ${expired.log!.logStartOffset}) before it took effect.`,
+            `${value} at ${placeText(expired.place)} was deleted by retention (log start ${expired.log!.logStartOffset}) before it was processed.`,
         );
         continue;
       }
@@ -56,7 +56,7 @@ export function conservation(options: EffectOptions = {}): Check {
       const operations = [send.start, send.end!, ...(count?.operations ?? [])];
       findings.CONSERVATION.add(
         { operations, values: [value], places: known.slice(0, 1), certain },
-        () => `${value} was produced and is neither consumed nor in the backlog, neither expired nor put aside.`,
+        () => `${value} was produced, but it is not consumed, in the backlog, expired or dead-lettered.`,
       );
     }
     for (const [value, count] of effects) {
@@ -66,7 +66,7 @@ export function conservation(options: EffectOptions = {}): Check {
       if (mayExist) continue;
       findings.CONSERVATION.add(
         { operations: [...(send === undefined ? [] : [send.start]), ...count.operations.slice(0, 1)], values: [value] },
-        () => `${value} took effect and was never produced.`,
+        () => `${value} was processed but never produced.`,
       );
     }
   });

@@ -37,7 +37,7 @@ export const cycles = familyCheck(['G1c', 'WRITE-CYCLE'], (index, findings) => {
     const names = circle.map((vertex) => graph.names[vertex]!);
     findings[isRead ? 'G1c' : 'WRITE-CYCLE'].add(
       { operations: circle.slice(0, -1).map((vertex) => graph.operations[vertex]!), legal: !isRead },
-      () => `${names.join(' → ')}: ${isRead ? 'a circle with a read of the other’s write' : 'a circle of writes'}.`,
+      () => `${names.join(' → ')}: ${isRead ? 'a cycle with a write-read dependency' : 'a write cycle'}.`,
     );
   }
 });

@@ -26,7 +26,7 @@ export const duplicate = oneCheck('DUPLICATE', (index, findings) => {
       const send = index.sendOf.get(value);
       findings.add(
         { operations: [...(send === undefined ? [] : [send.start]), ...seen], values: [value], places: group },
-        () => `${value} stands at ${group.map(placeText).join(' and at ')}.`,
+        () => `${value} is stored at ${group.map(placeText).join(' and at ')}.`,
       );
     }
   }

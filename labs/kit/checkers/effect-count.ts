@@ -41,8 +41,8 @@ export function effectCount(options: EffectOptions = {}): Check {
             { operations: [firstSeen, by, ...(count?.operations ?? [])], values: [value], places: [place], certain },
             () =>
               commit !== undefined && offset < commit.offset
-                ? `${value} at ${placeText(place)} ${certain ? 'never took effect' : 'may never have taken effect'}; offset ${commit.offset} was committed.`
-                : `${value} at ${placeText(place)} ${certain ? 'never took effect' : 'may never have taken effect'}; the topic was drained.`,
+                ? `${value} at ${placeText(place)} ${certain ? 'was never processed' : 'may not have been processed'}, but offset ${commit.offset} was committed.`
+                : `${value} at ${placeText(place)} ${certain ? 'was never processed' : 'may not have been processed'}, but the topic was drained.`,
           );
         }
       }
@@ -58,8 +58,8 @@ export function effectCount(options: EffectOptions = {}): Check {
         },
         () =>
           count.least > 1
-            ? `${value} took effect ${count.least} times.`
-            : `${value} took effect between ${count.least} and ${count.most} times.`,
+            ? `${value} was processed ${count.least} times.`
+            : `${value} was processed between ${count.least} and ${count.most} times.`,
       );
     }
   });

@@ -49,7 +49,7 @@ export const keyOrder: Check = oneCheck('KEY-ORDER', (index, findings) => {
           places: [before, send].flatMap((call) => index.placesOf.get(call.data.value)?.[0] ?? []),
         },
         () =>
-          `${send.process} sent ${before.data.value} before ${send.data.value} with key ${send.data.key}; ${send.data.value} took effect first.`,
+          `${send.process} sent ${before.data.value} before ${send.data.value} with key ${send.data.key}, but ${send.data.value} was processed first.`,
       );
     }
   }

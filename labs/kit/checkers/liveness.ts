@@ -16,7 +16,7 @@ export function liveness(options: LivenessOptions): Check {
     if (lastHeal === null) {
       findings.add(
         { operations: [], certain: false },
-        () => 'The run has no final heal, so there is no time to measure from.',
+        () => 'The run never healed its faults, so the drain time cannot be measured.',
       );
       return;
     }
@@ -26,7 +26,7 @@ export function liveness(options: LivenessOptions): Check {
       if (tookMs <= options.drainMsMax) return;
       findings.add(
         { operations: [lastHeal, drained] },
-        () => `Draining took ${tookMs} ms after the heal; the bound is ${options.drainMsMax} ms.`,
+        () => `Draining took ${tookMs} ms after the faults were healed. The limit is ${options.drainMsMax} ms.`,
       );
       return;
     }
@@ -36,8 +36,8 @@ export function liveness(options: LivenessOptions): Check {
       .find(({ log, commit }) => (log.offsets.at(-1) ?? -1) >= commit);
     findings.add({ operations: [lastHeal, operations.length - 1] }, () =>
       stuck === undefined
-        ? 'After the heal the application never said that it had drained.'
-        : `After the heal ${stuck.name} stayed at ${stuck.commit} of ${(stuck.log.offsets.at(-1) ?? -1) + 1}.`,
+        ? 'The application did not finish draining after the faults were healed.'
+        : `After the faults were healed, ${stuck.name} stayed at offset ${stuck.commit} of ${(stuck.log.offsets.at(-1) ?? -1) + 1}.`,
     );
   });
 }

@@ -20,7 +20,7 @@ export const lostWrite = familyCheck(['LOST-WRITE', 'UNSEEN'], (index, findings)
       findings['LOST-WRITE'].add(
         { operations: [...operations, log.readMaxOperation], values: [value], places },
         () =>
-          `${value} was acknowledged at ${placeText(place)}; reads went on to offset ${log.readMax} and never returned it.`,
+          `${value} was acknowledged at ${placeText(place)}. Reads reached offset ${log.readMax} and never returned it.`,
       );
       continue;
     }
@@ -33,8 +33,8 @@ export const lostWrite = familyCheck(['LOST-WRITE', 'UNSEEN'], (index, findings)
       { operations: certain ? [...operations, final.operation] : operations, values: [value], places, certain },
       () =>
         certain
-          ? `${value} was acknowledged and is not in the log at the end.`
-          : `${value} was acknowledged and not read so far; there was no final read.`,
+          ? `${value} was acknowledged but is missing from the log at the end.`
+          : `${value} was acknowledged but has not been read. The run had no final read.`,
     );
   }
 });

@@ -67,8 +67,10 @@ export const owner = oneCheck('OWNER', (index, findings) => {
     findings.add(
       { operations: [now.operation, call.start, call.end!], values: data.type === 'effect' ? [data.value] : [] },
       () =>
-        `${call.process} made ${data.type === 'effect' ? `the effect of ${data.value}` : `commit ${data.offset}`} in ${name}${
-          now.released ? ' after it had given it up' : `, which ${now.member} owned at generation ${now.generation}`
+        `${call.process} ${data.type === 'effect' ? `processed ${data.value}` : `committed ${data.offset}`} in ${name}${
+          now.released
+            ? ' after the partition was revoked'
+            : `, which ${now.member} owned in generation ${now.generation}`
         }.`,
     );
   }

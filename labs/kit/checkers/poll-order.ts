@@ -82,8 +82,7 @@ export const pollOrder = familyCheck(NAMES, (index, findings) => {
           if (skipped > 0) {
             findings[within ? 'INT-POLL-SKIP' : 'POLL-SKIP'].add(
               parts,
-              () =>
-                `${member} read ${name} at ${last.offset} and then at ${record.offset}: ${skipped} between were passed over.`,
+              () => `${member} read ${name} at ${last.offset} and then at ${record.offset}, skipping ${skipped}.`,
             );
           }
         }

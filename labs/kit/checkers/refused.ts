@@ -19,7 +19,7 @@ export const refused: Check = oneCheck('REFUSED', (index, findings) => {
     const { error = 'no reason' } = index.history.operations[end]!;
     findings.add(
       { operations: [start, end], values: data.type === 'send' ? [data.value] : [] },
-      () => `${process}: ${what} was answered ${error}.`,
+      () => `${process}: ${what} failed with ${error}.`,
     );
   }
 });

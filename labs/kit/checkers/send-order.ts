@@ -39,7 +39,7 @@ export const sendOrder = familyCheck(NAMES, (index, findings) => {
       findings[within ? 'INT-NONMONOTONIC-SEND' : 'NONMONOTONIC-SEND'].add(
         parts,
         () =>
-          `${send.process} sent ${before.data.value} before ${value}; in ${name} they stand at ${beforeOffset} and ${offset}.`,
+          `${send.process} sent ${before.data.value} before ${value}, but their offsets in ${name} are ${beforeOffset} and ${offset}.`,
       );
       continue;
     }
@@ -50,7 +50,7 @@ export const sendOrder = familyCheck(NAMES, (index, findings) => {
       findings[within ? 'INT-SEND-SKIP' : 'SEND-SKIP'].add(
         { ...parts, legal: true },
         () =>
-          `Between ${before.data.value} and ${value} of ${send.process} stand ${between} records of others in ${name}.`,
+          `In ${name}, ${between} records of other producers are between ${before.data.value} and ${value} of ${send.process}.`,
       );
     }
   }

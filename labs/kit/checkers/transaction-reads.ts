@@ -29,7 +29,10 @@ export const transactionReads = familyCheck(NAMES, (index, findings) => {
       };
       if (transaction === undefined) {
         if (send.outcome !== 'fail' || mayHold.has(record.value)) continue;
-        findings['ABORTED-READ'].add(parts, () => `${record.value} failed and was read at ${placeText(record)}.`);
+        findings['ABORTED-READ'].add(
+          parts,
+          () => `The send of ${record.value} failed, but it was read at ${placeText(record)}.`,
+        );
         continue;
       }
       if (data.type === 'poll' && data.transaction === transaction) {
@@ -48,7 +51,7 @@ export const transactionReads = familyCheck(NAMES, (index, findings) => {
         if (asked !== undefined && asked < call.end!) continue;
         findings['ABORTED-READ'].add(
           parts,
-          () => `${record.value} was read at ${placeText(record)} although nobody had asked to commit ${transaction}.`,
+          () => `${record.value} was read at ${placeText(record)} before any request to commit ${transaction}.`,
         );
       }
     }
@@ -78,7 +81,7 @@ export const transactionReads = familyCheck(NAMES, (index, findings) => {
         operations: [first.start, there.start, index.readOf.get(there.data.value)!],
         values: [first.data.value, there.data.value],
       },
-      () => `Transaction ${transaction} committed; ${there.data.value} was read and ${first.data.value} never.`,
+      () => `Transaction ${transaction} committed. ${there.data.value} was read, but ${first.data.value} never was.`,
     );
   }
 });

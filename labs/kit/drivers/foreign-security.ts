@@ -40,7 +40,7 @@ function loginOf(config: SecurityConfig): NonNullable<ForeignSecurity['login']> 
   }
   if (!WITH_PASSWORD.includes(mechanism) || username === undefined || password === undefined) {
     throw new Error(
-      `kafkajs and @platformatic/kafka log in here with a name and a password, by ${WITH_PASSWORD.join(', ')}`,
+      `The kafkajs and @platformatic/kafka drivers support only SASL with a user name and password: ${WITH_PASSWORD.join(', ')}`,
     );
   }
   return { mechanism, username, password };

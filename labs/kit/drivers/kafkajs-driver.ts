@@ -64,7 +64,7 @@ export function kafkajsDriver(bootstrap: string, { tls, login }: ForeignSecurity
       'max.in.flight.requests.per.connection': 'unlimited',
       retries: '5',
       'linger.ms': 'none: every send is a request',
-      'enable.auto.commit': 'true, after each batch that is resolved',
+      'enable.auto.commit': 'true, after each resolved batch',
       'auto.commit.interval.ms': 'none: on resolve',
       'auto.offset.reset': 'latest',
       'session.timeout.ms': '30000',

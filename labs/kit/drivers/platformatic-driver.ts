@@ -189,7 +189,7 @@ async function openTransactional(base: Base, settings: TransactionalSettings): P
         await transaction.addConsumer(native);
         for (const { topic, partition, offset } of offsets) {
           const message = lastRead.get(partitionName(topic, partition));
-          if (message === undefined) throw new Error(`nothing was read of ${topic}-${partition}`);
+          if (message === undefined) throw new Error(`No record has been read from ${topic}-${partition}`);
           await transaction.addOffset({ ...message, topic, partition, offset: BigInt(offset - 1) } as typeof message);
         }
       }),

@@ -70,7 +70,9 @@ function obstacleOf({ scenario, target, client }: Job, options: JobOptions): str
   const remedies = missing.map(
     (ability) =>
       FLAGS_FOR[ability] ??
-      (withOwnClient.includes(ability) ? '--client mqlab' : `the fault ${ability}, which external clusters lack`),
+      (withOwnClient.includes(ability)
+        ? '--client mqlab'
+        : `the fault ${ability}, which is not available on an external cluster`),
   );
   return `needs ${[...new Set(remedies)].join(', and ')}`;
 }

@@ -189,7 +189,7 @@ export class LabRunner {
       if (lab.figures === undefined) return;
       this.#report('figures', 0, 0, 'measuring');
       this.#taken = await lab.figures(this.#figureContext('figures', began));
-      this.#report('figures', 1, 1, `${Object.keys(this.#taken.figures).length} figures`);
+      this.#report('figures', 1, 1, `${Object.keys(this.#taken.figures).length} measurements`);
     });
   }
 
@@ -198,7 +198,7 @@ export class LabRunner {
     const { profile } = this.#options;
     const task = { ...environmentOf(this.#options), module: this.#module, profile, seed: this.#seed };
     this.#simulated = await (pool === undefined ? simulate(task) : pool.simulate(task));
-    this.#report('figures of the simulator', 1, 1, 'taken');
+    this.#report('measuring in the simulator', 1, 1, 'taken');
   }
 
   async #observe(): Promise<void> {

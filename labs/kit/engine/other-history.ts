@@ -18,11 +18,11 @@ export function otherHistoryOf(token: string, replay: Replay, historyHash: strin
 function textOf(release: string, here: string): string {
   const commit = commitOf(release);
   if (release === here && commit !== null) {
-    return `This token is of this very release, ${release}, and gave another history when it was made: the run is not deterministic.`;
+    return `This release, ${release}, created the token and recorded a different history. The run is not deterministic.`;
   }
   const way =
     commit === null
-      ? 'The old one comes with the sources that made it.'
-      : `For the old one, in a clone: git checkout ${commit} && npm ci, and this command again.`;
-  return `This token is of release ${release}; this release, ${here}, gives another history. ${way}`;
+      ? 'To get the original history, use the sources that created the token.'
+      : `To get the original history, run git checkout ${commit} && npm ci in a clone, and repeat this command.`;
+  return `Release ${release} created this token. This release, ${here}, produces a different history. ${way}`;
 }

@@ -33,7 +33,7 @@ const HISTORY_CHARACTERS = 12;
 
 export class ReplayTokenError extends Error {
   constructor(reason: string) {
-    super(`not a replay token: ${reason}`);
+    super(`Invalid replay token: ${reason}`);
     this.name = 'ReplayTokenError';
   }
 }
@@ -49,8 +49,9 @@ export function tokenOfRun(run: Omit<Replay, 'release' | 'history'>, historyHash
 }
 
 export function parseReplayToken(token: string): Replay {
-  if (!token.startsWith(PREFIX)) throw new ReplayTokenError(`it does not begin with ${PREFIX}`);
-  if (token.length > TOKEN_CHARACTERS_MAX) throw new ReplayTokenError(`longer than ${TOKEN_CHARACTERS_MAX} characters`);
+  if (!token.startsWith(PREFIX)) throw new ReplayTokenError(`it does not start with ${PREFIX}`);
+  if (token.length > TOKEN_CHARACTERS_MAX)
+    throw new ReplayTokenError(`it is longer than ${TOKEN_CHARACTERS_MAX} characters`);
   let parsed: Partial<Replay> | null;
   try {
     const bytes = inflateRawSync(Buffer.from(token.slice(PREFIX.length), 'base64url'), {
@@ -58,7 +59,7 @@ export function parseReplayToken(token: string): Replay {
     });
     parsed = JSON.parse(bytes.toString('utf8'));
   } catch {
-    throw new ReplayTokenError('it is damaged');
+    throw new ReplayTokenError('it is truncated or corrupt');
   }
   const { lab, scenario, variant, target, client, seed, input, plan, release, history } = parsed ?? {};
   const isWhole =
@@ -72,7 +73,7 @@ export function parseReplayToken(token: string): Replay {
     plan !== undefined &&
     isOptional(release, /^[\w.+-]{1,64}$/) &&
     isOptional(history, /^[0-9a-f]{8,64}$/);
-  if (!isWhole) throw new ReplayTokenError('something is missing in it');
+  if (!isWhole) throw new ReplayTokenError('a required field is missing');
   return parsed as Replay;
 }
 

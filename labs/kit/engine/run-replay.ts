@@ -32,12 +32,12 @@ export interface ReplayedRun {
 /** `name` is the lab that the user named: the token must be of it. */
 export async function runReplay(name: string, token: string, options: ReplayOptions = {}): Promise<ReplayedRun> {
   const replay = parseReplayToken(token);
-  if (replay.lab !== name) throw new ReplayTokenError(`it is of lab ${replay.lab}, not ${name}`);
+  if (replay.lab !== name) throw new ReplayTokenError(`it belongs to lab ${replay.lab}, not ${name}`);
   const lab = await loadLab(replay.lab);
   const scenario = scenarioOf(lab, replay.scenario);
   const environment = await withRecords(options);
   if (nameInput(environment.input) !== replay.input) {
-    throw new InputError('the token was made with other input records: give the same --input and --key');
+    throw new InputError('The token was created with different input records. Pass the same --input and --key');
   }
   const { target, client, seed, plan } = replay;
   const run = await runPlan(scenario, plan, { ...environment, target, client, seed });
@@ -53,7 +53,7 @@ export async function runReplay(name: string, token: string, options: ReplayOpti
       expected: scenario.expected,
       verdict,
       claimVerdict: 'inconclusive',
-      scope: 'one replayed run decides no claim',
+      scope: 'a single replayed run does not decide a claim',
       runs: 1,
       seed: String(seed),
       replay: `npx mqlab lab run ${lab.name} --replay ${token}`,

@@ -219,7 +219,9 @@ async function smallestViolation(work: Work, { violation }: CampaignResult): Pro
 async function shrunkRun({ scenario, settings, run, tokenOf }: Work, found: SeededPlan): Promise<PlannedRun> {
   const { seed } = found;
   const notDeterministic = (plan: SeededPlan): Error =>
-    new Error(`${scenario.id}: one plan gave two histories, so the run is not deterministic; replay ${tokenOf(plan)}`);
+    new Error(
+      `${scenario.id}: one plan produced two different histories, so the run is not deterministic. Replay ${tokenOf(plan)}`,
+    );
   const shrunk = await shrink({
     arbitrary: scenario.plan,
     planSeed: seed,

@@ -114,7 +114,7 @@ export async function searchCounterexample<Plan>(options: SearchOptions<Plan>): 
     const run = (plan: Plan): Promise<RunOutcome> => options.run(plan, planSeed);
     const shrunk = await shrink({ arbitrary: options.arbitrary, planSeed, run });
     if (shrunk === null)
-      throw new Error(`plan ${index} of seed ${options.seed} broke something only once: the run is not deterministic`);
+      throw new Error(`Plan ${index} of seed ${options.seed} did not fail again, so the run is not deterministic`);
     return { ...shrunk, index, planSeed };
   }
   return null;

@@ -76,7 +76,7 @@ const REF_WORDS: Readonly<Record<Exclude<NodeRef, number>, string>> = {
   leader: 'the leader',
   follower: 'a follower',
   followers: 'every follower',
-  'in-sync': 'every replica in sync',
+  'in-sync': 'every in-sync replica',
   controller: 'the controller',
   all: 'every node',
 };
@@ -93,29 +93,29 @@ export function nodeFaultText(fault: Fault & { readonly node: NodeRef }): string
     case 'kill-broker':
       return `kill ${node}`;
     case 'stop-broker':
-      return `shut ${node} down`;
+      return `shut down ${node}`;
     case 'pause-broker':
-      return `stop ${node}`;
+      return `pause ${node}`;
     case 'power-cut':
-      return `cut the power of ${node}`;
+      return `power off ${node}`;
     case 'fill-disk':
       return `fill the disk of ${node}`;
     case 'fail-disk': {
       const { disk = 'all' } = fault;
-      return disk === 'all' ? `break the disk of ${node}` : `break the disk with the ${disk} of ${node}`;
+      return disk === 'all' ? `fail the disk of ${node}` : `fail the disk with the ${disk} of ${node}`;
     }
     case 'few-handles':
-      return `leave ${fault.handles ?? 0} file handles to ${node}`;
+      return `limit ${node} to ${fault.handles ?? 0} file descriptors`;
     case 'clock-skew': {
       const { skewMs = 0 } = fault;
       return `set the clock of ${node} ${Math.abs(skewMs)} ms ${skewMs < 0 ? 'back' : 'ahead'}`;
     }
     case 'slow-link':
-      return `slow the link between ${node} and ${peer} by ${fault.latencyMs ?? LATENCY_MS_MAX} ms`;
+      return `delay the link between ${node} and ${peer} by ${fault.latencyMs ?? LATENCY_MS_MAX} ms`;
     case 'cut-nodes': {
-      if (fault.direction === 'out') return `lose what ${node} sends to ${peer}`;
-      if (fault.direction === 'in') return `lose what ${peer} send${fault.peer === undefined ? '' : 's'} to ${node}`;
-      return `cut ${node} off from ${peer}`;
+      if (fault.direction === 'out') return `drop traffic from ${node} to ${peer}`;
+      if (fault.direction === 'in') return `drop traffic from ${peer} to ${node}`;
+      return `isolate ${node} from ${peer}`;
     }
   }
 }
@@ -227,7 +227,8 @@ export class NodeFaults {
     if (typeof ref === 'number') return nodes.some(({ id }) => id === ref) ? [ref] : [];
     if (ref === 'all') return nodes.map(({ id }) => id);
     if (ref === 'controller') return ids(await this.#target.controller());
-    if (this.#partition === undefined) throw new Error(`a fault hits ${refText(ref)}: the scenario names no partition`);
+    if (this.#partition === undefined)
+      throw new Error(`A fault targets ${refText(ref)}, but the scenario names no partition`);
     const state = await this.#target.partitionOf(this.#partition.topic, this.#partition.partition);
     if (state === null) return [];
     if (ref === 'leader') return ids(state.leader);

@@ -148,6 +148,6 @@ async function applyFault(fault: Fault, target: Target, recorder: Recorder): Pro
     case 'expire':
     case 'fail-work':
     case 'late-request':
-      throw new Error(`fault ${kind} is the lab's own: give a hook for it`);
+      throw new Error(`Fault ${kind} is specific to the lab, which must provide a hook for it`);
   }
 }

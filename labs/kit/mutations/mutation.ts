@@ -38,7 +38,9 @@ const TOP = new URL('../../../', import.meta.url);
 
 export class StaleMutationError extends Error {
   constructor(mutation: Mutation, count: number) {
-    super(`mutation ${mutation.id} is stale: ${mutation.file} has ${count} of the text that it replaces, not 1`);
+    super(
+      `Mutation ${mutation.id} is stale: the text that it replaces occurs ${count} times in ${mutation.file}, expected 1`,
+    );
     this.name = 'StaleMutationError';
   }
 }
@@ -52,9 +54,9 @@ export function mutationNames(): string[] {
 
 export async function loadMutation(id: string): Promise<Mutation> {
   const names = mutationNames();
-  if (!names.includes(id)) throw new Error(`no mutation "${id}"; mutations: ${names.join(', ')}`);
+  if (!names.includes(id)) throw new Error(`Unknown mutation "${id}". Allowed: ${names.join(', ')}`);
   const { mutation } = (await import(new URL(`${id}.ts`, FOLDER).href)) as { readonly mutation: Mutation };
-  if (mutation.id !== id) throw new Error(`mutations/${id}.ts calls itself ${mutation.id}`);
+  if (mutation.id !== id) throw new Error(`The file ${id}.ts defines mutation ${mutation.id}. The names must match`);
   return mutation;
 }
 

@@ -12,7 +12,7 @@ import type { Mutation, MutationScenario } from './mutation.ts';
 import type { MutationJob, MutationMessage, MutationRun } from './mutation-worker.ts';
 
 export const PLANS_MAX_DEFAULT = 500;
-const SEARCH_NAMES = { replicas: 'replicas alone', storage: 'storage search' } as const;
+const SEARCH_NAMES = { replicas: 'replica search', storage: 'storage search' } as const;
 
 export interface MutationOptions {
   readonly seed?: number;
@@ -121,7 +121,7 @@ function inWorker(job: MutationJob, onRun: (run: MutationRun) => void): Promise<
     });
     worker.once('error', reject);
     worker.once('exit', (code) => {
-      if (isLoaded === null) reject(new Error(`the thread of mutation ${job.mutation.id} ended with ${code}`));
+      if (isLoaded === null) reject(new Error(`The worker of mutation ${job.mutation.id} exited with code ${code}`));
       else resolve(isLoaded);
     });
   });
@@ -129,7 +129,7 @@ function inWorker(job: MutationJob, onRun: (run: MutationRun) => void): Promise<
 
 const MARKS: Readonly<Record<MutationResult['status'], string>> = {
   caught: 'caught',
-  other: 'caught by another than was thought',
+  other: 'caught by an unexpected checker',
   survived: '**survived**',
   failed: '**not caught**: runs failed',
   'not loaded': '**its file was never loaded**',
@@ -140,11 +140,11 @@ export function mutationsMarkdown(results: readonly MutationResult[]): string {
   const cell = (text: string): string => text.replaceAll('|', '\\|').replaceAll('\n', ' ');
   const caught = results.filter((each) => each.status === 'caught').length;
   return [
-    '# Planted faults',
+    '# Mutations',
     '',
-    `${caught} of ${results.length} were caught by the checker that should see them.`,
+    `${caught} of ${results.length} were caught by the expected checker.`,
     '',
-    '| fault | what it does | file | scenario | outcome | seen by | plans |',
+    '| mutation | what it does | file | scenario | outcome | caught by | plans |',
     '| --- | --- | --- | --- | --- | --- | --- |',
     ...results.map(
       (each) =>

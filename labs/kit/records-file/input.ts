@@ -81,7 +81,7 @@ async function readInputWithNotes(options: InputOptions): Promise<Input> {
     characters += record.key.length + record.value.length;
     if (records.length === recordsMax || (characters > INPUT_CHARACTERS_MAX && records.length > 0)) {
       const limit = records.length === recordsMax ? '' : ` (${INPUT_CHARACTERS_MAX / 1024 / 1024} Mi characters)`;
-      notes.push(`the first ${records.length} records${limit} are used; the file has more`);
+      notes.push(`only the first ${records.length} records${limit} are used`);
       break;
     }
     if (record.key.trim() === '' || row.fields[key ?? ''] === null) linesWithoutKey.push(row.line);
@@ -89,14 +89,14 @@ async function readInputWithNotes(options: InputOptions): Promise<Input> {
   }
   if (records.length === 0) throw new InputError(`${name} line 1: no records`);
   if (linesWithoutKey.length > 0) notes.push(withoutKeyNote(linesWithoutKey, key));
-  if (givenKey === undefined) notes.push(`the key is the first field, "${key}"; --key names another`);
+  if (givenKey === undefined) notes.push(`the key is the first field, "${key}"; use --key to choose another`);
   return { records, notes: notes.map((text) => `${name}: ${text}`) };
 }
 
 function withoutKeyNote(lines: readonly number[], key: string | undefined): string {
   if (lines.length === 1) return `warning: the record on line ${lines[0]} has no key: "${key}" is empty`;
   const where = lines.length > LINES_SHOWN_MAX ? '' : ` (lines ${lines.join(', ')})`;
-  return `${lines.length} records have nothing in "${key}"${where}: they share one key`;
+  return `${lines.length} records have an empty "${key}"${where} and share one key`;
 }
 
 /** What a file holds is told by its name, or else by its first character. */
@@ -128,7 +128,9 @@ function keyOf(name: string, { line, fields }: Row, key: string | undefined): st
   const value = key === undefined || !Object.hasOwn(fields, key) ? undefined : fields[key];
   if (value === undefined) {
     const known = Object.keys(fields).join(', ') || '(none)';
-    throw new InputError(`${name} line ${line}: no field "${key ?? ''}" for the key; fields here: ${known}`);
+    throw new InputError(
+      `${name} line ${line}: the key field "${key ?? ''}" is missing. Fields in this record: ${known}`,
+    );
   }
   return typeof value === 'string' ? value : stringify(value)!;
 }

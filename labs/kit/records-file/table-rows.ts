@@ -49,7 +49,7 @@ export async function* tableRows(
     for await (const { record, info } of source.pipe(parser) as AsyncIterable<ParsedRow>) {
       if (record.every((cell) => cell.trim() === '')) continue;
       const line = info.lines - record.join('').split('\n').length + 1;
-      if (above-- > 0) note(`line ${line} is taken for a title: "${record.join(' ').trim()}"`);
+      if (above-- > 0) note(`line ${line} is skipped as a title: "${record.join(' ').trim()}"`);
       else if (columns === null) columns = new Columns(name, line, record);
       else {
         const fields = columns.fieldsOf(line, record);
@@ -77,7 +77,7 @@ async function* joined(head: string, rest: AsyncIterator<string>): AsyncGenerato
 
 function reasonOf({ code, message }: CsvError): string {
   if (code === 'CSV_MAX_RECORD_SIZE') return `a record longer than ${RECORD_CHARACTERS_MAX} characters`;
-  return /QUOTE/.test(code) ? 'a quote that is not closed or stands inside a field' : message;
+  return /QUOTE/.test(code) ? 'a quote is not closed, or occurs inside an unquoted field' : message;
 }
 
 class Columns {
@@ -108,7 +108,7 @@ class Columns {
       if (name !== null) fields.push([name, cell]);
       else if (cell.trim() !== '') {
         throw new InputError(
-          `${this.#file} line ${line}: "${cell.slice(0, 40)}" stands in column ${at + 1}, which has no name`,
+          `${this.#file} line ${line}: "${cell.slice(0, 40)}" is in column ${at + 1}, which has no name`,
         );
       }
     }

@@ -15,8 +15,8 @@ const PIECE_BYTES = 64 * 1024;
 const NO_TEXT: readonly (readonly [start: string, what: string])[] = [
   ['504b0304', 'a workbook or another zip file: save the sheet as "CSV UTF-8" first'],
   ['d0cf11e0', 'an old Excel workbook: save the sheet as "CSV UTF-8" first'],
-  ['1f8b', 'compressed by gzip: unpack it first'],
-  ['28b52ffd', 'compressed by zstd: unpack it first'],
+  ['1f8b', 'compressed with gzip: decompress it first'],
+  ['28b52ffd', 'compressed with zstd: decompress it first'],
   ['50415231', 'a Parquet file: export it as CSV or NDJSON first'],
 ];
 
@@ -32,7 +32,8 @@ export async function* textOf(file: string, encoding?: string): AsyncGenerator<s
     } catch {
       throw notDecoded(name, line, piece, decoder.encoding);
     }
-    if (text.includes('\0')) throw new InputError(`${name} line ${line + linesIn(text, '\0')}: a zero byte: no text`);
+    if (text.includes('\0'))
+      throw new InputError(`${name} line ${line + linesIn(text, '\0')}: contains a NUL byte, so it is not a text file`);
     line += linesIn(text);
     yield text;
   }
@@ -84,7 +85,7 @@ function notDecoded(name: string, firstLine: number, piece: Buffer, encoding: st
   const at = found < 0 ? lines.length - 1 : found;
   const shown = new TextDecoder('windows-1252').decode(Buffer.from(lines[at]!, 'latin1')).trim().slice(0, 60);
   return new InputError(
-    `${name} line ${firstLine + at}: not UTF-8. Name its encoding: with --encoding windows-1252 (Excel's plain "CSV" in the West) this line reads "${shown}"; Chinese files are mostly gb18030. Or save it as "CSV UTF-8"`,
+    `${name} line ${firstLine + at}: not UTF-8. Save it as "CSV UTF-8", or pass --encoding. With --encoding windows-1252 (Excel's plain "CSV" in Western locales), this line reads "${shown}". Chinese files are usually gb18030`,
   );
 }
 

@@ -20,7 +20,7 @@ CREATE TABLE items (key TEXT NOT NULL, at INTEGER NOT NULL, value TEXT NOT NULL,
 `;
 
 export class EmbeddedRedis implements KeyValueServer {
-  readonly name = "embedded, Redis's semantics";
+  readonly name = 'embedded, with Redis semantics';
   readonly #database: DatabaseSync;
   readonly #clock: Pick<Clock, 'monotonic'>;
   readonly #statements = new Map<string, StatementSync>();

@@ -25,7 +25,7 @@ export function operationText(data: OperationData): string {
     case 'final-read':
       return `read ${data.topic}-${data.partition}: ${recordsText(data.records)}`;
     case 'effect':
-      return `effect ${data.value}${data.key === null ? '' : ` (${data.key})`}`;
+      return `process ${data.value}${data.key === null ? '' : ` (${data.key})`}`;
     case 'effects-read':
       return `store: ${data.counts
         .map(([value, count]) => `${value}×${count}`)
@@ -49,7 +49,7 @@ export function operationText(data: OperationData): string {
     case 'alarm':
       return `alarm: ${data.topic}-${data.partition} lost ${data.from}…${data.to - 1} unread`;
     case 'dead-letter':
-      return `put ${data.value} aside`;
+      return `dead-letter ${data.value}`;
     case 'store':
       return data.text;
     case 'invariant':

@@ -67,7 +67,7 @@ export async function openExternalTarget(settings: TargetSettings): Promise<Targ
   const { version, brokers } =
     settings.withoutBroker === true ? { version: 'unknown', brokers: [] } : await describe(clusterPorts, bootstrap);
   if (settings.withoutBroker !== true && brokers.length < wanted) {
-    throw new Error(`the scenario wants ${wanted} brokers, the cluster at ${bootstrap} has ${brokers.length}`);
+    throw new Error(`The scenario needs ${wanted} brokers, but the cluster at ${bootstrap} has ${brokers.length}`);
   }
   const ports = realPorts();
   const failure = new RunFailure();
@@ -273,7 +273,7 @@ class ExternalTarget implements Target {
   #linked(name: string, ability: Ability): ExternalApp {
     if (!this.can(ability)) throw new UnsupportedByTarget('external', ability);
     const app = this.#apps.get(name);
-    if (app === undefined) throw new Error(`no application process ${name}`);
+    if (app === undefined) throw new Error(`Unknown application process ${name}`);
     return app;
   }
 }

@@ -144,7 +144,8 @@ export class LocalNetwork {
   /** The proxies of a life of an application, by broker in order. */
   life(at: number): readonly TcpProxy[] {
     const proxies = this.#lives[at];
-    if (proxies === undefined) throw new Error(`more than ${this.livesMax} lives of application processes in one run`);
+    if (proxies === undefined)
+      throw new Error(`More than ${this.livesMax} incarnations of application processes in one run`);
     return proxies;
   }
 

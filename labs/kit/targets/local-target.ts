@@ -318,7 +318,7 @@ class LocalTarget implements Target {
 
   #app(name: string): LocalApp {
     const app = this.#apps.get(name);
-    if (app === undefined) throw new Error(`no application process ${name}`);
+    if (app === undefined) throw new Error(`Unknown application process ${name}`);
     return app;
   }
 }

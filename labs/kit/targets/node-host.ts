@@ -48,7 +48,7 @@ async function start(properties: Readonly<Record<string, string>>, fullDiskFile:
     config: parsed.config,
     onLog: log,
     onFatal: (error) => {
-      log(`this node cannot go on: ${problemOf(error)}`);
+      log(`Fatal error: ${problemOf(error)}`);
       void started.shutdown().finally(() => process.exit(1));
     },
   });

@@ -114,7 +114,7 @@ export class NodeHost {
 
   /** Resolves when it is done, or a later one is; rejects, with what it logged last, when the host ends before. */
   order(task: HostTask): Promise<void> {
-    if (!this.#isAlive) return Promise.reject(new Error(`the process of the node has ended\n${this.#log.join('\n')}`));
+    if (!this.#isAlive) return Promise.reject(new Error(`The node process has exited\n${this.#log.join('\n')}`));
     const order: HostOrder = { number: ++this.#orders, ...task };
     return new Promise((resolve, reject) => {
       this.#pending.set(order.number, { resolve, reject });
@@ -166,7 +166,7 @@ export class NodeHost {
     if (!this.#isAlive) return;
     this.#isAlive = false;
     this.#removePauseFile();
-    const error = new Error(`the process of the node ${how}\n${this.#log.join('\n')}`);
+    const error = new Error(`The node process ${how}\n${this.#log.join('\n')}`);
     for (const { reject } of this.#pending.values()) reject(error);
     this.#pending.clear();
     this.onEnd();

@@ -64,7 +64,7 @@ class SimApp implements AppProcess {
   }
 
   client(name: ClientName): ClientDriver {
-    if (name !== 'mqlab') throw new Error(`client ${name} runs on real sockets only, not on target sim`);
+    if (name !== 'mqlab') throw new Error(`Client ${name} needs real sockets and cannot run on target sim`);
     return mqlabDriver(this.ports, this.bootstrap);
   }
 
@@ -254,7 +254,7 @@ export class SimTarget implements Target {
 
   #app(name: string): SimProcess {
     const process = this.#apps.get(name);
-    if (process === undefined) throw new Error(`no application process ${name}`);
+    if (process === undefined) throw new Error(`Unknown application process ${name}`);
     return process;
   }
 }

@@ -175,7 +175,7 @@ export async function inSyncOf(target: Target, topic: string, partition: number)
 
 export class UnsupportedByTarget extends Error {
   constructor(kind: TargetKind, ability: Ability) {
-    super(`target ${kind} cannot ${ability}`);
+    super(`Target ${kind} does not support ${ability}`);
     this.name = 'UnsupportedByTarget';
   }
 }

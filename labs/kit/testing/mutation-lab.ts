@@ -95,16 +95,16 @@ function scenario(
 
 export const lab: Lab = {
   name: 'mutation',
-  title: 'Planted faults',
-  question: 'Would anybody notice if the broker were wrong?',
+  title: 'Mutations',
+  question: 'Do the checkers detect a bug in the broker?',
   claims: ['C32'],
   scenarios: [
-    scenario('idempotent', 'answers are lost, the broker is killed', ['drop-response', 'kill-broker'], 'ms'),
-    scenario('flushed', 'every batch is flushed, the power fails', ['power-cut'], 'step', {
+    scenario('idempotent', 'responses are lost and the broker is killed', ['drop-response', 'kill-broker'], 'ms'),
+    scenario('flushed', 'every batch is fsynced and the power fails', ['power-cut'], 'step', {
       'log.flush.interval.messages': '1',
     }),
   ],
-  conclusions: [{ claim: 'C32', verdict: 'confirmed', scope: 'for a planted fault' }],
+  conclusions: [{ claim: 'C32', verdict: 'confirmed', scope: 'for a mutation' }],
   text: { en: new URL('./toy.en.md', import.meta.url) },
   limits: [],
 };

@@ -80,9 +80,9 @@ async function observeOne(target: Target, acks: Acks): Promise<Observed> {
 const nameOf = (acks: Acks): string => (acks === -1 ? 'all' : String(acks));
 
 function answersOf(seen: ReadonlyMap<Acks, Observed>): Answers {
-  const source = `sim target, ${FAR_MS} ms or a little more each way between leader and followers`;
+  const source = `simulator, at least ${FAR_MS} ms of latency each way between leader and followers`;
   const figures: Record<string, Figure> = {
-    'answers.far': { value: FAR_MS, unit: 'ms', label: 'given', source: "the lab's setting for this picture" },
+    'answers.far': { value: FAR_MS, unit: 'ms', label: 'given', source: 'a setting of the lab for this chart' },
   };
   for (const [acks, { answeredMs, answers, followersMs }] of seen) {
     const name = nameOf(acks);
@@ -92,7 +92,7 @@ function answersOf(seen: ReadonlyMap<Acks, Observed>): Answers {
       value: answers,
       unit: 'count',
       label: 'measured',
-      source: 'frames from the leader to the producer while the record was on its way',
+      source: 'responses from the leader to the producer while the record was in flight',
     };
   }
   const all = ALL_ACKS.map((acks) => seen.get(acks)!);
@@ -109,17 +109,17 @@ function answersOf(seen: ReadonlyMap<Acks, Observed>): Answers {
       every!.answeredMs >= every!.followersMs,
     chart: {
       type: 'bar',
-      title: 'When the producer goes on, and where the record is by then',
+      title: 'When the send completes, and when the followers have the record',
       caption:
-        'With acks=0 and acks=1 the producer goes on long before the followers have the record: that stretch is what a dying leader takes with it. With acks=all it goes on only after they have it.',
+        'With acks=0 and acks=1, the send completes long before the followers have the record. A leader failure in that window loses it. With acks=all, the send completes only after replication.',
       source,
       x: { name: 'acks', unit: '' },
       y: { name: 'time since the send', unit: 'ms' },
       categories: ALL_ACKS.map(nameOf),
       horizontal: true,
       series: [
-        series('every follower has it', ({ followersMs }) => followersMs),
-        series('the producer goes on', ({ answeredMs }) => answeredMs),
+        series('replicated to every follower', ({ followersMs }) => followersMs),
+        series('send completes', ({ answeredMs }) => answeredMs),
       ],
     },
   };

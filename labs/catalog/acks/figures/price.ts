@@ -1,7 +1,7 @@
 /**
  * What acks cost (C30): the same records to one partition of a real cluster with acks 0, 1 and all, at one and three replicas, and with a flush for each.
  *
- * Invariant: the cells take turns, so that what else the machine does hits all alike. Throughput is what one producer reaches that keeps a window of records under way, and counts
+ * Invariant: the cells take turns, so that what else the machine does hits all alike. Throughput is what one producer reaches that keeps a window of records in flight, and counts
  * once the leader has them all; latency is of single records at one rate for all cells, from the time at which each was due.
  */
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
@@ -54,7 +54,7 @@ function cellsOf(): Cell[] {
     cell('three.0', '3 replicas, acks=0', { replicas: ALL_REPLICAS, acks: 0 }),
     cell('three.1', '3 replicas, acks=1', { replicas: ALL_REPLICAS, acks: 1 }),
     cell('three.all', '3 replicas, acks=all', { replicas: ALL_REPLICAS, acks: -1, minInSync: 2 }),
-    cell('three.flush', '3 replicas, acks=all, flush', {
+    cell('three.flush', '3 replicas, acks=all, fsync', {
       replicas: ALL_REPLICAS,
       acks: -1,
       minInSync: 2,
@@ -105,7 +105,7 @@ export async function measurePrice({ profile, input, seed }: FigureContext): Pro
 async function sendOne(cell: Cell, value: string): Promise<void> {
   cell.sent++;
   const answer = await cell.producer!.send({ topic: cell.setup.topic, partition: 0, key: null, value });
-  if (answer.outcome !== 'ok') throw new Error(`nothing disturbs the producer, and yet: ${answer.error}`);
+  if (answer.outcome !== 'ok') throw new Error(`A send failed although no fault was injected: ${answer.error}`);
 }
 
 /** Records a second. */
@@ -144,11 +144,11 @@ function percent({ value }: Figure): number {
 
 function priceOf(cells: readonly Cell[]): Price {
   const figures: Record<string, Figure> = {};
-  const where = 'local target: three brokers, a controller and the own client on one machine; one partition';
+  const where = 'three brokers, a controller and the mqlab client on one machine; one partition';
   for (const cell of cells) {
     const { name, rates, p50s, p99s } = cell;
-    figures[`rate.${name}`] = medianFigure(rates, 'records/s', `${where}; one producer, ${WINDOW} records under way`);
-    const rate = `${where}; ${RECORDS_PER_S} records/s, from when a record was due`;
+    figures[`rate.${name}`] = medianFigure(rates, 'records/s', `${where}; one producer, ${WINDOW} records in flight`);
+    const rate = `${where}; ${RECORDS_PER_S} records/s, measured from the intended send time`;
     figures[`p50.${name}`] = medianFigure(p50s, 'ms', rate);
     figures[`p99.${name}`] = medianFigure(p99s, 'ms', rate);
   }
@@ -158,9 +158,9 @@ function priceOf(cells: readonly Cell[]): Price {
     label: 'derived',
     source: what,
   });
-  figures['ratio.all'] = ratio('three.all', 'three.1', 'throughput with acks=all over acks=1, three replicas');
-  figures['ratio.flush'] = ratio('three.flush', 'three.all', 'throughput with a flush for each record over none');
-  figures['ratio.replicas'] = ratio('three.1', 'one.1', 'throughput at three replicas over one, acks=1');
+  figures['ratio.all'] = ratio('three.all', 'three.1', 'throughput with acks=all relative to acks=1, three replicas');
+  figures['ratio.flush'] = ratio('three.flush', 'three.all', 'throughput with an fsync per record relative to none');
+  figures['ratio.replicas'] = ratio('three.1', 'one.1', 'throughput with three replicas relative to one, acks=1');
   const bars = (metric: 'rate' | 'p50' | 'p99', name: string) => ({
     name,
     values: cells.map((cell) => figures[`${metric}.${cell.name}`]!.value),
@@ -179,13 +179,13 @@ function priceOf(cells: readonly Cell[]): Price {
     charts: {
       'price-throughput': {
         ...axes,
-        title: `With three replicas acks=all keeps ${percent(figures['ratio.all']!)} % of the throughput of acks=1, and with a flush for each record ${percent(figures['ratio.flush']!)} % of that`,
+        title: `With three replicas, acks=all keeps ${percent(figures['ratio.all']!)} % of the throughput of acks=1, and an fsync per record keeps ${percent(figures['ratio.flush']!)} % of that`,
         y: { name: 'throughput', unit: 'records/s' },
         series: [bars('rate', 'throughput')],
       },
       'price-latency': {
         ...axes,
-        title: 'What a producer waits for: the leader, all in sync, or their disks',
+        title: 'Latency of waiting for the leader, the ISR, or an fsync',
         y: { name: 'latency', unit: 'ms', scale: 'log' },
         series: [bars('p50', 'p50'), bars('p99', 'p99')],
       },
@@ -194,8 +194,8 @@ function priceOf(cells: readonly Cell[]): Price {
       { metric: 'throughput, acks=1 → all', before: 'rate.three.1', after: 'rate.three.all' },
       { metric: 'p50, acks=1 → all', before: 'p50.three.1', after: 'p50.three.all' },
       { metric: 'p99, acks=1 → all', before: 'p99.three.1', after: 'p99.three.all' },
-      { metric: 'throughput, acks=all → with flush', before: 'rate.three.all', after: 'rate.three.flush' },
-      { metric: 'p99, acks=all → with flush', before: 'p99.three.all', after: 'p99.three.flush' },
+      { metric: 'throughput, acks=all → with fsync', before: 'rate.three.all', after: 'rate.three.flush' },
+      { metric: 'p99, acks=all → with fsync', before: 'p99.three.all', after: 'p99.three.flush' },
     ],
   };
 }

@@ -52,7 +52,7 @@ export async function drawReplicas(input: readonly InputRecord[], seed: number):
     const isTold = lostOf(played, MIN_1) > 0 && lostOf(played, MIN_2) === 0;
     if (isTold) return replicasOf(played, at + 1);
   }
-  throw new Error(`in ${SEEDS_MAX} runs no power cut took records of the one topic alone`);
+  throw new Error(`In ${SEEDS_MAX} runs, no power loss lost records of only the min.insync.replicas=1 topic`);
 }
 
 async function play(input: readonly InputRecord[], seed: number): Promise<Played> {
@@ -74,7 +74,7 @@ function lostOf({ lost }: Played, { topic }: Setup): number {
 
 function replicasOf(played: Played, seeds: number): Replicas {
   const { operations } = played;
-  const source = `one run in the simulator, virtual time, both topics in it; run ${seeds} of those tried`;
+  const source = `one simulator run with both topics, in simulated time; run ${seeds} of those tried`;
   const waitedOf = ({ topic }: Setup): number =>
     Math.max(
       ...operations.flatMap(({ data, invoked, time, process }) =>
@@ -94,13 +94,13 @@ function replicasOf(played: Played, seeds: number): Replicas {
       'replicas-min-1': chartOf(MIN_1, played, {
         title: 'min.insync.replicas=1: the leader acknowledges alone',
         caption:
-          'The followers are cut off and leave the in-sync replicas; the high watermark then follows the leader alone, and the producer is told that all is well. After the power cut the log is shorter than what had been acknowledged.',
+          'The followers are isolated and leave the ISR. The high watermark then follows the leader alone, and the producer still gets acknowledgements. After the power loss, the log ends before the last acknowledged offset.',
         source,
       }),
       'replicas-min-2': chartOf(MIN_2, played, {
         title: 'min.insync.replicas=2: the same faults at the same times',
         caption:
-          'With one replica in sync the leader refuses, and nothing is acknowledged until a second one is back. What it had acknowledged before was in its own page cache too, and came through this power cut by luck.',
+          'With one replica in the ISR, the leader rejects writes until a second one rejoins. The records that it acknowledged earlier were only in its page cache, and survived this power loss by chance.',
         source,
       }),
     },
@@ -108,15 +108,15 @@ function replicasOf(played: Played, seeds: number): Replicas {
       'replicas.lost.1': figure(
         lostOf(played, MIN_1),
         'count',
-        'acknowledged records that are gone, with min.insync.replicas=1',
+        'acknowledged records lost with min.insync.replicas=1',
       ),
       'replicas.lost.2': figure(
         lostOf(played, MIN_2),
         'count',
-        'acknowledged records that are gone, with min.insync.replicas=2',
+        'acknowledged records lost with min.insync.replicas=2',
       ),
-      'replicas.waited.1': figure(waitedOf(MIN_1), 'ms', 'longest wait of a send, with min.insync.replicas=1'),
-      'replicas.waited.2': figure(waitedOf(MIN_2), 'ms', 'longest wait of a send, with min.insync.replicas=2'),
+      'replicas.waited.1': figure(waitedOf(MIN_1), 'ms', 'longest send with min.insync.replicas=1'),
+      'replicas.waited.2': figure(waitedOf(MIN_2), 'ms', 'longest send with min.insync.replicas=2'),
     },
   };
 }
@@ -134,9 +134,9 @@ function chartOf(
       acknowledged.push([round(time), acknowledged.length]);
     }
     if (data.type === 'fault' && data.kind === 'power-cut')
-      marks.push({ at: round(time), label: 'power cut', tone: 'bad' });
+      marks.push({ at: round(time), label: 'power loss', tone: 'bad' });
     if (data.type === 'fault' && data.kind === 'cut-nodes' && marks.length === 0) {
-      marks.push({ at: round(time), label: 'followers cut off', tone: 'warn' });
+      marks.push({ at: round(time), label: 'followers isolated', tone: 'warn' });
     }
     if (data.type === 'heal') marks.push({ at: round(time), label: 'healed', tone: 'good' });
   }
@@ -157,12 +157,12 @@ function chartOf(
     type: 'line',
     ...words,
     x: { name: 'time', unit: 'ms' },
-    y: { name: 'records, and replicas', unit: '' },
+    y: { name: 'offset, or number of replicas', unit: '' },
     series: [
       series('acknowledged', acknowledged),
-      series("leader's log end", lines.end),
+      series("leader's log end offset", lines.end),
       series('high watermark', lines.watermark),
-      { ...series('replicas in sync', lines.inSync), line: 'dashed' },
+      { ...series('ISR size', lines.inSync), line: 'dashed' },
     ],
     marks,
   };

@@ -34,7 +34,7 @@ const ROWS: readonly Row[] = [
   { name: 'all, min ISR 1, unclean', setup: { ...ALL, topic: 'min-1-unclean', unclean: true } },
   { name: 'all, min ISR 2', setup: { ...ALL, topic: 'min-2', minInSync: 2 } },
   { name: 'all, min ISR 2, unclean', setup: { ...ALL, topic: 'min-2-unclean', minInSync: 2, unclean: true } },
-  { name: 'all, min ISR 2, flush', setup: { ...ALL, topic: 'min-2-flush', minInSync: 2, flushes: true } },
+  { name: 'all, min ISR 2, fsync', setup: { ...ALL, topic: 'min-2-flush', minInSync: 2, flushes: true } },
 ];
 
 interface Column {
@@ -153,7 +153,7 @@ function mapOf(cells: readonly (readonly Cell[])[], runs: number): SetupsMap {
     cells.flatMap((rows, column) => rows.map((cell, row): HeatCell => ({ column, row, value: null, ...toCell(cell) })));
   const axes = {
     type: 'heatmap',
-    source: `sim target, ${runs} runs, each with all setups`,
+    source: `simulator, ${runs} runs, each with all configurations`,
     x: { name: 'fault', unit: '' },
     y: { name: 'setup', unit: '' },
     columns: COLUMNS.map(({ name }) => name),
@@ -164,9 +164,9 @@ function mapOf(cells: readonly (readonly Cell[])[], runs: number): SetupsMap {
   return {
     loss: {
       ...axes,
-      title: `Lost although acknowledged: in every setup${safe.length === 0 ? '' : ` but “${safe.join('” and “')}”`}`,
+      title: `Acknowledged records were lost in every configuration${safe.length === 0 ? '' : ` except “${safe.join('” and “')}”`}`,
       caption:
-        'Three replicas unless the row says one. “Lag”: the followers are slow. “Alone”: they are cut off. A power cut takes all that was not flushed.',
+        'Three replicas unless the row says one. “Lag”: the followers are slow. “Alone”: they are isolated. A power loss discards all data that was not fsynced.',
       value: { name: 'runs with a loss', unit: '' },
       cells: each(({ losses, runs: of }) =>
         losses === 0
@@ -176,8 +176,8 @@ function mapOf(cells: readonly (readonly Cell[])[], runs: number): SetupsMap {
     },
     waiting: {
       ...axes,
-      title: 'The longest that a producer waited for an answer',
-      caption: `Not lost, but not available either. A broker that dies is noticed after its session of ${SESSION_MS} ms; "healed": only the return of the brokers that were gone ended it.`,
+      title: 'The longest wait for an acknowledgement',
+      caption: `No data is lost while the producer waits, but the partition is unavailable. A dead broker is detected after its session timeout of ${SESSION_MS} ms. "healed": the wait ended only when the failed brokers returned.`,
       value: { name: 'longest wait', unit: '' },
       cells: each(({ waitedMs, isUntilHealed }) => {
         if (isUntilHealed) return { text: 'healed', tone: 'bad' };
@@ -185,14 +185,14 @@ function mapOf(cells: readonly (readonly Cell[])[], runs: number): SetupsMap {
       }),
     },
     figures: {
-      'map.runs': measured(runs, 'count', 'runs behind the maps'),
+      'map.runs': measured(runs, 'count', 'runs behind the heat maps'),
       'map.lossCells': {
         value: all.filter(({ losses }) => losses > 0).length,
         unit: 'count',
         label: 'measured',
-        source: 'cells of the map in which a run lost an acknowledged record',
+        source: 'heat map cells in which a run lost an acknowledged record',
       },
-      'map.cells': { value: all.length, unit: 'count', label: 'given', source: 'cells of the map' },
+      'map.cells': { value: all.length, unit: 'count', label: 'given', source: 'heat map cells' },
     },
   };
 }

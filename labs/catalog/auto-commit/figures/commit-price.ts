@@ -16,10 +16,10 @@ import type { Target } from '../../../kit/targets/target.ts';
 export const PRICED = ['auto', 'async-batch', 'sync-batch', 'sync-record'] as const;
 export type Priced = (typeof PRICED)[number];
 export const PRICED_TITLES: Readonly<Record<Priced, string>> = {
-  auto: 'auto commit',
-  'async-batch': 'commitAsync a batch',
-  'sync-batch': 'commitSync a batch',
-  'sync-record': 'commitSync a record',
+  auto: 'auto-commit',
+  'async-batch': 'commitAsync per batch',
+  'sync-batch': 'commitSync per batch',
+  'sync-record': 'commitSync per record',
 };
 
 export interface PriceSamples {

@@ -49,7 +49,7 @@ export async function autoCommitFigures(context: FigureContext): Promise<LabFigu
   const { input, profile, progress } = context;
   const target = await context.open(kind, QUICK_GROUPS);
   try {
-    progress('price of a commit');
+    progress('cost of a commit');
     const price = await measurePrice(target, input, ROUNDS[profile]);
     const { rows, first } = context.observed as Observed;
     return figuresOf(rows, first, price, kind);
@@ -76,7 +76,7 @@ function figuresOf(
     source: 'cells of the truth table',
   });
   const figures: Record<string, Figure> = {
-    'table.cells': measured(cells.length, 'count', 'ways × ends of the truth table'),
+    'table.cells': measured(cells.length, 'count', 'consumer patterns × shutdown kinds in the truth table'),
     'table.lost': count('lost'),
     'table.repeated': count('repeated'),
     'table.held': count('held'),
@@ -100,11 +100,11 @@ function figuresOf(
     price: PRICE_ROWS,
     limits: [
       ...(kcatVersion() === null
-        ? ['kcat is not installed here: the row of librdkafka is missing from the truth table.']
+        ? ['kcat is not installed, so the truth table has no librdkafka row.']
         : []),
       ...(platformHas('sigterm') ? [] : [`The truth table has no librdkafka row: ${platformLacks('sigterm')}.`]),
-      'A cell of the truth table is one run: it shows what happens, and not how often. Whether a record was committed when the blow fell depends on the interval, not on luck alone: search over many moments is what the scenarios do.',
-      'In the truth table the next consumer is not started: what it would get again follows from the committed offset.',
+      'Each cell of the truth table is one run. It shows what can happen, not how often. The scenarios search over many crash points.',
+      'The truth table does not start the next consumer. The records that it would reprocess are derived from the committed offset.',
     ],
   };
 }
@@ -121,10 +121,10 @@ function cellText(cell: Cell): { readonly text: string; readonly tone: (typeof T
 
 function truthTable(rows: readonly TableRow[]): Table {
   return {
-    title: 'The same with the words of each library',
+    title: 'The same results with the settings of each library',
     columns: [
       { name: 'client' },
-      { name: 'way to consume' },
+      { name: 'consumer pattern' },
       { name: 'settings' },
       ...STRIKES.map((strike) => ({ name: COLUMNS[strike] })),
     ],
@@ -140,12 +140,12 @@ function truthTable(rows: readonly TableRow[]): Table {
 function truthChart(rows: readonly TableRow[], kind: TargetKind): HeatMapChart {
   return {
     type: 'heatmap',
-    title: 'What becomes of records when the consumer ends in the middle of its work',
+    title: 'What happens to records when the consumer stops in mid-batch',
     caption:
-      'Lost: committed and never worked off. Twice: worked off and not committed, so the next consumer gets it again. The number says how many of one topic.',
-    source: `measured, ${kind} target: real processes, SIGKILL and an orderly end; offsets as the broker keeps them`,
-    x: { name: 'how the consumer ended', unit: '' },
-    y: { name: 'way to consume', unit: '' },
+      'Lost: committed but never processed. Twice: processed but not committed, so the next consumer processes it again. The number counts the records of one topic.',
+    source: `measured on target ${kind}: real processes, SIGKILL and graceful shutdown; offsets read from the broker`,
+    x: { name: 'how the consumer stopped', unit: '' },
+    y: { name: 'consumer pattern', unit: '' },
     value: { name: 'outcome', unit: '' },
     columns: STRIKES.map((strike) => COLUMNS[strike]),
     rows: rows.map(({ short }) => short),
@@ -163,8 +163,8 @@ function truthChart(rows: readonly TableRow[], kind: TargetKind): HeatMapChart {
 function firstCommitTable(first: FirstCommits): Table {
   const words: Readonly<Record<string, string>> = {
     mqlab: 'every auto.commit.interval.ms, inside poll',
-    kafkajs: 'when the handler has returned from a batch',
-    platformatic: 'when a fetch has come in, before the application has the records',
+    kafkajs: 'when the handler returns from a batch',
+    platformatic: 'when a fetch completes, before the application has the records',
     kcat: 'every auto.commit.interval.ms, by a timer',
   };
   const names = [...CLIENT_NAMES, 'kcat'].filter((name) => name in first);
@@ -173,19 +173,19 @@ function firstCommitTable(first: FirstCommits): Table {
     columns: [
       { name: 'client' },
       { name: 'first commit stored after', align: 'right' },
-      { name: 'by itself, it commits' },
+      { name: 'auto-commit happens' },
     ],
     rows: names.map((name): readonly TableCell[] => [
       name === 'kcat' ? kcatVersion() : clientTitle(name as (typeof CLIENT_NAMES)[number]),
       { figure: `first-commit.${name}` },
       words[name]!,
     ]),
-    note: 'From the moment in which the application had its first record; an interval itself runs from the assignment. A negative time: the offset was stored before the application had the record.',
+    note: 'Measured from when the application received its first record. The interval itself starts at the assignment. A negative time means that the offset was committed before the application had the record.',
   };
 }
 
 function priceFigures(way: Priced, { perSecond, callMs }: PriceSamples): Record<string, Figure> {
-  const source = `${PRICED_TITLES[way]}: own client, one partition, one consumer that does nothing else; ways in turns`;
+  const source = `${PRICED_TITLES[way]}: mqlab client, one partition, one consumer that does no processing; interleaved rounds`;
   const rate = { [`rate.${way}`]: medianFigure(perSecond, 'records/s', source) };
   if (callMs.length === 0) return rate;
   const call = medianFigure(callMs, 'ms', source);
@@ -193,9 +193,9 @@ function priceFigures(way: Priced, { perSecond, callMs }: PriceSamples): Record<
 }
 
 const PRICE_ROWS: readonly PriceRow[] = [
-  { metric: 'throughput: auto commit → commitSync of a batch', before: 'rate.auto', after: 'rate.sync-batch' },
-  { metric: 'throughput: auto commit → commitAsync of a batch', before: 'rate.auto', after: 'rate.async-batch' },
-  { metric: 'throughput: auto commit → commitSync of each record', before: 'rate.auto', after: 'rate.sync-record' },
-  { metric: 'median of the call: commitAsync → commitSync', before: 'call.async-batch', after: 'call.sync-batch' },
-  { metric: 'p99 of the call: commitAsync → commitSync', before: 'p99.async-batch', after: 'p99.sync-batch' },
+  { metric: 'throughput: auto-commit → commitSync per batch', before: 'rate.auto', after: 'rate.sync-batch' },
+  { metric: 'throughput: auto-commit → commitAsync per batch', before: 'rate.auto', after: 'rate.async-batch' },
+  { metric: 'throughput: auto-commit → commitSync per record', before: 'rate.auto', after: 'rate.sync-record' },
+  { metric: 'median call time: commitAsync → commitSync', before: 'call.async-batch', after: 'call.sync-batch' },
+  { metric: 'p99 call time: commitAsync → commitSync', before: 'p99.async-batch', after: 'p99.sync-batch' },
 ];

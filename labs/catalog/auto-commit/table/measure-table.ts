@@ -122,7 +122,7 @@ async function fill(
     flights.map(({ key, value }) => producer.send({ topic, key, value, partition: 0 })),
   );
   const refused = answers.find(({ outcome }) => outcome !== 'ok');
-  if (refused !== undefined) throw new Error(`filling ${topic}: ${JSON.stringify(refused)}`);
+  if (refused !== undefined) throw new Error(`Failed to fill ${topic}: ${JSON.stringify(refused)}`);
 }
 
 function startCrew(bootstrap: string, client: ClientName, strike: Strike, all: ReadonlyMap<string, Post>): Crew {
@@ -179,7 +179,7 @@ async function strikeCrew({ posts, child, go, end, kill }: Crew, strike: Strike,
     if (strike === 'end') {
       count();
       end();
-      await until(() => posts.every(({ hasEnded }) => hasEnded), END_MS_MAX, `${who}: no end`);
+      await until(() => posts.every(({ hasEnded }) => hasEnded), END_MS_MAX, `${who}: did not exit`);
     }
   } finally {
     kill();

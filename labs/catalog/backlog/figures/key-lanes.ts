@@ -27,7 +27,7 @@ export async function keyLanes(
     if (broken.outcome.violations.length === 0) continue;
     const whole = await runPlan(byKey, plan, settings);
     return {
-      'lanes-in-turn': lanes(broken.history, 'Dispatched in turn: effects by key', `seed ${seed}`),
+      'lanes-in-turn': lanes(broken.history, 'Round-robin dispatch: processing order by key', `seed ${seed}`),
       'lanes-by-key': lanes(whole.history, 'The same plan dispatched by key', `seed ${seed}`),
     };
   }
@@ -59,9 +59,9 @@ function lanes(history: History, title: string, source: string): LanesChart {
   return {
     type: 'lanes',
     title,
-    caption: 'Dots are numbered in the order in which the producer sent them; a marked dot was overtaken.',
+    caption: 'Dots are numbered in the order of sending. A marked dot was processed out of order.',
     source: `simulated, ${source}`,
-    x: { name: 'virtual time since the first effect', unit: 'ms' },
+    x: { name: 'simulated time since the first record was processed', unit: 'ms' },
     y: { name: 'key', unit: '' },
     lanes: keys,
     points,

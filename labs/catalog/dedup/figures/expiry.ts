@@ -66,11 +66,11 @@ export function expiryChart(points: readonly ExpiryPoint[]): ScatterChart {
     points.filter((point) => point.isRepeated === isRepeated).map(({ delayMs, expiryMs }) => [delayMs, expiryMs]);
   return {
     type: 'scatter',
-    title: 'An id with an expiry: redelivered sooner, the record is skipped; later, it is processed again',
-    caption: 'Each dot is a run. Where the delay of the redelivery exceeds the expiry, the effect is repeated.',
-    source: `sim target, virtual time, ${points.length} runs`,
-    x: { name: 'delay from the id to the redelivery', unit: 'ms' },
-    y: { name: 'expiry of the id', unit: 'ms', scale: 'log' },
+    title: 'An id with a TTL: an early redelivery is skipped, and a late one is processed again',
+    caption: 'Each dot is a run. A redelivery after the TTL is processed twice.',
+    source: `simulator, simulated time, ${points.length} runs`,
+    x: { name: 'time from writing the id to the redelivery', unit: 'ms' },
+    y: { name: 'TTL of the id', unit: 'ms', scale: 'log' },
     series: [
       { name: 'held', points: of(false), tone: 'good' },
       { name: 'repeated', points: of(true), tone: 'bad' },

@@ -22,7 +22,7 @@ export async function simulateDedup({ input, seed }: SimulateContext): Promise<S
 export async function dedupFigures(context: FigureContext): Promise<LabFigures> {
   const { input, options, profile, progress } = context;
   const { table, points } = context.simulated as Simulated;
-  progress('price of each way');
+  progress('cost of each strategy');
   const price = await measurePrice(input, options, ROUND_MS[profile]);
 
   const cells = table.rows.flatMap(({ outcomes }) => [...outcomes.crash.values(), ...outcomes.pause.values()]);
@@ -34,8 +34,8 @@ export async function dedupFigures(context: FigureContext): Promise<LabFigures> 
   return {
     figures: {
       ...price.figures,
-      'table.runs': count(table.runs, 'one run for each step of each way, by crash and by pause'),
-      'table.cells': count(cells.length, 'moments that the ways have, in both tables'),
+      'table.runs': count(table.runs, 'one run per step of each strategy, for crashes and for pauses'),
+      'table.cells': count(cells.length, 'crash and pause points in both tables'),
       'table.holds': count(cellsOf('holds'), 'cells of both tables'),
       'table.repeated': count(cellsOf('repeated'), 'cells of both tables'),
       'table.lost': count(cellsOf('lost'), 'cells of both tables'),
@@ -43,20 +43,20 @@ export async function dedupFigures(context: FigureContext): Promise<LabFigures> 
       'expiry.runs': count(points.length, 'expiry × downtime'),
       'expiry.exceptions': count(
         offRule,
-        'runs in which the record was repeated within the expiry, or skipped after it',
+        'runs in which the record was duplicated within the TTL, or skipped after it',
       ),
       'redelivery.fastest': {
         value: delays[0]!,
         unit: 'ms',
         label: 'measured',
         samples: delays.length,
-        source: 'virtual time from the id to the next poll; the consumer is back at once and waits for its old session',
+        source: 'simulated time from writing the id to the next poll; the consumer restarts at once and waits for its old session to expire',
       },
       'session.sim': {
         value: SESSION_MS.sim,
         unit: 'ms',
         label: 'given',
-        source: "the lab's setting in the simulator",
+        source: 'a setting of the lab in the simulator',
       },
     },
     charts: {
@@ -67,7 +67,7 @@ export async function dedupFigures(context: FigureContext): Promise<LabFigures> 
     },
     price: price.price,
     limits: [
-      `Prices were measured with ${price.stores}, in the process of the consumer where embedded: a store across a network adds its round trips, one for each request of a way.`,
+      `Costs were measured with ${price.stores}. Embedded stores run in the consumer's process. A remote store adds one round trip per request.`,
     ],
   };
 }

@@ -120,7 +120,7 @@ async function openBench(
       transaction: (body) => inTransaction(session, body),
     },
     redis: commands,
-    sleep: () => Promise.reject(new Error('nobody else holds a lease here')),
+    sleep: () => Promise.reject(new Error('No other consumer holds a lease in this measurement')),
   };
   const bench: Bench = {
     strategy,
@@ -153,8 +153,8 @@ function priceOf(benches: readonly Bench[], stores: string): Price {
       title,
       caption: 'The whiskers span all rounds.',
       source: `measured: ${source}`,
-      x: { name: 'way to consume', unit: '' },
-      y: { name: metric === 'p99' ? 'p99 of one record' : 'records handled', unit },
+      x: { name: 'strategy', unit: '' },
+      y: { name: metric === 'p99' ? 'p99 latency per record' : 'throughput', unit },
       categories: benches.map(({ strategy }) => strategy.title),
       series: [
         {
@@ -168,13 +168,13 @@ function priceOf(benches: readonly Bench[], stores: string): Price {
   };
   const pair = (before: Strategy, after: Strategy, words: string): PriceRow[] => [
     { metric: `throughput: ${words}`, before: `throughput.${before.id}`, after: `throughput.${after.id}` },
-    { metric: `p99 of one record: ${words}`, before: `p99.${before.id}`, after: `p99.${after.id}` },
+    { metric: `p99 latency per record: ${words}`, before: `p99.${before.id}`, after: `p99.${after.id}` },
   ];
   return {
     figures,
     charts: {
-      'price-throughput': bars('throughput', 'What each way costs one consumer', 'records/s'),
-      'price-p99': bars('p99', 'The slowest hundredth of records', 'ms'),
+      'price-throughput': bars('throughput', 'Throughput of one consumer with each strategy', 'records/s'),
+      'price-p99': bars('p99', 'p99 latency with each strategy', 'ms'),
     },
     price: [
       ...pair(INSERT, UNIQUE, 'plain insert → unique id in the same transaction'),

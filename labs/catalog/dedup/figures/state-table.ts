@@ -103,13 +103,13 @@ export function stateChart(table: StateTable, strike: Strike): HeatMapChart {
   return {
     type: 'heatmap',
     title: isCrash
-      ? 'The consumer crashes: what becomes of the record in its hand'
-      : 'The consumer stands still and another takes over: what becomes of the record that both hold',
+      ? 'The consumer crashes: what happens to the current record'
+      : 'The consumer is paused and another takes over: what happens to the record that both hold',
     caption:
-      'Columns say what stood where when it happened: nothing yet; the id looked up; a transaction open; the id without its effect; the effect without its id; everything; and everything with the offset committed. A cell shows the worst that its runs showed; an empty one is a moment that this way does not have.',
-    source: `sim target, one run for each step of each way, ${table.runs} runs for both tables`,
-    x: { name: isCrash ? 'moment of the crash' : 'moment of the pause', unit: '' },
-    y: { name: 'way to consume', unit: '' },
+      'Columns are the state at the time of the fault: nothing done, id looked up, transaction open, only the id written, only the effect written, both written, and offset committed. A cell shows the worst outcome of its runs. It is empty if the strategy has no such state.',
+    source: `simulator, one run per step of each strategy, ${table.runs} runs for both tables`,
+    x: { name: isCrash ? 'state at the crash' : 'state at the pause', unit: '' },
+    y: { name: 'strategy', unit: '' },
     value: { name: 'outcome', unit: '' },
     columns: MOMENTS.map((moment) => COLUMNS[moment]),
     rows: table.rows.map(({ title }) => title),

@@ -40,7 +40,7 @@ async function latest(
 
 export const SET_PER_FLIGHT: Strategy = {
   id: 'redis-set-per-record',
-  title: 'SET, a key per record',
+  title: 'SET, one key per record',
   tables: [],
   handle: setPerFlight,
   effects: async ({ redis }, flights) => {
@@ -52,7 +52,7 @@ export const SET_PER_FLIGHT: Strategy = {
 
 export const SET_LATEST: Strategy = {
   id: 'redis-set-latest',
-  title: 'SET, latest at one key',
+  title: 'SET, latest value',
   tables: [],
   handle: setLatest,
   effects: (readers, flights) => latest('latest', readers, flights),

@@ -86,7 +86,7 @@ export const UPSERT: Strategy = {
 
 export const UPSERT_ADDING: Strategy = {
   id: 'upsert-add',
-  title: 'upsert, adding',
+  title: 'upsert, incrementing',
   tables: [BOARDS],
   handle: upsertAdd,
   effects: async ({ database }) => {

@@ -75,7 +75,7 @@ async function countNotices({ redis }: Readers): Promise<readonly (readonly [str
 
 export const UNIQUE_APART: Strategy = {
   id: 'unique-apart',
-  title: 'unique id apart',
+  title: 'unique id, separate tx',
   tables: [DEPARTURES, PROCESSED],
   handle: uniqueApart,
   effects: countDepartures,
@@ -83,7 +83,7 @@ export const UNIQUE_APART: Strategy = {
 
 export const UNIQUE: Strategy = {
   id: 'unique',
-  title: 'unique id with effect',
+  title: 'unique id, same tx',
   tables: [DEPARTURES, PROCESSED],
   handle: unique,
   effects: countDepartures,
@@ -92,7 +92,7 @@ export const UNIQUE: Strategy = {
 /** The effect that is counted is the one outside the database. */
 export const INBOX_THEN_OUTSIDE: Strategy = {
   id: 'inbox-then-outside',
-  title: 'inbox, effect outside',
+  title: 'inbox, external effect',
   tables: [DEPARTURES, PROCESSED],
   handle: inboxThenOutside,
   effects: countNotices,

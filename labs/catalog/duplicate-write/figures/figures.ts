@@ -28,27 +28,27 @@ export async function duplicateFigures(context: FigureContext): Promise<LabFigur
 }
 
 const WORDS: Readonly<Record<Question, string>> = {
-  default: 'answer lost, defaults',
-  idempotent: 'answer lost, idempotent',
+  default: 'response lost, defaults',
+  idempotent: 'response lost, idempotent',
   keyless: 'the same, no key',
-  again: 'application sends again, idempotent',
+  again: 'application resends, idempotent',
   restart: 'process restarted, idempotent',
 };
 
 function cellOf(answer: ClientAnswer | undefined): TableCell {
   if (answer === undefined) return '';
   const { copies, told } = answer;
-  const more = told === 'ok' ? '' : `, told: ${told}`;
+  const more = told === 'ok' ? '' : `, send result: ${told}`;
   if (copies === 1) return { text: `once${more}`, tone: 'good' };
   return { text: `${copies} times${more}`, tone: 'bad' };
 }
 
 function clientTable(rows: readonly ClientRow[]): Table {
   return {
-    title: 'How often the record stands in the log',
+    title: 'Copies of the record in the log',
     columns: [
       { name: 'client' },
-      { name: 'acks by default' },
+      { name: 'default acks' },
       { name: 'idempotent by default' },
       ...QUESTIONS.map((question) => ({ name: WORDS[question] })),
     ],
@@ -61,7 +61,7 @@ function clientTable(rows: readonly ClientRow[]): Table {
         ...QUESTIONS.map((question) => cellOf(answers[question])),
       ];
     }),
-    note: 'One real broker process; the answer to one Produce is dropped together with its connection, after another record was acknowledged over it. A run a cell.',
+    note: 'One real broker process. After one record is acknowledged, the next Produce response is dropped and the connection is closed. Each cell is one run.',
   };
 }
 
@@ -71,7 +71,7 @@ function clientFigures(rows: readonly ClientRow[]): Record<string, Figure> {
       value: PATIENCE_MS.local,
       unit: 'ms',
       label: 'given',
-      source: 'how long the impatient application waits on real processes',
+      source: 'how long the application waits before it resends, on real processes',
     },
   };
   for (const { client, answers } of rows) {
@@ -81,7 +81,7 @@ function clientFigures(rows: readonly ClientRow[]): Record<string, Figure> {
       value: idempotent.tookMs,
       unit: 'ms',
       label: 'measured',
-      source: 'from the send whose answer was lost to the acknowledgement of its retry, idempotent, one run',
+      source: 'from the send whose response was lost to the acknowledgement of its retry, idempotent, one run',
     };
   }
   return figures;

@@ -1,5 +1,5 @@
 /**
- * What idempotence costs: the same records by the own client with and without it, acks=all both, at a real broker process.
+ * What idempotence costs: the same records by the mqlab client with and without it, acks=all both, at a real broker process.
  *
  * Invariant: pairs, taken in turns, so that what else the machine does hits both alike. Throughput with the client's batches full; latency at an even rate well below it, counted from when a record
  * was due.
@@ -62,7 +62,7 @@ export async function measurePrice(context: FigureContext): Promise<Price> {
 
 function check(answers: readonly SendAnswer[]): void {
   for (const answer of answers) {
-    if (answer.outcome !== 'ok') throw new Error(`nothing disturbs the producer, and yet: ${answer.error}`);
+    if (answer.outcome !== 'ok') throw new Error(`A send failed although no fault was injected: ${answer.error}`);
   }
 }
 
@@ -98,11 +98,11 @@ async function p99Of(send: () => Promise<SendAnswer>, records: number): Promise<
 
 function priceOf(rates: Results<Kind, number>, p99s: Results<Kind, number>): Price {
   const figures: Record<string, Figure> = {};
-  const source = 'own client, acks=all, one partition, local target, no flush to the device';
+  const source = 'mqlab client, acks=all, one partition, real processes, no fsync';
   for (const kind of KINDS) {
     for (const [metric, unit, samples, more] of [
-      ['rate', 'records/s', rates.get(kind)!, `waves of ${WAVE} records`],
-      ['p99', 'ms', p99s.get(kind)!, `a record every ${DUE_GAP_MS} ms, from when it was due, linger.ms=5`],
+      ['rate', 'records/s', rates.get(kind)!, `bursts of ${WAVE} records`],
+      ['p99', 'ms', p99s.get(kind)!, `one record every ${DUE_GAP_MS} ms, measured from the intended send time, linger.ms=5`],
     ] as const) {
       figures[`${metric}.${kind}`] = medianFigure(samples, unit, `${source}; ${more}`);
     }
@@ -115,7 +115,7 @@ function priceOf(rates: Results<Kind, number>, p99s: Results<Kind, number>): Pri
   const bars = (metric: 'rate' | 'p99', title: string, name: string, unit: string): BarChart => ({
     type: 'bar',
     title,
-    source: 'local target, one broker process, the own client, acks=all',
+    source: 'one broker process, the mqlab client, acks=all',
     x: { name: 'producer', unit: '' },
     y: { name, unit },
     categories: KINDS.map((kind) => TITLES[kind]),
@@ -132,7 +132,7 @@ function priceOf(rates: Results<Kind, number>, p99s: Results<Kind, number>): Pri
     figures,
     charts: {
       'price-throughput': bars('rate', 'Throughput with and without idempotence', 'throughput', 'records/s'),
-      'price-p99': bars('p99', 'Latency with and without idempotence', 'latency of the slowest hundredth', 'ms'),
+      'price-p99': bars('p99', 'Latency with and without idempotence', 'p99 latency', 'ms'),
     },
     price: [
       { metric: 'throughput', before: 'rate.plain', after: 'rate.idempotent' },

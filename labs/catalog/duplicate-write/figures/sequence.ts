@@ -41,8 +41,8 @@ const ON_ITS_WAY = 4;
 const CASES: readonly Case[] = [
   {
     name: 'retry',
-    title: 'The answer is lost: without idempotence',
-    caption: 'Nothing in the second request says that it is the first one again. It gets an offset of its own.',
+    title: 'The response is lost, without idempotence',
+    caption: 'Nothing identifies the second request as a retry, so it gets a new offset.',
     way: 'plain',
     records: 2,
     fault: { kind: 'drop-response' },
@@ -50,9 +50,9 @@ const CASES: readonly Case[] = [
   },
   {
     name: 'idempotent',
-    title: 'The answer is lost: with idempotence',
+    title: 'The response is lost, with idempotence',
     caption:
-      'The retry carries the same id, epoch and sequence. The broker finds it among the last batches of this producer, appends nothing and answers with the offset of the first.',
+      'The retry has the same producer id, epoch and sequence number. The broker finds it among the producer’s last batches, appends nothing and returns the original offset.',
     way: 'idempotent',
     records: 2,
     fault: { kind: 'drop-response' },
@@ -60,8 +60,8 @@ const CASES: readonly Case[] = [
   },
   {
     name: 'failover',
-    title: 'The leader dies with the answer unsent: without idempotence',
-    caption: 'Every in-sync replica has the record. Whoever leads afterwards cannot tell the retry from a new record.',
+    title: 'The leader fails before it responds, without idempotence',
+    caption: 'Every in-sync replica has the record. The next leader cannot distinguish the retry from a new record.',
     way: 'plain-acks-all',
     records: 2,
     fault: { kind: 'kill-broker' },
@@ -70,9 +70,9 @@ const CASES: readonly Case[] = [
   },
   {
     name: 'failover-idempotent',
-    title: 'The leader dies with the answer unsent: with idempotence',
+    title: 'The leader fails before it responds, with idempotence',
     caption:
-      'Id and sequence stand in the batch that the followers fetched, so whoever leads next knows them: the retry is recognised, and answered with the offset of the first.',
+      'The producer id and sequence number are replicated with the batch. The next leader recognizes the retry and returns the original offset.',
     way: 'idempotent',
     records: 2,
     fault: { kind: 'kill-broker' },
@@ -82,7 +82,7 @@ const CASES: readonly Case[] = [
   {
     name: 'restart',
     title: 'The producer is killed and restarted: idempotence does not help',
-    caption: 'A new process asks for a new id. To the broker it is a stranger with a first record.',
+    caption: 'A new process gets a new producer id, so the broker sees a new producer with its first record.',
     way: 'idempotent',
     records: 1,
     fault: { kind: 'crash-app', durationMs: 20 },
@@ -90,9 +90,9 @@ const CASES: readonly Case[] = [
   },
   {
     name: 'resend',
-    title: 'The application sends again: idempotence does not help',
+    title: 'The application resends: idempotence does not help',
     caption:
-      'The client still has the first send in hand and retries it under its own sequence; the application’s second send is another record with the next one.',
+      'The client is still retrying the first send with its original sequence number. The second send is a new record with the next sequence number.',
     way: 'impatient',
     records: 2,
     fault: { kind: 'drop-response' },
@@ -100,9 +100,9 @@ const CASES: readonly Case[] = [
   },
   {
     name: 'position',
-    title: 'Record and position in one transaction: killed before it hears of the commit',
+    title: 'Record and position in one transaction: a crash before the commit response',
     caption:
-      'The successor takes the id over under a higher epoch: what its predecessor began is ended by then, and the stored position says how it ended. Nothing is sent again.',
+      'The new instance takes over the transactional id with a higher epoch, which completes the old transaction. The stored position shows its outcome, so nothing is resent.',
     way: 'position',
     records: 1,
     // The commit has arrived, and its answer is on the way: position read, begin, record and position come before.
@@ -136,7 +136,7 @@ export async function drawSequences(context: FigureContext): Promise<Sequences> 
         value: LATENCY_MS,
         unit: 'ms',
         label: 'given',
-        source: 'latency of every link in the sequence diagrams, one way',
+        source: 'one-way latency of every link in the sequence diagrams',
       },
     },
   };
@@ -192,8 +192,8 @@ function eventsOf(recorder: Recorder): TimelineEvent[] {
 }
 
 const FAULT_WORDS: Readonly<Record<string, string>> = {
-  'drop-response': 'its next answer will be lost',
-  'kill-broker': 'the leader is about to die',
+  'drop-response': 'its next response will be lost',
+  'kill-broker': 'the leader is about to fail',
   'crash-app': 'is killed',
 };
 
@@ -211,7 +211,7 @@ function chartOf({ one, brokers, events }: Played): TimelineChart {
     type: 'timeline',
     title: one.title,
     caption: one.caption,
-    source: `the scenario in the simulator, virtual time, ${LATENCY_MS} ms a link one way`,
+    source: `the scenario in the simulator, in simulated time, with ${LATENCY_MS} ms of one-way latency`,
     processes: ['p1', ...brokers],
     events: ordered,
   };
@@ -248,6 +248,6 @@ function storedTable(played: readonly Played[]): Table {
       { name: 'sequence', align: 'right' },
     ],
     rows,
-    note: 'Read from the headers of the stored batches, which no consumer shows. A dash: the batch has none.',
+    note: 'Read from the headers of the stored batches, which consumers do not expose. A dash means that the batch has no value.',
   };
 }

@@ -137,7 +137,7 @@ export class Wire {
       }
       case InitProducerId.key: {
         const { errorCode, producerId, producerEpoch } = decodeResponse(InitProducerId, asked.apiVersion, frame);
-        return errorCode === 0 ? `you are ${producerId}, epoch ${producerEpoch}` : errorOf(errorCode).name;
+        return errorCode === 0 ? `producer id ${producerId}, epoch ${producerEpoch}` : errorOf(errorCode).name;
       }
       case TxnOffsetCommit.key:
         return 'taken';

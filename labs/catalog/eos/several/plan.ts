@@ -76,7 +76,7 @@ export function describeSeveral({
         ),
       ),
     ),
-    operation(`t0's second batch comes before its first at partition ${overtakenAt}`),
+    operation(`t0's second batch arrives before its first at partition ${overtakenAt}`),
     ...faults.map((fault) => ({ ...describeFault(fault), text: `${describeFault(fault).text} a marker` })),
   ];
 }

@@ -12,7 +12,7 @@ const DRAIN_MS_MAX = 20_000;
 
 export const several: Scenario<SeveralPlan> = {
   id: 'several-producers',
-  title: 'several producers over three brokers, one transaction after another',
+  title: 'several producers on three brokers, with consecutive transactions',
   claims: ['C34'],
   variant: 'after',
   expected: 'holds',

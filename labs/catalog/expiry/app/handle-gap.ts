@@ -36,7 +36,7 @@ async function pollOrGap(consumer: ConsumerDriver): Promise<readonly PolledRecor
 async function closeGap({ consumer, bounds, source, ledger, alarm }: Application): Promise<void> {
   const { committed, start, end } = await bounds();
   // Outside on the other side: the log was cut or the topic made anew. Retention did not do that.
-  if (committed > end) throw new Exit('the committed offset is behind the end of the log');
+  if (committed > end) throw new Exit('the committed offset is beyond the log end offset');
   if (start > committed) {
     alarm(committed, start);
     for (const row of await source.between(committed, start)) await ledger.save(row);

@@ -14,13 +14,13 @@ import { type Began, CASE_NAMES, CASE_TITLES, measureResets, type ResetRow } fro
 
 export async function expiryFigures(context: FigureContext): Promise<LabFigures> {
   const { progress, input } = context;
-  progress('one outage, counted');
+  progress('accounting for one outage');
   const ledger = await ledgerFigures(context);
   // Libraries run on real processes only, whatever the scenarios ran on; retention must be the lab's own.
   const kind: TargetKind = 'local';
   const target = await context.open(kind, BROKER_SETTINGS);
   try {
-    progress('where each client begins');
+    progress('offset reset of each client');
     const rows = await measureResets(target, input);
     progress('price');
     const price = await measurePrice(target, context);
@@ -43,7 +43,7 @@ export async function expiryFigures(context: FigureContext): Promise<LabFigures>
       tables: ledger.tables,
       price: price.price,
       verdicts: judgeMeasured(MEASURED_CLAIMS, rows, kind),
-      limits: kcatVersion() === null ? ['kcat is not installed here: the rows of librdkafka are missing.'] : [],
+      limits: kcatVersion() === null ? ['kcat is not installed, so the librdkafka rows are missing.'] : [],
     };
   } finally {
     await target.close();
@@ -56,11 +56,11 @@ function resetChart(rows: readonly ResetRow[], kind: TargetKind): HeatMapChart {
   const clients = [...CLIENT_NAMES.map(clientTitle), kcatVersion() ?? 'no librdkafka'].join(', ');
   return {
     type: 'heatmap',
-    title: 'Where a client begins when its offset is of no use',
+    title: 'Where a client starts when it has no valid offset',
     caption:
-      'End: what is in the log is jumped over. First left: what was deleted is missing. Error: the application decides. None of the first two says anything to the application.',
-    source: `measured, ${kind} target, each client on a topic and in a group of its own; ${clients}`,
-    x: { name: 'the committed offset', unit: '' },
+      'End: the records in the log are skipped. First left: the deleted records are missing. Error: the application decides. The first two do not notify the application.',
+    source: `measured on target ${kind}, with a separate topic and group per client; ${clients}`,
+    x: { name: 'committed offset', unit: '' },
     y: { name: 'client and setting', unit: '' },
     value: { name: 'begins', unit: '' },
     columns: CASE_TITLES,

@@ -48,15 +48,15 @@ export async function ledgerFigures({ seed, input, options }: FigureContext): Pr
         value,
         unit: 'count',
         label: 'measured',
-        source: 'departures of one run, by identity',
+        source: 'records of one run, counted by identity',
       };
     }
     if (name === 'latest' || name === 'refill') charts[`offsets-${name}`] = chartOf(parts.title, made.history);
   }
   const table: Table = {
-    title: 'One outage longer than retention: what became of each departure',
+    title: 'An outage longer than the retention: what happened to each record',
     columns: [
-      { name: 'the consumer’s way' },
+      { name: 'consumer strategy' },
       { name: 'produced', align: 'right' },
       { name: 'consumed', align: 'right' },
       { name: 'refilled', align: 'right' },
@@ -71,7 +71,7 @@ export async function ledgerFigures({ seed, input, options }: FigureContext): Pr
         figure: `${name}.${column}`,
       })),
     ]),
-    note: 'Simulated, the same plan for each. Consumed: from the log. Twice: refilled and consumed as well. Expired: deleted unread, and no effect anywhere; told: how many of those an alarm had named. Jumped: still in the log when the consumer was back, and never read.',
+    note: 'Simulated, with the same plan for each strategy. Consumed: read from the log. Twice: both backfilled and consumed. Expired: deleted unread and never processed. Told: expired records that an alert reported. Jumped: still in the log at the restart, but never read.',
   };
   return { figures, charts, tables: { ledger: table } };
 }
@@ -124,9 +124,9 @@ function chartOf(title: string, { operations }: History): LineChart {
     if (data.type === 'send') logEnd.push([time, (data.offset ?? 0) + 1]);
     else if (data.type === 'expire') logStart.push([time, data.logStartOffset]);
     else if (data.type === 'commit') committed.push([time, data.offset]);
-    else if (data.type === 'alarm') marks.push({ at: time, label: 'alarm, refill', tone: 'warn' });
+    else if (data.type === 'alarm') marks.push({ at: time, label: 'alert, backfill', tone: 'warn' });
   }
-  marks.push({ at: PLAN.outageMs, label: 'consumer back', tone: 'good' });
+  marks.push({ at: PLAN.outageMs, label: 'consumer restarts', tone: 'good' });
   const series = (name: string, points: [number, number][], dashed = false): LineSeries => ({
     name,
     points: [...points, [last, points.at(-1)![1]]],
@@ -135,11 +135,11 @@ function chartOf(title: string, { operations }: History): LineChart {
   });
   return {
     type: 'line',
-    title: `Log start against committed offset: ${title}`,
+    title: `Log start offset and committed offset: ${title}`,
     caption:
-      'Unread is what lies between committed and log end. Where log start rises above committed, what is between the two is gone unread.',
-    source: 'sim target, one run, virtual time',
-    x: { name: 'time since the consumer went', unit: 'ms' },
+      'The lag is the distance from the committed offset to the log end. When the log start passes the committed offset, the records between them are deleted unread.',
+    source: 'simulator, one run, simulated time',
+    x: { name: 'time since the consumer stopped', unit: 'ms' },
     y: { name: 'offset', unit: '' },
     series: [series('log end', logEnd), series('log start', logStart), series('committed', committed, true)],
     marks: marks.sort((a, b) => a.at - b.at),

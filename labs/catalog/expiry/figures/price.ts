@@ -75,22 +75,22 @@ export async function measurePrice(
     database.close();
     removeScratch(folder);
   }
-  const source = `${RECORDS} departures, own client, one partition, local target`;
+  const source = `${RECORDS} records, mqlab client, one partition, real processes`;
   const figure = (name: string, more: string): Figure =>
     medianFigure(samples.get(name)!, 'records/s', `${source}; ${more}`);
   return {
     figures: {
-      'rate.plain': figure('plain', 'rows read from SQLite and sent, acknowledged two hundred at a time'),
-      'rate.noted': figure('noted', 'the same, and each row is told its offset, a transaction for two hundred'),
+      'rate.plain': figure('plain', 'rows read from SQLite and sent in batches of two hundred'),
+      'rate.noted': figure('noted', 'the same, storing each row’s offset, with one transaction per two hundred'),
       'rate.earliest': figure('earliest', 'auto.offset.reset=earliest'),
-      'rate.handled': figure('handled', 'auto.offset.reset=none, the error handled'),
-      'rate.refill': figure('refill', 'rows read by offset from SQLite, without their effects'),
+      'rate.handled': figure('handled', 'auto.offset.reset=none, with the error handled'),
+      'rate.refill': figure('refill', 'rows read from SQLite by offset, without processing'),
     },
     price: [
-      { metric: 'sending: rows only → rows that are told their offset', before: 'rate.plain', after: 'rate.noted' },
-      { metric: 'consuming: earliest → none, handled', before: 'rate.earliest', after: 'rate.handled' },
+      { metric: 'sending: rows only → rows with their offsets stored', before: 'rate.plain', after: 'rate.noted' },
+      { metric: 'consuming: earliest → none with a handler', before: 'rate.earliest', after: 'rate.handled' },
       {
-        metric: 'a gap: consumed from the log → refilled from the source',
+        metric: 'a gap: consumed from the log → backfilled from the source',
         before: 'rate.earliest',
         after: 'rate.refill',
       },

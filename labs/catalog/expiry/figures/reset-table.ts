@@ -18,7 +18,7 @@ import { type FirstSeen, type ResetWay, resetWays } from './reset-ways.ts';
 const GONE = 3;
 const LEFT = 2;
 const CASES = {
-  none: { title: 'never was', committed: null },
+  none: { title: 'none', committed: null },
   deleted: { title: 'expired', committed: 1 },
   beyond: { title: 'past the end', committed: 1000 },
 } as const;
@@ -94,7 +94,7 @@ async function untilDeleted(admin: Admin, topics: readonly string[]): Promise<vo
       topics.map((topic) => ({ topic, partition: 0, timestamp: EARLIEST_TIMESTAMP })),
     );
     if ([...starts.values()].every(({ offset }) => offset >= GONE)) return;
-    if (performance.now() > until) throw new Error(`retention deleted nothing in ${DELETE_MS_MAX} ms`);
+    if (performance.now() > until) throw new Error(`Retention deleted nothing within ${DELETE_MS_MAX} ms`);
     await sleep(20);
   }
 }

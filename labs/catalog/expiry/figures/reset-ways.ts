@@ -47,7 +47,7 @@ function own(reset: 'latest' | 'earliest' | 'none' | null): ResetWay {
             return { error: error instanceof ClientError ? error.kind : String(error) };
           }
         }
-        return { error: 'nothing came' };
+        return { error: 'no record received' };
       };
       const first = read();
       return {

@@ -8,7 +8,7 @@ import { measurePause } from './pause.ts';
 
 export async function growthFigures(context: FigureContext): Promise<LabFigures> {
   const growth = growthOfKeys(context);
-  context.progress('where clients put keys');
+  context.progress('partitioning of each client');
   const target = await context.open('local');
   const clients = await keysOfClients(context, target).finally(() => target.close());
   context.progress('pauses');

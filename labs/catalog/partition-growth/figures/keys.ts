@@ -47,9 +47,9 @@ function keysOf({ input }: FigureContext): string[] {
 export function growthOfKeys(context: FigureContext): Omit<KeyFigures, 'limits'> {
   const keys = keysOf(context);
   const figures: Record<string, Figure> = {
-    'growth.from': { value: FROM, unit: 'count', label: 'given', source: 'partitions in the picture' },
-    'growth.to': { value: TO, unit: 'count', label: 'given', source: 'partitions in the picture' },
-    'keys.count': measured(keys.length, 'count', 'keys of the input'),
+    'growth.from': { value: FROM, unit: 'count', label: 'given', source: 'partitions in the chart' },
+    'growth.to': { value: TO, unit: 'count', label: 'given', source: 'partitions in the chart' },
+    'keys.count': measured(keys.length, 'count', 'input keys'),
   };
   const rows = GROWTHS.map(([from, to]): TableCell[] => {
     const moved = keys.filter((key) => javaHash(key, from) !== javaHash(key, to)).length;
@@ -58,7 +58,7 @@ export function growthOfKeys(context: FigureContext): Omit<KeyFigures, 'limits'>
       value: (moved / keys.length) * 100,
       unit: '%',
       label: 'derived',
-      source: `of ${keys.length} keys of the input, murmur2 as Kafka’s client takes it`,
+      source: `out of ${keys.length} input keys, with the murmur2 partitioner of the Java client`,
     };
     return [from, to, { figure: name }];
   });
@@ -76,26 +76,26 @@ export function growthOfKeys(context: FigureContext): Omit<KeyFigures, 'limits'>
     figures,
     tables: {
       moved: {
-        title: 'How many keys a growth moves',
+        title: 'Keys that move when partitions are added',
         columns: [
           { name: 'partitions', align: 'right' },
           { name: 'become', align: 'right' },
           { name: 'keys that move', align: 'right' },
         ],
         rows,
-        note: 'The hash is taken modulo the count, so nearly everything moves; with twice the count, half of it.',
+        note: 'The partition is the hash modulo the partition count, so most keys move. Doubling the count moves half of them.',
       },
     },
     charts: {
       flow: {
         type: 'heatmap',
-        title: `Where keys live: ${FROM} partitions, then ${TO}`,
+        title: `The partition of each key with ${FROM} and with ${TO} partitions`,
         caption:
-          'A key with two cells has its old records in one partition and its new ones in another: two consumers, two queues, and no order between them.',
-        source: 'keys of the input, murmur2 as Kafka’s client takes it',
+          'A key with two cells has its old records in one partition and its new records in another. Two consumers read them, with no order between them.',
+        source: 'input keys, with the murmur2 partitioner of the Java client',
         x: { name: 'partition', unit: '' },
         y: { name: 'key', unit: '' },
-        value: { name: 'where it lives', unit: '' },
+        value: { name: 'placement', unit: '' },
         columns: Array.from({ length: TO }, (_, partition) => String(partition)),
         rows: shown,
         cells,
@@ -119,8 +119,8 @@ export async function keysOfClients(context: FigureContext, target: Target): Pro
       figures[`same.${name}.${partitions}`] = {
         value: (sameAt[at]! / keys.length) * 100,
         unit: '%',
-        label: source.startsWith('worked out') ? 'derived' : 'measured',
-        source: `of ${keys.length} keys stand where Kafka’s hash puts them; ${source}`,
+        label: source.startsWith('computed') ? 'derived' : 'measured',
+        source: `out of ${keys.length} keys are in the partition that the Java client would choose; ${source}`,
       };
     }
     rows.push([title, { figure: `same.${name}.${splitAt}` }, { figure: `same.${name}.${agreeAt}` }, turns]);
@@ -141,9 +141,9 @@ export async function keysOfClients(context: FigureContext, target: Target): Pro
       value: new Set(placed).size,
       unit: 'count',
       label: 'measured',
-      source: `partitions of ${agreeAt} that ${KEYLESS} records without a key went to`,
+      source: `partitions, out of ${agreeAt}, that received the ${KEYLESS} records without a key`,
     };
-    const word = inTurn === KEYLESS - 1 ? 'takes turns' : inTurn === 0 ? 'all to one' : 'some of both';
+    const word = inTurn === KEYLESS - 1 ? 'round-robin' : inTurn === 0 ? 'one partition' : 'mixed';
     rowOf(client, clientTitle(client), same, word, 'sent with its defaults');
   }
   await admin.close();
@@ -153,30 +153,30 @@ export async function keysOfClients(context: FigureContext, target: Target): Pro
     (partitions) => keys.filter((key) => librdkafkaHash(key, partitions) === javaHash(key, partitions)).length,
   );
   if (version === null) {
-    limits.push('kcat is not installed here: the row of librdkafka is worked out from its hash and was not sent.');
-    console.error('partition-growth: kcat is not installed; librdkafka’s row is worked out');
-    rowOf('librdkafka', 'librdkafka (worked out)', computed, 'not asked', 'worked out: kcat is not installed');
+    limits.push('kcat is not installed, so the librdkafka row is computed from its hash function and not measured.');
+    console.error('partition-growth: kcat is not installed, so the librdkafka row is computed');
+    rowOf('librdkafka', 'librdkafka (computed)', computed, 'not tested', 'computed, because kcat is not installed');
   } else {
     const same = CLIENT_PARTITIONS.map((partitions) => {
       const placed = kcatPlaces(target, `keys-mqlab-${partitions}`, keys);
       return keys.filter((key) => placed.get(key) === javaHash(key, partitions)).length;
     });
-    rowOf('librdkafka', version, same, 'not asked', 'sent by kcat with its defaults');
+    rowOf('librdkafka', version, same, 'not tested', 'sent by kcat with its defaults');
   }
   return {
     figures,
     limits,
     tables: {
       clients: {
-        title: 'The same keys, each client with its defaults: how many stand where Kafka’s client puts them',
+        title: 'Keys that each client, with its defaults, sends to the same partition as the Java client',
         columns: [
           { name: 'client' },
-          { name: `of ${splitAt} partitions`, align: 'right' },
-          { name: `of ${agreeAt} partitions`, align: 'right' },
+          { name: `with ${splitAt} partitions`, align: 'right' },
+          { name: `with ${agreeAt} partitions`, align: 'right' },
           { name: 'without a key' },
         ],
         rows,
-        note: 'Where the count is a power of two, a sign more or less makes no difference. Without a key: sent together, one record after the other.',
+        note: 'If the partition count is a power of two, the sign bit of the hash makes no difference. Records without a key were sent back to back.',
       },
     },
   };

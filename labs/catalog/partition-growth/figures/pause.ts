@@ -67,9 +67,9 @@ export async function measurePause(context: FigureContext): Promise<{
   const unitMs = WORK_UNIT_MS.sim;
   const growthMs = atOnce[0]![1];
   const predicted = measured.map(([waiting]): [number, number] => [waiting, waiting * unitMs + growthMs]);
-  figures['pause.work'] = { value: unitMs, unit: 'ms', label: 'given', source: 'work of a record in the picture' };
-  figures['pause.real-backlog'] = { value: REAL_BACKLOG, unit: 'count', label: 'given', source: 'records that wait' };
-  figures['pause.real-work'] = { value: WORK_UNIT_MS.local, unit: 'ms', label: 'given', source: 'work of a record' };
+  figures['pause.work'] = { value: unitMs, unit: 'ms', label: 'given', source: 'processing time per record in the chart' };
+  figures['pause.real-backlog'] = { value: REAL_BACKLOG, unit: 'count', label: 'given', source: 'records in the backlog' };
+  figures['pause.real-work'] = { value: WORK_UNIT_MS.local, unit: 'ms', label: 'given', source: 'processing time per record' };
   const target = await context.open('local', QUICK_GROUPS);
   try {
     const names = Object.keys(WAYS) as (keyof typeof WAYS)[];
@@ -77,7 +77,7 @@ export async function measurePause(context: FigureContext): Promise<{
       const { ms } = await pauseOf(context, target, WAYS[name], REAL_BACKLOG, `${name}-${index}`);
       return ms;
     });
-    const source = 'local target, one broker process; time during which producers were stopped';
+    const source = 'one broker process; time during which producers were stopped';
     for (const [name, samples] of pauses) figures[`pause.${name}`] = medianFigure(samples, 'ms', source);
   } finally {
     await target.close();
@@ -87,22 +87,22 @@ export async function measurePause(context: FigureContext): Promise<{
     charts: {
       pause: {
         type: 'line',
-        title: 'How long nobody can send, against what waits',
+        title: 'Producer pause by backlog size',
         caption:
-          'Drained first, the pause is the backlog of the fullest partition times the work of a record, and then the growth itself.',
-        source: 'runs in the simulator, virtual time',
-        x: { name: 'records that wait in the fullest partition', unit: 'records' },
+          'If the topic is drained first, the pause is the backlog of the fullest partition times the processing time, plus the time to add partitions.',
+        source: 'simulator runs, in simulated time',
+        x: { name: 'backlog of the fullest partition', unit: 'records' },
         y: { name: 'pause', unit: 'ms' },
         series: [
           { name: 'drained first', points: measured },
           { name: 'backlog × work + growth', points: predicted, line: 'dashed' },
-          { name: 'at once', points: atOnce },
+          { name: 'without draining', points: atOnce },
         ],
       },
     },
     price: [
       {
-        metric: 'pause of the producers: at once → drained first',
+        metric: 'producer pause: without draining → drained first',
         before: 'pause.at-once',
         after: 'pause.drain-first',
       },

@@ -35,7 +35,7 @@ export async function rebalanceFigures(context: FigureContext): Promise<LabFigur
   const classic = async (): Promise<Row[]> => {
     const rows: Row[] = [];
     for (const assignor of ASSIGNORS) {
-      progress(`${assignor}: one leaves and comes back`);
+      progress(`${assignor}: a member leaves and rejoins`);
       const target = await context.open('sim', SETTINGS);
       try {
         const play = await target.run(async () => {
@@ -53,7 +53,7 @@ export async function rebalanceFigures(context: FigureContext): Promise<LabFigur
     const kind = targets.find((known) => known !== 'sim') ?? 'local';
     const target = await context.open(kind, SETTINGS);
     try {
-      progress('KIP-848: one leaves and comes back');
+      progress('KIP-848: a member leaves and rejoins');
       return await Promise.all(
         REMOTE.map(async (assignor): Promise<Row> => {
           const group = `served-${assignor}`;
@@ -76,7 +76,7 @@ function figuresOf(rows: readonly Row[]): LabFigures {
   for (const { id, play, target, client } of rows) {
     for (const change of ['leave', 'join'] as const) {
       const { moved, needed, silenceMs, keptSilenceMs, interrupted } = play[change];
-      const source = `${target} target, ${client}: a member ${change === 'leave' ? 'leaves' : 'comes back'}`;
+      const source = `target ${target}, ${client}: a member ${change === 'leave' ? 'leaves' : 'rejoins'}`;
       const count = (value: number): Figure => measured(value, 'count', source);
       const time = (value: number): Figure => measured(value, 'ms', source);
       figures[`${change}.moved.${id}`] = count(moved);
@@ -89,12 +89,12 @@ function figuresOf(rows: readonly Row[]): LabFigures {
   const charts = Object.fromEntries(rows.map((row) => [`owners-${row.id}`, gantt(row)]));
   const price: PriceRow[] = ['leave', 'join'].flatMap((change): PriceRow[] => [
     {
-      metric: `silence of partitions that stay, a member ${change === 'leave' ? 'leaves' : 'comes'}: range → cooperative-sticky`,
+      metric: `pause of partitions that do not move, when a member ${change === 'leave' ? 'leaves' : 'joins'}: range → cooperative-sticky`,
       before: `${change}.kept.range`,
       after: `${change}.kept.cooperative-sticky`,
     },
     {
-      metric: `longest silence, a member ${change === 'leave' ? 'leaves' : 'comes'}: range → cooperative-sticky`,
+      metric: `longest pause, when a member ${change === 'leave' ? 'leaves' : 'joins'}: range → cooperative-sticky`,
       before: `${change}.silence.range`,
       after: `${change}.silence.cooperative-sticky`,
     },
@@ -106,21 +106,21 @@ function figuresOf(rows: readonly Row[]): LabFigures {
     price,
     verdicts: judgeMeasured(MEASURED_CLAIMS, Object.fromEntries(rows.map(({ id, play }) => [id, play.leave])), 'sim'),
     limits: [
-      `Members of the classic protocol work ${WORK_MS} ms a batch, those of KIP-848 take records as they come; both send a heartbeat every ${HEARTBEAT_MS} ms. A slower member or a longer interval makes every silence longer. The classic assignors ran on virtual time, the broker's own ones on real time: compare their moves, and their silences only roughly.`,
+      `Members of the classic protocol take ${WORK_MS} ms per batch, and KIP-848 members process records as they arrive. Both send a heartbeat every ${HEARTBEAT_MS} ms. Slower members or a longer interval lengthen every pause. The classic assignors ran in simulated time and the broker-side assignors in real time, so their pauses are only roughly comparable.`,
     ],
   };
 }
 
 function movesTable(rows: readonly Row[], change: 'leave' | 'join'): Table {
   return {
-    title: change === 'leave' ? 'A member leaves' : 'It comes back',
+    title: change === 'leave' ? 'A member leaves' : 'The member rejoins',
     columns: [
       { name: 'assignor' },
       { name: 'client and target' },
       { name: 'moved', align: 'right' },
-      { name: 'had to', align: 'right' },
-      { name: 'stayed, but interrupted', align: 'right' },
-      { name: 'longest silence', align: 'right' },
+      { name: 'minimum', align: 'right' },
+      { name: 'interrupted but not moved', align: 'right' },
+      { name: 'longest pause', align: 'right' },
     ],
     rows: rows.map(({ id, title, client, target }): readonly TableCell[] => [
       title,
@@ -129,8 +129,8 @@ function movesTable(rows: readonly Row[], change: 'leave' | 'join'): Table {
     ]),
     note:
       change === 'leave'
-        ? 'Had to: the partitions of the member that left. Silence: between two deliveries of one partition, whoever got them.'
-        : 'Had to: the partitions that the returned one has.',
+        ? 'Minimum: the partitions of the member that left. Pause: the time between two deliveries from one partition, to any member.'
+        : 'Minimum: the partitions assigned to the returning member.',
   };
 }
 
@@ -145,12 +145,12 @@ function assignmentsTable(rows: readonly Row[]): Table {
     ...MEMBERS.map((member) => words(assignment, member)),
   ];
   return {
-    title: 'Each assignment before and after',
+    title: 'Assignments before and after',
     columns: [{ name: 'assignor' }, { name: 'when' }, ...MEMBERS.map((name) => ({ name }))],
     rows: rows.flatMap((row) => [
       line(row, 'before', row.play.leave.before),
       line(row, `${MEMBERS[1]} has left`, row.play.leave.after),
-      line(row, `${MEMBERS[1]} is back`, row.play.join.after),
+      line(row, `${MEMBERS[1]} has rejoined`, row.play.join.after),
     ]),
   };
 }
@@ -159,10 +159,10 @@ function gantt({ title, client, target, play }: Row): GanttChart {
   const partitions = [...new Set(play.log.owned.map(({ partition }) => partition))].sort();
   return {
     type: 'gantt',
-    title: `Who owned what: ${title}`,
-    caption: 'A gap is a partition that nobody reads.',
-    source: `measured, ${target} target, ${client}; from what each member’s application was told`,
-    x: { name: 'time since the first member', unit: 'ms' },
+    title: `Partition ownership: ${title}`,
+    caption: 'In a gap, no member consumes the partition.',
+    source: `measured on target ${target} with ${client}, from each member’s rebalance callbacks`,
+    x: { name: 'time since the first member joined', unit: 'ms' },
     y: { name: 'partition', unit: '' },
     rows: partitions.map((name) => name.split('.').at(-1)!),
     bars: play.log.owned
@@ -176,7 +176,7 @@ function gantt({ title, client, target, play }: Row): GanttChart {
       .filter(({ from, until }) => until > from),
     marks: [
       { at: play.leaveAtMs, label: `${MEMBERS[1]} leaves`, tone: 'warn' },
-      { at: play.joinAtMs, label: `${MEMBERS[1]} is back`, tone: 'accent' },
+      { at: play.joinAtMs, label: `${MEMBERS[1]} has rejoined`, tone: 'accent' },
     ],
   };
 }
@@ -186,12 +186,12 @@ function silenceChart(rows: readonly Row[]): BarChart {
   return {
     type: 'bar',
     horizontal: true,
-    title: 'A member leaves: how long partitions are silent',
+    title: 'How long partitions pause when a member leaves',
     caption:
-      'The second bar is what partitions suffer that keep their owner: nothing, if the protocol lets them alone.',
-    source: 'measured: the longest time between two deliveries of a partition around the leave',
+      'The second bar is the pause of partitions that keep their owner. Cooperative protocols do not interrupt them.',
+    source: 'measured: the longest time between two deliveries from a partition during the rebalance',
     x: { name: 'assignor', unit: '' },
-    y: { name: 'longest silence', unit: 'ms' },
+    y: { name: 'longest pause', unit: 'ms' },
     categories: rows.map(({ title }) => title),
     series: [
       { name: 'any partition', values: of(({ silenceMs }) => silenceMs) },

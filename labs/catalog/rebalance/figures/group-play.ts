@@ -86,7 +86,7 @@ async function untilStable(clock: Clock, log: OwnershipLog, member?: string): Pr
       seenAt = clock.monotonic();
     } else if (clock.monotonic() - seenAt > STABLE_MS) return;
   }
-  throw new Error(`the group did not settle in ${STABLE_MS_MAX} ms (${log.owned.length - since} changes)`);
+  throw new Error(`The group did not become stable within ${STABLE_MS_MAX} ms (${log.owned.length - since} changes)`);
 }
 
 function startFlow(clock: Clock, producer: ProducerDriver, group: string): { stop(): Promise<void> } {

@@ -5,7 +5,7 @@ import { measurePrice } from './price.ts';
 import { retryTable } from './retries.ts';
 
 export async function reorderFigures(context: FigureContext): Promise<LabFigures> {
-  context.progress('offsets against send order');
+  context.progress('offsets by send order');
   const offsets = await offsetPictures(context);
   const retries = await retryTable(context);
   context.progress('price');

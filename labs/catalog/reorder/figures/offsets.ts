@@ -44,36 +44,36 @@ export async function offsetPictures({ seed, input, options }: FigureContext): P
     title,
     caption,
     source: 'runs in the simulator, one plan',
-    x: { name: 'order of sending', unit: '' },
+    x: { name: 'send order', unit: '' },
     y: { name: 'offset', unit: '' },
     series: shown,
     marks: [
-      { at: PLAN.faults[0]!.step, label: 'the link goes dead', tone: 'bad' },
-      { at: PLAN.faults[0]!.step + PLAN.faults[0]!.deadMs / PLAN.gapMs, label: 'it breaks', tone: 'warn' },
+      { at: PLAN.faults[0]!.step, label: 'the link stalls', tone: 'bad' },
+      { at: PLAN.faults[0]!.step + PLAN.faults[0]!.deadMs / PLAN.gapMs, label: 'it disconnects', tone: 'warn' },
     ],
   });
   const count = (value: number): Figure => ({
     value,
     unit: 'count',
     label: 'measured',
-    source: `of ${RECORDS} records, one run in the simulator`,
+    source: `out of ${RECORDS} records, in one simulator run`,
   });
   return {
     figures: {
-      'offsets.records': { value: RECORDS, unit: 'count', label: 'given', source: 'the plan of the picture' },
+      'offsets.records': { value: RECORDS, unit: 'count', label: 'given', source: 'the plan of this chart' },
       'offsets.late.five': count(late[0]!),
       'offsets.late.one': count(late[1]!),
       'offsets.late.idempotent': count(late[2]!),
     },
     charts: {
       'offsets-before': chart(
-        'Offsets against send order: five in flight, no idempotence',
-        'A rising line is order. The requests that were on their way when the link broke were all sent again, and each retry went ahead of the ones before it: they stand in reverse.',
+        'Offsets by send order: five requests in flight, no idempotence',
+        'A rising line means that order is kept. The requests in flight at the disconnect were all retried, and each retry was queued ahead of the earlier ones. They are stored in reverse order.',
         [five],
       ),
       'offsets-after': chart(
-        'The same link, the same records: the two cures',
-        'Both rise without a step back; their dots cover each other.',
+        'The same link and records with the two fixes',
+        'Both lines rise steadily, and their dots overlap.',
         [one, idempotent],
       ),
     },

@@ -111,17 +111,17 @@ async function waitP99(producer: Producer<string, string>, { input }: FigureCont
 function priceOf(cells: readonly Cell[]) {
   const figures: Record<string, Figure> = {};
   for (const { setting, trip, rates, p99s } of cells) {
-    const way = trip === 'far' ? 'a round trip added in the client' : 'loopback';
+    const way = trip === 'far' ? 'with round-trip latency added in the client' : 'loopback';
     figures[`rate.${trip}.${setting}`] = medianFigure(
       rates,
       'records/s',
-      `own client, batch.size 16 KiB, real records, one partition, closed loop, local target, ${way}`,
+      `mqlab client, batch.size 16 KiB, real records, one partition, closed loop, ${way}`,
     );
     if (p99s.length > 0) {
       figures[`p99.${trip}.${setting}`] = medianFigure(
         p99s,
         'ms',
-        `the same at ${RATE.perSecond} records/s, from the time at which each was due`,
+        `the same at ${RATE.perSecond} records/s, measured from the intended send time`,
       );
     }
   }
@@ -131,7 +131,7 @@ function priceOf(cells: readonly Cell[]) {
     value: RATE.perSecond,
     unit: 'records/s',
     label: 'given',
-    source: 'of the wait’s measurement',
+    source: 'the rate of the latency measurement',
   };
   const rate = (trip: Trip): readonly (number | null)[] => NAMES.map((name) => figures[`rate.${trip}.${name}`]!.value);
   const bound = (trip: Trip, of: 'min' | 'max') => NAMES.map((name) => figures[`rate.${trip}.${name}`]![of]!);
@@ -141,10 +141,10 @@ function priceOf(cells: readonly Cell[]) {
     charts: {
       'price-throughput': {
         type: 'bar',
-        title: 'Throughput of one producer into one partition',
+        title: 'Throughput of one producer to one partition',
         caption:
-          'With a round trip to wait for, one in flight sends a batch a trip. Idempotence costs nothing that shows.',
-        source: 'local target, one broker process, the own client, batch.size 16 KiB',
+          'With one request in flight, the producer sends one batch per round trip. Idempotence has no measurable cost.',
+        source: 'one broker process, the mqlab client, batch.size 16 KiB',
         x: { name: 'setting', unit: '' },
         y: { name: 'throughput', unit: 'records/s' },
         categories: NAMES.map((name) => SETTINGS[name].title),

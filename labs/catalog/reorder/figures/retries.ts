@@ -40,7 +40,7 @@ export async function retryTable(context: FigureContext): Promise<{
       return askAll(app.ports, app.bootstrap);
     });
     const known = again.filter(({ errorCode }) => errorCode === ErrorCode.NONE).length;
-    const source = 'raw requests, sim target';
+    const source = 'raw requests in the simulator';
     return {
       figures: {
         'retries.batches': { value: BATCHES, unit: 'count', label: 'given', source: 'batches of one producer' },
@@ -49,12 +49,12 @@ export async function retryTable(context: FigureContext): Promise<{
       },
       tables: {
         retries: {
-          title: 'Six batches of one producer, then each of them once more',
+          title: 'Six batches of one producer, and then a retry of each',
           columns: [
             { name: 'batch' },
             { name: 'sequence', align: 'right' },
             { name: 'written' },
-            { name: 'sent again under the same sequence' },
+            { name: 'retried with the same sequence number' },
           ],
           rows: [
             ...first.map((answer, at): TableCell[] => [
@@ -64,13 +64,13 @@ export async function retryTable(context: FigureContext): Promise<{
               { text: textOf(again[at]!), tone: again[at]!.errorCode === ErrorCode.NONE ? 'good' : 'bad' },
             ]),
             [
-              'of a producer that the partition does not know',
+              'from a producer that the partition does not know',
               OUT_OF_NOWHERE,
               { text: textOf(nowhere), tone: nowhere.errorCode === ErrorCode.NONE ? 'warn' : 'good' },
               '',
             ],
           ],
-          note: 'An offset in the last column is the offset of the first copy: nothing was written again.',
+          note: 'An offset in the last column is that of the original batch. Nothing was appended again.',
         },
       },
     };

@@ -153,19 +153,19 @@ export const stormPlans: fc.Arbitrary<AgreementPlan> = fc.noBias(
 );
 
 const FLUSHING_TEXT: Readonly<Record<Flushing, string>> = {
-  always: ', every batch flushed before it counts',
-  never: ', nothing flushed',
-  none: ', nothing flushed',
+  always: ', an fsync for every batch',
+  never: ', no fsync',
+  none: ', no fsync',
 };
 
 function changeText({ kind, ms, partition, shift }: Change): string {
   switch (kind) {
     case 'create':
-      return `at ${ms} ms: another topic is made, and written to`;
+      return `at ${ms} ms: another topic is created and written to`;
     case 'delete':
       return `at ${ms} ms: that topic is deleted`;
     case 'reassign':
-      return `at ${ms} ms: partition ${partition} moves to replicas from node ${shift + 1} on`;
+      return `at ${ms} ms: partition ${partition} is reassigned to replicas starting at node ${shift + 1}`;
     case 'elect':
       return `at ${ms} ms: the preferred leader of partition ${partition} is elected`;
   }
@@ -176,7 +176,7 @@ export function describeAgreement(plan: AgreementPlan): readonly PlanOperation[]
   const operation = (text: string): PlanOperation => ({ kind: 'operation', text });
   return [
     operation(
-      `${brokers} nodes${latencyMs === 0 ? '' : `, ${latencyMs} ms apart`}${FLUSHING_TEXT[flushing]}${metadataApart ? ', the metadata on a device of its own' : ''}`,
+      `${brokers} nodes${latencyMs === 0 ? '' : `, ${latencyMs} ms apart`}${FLUSHING_TEXT[flushing]}${metadataApart ? ', metadata on a separate disk' : ''}`,
     ),
     ...(careful.length === 0 ? [] : [operation(`p1 sends ${careful.length} records with acks=all, idempotent`)]),
     ...(hasty.length === 0 ? [] : [operation(`p2 sends ${hasty.length} records with acks=1`)]),

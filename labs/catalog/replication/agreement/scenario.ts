@@ -26,7 +26,7 @@ const OFTEN = {
 
 export const agreement: Scenario<AgreementPlan> = {
   id: 'agreement',
-  title: 'the cluster keeps agreement whatever strikes it',
+  title: 'the replicas stay consistent under any faults',
   claims: ['C43'],
   variant: 'after',
   targets: ['sim'],
@@ -71,7 +71,7 @@ export const agreement: Scenario<AgreementPlan> = {
 export const storm: Scenario<AgreementPlan> = {
   ...agreement,
   id: 'storm',
-  title: 'leaders and controllers fall one after the other',
+  title: 'leaders and controllers fail one after another',
   plan: stormPlans,
   exercised: ['fault:kill-broker leader', 'fault:power-cut', 'fault:pause-broker', GOALS.elected],
   runs: { quick: { sim: 8 }, full: { sim: 2000 } },

@@ -50,7 +50,7 @@ export async function until(
 ): Promise<void> {
   const deadline = target.clock.monotonic() + msMax;
   while (!(await isDone())) {
-    if (target.clock.monotonic() > deadline) throw new Error(`not within ${msMax} ms`);
+    if (target.clock.monotonic() > deadline) throw new Error(`Timed out after ${msMax} ms`);
     await sleep(target.clock, lookMs);
   }
 }
@@ -70,7 +70,7 @@ interface Running {
 /** Its replicas, with the leader's state; throws where nobody answers. */
 export async function stateOf(target: Target, topic: string, partition = 0): Promise<PartitionState> {
   const state = await target.partitionOf(topic, partition);
-  if (state === null) throw new Error(`nobody says anything of ${topic}-${partition}`);
+  if (state === null) throw new Error(`No broker returned metadata for ${topic}-${partition}`);
   return state;
 }
 

@@ -68,7 +68,7 @@ export function electionFigures({ count, asSaid, differs }: Elections): Record<s
     value,
     unit: 'count',
     label: 'measured',
-    source: `five brokers of the simulator, each killed once, ${ASSIGNMENTS.length} partitions with replicas assigned by hand`,
+    source: `five simulated brokers, each killed once, and ${ASSIGNMENTS.length} partitions with manual replica assignments`,
   });
   return { 'elections.count': of(count), 'elections.said': of(asSaid), 'elections.differs': of(differs) };
 }

@@ -20,7 +20,7 @@ export async function replicationFigures(context: FigureContext): Promise<LabFig
   const placements: (Placement & { readonly target: string })[] = [];
   const outages: Outage[] = [];
 
-  progress('a follower lags, a leader dies');
+  progress('follower lag and leader failure');
   const picture = await inCluster(
     context,
     'sim',
@@ -29,7 +29,7 @@ export async function replicationFigures(context: FigureContext): Promise<LabFig
     (target) => watermarkPicture(target, SIM_TIMES.lag),
   );
 
-  progress('who is elected, and where replicas are put');
+  progress('leader election and replica placement');
   const elections = await inCluster(
     context,
     'sim',
@@ -41,7 +41,7 @@ export async function replicationFigures(context: FigureContext): Promise<LabFig
     },
   );
 
-  progress('who answers whom');
+  progress('requests to leaders and followers');
   const racks = { brokers: 3, racks: RACKS };
   const asked = await inCluster(context, 'sim', { ...CAREFUL, ...QUICK_TIMES, ...RACK_AWARE }, racks, whoAnswers);
 

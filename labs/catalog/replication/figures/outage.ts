@@ -91,8 +91,8 @@ function longest(times: readonly number[], from: number): number {
 const WORDS: Readonly<Record<Ending, string>> = {
   stop: 'shut down cleanly',
   kill: 'killed (kill −9)',
-  'kill-both': 'killed, and it was the active controller',
-  power: 'without power',
+  'kill-both': 'killed while it was the active controller',
+  power: 'powered off',
 };
 
 const nameOf = ({ target, ending, sessionMs }: Outage): string => `outage.${target}.${ending}.${sessionMs}`;
@@ -105,7 +105,7 @@ export function outageFigures(outages: readonly Outage[]): Record<string, Figure
         value: each.ms,
         unit: 'ms',
         label: 'measured',
-        source: `longest silence between acknowledgements, ${each.target} target, broker.session.timeout.ms=${each.sessionMs}`,
+        source: `longest gap between acknowledgements, target ${each.target}, broker.session.timeout.ms=${each.sessionMs}`,
       },
     ]),
   );
@@ -114,12 +114,12 @@ export function outageFigures(outages: readonly Outage[]): Record<string, Figure
 export function outageChart(outages: readonly Outage[]): BarChart {
   return {
     type: 'bar',
-    title: 'How long nobody can write',
+    title: 'Write outage after the leader fails',
     caption:
-      'A leader that is asked to stop hands over first. One that is killed is missed when its session ends. One that loses its power does not even close its connections: its clients wait for a time-out.',
-    source: 'measured; virtual time where it says sim, real processes where it says local; three replicas, acks=all',
+      'A controlled shutdown moves leadership first. A killed leader is detected when its session expires. A leader that loses power does not close its connections, so its clients also wait for a timeout.',
+    source: 'measured in simulated time (sim) or on real processes (local); three replicas, acks=all',
     x: { name: 'the leader is …', unit: '' },
-    y: { name: 'without an acknowledgement', unit: 'ms', min: 0 },
+    y: { name: 'write outage', unit: 'ms', min: 0 },
     categories: outages.map((each) => `${WORDS[each.ending]}, ${each.target}, session ${each.sessionMs} ms`),
     series: [{ name: 'outage', values: outages.map(({ ms }) => ms) }],
     horizontal: true,

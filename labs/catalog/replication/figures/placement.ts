@@ -57,14 +57,14 @@ export function isSpread(placement: Placement): boolean {
 
 export function placementTable(placements: readonly (Placement & { readonly target: string })[]): Table {
   return {
-    title: 'Where replicas are put',
+    title: 'Replica placement',
     columns: [
       { name: 'target' },
       { name: 'brokers', align: 'right' },
       { name: 'partitions', align: 'right' },
-      { name: 'leaders, broker by broker' },
-      { name: 'replicas, broker by broker' },
-      { name: 'brokers that follow one leader, at least', align: 'right' },
+      { name: 'leaders per broker' },
+      { name: 'replicas per broker' },
+      { name: 'minimum distinct followers of a leader', align: 'right' },
     ],
     rows: placements.map((each) => [
       each.target,

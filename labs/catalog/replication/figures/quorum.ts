@@ -43,15 +43,15 @@ export async function measureQuorum(target: Target, sessionMs: number): Promise<
   await target.killBroker(active!);
   await until(target, async () => ![null, active].includes(await target.controller()));
   const handedOverMs = Math.round(target.clock.monotonic() - lostAt);
-  stages.push(await stage('one controller lost, the active one', shape, target, sessionMs, 1));
+  stages.push(await stage('the active controller is down', shape, target, sessionMs, 1));
   const second = controllers.find((id) => id !== active)!;
   await target.killBroker(second);
-  stages.push(await stage('two controllers lost', shape, target, sessionMs, 1));
+  stages.push(await stage('two controllers are down', shape, target, sessionMs, 1));
   const backAt = target.clock.monotonic();
   await target.startBroker(second);
   await until(target, async () => (await target.controller()) !== null);
   const backMs = Math.round(target.clock.monotonic() - backAt);
-  stages.push(await stage('one of them back', shape, target, sessionMs, 1));
+  stages.push(await stage('one of them has restarted', shape, target, sessionMs, 1));
   await shape.admin.close();
   const [whole, minority, majority, again] = stages;
   const isConfirmed =
@@ -59,7 +59,7 @@ export async function measureQuorum(target: Target, sessionMs: number): Promise<
     majority!.written === SENDS &&
     !majority!.elected &&
     !majority!.topicMade;
-  const source = 'simulator, virtual time, three controllers beside three brokers';
+  const source = 'simulator, simulated time, three controllers and three brokers';
   const ms = (value: number): Figure => measured(value, 'ms', source);
   return {
     isConfirmed,
@@ -70,12 +70,12 @@ export async function measureQuorum(target: Target, sessionMs: number): Promise<
       'quorum.sends': { value: SENDS, unit: 'count', label: 'given', source: 'sends in each stage' },
     },
     table: {
-      title: 'What a lost controller costs',
+      title: 'The effect of losing controllers',
       columns: [
         { name: 'stage' },
         { name: 'active controller' },
-        { name: `writes acknowledged of ${SENDS}`, align: 'right' },
-        { name: 'a topic can be made' },
+        { name: `writes acknowledged, out of ${SENDS}`, align: 'right' },
+        { name: 'topics can be created' },
         { name: 'a dead leader is replaced' },
       ],
       rows: stages.map(({ title, controller, written, topicMade, elected }) => [
@@ -85,7 +85,7 @@ export async function measureQuorum(target: Target, sessionMs: number): Promise<
         { text: topicMade ? 'yes' : 'no', tone: topicMade ? 'good' : 'bad' },
         { text: elected ? 'yes' : 'no', tone: elected ? 'good' : 'bad' },
       ]),
-      note: 'Partition 0 is written to, with acks=all, while the leader of partition 1 is killed and started again.',
+      note: 'Partition 0 receives writes with acks=all while the leader of partition 1 is killed and restarted.',
     },
   };
 }

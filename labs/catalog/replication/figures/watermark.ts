@@ -89,19 +89,19 @@ export async function watermarkPicture(target: Target, lagMs: number): Promise<W
   mark('replica 3 lags', 'warn');
   for (const id of [1, 2]) target.slowLink(id, 3, { latencyMs: 60 });
   await sleep(clock, 500);
-  mark('replica 3 is cut off', 'bad');
+  mark('replica 3 is isolated', 'bad');
   const cutAt = now();
   for (const id of [1, 2]) target.cutNodes(id, 3);
   await until(target, async () => !(await stateOf(target, TOPIC)).inSyncReplicas.includes(3), 60_000, SAMPLE_MS);
   const leftAfter = now() - cutAt;
   mark('it leaves the ISR', 'warn');
   await sleep(clock, 500);
-  mark('it is back', 'good');
+  mark('it reconnects', 'good');
   const healedAt = now();
   for (const id of [1, 2]) target.healNodes(id, 3);
   await until(target, async () => (await stateOf(target, TOPIC)).inSyncReplicas.includes(3), 60_000, SAMPLE_MS);
   const backAfter = now() - healedAt;
-  mark('in sync again', 'good');
+  mark('it rejoins the ISR', 'good');
   await sleep(clock, 300);
 
   // The leader goes on alone with what acks=1 lets it take, and dies with it.
@@ -109,16 +109,16 @@ export async function watermarkPicture(target: Target, lagMs: number): Promise<W
   const others = NODES.filter((id) => id !== leader);
   const controllers = target.nodes.filter(({ isController }) => isController).map(({ id }) => id);
   for (const id of [...others, ...controllers]) target.cutNodes(leader!, id);
-  mark('the leader is cut off', 'bad');
+  mark('the leader is isolated', 'bad');
   await until(target, async () => ![null, leader].includes((await stateOf(target, TOPIC)).leader), 60_000, SAMPLE_MS);
-  mark('another is elected', 'warn');
+  mark('a new leader is elected', 'warn');
   await sleep(clock, 200);
   isWriting = false;
   await sleep(clock, 600);
   const endBefore = viewOf(target, leader!, TOPIC)?.logEndOffset ?? 0;
   const committed = viewOf(target, leader!, TOPIC)?.highWatermark ?? 0;
   isWriting = true;
-  mark('the old leader is back', 'good');
+  mark('the old leader reconnects', 'good');
   for (const id of [...others, ...controllers]) target.healNodes(leader!, id);
   let lowest = endBefore;
   await until(
@@ -130,7 +130,7 @@ export async function watermarkPicture(target: Target, lagMs: number): Promise<W
     60_000,
     1,
   );
-  mark('in sync again', 'good');
+  mark('it rejoins the ISR', 'good');
   await sleep(clock, 300);
   isOver = true;
   await Promise.all([writing, sampling, reading]);
@@ -145,7 +145,7 @@ export async function watermarkPicture(target: Target, lagMs: number): Promise<W
   });
   const outside = judged.filter(isBelowAbsent).length;
   const above = judged.filter(isAboveInSync).length;
-  const source = `a run in the simulator, virtual time, replica.lag.time.max.ms=${lagMs}, a record every ${WRITE_MS} ms with acks=1`;
+  const source = `one simulator run, in simulated time, replica.lag.time.max.ms=${lagMs}, one record every ${WRITE_MS} ms with acks=1`;
   const of = (value: number, unit: string): Figure => measured(value, unit, source);
   return {
     figures: {
@@ -200,7 +200,7 @@ function isAboveInSync({ ends, highWatermark, inSync }: Sample): boolean {
 
 function lineChart(samples: readonly Sample[], marks: readonly AxisMark[], source: string): LineChart {
   const series = NODES.map((id, at) => ({
-    name: `log end of replica ${id}`,
+    name: `LEO of replica ${id}`,
     points: samples.filter(({ ends }) => ends[at] !== null).map(({ ms, ends }) => [ms, ends[at]!] as const),
     step: true,
   }));
@@ -209,9 +209,9 @@ function lineChart(samples: readonly Sample[], marks: readonly AxisMark[], sourc
     .map((each) => [each.ms, each.highWatermark!] as const);
   return {
     type: 'line',
-    title: 'Log ends and high watermark',
+    title: 'Log end offsets (LEO) and the high watermark',
     caption:
-      'The watermark follows the slowest replica that is in sync. It stands still until the one that is cut off has left, and then passes it. The old leader’s own records, taken with acks=1, are cut off when it comes back.',
+      'The high watermark follows the slowest replica in the ISR. It stalls until the isolated replica leaves the ISR, and then passes it. The old leader truncates its unreplicated acks=1 records when it reconnects.',
     source,
     x: { name: 'time', unit: 'ms' },
     y: { name: 'offset', unit: '' },
@@ -238,9 +238,9 @@ function ganttChart(samples: readonly Sample[], marks: readonly AxisMark[], sour
   }
   return {
     type: 'gantt',
-    title: 'Who leads, who is in sync',
+    title: 'Leader and ISR over time',
     caption:
-      'As the cluster tells it. Where there is no bar, the replica is out of sync: it may lack what is committed, and is not elected.',
+      'From the cluster’s metadata. A replica without a bar is out of sync. It may lack committed records and cannot be elected.',
     source,
     x: { name: 'time', unit: 'ms' },
     y: { name: 'replica', unit: '' },

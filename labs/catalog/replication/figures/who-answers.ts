@@ -68,16 +68,16 @@ export async function whoAnswers(target: Target): Promise<WhoAnswers> {
     rows.every((row) => (row.produce === 'NONE') === row.isLeader && (row.old === 'records') === row.isLeader) &&
     near === 2 &&
     far.startsWith('go to');
-  const source = `measured, ${target.kind} target: one request to each replica`;
+  const source = `measured on target ${target.kind}, with one request to each replica`;
   return {
     isConfirmed,
     table: {
-      title: `Who answers whom (${target.kind})`,
+      title: `Which replicas serve which requests (${target.kind})`,
       columns: [
         { name: 'replica' },
         { name: 'produce' },
         { name: 'fetch before KIP-392 (v10)' },
-        { name: 'fetch since (v12), no rack' },
+        { name: 'fetch v12, no rack' },
         { name: 'fetch with client.rack of that replica' },
       ],
       rows: rows.map(({ nodeId, isLeader, produce, old, fetch, near: rack }) => [
@@ -87,7 +87,7 @@ export async function whoAnswers(target: Target): Promise<WhoAnswers> {
         fetch,
         rack,
       ]),
-      note: `A consumer with another replica’s rack that asks the leader is told: ${far}.`,
+      note: `A consumer in another replica’s rack that fetches from the leader gets: ${far}.`,
     },
     figures: {
       'who.refused': measured(refused, 'count', source),

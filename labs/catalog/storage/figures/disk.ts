@@ -92,7 +92,7 @@ export function measureDisk(folder: string, profile: 'quick' | 'full'): DiskFigu
     noEviction === null &&
     of('read.seq.cold') < of('read.seq.hot') * 0.8 &&
     of('read.random.cold') < of('read.random.hot') * 0.5;
-  const source = `a file of ${FILE_BYTES / 2 ** 20} MiB, ${LARGE / 2 ** 20} MiB at a time in sequence, ${SMALL} bytes at random; file system type ${statfsSync(folder).type.toString(16)}`;
+  const source = `a file of ${FILE_BYTES / 2 ** 20} MiB, in sequential blocks of ${LARGE / 2 ** 20} MiB or random blocks of ${SMALL} bytes; file system type ${statfsSync(folder).type.toString(16)}`;
   const figures: Record<string, Figure> = {};
   for (const [name, each] of Object.entries(samples)) figures[`disk.${name}`] = medianFigure(each, 'bytes/s', source);
   const ratio = (above: string, below: string, what: string): Figure => ({
@@ -104,28 +104,28 @@ export function measureDisk(folder: string, profile: 'quick' | 'full'): DiskFigu
   figures['disk.ratio.cache'] = ratio(
     'write.seq.cache',
     'write.random.cache',
-    'sequential by random, into the page cache',
+    'sequential relative to random, to the page cache',
   );
   figures['disk.ratio.device'] = ratio(
     'write.seq.device',
     'write.random.device',
-    'sequential by random, one flush at the end',
+    'sequential relative to random, with one fsync at the end',
   );
   figures['disk.ratio.each'] = ratio(
     'write.seq.device',
     'write.random.each',
-    'sequential with one flush by random with a flush each',
+    'sequential with one fsync, relative to random with an fsync per write',
   );
   if (noEviction !== null) return { figures, isColdKnown, limits: [`Cold reads were skipped: ${noEviction}.`] };
-  figures['disk.ratio.read'] = ratio('read.seq.cold', 'read.random.cold', 'sequential by random, cold');
-  figures['disk.ratio.cold'] = ratio('read.seq.hot', 'read.seq.cold', 'hot by cold, sequential');
+  figures['disk.ratio.read'] = ratio('read.seq.cold', 'read.random.cold', 'sequential relative to random, cold');
+  figures['disk.ratio.cold'] = ratio('read.seq.hot', 'read.seq.cold', 'cached relative to cold, sequential');
   return {
     figures,
     isColdKnown,
     limits: isColdKnown
       ? []
       : [
-          'Reading after the page cache was told to forget the file was no slower: on this machine cold reads are not measurable without more rights, and the figures called cold say nothing.',
+          'Reads were no slower after evicting the file from the page cache. This machine cannot measure cold reads without more privileges, so ignore the cold results.',
         ],
   };
 }

@@ -22,9 +22,9 @@ export async function storageFigures({ progress, input, profile }: FigureContext
   try {
     progress('lookups with and without an index');
     const lookups = measureLookups(folder, input);
-    progress('the same fetch by sendfile and by copy');
+    progress('the same fetch with sendfile and with a copy');
     const transfer = await measureTransfers(folder, input, profile);
-    progress('the disk');
+    progress('disk throughput');
     const disk = measureDisk(folder, profile);
     const figures: Record<string, Figure> = {
       ...lookups,
@@ -42,22 +42,22 @@ export async function storageFigures({ progress, input, profile }: FigureContext
     return {
       figures,
       charts: {
-        'lookup-time': lookupChart(figures, 'us', 'Time to find an offset', 'time a lookup', 'µs'),
-        'lookup-bytes': lookupChart(figures, 'bytes', 'Bytes read to find an offset', 'read a lookup', 'bytes'),
+        'lookup-time': lookupChart(figures, 'us', 'Time to find an offset', 'time per lookup', 'µs'),
+        'lookup-bytes': lookupChart(figures, 'bytes', 'Bytes read to find an offset', 'bytes read per lookup', 'bytes'),
         ...fetchCharts(figures),
         disk: diskChart(figures, disk),
       },
       tables: transfer.tables,
       price: [
-        { metric: 'a fetch: by copy → by sendfile', before: 'fetch.rate.copy', after: 'fetch.rate.sendfile' },
+        { metric: 'fetch throughput: copy → sendfile', before: 'fetch.rate.copy', after: 'fetch.rate.sendfile' },
         {
-          metric: 'processor of the broker: by copy → by sendfile',
+          metric: 'broker CPU time: copy → sendfile',
           before: 'fetch.cpu.copy',
           after: 'fetch.cpu.sendfile',
         },
-        { metric: 'a lookup: segment names → and index', before: 'lookup.us.names', after: 'lookup.us.index' },
+        { metric: 'lookup time: segments only → with the index', before: 'lookup.us.names', after: 'lookup.us.index' },
         {
-          metric: 'a lookup, bytes: segment names → and index',
+          metric: 'bytes per lookup: segments only → with the index',
           before: 'lookup.bytes.names',
           after: 'lookup.bytes.index',
         },
@@ -88,9 +88,9 @@ function lookupChart(
   return {
     type: 'bar',
     title,
-    caption: 'The scale is logarithmic: each aid is worth about an order of magnitude or more.',
+    caption: 'The scale is logarithmic. Segments and the index each gain an order of magnitude or more.',
     source: (of('index').source ?? '').replace(/^[^;]*segment names and index; /, ''),
-    x: { name: 'what the log has for it', unit: '' },
+    x: { name: 'log layout', unit: '' },
     y: { name, unit, scale: 'log' },
     categories: ways.map((way) => LOOKUP_WAYS[way].title),
     series: [
@@ -132,7 +132,7 @@ function fetchChart(
     type: 'bar',
     title,
     source: both[0]!.source ?? '',
-    x: { name: 'how the bytes go from file to socket', unit: '' },
+    x: { name: 'transfer from file to socket', unit: '' },
     y: { name, unit },
     categories: ['copied through user space', 'sendfile'],
     series: [
@@ -149,11 +149,11 @@ function fetchChart(
 const DISK_BARS: Readonly<Record<string, string>> = {
   'write.seq.cache': 'write, sequential, page cache',
   'write.random.cache': 'write, random, page cache',
-  'write.seq.device': 'write, sequential, one flush',
-  'write.random.device': 'write, random, one flush',
-  'write.random.each': 'write, random, a flush each',
-  'read.seq.hot': 'read, sequential, hot',
-  'read.random.hot': 'read, random, hot',
+  'write.seq.device': 'write, sequential, one fsync',
+  'write.random.device': 'write, random, one fsync',
+  'write.random.each': 'write, random, fsync each',
+  'read.seq.hot': 'read, sequential, cached',
+  'read.random.hot': 'read, random, cached',
   'read.seq.cold': 'read, sequential, cold',
   'read.random.cold': 'read, random, cold',
 };
@@ -163,8 +163,8 @@ function diskChart(figures: Readonly<Record<string, Figure>>, { isColdKnown }: D
   const of = (name: string): Figure => figures[`disk.${name}`]!;
   return {
     type: 'bar',
-    title: 'What this disk does, and what the page cache makes of it',
-    caption: 'The scale is logarithmic. A virtual disk: what is called device may be the host’s memory.',
+    title: 'Throughput of this disk, with and without the page cache',
+    caption: 'The scale is logarithmic. A virtual disk may be served from the host’s memory.',
     source: of('write.seq.cache').source ?? '',
     x: { name: 'access', unit: '' },
     y: { name: 'throughput', unit: 'MB/s', scale: 'log' },

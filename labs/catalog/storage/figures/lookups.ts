@@ -1,7 +1,7 @@
 /**
  * Finding an offset, with and without what the log has for it: one long file without an index; segments by name without an index; segments and the sparse index. And what the index files hold.
  *
- * Invariant: the shipped log, the same batches in all three, offsets at random; bytes are counted where the log reads its files.
+ * Invariant: mqlab’s log, the same batches in all three, offsets at random; bytes are counted where the log reads its files.
  */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
@@ -22,8 +22,8 @@ const RECORDS_PER_BATCH = 8;
 const NEVER = 0x7fff_ffff;
 export const LOOKUP_WAYS = {
   whole: { title: 'one file, no index', segmentBytes: NEVER, indexIntervalBytes: NEVER, lookups: 20 },
-  names: { title: 'segment names, no index', segmentBytes: SEGMENT_BYTES, indexIntervalBytes: NEVER, lookups: 100 },
-  index: { title: 'segment names and index', segmentBytes: SEGMENT_BYTES, indexIntervalBytes: 4096, lookups: 2000 },
+  names: { title: 'segments, no index', segmentBytes: SEGMENT_BYTES, indexIntervalBytes: NEVER, lookups: 100 },
+  index: { title: 'segments and index', segmentBytes: SEGMENT_BYTES, indexIntervalBytes: 4096, lookups: 2000 },
 } as const;
 export type LookupWay = keyof typeof LOOKUP_WAYS;
 const ROUNDS = 5;
@@ -102,14 +102,14 @@ export function measureLookups(folder: string, input: readonly InputRecord[]): R
       }
       micros.push(((performance.now() - began) / perRound) * 1000);
     }
-    const source = `${way.title}; the shipped log, ${LOG_BYTES / 2 ** 20} MiB, batches of ${batch.length} bytes, offsets at random, page cache hot`;
+    const source = `${way.title}; mqlab’s log, ${LOG_BYTES / 2 ** 20} MiB, batches of ${batch.length} bytes, random offsets, warm page cache`;
     figures[`lookup.us.${name}`] = medianFigure(micros, 'us', source);
     figures[`lookup.bytes.${name}`] = {
       value: Math.round(counter.bytes / (perRound * ROUNDS)),
       unit: 'bytes',
       label: 'measured',
       samples: perRound * ROUNDS,
-      source: `read of .log files for each lookup, mean; ${source}`,
+      source: `mean bytes read from .log files per lookup; ${source}`,
     };
     if (name === 'index') {
       figures['index.batch'] = measured(batch.length, 'bytes', 'size of each batch in the log');
@@ -170,7 +170,7 @@ function indexDensity(folder: string): Record<string, Figure> {
       value: (indexBytes / logBytes) * 100,
       unit: '%',
       label: 'derived',
-      source: 'bytes of entries by bytes of log',
+      source: 'index size relative to log size',
     },
   };
 }

@@ -79,7 +79,7 @@ export async function measureTransfers(
       ...(await admin.listOffsets([{ topic: TOPIC, partition: 0, timestamp: LATEST_TIMESTAMP }])).values(),
     ][0]!;
     if (end.offset !== (BATCHES + BATCHES / 10) * RECORDS_PER_BATCH)
-      throw new Error(`the broker took ${end.offset} records`);
+      throw new Error(`The broker stored only ${end.offset} records`);
     await admin.close();
     return { broker, client, rates: [], cpus: [] };
   };
@@ -102,7 +102,7 @@ export async function measureTransfers(
       rates.push(bytes / seconds);
       if (cpuBefore !== null) cpus.push((threadSeconds(pid) - cpuBefore) / (bytes / 1e9));
     });
-    const source = `${FETCH_BYTES / 2 ** 20} MiB a fetch, one broker process each, asked in turn by a reader that discards, page cache hot`;
+    const source = `${FETCH_BYTES / 2 ** 20} MiB per fetch, one broker process each, interleaved, a consumer that discards the data, warm page cache`;
     const [sendfile, copy] = sides as [Side, Side];
     const cpu = (side: Side): number => median(side.cpus);
     const cpuFigures = (): Record<string, Figure> => ({
@@ -112,7 +112,7 @@ export async function measureTransfers(
         value: cpu(copy) / cpu(sendfile),
         unit: 'ratio',
         label: 'derived',
-        source: 'copy by sendfile',
+        source: 'copy relative to sendfile',
       },
     });
     return {
@@ -123,7 +123,7 @@ export async function measureTransfers(
         'writes.rate': medianFigure(
           writes,
           'records/s',
-          `one broker, one connection, one partition, batches of ${RECORDS_PER_BATCH} records of about ${RECORD_BYTES} bytes made beforehand, acks=1, not flushed`,
+          `one broker, one connection, one partition, prebuilt batches of ${RECORDS_PER_BATCH} records of about ${RECORD_BYTES} bytes, acks=1, no fsync`,
         ),
       },
       noComparison,
@@ -138,25 +138,25 @@ export async function measureTransfers(
 }
 
 const WHAT: Readonly<Record<string, string>> = {
-  '.log': 'batches, back to back',
+  '.log': 'record batches',
   '.index': 'relative offset → position',
   '.timeindex': 'timestamp → relative offset',
   '.txnindex': 'aborted transactions',
-  '.snapshot': 'producer ids and their sequences, at this offset',
-  'leader-epoch-checkpoint': 'leader epochs and where each began',
-  'partition.metadata': 'the topic’s id',
+  '.snapshot': 'producer state at this offset',
+  'leader-epoch-checkpoint': 'leader epochs and their start offsets',
+  'partition.metadata': 'the topic id',
 };
 
 function folderTable(folder: string): Table {
   return {
-    title: 'A partition’s folder, as the broker left it while it runs',
-    columns: [{ name: 'file' }, { name: 'bytes', align: 'right' }, { name: 'what it holds' }],
+    title: 'The directory of a partition on a running broker',
+    columns: [{ name: 'file' }, { name: 'bytes', align: 'right' }, { name: 'contents' }],
     rows: readdirSync(folder)
       .sort()
       .map((name) => {
         const kind = Object.keys(WHAT).find((suffix) => name.endsWith(suffix)) ?? '';
         return [name, statSync(join(folder, name)).size, WHAT[kind] ?? ''];
       }),
-    note: 'The segment that takes appends keeps its indexes in memory until it is sealed or the broker ends in order; after a crash they are made anew.',
+    note: 'The active segment keeps its indexes in memory until it is rolled or the broker shuts down cleanly. They are rebuilt after a crash.',
   };
 }

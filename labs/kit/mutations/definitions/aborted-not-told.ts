@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/replica/partition-read.ts',
   find: ': log.abortedTransactions(offset, read.endOffset);',
   replace: ': [];',
-  why: 'Who reads committed is not told which transactions were aborted.',
+  why: 'Fetch responses for read_committed omit the list of aborted transactions.',
   caughtBy: ['ABORTED-READ'],
   scenario: { lab: 'replication', id: 'storm' },
 };

@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/replica/partition.ts',
   find: 'if (this.log.highWatermark >= endOffset) {',
   replace: 'if (this.log.logEndOffset >= endOffset) {',
-  why: 'acks=all is answered as soon as the leader has the records.',
+  why: 'acks=all is acknowledged as soon as the leader has the records.',
   caughtBy: ['LOST-WRITE', 'UNSEEN', 'INCONSISTENT-OFFSET'],
   scenario: { lab: 'replication', id: 'storm' },
   planOfReplicas: 0,

@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/replica/partition.ts',
   find: 'const isLeader = leadership.leader === this.context.nodeId;',
   replace: 'const isLeader = leadership.leader === this.context.nodeId || this.leading !== null;',
-  why: 'A leader that hears of its successor goes on leading, in the successor’s epoch.',
+  why: 'A deposed leader keeps acting as leader in the epoch of its successor.',
   caughtBy: ['INVARIANT ONE-LEADER'],
   scenario: { lab: 'replication', id: 'storm' },
   planOfReplicas: 0,

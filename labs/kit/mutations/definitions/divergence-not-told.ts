@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/replica/partition-read.ts',
   find: 'return known.epoch < lastFetchedEpoch || known.endOffset < offset ? known : null;',
   replace: 'return null;',
-  why: 'A leader does not tell a follower where their histories part.',
+  why: 'The leader does not return the diverging epoch to a follower.',
   caughtBy: ['INVARIANT COMMITTED-PREFIX', 'LOST-WRITE', 'UNSEEN', 'INCONSISTENT-OFFSET', 'LIVENESS'],
   scenario: { lab: 'replication', id: 'storm' },
   planOfReplicas: 21,

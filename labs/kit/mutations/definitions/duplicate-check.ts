@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/log/producer-state.ts',
   find: 'if (duplicate !== null) return earlierCopy(duplicate);',
   replace: 'if (duplicate !== null) return null;',
-  why: 'A batch that an idempotent producer sends again is appended again.',
+  why: 'A batch that an idempotent producer retries is appended again.',
   caughtBy: ['DUPLICATE'],
   scenario: { lab: 'mutation', id: 'idempotent' },
 };

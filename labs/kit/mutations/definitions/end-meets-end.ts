@@ -8,7 +8,7 @@ export const mutation: Mutation = {
   replace: `function endWithEpochBump(transaction: Transaction, event: EndEvent, context: DecisionContext): Decision {
   if (isPrepared(transaction)) return refuse(ErrorCode.PRODUCER_FENCED);
 `,
-  why: 'Who gives a transaction up while the last one still ends is taken for a producer that was fenced.',
+  why: 'A producer that aborts while its previous transaction is completing is treated as fenced.',
   caughtBy: ['REFUSED'],
   scenario: { lab: 'eos', id: 'several-producers' },
 };

@@ -7,7 +7,7 @@ export const mutation: Mutation = {
     // At the start`,
   replace: `if (directory !== null) return;
     // At the start`,
-  why: 'A broker goes on leading what its disk takes no more.',
+  why: 'A broker keeps leading the partitions of a failed disk.',
   caughtBy: [],
   planOfReplicas: 3,
 };

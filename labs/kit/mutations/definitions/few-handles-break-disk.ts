@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/log/log.ts',
   find: `if (error.isPassing) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, \`\${error.message}. Try again.\`);`,
   replace: '',
-  why: 'A moment without file handles is taken for a broken disk.',
+  why: 'Temporary exhaustion of file descriptors is treated as a disk failure.',
   caughtBy: [],
   planOfReplicas: 9,
 };

@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/log/producer-state.ts',
   find: 'if (verification === undefined || !batch.isTransactional) return null;',
   replace: 'if (verification === undefined || batch.isTransactional) return null;',
-  why: 'A producer that the log does not know may begin with any batch, also with one sent after a batch that has to come again.',
+  why: 'An unknown producer may start with any sequence number, even if an earlier batch must be retried.',
   caughtBy: ['REFUSED', 'LIVENESS'],
   scenario: { lab: 'eos', id: 'several-producers' },
 };

@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/replica/partition.ts',
   find: 'this.log.append(records, this.leaderEpoch, origin)',
   replace: 'this.log.append(records, (this.firstEpoch ??= this.leaderEpoch), origin)',
-  why: 'A leader writes under the epoch in which it first led.',
+  why: 'A leader appends with the epoch in which it first became leader.',
   caughtBy: [],
   planOfReplicas: 2,
 };

@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/log/log.ts',
   find: 'return unstable === null ? this.watermark : Math.max(this.startOffset, Math.min(unstable, this.watermark));',
   replace: 'return unstable === null ? this.watermark : this.watermark;',
-  why: 'A read_committed consumer is given what belongs to transactions that are still open.',
+  why: 'A read_committed consumer receives records of open transactions.',
   caughtBy: ['PRECOMMITTED-READ', 'ABORTED-READ', 'TORN'],
   scenario: { lab: 'eos', id: 'transaction' },
 };

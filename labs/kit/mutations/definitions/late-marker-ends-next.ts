@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/broker/transactions/local-markers.ts',
   find: "origin: transactionVersion >= 2 ? 'coordinatorV2' : 'coordinator',",
   replace: "origin: transactionVersion >= 2 ? 'coordinator' : 'coordinator',",
-  why: 'A marker that comes late ends the next transaction of the same producer.',
+  why: 'A delayed marker ends the next transaction of the same producer.',
   caughtBy: ['ABORTED-READ', 'TORN', 'REFUSED'],
   scenario: { lab: 'eos', id: 'several-producers' },
 };

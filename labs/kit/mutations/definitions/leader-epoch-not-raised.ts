@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/controller/partition-image.ts',
   find: 'leaderEpoch: isNewLeader ? before.leaderEpoch + 1 : before.leaderEpoch,',
   replace: 'leaderEpoch: before.leaderEpoch,',
-  why: 'A new leader leads in the epoch of the one before.',
+  why: 'The leader epoch is not incremented for a new leader.',
   caughtBy: [
     'INVARIANT ONE-LEADER',
     'LIVENESS',

@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/replica/leader-state.ts',
   find: 'const hasAll = follower.logEndOffset >= highWatermark && follower.logEndOffset >= this.epochStartOffset;',
   replace: 'const hasAll = follower.logEndOffset >= 0;',
-  why: 'A follower comes into sync wherever its log ends.',
+  why: 'A follower joins the ISR regardless of its log end offset.',
   caughtBy: ['INVARIANT COMMITTED-PREFIX', 'LOST-WRITE', 'UNSEEN', 'INCONSISTENT-OFFSET'],
   scenario: { lab: 'replication', id: 'storm' },
   planOfReplicas: 1,

@@ -6,7 +6,7 @@ export const mutation: Mutation = {
   find: 'else byLeader.set(found.leader, [...(byLeader.get(found.leader) ?? []), each]);',
   replace:
     'else if (found.leader === this.parts.nodeId) byLeader.set(found.leader, [...(byLeader.get(found.leader) ?? []), each]);',
-  why: 'The transaction coordinator writes no markers to partitions that others lead.',
+  why: 'The transaction coordinator writes no markers to partitions that other brokers lead.',
   caughtBy: ['LIVENESS', 'TORN'],
   scenario: { lab: 'replication', id: 'storm' },
 };

@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/replica/partition.ts',
   find: 'if (leading.mayJoin(follower, this.log.highWatermark)) {',
   replace: 'if (leading.mayJoin(follower, -1) && this.isDeleted) {',
-  why: 'A replica that has caught up is never taken back into sync.',
+  why: 'A replica that has caught up never rejoins the ISR.',
   caughtBy: ['LIVENESS'],
   scenario: { lab: 'replication', id: 'storm' },
 };

@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/log/producer-verifications.ts',
   find: 'if (!isOfEarlierEnd) this.all.delete(batch.producerId);',
   replace: 'this.all.delete(batch.producerId);',
-  why: 'The marker of a producer’s last transaction makes the coordinator’s leave for its next one void.',
+  why: 'The marker of a producer’s previous transaction invalidates the verification of its next one.',
   caughtBy: ['REFUSED'],
   scenario: { lab: 'eos', id: 'several-producers' },
 };

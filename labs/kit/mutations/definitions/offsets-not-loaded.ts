@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/groups/offset-store.ts',
   find: 'if (present === undefined || present.order < order) this.set(groupId, topic, partition, value, order);',
   replace: 'if (order > 3) this.set(groupId, topic, partition, value, order);',
-  why: 'A coordinator that takes over forgets the first offsets that its log holds.',
+  why: 'A new coordinator does not load the first offsets in its log.',
   caughtBy: ['COMMIT-MONOTONIC', 'LIVENESS'],
   scenario: { lab: 'replication', id: 'storm' },
 };

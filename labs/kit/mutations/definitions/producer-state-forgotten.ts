@@ -8,7 +8,7 @@ export const mutation: Mutation = {
           this.noteAppended(segment, batch);
           this.producers.reset(batch.nextOffset);
         }`,
-  why: 'A follower keeps no state of producers: as the next leader it knows nobody’s batches.',
+  why: 'A follower keeps no producer state, so it cannot detect duplicates after it becomes leader.',
   caughtBy: ['DUPLICATE', 'LIVENESS', 'ABORTED-READ', 'TORN'],
   scenario: { lab: 'replication', id: 'storm' },
 };

@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/broker/transactions/cluster-markers.ts',
   find: 'transactionResult: marker.isCommit,',
   replace: 'transactionResult: true,',
-  why: 'What is aborted is committed in the partitions that another broker leads.',
+  why: 'An aborted transaction is committed in the partitions that another broker leads.',
   caughtBy: ['ABORTED-READ', 'TORN'],
   scenario: { lab: 'replication', id: 'storm' },
 };

@@ -6,7 +6,7 @@ export const mutation: Mutation = {
   find: 'if (maximal.includes(follower.brokerId) || this.',
   replace: `if ((this.inSync.pending?.wanted ?? this.inSync.committed).includes(follower.brokerId)) offset = follower.logEndOffset;
       if (false && this.`,
-  why: 'Who is to leave the in-sync replicas holds up nobody any more, before the controller has made it so.',
+  why: 'The high watermark ignores a replica before the controller has removed it from the ISR.',
   caughtBy: [],
   planOfReplicas: 6,
 };

@@ -7,7 +7,7 @@ export const mutation: Mutation = {
     if (!this.isCurrent(current)) this.begin(current);`,
   replace: `if (batch.hasSequence) this.remove(batch);
     if (!this.isCurrent(current)) this.begin(current);`,
-  why: 'The client numbers a batch anew when it sends it again.',
+  why: 'The producer assigns new sequence numbers to a batch that it retries.',
   caughtBy: ['DUPLICATE', 'LIVENESS', 'NONMONOTONIC-SEND'],
   scenario: { lab: 'replication', id: 'storm' },
 };

@@ -10,7 +10,7 @@ export const mutation: Mutation = {
     this.followed.set(key, {
       partition,
       key,`,
-  why: 'A follower cuts its log at its own high watermark when a leader’s epoch begins, as before Kafka 0.11.',
+  why: 'A follower truncates to its own high watermark when the leader changes, as before Kafka 0.11.',
   caughtBy: ['INVARIANT COMMITTED-PREFIX', 'LOST-WRITE', 'UNSEEN', 'INCONSISTENT-OFFSET'],
   scenario: { lab: 'replication', id: 'storm' },
 };

@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/replica/replica-fetcher.ts',
   find: 'this.tell(one, truncateToAgree(partition, answer.divergingEpoch));',
   replace: '',
-  why: 'A follower that hears where histories part does not cut its log.',
+  why: 'A follower receives the diverging epoch but does not truncate its log.',
   caughtBy: ['LIVENESS', 'INVARIANT COMMITTED-PREFIX', 'LOST-WRITE', 'UNSEEN', 'INCONSISTENT-OFFSET'],
   scenario: { lab: 'replication', id: 'storm' },
 };

@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/controller/partition-change.ts',
   find: "const unclean = lastResort ?? (election === 'unclean' ? replicas.find(isAble) : undefined);",
   replace: 'const unclean = replicas.find(isAble);',
-  why: 'When nobody in sync may lead, anybody leads, without leave.',
+  why: 'An out-of-sync replica is elected although unclean leader election is disabled.',
   caughtBy: ['INVARIANT COMMITTED-PREFIX', 'LOST-WRITE', 'UNSEEN', 'INCONSISTENT-OFFSET'],
   scenario: { lab: 'replication', id: 'storm' },
 };

@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/quorum/raft-log.ts',
   find: 'return other.epoch > log.lastEpoch || (other.epoch === log.lastEpoch && other.offset >= log.endOffset);',
   replace: 'return other.epoch >= 0;',
-  why: 'A voter does not ask whether the candidate has what it has itself.',
+  why: 'A voter does not check that the log of the candidate is up to date.',
   caughtBy: ['INVARIANT METADATA-PREFIX', 'INVARIANT METADATA-HIGH-WATERMARK', 'LIVENESS'],
   scenario: { lab: 'replication', id: 'storm' },
 };

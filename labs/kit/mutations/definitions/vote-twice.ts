@@ -5,7 +5,7 @@ export const mutation: Mutation = {
   file: 'core/quorum/raft-requests.ts',
   find: 'if (votedId >= 0) return votedId === request.candidateId;',
   replace: '',
-  why: 'A voter gives its vote to whoever asks, also twice in an epoch.',
+  why: 'A voter grants every vote request, even twice in one epoch.',
   caughtBy: ['INVARIANT ONE-CONTROLLER', 'INVARIANT METADATA-PREFIX'],
   scenario: { lab: 'replication', id: 'storm' },
 };

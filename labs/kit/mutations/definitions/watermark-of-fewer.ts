@@ -6,7 +6,7 @@ export const mutation: Mutation = {
   find: 'if (maximal.includes(follower.brokerId) || this.',
   replace: `if (this.inSync.committed.includes(follower.brokerId)) offset = follower.logEndOffset;
       if (false && this.`,
-  why: 'While a replica is let in, the high watermark does not wait for it.',
+  why: 'The high watermark does not wait for a replica that is being added to the ISR.',
   caughtBy: [],
   planOfReplicas: 87,
 };

@@ -1,0 +1,93 @@
+/** The flags of `mqlab lab run`, and their conversion to an `Environment`. */
+import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { checkedCommandConfig } from '@mqlab/core/cli/kit/command-ports.ts';
+import type { FlagRules } from '@mqlab/core/cli/kit/flags.ts';
+import { note } from '@mqlab/core/cli/kit/output.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import type { Environment, NodeCommands } from '../kit/environment.ts';
+
+export interface RunFlags {
+  readonly all?: boolean;
+  readonly target?: string[];
+  readonly bootstrapServer?: string;
+  readonly commandConfig?: string;
+  readonly topicPrefix?: string;
+  readonly killBroker?: string;
+  readonly startBroker?: string;
+  readonly pauseBroker?: string;
+  readonly resumeBroker?: string;
+  readonly client?: string[];
+  readonly profile: string;
+  readonly seed?: string;
+  readonly runs?: string;
+  readonly replay?: string;
+  readonly input?: string;
+  readonly key?: string;
+  readonly encoding?: string;
+  readonly out: string;
+  readonly redis?: string;
+  readonly postgres?: string;
+  readonly history?: string;
+  readonly json?: boolean;
+  readonly verbose?: boolean;
+}
+
+/** A replay token describes the whole run, so it excludes the flags of a search. Broker commands come in pairs. */
+export const RUN_RULES: FlagRules = {
+  '--replay': { not: ['--all', '--target', '--client', '--profile', '--seed', '--runs', '--out', '--verbose'] },
+  '--verbose': { not: ['--json'] },
+  '--command-config': { with: ['--bootstrap-server'] },
+  '--topic-prefix': { with: ['--bootstrap-server'] },
+  '--history': { with: ['--replay'] },
+  '--key': { with: ['--input'] },
+  '--encoding': { with: ['--input'] },
+  '--kill-broker': { with: ['--start-broker'] },
+  '--start-broker': { with: ['--kill-broker'] },
+  '--pause-broker': { with: ['--resume-broker'] },
+  '--resume-broker': { with: ['--pause-broker'] },
+};
+
+export async function environmentOf(flags: RunFlags): Promise<Environment> {
+  const { redis, postgres } = flags;
+  return {
+    bootstrap: flags.bootstrapServer,
+    commandConfig: flags.commandConfig === undefined ? undefined : checkedCommandConfig(flags.commandConfig),
+    topicPrefix: flags.topicPrefix === undefined ? undefined : checkedTopicPrefix(flags.topicPrefix),
+    nodeCommands: nodeCommandsOf(flags),
+    options: { ...(redis === undefined ? {} : { redis }), ...(postgres === undefined ? {} : { postgres }) },
+    input: await inputOf(flags),
+  };
+}
+
+/** Reads the input file now, so that an invalid file fails the command before any lab runs. */
+async function inputOf({ input, key, encoding }: RunFlags): Promise<Environment['input']> {
+  if (input === undefined) return {};
+  const options = {
+    file: input,
+    ...(key === undefined ? {} : { key }),
+    ...(encoding === undefined ? {} : { encoding }),
+  };
+  const { sharedInputWithNotes } = await import('../kit/records-file/input.ts');
+  for (const each of (await sharedInputWithNotes(options)).notes) note(each);
+  return options;
+}
+
+function nodeCommandsOf(flags: RunFlags): NodeCommands | undefined {
+  const { killBroker: kill, startBroker: start, pauseBroker: pause, resumeBroker: resume } = flags;
+  if (kill === undefined && pause === undefined) return undefined;
+  if (flags.bootstrapServer === undefined) {
+    throw new UsageError('--kill-broker and --pause-broker require --bootstrap-server HOST:PORT');
+  }
+  return { kill, start, pause, resume };
+}
+
+export async function labNamesOf(names: readonly string[], flags: RunFlags): Promise<string[]> {
+  const { labModule, labNames } = await import('../kit/registry.ts');
+  if (flags.all) {
+    if (names.length > 0) throw new UsageError('--all cannot be combined with lab names');
+    return labNames();
+  }
+  if (names.length === 0) throw new UsageError(`Name a lab or pass --all. Available labs: ${labNames().join(', ')}`);
+  for (const name of names) labModule(name);
+  return [...new Set(names)];
+}

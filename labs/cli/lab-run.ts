@@ -1,0 +1,106 @@
+/** `mqlab lab run` without `--replay`: runs labs, writes their reports and prints the result. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { messageOf } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { called } from '@mqlab/core/cli/kit/called.ts';
+import { note, say } from '@mqlab/core/cli/kit/output.ts';
+import { Progress } from '@mqlab/core/cli/kit/progress.ts';
+import { oneOf, UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
+import type { LabRunData } from '@mqlab/reports/run-data.ts';
+import { CLIENT_NAMES } from '../kit/drivers/driver.ts';
+import type { LabProgress, LabRun, RunLabOptions } from '../kit/engine/lab-runner.ts';
+import { runLabs } from '../kit/engine/run-lab.ts';
+import { TARGET_KINDS } from '../kit/targets/target.ts';
+import { EXIT_DIFFERS, exitCodeOf, verdictLine } from '../kit/verdict.ts';
+import { environmentOf, labNamesOf, type RunFlags } from './lab-flags.ts';
+import { labResult, lessonOf } from './lab-result.ts';
+import { summaryTable, totalLine } from './lab-summary.ts';
+import { skippedLines } from './skipped-lines.ts';
+import { checkReportDirectory, writeReports } from './write-reports.ts';
+
+/** The minimum time between two progress lines in a pipe. */
+const PIPE_INTERVAL_MS = 20_000;
+
+/** Returns the exit code. One lab prints its scenarios. Several labs print one summary table, unless `--verbose`. */
+export async function runAndReport(named: readonly string[], flags: RunFlags): Promise<number> {
+  const names = await labNamesOf(named, flags);
+  const options = await optionsOf(flags);
+  await checkReportDirectory(flags.out, names);
+  const hasCluster = flags.bootstrapServer !== undefined;
+  if (hasCluster && (options.targets?.includes('external') ?? true)) {
+    const prefix = options.topicPrefix ?? TOPIC_PREFIX_DEFAULT;
+    note(
+      `Topics and groups on ${flags.bootstrapServer} get the prefix ${prefix}<run id>- and are deleted after each run. Transactional ids stay until they expire.`,
+    );
+  }
+  const isSeveral = names.length > 1;
+  const isDetailed = !isSeveral || flags.verbose === true;
+  const beganMs = performance.now();
+  const runs: LabRunData[] = [];
+  const failed = new Map<string, unknown>();
+  const skippedCounts = new Map<string, number>();
+  const progress = new Progress();
+  progress.show(isSeveral ? `${names.length} labs` : names[0]!, 0, 0, 'starting');
+  let shownMs = beganMs;
+  const onProgress = ({ lab, part, done, of, note }: LabProgress): void => {
+    if (!process.stderr.isTTY && performance.now() - shownMs < PIPE_INTERVAL_MS) return;
+    shownMs = performance.now();
+    progress.show(`${isSeveral ? `[${runs.length}/${names.length} done] ` : ''}${lab}: ${part}`, done, of, note);
+  };
+  const onRun = ({ data, skipped }: LabRun): void => {
+    progress.clear();
+    runs.push(data);
+    if (flags.json) for (const row of data.verdicts) console.log(verdictLine(row));
+    else if (isDetailed) say(`${labResult(data)}\n`);
+    // A scenario that needs an external cluster is not worth a line in every default run.
+    const isNarrowed = hasCluster || flags.target !== undefined || flags.client !== undefined;
+    const lines = skippedLines(data, isNarrowed ? skipped : [], hasCluster);
+    if (lines.length === 0) return;
+    if (flags.json) note(`${lines.join('\n')}\n`);
+    else if (isDetailed) say(`${lines.join('\n')}\n`);
+    else skippedCounts.set(data.lab, skipped.length);
+  };
+  const onError = (lab: string, error: unknown): void => {
+    progress.clear();
+    failed.set(lab, error);
+    if (isSeveral) note(`mqlab: lab ${lab} failed: ${messageOf(error)}`);
+  };
+  await runLabs(names, { ...options, onProgress }, onRun, onError).finally(() => progress.clear());
+  if (!isSeveral && failed.size > 0) throw failed.get(names[0]!);
+  if (runs.length > 0) await writeReports(flags.out, { runs });
+  const rows = runs.flatMap((run) => run.verdicts);
+  if (!flags.json && runs.length > 0) {
+    if (isSeveral) say(`${summaryTable(runs, [...failed.keys()], skippedCounts)}\n`);
+    say(totalLine(rows, (performance.now() - beganMs) / 1000));
+    if (isSeveral) say(`Reports: ${relative('.', join(flags.out, 'index.html'))}, or run ${called('report serve')}`);
+    else if (rows.length > 0) printLesson(names[0]!, flags.out);
+  }
+  if (failed.size === 0) return exitCodeOf(rows);
+  note(`mqlab: ${failed.size} of ${names.length} labs failed and have no new report: ${[...failed.keys()].join(', ')}`);
+  return EXIT_DIFFERS;
+}
+
+async function optionsOf(flags: RunFlags): Promise<RunLabOptions> {
+  const targets = flags.target?.map((each) => oneOf('--target', each, TARGET_KINDS));
+  if (targets?.includes('external') && flags.bootstrapServer === undefined) {
+    throw new UsageError('--target external requires --bootstrap-server HOST:PORT');
+  }
+  return {
+    profile: oneOf('--profile', flags.profile, ['quick', 'full']),
+    targets,
+    clients: flags.client?.map((each) => oneOf('--client', each, CLIENT_NAMES)),
+    seed: flags.seed === undefined ? undefined : wholeNumber('--seed', flags.seed, 0, 0xffff_ffff),
+    runs: flags.runs === undefined ? undefined : wholeNumber('--runs', flags.runs, 1),
+    ...(await environmentOf(flags)),
+  };
+}
+
+function printLesson(lab: string, out: string): void {
+  const page = join(out, `${lab}.md`);
+  if (!existsSync(page)) return;
+  const lesson = lessonOf(readFileSync(page, 'utf8'));
+  if (lesson !== null) say(`\n${wrap(lesson)}`);
+  say(`\nReport: ${relative('.', page)}, or run ${called('report serve')}`);
+}
