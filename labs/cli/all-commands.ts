@@ -4,7 +4,7 @@ import type { CommandSet } from '@mqlab/core/cli/kit/command-set.ts';
 import { labCommands } from './lab-commands.ts';
 import { writeReports } from './write-reports.ts';
 
-/** What the packages bring: together the program `mqlab`. */
+/** The commands of all workspaces, which together form the `mqlab` program. */
 export const allCommands: readonly CommandSet[] = [
   labCommands,
   coreCommands,

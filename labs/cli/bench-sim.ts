@@ -5,7 +5,7 @@ import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
 import { Command } from 'commander';
 import { outputFile } from './output-file.ts';
 
-/** `mqlab bench sim`: plans a second and core of the simulated cluster. Writes `bench-sim.json`; exit code 1 when a plan broke something. */
+/** `mqlab bench sim` measures the simulator and writes `bench-sim.json`. It exits with 1 if a plan had a violation. */
 interface SimFlags {
   readonly lab?: string;
   readonly scenario?: string;

@@ -1,6 +1,6 @@
 import { called } from '@mqlab/core/cli/kit/called.ts';
 
-/** What `mqlab` says when nothing is asked of it: what it is, and what to do first. */
+/** The text that `mqlab` prints without arguments. */
 export function intro(): string {
   const first: readonly (readonly [command: string, what: string])[] = [
     ['lab run dedup', 'Reproduce a duplicate message and test the fixes'],

@@ -1,6 +1,6 @@
 import type { CommandSet } from '@mqlab/core/cli/kit/command-set.ts';
 
-/** Labs, what is planned by their figures, and the pages: the study and the console. */
+/** The commands that this workspace provides. */
 export const labCommands: CommandSet = {
   commands: {
     'Learn:': {

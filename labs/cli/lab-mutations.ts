@@ -9,9 +9,8 @@ import { Command } from 'commander';
 import { outputFile } from './output-file.ts';
 
 /**
- * `mqlab lab mutations`: plants faults in the broker, one at a time, and says which checker saw each. Writes the table to `mutations.md` and `mutations.json`.
- *
- * Exit codes: 0 all were caught by who should see them; 1 one was not.
+ * `mqlab lab mutations` applies mutations one at a time and reports which checker caught each. It exits with 1 if the
+ * expected checker missed one.
  */
 interface MutationFlags {
   readonly runs?: string;

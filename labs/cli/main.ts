@@ -4,7 +4,7 @@ import { runProgram } from '@mqlab/core/cli/kit/program.ts';
 import { allCommands } from './all-commands.ts';
 import { intro } from './intro.ts';
 
-/** The program `mqlab`, which `core/cli/mqlab.js` starts. */
+/** The entry point of the `mqlab` program, started by `core/cli/mqlab.js`. */
 const name = process.argv[2];
 if (name === undefined) {
   endQuietly();

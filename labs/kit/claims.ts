@@ -1,7 +1,7 @@
 /**
- * The claims under test, as data: what people say about message queues, in our words.
+ * The claims under test: common statements about message queues.
  *
- * Invariant: an id never changes and never means something else. Labs name the ids they answer; reports print these texts.
+ * Invariant: an id never changes its meaning. Labs refer to the ids, and reports print the texts.
  */
 import type { ClaimKind, ClaimText } from '@mqlab/reports/run-data.ts';
 
@@ -252,7 +252,7 @@ export const CLAIMS: readonly ClaimText[] = Object.entries(SECTIONS).flatMap(([g
 
 const byId = new Map(CLAIMS.map((claim) => [claim.id, claim]));
 
-/** The claim's words. An id that does not exist is a bug of the lab that names it. */
+/** Returns the text of a claim. An unknown id is a bug in the calling lab. */
 export function claim(id: string): ClaimText {
   const found = byId.get(id);
   if (found === undefined) throw new Error(`Unknown claim ${id}. Claim ids range from C01 to C97`);

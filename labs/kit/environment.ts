@@ -1,14 +1,13 @@
 /**
- * What the user said of where labs run and with what: read from the command's flags, and handed down whole to the target.
+ * The user's settings for where and with what labs run. The command creates them and passes them unchanged to the
+ * target.
  *
- * Invariant: plain data, since it goes to worker threads too. Nobody copies it field by field: who adds to it spreads it. So a flag that the target needs
- * stands in three files: the command that reads it, this one, and the target that uses it.
- *
- * Left to others: what a scenario wishes of its cluster (`ClusterWishes` in `targets/target.ts`).
+ * Invariant: plain data, because it is sent to worker threads. Always spread it instead of copying fields. A new flag
+ * then changes only the command, this type and the target.
  */
 import { type InputOptions, type InputRecord, sharedInput } from './records-file/input.ts';
 
-/** Shell commands that work on a node of the user's cluster; `{id}` in them is the node's. */
+/** Shell commands that act on a node of the external cluster. `{id}` is replaced with the node id. */
 export interface NodeCommands {
   readonly kill?: string;
   readonly start?: string;
@@ -17,28 +16,28 @@ export interface NodeCommands {
 }
 
 export interface Environment {
-  /** external: `HOST:PORT`, several with commas. */
+  /** external: a comma-separated list of `HOST:PORT`. */
   readonly bootstrap?: string;
-  /** external: a properties file with the cluster's security. */
+  /** external: a properties file with the security settings. */
   readonly commandConfig?: string;
   /** external: the start of every topic name, group id and transactional id. Default: `mqlab-`. */
   readonly topicPrefix?: string;
   /** external: the user's commands for its nodes. */
   readonly nodeCommands?: NodeCommands;
-  /** Servers that a lab may use: `redis`, `postgres`… */
+  /** URLs of servers that a lab may use, such as `redis` and `postgres`. */
   readonly options?: Readonly<Record<string, string>>;
-  /** Records of the user's own. */
+  /** The user's input file. */
   readonly input?: InputOptions;
 }
 
-/** The same, once the records are read. */
+/** An `Environment` with its records loaded. */
 export interface LoadedEnvironment extends Omit<Environment, 'input'> {
   /** Real records, cycled through by index: `input[i % input.length]`. */
   readonly input: readonly InputRecord[];
   readonly options: Readonly<Record<string, string>>;
 }
 
-/** Settings of whatever kind with their environment loaded. */
+/** Loads the input records of any settings that include an `Environment`. */
 export async function withRecords<Settings extends Environment>(settings: Settings) {
   const loaded: Pick<LoadedEnvironment, 'input' | 'options'> = {
     input: await sharedInput(settings.input),
@@ -56,7 +55,7 @@ const FIELDS: Readonly<Record<keyof Environment, true>> = {
   input: true,
 };
 
-/** The environment among other settings, some of which no thread could be given. */
+/** Extracts the `Environment` from settings that may contain values that cannot be sent to a thread. */
 export function environmentOf(settings: Environment): Environment {
   return Object.fromEntries(Object.entries(settings).filter(([name]) => Object.hasOwn(FIELDS, name)));
 }

@@ -1,4 +1,4 @@
-/** Figures and verdicts in the form that every lab gives them. */
+/** Helpers that give the measurements and verdicts of all labs the same form. */
 import type { Figure, Measurement, RunVerdict } from '@mqlab/reports/run-data.ts';
 import { clientTitle } from './drivers/versions.ts';
 import type { FigureVerdict } from './lab.ts';
@@ -6,7 +6,7 @@ import { type MeasuredClaim, measurementOf } from './measured-claim.ts';
 import type { TargetKind } from './targets/target.ts';
 import type { Conclusion } from './verdict.ts';
 
-/** Of figures that need no other words. */
+/** The default source text for measurements from the simulator. */
 export const VIRTUAL = 'one run in the simulator, in simulated time';
 
 export function measured(value: number, unit = 'count', source = VIRTUAL): Figure {

@@ -1,11 +1,11 @@
 /**
- * What a lab is: a question, the claims that answer it, and the scenarios that put them to the test.
+ * The definition of a lab: a question, its claims, and the scenarios that test them.
  *
- * Invariant: data and functions, no state. A scenario's `run` writes what happened into the recorder and judges nothing; checkers judge.
- * Everything random comes from the plan or from `context.seed`, so that plan and seed replay the run. A scenario
- * ends by healing all faults and by a final read with a fresh client (`finish-run.ts` does both).
+ * Invariant: a lab has no state. A scenario's `run` only records what happened, and checkers judge it. All randomness
+ * comes from the plan or `context.seed`. A scenario ends with a heal and a final read (`finish-run.ts`).
  *
- * A lab is a folder `labs/<name>/`: `lab.ts` exports it as `lab`, its words stand in `text.en.md` beside it.
+ * A lab is a directory `labs/catalog/NAME/`. Its `lab.ts` exports it as `lab`, and `text.en.md` has the prose of its
+ * report.
  */
 import type { ChartSpec } from '@mqlab/reports/chart-spec.ts';
 import type {
@@ -31,17 +31,17 @@ import type { Conclusion } from './verdict.ts';
 export type Profile = 'quick' | 'full';
 export type Variant = 'before' | 'after';
 
-/** What one run of a scenario gets. */
+/** The context of one run of a scenario. */
 export interface RunContext extends Pick<LoadedEnvironment, 'input' | 'options'> {
   readonly target: Target;
   readonly client: ClientName;
   readonly recorder: Recorder;
-  /** Of this run; differs from run to run. */
+  /** The seed of this run. */
   readonly seed: number;
 }
 
 export interface Scenario<Plan = unknown> {
-  /** Unique within the lab: part of replay tokens. */
+  /** Unique within the lab. Part of replay tokens. */
   readonly id: string;
   readonly title: string;
   readonly claims: readonly string[];
@@ -49,68 +49,70 @@ export interface Scenario<Plan = unknown> {
   readonly targets: readonly TargetKind[];
   readonly clients: readonly ClientName[];
   readonly expected: RunVerdict;
-  /** Plans: plain data (JSON) without `undefined`, `NaN` or classes. Shrinks towards fewer operations and faults. */
+  /** Generates plans, which must be JSON without `undefined` or `NaN`. Shrinks towards fewer operations and faults. */
   readonly plan: Arbitrary<Plan>;
-  /** Candidates for the last part of shrinking, where several things change at once; `smallerPlans` otherwise. */
+  /** Candidates for the last phase of shrinking, which changes several values at once. Default: `smallerPlans`. */
   readonly smaller?: (plan: Plan) => Iterable<unknown>;
-  /** An operation or a fault a line. */
+  /** Describes a plan, with one line per operation or fault. */
   readonly describe: (plan: Plan) => readonly PlanOperation[];
   readonly checks: readonly Check[];
-  /** Goals that some run must reach: fault kinds as `fault:KIND` and the names noted as `reach`. */
+  /** Goals that at least one run must reach: `fault:KIND`, or a name recorded with `reach`. */
   readonly exercised: readonly string[];
   readonly run: (plan: Plan, context: RunContext) => Promise<void>;
-  /** Plans to run where nothing is violated; `RUNS_DEFAULT` of run-scenario.ts otherwise. */
+  /** The number of plans to run if there is no violation. Default: `RUNS_DEFAULT`. */
   readonly runs?: Partial<Readonly<Record<Profile, Partial<Readonly<Record<TargetKind, number>>>>>>;
-  /** Id of the `before` scenario that this one cures, with the same type of plan: its counterexample is run first. */
+  /**
+   * The id of the `before` scenario that this one fixes. Its counterexample runs first, so the plan types must match.
+   */
   readonly fixes?: string;
-  /** More of them, where one cure is for several. */
+  /** Further scenarios that this one fixes. */
   readonly fixesAlso?: readonly string[];
-  /** On real processes only when the user named one of these servers (`redis`, `postgres`): otherwise the simulator says it all. */
+  /** Runs on real processes only if the user supplied one of these servers (`redis`, `postgres`). */
   readonly localWith?: readonly string[];
-  /** The scenario is about the application alone: no broker is started. */
+  /** The scenario tests only the application, so no broker is started. */
   readonly withoutBroker?: boolean;
-  /** Faults without which it says nothing: it runs on the user's cluster only where the user gave commands for them. */
+  /** The faults that the scenario requires. An external cluster runs it only if it supports them. */
   readonly needs?: readonly Ability[];
-  /** Default: 1. A plan may say it. */
+  /** Default: 1. */
   readonly brokers?: number | ((plan: Plan) => number);
-  /** Controllers of their own; 0, the default: the brokers are the controllers. */
+  /** The number of dedicated controllers. Default: 0, which makes the brokers the controllers. */
   readonly controllers?: number;
-  /** Racks of the brokers in order, from the first again when there are fewer. */
+  /** The racks of the brokers, assigned round-robin. */
   readonly racks?: readonly string[];
-  /** The size of each node's disk. Without it disks are as large as they are, and on real processes `fill-disk` is not possible. */
+  /** The size of each node's disk. On real processes, `fill-disk` requires it. */
   readonly diskBytes?: number;
-  /** Invariants that are watched in the simulator after every step. Default: all of them in a cluster, none of a single broker. */
+  /** The invariants to check after every simulator step. Default: all for a cluster, none for a single broker. */
   readonly invariants?: readonly InvariantName[];
-  /** Settings of every broker under test. A plan may say them. */
+  /** Settings for every broker. */
   readonly broker?: Readonly<Record<string, string>> | ((plan: Plan) => Readonly<Record<string, string>>);
-  /** Why it is so and where it broke, in a sentence: the head of a witness. */
+  /** The heading of the counterexample: the cause of the failure in one sentence. */
   readonly witnessTitle?: string;
 }
 
-/** What figures are taken with. */
+/** The context for taking measurements. */
 export interface FigureContext extends LoadedEnvironment {
   readonly profile: Profile;
   readonly targets: readonly TargetKind[];
   readonly seed: number;
-  /** Opens a target for measuring; the caller closes it. */
+  /** Opens a target. The caller closes it. */
   readonly open: (
     kind: TargetKind,
     broker?: Readonly<Record<string, string>>,
     cluster?: Pick<ClusterWishes, 'brokers' | 'controllers' | 'racks'>,
   ) => Promise<Target>;
-  /** Time by which figures should be done, on performance.now()'s scale. */
+  /** When the measurements should be finished, on the `performance.now()` scale. */
   readonly deadline: number;
   readonly progress: (text: string) => void;
-  /** What the lab's `observe` resolved with. */
+  /** The result of the lab's `observe`. */
   readonly observed?: unknown;
-  /** What the lab's `simulate` resolved with. */
+  /** The result of the lab's `simulate`. */
   readonly simulated?: unknown;
 }
 
-/** What `simulate` has of it: the simulator and no clock. */
+/** The context of `simulate`, which has no real targets and no deadline. */
 export type SimulateContext = Pick<FigureContext, 'profile' | 'seed' | 'input' | 'options'>;
 
-/** Verdict of a claim that is decided by figures and not by search. */
+/** The verdict of a claim that is decided by measurements. */
 export interface FigureVerdict {
   readonly claim: string;
   readonly target: TargetKind;
@@ -150,13 +152,19 @@ export interface Lab {
   readonly measuredClaims?: readonly MeasuredClaim<never>[];
   /** `text.en.md` beside the lab: `new URL('./text.en.md', import.meta.url)`. */
   readonly text: Readonly<Record<string, URL>>;
-  /** On real processes it waits for long (for polls or sessions that end): it is searched before others, so that nobody waits for it at the end. */
+  /** The lab waits for long timeouts on real processes, so it is scheduled first. */
   readonly waitsLong?: boolean;
-  /** What mostly waits and does not care who else is busy: runs beside scenarios on real processes, before `figures`. */
+  /**
+   * Observations that mostly wait and are not sensitive to load. They run in parallel with the scenarios on real
+   * processes.
+   */
   readonly observe?: (context: FigureContext) => Promise<unknown>;
-  /** What figures need of the simulator alone: taken in a worker beside the searches, so plain data in and out, and the same wherever it runs. */
+  /**
+   * Deterministic measurements in the simulator. They run in a worker during the searches, so input and output must be
+   * plain data.
+   */
   readonly simulate?: (context: SimulateContext) => Promise<unknown>;
-  /** Runs alone. */
+  /** Measurements. They run while nothing else does. */
   readonly figures?: (context: FigureContext) => Promise<LabFigures>;
   readonly clients?: readonly ClientSettings[];
   readonly code?: () => Promise<Readonly<Record<string, CodeExcerpt>>>;

@@ -1,9 +1,12 @@
-/** The pieces of a lab's code that its report quotes, read when the report asks for them. */
+/** The code excerpts that a lab's report quotes, read on demand. */
 import { readFile } from 'node:fs/promises';
 import { extractCode } from '@mqlab/reports/code-excerpt.ts';
 import type { CodeExcerpt } from '@mqlab/reports/run-data.ts';
 
-/** `lab`: the `import.meta.url` of its `lab.ts`. `names`: the excerpts of each file, whose path counts from there. */
+/**
+ * @param lab The `import.meta.url` of the lab's `lab.ts`.
+ * @param names The excerpt names by file, relative to the lab.
+ */
 export function quotedCode(
   lab: string,
   names: Readonly<Record<string, readonly string[]>>,

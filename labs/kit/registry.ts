@@ -1,8 +1,4 @@
-/**
- * The labs that there are: each folder of `labs/` with a `lab.ts`, by the folder's name.
- *
- * Invariant: a lab's name is its folder's name. A name that is not there is an error that lists those that are.
- */
+/** Finds the labs. Each directory of `labs/catalog/` with a `lab.ts` is a lab with the directory's name. */
 import { existsSync, readdirSync } from 'node:fs';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -27,7 +23,7 @@ export function labNames(): string[] {
     .sort();
 }
 
-/** Where the lab's module is: what a worker loads. */
+/** The URL of the lab's module, which workers load. */
 export function labModule(name: string): string {
   if (!labNames().includes(name)) throw new UnknownLabError(name, labNames());
   return new URL(`${name}/${MODULE}`, LABS).href;

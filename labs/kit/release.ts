@@ -1,7 +1,9 @@
 /**
- * Which release this is: its version and the commit that it was made of, `0.1.0+b5f3c82`. Two commits of one version may give two histories.
+ * Identifies the release by version and commit, such as `0.1.0+b5f3c82`. Two commits of one version can produce
+ * different histories.
  *
- * In a checkout git is asked, and `.changed` is added where sources differ from the commit; the installed package and the page carry the commit in their manifest.
+ * A checkout asks git, and appends `.changed` if the sources are modified. The installed package and the page have the
+ * commit in their manifest.
  */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -11,11 +13,11 @@ const ROOM = new URL('../', import.meta.url);
 
 export interface Manifest {
   readonly version: string;
-  /** Empty: nobody knows. */
+  /** Empty if unknown. */
   readonly commit: string;
 }
 
-/** That of this package, with its commit. */
+/** The manifest of this workspace, with its commit. */
 export function readManifest(): Manifest {
   const manifest = JSON.parse(readFileSync(new URL('package.json', ROOM), 'utf8')) as Partial<Manifest>;
   return { ...manifest, version: manifest.version!, commit: manifest.commit ?? commitHere() };
@@ -31,7 +33,7 @@ export function thisRelease(): string {
   return known;
 }
 
-/** The commit that a release names; null: none, or one whose sources were changed. */
+/** The commit of a release, or null if it has none or its sources were modified. */
 export function commitOf(release: string): string | null {
   return /\+([0-9a-f]{7,40})$/.exec(release)?.[1] ?? null;
 }
@@ -39,7 +41,7 @@ export function commitOf(release: string): string | null {
 function commitHere(): string {
   const git = (...args: string[]) => spawnSync('git', args, { cwd: fileURLToPath(ROOM), encoding: 'utf8' });
   const [prefix, commit] = git('rev-parse', '--show-prefix', '--short=7', 'HEAD').stdout?.split('\n') ?? [];
-  // Sources that were copied into a repository of somebody else are none of its commits.
+  // The sources may have been copied into another repository, whose commit is irrelevant.
   if (prefix !== 'labs/' || !commit) return '';
   const isSame = git('diff', '--quiet', 'HEAD', '--', ':/core/*.ts', ':/labs/*.ts').status === 0;
   return isSame ? commit : `${commit}.changed`;

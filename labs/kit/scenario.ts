@@ -1,7 +1,8 @@
 /**
- * Makes a scenario from what is special about it. By default it runs in the simulator with the project's own client, and its variant says what is expected.
+ * Creates a scenario with defaults: it runs in the simulator with the mqlab client, and its variant determines the
+ * expected verdict.
  *
- * A lab's `scenarios.ts` lists `OwnParts`, and one function there adds what they share: the plan, its description and the run.
+ * A lab's `scenarios.ts` lists `OwnParts`, and one function there adds the shared plan, description and run.
  */
 import type { Scenario, Variant } from './lab.ts';
 
@@ -10,10 +11,10 @@ type Usual = 'targets' | 'clients' | 'exercised';
 export type ScenarioParts<Plan> = Omit<Scenario<Plan>, 'variant' | 'expected' | Usual> &
   Partial<Pick<Scenario<Plan>, Usual>>;
 
-/** What the scenarios of a lab differ in. */
+/** The parts in which the scenarios of a lab differ. */
 export type OwnParts<Plan> = Omit<ScenarioParts<Plan>, 'plan' | 'smaller' | 'describe' | 'run'>;
 
-/** `before`: what is broken, to be found by search. `after`: what holds on the same plans and on many more. */
+/** A `before` scenario is expected to fail. An `after` scenario is expected to hold. */
 export function scenario<Plan>(variant: Variant, parts: ScenarioParts<Plan>): Scenario<Plan> {
   return {
     targets: ['sim'],

@@ -1,9 +1,10 @@
 /**
- * From what the checkers said about many runs to one verdict, from verdicts to what becomes of a claim, and to exit codes.
+ * Combines checker results into verdicts, verdicts into conclusions about claims, and both into exit codes.
  *
- * Invariant: no verdict is `holds` unless the faults of the scenario fired while they could harm and each of its "sometimes" goals was
- * reached; one certain violation in one run is enough for `violated`. A claim is decided only by runs that came out as the lab expects:
- * anything else leaves it `inconclusive` and says why.
+ * Invariants:
+ * - `holds` requires that every goal of the scenario was reached.
+ * - One certain violation is enough for `violated`.
+ * - A claim is `inconclusive` unless all of its runs came out as expected.
  */
 import type { ClaimVerdict, ExercisedGoal, Measurement, RunVerdict, VerdictRow } from '@mqlab/reports/run-data.ts';
 import type { CheckerName, CheckResult } from './checkers/finding.ts';
@@ -14,7 +15,7 @@ export type {
   RunVerdict,
 } from '@mqlab/reports/run-data.ts';
 
-/** What one run amounts to. */
+/** The outcome of one run. */
 export interface RunOutcome {
   readonly status: 'valid' | 'invalid' | 'unknown';
   /** Names of certain violations. */
@@ -25,14 +26,14 @@ export interface RunOutcome {
   readonly uncertain: readonly CheckerName[];
 }
 
-/** What is counted of a run. */
+/** The part of a run that `coverageOf` needs. */
 export interface CountedRun {
   readonly outcome: RunOutcome;
-  /** That it reached. */
+  /** The goals that it reached. */
   readonly goals: readonly string[];
 }
 
-/** What is counted over the runs of a scenario. */
+/** Totals over the runs of a scenario. */
 export interface Coverage {
   readonly runs: number;
   readonly invalid: number;
@@ -43,7 +44,7 @@ export interface Coverage {
 
 export interface Decision {
   readonly verdict: RunVerdict;
-  /** One sentence: why, with the numbers. */
+  /** The reason, in one sentence. */
   readonly because: string;
 }
 
@@ -78,12 +79,12 @@ export function coverageOf(runs: readonly CountedRun[], goals: readonly string[]
   };
 }
 
-/** The run to show of many: the first that reached every goal, else the first. */
+/** The run to show: the first that reached every goal, otherwise the first. */
 export function exampleOf<Run extends CountedRun>(runs: readonly Run[], goals: readonly string[]): Run | null {
   return runs.find((run) => goals.every((goal) => run.goals.includes(goal))) ?? runs[0] ?? null;
 }
 
-/** `runsMin` is what the lab promised: fewer runs than that prove nothing. */
+/** With fewer than `runsMin` runs, the verdict cannot be `holds`. */
 export function decide(coverage: Coverage, runsMin: number): Decision {
   const { runs, invalid, unknown, legal, exercised } = coverage;
   if (invalid > 0)
@@ -118,11 +119,11 @@ export function decide(coverage: Coverage, runsMin: number): Decision {
   return { verdict: 'holds', because: `holds in ${runs} runs` };
 }
 
-/** What the lab says of a claim if its scenarios come out as expected. */
+/** The lab's conclusion about a claim if its scenarios come out as expected. */
 export interface Conclusion {
   readonly claim: string;
   readonly verdict: ClaimVerdict;
-  /** Where that is true, in one sentence: versions, settings, faults. */
+  /** The conditions under which it is true: versions, settings and faults. */
   readonly scope: string;
 }
 
@@ -172,13 +173,13 @@ export function concludeRows(
   return concludeClaim(measurements.length === rows.length ? measured : (conclusion ?? measured), rows);
 }
 
-/** A replayed run that is not the one that its token was made from. */
+/** A replay that differs from the run that created its token. */
 export interface OtherHistory {
-  /** That made the token. */
+  /** The release that created the token. */
   readonly release: string;
-  /** The beginning of the hash of the history that it gave there. */
+  /** A prefix of the original history hash. */
   readonly history: string;
-  /** One line for people: what differs, and how to get the old one. */
+  /** A message that explains the difference and how to get the original. */
   readonly text: string;
 }
 
@@ -195,7 +196,7 @@ export interface VerdictLine {
   readonly seed: string;
   readonly replay: string;
   readonly historyHash: string;
-  /** Of a replay alone, where it is so. */
+  /** Only for a replay that differs from the original. */
   readonly otherHistory?: OtherHistory;
   /** Only for a claim that is judged from measurements. */
   readonly measurement?: Measurement;
@@ -226,7 +227,7 @@ export const EXIT_DIFFERS = 1;
 export const EXIT_USAGE = 2;
 export const EXIT_INCONCLUSIVE = 3;
 
-/** 0 every verdict as the lab expects; 1 a verdict differs; 3 none differs but one is inconclusive (or nothing was run). */
+/** Returns 0 if every verdict is as expected, 1 if one differs, and 3 if one is inconclusive or nothing ran. */
 export function exitCodeOf(
   rows: readonly {
     readonly expected: RunVerdict;

@@ -1,8 +1,8 @@
 /**
- * Makes `dist/`, what the package `mqlab` consists of beside its launcher: compiled JavaScript, types, and the files that programs read.
+ * Builds `dist/`: the compiled JavaScript, the type declarations and the data files of the `mqlab` package.
  *
- * Invariant: a module finds in `dist/` what it finds in the checkout, at the same place relative to itself (`places.ts`): texts, workloads, programs that it starts.
- * What others wrote is bundled, except native modules, which are the package's dependencies. The folder is replaced whole.
+ * Invariant: a module finds its files at the same relative path as in the checkout (`places.ts`). Third-party code is
+ * bundled, except native modules. The directory is replaced as a whole.
  */
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -21,7 +21,7 @@ import { writeTypes } from './types.ts';
 const TOP = resolve(import.meta.dirname, '../..');
 const DIST = join(TOP, 'dist');
 const PACKAGES = ['core', 'labs', 'bench', 'reports'];
-/** Its `exports` are this package's public face. */
+/** The module whose exports are the package's public API. */
 const FACE = join(import.meta.dirname, 'index.ts');
 const SKIPPED = new Set([
   'node_modules',
@@ -34,14 +34,14 @@ const SKIPPED = new Set([
   'examples',
   'data',
 ]);
-/** Data of others' packages that programs read. */
+/** Data files of third-party packages that are read at run time. */
 const DATA = [
   '@platformatic/wasm-utils/dist/native.wasm',
   'vega-datasets/data/flights-20k.json',
   'node-sqlite3-wasm/dist/node-sqlite3-wasm.js',
   'node-sqlite3-wasm/dist/node-sqlite3-wasm.wasm',
 ];
-/** Of others: whose version a report names, or whose files are read. */
+/** Third-party packages whose version appears in reports, or whose files are read. */
 const VERSIONED = ['kafkajs', '@platformatic/kafka', 'vega-datasets', 'node-sqlite3-wasm'];
 
 const manifest = JSON.parse(readFileSync(join(TOP, 'package.json'), 'utf8')) as {
@@ -51,10 +51,10 @@ const manifest = JSON.parse(readFileSync(join(TOP, 'package.json'), 'utf8')) as 
 const native = Object.keys(manifest.dependencies);
 const require = createRequire(import.meta.url);
 
-/** Of the checkout: what is installed has no repository to ask. */
+/** The installed package has no git repository, so record the commit now. */
 const { commit } = readManifest();
 const began = performance.now();
-/** Out of the way of who looks at the checkout meanwhile. */
+/** Build outside the checkout's visible files. */
 const made = join(TOP, 'node_modules', '.cache', `mqlab-dist-${process.pid}`);
 rmSync(made, { recursive: true, force: true });
 const modules = new Set<string>();
@@ -64,7 +64,7 @@ const common: RolldownOptions = {
   platform: 'node',
   external: native,
   transform: { target: 'node20' },
-  // Others' eval and the like are theirs.
+  // Ignore warnings about third-party code.
   onLog: (level, log, handler) => {
     if (level !== 'warn' || !log.message.includes('node_modules')) handler(level, log);
   },
@@ -83,11 +83,11 @@ await tool.write({
   format: 'esm',
   entryFileNames: '[name].js',
   chunkFileNames: 'chunks/[name]-[hash].js',
-  // A package of others is a file of its own, and a small one.
+  // One minified chunk per third-party package.
   codeSplitting: { groups: [{ debugName: 'others', name: packageOf, test: /node_modules/ }] },
 });
 
-// One file that `import` and `require` share: test runners know either.
+// One CommonJS file serves both `import` and `require`, because test runners use either.
 const face = await rolldown({ ...common, input: { index: FACE }, plugins: [placesPlugin(TOP, 'cjs', modules)] });
 const { output: written } = await face.write({
   ...output,
@@ -125,7 +125,7 @@ function packageOf(id: string): string | null {
   return found === null ? null : `${OTHERS}${found[1] === undefined ? '' : `${found[1]}-`}${found[2]}`;
 }
 
-/** What is read and not run; of the sources those that reports quote. */
+/** Copies the data files, and the sources that reports quote. */
 function copyFiles(from: string, to: string): void {
   for (const entry of readdirSync(from, { withFileTypes: true })) {
     const path = join(from, entry.name);
@@ -140,7 +140,7 @@ function copyFiles(from: string, to: string): void {
 function isRead(name: string, path: string): boolean {
   if (name.endsWith('.test.ts') || name === 'package.json') return false;
   if (name.endsWith('.ts')) return readFileSync(path, 'utf8').includes('// #excerpt ');
-  // Pages for people are in capitals.
+  // READMEs are not read at run time.
   if (name.endsWith('.md')) return !/^[A-Z-]+\.md$/.test(name);
   return !name.startsWith('golden-');
 }

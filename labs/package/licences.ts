@@ -1,8 +1,8 @@
-/** The licences of what others wrote and the package carries: they ask for that. */
+/** Collects the licenses of the bundled third-party packages. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** `modules`: paths of all modules that were bundled. */
+/** `modules` has the paths of all bundled modules. */
 export function licencesOf(modules: ReadonlySet<string>): string {
   const folders = new Set<string>();
   for (const module of modules) {

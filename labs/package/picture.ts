@@ -1,6 +1,6 @@
 /**
- * `npm run picture`: the README's picture, taken in a headless Chromium (CHROMIUM names another than the system's) from the page that the last run of labs wrote.
- * Another page and place: `npm run picture -- FILE#ID`.
+ * `npm run picture` takes the README's screenshot of the last generated page in headless Chromium. To choose another
+ * page or section, run `npm run picture -- FILE#ID`.
  */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -1,20 +1,20 @@
 /**
- * Modules move when they are bundled; what they find by their own address must not. This plugin gives each module the address that it would have if `dist/` were
- * the checkout with `.js` for `.ts`, and makes a file of its own of every module that is started or loaded by its address.
+ * A bundler plugin that preserves `import.meta.url`. Each module gets the URL that it would have if `dist/` were the
+ * checkout with `.js` for `.ts`. A module that is started or loaded by URL becomes a separate file.
  */
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import type { Plugin, PluginContext } from 'rolldown';
 import { minifySync } from 'rolldown/utils';
 
-/** How the names of chunks begin that hold what others wrote. */
+/** The name prefix of third-party chunks. */
 export const OTHERS = 'others-';
 const OWN = /^(core|labs|bench|reports)\//;
-/** `new URL('./thread.ts', import.meta.url)`: a program, unless its text is what is wanted. */
+/** `new URL('./thread.ts', import.meta.url)` refers to a program, unless its text is being read. */
 const MODULE_URL = /(readFile(?:Sync)?\(\s*)?new URL\(\s*(['"])([^'"]+\.ts)\2\s*,\s*import\.meta\.url,?\s*\)/g;
 const COMPUTED_MODULE_URL = /new URL\(\s*`[^`]*\.ts`\s*,\s*import\.meta\.url/;
 const OWN_PACKAGE = /import\.meta\.resolve\(\s*'@mqlab\/([^']+)'\s*\)/g;
 const PLACE = /__place\("([^"]+)"\)/g;
-/** Modules of the runtime of which an older one lacks something: `older-node/` has it. */
+/** Built-in modules that `older-node/` completes for older Node versions. */
 const YOUNG = ['module', 'zlib', 'sqlite'];
 
 export function placesPlugin(top: string, format: 'esm' | 'cjs', modules: Set<string>): Plugin {
@@ -38,7 +38,7 @@ export function placesPlugin(top: string, format: 'esm' | 'cjs', modules: Set<st
       modules.add(id);
       const path = pathOf(id);
       const others = /^(?:.*\/)?node_modules\/(.*)$/.exec(path);
-      // What others read beside their modules lies in `packages/`, as files.
+      // Files that third-party modules read are in `packages/`.
       if (others !== null && code.includes('import.meta.url'))
         return code.replaceAll('import.meta.url', `__place("packages/${others[1]}")`);
       if (!OWN.test(path) || path.startsWith('labs/package/older-node/')) return null;

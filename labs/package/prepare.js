@@ -1,9 +1,9 @@
 /**
- * npm's `prepare`: builds `dist/` when a package is made of this checkout (`npm pack`, an install from git), or another project links its folder. Plain JavaScript:
- * any Node from 20 on can read it.
+ * npm's `prepare` script. It builds `dist/` for `npm pack`, an install from git, or a link from another project. It is
+ * plain JavaScript, so that Node 20 can run it.
  *
- * Invariant: who installs or starts the checkout itself waits for no build, since everything there runs from source. An install from git does that too, in its clone,
- * before it packs: npm says that it packs by `npm_package_resolved`.
+ * An install in the checkout itself skips the build, because everything there runs from source. An install from git
+ * also runs that first, and npm marks the later packing step with `npm_package_resolved`.
  */
 import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';

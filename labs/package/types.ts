@@ -1,4 +1,4 @@
-/** The types of the package's public face, a file for each module that it stands on. */
+/** Generates the type declarations of the public API, with one file per module. */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -10,7 +10,7 @@ export function writeTypes(face: string, top: string, made: string): void {
   const types = join(made, 'types');
   const compiler = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin', 'tsc');
   const config = join(dirname(made), `tsconfig-${process.pid}.json`);
-  // Found through node_modules, the workspaces would count as packages of others, and get no types.
+  // Resolved through node_modules, the workspaces would count as third-party packages and get no declarations.
   const paths = Object.fromEntries(
     ['core', 'labs', 'bench', 'reports'].flatMap((name) => [
       [`@mqlab/${name}`, [join(top, name, 'index.ts')]],
@@ -53,7 +53,7 @@ export function writeTypes(face: string, top: string, made: string): void {
   }
 }
 
-/** The workspaces' own names mean nothing in the package. */
+/** Workspace names do not resolve in the package, so use relative paths. */
 function relativeTo(from: string, target: string): string {
   const own = /^@mqlab\/([^/]+)(?:\/(.+))?$/.exec(target);
   if (own === null) return target;

@@ -1,7 +1,7 @@
 /**
- * Calls between an application's processes: one connection a call, a line of JSON each way.
+ * RPC between an application's processes, with one connection per call and one line of JSON in each direction.
  *
- * Invariant: a call that rejects may have happened, unless the other side refused it (`Refused`).
+ * Invariant: a rejected call may still have been executed, unless it was rejected with `Refused`.
  */
 import type { Connection } from '@mqlab/core/ports/network.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
@@ -28,11 +28,11 @@ function receive(connection: Connection, onLine: (text: string) => void, onClose
 
 export interface Callee {
   readonly host: string;
-  /** How long the caller waits for a connection, and then for the answer. */
+  /** The timeout for connecting, and again for the response. */
   readonly answerMsMax: number;
 }
 
-/** Answers calls by the methods of `target`. */
+/** Serves calls with the methods of `target`. */
 export async function serve(ports: Ports, target: object): Promise<void> {
   const methods = target as Readonly<Record<string, (...given: readonly unknown[]) => unknown>>;
   await ports.network.listen({ host: '0.0.0.0', port: PORT }, (connection) => {

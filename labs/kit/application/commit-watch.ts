@@ -1,9 +1,11 @@
 /**
- * Commits as the broker keeps them: a reader of `__consumer_offsets` notes each stored offset of one group in the history.
+ * Records a group's commits in the history by reading `__consumer_offsets`.
  *
- * Why: an automatic commit is never asked for by the application, so nobody could record its call. What stands in the topic was accepted, whatever
- * client sent it, on every target. Invariant: one `commit` a stored record, in the order of the log, noted when it was read (a fetch later than it was
- * stored; `storedAtMs` is the broker's own time). Offsets of other groups, groups' own records and tombstones are passed over.
+ * An application never calls auto-commit, so there is no call to record. A record in the topic is an accepted commit,
+ * for any client and target.
+ *
+ * Invariant: one `commit` per stored record, in log order. It is recorded when it is read, one fetch after it was
+ * stored. Other groups, group metadata and tombstones are skipped.
  */
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { decodeGroupRecord } from '@mqlab/core/groups/records.ts';
@@ -17,7 +19,7 @@ const AGAIN_MS = 20;
 
 export interface StoredCommit extends CommitOffset {
   readonly group: string;
-  /** Wall clock of the broker. */
+  /** On the broker's wall clock. */
   readonly storedAtMs: number;
 }
 
@@ -25,7 +27,10 @@ export interface CommitWatch {
   close(): Promise<void>;
 }
 
-/** The offsets topic must exist: any look-up of a group's offsets makes it. Resolves when the reader stands at the topic's beginning. */
+/**
+ * Resolves when the reader is positioned at the beginning. The offsets topic must exist, and any offset fetch creates
+ * it.
+ */
 export async function watchCommits(
   ports: Ports,
   bootstrap: string,
@@ -53,7 +58,7 @@ export async function watchCommits(
         }
       } catch (error) {
         if (!isOpen) return;
-        // The broker is away; what it stored meanwhile is read when it is back.
+        // The broker is down. Its records are read when it returns.
         if ((error as { retriable?: boolean }).retriable !== true) throw error;
         await sleep(ports.clock, AGAIN_MS);
       }

@@ -1,11 +1,11 @@
-/** Waiting for a cluster to go on without one of its nodes: in the target's time, and never for ever. */
+/** Bounded waits for a failover, on the target's clock. */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { leaderOf, type Target } from '../targets/target.ts';
 
 const FAILOVER_MS_MAX = 30_000;
 const LOOK_MS = 20;
 
-/** The leader of a partition that is elected in place of another; null when none is. */
+/** Waits for a new leader of a partition. Returns null if none is elected in time. */
 export async function leaderAfter(
   target: Target,
   topic: string,
@@ -20,7 +20,7 @@ export async function leaderAfter(
   return (await waitUntil(target, isElected)) ? next : null;
 }
 
-/** False when an election and what follows it should have been over long ago. */
+/** Returns false if `isDone` is still false long after an election should have completed. */
 export async function waitUntil({ clock }: Target, isDone: () => boolean | Promise<boolean>): Promise<boolean> {
   const began = clock.monotonic();
   while (!(await isDone())) {
@@ -30,5 +30,5 @@ export async function waitUntil({ clock }: Target, isDone: () => boolean | Promi
   return true;
 }
 
-/** For programs that know it by this name. */
+/** @deprecated Use `waitUntil`. */
 export { waitUntil as whenSo };

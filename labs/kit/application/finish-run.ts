@@ -1,7 +1,7 @@
 /**
- * How every run ends: all faults healed, then a fresh client reads each partition from its beginning to its end.
+ * The end of every run: heal all faults, then read each partition completely with a new client.
  *
- * Invariant: without this there is no verdict: UNSEEN and LOST-WRITE are certain only after it. The reader is a process of its own that no fault touches.
+ * UNSEEN and LOST-WRITE are certain only after this read. The reader is a separate process that no fault affects.
  */
 import type { ClientName, ConsumerDriver } from '../drivers/driver.ts';
 import { partitionName, type Recorder, type SeenRecord } from '../history/history.ts';
@@ -10,9 +10,11 @@ import type { Target } from '../targets/target.ts';
 export interface FinishOptions {
   readonly client: ClientName;
   readonly committedOnly?: boolean;
-  /** Markers of transactions may stand at the end, which nobody returns: silence ends the reading there too. */
+  /**
+   * The log may end in transaction markers, which no client returns. The read then ends when no more records arrive.
+   */
   readonly mayEndInMarkers?: boolean;
-  /** No record for this long before the end of a partition is an error: the target's time. */
+  /** It is an error if no record arrives for this long before the end of a partition. */
   readonly readMsMax?: number;
 }
 
@@ -20,13 +22,13 @@ const POLL_MS_MAX = 100;
 const READ_MS_MAX = 30_000;
 let readers = 0;
 
-/** Everything whole again; liveness counts from here. */
+/** Heals all faults. Liveness is measured from here. */
 export async function healAll(target: Target, recorder: Recorder): Promise<void> {
   await target.heal();
   recorder.note('kit', { type: 'heal' });
 }
 
-/** Reads the topics whole and notes a `final-read` for each partition. */
+/** Reads the topics completely and records a `final-read` for each partition. */
 export async function finalRead(
   target: Target,
   recorder: Recorder,
@@ -41,7 +43,7 @@ export async function finalRead(
     for (const at of await admin.offsets(topic)) logs.push({ topic, ...at, records: [] });
   }
   await admin.close();
-  // An empty partition needs no reader to say so.
+  // An empty partition needs no reader.
   const wanted = logs.filter(({ start, end }) => end > start);
   if (wanted.length > 0) {
     const consumer = await driver.consumer({
@@ -90,7 +92,7 @@ async function readWhole(
     }
     const now = target.clock.monotonic();
     if (polled.length > 0) heard = now;
-    // The last offsets may hold control records, which no client returns: silence ends the reading then.
+    // The last offsets may be control records, which no client returns.
     else if (mayEndInMarkers && now - heard > 10 * POLL_MS_MAX) break;
     else if (now - heard > readMsMax) {
       const { topic, partition, records, end } = logs.find((log) => !isWhole(log))!;

@@ -1,7 +1,7 @@
 /**
- * Real records as labs send them: a few departures of a few airports, short enough to be read in a timeline, each with an id of its own.
+ * Turns input records into lab records: a few keys, values that fit in a timeline, and a unique id for each.
  *
- * Invariant: the same input and plan give the same records. Another input's records go whole into the value.
+ * Invariant: the same input and plan give the same records. Records from a user's file are used whole as the value.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import type { PlannedRecord } from '../faults/plan.ts';
@@ -15,7 +15,7 @@ export interface PlannedFlight {
 const KEYS_MAX = 8;
 const byKey = new WeakMap<readonly InputRecord[], readonly (readonly InputRecord[])[]>();
 
-/** The records of the first few keys, a list a key. */
+/** The records of the first few keys, grouped by key. */
 function keysOf(input: readonly InputRecord[]): readonly (readonly InputRecord[])[] {
   const known = byKey.get(input);
   if (known !== undefined) return known;
@@ -48,7 +48,7 @@ function shortText(json: string): string {
   return json;
 }
 
-/** A plan's lines for them; `more` of each, as its work. */
+/** Describes the planned records. `more` adds details such as the processing time. */
 export function describeFlights<Planned extends PlannedRecord>(
   records: readonly Planned[],
   more: (record: Planned, at: number) => string = () => '',

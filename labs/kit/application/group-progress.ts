@@ -1,11 +1,11 @@
-/** How far groups are: which members have partitions, and whether everything is committed. */
+/** The progress of consumer groups: which members have partitions, and whether everything is committed. */
 import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
 import type { AdminDriver } from '../drivers/driver.ts';
 
 const JOIN_MS_MAX = 30_000;
 const LOOK_MS = 20;
 
-/** How many partitions each member was last given, by its name. */
+/** The number of partitions last assigned to each member, by name. */
 export class Places {
   readonly #counts = new Map<string, number>();
 
@@ -18,7 +18,7 @@ export class Places {
     return this.#counts.get(name) ?? 0;
   }
 
-  /** Records that are sent earlier go to whoever joined first. */
+  /** Waits for the assignment. Records sent earlier would all go to the first member that joined. */
   async until(clock: Clock, isPlaced: () => boolean, lookMs = LOOK_MS): Promise<void> {
     for (const deadline = clock.monotonic() + JOIN_MS_MAX; !isPlaced(); await sleep(clock, lookMs)) {
       if (clock.monotonic() > deadline)
@@ -27,7 +27,7 @@ export class Places {
   }
 }
 
-/** Whether each of the groups has committed all that each of the topics holds. */
+/** Whether every group has committed the end offset of every topic. */
 export async function haveCaughtUp(
   admin: AdminDriver,
   topics: readonly string[],
@@ -36,7 +36,7 @@ export async function haveCaughtUp(
   for (const topic of topics) {
     const logs = (await admin.offsets(topic)).filter(({ end }) => end > 0);
     for (const group of groups) {
-      // Some clients report −1 where nothing was committed.
+      // Some clients report −1 if nothing was committed.
       const committed = new Map((await admin.committed(group, topic)).map((at) => [at.partition, at.offset]));
       if (logs.some(({ partition, end }) => (committed.get(partition) ?? 0) < end)) return false;
     }

@@ -1,4 +1,4 @@
-/** Settings that make groups and transactions quick: with Kafka's defaults each run takes tens of seconds, and nothing happens in another order. */
+/** Settings that speed up groups and transactions. With Kafka's defaults, the same run would take tens of seconds. */
 import type { ConsumerSettings } from '../drivers/driver.ts';
 
 export type BrokerSettings = Readonly<Record<string, string>>;
@@ -16,7 +16,7 @@ export const QUICK_TRANSACTIONS: BrokerSettings = {
   'transaction.state.log.min.isr': '1',
 };
 
-/** A consumer of a group that begins at the beginning and commits by itself; who says nothing for a session is removed. */
+/** Settings for a group member that starts at the earliest offset and commits manually. */
 export function memberOf(
   group: string,
   topics: readonly string[],

@@ -1,4 +1,4 @@
-/** A simulated cluster for figures and pictures, where nothing is searched. */
+/** A simulated cluster for measurements and charts, without a search. */
 import { Recorder } from '../history/history.ts';
 import type { RunContext, SimulateContext } from '../lab.ts';
 import { openTarget } from '../targets/open-target.ts';
@@ -15,7 +15,7 @@ export async function inSimulator<T>(settings: TargetSettings, body: (target: Si
   }
 }
 
-/** The same for one run of a scenario, whose history is shown and not judged. */
+/** Runs a scenario once, to display its history without checking it. */
 export function simulateRun<T>(
   { seed, input, options }: SimulateContext,
   settings: Omit<TargetSettings, 'seed'>,

@@ -1,7 +1,8 @@
 /**
- * One life of an application process, and the process itself, which outlives it.
+ * An application process (`Member`) and one incarnation of it (`Life`).
  *
- * Invariant: the code of a life that has ended never goes on, because nothing that it waits for settles. While the process is paused, nothing settles either.
+ * Invariant: the code of an ended incarnation never continues, because none of its promises settles. The same holds
+ * while the process is paused.
  */
 import type { FaultSchedule } from '../faults/schedule.ts';
 import type { AppProcess } from '../targets/target.ts';
@@ -9,44 +10,47 @@ import type { AppProcess } from '../targets/target.ts';
 export interface Life {
   readonly name: string;
   readonly app: AppProcess;
-  /** False once it has ended. */
+  /** False after the incarnation has ended. */
   readonly isCurrent: boolean;
-  /** In a request or with records in hand; false while it waits for records. */
+  /** True during a request or while it holds polled records. False while it waits for records. */
   isBusy: boolean;
-  /** It was asked to end in order. */
+  /** A graceful shutdown was requested. */
   isStopping: boolean;
-  /** The transaction that is open, by the history's name. */
+  /** The open transaction, by its name in the history. */
   transaction: string | null;
-  /** Set by a fault of the lab's own: the next request that may fail throws it instead of leaving. */
+  /** Set by a lab-specific fault. The next request that may fail throws it instead of being sent. */
   failure: Error | null;
-  /** Polls that this life has finished. */
+  /** The number of completed polls. */
   rounds: number;
-  /** A point between two steps: faults due here strike. Does not return to a life that ended. */
+  /** A fault point between two steps. Never resolves if the incarnation has ended. */
   step(): Promise<void>;
-  /** A step outside the process, such as a request that has reached its store: faults due here strike, and the caller goes on in any case. */
+  /** A fault point outside the process, such as a request that has reached its store. Always resolves. */
   strike(): Promise<void>;
-  /** Does not return to a life that ended: for waits that are no steps. */
+  /** Like `step`, but not a fault point. */
   goOn(): Promise<void>;
-  /** Waits by the process's own clock. */
+  /** Sleeps on the process's clock. */
   sleep(ms: number): Promise<void>;
-  /** Works for so long; the end of the work is a step. */
+  /** Simulates processing. Its end is a step. */
   workFor(ms: number): Promise<void>;
-  /** A request: faults strike before it leaves, and while it is on its way. `mayFail`: the work before it may fail instead. */
+  /**
+   * Performs a request, with fault points before it is sent and while it is in flight. With `mayFail`, it throws a
+   * pending `failure` instead.
+   */
   request<T>(perform: () => Promise<T>, mayFail?: boolean): Promise<T>;
 }
 
-/** An application process over all its lives. */
+/** An application process across all its incarnations. */
 export class Member {
   readonly name: string;
   readonly faults: FaultSchedule;
   /** Null while it is down. */
   life: Life | null = null;
   isPaused = false;
-  /** How many times a supervisor is about to start it. */
+  /** The number of pending restarts. */
   restarts = 0;
-  /** Whether a supervisor starts it again when it has ended in order. */
+  /** Whether the supervisor restarts it after a graceful shutdown. */
   isKeptRunning = false;
-  /** Somebody waits for its orderly end. */
+  /** Resolved when its graceful shutdown completes. */
   stopped: PromiseWithResolvers<void> | null = null;
   #gate: Promise<void> = Promise.resolve();
   openGate: () => void = () => {};
@@ -56,7 +60,7 @@ export class Member {
     this.faults = faults;
   }
 
-  /** Holds back all that the process waits for, where the target cannot stop it. */
+  /** Suspends all pending promises of the process, on targets that cannot pause it. */
   closeGate(): void {
     this.#gate = new Promise((open) => {
       this.openGate = open;

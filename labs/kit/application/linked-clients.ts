@@ -1,7 +1,8 @@
 /**
- * Clients as an application process uses them: each call is a step where faults strike, and everything is recorded.
+ * Wraps an application's clients, so that each call is a fault point and is recorded in the history.
  *
- * Invariant: the application's calls go through unchanged. Offsets that a transaction carries count as committed when its commit is acknowledged, and not before.
+ * Invariant: calls pass through unchanged. Offsets in a transaction count as committed only when the transaction's
+ * commit is acknowledged.
  */
 import type {
   Answer,
@@ -21,16 +22,16 @@ import { endCall, sendRecorded } from './recorded-send.ts';
 export interface PollLink {
   readonly recorder: Recorder;
   readonly committedOnly?: boolean;
-  /** Called with the records, before faults strike. */
+  /** Called with the records before any fault fires. */
   readonly onPolled?: (records: readonly SeenRecord[]) => void;
 }
 
 export interface ConsumerLink extends PollLink {
-  /** Null when it is in no group. */
+  /** Null if it is not in a group. */
   readonly group: string | null;
 }
 
-/** For any client that polls. The process is busy from a poll that returns records until its next poll. */
+/** Wraps a poll function. The process is busy from a poll that returns records until its next poll. */
 export function linkPoll<Polled extends PolledRecord>(
   poll: (maxWaitMs: number) => Promise<readonly Polled[]>,
   life: Life,
@@ -66,7 +67,7 @@ export function linkConsumer(consumer: ConsumerDriver, life: Life, link: Consume
     native: consumer.native,
     poll: linkPoll((maxWaitMs) => consumer.poll(maxWaitMs), life, link),
     commit: async (offsets) => {
-      // Each partition is an operation of its own.
+      // Each partition is a separate operation.
       let calls: Call[] = [];
       const answer = await life.request(async () => {
         calls = offsets.map((at) => recorder.invoke(life.name, { type: 'commit', group: group ?? '', ...at }));
@@ -98,7 +99,7 @@ export function linkProducer(producer: ProducerDriver, life: Life, recorder: Rec
 
 type Opening = Pick<RunContext, 'client' | 'recorder'>;
 
-/** Opens a consumer of a group in an application process, and links it. */
+/** Opens and wraps a group consumer in an application process. */
 export async function joinGroup(
   life: Life,
   { client, recorder }: Opening,
@@ -108,7 +109,7 @@ export async function joinGroup(
   return linkConsumer(consumer, life, { recorder, group: settings.group });
 }
 
-/** The same for a producer: it sends at once. */
+/** Opens and wraps a producer that sends without delay. */
 export async function openProducer(
   life: Life,
   { client, recorder }: Opening,
@@ -122,7 +123,7 @@ export interface TransactionalLink {
   readonly group: string;
   /** A name for the next transaction, unique in the run. */
   readonly nextTransaction: () => string;
-  /** Just before the request that ends one leaves. */
+  /** Called just before the EndTxn request is sent. */
   readonly ending?: (transaction: string, action: 'commit' | 'abort') => Promise<void>;
 }
 

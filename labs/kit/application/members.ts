@@ -1,8 +1,10 @@
 /**
- * Application processes under a supervisor. Between any two of their steps a fault may kill, pause or stop them, and the supervisor starts them again or starts another one.
+ * Application processes under a supervisor. Between any two steps, a fault can kill, pause or stop a process. The
+ * supervisor then restarts it or starts a standby.
  *
- * Invariant: a fault's steps are counted over all lives of the process that it names, or over the whole run (`stepsOf`). A process that gives up (`Exit`) is started again
- * like one that crashed. A lab says what the application does, and may add faults of its own (`on`).
+ * Invariant: a fault's steps are counted across all incarnations of its process, or across the whole run (`stepsOf`). A
+ * process that throws `Exit` is restarted as after a crash. A lab provides the application, and may add faults with
+ * `on`.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { Fault, FaultKind } from '../faults/plan.ts';
@@ -13,10 +15,13 @@ import { type Life, Member } from './life.ts';
 
 export type { Life } from './life.ts';
 
-/** What an application throws when it cannot go on: its process ends, and a supervisor starts it again. */
+/** Thrown by an application that cannot continue. The process exits, and the supervisor restarts it. */
 export class Exit extends Error {}
 
-/** Ends the process unless this succeeded. Its successor goes on from what was committed, and aborts what was left open. */
+/**
+ * Exits the process unless the call succeeded. The next incarnation resumes from the last commit and aborts any open
+ * transaction.
+ */
 export function must(answer: { readonly outcome: string; readonly error?: string }): void {
   if (answer.outcome !== 'ok') throw new Exit(answer.error ?? answer.outcome);
 }
@@ -24,28 +29,28 @@ export function must(answer: { readonly outcome: string; readonly error?: string
 export interface MemberSettings {
   readonly names: readonly string[];
   readonly faults: readonly Fault[];
-  /** The application: returns when it was asked to stop, rejects with `Exit` where it gives up. */
+  /** The application. It returns when asked to stop, and rejects with `Exit` if it cannot continue. */
   readonly main: (life: Life) => Promise<void>;
-  /** How long a request is on its way when a fault strikes it there. Default: it strikes at once. */
+  /** How long a request is in flight before a fault hits it. Default: 0. */
   readonly inFlightMs?: number;
-  /** Durations of the plan are made for the simulator's sessions: this many times longer here. */
+  /** Multiplies the plan's durations, which are sized for the simulator's timeouts. */
   readonly slower?: number;
-  /** Until a process that was killed is started again, where the fault does not say it. */
+  /** The restart delay after a crash, unless the fault specifies one. */
   readonly restartMs?: number;
-  /** Between two looks at whether the work is done. */
+  /** The interval between checks for completion. */
   readonly lookMs?: number;
   /**
-   * What a fault's steps count. `process`, the default: the steps of the process that it names, which waits while the fault strikes. `run`: everything that happens in the
-   * run; nobody waits, and a plan means the same whichever process is quicker.
+   * What a fault's step number counts. `process` (default): the steps of its process, which waits while the fault
+   * fires. `run`: all steps of the run, so that a plan does not depend on which process is faster.
    */
   readonly stepsOf?: 'process' | 'run';
-  /** Started when the one that it names stands still. */
+  /** The process to start when the named one is paused. */
   readonly standbyOf?: (name: string) => string | null;
-  /** Faults of the lab's own. For faults that the kit knows, such as a crash: what to do just before. */
+  /** Lab-specific faults. For a built-in fault such as a crash, a hook that runs just before it. */
   readonly on?: Partial<Readonly<Record<FaultKind, (life: Life, fault: Fault) => void | Promise<void>>>>;
-  /** Whether a life has something that a fault can harm. Default: it is busy. */
+  /** Whether a fault can harm the incarnation now. Default: whether it is busy. */
   readonly holds?: (life: Life, fault: Fault) => boolean;
-  /** Called when a life has ended. */
+  /** Called when an incarnation has ended. */
   readonly ended?: (life: Life, how: 'crashed' | 'stopped' | 'run is over') => void;
 }
 
@@ -70,7 +75,7 @@ export class Members {
     }
   }
 
-  /** Those that live. */
+  /** The running incarnations. */
   get lives(): readonly Life[] {
     return [...this.#members.values()].flatMap(({ life }) => life ?? []);
   }
@@ -110,7 +115,7 @@ export class Members {
           throw failure;
         }
         const answer = perform();
-        // If a fault ends the process here, nobody awaits it.
+        // If a fault ends the process here, nothing awaits the response.
         answer.catch(() => {});
         await sleep(this.#context.target.clock, this.#settings.inFlightMs ?? 0);
         await life.step();
@@ -129,7 +134,9 @@ export class Members {
     });
   }
 
-  /** Asks a process to end in order, and resolves when it has. If it crashes first, it is started again and ends then. */
+  /**
+   * Requests a graceful shutdown and waits for it. If the process crashes first, it is restarted and then shut down.
+   */
   async stop(name: string): Promise<void> {
     const member = this.#of(name);
     if (member.life === null && member.restarts === 0) return;
@@ -138,20 +145,20 @@ export class Members {
     return member.stopped.promise;
   }
 
-  /** For `stepsOf: 'run'`: counts something that no application process did. */
+  /** For `stepsOf: 'run'`, counts a step outside the application processes. */
   step(): void {
     const [member] = this.#members.values();
     void member?.faults.step();
   }
 
-  /** Nobody is about to start, stands still, or is at work. */
+  /** No process is starting, paused or busy. */
   get isQuiet(): boolean {
     return [...this.#members.values()].every(
       ({ life, isPaused, restarts }) => restarts === 0 && !isPaused && (life === null || !life.isBusy),
     );
   }
 
-  /** Waits until nobody works and `isDone` says so; false when the time is over. */
+  /** Waits until all processes are idle and `isDone` is true. Returns false on timeout. */
   async until(isDone: () => boolean | Promise<boolean>, msMax: number): Promise<boolean> {
     const { clock } = this.#context.target;
     const deadline = clock.monotonic() + msMax;
@@ -163,8 +170,8 @@ export class Members {
   }
 
   /**
-   * Waits until the work is done, then ends faults and processes and heals everything. With `healedMsMax` the processes may go on for that long after the healing.
-   * Notes `drained` if the work was done.
+   * Waits until the work is done, stops faults and processes, and heals everything. With `healedMsMax`, the processes
+   * get that much more time after the heal. Records `drained` if the work was done.
    */
   async finish(isDone: () => boolean | Promise<boolean>, msMax: number, healedMsMax?: number): Promise<void> {
     const { target, recorder } = this.#context;
@@ -177,12 +184,12 @@ export class Members {
     this.end();
   }
 
-  /** No fault strikes from here on. */
+  /** No fault fires after this. */
   async stopFaults(): Promise<void> {
     for (const { faults } of this.#members.values()) await faults.stop();
   }
 
-  /** The applications have done their part: what they would do from here on is not of this run. */
+  /** Ends the applications. Nothing that they do afterwards belongs to the run. */
   end(): void {
     this.#isOver = true;
     for (const member of this.#members.values()) {
@@ -230,7 +237,7 @@ export class Members {
     return this.#settings.restartMs ?? RESTART_MS;
   }
 
-  /** kill −9, and a supervisor that starts it again after a while. */
+  /** Kills the process and schedules its restart. */
   #crash(member: Member, life: Life, restartMs: number): void {
     if (member.life !== life) return;
     this.#context.recorder.note(life.name, { type: 'crash' });
@@ -250,7 +257,7 @@ export class Members {
     this.#kill(member, life, 'stopped');
     if (member.isKeptRunning) this.#startLater(member, this.#restartMs);
     const { stopped } = member;
-    // Deferred: whoever waits must not go on inside the process that has just ended.
+    // Deferred, so that the waiter does not continue inside the process that has just ended.
     if (stopped !== null) this.#context.target.clock.defer(stopped.resolve);
   }
 
@@ -269,7 +276,7 @@ export class Members {
     });
   }
 
-  /** It stands still, as in a long garbage collection or on a stopped virtual machine. The supervisor starts its standby at once. */
+  /** Pauses the process, like a long GC pause or a suspended VM. The supervisor starts its standby immediately. */
   #pause(member: Member, { durationMs = 1 }: Fault): void {
     const { target } = this.#context;
     const { name } = member;
@@ -278,7 +285,7 @@ export class Members {
     const isReal = target.can('pause-app');
     if (isReal) target.pauseApp(name);
     else {
-      // The target cannot stop a process: its link to the broker is cut, and what it waits for is held back.
+      // The target cannot pause a process, so cut its link to the broker and suspend its promises.
       member.closeGate();
       target.cutLink(name);
     }

@@ -1,4 +1,4 @@
-/** What a consumer commits: an offset names the next record to read. */
+/** A committed offset is the offset of the next record to read. */
 import type { CommitOffset } from '../drivers/driver.ts';
 import type { TopicPartition } from '../history/history.ts';
 
@@ -8,7 +8,7 @@ export function nextOffset({ topic, partition, offset }: Placed): CommitOffset {
   return { topic, partition, offset: offset + 1 };
 }
 
-/** Of each partition that they are from, in the order of its records. */
+/** The offset to commit for each partition of the records. */
 export function nextOffsets(records: readonly Placed[]): CommitOffset[] {
   const next = new Map<string, CommitOffset>();
   for (const record of records) next.set(`${record.topic}-${record.partition}`, nextOffset(record));

@@ -1,20 +1,20 @@
 /**
- * Sends that are written into the history, with their outcome.
+ * Sends that are recorded in the history with their outcome.
  *
- * Invariant: the record goes through unchanged. A send that got no answer may have arrived or not, and the history says so.
+ * Invariant: the record passes through unchanged. A send without a response is recorded as `info`.
  */
 import type { Answer, OutgoingRecord, ProducerDriver, SendAnswer } from '../drivers/driver.ts';
 import type { Call, Recorder } from '../history/history.ts';
 
 type Sender = Pick<ProducerDriver, 'send'>;
 
-/** Ends an operation as its answer says. */
+/** Completes an operation with the outcome of its response. */
 export function endCall(recorder: Recorder, call: Call, answer: Answer): void {
   if (answer.outcome === 'ok') recorder.ok(call);
   else recorder[answer.outcome](call, answer.error);
 }
 
-/** `transaction`: the one that it is part of, by the history's name. */
+/** `transaction` is the name of the enclosing transaction in the history. */
 export async function sendRecorded(
   producer: Sender,
   recorder: Recorder,
@@ -33,7 +33,10 @@ export async function sendRecorded(
   return answer;
 }
 
-/** Sends one after the other, by a producer that no fault touches: their order is certain. Resolves with the end offset of each partition that got a record. */
+/**
+ * Sends sequentially with a producer that no fault affects, so the order is known. Resolves with the end offset of each
+ * partition that received a record.
+ */
 export async function sendInOrder(
   producer: Sender,
   recorder: Recorder,

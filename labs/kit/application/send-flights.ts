@@ -1,7 +1,8 @@
 /**
- * Real records into a topic of one partition, each acknowledged before the next is sent: short texts that a timeline can show, each with a number of its own.
+ * Fills a single-partition topic with input records, waiting for each acknowledgement.
  *
- * Invariant: the same input and plan give the same records. No fault touches the producer, so a send that fails is an error of the run.
+ * Invariant: the same input and plan give the same records. No fault affects the producer, so a failed send fails the
+ * run.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { AdminDriver, OutgoingRecord, ProducerDriver, TransactionalDriver } from '../drivers/driver.ts';
@@ -16,7 +17,7 @@ const LOOK_MS = 50;
 
 export interface TopicShape {
   readonly configs?: Readonly<Record<string, string>>;
-  /** Of each partition; the cluster's default otherwise. */
+  /** The replication factor. Default: the cluster's. */
   readonly replicas?: number;
 }
 
@@ -48,7 +49,7 @@ export async function makeAfresh(
   return make();
 }
 
-/** Until a partition has a leader, and all its replicas are in sync. */
+/** Waits until a partition has a leader and a full ISR. */
 export async function whenInSync(target: Target, topic: string, partition: number): Promise<void> {
   const { clock } = target;
   const began = clock.monotonic();
@@ -63,7 +64,9 @@ export async function whenInSync(target: Target, topic: string, partition: numbe
   }
 }
 
-/** Makes a topic and fills it, in an order that is certain, and leaves no client open. Resolves with the end of each partition. */
+/**
+ * Creates a topic, fills it in a known order and closes its clients. Resolves with the end offset of each partition.
+ */
 export async function fillTopic(
   { target, recorder, client }: RunContext,
   topic: string,
@@ -86,11 +89,14 @@ export async function fillTopic(
 export interface SentFlights {
   readonly admin: AdminDriver;
   readonly flights: readonly PlannedFlight[];
-  /** One past the last record. What ends a transaction may stand behind it. */
+  /** The offset after the last record. A transaction marker may follow it. */
   readonly end: number;
 }
 
-/** Makes the topic and fills it; `inTransactions`: a record in each, so that no two offsets are neighbours. The admin is the caller's to close. */
+/**
+ * Creates and fills the topic. With `inTransactions`, each record has its own transaction, so no two offsets are
+ * adjacent. The caller closes the admin client.
+ */
 export async function sendFlights(
   records: readonly PlannedRecord[],
   context: RunContext,

@@ -1,6 +1,6 @@
 /**
- * Waits for the moment at which a record is due, and never less: the runtime's timers count whole milliseconds and may end one early, which
- * would give latencies from the due moment that are below zero.
+ * Waits until a record's intended send time, and never less. Timers can fire up to a millisecond early, which would
+ * give negative latencies.
  */
 export async function untilDue(dueMs: number): Promise<void> {
   for (let waitMs = dueMs - performance.now(); waitMs > 0; waitMs = dueMs - performance.now()) {

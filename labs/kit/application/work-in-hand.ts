@@ -1,7 +1,8 @@
 /**
- * The records that consumers have polled and not finished, and the work on them.
+ * Tracks the records that consumers have polled and not yet processed.
  *
- * Invariant: a record is in hand from the poll that returned it until its effect. A life that has ended has no more effects.
+ * Invariant: a record is held from the poll that returned it until its effect. An ended incarnation has no more
+ * effects.
  */
 import type { SeenRecord } from '../history/history.ts';
 import type { RunContext } from '../lab.ts';
@@ -14,7 +15,7 @@ export class WorkInHand {
   readonly #polled = new Set<string>();
   readonly #done = new Set<string>();
 
-  /** `onRepeated`: a record was delivered that had been delivered before. */
+  /** `onRepeated` is called when a record is redelivered. */
   constructor({ recorder }: Pick<RunContext, 'recorder'>, onRepeated: () => void) {
     this.#recorder = recorder;
     this.#onRepeated = onRepeated;
@@ -27,7 +28,7 @@ export class WorkInHand {
     return known;
   }
 
-  /** How many different records were delivered, and how many of them took effect. */
+  /** The number of distinct records that were delivered. */
   get polledCount(): number {
     return this.#polled.size;
   }
@@ -49,7 +50,7 @@ export class WorkInHand {
     this.#recorder.note(life.name, { type: 'effect', key, value, generation: -1, topic, partition });
     this.#done.add(value);
     this.of(life).delete(value);
-    // Not awaited: a process that is killed here may still make its next call, and never gets the answer.
+    // Not awaited: a process that is killed here may still send its next request, but never gets the response.
     void life.strike();
   }
 }

@@ -1,4 +1,4 @@
-/** Every checker with its default options, by family: what a lab takes when it has no reason to choose. */
+/** All checkers with their default options, grouped by family. */
 import type { Check } from './check.ts';
 import { commitOrder } from './commit-order.ts';
 import { conservation } from './conservation.ts';
@@ -13,7 +13,7 @@ import { pollOrder } from './poll-order.ts';
 import { sendOrder } from './send-order.ts';
 import { transactionReads } from './transaction-reads.ts';
 
-/** The broker's promises. */
+/** The broker's guarantees. */
 export const LOG_CHECKS: readonly Check[] = [
   inconsistentOffset,
   duplicate,
@@ -24,5 +24,5 @@ export const LOG_CHECKS: readonly Check[] = [
   cycles,
 ];
 
-/** The application's promises. */
+/** The application's guarantees. */
 export const APPLICATION_CHECKS: readonly Check[] = [effectCount(), keyOrder, commitOrder(), owner, conservation()];

@@ -1,4 +1,4 @@
-/** A check: a checker with its options, ready to be applied to a history. Scenarios list these. */
+/** A check is a checker with its options, ready to apply to a history. Scenarios list their checks. */
 import type { History } from '../history/history.ts';
 import type { CheckerName, CheckResult } from './finding.ts';
 import { Findings } from './finding.ts';
@@ -6,11 +6,11 @@ import { type HistoryIndex, indexHistory } from './index-history.ts';
 
 export interface Check {
   readonly names: readonly CheckerName[];
-  /** `findingsMax`: how many findings of a name are kept, `FINDINGS_MAX` by default. */
+  /** `findingsMax` limits the findings kept per name. Default: `FINDINGS_MAX`. */
   readonly apply: (history: History, findingsMax?: number) => readonly CheckResult[];
 }
 
-/** A check of one name from a function that fills in findings. */
+/** Creates a check with one name from a function that adds findings. */
 export function oneCheck(name: CheckerName, fill: (index: HistoryIndex, findings: Findings) => void): Check {
   return {
     names: [name],
@@ -22,7 +22,7 @@ export function oneCheck(name: CheckerName, fill: (index: HistoryIndex, findings
   };
 }
 
-/** A check of a family that is found in one pass. */
+/** Creates a check for a family of findings that share one pass. */
 export function familyCheck<Name extends CheckerName>(
   names: readonly Name[],
   fill: (index: HistoryIndex, findings: Readonly<Record<Name, Findings>>) => void,
@@ -37,7 +37,7 @@ export function familyCheck<Name extends CheckerName>(
   };
 }
 
-/** Only these names of a family. */
+/** Restricts a family to these names. */
 export function only(check: Check, ...names: readonly CheckerName[]): Check {
   return {
     names,

@@ -1,10 +1,10 @@
 /**
- * COMMIT-SAFE: committing offset o says that everything visible below o has had its effect by then.
- * COMMIT-MONOTONIC: a group's commits in a partition never go back without a seek.
+ * COMMIT-SAFE: when offset o is committed, every visible record below o has been processed.
+ * COMMIT-MONOTONIC: a group's commits in a partition never move back without a seek.
  *
- * A commit counts from its invocation (the request may have been applied at once), an effect from its end; an effect of unknown outcome
- * may be there. Commits that overlap in time have no order, so only one that ended before the other began can be gone back behind.
- * One cursor a group and partition: linear.
+ * A commit counts from its invocation, because the broker may apply it at once. An effect counts from its completion,
+ * and one with an unknown outcome may have happened. Overlapping commits are unordered. One cursor per group and
+ * partition keeps the check linear.
  */
 import { partitionName } from '../history/history.ts';
 import { type Check, familyCheck } from './check.ts';
@@ -13,14 +13,17 @@ import { countEffects } from './effects.ts';
 import { countBelow, isVisible, placeText } from './index-history.ts';
 
 export interface CommitOptions {
-  /** Where groups begin. `beginning`: everything from the log's start is theirs (default). `first-poll`: from the first offset that was polled. */
+  /**
+   * Where a group's responsibility starts: the log start (`beginning`, the default) or the first polled offset
+   * (`first-poll`).
+   */
   readonly from?: 'beginning' | 'first-poll';
 }
 
 interface Cursor {
-  /** Into the partition's offsets: everything before has its effect. */
+  /** An index into the partition's offsets. All earlier records have been processed. */
   at: number;
-  /** The highest commit that ended, and its operation. */
+  /** The highest completed commit, and its operation. */
   highest: number;
   highestOperation: number;
   sought: number;

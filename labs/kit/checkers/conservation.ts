@@ -1,7 +1,8 @@
 /**
- * CONSERVATION: produced = consumed + backlog + expired + dead-lettered, by identity and never by count, so that a duplicate cannot hide a loss: every
- * acknowledged value is in at least one of the four, and nothing was consumed that nobody produced.
- * LOST-BY-POLICY: what retention deleted before it took effect. Kafka was told to; it is shown as legal and never called broker loss.
+ * CONSERVATION: every acknowledged value is consumed, in the backlog, expired or dead-lettered, and nothing was
+ * consumed that was not produced. Values are compared by identity, so a duplicate cannot hide a loss.
+ * LOST-BY-POLICY: retention deleted a record before it was processed. This is legal, and is never reported as broker
+ * loss.
  */
 import { partitionName } from '../history/history.ts';
 import { type Check, familyCheck } from './check.ts';

@@ -1,9 +1,10 @@
 /**
- * G1c: transactions that follow from each other in a circle in which somebody read what another wrote. WRITE-CYCLE: the same with writes alone, which Kafka
- * allows, since it does not isolate writers.
+ * G1c: a dependency cycle of transactions with at least one write-read edge.
+ * WRITE-CYCLE: a cycle of write-write edges only. Kafka allows it, because it does not isolate writers.
  *
- * Vertices are transactions; an operation outside a transaction is one of its own. Edges: write-write from a log's order, write-read from writer to reader.
- * A strongly connected component with a write-read edge inside holds such a cycle; the evidence is a shortest one through that edge.
+ * Vertices are transactions, and an operation outside a transaction is its own vertex. Write-write edges follow log
+ * order, and write-read edges go from writer to reader. A strongly connected component with a write-read edge contains
+ * a G1c cycle. The evidence is the shortest cycle through that edge.
  */
 import { partitionName } from '../history/history.ts';
 import { familyCheck } from './check.ts';
@@ -90,7 +91,7 @@ function buildGraph(index: HistoryIndex): Graph {
   return graph;
 }
 
-/** Tarjan's strongly connected components, with a stack of our own: histories are long. */
+/** Tarjan's algorithm, with an explicit stack because histories are long. */
 function components(edges: Graph['edges'], count: number): number[][] {
   const order = new Int32Array(count).fill(-1);
   const low = new Int32Array(count);

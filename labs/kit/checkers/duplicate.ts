@@ -1,6 +1,6 @@
 /**
- * DUPLICATE: one value at two offsets of one topic. A value that a dispatcher forwarded stands in two topics, and that is no duplicate.
- * A value that the application itself sent twice is one all the same: the evidence names both sends.
+ * DUPLICATE: one value at two offsets of one topic. A value forwarded to another topic is not a duplicate. A value that
+ * the application sent twice is, and the evidence names both sends.
  */
 
 import { partitionName } from '../history/history.ts';

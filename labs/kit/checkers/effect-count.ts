@@ -1,9 +1,10 @@
 /**
- * EFFECT-LOSS: a record that the application passed has no effect. Passed is what lies below the last committed offset, or everything once the application
- * says that it drained the topic. EFFECT-DUPLICATE: a value took effect more than once.
+ * EFFECT-LOSS: a record below the last committed offset has no effect. After the application reports `drained`, this
+ * applies to all records.
+ * EFFECT-DUPLICATE: a value has more than one effect.
  *
- * Effects with an unknown outcome make an interval: only what is outside it in every case is certain. A dead letter counts as done with, not as an effect.
- * What retention deleted before it could be read is not lost here (see LOST-BY-POLICY).
+ * Effects with an unknown outcome make the count an interval, and a finding is certain only if it holds for the whole
+ * interval. A dead-lettered record counts as handled. Records deleted by retention are LOST-BY-POLICY instead.
  */
 import { partitionName } from '../history/history.ts';
 import { type Check, familyCheck } from './check.ts';
@@ -11,7 +12,7 @@ import { countEffects } from './effects.ts';
 import { type HistoryIndex, isVisible, placeText } from './index-history.ts';
 
 export interface EffectOptions {
-  /** Topics whose records must take effect. Default: those that some group committed in, or that effects name; else all. */
+  /** The topics whose records must be processed. Default: those with a commit or an effect, otherwise all. */
   readonly topics?: readonly string[];
 }
 
@@ -21,7 +22,7 @@ export function effectCount(options: EffectOptions = {}): Check {
     const passed = lastCommits(index);
     const dead = deadLetters(index);
     const topics = new Set(options.topics ?? sourceTopics(index));
-    // A value that was forwarded stands in several topics and takes effect once.
+    // A forwarded value is in several topics and has one effect.
     const judged = new Set<string>();
     for (const [name, log] of index.partitions) {
       if (!topics.has(log.topic)) continue;
@@ -70,7 +71,7 @@ export interface LastCommit {
   readonly operation: number;
 }
 
-/** The last acknowledged commit of each partition. With several groups, the one that came last. */
+/** The last acknowledged commit of each partition, from any group. */
 export function lastCommits(index: HistoryIndex): ReadonlyMap<string, LastCommit> {
   const last = new Map<string, LastCommit>();
   for (const call of index.calls) {
@@ -92,7 +93,7 @@ export function deadLetters(index: HistoryIndex): ReadonlySet<string> {
   return dead;
 }
 
-/** Topics that the application consumes for their effect. */
+/** The topics whose records the application processes. */
 export function sourceTopics(index: HistoryIndex): ReadonlySet<string> {
   const topics = new Set<string>();
   for (const { data } of index.calls) {

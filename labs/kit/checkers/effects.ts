@@ -1,7 +1,7 @@
 /**
- * Effects of a history, by value: how often each certainly took effect, how often perhaps, and when first.
+ * The effects in a history, by value: the minimum and maximum count, and the first occurrence.
  *
- * Invariant: `least ≤ true count ≤ most`. A fresh reading of the outside store (`effects-read`) settles both.
+ * Invariant: `least ≤ true count ≤ most`. A final read of the external store (`effects-read`) makes both exact.
  */
 import type { CompleteCall, HistoryIndex } from './index-history.ts';
 
@@ -12,7 +12,7 @@ export interface EffectCount {
   first: number | null;
   /** Index of the invocation of the first attempt whose outcome is unknown, or null. */
   firstUnknown: number | null;
-  /** All operations that made or may have made it. */
+  /** All operations that caused or may have caused it. */
   readonly operations: number[];
 }
 

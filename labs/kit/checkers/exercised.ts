@@ -1,9 +1,9 @@
 /**
- * EXERCISED: the faults fired while something that they could harm was in flight, and the "sometimes" goals were reached. A run that
- * misses one proves nothing by being clean; over many runs each goal must be reached at least once (`verdict.ts` counts).
+ * EXERCISED: the faults fired while something was in flight, and the scenario's goals were reached. A clean run that
+ * misses a goal proves nothing. `verdict.ts` requires each goal in at least one run.
  *
- * Goals are `fault:KIND` for faults that fired to some purpose, `fault:KIND ROLE` for those that hit a node by its part, and the names that the run noted
- * with `reach`.
+ * Goals are `fault:KIND`, `fault:KIND ROLE` for a fault that selected a node by role, and the names that the run
+ * recorded with `reach`.
  */
 import type { History } from '../history/history.ts';
 import { type Check, oneCheck } from './check.ts';

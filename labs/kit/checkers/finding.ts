@@ -1,8 +1,9 @@
 /**
- * What a checker says: findings with their smallest evidence, and a status.
+ * The result of a checker: a status, and findings with their minimal evidence.
  *
- * Invariant: `invalid` needs at least one finding that is certain and not legal; `unknown` means that the history cannot tell; `valid` may
- * still carry legal findings, which Kafka allows and a report shows as such. At most `FINDINGS_MAX` findings of a name are kept where nobody asks for more, `count` counts all.
+ * Invariant: `invalid` requires a finding that is certain and not legal. `unknown` means that the history is ambiguous.
+ * `valid` may still have legal findings. At most `FINDINGS_MAX` findings per name are kept by default, and `count`
+ * counts all.
  */
 import { INVARIANT_NAMES, type InvariantName } from '@mqlab/core/sim-cluster/cluster-invariants.ts';
 
@@ -50,13 +51,13 @@ export interface Place {
 
 export interface Finding {
   readonly name: CheckerName;
-  /** Kafka allows it: shown, and no violation. */
+  /** Kafka allows it, so it is reported but is not a violation. */
   readonly legal: boolean;
-  /** False when an unknown outcome could explain it away. */
+  /** False if an unknown outcome could explain it. */
   readonly certain: boolean;
   /** One sentence. */
   readonly story: string;
-  /** Indices into the history, ascending: the smallest evidence. */
+  /** The minimal evidence, as ascending indices into the history. */
   readonly operations: readonly number[];
   readonly values: readonly string[];
   readonly places: readonly Place[];
@@ -68,7 +69,7 @@ export interface CheckResult {
   readonly checker: CheckerName;
   readonly status: CheckStatus;
   readonly findings: readonly Finding[];
-  /** Findings in all, also those that were not kept. */
+  /** The total number of findings, including those that were not kept. */
   readonly count: number;
 }
 
@@ -107,7 +108,7 @@ export class Findings {
       else this.#unknown = true;
     }
     if (this.#findings.length >= this.#keptMax) {
-      // The finding that decides is always kept, at the price of the last one.
+      // A deciding finding is always kept, and replaces the last one.
       if (!decides) return;
       this.#findings.pop();
     }

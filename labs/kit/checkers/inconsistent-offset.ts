@@ -1,4 +1,4 @@
-/** INCONSISTENT-OFFSET: two values at one offset of one partition. Acknowledgements and reads count, whoever got them. */
+/** INCONSISTENT-OFFSET: two values at one offset of one partition, in any client's acknowledgements or reads. */
 import { oneCheck } from './check.ts';
 import { placeText } from './index-history.ts';
 

@@ -1,23 +1,22 @@
 /**
- * What several checkers need to know of a history, worked out once for each: its calls with their outcomes, and what each partition's log held.
+ * An index of a history that several checkers share: its calls with their outcomes, and the contents of each partition.
  *
- * Invariant: an offset's values are those that the world showed: acknowledged sends that learnt their offset, and every read. A send whose
- * outcome is unknown counts only when some read saw it. A log start that retention moved is remembered with the operation that said so.
- * Linear in the size of the history, but for sorting offsets.
+ * Invariant: the values at an offset are those that were observed, by an acknowledged send or by a read. A send with an
+ * unknown outcome counts only if a read returned it. Building the index is linear, except for sorting offsets.
  */
 import type { History, Operation, OperationData, Outcome, SeenRecord } from '../history/history.ts';
 import { partitionName } from '../history/history.ts';
 import type { Place } from './finding.ts';
 
-/** An invocation with its end, or a moment. */
+/** An invocation with its completion, or an instantaneous operation. */
 export interface CompleteCall {
   readonly process: string;
-  /** Index of the invocation; of the moment itself. */
+  /** The index of the invocation, or of the instantaneous operation. */
   readonly start: number;
-  /** Index of the end; null when it never ended. */
+  /** The index of the completion, or null if it never completed. */
   readonly end: number | null;
   readonly outcome: Outcome;
-  /** As the end tells it, or the invocation when there is no end. */
+  /** From the completion, or from the invocation if there is none. */
   readonly data: OperationData;
   readonly time: number;
 }
@@ -27,11 +26,11 @@ export interface CallOf<T extends OperationData['type']> extends CompleteCall {
   readonly data: Extract<OperationData, { type: T }>;
 }
 
-/** One value at one offset, with the operations that told of it. */
+/** One value at one offset, with the operations that observed it. */
 export interface Sighting {
   readonly value: string;
   readonly key: string | null;
-  /** The operation that first told of it (a send's answer or a read). */
+  /** The first acknowledgement or read that observed it. */
   readonly firstSeen: number;
   /** The first read that returned it, or null. */
   firstRead: number | null;
@@ -43,13 +42,13 @@ export interface PartitionLog {
   /** Known offsets, ascending. */
   readonly offsets: readonly number[];
   readonly at: ReadonlyMap<number, readonly Sighting[]>;
-  /** Highest offset that any read returned, −1 when none, and the read. */
+  /** The highest offset that any read returned (−1 if none), and that read. */
   readonly readMax: number;
   readonly readMaxOperation: number;
-  /** Where the log began at the end, by retention. */
+  /** The final log start offset after retention. */
   readonly logStartOffset: number;
   readonly logStartOperation: number | null;
-  /** The final read, when there was one. */
+  /** The final read, if there was one. */
   readonly finalRead: {
     readonly operation: number;
     readonly logEndOffset: number;
@@ -63,19 +62,19 @@ export interface SendCall extends CompleteCall {
 
 export interface HistoryIndex {
   readonly history: History;
-  /** By invocation, in order. */
+  /** In order of invocation. */
   readonly calls: readonly CompleteCall[];
   readonly sends: readonly SendCall[];
   /** The first send of a value. */
   readonly sendOf: ReadonlyMap<string, SendCall>;
   readonly partitions: ReadonlyMap<string, PartitionLog>;
-  /** Where a value was, in order of first sight. */
+  /** The positions of each value, in order of first observation. */
   readonly placesOf: ReadonlyMap<string, readonly Place[]>;
   /** The first read that returned the value. */
   readonly readOf: ReadonlyMap<string, number>;
-  /** What became of each transaction. */
+  /** The outcome of each transaction. */
   readonly transactions: ReadonlyMap<string, Outcome>;
-  /** The operation that first asked for a transaction's commit. */
+  /** The first commit request of each transaction. */
   readonly commitAsked: ReadonlyMap<string, number>;
   /** Index of the last `heal`, or null. */
   readonly lastHeal: number | null;
@@ -95,7 +94,7 @@ interface OpenLog {
 
 const cache = new WeakMap<History, { readonly operations: number; readonly index: HistoryIndex }>();
 
-/** The index of a history, made once for each (anew when it has grown). */
+/** Returns the index of a history. It is cached until the history grows. */
 export function indexHistory(history: History): HistoryIndex {
   const known = cache.get(history);
   const operations = history.operations.length;
@@ -255,7 +254,7 @@ export function countBelow(sorted: readonly number[], limit: number): number {
   return low;
 }
 
-/** Sends whose records no one should see: they failed, or their transaction did or may still. */
+/** False if the send failed, or if its transaction aborted or may still abort. */
 export function isVisible(index: HistoryIndex, value: string): boolean {
   const send = index.sendOf.get(value);
   if (send?.data.transaction === undefined) return true;

@@ -1,7 +1,8 @@
 /**
- * INVARIANT …: what a cluster promised and did not keep, as it was seen in the step in which it happened (`cluster-invariants.ts`).
+ * INVARIANT …: reports the cluster invariants that the simulator saw violated during the run.
  *
- * Invariant: looks at the history alone, so that a replayed history says the same. Holds no opinion on a run in which nothing was watched.
+ * It reads only the history, so a replay gives the same result. A run in which no invariant was monitored has no
+ * findings.
  */
 import type { Check } from './check.ts';
 import { Findings, type InvariantName } from './finding.ts';

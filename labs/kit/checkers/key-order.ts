@@ -1,22 +1,23 @@
 /**
- * KEY-ORDER: if one producer's send a ended before its send b of the same key began, the first effect of a is before the first effect of b.
+ * KEY-ORDER: if a producer's send a completed before its send b with the same key began, the first effect of a precedes
+ * the first effect of b.
  *
- * A repeat later on is EFFECT-DUPLICATE, a missing effect is EFFECT-LOSS: neither is judged here. An effect whose outcome is unknown may stand anywhere
- * after its invocation and accuses nobody. One pass in order of time: sends that ended put their effect's place down, sends that begin compare.
+ * Duplicates and missing effects are left to EFFECT-DUPLICATE and EFFECT-LOSS. An effect with an unknown outcome may
+ * have happened at any time after its invocation, so it never causes a finding. The check is one pass in time order.
  */
 import { type Check, oneCheck } from './check.ts';
 import { countEffects } from './effects.ts';
 import type { SendCall } from './index-history.ts';
 
 interface Lane {
-  /** The send with the latest first effect among those that ended. */
+  /** Among the completed sends, the one with the latest first effect. */
   latest: SendCall | null;
   latestEffect: number;
 }
 
 export const keyOrder: Check = oneCheck('KEY-ORDER', (index, findings) => {
   const effects = countEffects(index);
-  // Begin and end of each send, in the order of the history.
+  // The start and end of each send, in history order.
   const events: { readonly at: number; readonly send: SendCall; readonly ends: boolean }[] = [];
   for (const send of index.sends) {
     if (send.data.key === null || send.outcome === 'fail' || index.sendOf.get(send.data.value) !== send) continue;
@@ -34,7 +35,7 @@ export const keyOrder: Check = oneCheck('KEY-ORDER', (index, findings) => {
     let lane = lanes.get(id);
     if (lane === undefined) lanes.set(id, (lane = { latest: null, latestEffect: -1 }));
     if (ends) {
-      // An earlier attempt of unknown outcome may have been the first effect: then nothing is sure.
+      // An earlier attempt with an unknown outcome may have been the first effect, which makes the order uncertain.
       const surely = (count!.firstUnknown ?? effect) < effect ? -1 : effect;
       if (surely > lane.latestEffect) {
         lane.latestEffect = surely;

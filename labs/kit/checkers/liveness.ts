@@ -1,6 +1,6 @@
 /**
- * LIVENESS: after the final heal every partition drains within a bound of the target's time. The application says `drained` when it has consumed everything;
- * without a heal in the history there is nothing to measure from, and the answer is unknown.
+ * LIVENESS: after the final heal, the application reports `drained` within a time limit. Without a heal in the history,
+ * the result is unknown.
  */
 import { type Check, oneCheck } from './check.ts';
 import { lastCommits } from './effect-count.ts';

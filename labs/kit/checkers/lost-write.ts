@@ -1,7 +1,9 @@
 /**
- * LOST-WRITE: an acknowledged value that no read returned although a later value of its partition was read.
- * UNSEEN: an acknowledged value that nobody had read by the end, with nothing later read: late or lost. Only the final read makes it certain.
- * What retention deleted is neither (see LOST-BY-POLICY). A send whose outcome is unknown is never missed.
+ * LOST-WRITE: no read returned an acknowledged value, although a later value in its partition was read.
+ * UNSEEN: an acknowledged value was not read by the end, and neither was any later one. Only the final read makes this
+ * certain.
+ *
+ * Records deleted by retention and sends with an unknown outcome are never reported.
  */
 import { partitionName } from '../history/history.ts';
 import { familyCheck } from './check.ts';

@@ -1,9 +1,10 @@
 /**
- * OWNER: only the owner of a partition, at its generation, makes effects and commits in it.
+ * OWNER: only the owner of a partition in the current generation processes its records and commits its offsets.
  *
- * Who owns what follows from `assign` and `revoke` as members learnt of them, and the group's latest generation for a partition wins: a member that was not
- * told yet is no owner any more. A call that began under ownership may have acted then, however late its answer came. Outcomes that are not ok accuse nobody: an effect or commit that was refused is the cure. Processes that never
- * took part in a group, and effects whose partition nobody knows, are not judged.
+ * Ownership follows the `assign` and `revoke` events, and the latest generation wins, even if the old owner has not
+ * been notified. A call that began under ownership is allowed, however late it completed. Only successful calls count,
+ * because rejecting a zombie is the fix. Processes outside any group and effects with an unknown partition are not
+ * checked.
  */
 import { memberOf, partitionName } from '../history/history.ts';
 import { oneCheck } from './check.ts';
@@ -19,7 +20,7 @@ interface Ownership {
 export const owner = oneCheck('OWNER', (index, findings) => {
   const owners = new Map<string, Ownership>();
   const groupOf = new Map<string, string>();
-  /** Calls that began while the member owned the partition: the act may have been before the ownership ended. */
+  /** Calls that began while the member owned the partition. They may have taken effect before the ownership ended. */
   const begunAsOwner = new Set<CompleteCall>();
   const acts = index.calls
     .filter(({ outcome }) => outcome === 'ok')
@@ -57,7 +58,7 @@ export const owner = oneCheck('OWNER', (index, findings) => {
     if (now === undefined) continue;
     const generation = data.generation ?? -1;
     const isOwner = now.member === member && !now.released && (generation < 0 || generation === now.generation);
-    // A cooperative member keeps a partition over generations without being told of it again.
+    // A cooperative member keeps a partition across generations without a new assign event.
     const kept = now.member === member && !now.released && generation > now.generation;
     if (isOwner || kept) {
       if (!ends) begunAsOwner.add(call);

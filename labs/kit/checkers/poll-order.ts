@@ -1,9 +1,9 @@
 /**
- * POLL-SKIP and NONMONOTONIC-POLL: one consumer, two successive reads of a partition: the position jumps over visible records, or goes back.
- * INT-POLL-SKIP and INT-NONMONOTONIC-POLL: the same between two records of one poll.
+ * POLL-SKIP and NONMONOTONIC-POLL: between two reads of a partition by one consumer, the position skips visible records
+ * or moves back. The INT- variants are the same within one poll.
  *
- * A seek starts afresh. Across a reassignment or a crash of the consumer the same is legal and shown as such. Offsets that
- * nobody ever saw hold no record (control records, gaps), records of transactions that did not commit are passed over, and what retention had deleted was not skipped.
+ * A seek resets the position. Across a rebalance or a crash, these findings are legal. Offsets that were never
+ * observed, records of uncommitted transactions and records deleted by retention do not count as skipped.
  */
 import { memberOf, partitionName } from '../history/history.ts';
 import { familyCheck } from './check.ts';

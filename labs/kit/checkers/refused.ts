@@ -1,6 +1,6 @@
 /**
- * REFUSED: a send, offsets for a transaction, or its end had no success, although nothing stood in their way. For runs in which nobody dies, nobody is fenced and nobody's time is over: there a
- * client that is right must never hear no.
+ * REFUSED: a send, an offset commit in a transaction, or the end of a transaction failed. Use it for runs without
+ * crashes, fencing or timeouts, in which a correct client never gets an error.
  */
 import { type Check, oneCheck } from './check.ts';
 

@@ -1,9 +1,9 @@
 /**
- * NONMONOTONIC-SEND: one producer, two sends to a partition in the order in which they were asked for, and the later one has the lower offset.
- * SEND-SKIP: between the two stands a record of somebody else; Kafka does not isolate writers, so that is legal. INT-* are the same
- * within one transaction.
+ * NONMONOTONIC-SEND: of two sends by one producer to one partition, the later one has the lower offset.
+ * SEND-SKIP: another producer's record is between the two. This is legal, because Kafka does not isolate writers. The
+ * INT- variants are the same within one transaction.
  *
- * Only acknowledged sends with a known offset count. A send that was asked for again (the same value) is an application's resend, not a reordering.
+ * Only acknowledged sends with a known offset count. A resend of the same value by the application is not a reordering.
  */
 import { partitionName } from '../history/history.ts';
 import { familyCheck } from './check.ts';
@@ -35,7 +35,7 @@ export const sendOrder = familyCheck(NAMES, (index, findings) => {
       ],
     };
     if (offset < beforeOffset) {
-      // The highest offset so far stays the mark: every later send below it is out of order with it.
+      // Keep the highest offset as the reference, because every later send below it is also out of order.
       findings[within ? 'INT-NONMONOTONIC-SEND' : 'NONMONOTONIC-SEND'].add(
         parts,
         () =>

@@ -1,8 +1,8 @@
 /**
- * ABORTED-READ: a read returned a value that certainly was not written: its send failed, or a consumer of committed transactions saw a value of an aborted one, or
- * of one that nobody had asked to commit by then. What a consumer that reads uncommitted sees of an aborted one is the same, and legal: it asked for it.
- * TORN: of a committed transaction some values are in the log at the end and some are not.
- * PRECOMMITTED-READ: a transaction read what it had itself written and not yet committed.
+ * ABORTED-READ: a read returned a value whose send failed, or a read_committed consumer saw a value of an aborted or
+ * still open transaction. For a read_uncommitted consumer, the finding is legal.
+ * TORN: only some values of a committed transaction are in the final log.
+ * PRECOMMITTED-READ: a transaction read its own uncommitted write.
  */
 import { partitionName } from '../history/history.ts';
 import { familyCheck } from './check.ts';
@@ -11,7 +11,7 @@ import { placeText, type SendCall } from './index-history.ts';
 const NAMES = ['ABORTED-READ', 'TORN', 'PRECOMMITTED-READ'] as const;
 
 export const transactionReads = familyCheck(NAMES, (index, findings) => {
-  // Values that were sent again, and this time perhaps arrived, are left out.
+  // Excludes values that were resent and may have been stored then.
   const mayHold = new Set<string>();
   for (const send of index.sends) if (send.outcome !== 'fail') mayHold.add(send.data.value);
 

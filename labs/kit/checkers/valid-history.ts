@@ -1,8 +1,8 @@
 /**
- * Histories for the tests of the checkers: a terse way to write one by hand, and an arbitrary of random ones that a faultless queue and application would leave.
+ * Histories for testing the checkers: helpers to write one by hand, and an arbitrary of correct ones.
  *
- * Invariant: what `validHistory` makes is clean for every checker: unknown sends land or not, failed ones never do, consumers come and go,
- * each record takes effect once, in order, before it is committed, and at the end everything is drained and read afresh.
+ * Invariant: `validHistory` passes every checker. Unknown sends may or may not be stored, and consumers join and leave.
+ * Each record is processed once, in order, before it is committed.
  */
 import fc from 'fast-check';
 import type { History, Operation, OperationData, SeenRecord } from '../history/history.ts';
@@ -24,7 +24,7 @@ export function record(
   return { topic, partition, offset, key, value };
 }
 
-/** An acknowledged send, whole. */
+/** Records a complete, acknowledged send. */
 export function sent(to: Recorder, value: string, offset: number, key = 'k', process = 'p1', partition = 0): void {
   const call = to.invoke(process, { type: 'send', topic: 't', key, value });
   to.ok(call, { type: 'send', topic: 't', partition, offset, key, value });
@@ -52,7 +52,7 @@ export function finalRead(
   to.note('kit', { type: 'final-read', topic: 't', partition, logStartOffset, logEndOffset, records });
 }
 
-/** The same history with other operations, numbered anew. `map` returns what stands in the operation's place. */
+/** Replaces each operation with the result of `map`, and renumbers the history. */
 export function rewrite(history: History, map: (operation: Operation) => readonly Operation[]): History {
   const kept = history.operations.flatMap(map);
   const indexOf = new Map(kept.map((operation, at) => [operation.index, at]));
@@ -89,7 +89,7 @@ export const validHistory: fc.Arbitrary<History> = fc
 
 const PARTITIONS = 2;
 
-/** What a faultless queue and application leave behind when they go through the steps, and then drain. */
+/** The history of a correct queue and application that run the steps and then drain. */
 export function playFaultlessly(steps: readonly Step[]): History {
   const history = handwritten();
   const logs: SeenRecord[][] = Array.from({ length: PARTITIONS }, () => []);

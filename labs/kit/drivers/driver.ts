@@ -1,9 +1,10 @@
 /**
- * The client driver: the little that labs need of a Kafka client, the same for every client under test.
+ * The small client interface that labs use, implemented for every client under test.
  *
- * Invariant: settings that a lab does not give are the client's own defaults (`defaults` lists them, by Kafka's names where the client
- * has the notion): no straw men. Answers tell `fail` (it certainly did not happen) from `info` (nobody knows).
- * A driver never retries, reorders or hides anything that its client did not.
+ * Invariants:
+ * - Settings that a lab omits keep the client's own defaults.
+ * - Results distinguish `fail` (it certainly did not happen) from `info` (unknown).
+ * - A driver never retries, reorders or hides anything that its client does not.
  */
 import type { SeenRecord, TopicPartition } from '../history/history.ts';
 
@@ -13,10 +14,13 @@ export const CLIENT_NAMES: readonly ClientName[] = ['mqlab', 'kafkajs', 'platfor
 export interface ClientDriver {
   readonly name: ClientName;
   readonly version: string;
-  /** The client's own defaults that bear on the labs, as text. */
+  /** The client's defaults that matter to the labs, under Kafka's names where possible. */
   readonly defaults: Readonly<Record<string, string>>;
   producer(settings?: ProducerSettings): Promise<ProducerDriver>;
-  /** A producer of transactions that has taken its id over: whoever had it is fenced, and what they left open is aborted. Rejects where that fails. */
+  /**
+   * Opens a transactional producer and initializes it. This fences the previous owner of the id and aborts its open
+   * transaction.
+   */
   transactional(settings: TransactionalSettings): Promise<TransactionalDriver>;
   consumer(settings: ConsumerSettings): Promise<ConsumerDriver>;
   admin(): Promise<AdminDriver>;
@@ -30,7 +34,7 @@ export interface ProducerSettings {
   readonly lingerMs?: number;
   readonly batchBytes?: number;
   readonly requestTimeoutMs?: number;
-  /** The own client only: how long it tries in all. */
+  /** mqlab client only: delivery.timeout.ms. */
   readonly deliveryTimeoutMs?: number;
   readonly compression?: 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 }
@@ -52,7 +56,7 @@ export type SendAnswer =
   | { readonly outcome: 'fail' | 'info'; readonly error: string };
 
 export interface ProducerDriver {
-  /** One record. Never rejects. Sends may be pipelined: do not await, and the client batches as it likes. */
+  /** Sends one record and never rejects. To pipeline sends, do not await them. */
   send(record: OutgoingRecord): Promise<SendAnswer>;
   flush(): Promise<void>;
   close(): Promise<void>;
@@ -63,16 +67,18 @@ export interface TransactionalSettings {
   readonly transactionTimeoutMs?: number;
   readonly requestTimeoutMs?: number;
   readonly lingerMs?: number;
-  /** The own client only: speak as clients did before that transaction.version (KIP-890 is 2). Default: what the broker has finalized. */
+  /**
+   * mqlab client only: the highest transaction.version to use (KIP-890 is 2). Default: the broker's finalized version.
+   */
   readonly transactionVersionMax?: number;
 }
 
 export interface OffsetsOptions {
-  /** The offsets name the group alone, and not the member and its generation: what clients did before KIP-447, and kafkajs does still. */
+  /** Sends only the group id, without the member id and generation, like kafkajs and clients before KIP-447. */
   readonly groupOnly?: boolean;
 }
 
-/** None of these rejects. After a `fail` or `info` of anything but `abort`, abort. */
+/** These methods never reject. After a `fail` or `info` from any of them except `abort`, call `abort`. */
 export interface TransactionalDriver {
   begin(): Promise<Answer>;
   send(record: OutgoingRecord): Promise<SendAnswer>;
@@ -86,28 +92,28 @@ export interface TransactionalDriver {
 export type OffsetReset = 'earliest' | 'latest' | 'none';
 
 export interface ConsumerSettings {
-  /** Without a group the consumer is assigned by hand (`partitions`). */
+  /** Without a group, the consumer is assigned `partitions` manually. */
   readonly group?: string;
   readonly topics?: readonly string[];
   readonly partitions?: readonly TopicPartition[];
   readonly fromBeginning?: boolean;
   /** auto.offset.reset, in place of `fromBeginning`. kafkajs has no `none`. */
   readonly offsetReset?: OffsetReset;
-  /** Left out: the client's own default. */
+  /** Default: the client's. */
   readonly autoCommit?: boolean;
   readonly autoCommitIntervalMs?: number;
   readonly committedOnly?: boolean;
   readonly maxPollRecords?: number;
-  /** The own client only. */
+  /** mqlab client only. */
   readonly requestTimeoutMs?: number;
   readonly sessionTimeoutMs?: number;
   readonly heartbeatIntervalMs?: number;
-  /** How long between two polls: the own client alone watches it. */
+  /** max.poll.interval.ms. Only the mqlab client enforces it. */
   readonly maxPollIntervalMs?: number;
   readonly assignor?: 'range' | 'roundrobin' | 'sticky' | 'cooperative-sticky';
-  /** The own client waits for what it returns before it looks up where to begin; clients that only tell of it do not. */
+  /** The mqlab client awaits the result before it fetches the committed offsets. The other clients do not. */
   readonly onAssigned?: (partitions: readonly TopicPartition[], generation: number) => void | Promise<void>;
-  /** The own client waits for what it returns before it gives the partitions up; clients that only tell of it do not. */
+  /** The mqlab client awaits the result before it releases the partitions. The other clients do not. */
   readonly onRevoked?: (partitions: readonly TopicPartition[], generation: number) => void | Promise<void>;
 }
 
@@ -117,30 +123,30 @@ export interface CommitOffset extends TopicPartition {
 
 export type Answer = { readonly outcome: 'ok' } | { readonly outcome: 'fail' | 'info'; readonly error: string };
 
-/** A record as the application gets it; a record without headers has no `headers`. */
+/** A record as the application receives it. `headers` is absent if there are none. */
 export interface PolledRecord extends SeenRecord {
   /** The last value of each name, as text. */
   readonly headers?: Readonly<Record<string, string>>;
 }
 
 export interface ConsumerDriver {
-  /** At most `maxWaitMs`; empty when nothing came. */
+  /** Waits at most `maxWaitMs`, and returns an empty list if nothing arrived. */
   poll(maxWaitMs: number): Promise<readonly PolledRecord[]>;
   commit(offsets: readonly CommitOffset[]): Promise<Answer>;
   seek(at: CommitOffset): Promise<void>;
-  /** `poll` returns nothing of these partitions until `resume`, and keeps the membership alive meanwhile. */
+  /** `poll` returns no records from these partitions until `resume`. The consumer stays in its group. */
   pause(partitions: readonly TopicPartition[]): void;
   resume(partitions: readonly TopicPartition[]): void;
   /** −1 when unknown or not in a group. */
   readonly generation: number;
-  /** The client's own consumer: its transactional producer wants to know whose offsets it stores. */
+  /** The underlying consumer, which the transactional producer needs for sending offsets. */
   readonly native?: unknown;
-  /** An orderly end: leaves the group, commits if the client does so by itself. */
+  /** Leaves the group, and commits if the client does so automatically. */
   close(): Promise<void>;
 }
 
 export interface AdminDriver {
-  /** `replicas`: of each partition; the cluster's default otherwise. */
+  /** `replicas` is the replication factor. Default: the cluster's. */
   createTopic(
     topic: string,
     partitions: number,

@@ -1,10 +1,10 @@
 /**
- * What a client's error says of the request: it certainly did not happen (`fail`), or nobody knows (`info`).
+ * Classifies a client error as `fail` (the request certainly had no effect) or `info` (unknown).
  *
- * Invariant: in doubt it is `info`. Only an answer of the broker that refuses the request, and after which the client did not try again, is a `fail`.
+ * Invariant: the result is `fail` only if the broker rejected the request and the client did not retry it.
  */
 
-/** Kafka's errors after which the request may have been carried out. */
+/** Error codes after which the request may have been applied. */
 const UNKNOWN_OUTCOMES: ReadonlySet<string> = new Set([
   'REQUEST_TIMED_OUT',
   'NETWORK_EXCEPTION',
@@ -23,7 +23,7 @@ export interface Refusal {
   readonly error: string;
 }
 
-/** `brokerError` is Kafka's name for what the broker answered, or null when there was no answer. `attempts` above 1 leave doubt. */
+/** `brokerError` is the Kafka error name, or null if there was no response. After a retry, the outcome is unknown. */
 export function refusal(brokerError: string | null, otherwise: string, wasRetried: boolean): Refusal {
   if (brokerError === null) return { outcome: 'info', error: otherwise };
   const isCertain = !wasRetried && !UNKNOWN_OUTCOMES.has(brokerError);

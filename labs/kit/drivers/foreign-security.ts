@@ -1,4 +1,4 @@
-/** The settings of `--command-config` as foreign clients have them: certificates as PEM, the login by name and password. */
+/** Converts the settings of `--command-config` for third-party clients: PEM certificates, and SASL with a password. */
 import { commandSecurity } from '@mqlab/core/cli/kit/command-ports.ts';
 import { clientTlsSettings, type SecurityConfig, securitySettings } from '@mqlab/core/client/client-security.ts';
 import { parseSettings } from '@mqlab/core/client/settings.ts';
@@ -13,7 +13,7 @@ export interface ForeignSecurity {
 
 const WITH_PASSWORD = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
-/** Throws for a mechanism that these clients are not given here. */
+/** @throws If the SASL mechanism is not supported with these clients. */
 export function foreignSecurity(settings: Readonly<Record<string, string>> = commandSecurity()): ForeignSecurity {
   const config = parseSettings(securitySettings, settings);
   const protocol = config['security.protocol'];

@@ -1,6 +1,6 @@
 /**
- * A driver that dies with its application process: after the crash nothing it was asked for ever settles, as in a process that is gone, and
- * what it had opened is closed in the background when the target closes.
+ * A driver that dies with its application process. After the crash, none of its promises settles. Its clients are
+ * closed in the background when the target closes.
  */
 import type { AdminDriver, ClientDriver, ConsumerDriver, ProducerDriver, TransactionalDriver } from './driver.ts';
 
@@ -38,7 +38,7 @@ export class DriverGuard {
     };
   }
 
-  /** Closes what is still open, the dead one's too; gives up on each after a while. */
+  /** Closes all open clients, including those of a crashed process, with a timeout for each. */
   async close(): Promise<void> {
     this.#alive = false;
     const closing = [...this.#open].map((one) => {
@@ -58,7 +58,7 @@ export class DriverGuard {
     return wrap(inner);
   }
 
-  /** Settles like the promise while the process lives, and never after. */
+  /** Settles like `promise` while the process is alive, and never afterwards. */
   #settled<T>(promise: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       promise.then(

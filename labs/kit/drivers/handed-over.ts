@@ -1,8 +1,9 @@
 /**
- * Turns a client that pushes batches into one that is polled: the client's handler waits with its batch until the application has polled it whole
- * and comes back for more, which is when it counts as processed (as with a polling client).
+ * Adapts a push-based client to polling. The client's handler blocks until the application has polled the whole batch
+ * and polls again. Only then does the batch count as processed.
  *
- * Invariant: records come in the order of the handler's calls; at most one batch waits for each handler call; after `close` every handler is let go.
+ * Invariant: records keep the order of the handler calls, and each call holds at most one batch. `close` releases every
+ * handler.
  */
 import { partitionName, type TopicPartition } from '../history/history.ts';
 import type { PolledRecord } from './driver.ts';
@@ -10,7 +11,7 @@ import type { PolledRecord } from './driver.ts';
 interface Waiting {
   readonly records: readonly PolledRecord[];
   taken: number;
-  /** The application came back after these records: they are processed. */
+  /** Called when the application polls again, which marks these records as processed. */
   readonly onProcessed: (upTo: PolledRecord) => void;
   readonly release: () => void;
 }
@@ -23,7 +24,7 @@ export class HandedOver {
   #closed = false;
   #paused = new Set<string>();
 
-  /** Called by the client's handler; resolves once the batch is processed, or on close or `drop`. */
+  /** Called by the client's handler. Resolves when the batch is processed, or on `close` or `drop`. */
   offer(records: readonly PolledRecord[], onProcessed: (upTo: PolledRecord) => void): Promise<void> {
     if (this.#closed || records.length === 0) return Promise.resolve();
     return new Promise((release) => {
@@ -52,7 +53,7 @@ export class HandedOver {
     return records;
   }
 
-  /** The handler of a paused partition waits on with its batch: that is the back-pressure. */
+  /** The handler of a paused partition stays blocked, which provides back pressure. */
   pause(partitions: readonly TopicPartition[]): void {
     for (const { topic, partition } of partitions) this.#paused.add(partitionName(topic, partition));
   }
@@ -68,7 +69,7 @@ export class HandedOver {
     );
   }
 
-  /** Forgets what waits: after a seek or a revocation. */
+  /** Discards the waiting batches, after a seek or a revocation. */
   drop(): void {
     this.#polled = null;
     for (const { release } of this.#waiting.splice(0)) release();

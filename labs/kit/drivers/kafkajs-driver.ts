@@ -1,8 +1,8 @@
 /**
- * kafkajs behind the driver interface.
+ * The driver for kafkajs.
  *
- * Its own defaults stay where a lab says nothing. It has no assignment by hand: a consumer without a group gets a group of its own that never commits. A
- * polled record counts as processed at the next poll, when kafkajs may commit it by itself.
+ * kafkajs has no manual assignment, so a consumer without a group gets a private group that never commits. A polled
+ * record counts as processed at the next poll, when kafkajs may auto-commit it.
  */
 import { randomUUID } from 'node:crypto';
 import {
@@ -134,7 +134,7 @@ async function openProducer(kafka: Kafka, settings: ProducerSettings): Promise<P
   };
 }
 
-/** kafkajs wants one request in flight for transactions, and stores offsets by the group's name alone. */
+/** kafkajs requires one request in flight for transactions, and sends offsets with the group id only. */
 async function openTransactional(kafka: Kafka, settings: TransactionalSettings): Promise<TransactionalDriver> {
   const producer = kafka.producer({
     transactionalId: settings.transactionalId,
@@ -263,7 +263,7 @@ async function openConsumer(kafka: Kafka, settings: ConsumerSettings): Promise<C
   });
   await Promise.race([joined, late]).finally(() => clearTimeout(timer));
   return {
-    // kafkajs does not tell the group's generation.
+    // kafkajs does not expose the generation.
     generation: -1,
     native: settings.group,
     poll: (maxWaitMs) => handed.poll(maxWaitMs, settings.maxPollRecords ?? Number.POSITIVE_INFINITY),

@@ -1,4 +1,4 @@
-/** A client's driver by its name, as `open-driver.ts` gives it, with no other client's code loaded: for processes that live for one client, and not long. */
+/** Like `open-driver.ts`, but loads only the requested client. For short-lived processes. */
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import type { ClientDriver, ClientName } from './driver.ts';
 

@@ -1,4 +1,4 @@
-/** The own client's admin behind the driver interface. */
+/** The admin driver for the mqlab client. */
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '@mqlab/core/client/consumer/timestamps.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';

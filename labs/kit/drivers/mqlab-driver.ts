@@ -1,8 +1,4 @@
-/**
- * The project's own client behind the driver interface, on whatever ports it is given: it runs in the simulator too.
- *
- * Settings that a lab does not give stay at the client's defaults, which are Kafka's.
- */
+/** The driver for the mqlab client. It runs on any ports, including the simulator's. Its defaults are Kafka's. */
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
@@ -50,7 +46,7 @@ export function mqlabDriver(ports: Ports, bootstrap: string): ClientDriver {
   };
 }
 
-/** Leaves out what was not given, so that the default stays. */
+/** Removes undefined settings, so that their defaults apply. */
 function given(settings: Readonly<Record<string, unknown>>): Record<string, unknown> {
   return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined));
 }

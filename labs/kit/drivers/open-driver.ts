@@ -1,4 +1,4 @@
-/** A client's driver by its name, on given ports; foreign clients use the system's sockets. */
+/** Opens a driver by client name. Third-party clients ignore the ports and use real sockets. */
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import type { ClientDriver, ClientName } from './driver.ts';
 import type { ForeignSecurity } from './foreign-security.ts';
@@ -6,7 +6,7 @@ import { kafkajsDriver } from './kafkajs-driver.ts';
 import { mqlabDriver } from './mqlab-driver.ts';
 import { platformaticDriver } from './platformatic-driver.ts';
 
-/** `security`: of foreign clients, at a cluster that wants it; the own one has it with its ports. */
+/** `security` applies to third-party clients. The mqlab client gets it through its ports. */
 export function openDriver(
   name: ClientName,
   ports: Ports,

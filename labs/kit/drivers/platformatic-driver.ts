@@ -1,8 +1,8 @@
 /**
- * @platformatic/kafka behind the driver interface.
+ * The driver for @platformatic/kafka.
  *
- * Its own defaults stay where a lab says nothing. It has no assignment by hand: a consumer without a group gets a group of its own that never commits. Its
- * stream reads ahead, and with auto commit it commits what it read ahead: that is the client's behaviour, and labs show it.
+ * It has no manual assignment, so a consumer without a group gets a private group that never commits. Its stream reads
+ * ahead, and auto-commit commits the prefetched records. The driver does not hide this.
  */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -77,7 +77,7 @@ interface Base {
   readonly sasl?: { readonly mechanism: 'PLAIN'; readonly username: string; readonly password: string };
 }
 
-/** The broker's error anywhere inside what the client threw. */
+/** Finds the broker's error anywhere inside the thrown value. */
 function refusalOf(error: unknown): Refusal {
   const seen: unknown[] = [error];
   for (let at = 0; at < seen.length && at < 100; at++) {
@@ -140,7 +140,7 @@ async function openProducer(base: Base, settings: ProducerSettings): Promise<Pro
 
 type Tx = Awaited<ReturnType<Producer<string, string, string, string>['beginTransaction']>>;
 
-/** It stores offsets message by message, under the member and generation that the message was read with. */
+/** This client sends offsets per message, with the member id and generation of the fetch. */
 async function openTransactional(base: Base, settings: TransactionalSettings): Promise<TransactionalDriver> {
   const producer = new Producer({
     ...base,
@@ -199,7 +199,7 @@ async function openTransactional(base: Base, settings: TransactionalSettings): P
   };
 }
 
-/** Offsets in a transaction are stored by a message that was read. */
+/** Sending offsets in a transaction requires a consumed message. */
 interface NativeConsumer {
   readonly consumer: Consumer<string, string, string, string>;
   readonly lastRead: ReadonlyMap<string, Message<string, string, string, string>>;
@@ -220,7 +220,7 @@ async function openConsumer(base: Base, settings: ConsumerSettings): Promise<Con
     ...(isAlone ? { autocommit: false } : autocommit === undefined ? {} : { autocommit }),
   });
   let failed: Error | null = null;
-  // Where it cannot join its group again, as after a broker that is gone for good.
+  // Emitted if it cannot rejoin its group, for example after the broker is gone.
   consumer.on('error', (error: Error) => {
     failed = error;
   });
@@ -247,11 +247,11 @@ async function openConsumer(base: Base, settings: ConsumerSettings): Promise<Con
   stream.on('error', (error) => {
     failed = error;
   });
-  // Without a listener the stream fetches nothing, also while the application works between two polls.
+  // Without a listener, the stream fetches nothing while the application works between two polls.
   stream.on('readable', () => {});
   const paused = new Set<string>();
   const lastRead = new Map<string, Message<string, string, string, string>>();
-  /** Read from the stream, of a partition that is paused: nothing behind it is read until it goes out. */
+  /** A record of a paused partition. The stream is not read further until it is returned. */
   let held: PolledRecord | null = null;
   const take = (recordsMax: number): PolledRecord[] => {
     const records: PolledRecord[] = [];

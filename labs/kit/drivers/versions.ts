@@ -1,4 +1,4 @@
-/** Versions of the clients under test, from the packages that are installed. */
+/** The installed versions of the clients under test. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -39,12 +39,12 @@ function packageOf(name: ClientName): string {
   return name === 'platformatic' ? '@platformatic/kafka' : name;
 }
 
-/** As it stands in verdicts: `kafkajs 2.2.4`. */
+/** The name in verdicts, such as `kafkajs 2.2.4`. */
 export function clientTitle(name: ClientName): string {
   return `${packageOf(name)} ${clientVersion(name)}`;
 }
 
-/** As a report says what it was used with. */
+/** The client and its settings, as a report lists them. */
 export function usedClient(name: ClientName, settings: Readonly<Record<string, string>>): ClientSettings {
   return { name: packageOf(name), version: clientVersion(name), settings };
 }

@@ -1,4 +1,7 @@
-/** A worker's part of a campaign: some plans of one scenario, by number, or one given plan; and what figures need of the simulator. Loads the lab once and keeps it. */
+/**
+ * The worker thread of a campaign. It runs plans by number, a given plan, or a lab's `simulate` step. Labs are loaded
+ * once.
+ */
 import { isMainThread } from 'node:worker_threads';
 import type { ClientName } from '../drivers/driver.ts';
 import { type Environment, withRecords } from '../environment.ts';
@@ -11,7 +14,7 @@ import { planOf, seedOf } from './search.ts';
 
 /** What to run: plain data. */
 export interface CampaignTask extends Environment {
-  /** URL of the module that exports the lab. */
+  /** The URL of the module that exports the lab. */
   readonly module: string;
   readonly scenario: string;
   readonly target: TargetKind;
@@ -19,13 +22,13 @@ export interface CampaignTask extends Environment {
   readonly seed: number;
 }
 
-/** What is kept of one run: small, so that thousands fit. */
+/** A summary of one run, small enough to keep thousands. */
 export interface RunSummary extends CountedRun {
   readonly index: number;
   readonly planSeed: number;
   readonly historyHash: string;
   readonly version: string;
-  /** On real processes, of a run that broke something: it may not happen again. */
+  /** The full run, kept for a violation on real processes because it may not recur. */
   readonly run?: PlanRun;
 }
 
@@ -41,15 +44,15 @@ export interface OnePlan {
   readonly planSeed: number;
 }
 
-/** What a lab's figures need of the simulator. */
+/** A request to run a lab's `simulate` step. */
 export interface SimulateTask extends Environment {
   readonly module: string;
   readonly profile: Profile;
   readonly seed: number;
 }
 
-// Expected errors (a refused connection, a file that is not there) are made by the thousand, and nobody reads their stacks: a plan that
-// breaks something is run again in the main thread.
+// Expected errors are created by the thousand and their stacks are never read. A failing plan is run again in the main
+// thread.
 if (!isMainThread) Error.stackTraceLimit = 0;
 
 const labs = new Map<string, Promise<Lab>>();
@@ -60,7 +63,7 @@ function labOf(module: string): Promise<Lab> {
   return lab;
 }
 
-/** The scenario and the settings of its runs; each has a seed of its own. */
+/** Loads the scenario and the settings of its runs. */
 async function openTask({ module, scenario, ...settings }: CampaignTask): Promise<{
   readonly lab: Lab;
   readonly scenario: Scenario;
@@ -91,13 +94,13 @@ export async function runBatch({ task, from, until }: CampaignBatch): Promise<Ru
   return summaries;
 }
 
-/** One given plan: a step of shrinking, or a counterexample made once more. */
+/** Runs a given plan, for shrinking or to repeat a counterexample. */
 export async function runOne({ task, plan, planSeed }: OnePlan): Promise<PlanRun> {
   const { scenario, settings } = await openTask(task);
   return runPlan(scenario, plan, { ...settings, seed: planSeed });
 }
 
-/** Undefined where the lab has nothing of the kind. */
+/** Returns undefined if the lab has no `simulate` step. */
 export async function simulate({ module, ...settings }: SimulateTask): Promise<unknown> {
   const lab = await labOf(module);
   return lab.simulate?.(await withRecords(settings));

@@ -1,8 +1,8 @@
 /**
- * A campaign: many plans of one scenario, over the cores, until the first violation or the last plan.
+ * A campaign runs many plans of one scenario on all cores, until the first violation or the last plan.
  *
- * Invariant: what it says depends on the seed and on the number of plans done, never on the number of workers: plans go by number, and only the
- * unbroken row of finished ones from number 0 counts. A deadline may end that row early; then fewer runs are reported.
+ * Invariant: the result depends on the seed and the number of plans, never on the number of workers. Plans are
+ * numbered, and only the contiguous range of finished plans from 0 counts. A deadline can shorten that range.
  */
 import { Piscina } from 'piscina';
 import { type Coverage, coverageOf, exampleOf } from '../verdict.ts';
@@ -19,32 +19,35 @@ import type { PlanRun } from './run-plan.ts';
 export type { CampaignTask, RunSummary } from './campaign-worker.ts';
 
 export interface CampaignOptions {
-  /** To aim at. */
+  /** The target number of runs. */
   readonly runs: number;
-  /** Promised: done beyond the deadline too, as are more while a goal was not reached; up to `lateDeadline`. Default: `runs`. */
+  /**
+   * The minimum number of runs. These continue past `deadline`, as do further runs while a goal is missing. Default:
+   * `runs`.
+   */
   readonly runsMin?: number;
-  /** 1 runs here, in this thread. */
+  /** With 1, plans run in this thread. */
   readonly workers: number;
-  /** On performance.now()'s scale: what was not promised does not begin after it. */
+  /** No optional run starts after this time, on the `performance.now()` scale. */
   readonly deadline?: number;
-  /** Likewise: nothing begins after it. Default: the deadline. */
+  /** No run at all starts after this time. Default: `deadline`. */
   readonly lateDeadline?: number;
-  /** Plans that a worker takes at a time: few where the first violation is expected soon. */
+  /** The number of plans per worker task. Keep it small if a violation is expected soon. */
   readonly batchPlans?: number;
   /** Goals to count. */
   readonly goals: readonly string[];
   readonly onProgress?: (runsDone: number) => void;
-  /** Shared between campaigns; made and destroyed here when absent. */
+  /** A pool shared between campaigns. If absent, one is created and closed here. */
   readonly pool?: CampaignPool;
 }
 
 export interface CampaignResult {
-  /** Those that count: in order, up to the first violation. */
+  /** The runs in order, up to the first violation. */
   readonly runs: readonly RunSummary[];
   readonly coverage: Coverage;
-  /** The lowest plan number that broke something. */
+  /** The lowest-numbered plan with a violation. */
   readonly violation: RunSummary | null;
-  /** The run to show when nothing broke: the first that reached every goal, else the first. */
+  /** The run to show if there was no violation: the first that reached every goal, otherwise the first. */
   readonly sample: RunSummary | null;
   readonly plansPerSecond: number;
 }
@@ -60,7 +63,7 @@ export class CampaignPool {
     this.workers = workers;
     this.#piscina = new Piscina({
       filename: new URL('./campaign-worker.ts', import.meta.url).href,
-      // A thread that has nothing to do while one plan shrinks is needed again at once, and dear to start: it loads the labs and the broker.
+      // Keep idle threads during shrinking. They are expensive to start, because each loads the labs and the broker.
       minThreads: workers,
       maxThreads: workers,
       maxQueue: workers * 4,
@@ -102,7 +105,7 @@ export async function runCampaign(task: CampaignTask, options: CampaignOptions):
 
   const mayBegin = (): boolean => {
     if (next >= batches || next >= firstBroken) return false;
-    // The first batch always runs: a campaign without a run says nothing.
+    // The first batch always runs, so that there is a result.
     if (next === 0) return true;
     const isPromised = next * batchPlans < runsMin || missing.size > 0;
     return performance.now() < (isPromised ? lateDeadline : deadline);

@@ -1,10 +1,8 @@
 /**
- * One lab, from its first plan to the run data of its report, in three phases: search in the simulator, reproduce on real processes, measure.
+ * Runs one lab in three phases: search in the simulator, reproduce on real processes, and measure.
  *
- * Invariant: rows, witnesses and figures come from what just ran, within the lab's time budget. Scenarios run in the simulator first,
- * `before` ahead of `after`, so that counterexamples found there are at hand for the fix and for real processes.
- *
- * Left to others: which phases of which labs run side by side (`run-lab.ts`), the rows (`rows.ts`), rendering (`@mqlab/reports`).
+ * Simulator scenarios run first, with `before` ahead of `after`. Their counterexamples are then available for the fix
+ * and for real processes. `run-lab.ts` schedules the phases of several labs.
  */
 import { readFile } from 'node:fs/promises';
 import os from 'node:os';
@@ -27,7 +25,7 @@ import type { Lanes } from './lanes.ts';
 import { curesOf, inputFlags, rowsOf, witnessesOf } from './rows.ts';
 import { runScenario, type ScenarioResult, type SeededPlan } from './run-scenario.ts';
 
-/** For programs that know it by this module. */
+/** Re-exported for existing deep imports. */
 export { nameInput };
 
 export interface LabProgress {
@@ -43,16 +41,16 @@ export interface RunLabOptions extends Environment {
   readonly profile: Profile;
   /** Default: sim and local. */
   readonly targets?: readonly TargetKind[];
-  /** Default: each that the scenario names. */
+  /** Default: all that the scenario supports. */
   readonly clients?: readonly ClientName[];
   readonly seed?: number;
   readonly runs?: number;
   readonly workers?: number;
   readonly budgetMs?: number;
-  /** For searching beyond what is promised. Default: its share of the budget. */
+  /** The time for searching beyond the minimum number of runs. Default: a share of the budget. */
   readonly searchMsMax?: number;
   readonly onProgress?: (progress: LabProgress) => void;
-  /** URL of the lab's module, where it is not one of the registry. */
+  /** The URL of the lab's module, if it is not in the catalog. */
   readonly module?: string;
 }
 
@@ -65,20 +63,20 @@ export interface LabRun {
 
 export const SEED_DEFAULT = 20_260_101;
 const BUDGET_MS: Readonly<Record<Profile, number>> = { quick: 43_000, full: 900_000 };
-/** What a phase may count on. */
+/** Each phase's share of the time budget. */
 const SHARES = { search: 0.15, real: 0.5, figures: 0.35 } as const;
-/** How late a campaign in the simulator may still begin a batch that was promised: a busy machine. */
+/** On a busy machine, required simulator runs may start this many budgets late. */
 const LATE_BUDGETS = 6;
-/** The user's cluster takes its own time to start a node again: what was promised is run all the same. */
+/** An external cluster can be slow to restart a node, and the required runs must still complete. */
 const EXTERNAL_LATE_MS = 900_000;
-/** What a job on real processes gets at least, and how much later it may still begin a run that was promised. */
+/** The minimum time for a job on real processes, and its grace period for required runs. */
 const REAL_MS_MIN = 10_000;
 const REAL_LATE_MS = 60_000;
 
 const PROXY_LIMIT =
   'On the external cluster, clients connect through a local proxy that prefixes their topics and groups. It adds latency. The capacity lab connects directly.';
 
-/** One lab from its first plan to its report. The phases go in order; between phases of different labs the caller decides. */
+/** Runs one lab. The caller invokes the phases in order and interleaves them with those of other labs. */
 export class LabRunner {
   readonly lab: Lab;
   readonly #module: string;
@@ -119,7 +117,7 @@ export class LabRunner {
     return new LabRunner(await loadLabModule(module), module, environment, options);
   }
 
-  /** What `reproduce` has to do, in scenarios. */
+  /** The number of scenarios that `reproduce` will run. */
   get realJobs(): number {
     if (this.lab.waitsLong === true) return Number.POSITIVE_INFINITY;
     return this.#jobsOn((target) => target !== 'sim').length;
@@ -129,17 +127,17 @@ export class LabRunner {
     return this.#targets.includes('sim') || this.#jobs.some(({ isScout }) => isScout);
   }
 
-  /** The scenarios in the simulator, `before` ahead of `after`, and what the figures need of it: on all cores. */
+  /** Runs the simulator scenarios and the lab's `simulate` step on all cores. */
   search(pool: CampaignPool | undefined): Promise<void> {
     return this.#phase(async (began) => {
       const simulated = pool === undefined ? undefined : this.#simulate(pool);
-      // It is awaited after the searches, and may fail before that.
+      // It is awaited after the searches, and may reject before then.
       simulated?.catch(() => {});
       const jobs = this.#jobsOn((target) => target === 'sim');
       const searchMs = Math.min(this.#budgetMs * SHARES.search, this.#options.searchMsMax ?? Number.POSITIVE_INFINITY);
       for (const [done, at] of jobs.entries()) {
         const left = jobs.slice(done).reduce((sum, job) => sum + weightOf(this.#jobs[job]!), 0);
-        // What a job was promised and does not need is left to the next; too few runs are worse than a late end.
+        // A job's unused time goes to the next one. Finishing late is better than too few runs.
         const leftMs = Math.max(0, began + searchMs - performance.now());
         const fairShare = performance.now() + (leftMs * weightOf(this.#jobs[at]!)) / left;
         await this.#run(at, fairShare, this.#promisedUntil(began + LATE_BUDGETS * this.#budgetMs), pool);
@@ -148,7 +146,10 @@ export class LabRunner {
     });
   }
 
-  /** Observations, and the scenarios on real processes, which mostly wait (for sessions to end, for brokers to start): side by side, each with a broker of its own. */
+  /**
+   * Runs `observe` and the scenarios on real processes in parallel, each with its own broker. They mostly wait for
+   * timeouts.
+   */
   reproduce(lanes: Lanes): Promise<void> {
     const jobs = this.#jobsOn((target) => target !== 'sim');
     const realMs = Math.max(REAL_MS_MIN, (this.#budgetMs * SHARES.real) / Math.max(1, jobs.length));
@@ -177,12 +178,12 @@ export class LabRunner {
     return this.#phase(runAll);
   }
 
-  /** What the user asked for by number is run, however long it takes. */
+  /** An explicit `--runs` is completed however long it takes. */
   #promisedUntil(lateDeadline: number): number {
     return this.#options.runs === undefined ? lateDeadline : Number.POSITIVE_INFINITY;
   }
 
-  /** The figures: nothing else should run meanwhile. */
+  /** Takes the measurements. Nothing else should run meanwhile. */
   measure(): Promise<void> {
     return this.#phase(async (began) => {
       const { lab } = this;
@@ -221,7 +222,7 @@ export class LabRunner {
     };
   }
 
-  /** Everything that ran, as the run data of the lab's report. */
+  /** The run data for the lab's report. */
   async result(): Promise<LabRun> {
     const { lab } = this;
     const taken = this.#taken;
@@ -321,13 +322,18 @@ async function allOrFirstError(jobs: readonly Promise<void>[]): Promise<void> {
   for (const result of await Promise.allSettled(jobs)) if (result.status === 'rejected') throw result.reason;
 }
 
-/** Shares of the time: a campaign that is to find nothing runs all its plans, a search ends at its first find, real processes run few. */
+/**
+ * A job's share of the time. An `after` scenario runs all its plans, a search stops at the first violation, and real
+ * processes run few.
+ */
 function weightOf({ scenario, target }: Job): number {
   if (target !== 'sim') return 2;
   return scenario.expected === 'violated' ? 1 : 4;
 }
 
-/** What the same scenario showed in the simulator, or else the counterexamples that this one is the cure of. */
+/**
+ * The same scenario's counterexample from the simulator, or else the counterexamples of the scenarios that it fixes.
+ */
 function firstPlansOf(scenario: Scenario, results: readonly ScenarioResult[]): SeededPlan[] {
   const { id, fixes, fixesAlso = [] } = scenario;
   const plans = [id, fixes, ...fixesAlso].flatMap((wanted) => {
@@ -344,7 +350,7 @@ async function readText(lab: Lab): Promise<Record<string, string>> {
   return texts;
 }
 
-/** Of every client that the lab is about: its text may name one that did not run this time. */
+/** The versions of all clients of the lab. Its text may name one that did not run. */
 function versionsOf(lab: Lab): Record<string, string> {
   const clients = new Set<ClientName>(['mqlab', ...lab.scenarios.flatMap((scenario) => scenario.clients)]);
   return Object.fromEntries([...clients].map((client) => [client, clientVersion(client)]));

@@ -1,4 +1,4 @@
-/** At most so many tasks at a time, in the order in which they came. */
+/** Runs a limited number of tasks at a time, in FIFO order. */
 export class Lanes {
   #free: number;
   readonly #waiting: (() => void)[] = [];

@@ -1,7 +1,8 @@
 /**
- * What tokens gave that do not say it themselves: those of the sample reports of release 0.1.0+b5f3c82, which carry neither release nor history.
+ * The history hashes of the tokens in the sample reports of release 0.1.0+b5f3c82. Those tokens contain neither a
+ * release nor a hash.
  *
- * Invariant: data, and it does not grow. Each pair is the beginning of the token's SHA-256 and that of its history's hash.
+ * Each pair is a prefix of the token's SHA-256 and a prefix of its history hash. The list never grows.
  */
 import { createHash } from 'node:crypto';
 
@@ -31,7 +32,7 @@ const PAIRS = `
   fc66ae43c2b2:21dab0ffe907  fd6efb429d2b:66b2ae652fa9  fe02f9afe698:bea25d887264
 `;
 
-/** The release that made the token and the beginning of the history that it gave there; null where nobody knows. */
+/** Returns the token's release and history hash prefix, or null if the token is not in the list. */
 export function olderTokenOf(token: string): { readonly release: string; readonly history: string } | null {
   const name = createHash('sha256').update(token).digest('hex').slice(0, 12);
   const history = new RegExp(`\\b${name}:(\\w+)`).exec(PAIRS)?.[1];

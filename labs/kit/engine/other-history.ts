@@ -1,14 +1,13 @@
 /**
- * Whether a replayed run is the one that its token was made from: a broker, a client or a lab that was corrected since may give another.
- *
- * Left to others: telling it (`lab run --replay` does, on stderr and in `--json`).
+ * Detects that a replay differs from the run that created its token, which can happen after a change to the broker, a
+ * client or a lab.
  */
 import { commitOf, thisRelease } from '../release.ts';
 import type { OtherHistory } from '../verdict.ts';
 import { olderTokenOf } from './older-tokens.ts';
 import type { Replay } from './replay-token.ts';
 
-/** Undefined where it is the same, and where the token does not say what it gave. */
+/** Returns undefined if the history is the same, or if the original hash is unknown. */
 export function otherHistoryOf(token: string, replay: Replay, historyHash: string): OtherHistory | undefined {
   const { release, history } = replay.history === undefined ? (olderTokenOf(token) ?? {}) : replay;
   if (release === undefined || history === undefined || historyHash.startsWith(history)) return undefined;

@@ -1,8 +1,8 @@
 /**
- * A replay token: everything that makes a run, in one string that can be copied.
+ * A replay token encodes a whole run as `mq1.` + base64url(deflate(JSON)). Unknown fields are ignored.
  *
- * Invariant: in the simulator the token alone gives the same history, byte for byte, in the release that made it; it says which one that was, and how the history begins.
- * It carries the plan itself and not the way to it, so it survives changes to the search. `mq1.` + base64url(deflate(JSON)); fields that a release does not know are ignored.
+ * Invariant: in the simulator, a token reproduces its history byte for byte in the release that created it. It contains
+ * the plan itself, so it survives changes to the search.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { CLIENT_NAMES, type ClientName } from '../drivers/driver.ts';
@@ -17,12 +17,12 @@ export interface Replay {
   readonly target: TargetKind;
   readonly client: ClientName;
   readonly seed: number;
-  /** Names the records that the run was fed with; another `--input` is another run. */
+  /** Identifies the input records. A different `--input` is a different run. */
   readonly input: string;
   readonly plan: unknown;
-  /** That made the token; older ones do not say it. */
+  /** The release that created the token. Absent in older tokens. */
   readonly release?: string;
-  /** The beginning of the history's hash; in the simulator alone, where it comes out again. */
+  /** A prefix of the history hash. Simulator runs only. */
   readonly history?: string;
 }
 
@@ -42,7 +42,7 @@ export function replayToken(replay: Replay): string {
   return PREFIX + deflateRawSync(canonicalJson(replay), { level: 9 }).toString('base64url');
 }
 
-/** Of a run that was made here. */
+/** Creates the token of a run in this release. */
 export function tokenOfRun(run: Omit<Replay, 'release' | 'history'>, historyHash: string): string {
   const history = run.target === 'sim' ? historyHash.slice(0, HISTORY_CHARACTERS) : undefined;
   return replayToken({ ...run, release: thisRelease(), history });

@@ -1,8 +1,4 @@
-/**
- * What a lab's results say, as rows: a verdict for each claim of each scenario, with the command that replays it, and the witnesses.
- *
- * Invariant: pure; a claim's verdict is concluded from all of its rows.
- */
+/** Converts a lab's results to report data: one verdict row per claim and scenario, and the counterexamples. Pure. */
 import { createHash } from 'node:crypto';
 import type { Cure, VerdictRow, Witness } from '@mqlab/reports/run-data.ts';
 import { clientTitle, clientVersion } from '../drivers/versions.ts';
@@ -14,7 +10,7 @@ import { storyOf, timelineOf } from '../story/story.ts';
 import { concludeRows } from '../verdict.ts';
 import type { ScenarioResult } from './run-scenario.ts';
 
-/** The flags that feed a replay with the same records. */
+/** The flags that give a replay the same input records. */
 export function inputFlags(input: InputOptions): string {
   const quote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
   const file = input.file === undefined ? '' : ` --input ${quote(input.file)}`;
@@ -22,11 +18,11 @@ export function inputFlags(input: InputOptions): string {
   return file + key + (input.encoding === undefined ? '' : ` --encoding ${quote(input.encoding)}`);
 }
 
-/** What the commands of rows must say for the same to come out. */
+/** The settings that a replay command must repeat. */
 export interface RowSettings {
   readonly profile: Profile;
   readonly seed: number;
-  /** Of the input. */
+  /** The input flags. */
   readonly flags: string;
 }
 
@@ -61,7 +57,7 @@ export function rowsOf(
     }
   }
   const figuresHash = createHash('sha256').update(canonicalJson(taken.figures)).digest('hex');
-  // A token holds its whole run; figures depend on the profile.
+  // A token contains its whole run, but measurements depend on the profile.
   const figureFlags = `${profile === 'quick' ? '' : ` --profile ${profile}`} --seed ${seed}${flags}`;
   for (const verdict of taken.verdicts ?? []) open.push(figureRow(lab, verdict, seed, figureFlags, figuresHash));
   return open.map((row) => {
@@ -97,7 +93,7 @@ export function witnessesOf(lab: Lab, results: readonly ScenarioResult[], flags:
   const witnesses: Record<string, Witness> = {};
   for (const { scenario, target, client, witness } of results) {
     if (witness === null) continue;
-    // The simulator's is the minimal one, and it comes first.
+    // The simulator's counterexample is minimal and comes first.
     const name = witnesses[scenario.id] === undefined ? scenario.id : `${scenario.id}-${target}-${client}`;
     const { processes, events } = timelineOf(witness.history, witness.finding);
     const steps = stepsOf(witness.history, witness.finding);
@@ -121,7 +117,7 @@ export function witnessesOf(lab: Lab, results: readonly ScenarioResult[], flags:
   return witnesses;
 }
 
-/** What became of the counterexamples with the cure, where that was seen in the simulator: the same plan, the same records. */
+/** The simulator runs in which a fix survived the counterexample of its `before` scenario. */
 export function curesOf(lab: Lab, results: readonly ScenarioResult[], flags: string): Record<string, Cure> {
   const cures: Record<string, Cure> = {};
   for (const { scenario, target, cured } of results) {

@@ -1,19 +1,18 @@
 /**
- * Runs labs: what mostly computes beside what mostly waits, and measurements alone.
+ * Schedules labs. CPU-bound searches overlap with scenarios that mostly wait, and measurements run alone at the end.
  *
- * Invariant: a lab's phases go in order, and its verdicts do not depend on which labs run beside it: campaigns count plans by number, worlds share
- * nothing. Figures are taken one lab after the other, when all searches and all real processes have ended.
+ * Invariant: a lab's phases run in order, and its verdicts do not depend on the other labs.
  */
 import os from 'node:os';
 import { CampaignPool } from './campaign.ts';
 import { type LabRun, LabRunner, type RunLabOptions } from './lab-runner.ts';
 import { Lanes } from './lanes.ts';
 
-/** Labs that search at once: while one shrinks a plan, on one core, the other's campaign has the rest. */
+/** Concurrent searches. While one lab shrinks a plan on one core, the other's campaign uses the rest. */
 const SEARCH_LANES = 2;
-/** Of a quick run of several labs: what they may search together beyond what is promised, while others wait to begin. */
+/** In a quick run of several labs, their total time for searching beyond the minimum number of runs. */
 const QUICK_SEARCH_MS = 16_000;
-/** Scenarios on real processes at once. */
+/** Concurrent scenarios on real processes. */
 const LOCAL_LANES = 4;
 
 export async function runLab(name: string, options: RunLabOptions): Promise<LabRun> {
@@ -58,10 +57,10 @@ export async function runLabs(
   const simulates = runners.some(({ searches }) => searches);
   const pool = workers > 1 && simulates ? new CampaignPool(workers) : undefined;
   const searching = new Lanes(pool === undefined ? 1 : SEARCH_LANES);
-  // A cluster that is somebody's own is not asked for more than one thing at a time.
+  // An external cluster runs one scenario at a time.
   const real = new Lanes(options.bootstrap === undefined ? LOCAL_LANES : 1);
   try {
-    // Those with the most to do on real processes search first: what only waits is then done beside the others' searches.
+    // Labs with the most scenarios on real processes search first, so that their waiting overlaps the other searches.
     const inOrder = runners.toSorted((a, b) => (a.realJobs === b.realJobs ? 0 : b.realJobs - a.realJobs));
     await Promise.all(
       inOrder.map((runner) =>

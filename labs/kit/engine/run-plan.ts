@@ -1,8 +1,7 @@
 /**
- * One run: a plan on a fresh target, its history, and what the checkers say of it.
+ * Runs one plan on a new target and checks its history.
  *
- * Invariant: a fresh target, recorder and seed for each run, so runs know nothing of each other; in the simulator plan and seed give the same
- * history, byte for byte.
+ * Invariant: runs share no state. In the simulator, the same plan and seed give the same history, byte for byte.
  */
 import { applyChecks } from '../checkers/check.ts';
 import { goalsReached } from '../checkers/exercised.ts';
@@ -23,7 +22,7 @@ export interface RunSettings extends LoadedEnvironment {
   readonly target: TargetKind;
   readonly client: ClientName;
   readonly seed: number;
-  /** Default: the kit's own. */
+  /** Default: `openTarget`. */
   readonly open?: OpenTarget;
 }
 
@@ -42,7 +41,7 @@ export async function runPlan<Plan>(scenario: Scenario<Plan>, plan: Plan, settin
   const { target: kind, input, open = openTarget, ...given } = settings;
   const { client, seed, options } = given;
   let recorder: Recorder | null = null;
-  /** Seen before there was a history. */
+  /** Violations detected before the recorder existed. */
   const early: InvariantViolation[] = [];
   let isBroken = false;
   const onInvariant = (violation: InvariantViolation): void => {
@@ -65,7 +64,7 @@ export async function runPlan<Plan>(scenario: Scenario<Plan>, plan: Plan, settin
     try {
       await target.run(() => scenario.run(plan, { target, client, recorder: history, seed, input, options }));
     } catch (error) {
-      // What a cluster does that broke its promises is no news.
+      // An error is expected once the cluster has violated an invariant.
       if (!isBroken) throw error;
     }
     return judge(scenario, history, target.version);
@@ -74,14 +73,14 @@ export async function runPlan<Plan>(scenario: Scenario<Plan>, plan: Plan, settin
   }
 }
 
-/** The finding with the smallest evidence among those that decide. */
+/** The deciding finding with the smallest evidence. */
 export function certainFinding(made: Pick<PlanRun, 'results'>): Finding {
   const findings = made.results.flatMap((result) => result.findings).filter((f) => f.certain && !f.legal);
   return findings.reduce((least, f) => (f.operations.length < least.operations.length ? f : least));
 }
 
 function judge(scenario: Pick<Scenario, 'checks'>, recorder: Recorder, version: string): PlanRun {
-  // What still runs in the background may not write into what is judged.
+  // Copy the history, so that background tasks cannot change it during the check.
   const history: History = { operations: [...recorder.operations], overflowed: recorder.overflowed };
   const results = applyChecks([...scenario.checks, invariants], history);
   return {
@@ -94,7 +93,7 @@ function judge(scenario: Pick<Scenario, 'checks'>, recorder: Recorder, version: 
   };
 }
 
-/** What the scenario wishes for this plan. */
+/** The cluster that the scenario needs for this plan. */
 function clusterWishes<Plan>(scenario: Scenario<Plan>, plan: Plan): ClusterWishes {
   const { controllers, racks, diskBytes, withoutBroker, broker } = scenario;
   return {

@@ -1,8 +1,8 @@
 /**
  * Replays one run from its token.
  *
- * Invariant: in the simulator the history is the one that the token was made from, byte for byte, or the result says that it is another one. Fed with other records than the
- * token names, it refuses: that would be another run.
+ * In the simulator, the history is identical to the original, or the result reports `otherHistory`. Different input
+ * records are an error.
  */
 import type { VerdictRow } from '@mqlab/reports/run-data.ts';
 import { clientTitle } from '../drivers/versions.ts';
@@ -22,14 +22,14 @@ export interface ReplayedRun {
   readonly run: PlanRun;
   /** One for each claim of the scenario. */
   readonly rows: readonly VerdictRow[];
-  /** The plan's lines, then the story of what was found. */
+  /** The plan, followed by the story of the finding. */
   readonly lines: readonly string[];
   readonly historyText: string;
-  /** The release that made the token gave another history. */
+  /** Set if the release that created the token produced a different history. */
   readonly otherHistory?: OtherHistory;
 }
 
-/** `name` is the lab that the user named: the token must be of it. */
+/** @throws ReplayTokenError if the token is invalid or belongs to a lab other than `name`. */
 export async function runReplay(name: string, token: string, options: ReplayOptions = {}): Promise<ReplayedRun> {
   const replay = parseReplayToken(token);
   if (replay.lab !== name) throw new ReplayTokenError(`it belongs to lab ${replay.lab}, not ${name}`);

@@ -1,8 +1,8 @@
 /**
- * One scenario on one target with one client: first plans, search, shrink, decide.
+ * Runs one scenario on one target with one client: known plans first, then search, shrink and decide.
  *
- * Invariant: the verdict comes from runs alone. In the simulator a violation is shrunk and the shrunk run is made once more: if its hash differs, the run is
- * not deterministic and that is an error, not a verdict. On real processes the plan that the simulator found goes first: what `sim` finds, `local` reproduces.
+ * In the simulator, the shrunk plan is run again. A different hash means that the run is not deterministic, which is an
+ * error. Real processes start with the plan that the simulator found.
  */
 
 import type { Finding } from '../checkers/finding.ts';
@@ -19,38 +19,38 @@ import { replayToken, tokenOfRun } from './replay-token.ts';
 import { certainFinding, type PlanRun } from './run-plan.ts';
 import { planOf, shrink } from './search.ts';
 
-/** Plans where nothing is violated. */
+/** The number of plans to run if there is no violation. */
 export const RUNS_DEFAULT: Readonly<Record<Profile, Readonly<Record<TargetKind, number>>>> = {
   quick: { sim: 500, local: 2, external: 2 },
   full: { sim: 5000, local: 20, external: 20 },
 };
-/** In the quick profile a simulated scenario promises so many; more are run while there is time. */
+/** The minimum number of simulator runs in the quick profile. More are run if there is time. */
 const QUICK_RUNS_PROMISED = 60;
 const BATCH_PLANS_SEARCHED = 2;
-/** How often real processes get the chance to show what the simulator found: they are not deterministic. */
+/** Attempts to reproduce the simulator's counterexample on real processes, which are not deterministic. */
 const REPRODUCTIONS_MAX = 6;
-/** Of a plan that breaks nothing, on real processes, while a goal is missing: there timing decides whether one is met. */
+/** Repetitions of a passing plan on real processes while a goal is missing. Reaching it depends on timing. */
 const REPETITIONS_MAX = 3;
 
 export interface ScenarioSettings extends Environment {
   readonly lab: Lab;
-  /** URL of the module that exports the lab. */
+  /** The URL of the module that exports the lab. */
   readonly module: string;
   readonly target: TargetKind;
   readonly client: ClientName;
   readonly profile: Profile;
   readonly seed: number;
   readonly runs?: number;
-  /** The same as `input`, which goes before it. */
+  /** An alias of `input`, which takes precedence. */
   readonly inputOptions?: InputOptions;
   readonly inputName: string;
   readonly workers: number;
   readonly pool?: CampaignPool;
-  /** On performance.now()'s scale: what is not promised ends here. */
+  /** Optional runs stop at this time, on the `performance.now()` scale. */
   readonly deadline: number;
-  /** What is promised ends here. */
+  /** Required runs stop at this time. */
   readonly lateDeadline: number;
-  /** Run before all others: the shrunk plan of the `before` scenario, or what the simulator found. */
+  /** Plans to run first: the counterexample of the `before` scenario, or the one from the simulator. */
   readonly firstPlans?: readonly SeededPlan[];
   readonly progress: (done: number, of: number, phase: 'search' | 'shrink') => void;
 }
@@ -64,7 +64,7 @@ export interface ScenarioWitness extends SeededPlan {
   readonly history: History;
   readonly finding: Finding;
   readonly replay: string;
-  /** Lines of the plan before shrinking. */
+  /** The number of plan lines before shrinking. */
   readonly shrunkFrom: number;
 }
 
@@ -80,9 +80,9 @@ export interface ScenarioResult {
   readonly decision: Decision;
   readonly coverage: Coverage;
   readonly witness: ScenarioWitness | null;
-  /** The counterexample of the scenario that this one is the cure of, run with the cure: nothing broke. */
+  /** The passing run of this fix on the counterexample of its `before` scenario. */
   readonly cured?: CuredRun;
-  /** Replays the witness, or a run that reached every goal. */
+  /** The token of the counterexample, or of a run that reached every goal. */
   readonly replay: string;
   readonly historyHash: string;
   readonly version: string;
@@ -119,14 +119,14 @@ export async function runScenario(scenario: Scenario, settings: ScenarioSettings
   };
 }
 
-/** What all steps share. */
+/** State shared by all steps. */
 interface Work {
   readonly scenario: Scenario;
   readonly settings: ScenarioSettings;
   readonly task: CampaignTask;
-  /** To aim at. */
+  /** The target number of runs. */
   readonly runs: number;
-  /** Fewer prove nothing. */
+  /** The minimum number of runs for a `holds` verdict. */
   readonly promised: number;
   readonly run: (plan: SeededPlan) => Promise<PlannedRun>;
   readonly tokenOf: (run: SeededPlan & { readonly historyHash?: string }) => string;
@@ -146,7 +146,7 @@ function workOf(scenario: Scenario, settings: ScenarioSettings): Work {
     task,
     runs,
     promised: isQuickSearch ? Math.min(runs, QUICK_RUNS_PROMISED) : runs,
-    // A thread holds one simulated world at a time, so where labs search side by side each world is a worker's.
+    // A thread can hold only one simulated world, so parallel searches run in workers.
     run: async ({ plan, seed }) => {
       const isWorkers = target === 'sim' && pool !== undefined;
       const made = await (isWorkers ? pool.runOne(task, plan, seed) : runOne({ task, plan, planSeed: seed }));
@@ -160,11 +160,11 @@ function workOf(scenario: Scenario, settings: ScenarioSettings): Work {
   };
 }
 
-/** Plans that are known to matter, until one breaks something: that is then the last. */
+/** Runs the known plans and stops at the first violation. */
 async function runFirstPlans({ scenario, settings, runs, run }: Work): Promise<readonly PlannedRun[]> {
   const isSim = settings.target === 'sim';
   const isSought = scenario.expected === 'violated';
-  // Real processes are slow: there, the first plans are among the runs that were promised, and no more than those.
+  // Real processes are slow, so the known plans count towards the number of runs and do not exceed it.
   const plans = (settings.firstPlans ?? []).slice(0, isSim ? undefined : Math.max(1, runs));
   const attempts = isSim ? 1 : isSought ? REPRODUCTIONS_MAX : REPETITIONS_MAX;
   const made: PlannedRun[] = [];
@@ -174,7 +174,7 @@ async function runFirstPlans({ scenario, settings, runs, run }: Work): Promise<r
       const last = await run(plan);
       made.push(last);
       if (isBroken(last)) return made;
-      // What more is needed, random plans bring; only where none are promised is this one run again.
+      // Random plans supply the remaining runs. This plan is repeated only if none will follow.
       if (!isSought && (made.length < runs || isExercised())) break;
     }
   }
@@ -185,7 +185,7 @@ function isBroken({ outcome }: Pick<PlanRun, 'outcome'>): boolean {
   return outcome.violations.length > 0;
 }
 
-/** Whether the first plans have said it all: one broke something, or on real processes they were as many as promised. */
+/** Whether the known plans decide the scenario: one had a violation, or real processes have run enough. */
 function isDecided({ scenario, settings, runs }: Work, first: readonly PlannedRun[]): boolean {
   if (first.some(isBroken)) return true;
   return settings.target !== 'sim' && scenario.expected !== 'violated' && first.length >= Math.max(1, runs);
@@ -206,16 +206,16 @@ function searchViolation({ scenario, settings, task, runs, promised }: Work): Pr
   });
 }
 
-/** Of what the search found; null where it found nothing. */
+/** The smallest form of the violation that the search found, or null. */
 async function smallestViolation(work: Work, { violation }: CampaignResult): Promise<PlannedRun | null> {
   if (violation === null) return null;
   const seed = violation.planSeed;
   const plan = planOf(work.scenario.plan, seed);
-  // Real processes are slow and not deterministic: their counterexample stays as it was found.
+  // Real processes are slow and not deterministic, so their counterexample is not shrunk.
   return violation.run === undefined ? shrunkRun(work, { plan, seed }) : { ...violation.run, plan, seed };
 }
 
-/** The smallest plan, and its run made once more: a simulated world gives the same again. */
+/** Shrinks the plan and runs the result again to check determinism. */
 async function shrunkRun({ scenario, settings, run, tokenOf }: Work, found: SeededPlan): Promise<PlannedRun> {
   const { seed } = found;
   const notDeterministic = (plan: SeededPlan): Error =>
@@ -235,7 +235,7 @@ async function shrunkRun({ scenario, settings, run, tokenOf }: Work, found: Seed
   return made;
 }
 
-/** `found` is the run before shrinking, where it was searched for. */
+/** `found` is the run before shrinking, if it came from a search. */
 function witnessOf({ scenario, tokenOf }: Work, broken: PlannedRun, found: RunSummary | null): ScenarioWitness {
   const { plan, seed, history } = broken;
   const original = found === null ? plan : planOf(scenario.plan, found.planSeed);
@@ -243,7 +243,7 @@ function witnessOf({ scenario, tokenOf }: Work, broken: PlannedRun, found: RunSu
   return { plan, seed, history, finding: certainFinding(broken), replay: tokenOf(broken), shrunkFrom };
 }
 
-/** The run to show of a search that found nothing. */
+/** The run to show if the search found no violation. */
 function sampleOf(scenario: Scenario, search: CampaignResult | null): (SeededPlan & RunSummary) | null {
   if (search?.sample == null) return null;
   const { planSeed } = search.sample;

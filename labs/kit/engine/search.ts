@@ -1,12 +1,8 @@
 /**
- * Search: plans by number, and the shrinking of the first that breaks something.
+ * Generates plans by number, and shrinks the first one that fails.
  *
- * Invariant: plan number i of a seed is the same whoever makes it and in whatever order: its own seed is derived from both. Shrinking runs
- * candidates one after the other and keeps what still shows the first violation that was found (checks stand in order of importance), so seed
- * and number decide the witness too.
- * It is bounded by a count of runs, not by time.
- *
- * Left to others: what a run is (`run-plan.ts`), many runs on many cores (`campaign.ts`).
+ * Invariant: plan i of a seed is the same in any thread and order. Shrinking keeps only candidates with the same first
+ * violation, so the seed also determines the counterexample. It is bounded by a number of runs, not by time.
  */
 import fc from 'fast-check';
 import type { RunOutcome } from '../verdict.ts';
@@ -22,12 +18,12 @@ export function seedOf(seed: number, index: number): number {
   return (x ^ (x >>> 16)) >>> 0;
 }
 
-/** fast-check wants a signed 32-bit seed. */
+/** fast-check requires a signed 32-bit seed. */
 function generatorSeed(planSeed: number): number {
   return planSeed | 0;
 }
 
-/** The plan that a plan seed makes. */
+/** Generates the plan of a plan seed. */
 export function planOf<Plan>(arbitrary: fc.Arbitrary<Plan>, planSeed: number): Plan {
   const [plan] = fc.sample(arbitrary, { seed: generatorSeed(planSeed), numRuns: 1 });
   return plan!;
@@ -35,29 +31,29 @@ export function planOf<Plan>(arbitrary: fc.Arbitrary<Plan>, planSeed: number): P
 
 export interface Shrunk<Plan> {
   readonly plan: Plan;
-  /** Plans that were looked at, one that came again included. */
+  /** The number of candidates, including repeated ones. */
   readonly runs: number;
-  /** It stopped at the bound: the plan is small, and perhaps not minimal. */
+  /** Shrinking stopped at its limit, so the plan may not be minimal. */
   readonly isBounded: boolean;
 }
 
 export interface ShrinkOptions<Plan> {
   readonly arbitrary: fc.Arbitrary<Plan>;
   readonly planSeed: number;
-  /** The same for the same plan: it is asked once for each. */
+  /** Must be deterministic. It is called once per distinct plan. */
   readonly run: (plan: Plan) => Promise<RunOutcome>;
-  /** Candidates when nothing single can shrink any more. Default: `smallerPlans`. */
+  /** Further candidates for when no single value can shrink. Default: `smallerPlans`. */
   readonly smaller?: (plan: Plan) => Iterable<unknown>;
   readonly runsMax?: number;
   readonly onRun?: (runs: number) => void;
 }
 
-/** The smallest plan that still shows the first violation of the plan of `planSeed`; null when that one shows none. */
+/** Returns the smallest plan with the same first violation as the plan of `planSeed`, or null if that plan passes. */
 export async function shrink<Plan>(options: ShrinkOptions<Plan>): Promise<Shrunk<Plan> | null> {
   const runsMax = options.runsMax ?? SHRINK_RUNS_MAX;
   let wanted: string | null = null;
   let runs = 0;
-  /** By plan: both ways of shrinking come back to plans that were tried. They count each time, so that the bound falls where it would. */
+  /** Both shrinkers revisit plans. A cached result still counts as a run, so the cache does not change the result. */
   const known = new Map<string, RunOutcome>();
   const outcomeOf = async (plan: Plan): Promise<RunOutcome> => {
     runs++;
@@ -97,14 +93,14 @@ export interface Counterexample<Plan> extends Shrunk<Plan> {
 
 export interface SearchOptions<Plan> {
   readonly arbitrary: fc.Arbitrary<Plan>;
-  /** `planSeed` is the run's seed too: shrunk plans keep it. */
+  /** `planSeed` is also the seed of the run. Shrunk plans keep it. */
   readonly run: (plan: Plan, planSeed: number) => Promise<RunOutcome>;
   readonly seed: number;
   readonly runs: number;
   readonly onProgress?: (index: number) => void;
 }
 
-/** The first plan of a seed that breaks something, shrunk; null when none of `runs` does. For one thread. */
+/** Returns the first failing plan of a seed, shrunk, or null if all `runs` plans pass. Single-threaded. */
 export async function searchCounterexample<Plan>(options: SearchOptions<Plan>): Promise<Counterexample<Plan> | null> {
   for (let index = 0; index < options.runs; index++) {
     const planSeed = seedOf(options.seed, index);

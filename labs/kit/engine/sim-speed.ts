@@ -1,8 +1,8 @@
 /**
- * How fast the simulator goes: plans of one scenario, one after the other in this thread, and what they took of the processor.
+ * Measures the speed of the simulator by running the plans of one scenario in this thread.
  *
- * Invariant: the plans are those of a campaign with the same seed, checks and hash of the history included. Time is this process's processor time, so that work of others
- * on the machine counts little; plans that only warm the engine up come first and count nothing. Nothing is judged here but that no plan broke anything.
+ * The plans are those of a campaign with the same seed, including checks and hashing. It measures CPU time, so other
+ * load on the machine has little effect. Warm-up plans are not counted.
  */
 import { spreadOf } from '@mqlab/bench/measure/statistics.ts';
 import { loadLab, scenarioOf } from '../registry.ts';
@@ -11,9 +11,11 @@ import type { SimTarget } from '../targets/sim-target.ts';
 import { runPlan } from './run-plan.ts';
 import { planOf, seedOf } from './search.ts';
 
-/** Three brokers, their clients and an operator, three to ten faults of nodes: the plan that is meant where plans a second are named. */
+/**
+ * The reference scenario for plans per second: three brokers, their clients, an operator, and three to ten node faults.
+ */
 export const STANDARD = { lab: 'replication', scenario: 'storm' } as const;
-/** Plans between two looks at the clock: a sample. */
+/** The number of plans in one sample. */
 const PLANS_PER_SAMPLE = 25;
 const STANDARD_PLAN_MS = 10_000;
 
@@ -32,15 +34,15 @@ export interface SimSpeed {
   readonly seed: number;
   readonly plans: number;
   readonly warmupPlans: number;
-  /** Plans a second of one core: median, least and most of the samples. */
+  /** Plans per second on one core: median, minimum and maximum of the samples. */
   readonly plansPerSecond: { readonly median: number; readonly min: number; readonly max: number };
-  /** Had each plan taken ten virtual seconds, at as much work in each. */
+  /** The rate normalized to plans of ten simulated seconds. */
   readonly plansOf10VirtualSecondsPerSecond: number;
   readonly eventsPerSecond: number;
   readonly eventsPerPlan: number;
   readonly virtualMsPerPlan: number;
   readonly processorMsPerPlan: number;
-  /** Numbers of plans that broke something. */
+  /** The numbers of the plans with a violation. */
   readonly violations: readonly number[];
 }
 
@@ -54,7 +56,7 @@ export async function measureSimSpeed(options: SimSpeedOptions): Promise<SimSpee
   let processorMs = 0;
   let sampleBegan = process.cpuUsage();
   let sampled = 0;
-  // As in a campaign's workers: nobody reads the stacks of expected errors.
+  // As in the campaign workers, the stacks of expected errors are not needed.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   for (let index = 0; index < warmupPlans + plans; index++) {

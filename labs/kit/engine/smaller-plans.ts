@@ -1,8 +1,8 @@
 /**
- * Smaller plans in which two things change at once: an element goes, and what is counted in steps moves up with it.
+ * Shrinks two things at once: it removes an element and lowers the step numbers with it.
  *
- * Why: fast-check shrinks one value at a time. Where a fault fires at a step that depends on how many records come before it, no single
- * change still breaks anything, and the counterexample would stay long. Candidates come shortest step first; none empties a list.
+ * fast-check shrinks one value at a time. If a fault's step depends on the number of earlier records, no single change
+ * keeps the violation. Candidates are ordered by the smallest change, and none empties a list.
  */
 const STEPS_UP_MAX = 8;
 

@@ -1,20 +1,18 @@
 /**
- * A fault as it stands in a plan: plain data, what strikes whom and when.
- *
- * Left to others: which faults a plan gets and when they fire (`plan.ts`), and what they do to a node of a cluster (`node-faults.ts`).
+ * A fault in a plan, as plain data: its kind, its target and its time. `plan.ts` generates faults, and `node-faults.ts`
+ * applies them to nodes.
  */
 import type { DiskPart } from '../targets/target.ts';
 
 /**
- * A node by its number, or the one that is, when the fault fires: leader or in-sync follower of the scenario's partition, active controller. Or several: every replica
- * but the leader, every replica in sync, every node.
+ * A node id, or a role that is resolved when the fault fires. Leader and followers refer to the scenario's partition.
  */
 export type NodeRef = number | 'leader' | 'follower' | 'followers' | 'in-sync' | 'controller' | 'all';
 
-/** As the node sees it: `out` is what it sends. */
+/** From the node's point of view: `out` is the traffic that it sends. */
 export type CutDirection = 'both' | 'out' | 'in';
 
-/** What faults of nodes have beside kind, moment and duration. */
+/** The fields that only node faults have. */
 export interface NodeFaultParts {
   readonly node?: NodeRef;
   /** cut-nodes, slow-link: the other end. Default: every other node. */
@@ -23,11 +21,11 @@ export interface NodeFaultParts {
   readonly direction?: CutDirection;
   /** clock-skew: added to the wall clock. */
   readonly skewMs?: number;
-  /** slow-link: added each way. */
+  /** slow-link: the latency added in each direction. */
   readonly latencyMs?: number;
-  /** fail-disk: the device that takes nothing more. Default: all. */
+  /** fail-disk: the disk that rejects writes. Default: all. */
   readonly disk?: DiskPart;
-  /** few-handles: how many files the node may have open. */
+  /** few-handles: the limit of open files. */
   readonly handles?: number;
 }
 
@@ -57,12 +55,12 @@ export type FaultKind = (typeof FAULT_KINDS)[number];
 
 export type FaultMoment = { readonly step: number } | { readonly ms: number };
 
-/** With a `node` it is a fault of that node in a cluster: see `node-faults.ts`. */
+/** With `node`, this is a node fault. See `node-faults.ts`. */
 export interface Fault extends NodeFaultParts {
   readonly kind: FaultKind;
   readonly at: FaultMoment;
-  /** The application process that it hits, by name; broker faults have none. */
+  /** The name of the affected application process. Absent for broker faults. */
   readonly app?: string;
-  /** How long it lasts; what a crash and a kill take to come back. */
+  /** The duration of the fault, or the restart delay after a crash. */
   readonly durationMs?: number;
 }

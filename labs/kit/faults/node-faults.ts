@@ -1,9 +1,9 @@
 /**
- * Faults of nodes in a cluster: whom they hit (a node by its number, or by the part that it plays when the fault fires), what they do, their words and arbitraries.
+ * Faults of cluster nodes: how they are generated, described, resolved and applied.
  *
- * Invariant: plain data. A part is resolved when the fault fires, by asking the cluster, and the node that it was stands in the history; where nobody plays that
- * part then, or the node is down already, the fault does not fire and leaves no trace. What a fault did ends after its duration, or when the schedule stops: then the
- * target's `heal` ends everything. Of two cuts of one link that overlap, the first end heals it.
+ * A role is resolved by querying the cluster when the fault fires, and the node is recorded in the history. If no node
+ * has the role, or the node is already down, the fault is skipped. A fault ends after its duration, or when the
+ * target's `heal` runs. If two cuts of one link overlap, the first to end heals it.
  */
 import type { Timer } from '@mqlab/core/ports/clock.ts';
 import fc from 'fast-check';
@@ -27,9 +27,9 @@ export const NODE_FAULTS = [
 type NodeFaultKind = (typeof NODE_FAULTS)[number];
 
 export interface NodeFaultLimits {
-  /** Whom faults may hit: the simplest first, shrinking goes there. */
+  /** The nodes that faults may hit. Shrinking moves towards the first. */
   readonly nodes: readonly NodeRef[];
-  /** Other ends; without it links to all other nodes are cut and slowed. */
+  /** The other ends of a link. Default: all other nodes. */
   readonly peers?: readonly NodeRef[];
   readonly directions?: readonly CutDirection[];
   readonly skewMsMax?: number;
@@ -45,7 +45,7 @@ export function isNodeFault(kind: FaultKind): kind is NodeFaultKind {
   return (NODE_FAULTS as readonly FaultKind[]).includes(kind);
 }
 
-/** A fault of this kind; fields that say nothing for it are left out, so that shrinking does not try them. */
+/** Generates faults of one kind. Irrelevant fields are omitted, so that shrinking does not try them. */
 export function nodeFaultArbitrary(
   kind: FaultKind,
   at: fc.Arbitrary<FaultMoment>,
@@ -85,7 +85,7 @@ export function refText(ref: NodeRef): string {
   return typeof ref === 'number' ? `node ${ref}` : REF_WORDS[ref];
 }
 
-/** What a fault of a node does, in words: `kill the leader`. */
+/** Describes a node fault, for example `kill the leader`. */
 export function nodeFaultText(fault: Fault & { readonly node: NodeRef }): string {
   const node = refText(fault.node);
   const peer = fault.peer === undefined ? 'all others' : refText(fault.peer);
@@ -120,7 +120,7 @@ export function nodeFaultText(fault: Fault & { readonly node: NodeRef }): string
   }
 }
 
-/** Whom a fault hits, now that it fires. */
+/** The nodes that a fault hits when it fires. */
 export interface Hit {
   readonly nodes: readonly number[];
   /** cut-nodes, slow-link. */
@@ -132,7 +132,7 @@ export interface WatchedPartition {
   readonly partition: number;
 }
 
-/** Makes the faults of one run, and ends them. */
+/** Applies and ends the node faults of one run. */
 export class NodeFaults {
   readonly #target: Target;
   readonly #partition: WatchedPartition | undefined;
@@ -145,7 +145,7 @@ export class NodeFaults {
     this.#partition = partition;
   }
 
-  /** null: nobody is hit now. */
+  /** Returns null if the fault hits no node now. */
   async resolve(fault: Fault): Promise<Hit | null> {
     const { kind, node, peer } = fault;
     if (node === undefined) return null;
@@ -159,7 +159,7 @@ export class NodeFaults {
     return peers.length === 0 ? null : { nodes, peers };
   }
 
-  /** Does it; what ends it is scheduled. */
+  /** Applies the fault and schedules its end. */
   async apply(fault: Fault, hit: Hit): Promise<void> {
     const target = this.#target;
     const { durationMs = DURATION_MS_DEFAULT } = fault;
@@ -195,7 +195,7 @@ export class NodeFaults {
         return;
       case 'fill-disk':
       case 'fail-disk':
-        // Room alone does not bring a log dir back: who is in charge makes room and starts the broker again.
+        // Free space alone does not bring a log directory back online. The broker must also restart.
         await this.#bringDown(
           hit,
           durationMs,
@@ -213,8 +213,10 @@ export class NodeFaults {
   }
 
   /**
-   * Nothing is ended here any more: that is the target's `heal` from now on. Nobody waits for nodes on their way up: they may need others that only `heal` starts.
-   * Throws what went wrong when a fault was ended.
+   * Stops ending faults, and leaves the rest to the target's `heal`. It does not wait for starting nodes, which may
+   * need others that only `heal` starts.
+   *
+   * @throws Any error that occurred while a fault was ended.
    */
   stop(): void {
     for (const timer of this.#ends) timer.cancel();
@@ -255,7 +257,7 @@ export class NodeFaults {
     });
   }
 
-  /** One that another fault hits on its way up, a full disk above all, may end there; that fault starts it again. */
+  /** Another fault, such as a full disk, can stop the node during startup. That fault then restarts it. */
   async #startAgain(id: number): Promise<void> {
     try {
       await this.#target.startBroker(id);
@@ -297,7 +299,7 @@ function ids(id: number | null): readonly number[] {
   return id === null ? [] : [id];
 }
 
-/** Each pair of a node that is hit and a peer, once. */
+/** Each pair of an affected node and a peer, once. */
 function* pairsOf({ nodes, peers }: Hit): Generator<readonly [a: number, b: number]> {
   const seen = new Set<string>();
   for (const a of nodes) {
@@ -310,7 +312,7 @@ function* pairsOf({ nodes, peers }: Hit): Generator<readonly [a: number, b: numb
   }
 }
 
-/** `node 2`, `nodes 1, 2`, `node 2 from node 3`: what stands in the history. */
+/** The text in the history, such as `node 2`, `nodes 1, 2` or `node 2 from node 3`. */
 export function hitText(kind: FaultKind, { nodes, peers }: Hit): string {
   const named = (list: readonly number[]): string => `node${list.length > 1 ? 's' : ''} ${list.join(', ')}`;
   const others = peers.filter((id) => !nodes.includes(id));

@@ -1,10 +1,8 @@
 /**
- * Pieces of plans that labs share: faults as plain data, arbitraries that shrink towards few and early ones, and the words for them.
+ * Shared parts of plans: arbitraries for faults and records, and their descriptions.
  *
- * Invariant: a plan is JSON. A fault fires at a step, counted as the scenario announces its steps (`before effect`, `after commit`…), or at a time on the target's
- * clock.
- *
- * Left to others: firing them (`schedule.ts`).
+ * Invariant: a plan is JSON. A fault fires at a step that the scenario announces, or at a time on the target's clock.
+ * `schedule.ts` fires it.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
@@ -17,19 +15,19 @@ export { type FaultHooks, FaultSchedule } from './schedule.ts';
 export interface FaultLimits {
   readonly kinds: readonly FaultKind[];
   readonly apps?: readonly string[];
-  /** Highest step, or highest time, at which a fault fires. One of the two. */
+  /** The highest step at which a fault fires. Set either this or the highest time. */
   readonly stepMax?: number;
   readonly msMax?: number;
   readonly countMin?: number;
   readonly countMax: number;
   readonly durationMsMax?: number;
-  /** Of a cluster: broker faults hit these nodes. Without it they hit the only broker. */
+  /** The nodes that broker faults may hit in a cluster. Without it, they hit the only broker. */
   readonly cluster?: NodeFaultLimits;
 }
 
 const BROKER_FAULTS: readonly FaultKind[] = ['kill-broker', 'pause-broker', 'power-cut', 'expire'];
 
-/** Up to `countMax` faults in order of time, or none. Shrinks to fewer, earlier, shorter ones of the first kind. */
+/** Up to `countMax` faults in time order. Shrinks to fewer, earlier and shorter faults of the first kind. */
 export function faultsArbitrary(limits: FaultLimits | undefined): fc.Arbitrary<readonly Fault[]> {
   if (limits === undefined) return fc.constant([]);
   const { kinds, apps, stepMax, msMax, countMin, countMax, durationMsMax, cluster } = limits;
@@ -71,9 +69,9 @@ function momentOf(fault: Fault): number {
   return 'step' in fault.at ? fault.at.step : fault.at.ms;
 }
 
-/** Records to send: each takes its key from a small set, so that keys meet. Shrinks to fewer records of the first key. */
+/** A record to send. Keys come from a small set, so that they collide. */
 export interface PlannedRecord {
-  /** Number of the key among the plan's keys. */
+  /** An index into the plan's keys. */
   readonly key: number;
 }
 
@@ -118,7 +116,7 @@ export function describeFault(fault: Fault): PlanOperation {
   return { kind: 'fault', text: `${at}: ${what}${app}${lasts}` };
 }
 
-/** The same in a lab's own words, for a fault of an application process. */
+/** Describes a fault of an application process with the lab's own text. */
 export function describeStrike({ at, app }: Fault, text: string): PlanOperation {
   return { kind: 'fault', text: `at step ${'step' in at ? at.step : at.ms} of ${app}: ${text}` };
 }

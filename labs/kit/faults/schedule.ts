@@ -1,7 +1,8 @@
 /**
- * Fires a plan's faults during one run, at their steps and times.
+ * Fires a plan's faults at their steps and times.
  *
- * Invariant: every firing is recorded with whether something that it could harm was under way. A fault that never fired leaves no trace, and EXERCISED sees that.
+ * Invariant: every fault that fires is recorded with whether anything was in flight. A fault that never fires leaves no
+ * record, which EXERCISED detects.
  */
 import type { Timer } from '@mqlab/core/ports/clock.ts';
 import type { Operation, Recorder } from '../history/history.ts';
@@ -10,13 +11,19 @@ import type { Fault, FaultKind } from './fault.ts';
 import { hitText, isNodeFault, NodeFaults, type WatchedPartition } from './node-faults.ts';
 
 export interface FaultHooks {
-  /** What a fault does, where the kit's default (the target's) is not it: `redeliver`, `rebalance`, `expire`, `fail-work`, `late-request`, restarts after a crash. */
+  /**
+   * Handlers that replace the default behavior of a fault. `redeliver`, `rebalance`, `expire`, `fail-work` and
+   * `late-request` need one.
+   */
   readonly on?: Partial<Readonly<Record<FaultKind, (fault: Fault) => void | Promise<void>>>>;
-  /** Whether an operation under way is one that this fault could harm. Default: any of the same process, or any at all for the broker's. */
+  /**
+   * Whether the fault could harm an in-flight operation. Default: any operation of its process, or any at all for a
+   * broker fault.
+   */
   readonly harms?: (fault: Fault, operation: Operation) => boolean;
-  /** Whether the application holds something between operations (a record fetched and not committed). */
+  /** Whether the application holds state between operations, such as an uncommitted record. */
   readonly holds?: (fault: Fault) => boolean;
-  /** Whose leader and followers faults of nodes hit. */
+  /** The partition whose leader and followers the node faults refer to. */
   readonly partition?: WatchedPartition;
 }
 
@@ -52,14 +59,14 @@ export class FaultSchedule {
     return this.#steps;
   }
 
-  /** The scenario reached a point between two actions: faults due here fire, and have fired when this resolves. */
+  /** Announces a step. Resolves after the faults due at this step have fired. */
   async step(): Promise<void> {
     const due = this.#atStep.get(this.#steps++);
     if (this.#stopped || due === undefined) return;
     for (const fault of due) await this.#fire(fault);
   }
 
-  /** No fault fires from here on; resolves when those under way are done. */
+  /** Stops firing faults. Resolves when those in progress are done. */
   async stop(): Promise<void> {
     this.#stopped = true;
     for (const timer of this.#timers) timer.cancel();
@@ -75,7 +82,7 @@ export class FaultSchedule {
 
   async #fire(fault: Fault): Promise<void> {
     const hit = fault.node !== undefined && isNodeFault(fault.kind) ? await this.#nodeFaults.resolve(fault) : undefined;
-    // Asking takes time: meanwhile the schedule may have stopped.
+    // The schedule may have stopped while the role was being resolved.
     if (hit === null || (hit !== undefined && this.#stopped)) return;
     const harms =
       this.#hooks.harms ??
@@ -93,7 +100,7 @@ export class FaultSchedule {
   }
 }
 
-/** What a fault does by default. Ends what has a duration by itself; a killed broker is started again after it. */
+/** The default behavior of a fault. It ends after its duration, and a killed broker is then restarted. */
 async function applyFault(fault: Fault, target: Target, recorder: Recorder): Promise<void> {
   const { kind, durationMs = 100 } = fault;
   const app = (): string => {

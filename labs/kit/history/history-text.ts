@@ -1,15 +1,15 @@
 /**
- * A history as text: one JSON object a line, and the hash of that text.
+ * Serializes a history as one JSON object per line, and hashes that text.
  *
- * Invariant: byte-stable. The keys of an operation come in one fixed order and those of its data sorted by code unit, absent fields are left out, numbers are
- * written as JavaScript writes them. Two runs are the same run if and only if their hashes are equal.
+ * Invariant: the text is byte-stable. Keys have a fixed order, and undefined fields are omitted. Two runs are the same
+ * if and only if their hashes are equal.
  */
 import { createHash } from 'node:crypto';
 import type { History, Operation, Phase } from './history.ts';
 
 const FORMAT = 1;
 const PHASES: readonly string[] = ['invoke', 'ok', 'fail', 'info'];
-/** Text is hashed in pieces of this many operations, so that a long history is never one string. */
+/** The text is hashed in chunks of this many operations, so that a long history is never one string. */
 const HASH_OPERATIONS = 1024;
 
 function canonical(value: unknown): unknown {
@@ -52,7 +52,11 @@ export function historyHash(history: History): string {
   return hash.digest('hex');
 }
 
-/** Reads what `historyText` wrote. Throws with the line's number when a line is not an operation. */
+/**
+ * Parses the output of `historyText`.
+ *
+ * @throws With the line number, if a line is not an operation.
+ */
 export function parseHistory(text: string): History {
   const lines = text.split('\n');
   if (lines.at(-1) === '') lines.pop();

@@ -1,15 +1,14 @@
 /**
- * The history of one run: what every process asked for, what it was told, and which faults fired, in one total order.
+ * The history of one run: every request, response and fault, in one total order.
  *
- * Invariant: an operation's index is its place in the history; an `ok`, `fail` or `info` that ends a call names the index of its
- * `invoke`, and a call ends at most once. A call that never ended is `info`: it may have happened, it may still happen.
- * An operation without an invocation is a moment: it happened in the step in which it was recorded. An `effect` is recorded
- * as `ok` in the very step that made it, so the order of effects in the history is their order in the world.
- *
- * Values are unique strings: one value is one record, wherever and however often it turns up. Times are milliseconds on the target's
- * clock (virtual in the simulator). The size is bounded: a history that overflowed says so, and no verdict is built on it.
- *
- * Left to others: what it all means (`checkers/`), how it is written down (`history-text.ts`).
+ * Invariants:
+ * - An operation's index is its position. An `ok`, `fail` or `info` refers to the index of its `invoke`.
+ * - A call completes at most once. A call that never completed is `info`.
+ * - An operation without an invocation is instantaneous. An `effect` is recorded in the step that causes it, so effects
+ *   appear in their real order.
+ * - Each value is a unique string that identifies one record.
+ * - Times are milliseconds on the target's clock.
+ * - The size is bounded. A history that overflowed says so, and cannot support a verdict.
  */
 
 import type { InvariantName } from '@mqlab/core/sim-cluster/cluster-invariants.ts';
@@ -36,7 +35,7 @@ export interface SendData {
   readonly partition?: number;
   readonly key: string | null;
   readonly value: string;
-  /** On ok, unless the client does not learn it (acks=0). */
+  /** Set on ok, except with acks=0. */
   readonly offset?: number;
   /** The transaction that the record belongs to. */
   readonly transaction?: string;
@@ -45,23 +44,23 @@ export interface SendData {
 export interface PollData {
   readonly type: 'poll';
   readonly records: readonly SeenRecord[];
-  /** Read by a consumer that sees committed transactions only. */
+  /** Read with read_committed. */
   readonly committedOnly?: boolean;
   readonly transaction?: string;
 }
 
-/** The application did, outside the queue, what the record asks for. */
+/** The application processed a record, with an effect outside the queue. */
 export interface EffectData {
   readonly type: 'effect';
   readonly key: string | null;
   readonly value: string;
-  /** Group generation (or member epoch) under which the effect was made; −1 when not in a group. */
+  /** The group generation or member epoch at the time of the effect, or −1 outside a group. */
   readonly generation: number;
   readonly topic?: string;
   readonly partition?: number;
 }
 
-/** What the outside store holds at the end, read fresh: how often each value took effect. Settles every `info`. */
+/** A final read of the external store: the number of effects of each value. It resolves every `info`. */
 export interface EffectsReadData {
   readonly type: 'effects-read';
   readonly counts: readonly (readonly [value: string, count: number])[];
@@ -100,32 +99,32 @@ export interface TransactionData {
 export interface FaultData {
   readonly type: 'fault';
   readonly kind: string;
-  /** Whom it hit. */
+  /** The target of the fault. */
   readonly detail?: string;
-  /** What the node was that the plan named by its part: `leader`, `controller`… */
+  /** The role by which the plan selected the node, such as `leader`. */
   readonly role?: string;
-  /** Something that the fault could harm was under way when it fired. */
+  /** Something that the fault could harm was in flight. */
   readonly inFlight: boolean;
 }
 
-/** The cluster broke a promise that must hold after every step: seen from outside, by what its nodes hold. */
+/** The simulator detected a violation of a cluster invariant. */
 export interface InvariantData {
   readonly type: 'invariant';
   readonly name: InvariantName;
   readonly text: string;
 }
 
-/** All faults are over; from here on liveness counts. */
+/** All faults have ended. Liveness is measured from here. */
 export interface HealData {
   readonly type: 'heal';
 }
 
-/** The application says that it has consumed everything that it was to consume. */
+/** The application reports that it has consumed everything. */
 export interface DrainedData {
   readonly type: 'drained';
 }
 
-/** A "sometimes" goal of the lab was reached. */
+/** The run reached a goal of the scenario. */
 export interface ReachData {
   readonly type: 'reach';
   readonly goal: string;
@@ -137,33 +136,33 @@ export interface ExpireData extends TopicPartition {
   readonly logStartOffset: number;
 }
 
-/** The application told somebody that records are gone unread: offsets from `from` up to, and without, `to`. */
+/** The application reported that the offsets from `from` up to but excluding `to` were deleted unread. */
 export interface AlarmData extends TopicPartition {
   readonly type: 'alarm';
   readonly from: number;
   readonly to: number;
 }
 
-/** The application put the record aside for good. */
+/** The application sent the record to a dead-letter queue. */
 export interface DeadLetterData {
   readonly type: 'dead-letter';
   readonly value: string;
 }
 
-/** To a question, `found` or `none`; to a write that asks first, `written` or `refused`. */
+/** A lookup returns `found` or `none`. A conditional write returns `written` or `refused`. */
 export type StoreAnswer = 'found' | 'none' | 'written' | 'refused';
 
-/** A request to a store outside the queue that is no effect by itself: shown in timelines, judged by no checker. */
+/** A request to an external store that is not an effect. Timelines show it, and checkers ignore it. */
 export interface StoreData {
   readonly type: 'store';
   readonly text: string;
   /** The record that it is about. */
   readonly value?: string;
-  /** What the store said, where a story turns on it. */
+  /** The store's response, if the story depends on it. */
   readonly answer?: StoreAnswer;
 }
 
-/** A fresh client read the partition from its beginning to its end. */
+/** A new client read the whole partition. */
 export interface FinalReadData extends TopicPartition {
   readonly type: 'final-read';
   readonly logStartOffset: number;
@@ -198,10 +197,10 @@ export type OperationType = OperationData['type'];
 export interface Operation {
   readonly index: number;
   readonly time: number;
-  /** Who: `p1`, `c2`, or `c2/w3` for worker 3 of consumer 2. `kit` is the lab itself. */
+  /** For example `p1`, `c2`, or `c2/w3` for worker 3 of consumer 2. `kit` is the lab itself. */
   readonly process: string;
   readonly phase: Phase;
-  /** The index of the invocation that this operation ends; absent on invocations and moments. */
+  /** The index of the invocation that this operation completes. */
   readonly invoked?: number;
   /** Kafka's error name or the reason, on fail and info. */
   readonly error?: string;
@@ -214,7 +213,7 @@ export interface History {
   readonly overflowed: boolean;
 }
 
-/** An invocation that has not ended yet. */
+/** An invocation that has not completed. */
 export interface Call {
   readonly index: number;
   readonly process: string;
@@ -223,7 +222,7 @@ export interface Call {
 
 export const HISTORY_OPERATIONS_MAX = 1_000_000;
 
-/** The member that a process works for: workers act for their consumer. */
+/** The group member that a process belongs to. Workers belong to their consumer. */
 export function memberOf(process: string): string {
   const slash = process.indexOf('/');
   return slash < 0 ? process : process.slice(0, slash);
@@ -252,7 +251,7 @@ export class Recorder implements History {
     return { index, process, data };
   }
 
-  /** `data` replaces the invocation's where the answer says more (a send's partition and offset, a poll's records). */
+  /** `data` replaces the invocation's data if the response adds to it, such as a send's offset. */
   ok(call: Call, data: OperationData = call.data): void {
     this.#end(call, 'ok', data, undefined);
   }
@@ -262,22 +261,22 @@ export class Recorder implements History {
     this.#end(call, 'fail', call.data, error);
   }
 
-  /** Nobody knows: a timeout, a broken connection. */
+  /** The outcome is unknown, as after a timeout or a dropped connection. */
   info(call: Call, error: string): void {
     this.#end(call, 'info', call.data, error);
   }
 
-  /** A moment: it happened now. */
+  /** Records an instantaneous operation. */
   note(process: string, data: OperationData): void {
     this.#push(process, 'ok', data);
   }
 
-  /** A goal of the scenario was met: see its `exercised`. */
+  /** Records that a goal in the scenario's `exercised` was reached. */
   reach(goal: string): void {
     this.note('kit', { type: 'reach', goal });
   }
 
-  /** Calls that are under way: what a fault could harm. */
+  /** Whether a matching call is in flight. */
   inFlight(matches: (operation: Operation) => boolean = () => true): boolean {
     for (const index of this.#open) if (matches(this.operations[index]!)) return true;
     return false;
@@ -295,7 +294,7 @@ export class Recorder implements History {
       this.overflowed = true;
       return -1;
     }
-    // Thousandths of a millisecond: finer than any clock here, and short in text.
+    // Microseconds are finer than any clock here, and keep the text short.
     const time = Math.round(this.#now() * 1000) / 1000;
     const operation: { -readonly [K in keyof Operation]: Operation[K] } = {
       index,

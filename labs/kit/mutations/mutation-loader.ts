@@ -1,18 +1,18 @@
 /**
- * Loads one file of the broker with a fault in it, in this thread.
+ * Applies a mutation to one module as it is loaded in this thread. Files on disk and other threads are not affected.
  *
- * Invariant: it must be called before anybody has loaded that file, and says afterwards whether it was loaded: a mutation that nobody runs proves nothing.
- * The files on the disk are not touched; other threads and processes see nothing of it.
+ * It must be called before the module is loaded. It reports whether the module was loaded, because otherwise the
+ * mutation tested nothing.
  */
 import { registerHooks } from 'node:module';
 import { type Mutation, mutatedText, mutatedUrl } from './mutation.ts';
 
 export interface PlantedMutation {
-  /** The file was loaded with the fault. */
+  /** The mutated file was loaded. */
   readonly isLoaded: boolean;
 }
 
-/** Throws StaleMutationError. */
+/** @throws StaleMutationError */
 export function plantMutation(mutation: Mutation): PlantedMutation {
   const url = mutatedUrl(mutation);
   mutatedText(mutation);

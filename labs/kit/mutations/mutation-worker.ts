@@ -1,4 +1,4 @@
-/** A thread that plants one mutation before it loads anything else, and then runs plans by number until one breaks something. */
+/** A worker that applies one mutation before it loads anything else, and then runs plans until one fails. */
 import { parentPort, workerData } from 'node:worker_threads';
 import type { CampaignTask } from '../engine/campaign-worker.ts';
 import type { Mutation } from './mutation.ts';
@@ -6,19 +6,19 @@ import { plantMutation } from './mutation-loader.ts';
 
 export interface MutationJob {
   readonly mutation: Mutation;
-  /** Plans of a scenario, of the simulation of replicas alone, or of the storage search. */
+  /** A scenario, the replica simulation or the storage search. */
   readonly task: CampaignTask | 'replicas' | 'storage';
   readonly from: number;
   readonly until: number;
 }
 
-/** What became of one plan. */
+/** The result of one plan. */
 export interface MutationRun {
   readonly index: number;
   readonly planSeed: number;
   /** Names of certain violations. */
   readonly violations: readonly string[];
-  /** The run did not come to its end. */
+  /** Set if the run did not complete. */
   readonly error?: string;
 }
 
@@ -26,7 +26,7 @@ export type MutationMessage =
   | { readonly kind: 'run'; readonly run: MutationRun }
   | { readonly kind: 'end'; readonly isLoaded: boolean };
 
-// The system's own: nothing of the broker is loaded yet.
+// No broker code has been loaded yet.
 const { mutation, task, from, until } = workerData as MutationJob;
 const planted = plantMutation(mutation);
 const say = (message: MutationMessage): void => parentPort?.postMessage(message);
@@ -53,7 +53,7 @@ function* plans(): Generator<number> {
   for (let index = from; index < until; index++) yield index;
 }
 
-/** The one that is known to show it comes first. */
+/** The plan that is known to catch the mutation comes first. */
 function* replicaPlans(): Generator<number> {
   yield mutation.planOfReplicas ?? from;
   yield* plans();
@@ -61,7 +61,7 @@ function* replicaPlans(): Generator<number> {
 
 interface Plans {
   seedOf(index: number): number;
-  /** Names of what the plan of this number broke. */
+  /** The names of the violations in the plan with this number. */
   violationsOf(index: number): Promise<readonly string[]>;
 }
 

@@ -1,9 +1,8 @@
 /**
- * A planted fault: a line of the shipped broker that is another one while it is loaded, to see whether somebody notices: checkers and invariants of whole brokers,
- * or those of the simulation of replicas alone.
+ * A mutation is a known bug that is inserted into the broker at load time, to test the checkers and invariants.
  *
- * Invariant: data. `find` stands in the file exactly once, or the mutation is stale and fails: no switch for it is in the code that ships. The files in
- * `mutations/` export one each, and its id is its file's name.
+ * Invariant: `find` occurs exactly once in the file, or the mutation is stale and fails. Each file in `definitions/`
+ * exports one mutation, whose id is the file name.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -11,24 +10,24 @@ import type { CheckerName } from '../checkers/finding.ts';
 
 export interface Mutation {
   readonly id: string;
-  /** From the top of the checkout: `core/log/producer-state.ts`. */
+  /** Relative to the repository root. */
   readonly file: string;
   readonly find: string;
   readonly replace: string;
-  /** What goes wrong with it, in a sentence. */
+  /** The resulting bug, in one sentence. */
   readonly why: string;
-  /** Of whole brokers: any of these sees it. Nobody where plans of seconds do not meet its moment. */
+  /** The checkers that must catch it in a scenario. Empty if short plans cannot trigger it. */
   readonly caughtBy: readonly CheckerName[];
-  /** What is run with it: its plans hold without. */
+  /** The scenario to run. It must hold without the mutation. */
   readonly scenario?: MutationScenario;
   /** Run with the storage search (`core/sim-cluster/storage-search.ts`) instead of a scenario. Any violation counts. */
   readonly isOfStorage?: boolean;
-  /** The plan of the simulation of replicas alone (`core/test/replication`) that showed it last: run before the others. Any invariant there may see it. */
+  /** A plan of the replica simulation that is known to catch it, and runs first. Any invariant counts. */
   readonly planOfReplicas?: number;
 }
 
 export interface MutationScenario {
-  /** A lab's name, or `mutation`: the lab that is there for this alone. */
+  /** The name of a lab, or `mutation` for the lab that exists only for this purpose. */
   readonly lab: string;
   readonly id: string;
 }
@@ -60,12 +59,16 @@ export async function loadMutation(id: string): Promise<Mutation> {
   return mutation;
 }
 
-/** URL of the file that is changed. */
+/** The URL of the mutated file. */
 export function mutatedUrl(mutation: Mutation): string {
   return new URL(mutation.file, TOP).href;
 }
 
-/** The file's text with the fault in it. Throws StaleMutationError. */
+/**
+ * Returns the mutated source.
+ *
+ * @throws StaleMutationError
+ */
 export function mutatedText(mutation: Mutation, text = readFileSync(new URL(mutation.file, TOP), 'utf8')): string {
   const parts = text.split(mutation.find);
   if (parts.length !== 2) throw new StaleMutationError(mutation, parts.length - 1);

@@ -1,8 +1,9 @@
 /**
- * Mutations put to the test: for each, plans of its scenario are run with the fault in the broker until a checker or an invariant sees it.
+ * Runs each mutation's plans until a checker or an invariant catches it.
  *
- * Invariant: caught means that one of the names in `caughtBy` was a certain violation within `plansMax` plans. A run that only failed to end is not that, and says so.
- * Each mutation has a thread of its own that ends with it; plans go by number, so the same mutation is caught by the same plan again.
+ * A mutation is caught only if a name in `caughtBy` is a certain violation within `plansMax` plans. A run that merely
+ * fails to complete does not count. Each mutation has its own worker, and plans are numbered, so results are
+ * repeatable.
  */
 import { Worker } from 'node:worker_threads';
 import type { CampaignTask } from '../engine/campaign-worker.ts';
@@ -17,9 +18,9 @@ const SEARCH_NAMES = { replicas: 'replica search', storage: 'storage search' } a
 export interface MutationOptions {
   readonly seed?: number;
   readonly plansMax?: number;
-  /** Not whole brokers, but the simulation of replicas alone; so it is for faults that no scenario sees. */
+  /** Uses the replica simulation instead of whole brokers. This is the default for mutations without a scenario. */
   readonly inReplicas?: boolean;
-  /** Mutations at a time. */
+  /** The number of concurrent mutations. */
   readonly workers: number;
   readonly onResult?: (result: MutationResult) => void;
 }
@@ -30,14 +31,14 @@ export interface MutationResult {
   readonly why: string;
   readonly scenario: string;
   readonly status: 'caught' | 'other' | 'survived' | 'failed' | 'not loaded';
-  /** What saw it: names of checkers and invariants. */
+  /** The checkers and invariants that caught it. */
   readonly caughtBy: readonly string[];
   readonly wanted: readonly string[];
-  /** Plans that were run, the one that caught it included. */
+  /** The number of plans run, including the one that caught it. */
   readonly plans: number;
-  /** Plans that did not come to an end. */
+  /** The number of plans that did not complete. */
   readonly failed: number;
-  /** Why the first of those did not. */
+  /** The error of the first of those. */
   readonly failure?: string;
   /** Seed of the plan that caught it. */
   readonly planSeed?: number;
@@ -110,7 +111,7 @@ async function runMutation(mutation: Mutation, options: MutationOptions): Promis
   };
 }
 
-/** Resolves with whether the changed file was loaded. */
+/** Resolves with whether the mutated file was loaded. */
 function inWorker(job: MutationJob, onRun: (run: MutationRun) => void): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const worker = new Worker(new URL('./mutation-worker.ts', import.meta.url), { workerData: job });
@@ -135,7 +136,7 @@ const MARKS: Readonly<Record<MutationResult['status'], string>> = {
   'not loaded': '**its file was never loaded**',
 };
 
-/** A table for people. */
+/** Renders the results as a Markdown table. */
 export function mutationsMarkdown(results: readonly MutationResult[]): string {
   const cell = (text: string): string => text.replaceAll('|', '\\|').replaceAll('\n', ' ');
   const caught = results.filter((each) => each.status === 'caught').length;

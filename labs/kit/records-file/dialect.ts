@@ -1,22 +1,23 @@
 /**
- * What separates the cells of a table, and which of its rows names the columns, told by its first rows.
+ * Detects the delimiter and the header row of a table from its first rows.
  *
- * Spreadsheets save with a semicolon where the comma is the decimal point, with tabs as "text", and some begin with `sep=;`.
+ * Spreadsheets use semicolons in locales with a decimal comma, and tabs for "text" files. Some files start with
+ * `sep=;`.
  */
 import { parse } from 'csv-parse/sync';
 
 export interface Dialect {
   readonly delimiter: string;
-  /** `a, b`: blanks after the delimiter belong to it. */
+  /** Spaces after the delimiter belong to it, as in `a, b`. */
   readonly isSpaced: boolean;
-  /** Rows above the one with the columns' names: a title. */
+  /** The number of title rows above the header. */
   readonly titles: number;
 }
 
 const DELIMITERS = [',', ';', '\t', '|'] as const;
 const SAMPLE_ROWS = 40;
 
-/** The delimiter that the first line states, as Excel does. */
+/** A first line that declares the delimiter, as Excel writes it. */
 export const STATED_DELIMITER = /^"?sep=(.)"?[^\S\r\n]*(?=[\r\n])/i;
 
 export function dialectOf(head: string): Dialect {
@@ -33,7 +34,7 @@ export function dialectOf(head: string): Dialect {
   return { delimiter, isSpaced: header.length > 1 && header.slice(1).every((cell) => /^ \S/.test(cell)), titles };
 }
 
-/** The first rows that say anything. */
+/** The first non-empty rows. */
 function sampleOf(text: string, delimiter: string): string[][] {
   try {
     const rows: string[][] = parse(text, {
@@ -46,7 +47,7 @@ function sampleOf(text: string, delimiter: string): string[][] {
     });
     return rows;
   } catch {
-    // A quote that is not closed within the sample: the first line alone.
+    // A quote is not closed within the sample, so use only the first line.
     return [
       text
         .trimStart()
@@ -56,7 +57,7 @@ function sampleOf(text: string, delimiter: string): string[][] {
   }
 }
 
-/** The width that most rows have. */
+/** The most common number of columns. */
 function commonWidth(rows: readonly (readonly string[])[]): { readonly width: number; readonly count: number } {
   const counts = new Map<number, number>();
   for (const { length } of rows) counts.set(length, (counts.get(length) ?? 0) + 1);
@@ -64,7 +65,7 @@ function commonWidth(rows: readonly (readonly string[])[]): { readonly width: nu
   return { width, count };
 }
 
-/** Rows with a single text above one that fills every column with a name. */
+/** Counts the single-cell rows above a row that names every column. */
 function titlesOf(rows: readonly (readonly string[])[], width: number): number {
   const filled = (row: readonly string[]): number => row.filter((cell) => cell.trim() !== '').length;
   const at = rows.findIndex((row) => filled(row) > 1);

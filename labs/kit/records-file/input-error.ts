@@ -1,4 +1,4 @@
-/** Wrong input of the user: a message to print, exit code 2. */
+/** Invalid user input. The command prints the message and exits with 2. */
 export class InputError extends Error {
   constructor(message: string) {
     super(message);

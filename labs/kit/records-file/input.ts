@@ -1,10 +1,8 @@
 /**
- * Real records for the labs: flights of vega-datasets keyed by airport of origin, or the user's own file.
+ * The input records of the labs: the flights of vega-datasets keyed by origin airport, or the user's file.
  *
- * Invariant: at most `recordsMax` records and `INPUT_CHARACTERS_MAX` characters are held, and the file is read only as far as that; a
- * file of which more was there says so in `notes`. What cannot be read right fails with the file's name, the line and the cause.
- *
- * Left to others: encodings (`records-file/text.ts`), JSON (`json-rows.ts`), tables (`table-rows.ts`).
+ * Invariant: at most `recordsMax` records and `INPUT_CHARACTERS_MAX` characters are read, and `notes` reports a
+ * truncation. An error names the file, the line and the cause.
  */
 import { createHash } from 'node:crypto';
 import { basename, join } from 'node:path';
@@ -29,19 +27,19 @@ export interface InputOptions {
   /** NDJSON, a JSON array, or a table with a header line: CSV, semicolons, tabs. */
   readonly file?: string;
   readonly key?: string;
-  /** Of a file that is neither UTF-8 nor UTF-16. */
+  /** Required if the file is neither UTF-8 nor UTF-16. */
   readonly encoding?: string;
   readonly recordsMax?: number;
 }
 
 export interface Input {
   readonly records: readonly InputRecord[];
-  /** What the user should know of how the file was read. */
+  /** Messages for the user about how the file was read. */
   readonly notes: readonly string[];
 }
 
 export const RECORDS_MAX = 20_000;
-/** Of all records together: each thread of a lab holds them. */
+/** The limit for all records together. Every worker thread holds a copy. */
 export const INPUT_CHARACTERS_MAX = 16 * 1024 * 1024;
 const LINES_SHOWN_MAX = 10;
 const DEFAULT_FILE = 'data/flights-20k.json';
@@ -49,7 +47,7 @@ const DEFAULT_KEY = 'origin';
 
 const read = new Map<string, Promise<Input>>();
 
-/** Read once in each thread: labs share it. */
+/** Reads the input once per thread. */
 export async function sharedInput(options: InputOptions = {}): Promise<readonly InputRecord[]> {
   return (await sharedInputWithNotes(options)).records;
 }
@@ -99,7 +97,7 @@ function withoutKeyNote(lines: readonly number[], key: string | undefined): stri
   return `${lines.length} records have an empty "${key}"${where} and share one key`;
 }
 
-/** What a file holds is told by its name, or else by its first character. */
+/** The format is detected from the file name, or else from the first character. */
 async function* rowsOf(file: string, encoding: string | undefined, note: (text: string) => void): AsyncGenerator<Row> {
   const name = basename(file);
   const text = textOf(file, encoding);
@@ -115,7 +113,7 @@ async function* startingWith(begin: string, rest: AsyncGenerator<string>): Async
   yield* rest;
 }
 
-/** The wanted field, however its name is capitalised; the first one where none is wanted. */
+/** Finds the key field, ignoring case. Without `key`, returns the first field. */
 function fieldOf({ fields }: Row, key: string | undefined): string | undefined {
   if (key !== undefined && Object.hasOwn(fields, key)) return key;
   const names = Object.keys(fields);
@@ -135,7 +133,7 @@ function keyOf(name: string, { line, fields }: Row, key: string | undefined): st
   return typeof value === 'string' ? value : stringify(value)!;
 }
 
-/** A short name of what the runs were fed with: part of replay tokens. */
+/** A short identifier of the input records, used in replay tokens. */
 export function nameInput(input: readonly InputRecord[]): string {
   const hash = createHash('sha256');
   for (const { key, value } of input) hash.update(`${key}\n${value}\n`);

@@ -1,7 +1,7 @@
 /**
- * NDJSON, JSON objects over several lines each, or one JSON array, as rows.
+ * Reads NDJSON, multi-line JSON objects or one JSON array as rows.
  *
- * Invariant: one record at a time is held. Numbers that a double cannot hold keep their digits.
+ * Invariant: only one record is held at a time. Numbers that do not fit in a double keep their digits.
  */
 import { LosslessNumber, parse, stringify } from 'lossless-json';
 import { InputError } from './input-error.ts';
@@ -23,7 +23,7 @@ export async function* jsonRows(name: string, text: AsyncIterable<string>): Asyn
   }
 }
 
-/** Longer ones may be more than a double holds: 12345678901234567890 and its neighbour are two keys. */
+/** Longer numbers may not fit in a double, and two adjacent ids must stay distinct keys. */
 const LONG_NUMBER = /\d{16}/;
 
 function parseExactly(text: string): unknown {
@@ -36,7 +36,7 @@ function parseNumber(source: string): unknown {
   return isExact ? value : new LosslessNumber(source);
 }
 
-/** What two spellings of one number have in common. */
+/** A normal form for comparing two spellings of a number. */
 function digitsOf(number: string): string {
   return number
     .replace(/e.*$/i, '')
@@ -85,8 +85,8 @@ async function* valuesOf(name: string, text: AsyncIterable<string>): AsyncGenera
 }
 
 /**
- * Sees every character in order and says which ones stand between two records. What the file is, its beginning tells: an array, an
- * object a line, or, when the first line leaves its object open, objects over several lines each.
+ * Returns a function that receives each character and reports whether it separates two records. The start of the file
+ * determines the layout: an array, one object per line, or multi-line objects.
  */
 function cutter(): (character: string) => boolean {
   let mode: 'start' | 'first line' | 'lines' | 'objects' | 'array' = 'start';
@@ -118,7 +118,7 @@ function cutter(): (character: string) => boolean {
   };
 }
 
-/** Neither stands in a string of JSON. */
+/** A JSON string cannot contain either character. */
 function isLineEnd(character: string): boolean {
   return character === '\n' || character === '\r';
 }

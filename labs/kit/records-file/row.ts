@@ -1,8 +1,8 @@
-/** A record of a file: its fields by name, and the line on which it begins. */
+/** One record of a file: its fields by name, and the line on which it starts. */
 export interface Row {
   readonly line: number;
   readonly fields: Readonly<Record<string, unknown>>;
-  /** All of them as one line of JSON. */
+  /** All fields as one line of JSON. */
   readonly text: string;
 }
 

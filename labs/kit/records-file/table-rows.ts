@@ -1,7 +1,8 @@
 /**
- * A table of text as rows: CSV and what spreadsheets make of it. The first row names the columns.
+ * Reads CSV and its spreadsheet variants as rows. The first row names the columns.
  *
- * Invariant: one row at a time is held. A cell belongs to exactly one named column, or the line is an error; rows without any text are none.
+ * Invariant: only one row is held at a time. Every cell belongs to exactly one named column, or the line is an error.
+ * Empty rows are skipped.
  */
 import { Readable } from 'node:stream';
 import { CsvError, parse } from 'csv-parse';
@@ -37,7 +38,7 @@ export async function* tableRows(
     record_delimiter: ['\r\n', '\n', '\r'],
     relax_column_count: true,
     skip_empty_lines: true,
-    // Counted in bytes, of which a character has up to four.
+    // Counted in bytes, with up to four per character.
     max_record_size: 4 * RECORD_CHARACTERS_MAX,
   });
   const source = Readable.from(joined(head.replace(STATED_DELIMITER, ''), pieces));
@@ -82,7 +83,7 @@ function reasonOf({ code, message }: CsvError): string {
 
 class Columns {
   readonly #file: string;
-  /** Null: a column without a name, which must stay empty. */
+  /** Null for an unnamed column, which must stay empty. */
   readonly #names: readonly (string | null)[];
 
   constructor(file: string, line: number, header: readonly string[]) {

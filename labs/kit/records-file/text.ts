@@ -1,8 +1,8 @@
 /**
- * A file as text, in pieces, whatever it was saved as: UTF-8 and UTF-16 are told by their byte-order mark or their zero bytes, anything
- * else must be named.
+ * Decodes a file in chunks. UTF-8 and UTF-16 are detected from the byte order mark or zero bytes. Other encodings must
+ * be named.
  *
- * Invariant: no character is guessed or replaced. Bytes that the encoding does not have are an error with their line.
+ * Invariant: no character is guessed or replaced. Invalid bytes are an error that names the line.
  */
 import { isUtf8 } from 'node:buffer';
 import { createReadStream } from 'node:fs';
@@ -11,7 +11,7 @@ import { InputError } from './input-error.ts';
 
 const PIECE_BYTES = 64 * 1024;
 
-/** Files that begin like these are no text, whatever their name says. */
+/** Magic numbers of binary formats. */
 const NO_TEXT: readonly (readonly [start: string, what: string])[] = [
   ['504b0304', 'a workbook or another zip file: save the sheet as "CSV UTF-8" first'],
   ['d0cf11e0', 'an old Excel workbook: save the sheet as "CSV UTF-8" first'],
@@ -70,17 +70,20 @@ function decoderFor(name: string, start: Buffer, encoding: string | undefined): 
   }
 }
 
-/** UTF-16 without its mark: the first character of a table or of JSON is a plain one, and its other byte is zero. */
+/**
+ * Detects UTF-16 without a byte order mark. The first character of a table or JSON is ASCII, so one of its bytes is
+ * zero.
+ */
 function unmarked([first, second]: Buffer): string | undefined {
   if (first === undefined || second === undefined || (first === 0) === (second === 0)) return undefined;
   return second === 0 ? 'utf-16le' : 'utf-16be';
 }
 
-/** Names the line, shows it as the most frequent other encoding would read it, and says what to do. */
+/** An error that names the line, shows it in the most likely other encoding, and says what to do. */
 function notDecoded(name: string, firstLine: number, piece: Buffer, encoding: string): InputError {
   if (encoding !== 'utf-8') return new InputError(`${name} from line ${firstLine}: not ${encoding}`);
   const lines = piece.toString('latin1').split('\n');
-  // The first line may begin, and the last one end, inside a character that is whole in the file.
+  // A chunk can start and end in the middle of a valid character.
   const found = lines.findIndex((line, at) => at < lines.length - 1 && !isUtf8(Buffer.from(line, 'latin1')));
   const at = found < 0 ? lines.length - 1 : found;
   const shown = new TextDecoder('windows-1252').decode(Buffer.from(lines[at]!, 'latin1')).trim().slice(0, 60);
@@ -89,7 +92,7 @@ function notDecoded(name: string, firstLine: number, piece: Buffer, encoding: st
   );
 }
 
-/** Line ends in the text, or in what stands before the character. */
+/** Counts the line breaks in the text, or those before the character `before`. */
 function linesIn(text: string, before?: string): number {
   const end = before === undefined ? text.length : text.indexOf(before);
   let lines = 0;

@@ -1,8 +1,8 @@
 /**
- * The embedded database: SQLite behind the store interface, with sessions that take their turn.
+ * SQLite behind the store interface.
  *
- * Invariant: as in SQLite itself there is one writer at a time: while a session has a transaction open, the others wait (readers too: they
- * share one connection here, and must not see what is not committed). A session that disconnects rolls back and lets the next one go on.
+ * Invariant: while one session has an open transaction, all others wait. Readers wait too, because they share the
+ * connection and must not see uncommitted data. A disconnect rolls back and releases the next session.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { openSqlite } from './sqlite-file.ts';
@@ -22,7 +22,7 @@ export class EmbeddedDatabase implements DatabaseServer {
   #holder: EmbeddedSession | null = null;
   #waiting: { readonly session: EmbeddedSession; readonly go: () => void }[] = [];
 
-  /** `:memory:`, or a file that is written as SQLite does by default for a server: WAL, a flush for each commit. */
+  /** `path` is `:memory:` or a file, which uses WAL and an fsync per commit. */
   constructor(schema: readonly string[], path = ':memory:') {
     this.#database = openSqlite(path, 'FULL');
     for (const statement of schema) this.#database.exec(statement);
@@ -38,7 +38,7 @@ export class EmbeddedDatabase implements DatabaseServer {
     this.#database.close();
   }
 
-  /** Resolves when the session may run a statement: no other one is in a transaction. */
+  /** Resolves when no other session is in a transaction. */
   turn(session: EmbeddedSession): Promise<void> | undefined {
     if (this.#holder === null || this.#holder === session) return undefined;
     return new Promise((go) => {
@@ -46,7 +46,7 @@ export class EmbeddedDatabase implements DatabaseServer {
     });
   }
 
-  /** Waits for its turn and takes it until `release`. */
+  /** Waits for the lock and holds it until `release`. */
   async hold(session: EmbeddedSession): Promise<void> {
     while (this.#holder !== null && this.#holder !== session) await this.turn(session);
     this.#holder = session;
@@ -57,11 +57,11 @@ export class EmbeddedDatabase implements DatabaseServer {
     if (this.#holder !== session) throw new Error(`${how} without a transaction`);
     this.#database.exec(how);
     this.#holder = null;
-    // All of them look again, in the order in which they came; the first that begins a transaction makes the rest wait anew.
+    // Wake all waiters in FIFO order. If one begins a transaction, the rest wait again.
     for (const { go } of this.#waiting.splice(0)) go();
   }
 
-  /** The connection is gone. */
+  /** Handles a disconnect. */
   end(session: EmbeddedSession): void {
     this.#waiting = this.#waiting.filter((waiting) => waiting.session !== session);
     if (this.#holder === session) this.release(session, 'ROLLBACK');

@@ -1,8 +1,7 @@
 /**
- * The embedded key-value store: the few commands of Redis that the lab needs, with Redis's semantics, over SQLite.
+ * The few Redis commands that the labs need, implemented on SQLite.
  *
- * Invariant: each command is atomic, as in Redis, which runs one at a time. A key is gone once the given clock reaches its expiry, whoever asks.
- * A plain SET takes an expiry away, as Redis's does.
+ * As in Redis, each command is atomic, a key expires when the clock reaches its TTL, and a plain SET clears the TTL.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { Clock } from '@mqlab/core/ports/clock.ts';

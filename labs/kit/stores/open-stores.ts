@@ -1,7 +1,7 @@
 /**
- * Opens the stores of one run: embedded ones by default; on real processes, PostgreSQL and Redis where the user named them.
+ * Opens the stores of one run. They are embedded unless the user supplied PostgreSQL or Redis.
  *
- * In the simulator the stores are always the embedded ones: a real server does not wait for virtual time.
+ * The simulator always uses the embedded stores, because a real server cannot follow simulated time.
  */
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import type { TargetKind } from '../../kit/targets/target.ts';

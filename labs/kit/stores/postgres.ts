@@ -1,10 +1,11 @@
 /**
- * A real PostgreSQL behind the same interface, by pg.
+ * PostgreSQL behind the store interface.
  *
- * Invariant: a run creates its tables in a new schema, which is dropped at the end or after an interrupt. An existing
- * schema is an error and is never dropped. One connection an application process; breaking it
- * rolls back what was open, by the server's own doing. Isolation is what server and URL say; a statement or transaction that the server gives up
- * for another one's sake, as it does from repeatable read on, is made again.
+ * Invariants:
+ * - A run creates its tables in a new schema, which is dropped at the end or after an interrupt. An existing schema is
+ *   an error and is never dropped.
+ * - Each application process has one connection. Breaking it rolls back the open transaction.
+ * - The isolation level comes from the server and the URL. Serialization failures and deadlocks are retried.
  */
 import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import pg from 'pg';
@@ -68,12 +69,12 @@ async function connect(url: string, schemaName: string): Promise<pg.Client> {
   const client = new pg.Client({ connectionString: url, connectionTimeoutMillis: CONNECT_MS_MAX });
   client.on('error', () => {});
   await client.connect();
-  // Not in the connection's options: those that the URL has would take their place.
+  // Not set in the connection options, because options in the URL would replace them.
   await client.query(`SET search_path TO "${schemaName}"`);
   return client;
 }
 
-/** As a crash does: no goodbye. */
+/** Closes the socket without a Terminate message, as a crash does. */
 function breakOff(client: pg.Client): void {
   (client as unknown as { connection: { stream: { destroy(): void } } }).connection.stream.destroy();
 }
@@ -87,7 +88,7 @@ function session(client: pg.Client, ended: () => void): DatabaseSession {
   return {
     query: async (sql, values = []) => {
       const ask = () => client.query(sql, [...values]);
-      // In a transaction it is the whole that must be made again.
+      // Inside a transaction, the whole transaction must be retried.
       const result = await (isOpen ? ask() : untilKept(ask));
       return { rows: result.rows as Record<string, unknown>[], changes: result.rowCount ?? 0 };
     },

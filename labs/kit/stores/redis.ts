@@ -99,7 +99,7 @@ async function deleteKeys(admin: Redis, keys: readonly string[]): Promise<void> 
 function session(client: Redis, prefix: string, toWrite: (key: string) => string): KeyValueSession {
   return {
     get: async (key) => {
-      // `setIfNewer` keeps a hash, everything else a string.
+      // `setIfNewer` stores a hash. Everything else is a string.
       if (!key.startsWith('newest:')) return client.get(prefix + key);
       return client.hget(prefix + key, 'value');
     },

@@ -1,18 +1,19 @@
 /**
- * SQLite as a server has it that has run for a while: the write-ahead log has its full length, and commits overwrite it.
+ * Opens SQLite in its steady state, with the write-ahead log at full length.
  *
- * Why: while that file grows, every flush must write its length too. A way to consume that writes more pages gets past that sooner, and would seem the cheaper one.
+ * While that file grows, every fsync also writes its length. A strategy that writes more pages would leave that phase
+ * sooner and appear cheaper.
  */
 import { DatabaseSync } from 'node:sqlite';
 
-/** `FULL` flushes each commit, `NORMAL` each checkpoint. */
+/** `FULL` fsyncs each commit, and `NORMAL` each checkpoint. */
 export function openSqlite(path: string, synchronous: 'FULL' | 'NORMAL'): DatabaseSync {
   const database = new DatabaseSync(path);
   if (path === ':memory:') return database;
   database.exec(`PRAGMA journal_mode=WAL; PRAGMA synchronous=${synchronous}`);
   const setting = (name: string): number => Number(database.prepare(`PRAGMA ${name}`).get()![name]);
   const logBytes = setting('wal_autocheckpoint') * setting('page_size');
-  // VACUUM: a list of free pages would be one more page in the commits to come.
+  // Without VACUUM, the free list would add a page to later commits.
   database.exec(`
     CREATE TABLE filler AS SELECT zeroblob(${logBytes});
     DROP TABLE filler;

@@ -1,9 +1,8 @@
 /**
- * What the application under test sees of its stores: a database with transactions, and Redis's commands. Small on purpose: the same
- * application code runs on the embedded stores, on PostgreSQL and on Redis.
+ * The stores as the application under test sees them: a transactional database and a few Redis commands. The same
+ * application code runs on the embedded stores, PostgreSQL and Redis.
  *
- * Invariant: SQL is written once for both databases, with `$1`, `$2`… for values. One call is one request: it takes effect whole, at one
- * moment, or not at all; its answer comes later, or never.
+ * SQL uses `$1`, `$2`… for both databases. Each call is one atomic request, whose response may be lost.
  */
 export type SqlValue = string | number | null;
 
@@ -18,25 +17,25 @@ export interface Sql {
 }
 
 export interface Database extends Sql {
-  /** BEGIN, the body, COMMIT; ROLLBACK when the body throws. Begun anew where the database gave it up for another one's sake. */
+  /** Runs the body in a transaction, and rolls back if it throws. Serialization failures and deadlocks are retried. */
   transaction<T>(body: (transaction: Sql) => Promise<T>): Promise<T>;
 }
 
 export interface SetOptions {
-  /** NX: set only what is not there. */
+  /** NX: set only if the key does not exist. */
   readonly onlyIfAbsent?: boolean;
-  /** PX: gone after this long. */
+  /** PX: the TTL. */
   readonly expireMs?: number;
 }
 
 export interface KeyValueStore {
   /** GET. */
   get(key: string): Promise<string | null>;
-  /** SET; false when NX found the key there. */
+  /** SET. Returns false if NX found an existing key. */
   set(key: string, value: string, options?: SetOptions): Promise<boolean>;
   /** RPUSH: an effect that is not idempotent. */
   append(key: string, value: string): Promise<number>;
-  /** One script: sets `value` unless a version at least as new stands there. False when it was left alone. */
+  /** Atomically sets `value` unless the stored version is at least as new. Returns whether it was set. */
   setIfNewer(key: string, version: number, value: string): Promise<boolean>;
 }
 
@@ -45,11 +44,11 @@ export interface DatabaseSession extends Sql {
   begin(): Promise<void>;
   commit(): Promise<void>;
   rollback(): Promise<void>;
-  /** The connection breaks: an open transaction is rolled back. */
+  /** Breaks the connection, which rolls back an open transaction. */
   disconnect(): void;
 }
 
-/** A database server: outlives the application. */
+/** A database server, which outlives the application. */
 export interface DatabaseServer {
   readonly name: string;
   connect(): Promise<DatabaseSession>;
@@ -71,15 +70,15 @@ export interface KeyValueServer {
 const ATTEMPTS_MAX = 20;
 
 /**
- * What PostgreSQL ends for another transaction's sake: 40001 where isolation is repeatable read or serializable and the other one wrote the same row
- * first, 40P01 in a deadlock. Nothing of it happened; the next attempt sees what the other one wrote.
+ * Whether PostgreSQL aborted the transaction with a serialization failure (40001) or a deadlock (40P01). Both are safe
+ * to retry.
  */
 export function isGivenUp(error: unknown): boolean {
   const { code } = error as { code?: unknown };
   return code === '40001' || code === '40P01';
 }
 
-/** Again, while the database gives it up. */
+/** Retries after serialization failures and deadlocks. */
 export async function untilKept<T>(attempt: () => Promise<T>): Promise<T> {
   for (let attempts = 1; ; attempts++) {
     try {
@@ -90,7 +89,7 @@ export async function untilKept<T>(attempt: () => Promise<T>): Promise<T> {
   }
 }
 
-/** `transaction` over the three calls of a session. */
+/** Implements `transaction` with the three calls of a session. */
 export function inTransaction<T>(
   session: Pick<DatabaseSession, 'begin' | 'commit' | 'rollback' | 'query'>,
   body: (transaction: Sql) => Promise<T>,

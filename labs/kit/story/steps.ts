@@ -1,8 +1,9 @@
 /**
- * The story of a run as steps: what happened to the records in question, from their first send to the end, in the order in which it took
- * effect. Of a finding one step is decisive: the last fault before the harm was done, or else the last piece of evidence itself.
+ * Extracts the story of a run: the steps that concern the affected records, in the order of their effect. One step of a
+ * finding is decisive: the last fault before the violation, or else the last piece of evidence.
  *
- * Invariant: every step stands in the history, and the decisive one is never left out. How it is said, and in which language, is the reports' affair.
+ * Invariant: every step is in the history, and the decisive step is never omitted. The reports turn steps into
+ * sentences.
  */
 import type { StoryStep } from '@mqlab/reports/run-data.ts';
 import type { Finding } from '../checkers/finding.ts';
@@ -10,10 +11,10 @@ import { type CompleteCall, callsOf } from '../checkers/index-history.ts';
 import type { History, OperationData, SeenRecord } from '../history/history.ts';
 import { operationText } from './story.ts';
 
-/** What a reader follows without a pause. */
+/** The maximum length of a story. */
 const STEPS_MAX = 14;
 
-/** What only the kit or the group's machinery does: told by what follows from it. */
+/** Internal operations of the kit and the group protocol, which a story omits. */
 const UNTOLD: ReadonlySet<OperationData['type']> = new Set([
   'reach',
   'heal',
@@ -24,12 +25,12 @@ const UNTOLD: ReadonlySet<OperationData['type']> = new Set([
   'revoke',
 ]);
 
-/** The steps of a finding; of a run in which nothing broke, those of the records `of`. */
+/** The steps of a finding. For a run without one, the steps of the records in `of`. */
 export function stepsOf(history: History, finding: Finding | null, of: readonly string[] = []): StoryStep[] {
   return placedStepsOf(history, finding, of).map(({ step }) => step);
 }
 
-/** With the operation of the history at which each took effect. */
+/** Like `stepsOf`, with the index of the operation at which each step took effect. */
 export function placedStepsOf(
   history: History,
   finding: Finding | null,
@@ -46,7 +47,7 @@ export function placedStepsOf(
   const moments = withoutEchoes(momentsOf(told));
   const decisive = finding === null ? undefined : decisiveOf(moments, isEvidence);
   const last = moments.findLastIndex((moment) => isEvidence(moment.call) || moment === decisive);
-  // What follows the harm is told only where the harm is what did not follow, or was seen at the very end.
+  // Steps after the violation are included only if something is missing, or if it was detected at the end.
   const isSeenAtEnd = calls.some((call) => isEvidence(call) && UNTOLD.has(call.data.type));
   const isWhole = finding === null || MISSING.has(finding.name) || isSeenAtEnd || last < 0;
   return shortened(
@@ -55,7 +56,7 @@ export function placedStepsOf(
   ).map((moment) => ({ step: stepOf(moment, values, moment === decisive), at: moment.at }));
 }
 
-/** When a call took effect; a send that others came between is told when it begins and when it is answered. */
+/** The time at which a call took effect. A send that overlaps other steps appears at its start and at its response. */
 interface Moment {
   readonly call: CompleteCall;
   readonly at: number;
@@ -79,7 +80,7 @@ function momentsOf(told: readonly CompleteCall[]): Moment[] {
     .sort((a, b) => a.at - b.at);
 }
 
-/** The same thing again and again is told once. */
+/** Collapses repeated identical steps. */
 function withoutEchoes(moments: readonly Moment[]): Moment[] {
   const nameOf = ({ call, part }: Moment): string =>
     `${call.process} ${part} ${call.outcome} ${operationText(call.data)}`;
@@ -95,7 +96,7 @@ const MISSING: ReadonlySet<string> = new Set([
   'LIVENESS',
 ]);
 
-/** Without the `crash` that the fault beside it tells already, and without questions that are asked again and answered the same. */
+/** Removes the `crash` that duplicates its fault, and lookups that repeat with the same result. */
 function withoutRepeats(calls: readonly CompleteCall[]): CompleteCall[] {
   const asked = new Map<string, Set<string>>();
   let crashed: string | undefined;
@@ -120,7 +121,7 @@ function withoutRepeats(calls: readonly CompleteCall[]): CompleteCall[] {
   });
 }
 
-/** Where the records lay: commits and expiries are about them by their offsets. */
+/** The offsets of the records, which link commits and expirations to them. */
 function placesOf(calls: readonly CompleteCall[], values: ReadonlySet<string>): Map<string, number> {
   const places = new Map<string, number>();
   const see = (record: Pick<SeenRecord, 'topic' | 'partition' | 'offset' | 'value'>): void => {
@@ -164,14 +165,14 @@ function decisiveOf(moments: readonly Moment[], isEvidence: (call: CompleteCall)
   return before ?? moments.findLast(isFault) ?? moments[lastEvidence] ?? moments.at(-1);
 }
 
-/** At most `STEPS_MAX`: what must be told, the first and the last steps, and of the rest the earliest. */
+/** Keeps at most `STEPS_MAX` steps: the required ones, the first and last, and then the earliest. */
 function shortened(moments: readonly Moment[], mustStay: (moment: Moment) => boolean): readonly Moment[] {
   if (moments.length <= STEPS_MAX) return moments;
   const rank = (moment: Moment, at: number): number => {
     if (mustStay(moment)) return 0;
     if (at === 0 || at === moments.length - 1) return 1;
     const { type } = moment.call.data;
-    // What nodes say of themselves is company.
+    // State reports of nodes are only context.
     if (type === 'store' && moment.call.process.startsWith('node ')) return 6;
     return type === 'fault' ? 2 : type === 'effect' ? 3 : type === 'poll' ? 5 : 4;
   };
@@ -193,7 +194,7 @@ function stepOf({ call, part }: Moment, values: ReadonlySet<string>, isDecisive:
   };
 }
 
-/** What the words may speak of, by type. */
+/** The fields that a sentence can refer to, by operation type. */
 function partsOf(data: OperationData, values: ReadonlySet<string>): Partial<StoryStep> {
   switch (data.type) {
     case 'send': {

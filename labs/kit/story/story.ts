@@ -1,8 +1,4 @@
-/**
- * A finding told: at most five lines, and the events of its timeline, from the operations that are its evidence.
- *
- * Invariant: everything told stands in the history. Pure functions; how it is drawn is the reports' affair.
- */
+/** Summarizes a finding in at most five lines, and extracts the events of its timeline. Pure. */
 import type { TimelineEvent } from '@mqlab/reports/chart-spec.ts';
 import type { HistoryExcerpt } from '@mqlab/reports/run-data.ts';
 import type { Finding } from '../checkers/finding.ts';
@@ -69,11 +65,11 @@ function recordsText(records: readonly SeenRecord[]): string {
 
 const IS_MISSING: ReadonlySet<string> = new Set(['EFFECT-LOSS', 'CONSERVATION', 'LOST-WRITE', 'UNSEEN']);
 
-/** Calls that belong to a finding: its evidence, what else happened to its values, and the faults between. */
+/** The calls related to a finding: its evidence, other operations on its values, and the faults between them. */
 function tellingCalls(history: History, finding: Finding): CompleteCall[] {
   const evidence = new Set(finding.operations);
   const values = new Set(finding.values);
-  // What is missing at the end is told to the end: the fault that made it so may come after the evidence.
+  // For a missing record, continue to the end, because the fault may come after the evidence.
   const last = IS_MISSING.has(finding.name) ? Number.POSITIVE_INFINITY : Math.max(0, ...finding.operations);
   return callsOf(history.operations).filter((call) => {
     const { data } = call;
@@ -85,11 +81,11 @@ function tellingCalls(history: History, finding: Finding): CompleteCall[] {
   });
 }
 
-/** Five lines at most, the last of them what the checker says. */
+/** At most five lines, ending with the checker's description. */
 export function storyOf(history: History, finding: Finding): string[] {
   const calls = tellingCalls(history, finding).filter((call) => call.data.type !== 'crash');
   const room = STORY_LINES_MAX - 1;
-  // Evidence comes before company when there is no room for both.
+  // Evidence takes priority over context.
   const evidence = new Set(finding.operations);
   const isEvidence = (call: CompleteCall): boolean => evidence.has(call.start) || evidence.has(call.end ?? -1);
   const ranked = calls.toSorted((a, b) => rank(a, isEvidence(a)) - rank(b, isEvidence(b)) || a.start - b.start);
@@ -123,7 +119,7 @@ function eventKind(call: CompleteCall): TimelineEvent['kind'] {
   }
 }
 
-/** Swim lanes around a finding; a small history whole. The finding itself is the last event. */
+/** The swim lanes around a finding, or the whole history if it is small. The finding is the last event. */
 export function timelineOf(history: History, finding: Finding): { processes: string[]; events: TimelineEvent[] } {
   const all = callsOf(history.operations).filter(
     (call) => call.data.type !== 'reach' && !(call.data.type === 'poll' && call.data.records.length === 0),

@@ -1,9 +1,10 @@
 /**
- * The link between an application process here and a cluster that the kit did not start: each address that the cluster advertises is reached through a TCP proxy of this
- * process's own, so that its link can be cut and broken, its answers lost and its life ended, and nobody else's.
+ * The link between an application process and an external cluster. Each broker address is reached through a TCP proxy
+ * that belongs to this process, so faults affect only its connections.
  *
- * Invariant: the addresses stay the cluster's, for the proxy is put in where a connection is made. So this holds for clients that connect by the network port, the own one; foreign
- * clients open sockets themselves. What was said of the link holds for proxies opened later too; there is one for each address of the cluster.
+ * The proxy is inserted in the network port, so the advertised addresses do not change. This works only for the mqlab
+ * client, because third-party clients open their own sockets. Active faults also apply to proxies that are opened
+ * later.
  */
 import type { Address, Connection, Network } from '@mqlab/core/ports/network.ts';
 import { NetworkError } from '@mqlab/core/ports/network.ts';
@@ -15,7 +16,7 @@ export class AppLink {
   readonly network: Network;
   readonly #proxies = new Map<string, Promise<TcpProxy>>();
   readonly #opened = new Map<string, TcpProxy>();
-  /** By address; `null` is every address. */
+  /** By address. `null` means all addresses. */
   readonly #cuts = new Map<string | null, LinkDirection>();
   readonly #isEncrypted: boolean;
   #losesAnswer = false;
@@ -44,7 +45,7 @@ export class AppLink {
     for (const proxy of this.#proxiesOf(key)) proxy.heal();
   }
 
-  /** Of the first broker that answers: the others' answers arrive. */
+  /** Drops the next response from any broker. The other responses arrive. */
   loseNextAnswer(): void {
     this.#losesAnswer = true;
     for (const proxy of this.#opened.values()) this.#loseAnswerOf(proxy);
@@ -54,7 +55,7 @@ export class AppLink {
     for (const proxy of this.#opened.values()) proxy.breakAll();
   }
 
-  /** The process is gone: its connections end, and it makes no new ones. */
+  /** Closes all connections and rejects new ones. */
   kill(): void {
     this.#isDead = true;
     for (const proxy of this.#opened.values()) proxy.kill();
@@ -76,7 +77,7 @@ export class AppLink {
     return this.#isEncrypted ? this.#losing(connection) : connection;
   }
 
-  /** Where a proxy cannot tell an answer from a handshake, answers are lost at their end. */
+  /** Drops responses at the client's end, if a proxy cannot distinguish them from a handshake. */
   #losing(connection: Connection): Connection {
     const start = connection.start.bind(connection);
     connection.start = (receiver) =>

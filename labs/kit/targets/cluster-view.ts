@@ -1,8 +1,8 @@
 /**
- * What a cluster says of itself: who leads a partition, who is in sync, which controller is active. Asked by the kit, over links of its own that no fault touches.
+ * Queries a cluster for partition leaders, ISRs and the active controller, over connections that no fault affects.
  *
- * Invariant: every node that may answer is asked at once, and the answer of the highest epoch counts, of the lowest node among equals: a node that is
- * behind or cut off does not know better. Nobody waits longer than `ANSWER_MS_MAX`.
+ * All reachable nodes are queried in parallel, for at most `ANSWER_MS_MAX`. The response with the highest epoch wins,
+ * and the lowest node id breaks ties.
  */
 import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
@@ -19,7 +19,7 @@ export class ClusterView {
   readonly #links: NodeLinks;
   readonly #reachable: () => readonly number[];
 
-  /** `reachable`: ids of the brokers that are worth asking now. */
+  /** `reachable` returns the ids of the brokers to query. */
   constructor(ports: Ports, addressOf: (id: number) => Address | null, reachable: () => readonly number[]) {
     this.#links = new NodeLinks(ports, { addressOf, clientId: CLIENT_ID });
     this.#reachable = reachable;
@@ -31,7 +31,7 @@ export class ClusterView {
         id,
         Metadata,
         { topics: [{ name: topic }], allowAutoTopicCreation: false },
-        // Later ones answer by ids where this asks for names.
+        // Later versions use topic ids instead of names.
         { timeoutMs: ANSWER_MS_MAX, versionMax: 9 },
       );
       const found = answer.topics[0]?.partitions.find((each) => each.partitionIndex === partition);
@@ -46,7 +46,7 @@ export class ClusterView {
     return newest(states, (state) => state.leaderEpoch);
   }
 
-  /** Whether a broker answers and counts itself among the live ones: it is registered, and not fenced. */
+  /** Whether a broker responds and lists itself as registered and unfenced. */
   async isLive(id: number): Promise<boolean> {
     const options = { timeoutMs: ANSWER_MS_MAX, versionMax: 9 };
     const asked = this.#links.send(id, Metadata, { topics: [], allowAutoTopicCreation: false }, options);
@@ -71,7 +71,7 @@ export class ClusterView {
     return newest(states, (state) => state.leaderEpoch)?.leaderId ?? null;
   }
 
-  /** Of a node that was started again: its old connections say nothing. */
+  /** Discards the connections to a node that has restarted. */
   drop(id: number): void {
     this.#links.drop(id);
   }

@@ -1,4 +1,4 @@
-/** A broker on ports of the caller's choice, for programs that bring their own; the simulated clusters of labs and tests start theirs in `core/sim-cluster`. */
+/** Starts a broker on the caller's ports. Simulated clusters use `core/sim-cluster` instead. */
 import type { NodeView } from '@mqlab/core/broker/node-view.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import { startNode } from '@mqlab/core/sim-cluster/start-node.ts';
@@ -6,11 +6,11 @@ import { startNode } from '@mqlab/core/sim-cluster/start-node.ts';
 export interface RunningBroker {
   /** A clean shutdown. */
   close(): Promise<void>;
-  /** What the node holds now. */
+  /** The node's current state. */
   readonly inspect: () => NodeView;
 }
 
-/** `properties` by Kafka's names, listeners included. `onEnded`: it ended by itself. */
+/** `properties` use Kafka's names and include the listeners. `onEnded` is called if the broker stops on its own. */
 export async function startBrokerOn(
   ports: Ports,
   properties: Readonly<Record<string, string>>,

@@ -1,8 +1,8 @@
 /**
- * What an external cluster is, as far as it says: Kafka's protocol has no field for a product or a version, but the finalized metadata.version
- * names the release that introduced it.
+ * Derives the version of an external cluster from its finalized metadata.version, because the protocol has no product
+ * or version field.
  *
- * Invariant: nothing is guessed beyond that: "from … on" is what the level says, and who finalized it may be newer, or another product.
+ * The result is a lower bound. The cluster may be newer, or another product.
  */
 import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';

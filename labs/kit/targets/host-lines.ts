@@ -1,26 +1,29 @@
 /**
- * What a host of nodes is told and what it says: a line of JSON each. Orders come one at a time; only `drop` may come before another is done, which then
- * is never answered.
+ * The messages to and from a node host, one line of JSON each. Orders are sequential. Only `drop` may interrupt another
+ * order, which then gets no response.
  */
 export type HostOrder = { readonly number: number } & HostTask;
 
 export type HostTask =
-  /** Done when clients can connect. */
+  /** Completes when clients can connect. */
   | {
       readonly task: 'start';
-      /** By Kafka's names. */
+      /** With Kafka's names. */
       readonly properties: Readonly<Record<string, string>>;
-      /** While it exists the disk is full. */
+      /** The disk is full while this file exists. */
       readonly fullDiskFile: string | null;
     }
   /** Blocks the process while the file exists. Used where SIGSTOP is not available. */
   | { readonly task: 'pause'; readonly file: string }
   /** A clean shutdown. */
   | { readonly task: 'stop' }
-  /** The broker ends here and now, as if its process were gone. */
+  /** Stops the broker immediately, as if its process had been killed. */
   | { readonly task: 'drop' };
 
-/** The order of this number is done; 0: the host is up. One that cannot be done ends the host, with the reason in its log. */
+/**
+ * Reports that an order has completed. Number 0 means that the host is ready. A failed order makes the host exit and
+ * log the reason.
+ */
 export interface HostAnswer {
   readonly done: number;
 }

@@ -1,13 +1,13 @@
 /**
- * A real node in a process of its own that was there before (`node-hosts.ts`): started, killed, stopped and continued by signals.
+ * A real node that runs in a pre-started process (`node-hosts.ts`), controlled by signals.
  *
- * Invariant: at most one process. `kill` ends the process itself, and the next start is in another one; a broker that ended in any other way leaves its process
- * to those who come after. The data folder outlives all of them.
+ * Invariant: a node has at most one process. `kill` ends that process. After any other stop, the process is reused for
+ * another node. The data directory outlives all of them.
  */
 import { type NodeHost, nodeHosts } from './node-hosts.ts';
 
 const READY_MS_MAX = 60_000;
-/** A process that does not let go of its broker in this time is no good any more. */
+/** A process that takes longer to release its broker is killed. */
 const DROP_MS_MAX = 2_000;
 
 export class HostedNode {
@@ -15,16 +15,16 @@ export class HostedNode {
   readonly #fullDiskFile: string | null;
   #host: NodeHost | null = null;
   #starting: Promise<boolean> | null = null;
-  /** Until the process before is gone, and with it its hold on the data folder. */
+  /** Settles when the previous process has exited and released its lock on the data directory. */
   #ending: Promise<unknown> = Promise.resolve();
 
-  /** `properties` by Kafka's names. `fullDiskFile`: while it exists the disk is full. */
+  /** `properties` use Kafka's names. The disk is full while `fullDiskFile` exists. */
   constructor(properties: Readonly<Record<string, string>>, fullDiskFile: string | null = null) {
     this.#properties = properties;
     this.#fullDiskFile = fullDiskFile;
   }
 
-  /** From `start` on, also before it is ready. */
+  /** True from `start`, even before the node is ready. */
   get isRunning(): boolean {
     return this.#host !== null;
   }
@@ -33,7 +33,10 @@ export class HostedNode {
     return this.#host?.pid;
   }
 
-  /** True once it is ready; false when it was killed or stopped from here before that. At once when it runs. Rejects when it fails to start. */
+  /**
+   * Resolves with true when the node is ready, or false if it was killed or stopped first. Rejects if it fails to
+   * start.
+   */
   start(): Promise<boolean> {
     if (this.#starting === null && this.#host !== null) return Promise.resolve(true);
     if (this.#starting !== null) return this.#starting;
@@ -69,7 +72,7 @@ export class HostedNode {
     }
   }
 
-  /** kill −9; also of a paused process. */
+  /** Sends SIGKILL, which also ends a paused process. */
   async kill(): Promise<void> {
     const host = this.#leave();
     if (host === null) return;
@@ -78,12 +81,14 @@ export class HostedNode {
     await this.#ending;
   }
 
-  /** A clean shutdown; killed when it takes longer than `msMax`. True when it ended cleanly, or did not run. */
+  /** Shuts down cleanly, or kills the node after `msMax`. Returns true if it stopped cleanly or was not running. */
   stop(msMax: number): Promise<boolean> {
     return this.#end('stop', msMax);
   }
 
-  /** The row is over: nothing is flushed and nobody is told, and the process is for the next one. Not of a paused process: that one is killed. */
+  /**
+   * Discards the broker without a flush or handover, and returns the process to the pool. A paused process is killed.
+   */
   async drop(): Promise<void> {
     await this.#end('drop', DROP_MS_MAX);
   }
@@ -104,7 +109,7 @@ export class HostedNode {
     return ended;
   }
 
-  /** True when it let go of its broker in time. */
+  /** Returns true if the process released its broker in time. */
   async #let(host: NodeHost, task: 'stop' | 'drop', msMax: number): Promise<boolean> {
     const timer = setTimeout(() => void host.kill(), msMax);
     try {

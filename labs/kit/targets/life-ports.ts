@@ -1,18 +1,17 @@
 /**
- * The real ports for one life of a broker in a process that outlives it.
+ * Real ports for one incarnation of a broker, in a process that outlives it.
  *
- * Invariant: after `end` nothing of that life happens any more, as if its process were gone: its timers and deferred callbacks are dropped, its connections
- * reset and silent, its listeners, files and locks closed, and no promise of a port settles, so that code which waits for one never goes on.
- * What was written stays.
+ * Invariant: after `end`, the incarnation behaves like a killed process. Its timers are dropped, its connections are
+ * reset, its files and locks are closed, and none of its promises settles. Written data remains.
  *
- * Why: a broker that is asked to shut down flushes, hands over and waits for others. A row that is over needs none of it.
+ * This avoids the flush and handover of a clean shutdown, which a finished run does not need.
  */
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import type { File, Files } from '@mqlab/core/ports/files.ts';
 import type { Connection, Network } from '@mqlab/core/ports/network.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 
-/** What a life holds of the system, by how it is given back. */
+/** The resources of one incarnation, each with its release function. */
 export class Life {
   readonly #held = new Set<() => void>();
   #isOver = false;
@@ -21,14 +20,14 @@ export class Life {
     return this.#isOver;
   }
 
-  /** `giveBack` is called at the end of the life, unless the function returned here is called before. */
+  /** Calls `giveBack` when the incarnation ends, unless the returned function is called first. */
   hold(giveBack: () => void): () => void {
     if (this.#isOver) giveBack();
     else this.#held.add(giveBack);
     return () => void this.#held.delete(giveBack);
   }
 
-  /** Settles as `promise` does, while this life lasts. */
+  /** Settles like `promise` while the incarnation is alive. */
   wait<T>(promise: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       promise.then(
@@ -107,7 +106,7 @@ function networkOf(life: Life, network: Network): Network {
   };
 }
 
-/** The connection itself: the network's own class knows it again. */
+/** Returns the same object, because the network port must recognize its own class. */
 function held(life: Life, connection: Connection): Connection {
   const forget = life.hold(() => connection.destroy());
   const start = connection.start.bind(connection);
@@ -146,7 +145,7 @@ function filesOf(life: Life, files: Files): Files {
   };
 }
 
-/** The file itself: on its way to a socket it must be the system's own. */
+/** Returns the same object, because sendfile needs the real file. */
 function heldFile(life: Life, file: File): File {
   const close = file.close.bind(file);
   const flush = file.flush.bind(file);

@@ -1,8 +1,7 @@
 /**
- * A small disk under a real node: a tmpfs of its own where this process may mount one, else a quota that the node's file port keeps.
+ * A small disk for a real node: a tmpfs if this process may mount one, otherwise a quota in the node's file port.
  *
- * Invariant: `fill` leaves no room for a byte more, `free` gives the room back; what the node wrote stays. A tmpfs is unmounted by `close`, or it
- * would outlive the run.
+ * `fill` leaves no free space, and `free` restores it. Existing data remains. `close` unmounts the tmpfs.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -13,14 +12,14 @@ import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 const BALLAST = '.ballast';
 const CHUNK_BYTES = 1024 * 1024;
 
-/** Whatever ends this process must not leave file systems behind. */
+/** Unmounted when this process exits. */
 const mounted = new Set<string>();
 process.once('exit', () => {
   for (const folder of mounted) unmount(folder);
 });
 
 export class LocalDisk {
-  /** While it exists the node's file port says that the disk is full: see `core/ports/real/full-disk.ts`. null: the disk itself does. */
+  /** The node's file port reports a full disk while this file exists. Null for a tmpfs. */
   readonly fullFile: string | null;
   readonly #folder: string;
   #isFull = false;
@@ -75,7 +74,7 @@ export class LocalDisk {
   }
 }
 
-/** True when there is a tmpfs now: on Linux, for root, where mounting is allowed. */
+/** Returns true if a tmpfs was mounted, which requires root on Linux. */
 function mount(folder: string, bytesMax: number): boolean {
   if (!platformHas('tmpfs')) return false;
   const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${bytesMax}`, 'mqlab', folder], {

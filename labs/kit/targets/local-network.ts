@@ -1,15 +1,14 @@
 /**
- * Who reaches whom on real sockets, and through which proxy.
+ * The proxies between applications and nodes on real sockets.
  *
- * Invariant: each life of an application process has a listener of every broker to itself, which advertises that life's proxy; each node has a listener of every
- * other broker to itself (`NODE_k`, the name of node k's inter-broker listener), which advertises a proxy for that pair, and reaches the controllers by proxies of
- * its own, named in its controller.quorum.voters. So all bytes between two of them pass where they can be cut, and a cut hits those two alone.
+ * Invariant: every pair of processes has its own proxy, so a cut affects only that pair. Each broker has a separate
+ * listener for every application incarnation and every other node, and advertises the matching proxy.
  *
  * | from | to | through |
  * |---|---|---|
- * | life n of an application | broker b | listener `APPn` of b, advertised as its proxy |
+ * | incarnation n of an application | broker b | listener `APPn` of b, advertised as its proxy |
  * | node k | broker b | listener `NODE_k` of b, advertised as its proxy |
- * | node k | controller c | a proxy that stands in k's controller.quorum.voters |
+ * | node k | controller c | a proxy listed in k's controller.quorum.voters |
  * | the kit | broker b | listener `PLAINTEXT`, directly |
  */
 import {
@@ -27,7 +26,7 @@ import type { LinkSpeed, NodeDirection } from './target.ts';
 import { TcpProxy } from './tcp-proxy.ts';
 
 const HOST = '127.0.0.1';
-/** Lives of application processes in one run. */
+/** The maximum number of application incarnations in one run. */
 const LIVES_MAX = 24;
 const LIVES_MAX_IN_CLUSTER = 12;
 
@@ -42,9 +41,9 @@ export class LocalNetwork {
   readonly layout: ClusterLayout;
   readonly livesMax: number;
   readonly #listeners: ReadonlyMap<number, readonly Listener[]>;
-  /** Of each life, by broker in order. */
+  /** By incarnation, then by broker. */
   readonly #lives: readonly (readonly TcpProxy[])[];
-  /** By who connects, then by who is reached. */
+  /** By source node, then by destination. */
   readonly #pairs: ReadonlyMap<string, readonly TcpProxy[]>;
   readonly #controllerProxies: ReadonlyMap<string, TcpProxy>;
   readonly #all: readonly TcpProxy[];
@@ -109,7 +108,7 @@ export class LocalNetwork {
     return new LocalNetwork(layout, listeners, lives, pairs, controllerProxies);
   }
 
-  /** For the kit: no fault touches it. */
+  /** The kit's own address, which no fault affects. */
   get bootstrap(): string {
     return this.layout.nodes
       .filter((node) => node.isBroker)
@@ -141,7 +140,7 @@ export class LocalNetwork {
     };
   }
 
-  /** The proxies of a life of an application, by broker in order. */
+  /** The proxies of one application incarnation, by broker. */
   life(at: number): readonly TcpProxy[] {
     const proxies = this.#lives[at];
     if (proxies === undefined)
@@ -150,7 +149,7 @@ export class LocalNetwork {
   }
 
   cut(a: number, b: number, direction: NodeDirection): void {
-    // What `a` opened carries its bytes towards the broker; what `b` opened carries them towards the application.
+    // Traffic from `a` is the request direction of its own proxies and the response direction of those of `b`.
     const [forth, back] = [this.#between(a, b), this.#between(b, a)];
     if (direction !== 'b-to-a') {
       for (const proxy of forth) proxy.cut('to-broker');

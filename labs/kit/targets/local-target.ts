@@ -1,9 +1,9 @@
 /**
- * The local target: real node processes on loopback, real sockets and files, faults by signals and by TCP proxies.
+ * The local target: real node processes on loopback, with faults injected by signals and TCP proxies
+ * (`local-network.ts`).
  *
- * Invariant: whatever the client is, all its bytes pass the proxies of its process's life, and those between nodes the proxies of the pair (`local-network.ts`); so
- * a cut or a crash hits those alone that it names. The application runs in this process: its crash cuts its connections, refuses new ones and
- * leaves everything it waits for pending for ever (`DriverGuard`).
+ * The application runs in this process. Its crash closes its connections, rejects new ones and leaves all its promises
+ * pending (`DriverGuard`).
  */
 
 import { join } from 'node:path';
@@ -202,7 +202,7 @@ class LocalTarget implements Target {
     await nodeMeant(this.nodes, id).process.start();
   }
 
-  /** Together: none is ready before a majority of the controllers is there. */
+  /** Starts all nodes in parallel, because none is ready without a controller quorum. */
   async startAll(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.process.start()));
   }
@@ -261,7 +261,7 @@ class LocalTarget implements Target {
 
   dropNextResponse(app: string): void {
     const { proxies } = this.#app(app);
-    // The first of the brokers that answers: the others' answers arrive.
+    // Only the first response from any broker is dropped.
     for (const proxy of proxies) {
       proxy.dropNextResponse(() => {
         for (const other of proxies) if (other !== proxy) other.keepNextResponse();
@@ -287,7 +287,7 @@ class LocalTarget implements Target {
       this.resumeBroker(node.id);
       if (node.disk?.isFull !== true) continue;
       node.disk.free();
-      // A log dir that met a full disk is offline until its broker starts again.
+      // After a full disk, a log directory stays offline until its broker restarts.
       await node.process.kill();
     }
     await this.startAll();

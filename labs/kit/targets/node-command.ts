@@ -1,7 +1,7 @@
 /**
- * A command of the user's that works on a node of their cluster, in their shell; `{id}` in it is the node's id.
+ * Runs a user's shell command for a node of their cluster, with `{id}` replaced.
  *
- * Invariant: it ended with exit code 0 within `COMMAND_MS_MAX`, or this rejects with what it wrote.
+ * Rejects with the command's output unless it exits with 0 within `COMMAND_MS_MAX`.
  */
 import { exec } from 'node:child_process';
 

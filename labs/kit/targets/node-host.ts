@@ -1,9 +1,9 @@
 /**
- * A process that runs brokers, one after another: what `mqlab broker` does in a process of its own, without the start of the runtime and the import of
- * the broker's code for each. Orders come in on stdin and answers go out on stdout, a line of JSON each (`host-lines.ts`); stderr is the log.
+ * A process that runs brokers one after another, without starting Node.js and loading the broker for each. It reads
+ * orders from stdin, responds on stdout and logs to stderr (`host-lines.ts`).
  *
- * Invariant: one broker at a time, and nothing of it is left when the next one starts (`life-ports.ts`). The process ends with its stdin, so with whoever
- * started it, however that one ended; and by anything that would have ended `mqlab broker`.
+ * Invariant: one broker at a time, with no state left for the next (`life-ports.ts`). The process exits when stdin
+ * closes, or on any error that would end `mqlab broker`.
  */
 import { existsSync } from 'node:fs';
 
@@ -101,9 +101,9 @@ createInterface({ input: process.stdin })
     );
   })
   .on('close', () => process.exit(0));
-// Signals of a terminal are for whoever started this process.
+// Terminal signals are handled by the parent.
 process.on('SIGINT', () => {});
 
 answer({ done: 0 });
-// Now and not at the end: a host that is killed has no end.
+// Flush now, because a killed host cannot do it on exit.
 flushCompileCache();

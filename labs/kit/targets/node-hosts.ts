@@ -1,8 +1,8 @@
 /**
- * Processes that wait for a broker to run, so that a row does not pay for the start of a process: most of what it costs to start a broker.
+ * A pool of idle processes that can run a broker. Starting the process is most of the cost of starting a broker.
  *
- * Invariant: a host has one owner at a time, or is idle here; who took it kills it or gives it back without a broker. Idle ones do not keep this process
- * alive, and whatever ends this process ends all of them: they read their orders from it.
+ * Invariant: a host is idle or has one owner, who kills it or returns it without a broker. Idle hosts do not keep this
+ * process alive, and all hosts exit with it.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -20,7 +20,7 @@ const IDLE_MAX = 8;
 const LOG_LINES_KEPT = 30;
 
 const living = new Set<ChildProcess>();
-// A host that is paused does not see that its orders have ended.
+// A paused host cannot see that its stdin has closed.
 process.once('exit', () => {
   for (const child of living) child.kill('SIGKILL');
 });
@@ -28,21 +28,21 @@ process.once('exit', () => {
 export class NodeHosts {
   readonly #idle: NodeHost[] = [];
 
-  /** One without a broker; it may still be on its way up. */
+  /** Returns a host without a broker. It may still be starting. */
   take(): NodeHost {
     const host = this.#idle.shift() ?? new NodeHost();
     host.hold(true);
     return host;
   }
 
-  /** Of one that has no broker. */
+  /** The host must have no broker. */
   giveBack(host: NodeHost): void {
     if (!host.isAlive) return;
     if (this.#idle.length < IDLE_MAX) this.#keep(host);
     else void host.kill();
   }
 
-  /** After one was killed: the next to be taken is on its way up from now on. */
+  /** Starts a replacement for a killed host. */
   replace(): void {
     if (this.#idle.length === 0) this.#keep(new NodeHost());
   }
@@ -57,11 +57,11 @@ export class NodeHosts {
   }
 }
 
-/** One for all targets of this process. */
+/** Shared by all targets in this process. */
 export const nodeHosts = new NodeHosts();
 
 export class NodeHost {
-  /** Of its present owner: its process has ended. */
+  /** The owner's callback for the exit of the process. */
   onEnd: () => void = () => {};
   readonly #child: ChildProcess;
   readonly #ended: Promise<void>;
@@ -87,7 +87,7 @@ export class NodeHost {
       child.once('error', (error) => end(`did not start: ${error.message}`));
       child.once('close', (code, signal) => end(`ended (${signal ?? code})`));
     });
-    // Orders for one that has just ended.
+    // Ignore writes to a host that has just exited.
     child.stdin!.on('error', () => {});
     createInterface({ input: child.stderr! }).on('line', (line) => {
       this.#log.push(line);
@@ -95,7 +95,7 @@ export class NodeHost {
     });
     createInterface({ input: child.stdout! }).on('line', (line) => {
       const { done } = JSON.parse(line) as HostAnswer;
-      // What came before it is done too, or nobody will do it any more.
+      // Earlier orders have completed or were superseded.
       for (const [number, { resolve }] of [...this.#pending]) {
         if (number > done) break;
         this.#pending.delete(number);
@@ -112,7 +112,7 @@ export class NodeHost {
     return this.#child.pid;
   }
 
-  /** Resolves when it is done, or a later one is; rejects, with what it logged last, when the host ends before. */
+  /** Resolves when this order or a later one completes. Rejects with the last log lines if the host exits first. */
   order(task: HostTask): Promise<void> {
     if (!this.#isAlive) return Promise.reject(new Error(`The node process has exited\n${this.#log.join('\n')}`));
     const order: HostOrder = { number: ++this.#orders, ...task };
@@ -145,13 +145,13 @@ export class NodeHost {
     this.#pauseFile = null;
   }
 
-  /** kill −9; also of a paused one. Resolves when it is gone. */
+  /** Sends SIGKILL, and resolves when the process has exited. */
   async kill(): Promise<void> {
     this.#child.kill('SIGKILL');
     await this.#ended;
   }
 
-  /** Whether this process stays alive for it. */
+  /** Sets whether the host keeps this process alive. */
   hold(isHeld: boolean): void {
     this.onEnd = () => {};
     const { stdin, stdout, stderr } = this.#child;

@@ -1,8 +1,8 @@
 /**
- * The simulated target: the cluster of `core/sim-cluster`, clients and application in one SimWorld, on virtual time.
+ * The simulated target: a `core/sim-cluster` cluster, the clients and the application in one `SimWorld`.
  *
- * Invariant: everything that happens follows from the settings and the seed. The lab's own code runs in a process `kit` that no fault touches; each
- * application process is a host of its own, linked to the host `broker`, in a cluster to `broker-1`, `broker-2`… and no controller.
+ * Invariant: the settings and the seed determine everything. The lab's code runs in the process `kit`, which no fault
+ * affects. Each application process is a separate host, linked to the brokers but not to the controllers.
  */
 
 import type { Clock } from '@mqlab/core/ports/clock.ts';
@@ -29,7 +29,7 @@ import type {
   TargetSettings,
 } from './target.ts';
 
-/** For programs that know them by a path in this package: its `exports` lead here. */
+/** Old deep imports of these names resolve to this file. */
 export { ClusterInvariants } from '@mqlab/core/sim-cluster/cluster-invariants.ts';
 export { SimNode };
 
@@ -84,7 +84,7 @@ export class SimTarget implements Target {
   readonly #apps = new Map<string, SimProcess>();
   readonly #interceptions = new Set<() => void>();
 
-  /** `startNode`: null where no broker is started. */
+  /** `startNode` is null if no broker is started. */
   constructor(settings: TargetSettings, startNode: StartNode | null) {
     const { powerCutTakes, latencyMs, broker } = settings;
     this.world = new SimWorld({

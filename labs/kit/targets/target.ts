@@ -1,10 +1,12 @@
 /**
- * A target: where a scenario runs. The same scenario code runs in the simulator, against real processes on this machine, and against a
- * cluster that the user already has; with one broker or with several, controllers of their own included.
+ * A target is where a scenario runs: the simulator, real processes or an external cluster. The same scenario code runs
+ * on all three.
  *
- * Invariant: application code under test lives in an application process (`AppProcess`) and reaches time, network and files only through it,
- * so a crash takes all of it at once: its connections end, its timers never fire, its pending promises never settle. What the target
- * cannot do is said by `can` beforehand, never ignored silently. A node without an id is the only broker: in a cluster, leaving the id out is an error.
+ * Invariants:
+ * - Application code reaches time, network and files only through its `AppProcess`. A crash closes its connections, and
+ *   its timers and promises never fire.
+ * - `can` reports unsupported faults in advance. They are never silently ignored.
+ * - A node id may be omitted only if there is a single broker.
  */
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
@@ -37,44 +39,44 @@ export type Ability =
   | 'crash-app'
   | 'pause-app';
 
-/** What a scenario wishes of the place where it runs. */
+/** The cluster that a scenario needs. */
 export interface ClusterWishes {
   /** Default: 1. */
   readonly brokers?: number;
-  /** Controllers of their own; 0, the default: the brokers are the controllers. */
+  /** The number of dedicated controllers. Default: 0, which makes the brokers the controllers. */
   readonly controllers?: number;
-  /** Of the brokers in order, from the first again when there are fewer. */
+  /** The racks of the brokers, assigned round-robin. */
   readonly racks?: readonly string[];
-  /** The size of each node's disk; on real processes `fill-disk` needs it. */
+  /** The size of each node's disk. On real processes, `fill-disk` requires it. */
   readonly diskBytes?: number;
-  /** Of every node: Kafka's property names; the broker's defaults otherwise. */
+  /** Settings for every node, with Kafka's names. */
   readonly broker?: Readonly<Record<string, string>>;
-  /** No broker is started: the scenario is about the application alone. */
+  /** No broker is started. */
   readonly withoutBroker?: boolean;
 }
 
 export interface TargetSettings extends ClusterWishes, Omit<Environment, 'input'> {
   readonly seed: number;
-  /** external: the client under test. Default: the project's own. */
+  /** external: the client under test. Default: mqlab. */
   readonly client?: ClientName;
-  /** sim: of what was not flushed, a power cut takes a part, by luck (the default), or everything. */
+  /** sim: whether a power loss discards a random part of the unflushed data (the default) or all of it. */
   readonly powerCutTakes?: 'a part' | 'everything';
-  /** sim: of every link that nothing slows; its own otherwise. */
+  /** sim: the normal latency of every link. */
   readonly latencyMs?: readonly [min: number, max: number];
-  /** sim: told when a cluster breaks one of its invariants, in the step in which it does. */
+  /** sim: called in the step in which a cluster invariant is violated. */
   readonly onInvariant?: (violation: InvariantViolation) => void;
 }
 
-/** Brokers from 1, controllers of their own from 101. */
+/** Broker ids start at 1, and dedicated controller ids at 101. */
 export interface TargetNode {
   readonly id: number;
   readonly isBroker: boolean;
   readonly isController: boolean;
 }
 
-/** A partition as the cluster tells it. */
+/** A partition as the cluster's metadata describes it. */
 export interface PartitionState {
-  /** null: none now. */
+  /** Null if there is no leader. */
   readonly leader: number | null;
   readonly leaderEpoch: number;
   readonly replicas: readonly number[];
@@ -83,13 +85,13 @@ export interface PartitionState {
 
 export interface AppProcess {
   readonly name: string;
-  /** `HOST:PORT`, as this process reaches the broker: over the link that faults cut. */
+  /** The `HOST:PORT` at which this process reaches the broker, through the link that faults affect. */
   readonly bootstrap: string;
   readonly ports: Ports;
   client(name: ClientName): ClientDriver;
-  /** Runs application code in this process; it ends with the process. What it throws is a bug of the lab and ends the run. */
+  /** Runs application code in this process. An exception is a bug in the lab and fails the run. */
   spawn(body: (ports: Ports) => void | Promise<void>): void;
-  /** False once crashed: code that finds it false must stop. In the simulator it never gets to ask. */
+  /** False after a crash, and the code must then stop. In the simulator it never runs again. */
   readonly alive: boolean;
 }
 
@@ -99,59 +101,59 @@ export interface Target {
   readonly bootstrap: string;
   /** `mqlab 0.1.0`, `Apache Kafka 4.1.0` or `unknown`. */
   readonly version: string;
-  /** Virtual in the simulator. The lab's own waiting goes by it. */
+  /** The clock for the lab's own waits. Simulated in the simulator. */
   readonly clock: Clock;
   readonly nodes: readonly TargetNode[];
   can(ability: Ability): boolean;
-  /** Runs the scenario's body; in the simulator this is what makes time pass. Rejects when `virtualMsMax` passes first. */
+  /** Runs the scenario's body, which advances time in the simulator. Rejects after `virtualMsMax`. */
   run<T>(body: () => Promise<T>, virtualMsMax?: number): Promise<T>;
-  /** A new application process. A name may be used again after a crash: a restarted process. */
+  /** Creates an application process. Reusing a name after a crash restarts that process. */
   app(name: string): AppProcess;
   crashApp(name: string): void;
-  /** Stops its timers and deliveries until `resumeApp`: a long collection, a stopped virtual machine. */
+  /** Suspends its timers and network until `resumeApp`, like a long GC pause. */
   pauseApp(name: string): void;
   resumeApp(name: string): void;
-  /** SIGKILL: what was written stays, what was in memory is gone. */
+  /** SIGKILL. Data in the page cache survives. */
   killBroker(id?: number): Promise<void>;
-  /** A clean shutdown: the node hands over and ends. */
+  /** A controlled shutdown. */
   stopBroker(id?: number): Promise<void>;
-  /** Everything not flushed is gone too; for several at one moment. */
+  /** Powers off one or more nodes at the same moment. Unflushed data is lost. */
   powerCutBroker(ids?: number | readonly number[]): Promise<void>;
-  /** Resolves when clients can connect, or when the node was ended meanwhile; at once when it runs. */
+  /** Resolves when clients can connect, or if the node is stopped first. */
   startBroker(id?: number): Promise<void>;
   pauseBroker(id?: number): void | Promise<void>;
   resumeBroker(id?: number): void | Promise<void>;
-  /** Bytes between two nodes stop, without either being told. `a-to-b`: only those on that way. */
+  /** Silently stops the traffic between two nodes, in one or both directions. */
   cutNodes(a: number, b: number, direction?: NodeDirection): void;
   healNodes(a: number, b: number): void;
-  /** Both ways between two nodes, until `healNodes` or `heal`. */
+  /** Slows both directions until `healNodes` or `heal`. */
   slowLink(a: number, b: number, speed: LinkSpeed): void;
   setClock(id: number, change: ClockChange): void;
-  /** Nothing more fits on the node's disk. */
+  /** Leaves no free space on the node's disk. */
   fillDisk(id: number): void | Promise<void>;
-  /** Ends what `fillDisk` and `failDisk` did. */
+  /** Undoes `fillDisk` and `failDisk`. */
   freeDisk(id: number): void | Promise<void>;
-  /** A device of the node takes nothing more: that of its logs, that of its metadata (`metadata.log.dir`), or both. */
+  /** Makes the node's log disk, its metadata disk (`metadata.log.dir`) or both reject writes. */
   failDisk(id: number, part: DiskPart): void;
-  /** How many files the node may have open; null: as many as it wants. */
+  /** Limits the node's open files. Null removes the limit. */
   limitHandles(id: number, max: number | null): void;
-  /** Bytes between the application and the brokers (or one of them) stop, in both directions or one, without either being told. */
+  /** Silently stops the traffic between the application and one or all brokers. */
   cutLink(app: string, direction?: 'both' | 'to-broker' | 'to-app', id?: number): void;
   healLink(app: string, id?: number): void;
-  /** The next answer of a broker to this application is lost, with its connection. */
+  /** Drops the next response to this application and closes that connection. */
   dropNextResponse(app: string): void;
-  /** The connections of this application to the brokers break; what is on its way is lost. New ones are taken. */
+  /** Resets the application's connections and loses the data in flight. It can reconnect. */
   breakLink(app: string): void;
-  /** As the cluster tells it now; null when nobody answers or the topic is not there. */
+  /** The current metadata, or null if no broker responds or the topic does not exist. */
   partitionOf(topic: string, partition: number): Promise<PartitionState | null>;
-  /** The active controller: the leader of the metadata log; null when there is none now. */
+  /** The active controller, or null if there is none. */
   controller(): Promise<number | null>;
-  /** All links whole, clocks right, disks with room, all nodes running, nothing paused. */
+  /** Ends all faults and starts all nodes. */
   heal(): Promise<void>;
   close(): Promise<void>;
 }
 
-/** What is possible on the user's cluster: with its nodes what their commands do; on this side, what the own client's link allows. */
+/** The faults available on an external cluster: those of the user's commands, and link faults with the mqlab client. */
 export function externalAbilities(
   { kill, start, pause, resume }: NodeCommands,
   client: ClientName = 'mqlab',
@@ -163,12 +165,12 @@ export function externalAbilities(
   ];
 }
 
-/** The leader of a partition; null when it has none, or nobody says. */
+/** The leader of a partition, or null if it has none or no broker responds. */
 export async function leaderOf(target: Target, topic: string, partition: number): Promise<number | null> {
   return (await target.partitionOf(topic, partition))?.leader ?? null;
 }
 
-/** The in-sync replicas of a partition; none when nobody says. */
+/** The ISR of a partition, or an empty list if no broker responds. */
 export async function inSyncOf(target: Target, topic: string, partition: number): Promise<readonly number[]> {
   return (await target.partitionOf(topic, partition))?.inSyncReplicas ?? [];
 }

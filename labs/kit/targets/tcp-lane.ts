@@ -1,7 +1,8 @@
 /**
- * One direction of a proxied connection: bytes from one socket to another, at once, or late, or not now.
+ * One direction of a proxied connection, which can be delayed or blocked.
  *
- * Invariant: bytes leave in the order in which they came. At most `QUEUE_BYTES_MAX` and a chunk wait here; more is left to the sender's system.
+ * Invariant: bytes keep their order. At most `QUEUE_BYTES_MAX` plus one chunk is buffered, and then the sender is
+ * paused.
  */
 import type net from 'node:net';
 
@@ -55,7 +56,7 @@ export class TcpLane {
     this.flow();
   }
 
-  /** Nothing more comes: the other side hears it after what waits. */
+  /** Forwards the end of the stream after the buffered data. */
   end(): void {
     this.#isEnded = true;
     this.flow();
@@ -67,7 +68,7 @@ export class TcpLane {
     this.#queue = [];
   }
 
-  /** Sends what is due, and lets the sender go on or wait. */
+  /** Sends the data that is due, and pauses or resumes the sender. */
   flow(): void {
     if (!this.#isCut) this.#deliver();
     const isFull = this.#queuedBytes > QUEUE_BYTES_MAX;

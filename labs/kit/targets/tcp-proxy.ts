@@ -1,8 +1,8 @@
 /**
- * A TCP proxy between who connects (an application, another node) and a broker: where links are cut and slowed and answers lost on real sockets.
+ * A TCP proxy in front of a broker, for cutting and slowing links and dropping responses on real sockets.
  *
- * Invariant: bytes pass unchanged and in order, or the connection ends. While a direction is cut its bytes stay in the system's buffers, unseen by
- * either side, as on a dead link; after the heal they go on.
+ * Invariant: bytes pass unchanged and in order, or the connection closes. During a cut, data waits in the kernel's
+ * buffers, as on a dead link.
  */
 import net from 'node:net';
 import { FULL_SPEED, type LaneSpeed, TcpLane } from './tcp-lane.ts';
@@ -74,24 +74,24 @@ export class TcpProxy {
     this.#apply();
   }
 
-  /** The next bytes from the broker are lost, and their connection with them. */
+  /** Drops the next bytes from the broker and closes their connection. */
   dropNextResponse(onDropped: () => void = () => {}): void {
     this.#dropNextResponse = true;
     this.#onDropped = onDropped;
   }
 
-  /** Takes `dropNextResponse` back. */
+  /** Cancels `dropNextResponse`. */
   keepNextResponse(): void {
     this.#dropNextResponse = false;
   }
 
-  /** All connections end at once by reset, and no new one is taken: the application is dead. */
+  /** Resets all connections and rejects new ones. */
   kill(): void {
     this.#refuses = true;
     this.breakAll();
   }
 
-  /** All connections end at once by reset; new ones are taken. */
+  /** Resets all connections. New ones are accepted. */
   breakAll(): void {
     for (const { app, broker } of this.#pairs) {
       app.resetAndDestroy();

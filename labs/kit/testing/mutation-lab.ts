@@ -1,6 +1,6 @@
 /**
- * Scenarios that are there to notice planted faults of a single broker: small plans, many faults, everything that the log promises checked. All of
- * them hold with the broker that ships.
+ * Scenarios that detect mutations of a single broker, with small plans, many faults and all log checkers. They hold for
+ * the unmodified broker.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import fc from 'fast-check';
@@ -27,7 +27,7 @@ interface Plan {
 
 const TOPIC = 't';
 
-/** `step`: right after an answer, the most telling moment for what should be on the device by then. */
+/** `step` fires right after a response, which best tests what must be on disk by then. */
 function planArbitrary(kinds: readonly FaultKind[], moment: 'step' | 'ms'): fc.Arbitrary<Plan> {
   const last = moment === 'step' ? { stepMax: 8 } : { msMax: 60 };
   return fc.record({
@@ -37,7 +37,7 @@ function planArbitrary(kinds: readonly FaultKind[], moment: 'step' | 'ms'): fc.A
   });
 }
 
-/** One idempotent producer that does not wait for answers before it sends on. */
+/** One idempotent producer that pipelines its sends. */
 async function run(plan: Plan, { target, recorder, client }: RunContext): Promise<void> {
   const app = target.app('p1');
   const driver = app.client(client);

@@ -1,4 +1,4 @@
-/** A PostgreSQL server of the test's own: in a folder of its own, on a free port of this machine, for as long as the test runs. */
+/** A temporary PostgreSQL server for a test, on a free loopback port. */
 import { execFileSync, spawn } from 'node:child_process';
 import { chownSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,7 @@ export interface PostgresServer {
 const START_MS_MAX = 60_000;
 const LOOK_MS = 50;
 
-/** PostgreSQL does not run as root: there its own user runs it. */
+/** PostgreSQL refuses to run as root, so use its own user. */
 function ownUser(): { readonly uid: number; readonly gid: number } | undefined {
   if (process.getuid?.() !== 0) return undefined;
   const id = (flag: string): number =>
@@ -22,7 +22,7 @@ function ownUser(): { readonly uid: number; readonly gid: number } | undefined {
   return { uid: id('-u'), gid: id('-g') };
 }
 
-/** Why there is no server to be had here, or null. */
+/** The reason why no server can be started, or null. */
 export function whyNoPostgres(): string | null {
   const folders = (process.env.PATH ?? '').split(delimiter);
   for (const program of ['initdb', 'postgres']) {

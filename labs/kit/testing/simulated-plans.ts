@@ -1,13 +1,13 @@
-/** For tests of labs: a scenario's plans, run in the simulator with the own client and the records that labs use. */
+/** Helpers for lab tests, which run a scenario's plans in the simulator with the mqlab client. */
 import { vi } from 'vitest';
 import { type PlanRun, runPlan } from '../engine/run-plan.ts';
 import { planOf, seedOf } from '../engine/search.ts';
 import type { Scenario } from '../lab.ts';
 import { readInput } from '../records-file/input.ts';
-// Loaded here, and not in the time of the first test that needs it.
+// Load now, so that it does not count towards the first test's timeout.
 import '../targets/sim-target.ts';
 
-/** Many runs a test: seconds, and more where others keep the machine busy. */
+/** A test has many runs, which are slow on a busy machine. */
 vi.setConfig({ testTimeout: 120_000 });
 
 export const SEED = 3;
@@ -30,7 +30,7 @@ export function planNumber<Plan>(scenario: Scenario<Plan>, index: number): Seede
   return { plan: planOf(scenario.plan, seed), seed };
 }
 
-/** The first of so many plans that breaks something; null when none does. */
+/** The first failing plan, or null. */
 export async function findBroken<Plan>(
   scenario: Scenario<Plan>,
   plansMax: number,
@@ -43,7 +43,7 @@ export async function findBroken<Plan>(
   return null;
 }
 
-/** What it breaks; nothing when none does. */
+/** The violations of the first failing plan, or an empty list. */
 export async function violationsIn<Plan>(scenario: Scenario<Plan>, plansMax: number): Promise<readonly string[]> {
   return (await findBroken(scenario, plansMax))?.made.outcome.violations ?? [];
 }

@@ -1,6 +1,6 @@
 /**
- * A small lab for the kit's own tests: an application without a broker that takes records from a list, makes their effects and commits, and may be
- * crashed between any two steps. `before` commits first and loses; `after` makes the effect and the commit in one step.
+ * A small lab for testing the kit. Its application processes records from a list without a broker, and can crash
+ * between any two steps. `before` commits first and loses records. `after` processes and commits atomically.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import fc from 'fast-check';

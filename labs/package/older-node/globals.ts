@@ -1,6 +1,6 @@
 /**
- * What the language had later than Node 20 and the package's own processes use. The client and the helpers for tests, which run in other people's processes, do
- * without it: there nobody's objects are touched.
+ * Polyfills for language features newer than Node 20, installed only in the package's own processes. The client and the
+ * test API run in users' processes and do not need them.
  */
 type AnySet = ReadonlySet<unknown>;
 

@@ -1,7 +1,8 @@
 /**
- * `node:sqlite` where the runtime may have none (before 22.13): SQLite compiled to WebAssembly, with as much of the same face as the labs use.
+ * A fallback for `node:sqlite`, which is missing before Node 22.13. It implements the part that the labs use with
+ * SQLite compiled to WebAssembly.
  *
- * The runtime's own prints a warning that it is new: it is not the user's concern.
+ * It also suppresses the experimental warning of the built-in module.
  */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `node:zlib` where Zstandard may be missing: before 22.15. */
+/** `node:zlib` with a fallback for Zstandard, which is missing before Node 22.15. */
 import zlib from 'node:zlib';
 import { contentOf, frameOf } from '@mqlab/core/ports/browser/zstd.ts';
 
