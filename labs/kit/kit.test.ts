@@ -68,11 +68,11 @@ propertyTest.prop([fc.jsonValue(), fc.nat()])('a token gives its run back', (pla
 });
 
 test('what is no token is refused with the reason', () => {
-  expect(() => parseReplayToken('x')).toThrow('it does not begin with mq1.');
-  expect(() => parseReplayToken('mq1.AAAA')).toThrow('it is damaged');
+  expect(() => parseReplayToken('x')).toThrow('it does not start with mq1.');
+  expect(() => parseReplayToken('mq1.AAAA')).toThrow('it is truncated or corrupt');
   const { length } = replayToken({} as never);
   expect(length).toBeGreaterThan(4);
-  expect(() => parseReplayToken(replayToken({} as never))).toThrow('something is missing in it');
+  expect(() => parseReplayToken(replayToken({} as never))).toThrow('a required field is missing');
 });
 
 test('verdicts: one violation decides, a missed goal or an unknown run leaves it open', () => {
@@ -133,11 +133,11 @@ test('there are 73 claims with ids of their own, and an unknown id is an error',
   expect(new Set(CLAIMS.map(({ id }) => id)).size).toBe(CLAIMS.length);
   expect(CLAIMS.every(({ id, kinds }) => /^C\d\d$/.test(id) && kinds.length > 0)).toBe(true);
   expect(claim('C73').kinds).toEqual(['B']);
-  expect(() => claim('C99')).toThrow('no claim C99');
+  expect(() => claim('C99')).toThrow('Unknown claim C99');
 });
 
 test('a lab that is not there is an error that names those that are', async () => {
-  await expect(loadLab('nope')).rejects.toThrow(/no lab "nope"; labs: /);
+  await expect(loadLab('nope')).rejects.toThrow(/Unknown lab "nope". Available labs: /);
 });
 
 test('input: the flights by airport', async () => {
@@ -173,7 +173,7 @@ test('input: what does not parse is named with its line; unknown keys list the f
   await expect(readInput({ file: quote, key: 'id' })).rejects.toThrow('quote.csv line 2: a quote');
   const ndjson = file('k.ndjson', '{"id":1,"b":2}\n');
   await expect(readInput({ file: ndjson, key: 'x' })).rejects.toThrow(
-    'k.ndjson line 1: no field "x" for the key; fields here: id, b',
+    'k.ndjson line 1: the key field "x" is missing. Fields in this record: id, b',
   );
   await expect(readInput({ file: join(folder, 'none.csv') })).rejects.toThrow('cannot be read (ENOENT)');
   await expect(readInput({ file: file('empty.ndjson', '') })).rejects.toThrow('no records');

@@ -40,12 +40,12 @@ test('the map: safe rows hold, and unclean elections lose', async () => {
   const toneOf = (row: string, column: string): string | undefined =>
     loss.cells.find((cell) => loss.rows[cell.row] === row && loss.columns[cell.column] === column)!.tone;
   for (const column of loss.columns)
-    expect([column, toneOf('all, min ISR 2, flush', column)]).toEqual([column, 'good']);
+    expect([column, toneOf('all, min ISR 2, fsync', column)]).toEqual([column, 'good']);
   expect(toneOf('acks=1', 'lag, dies')).toBe('bad');
   expect(toneOf('all, min ISR 2', 'lag, dies')).toBe('good');
   expect(toneOf('all, min ISR 1, unclean', 'alone, dies')).toBe('bad');
   // What is in a page cache alone goes with the power: no row but the flush may look safe by luck.
-  for (const row of loss.rows.filter((name) => !name.endsWith('flush'))) {
+  for (const row of loss.rows.filter((name) => !name.endsWith('fsync'))) {
     expect([row, toneOf(row, 'power, all')]).toEqual([row, 'bad']);
   }
   for (const row of ['acks=0', 'acks=1', 'all, 1 replica', 'all, min ISR 1']) {

@@ -9,9 +9,9 @@ test('a record is followed from send to callback, and the settings do what they 
     'serializer',
     'partitioner',
     'accumulator: waits in its batch',
-    'sender: the batch leaves',
-    'broker: stored, answers',
-    'interceptor told',
+    'sender: sends the batch',
+    'broker: appends and responds',
+    'interceptor onAcknowledgement',
     'callback',
   ]);
   expect(found.road.find(({ stage }) => stage.startsWith('sender'))!.ms).toBeCloseTo(5, 1);

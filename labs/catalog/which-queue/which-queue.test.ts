@@ -103,7 +103,7 @@ test('the scope of many topics says the range, the spread, and what was not reac
   const both = topicsJudged(kafka, keeps('rocketmq', 95, null));
   expect(both).toMatchObject({ isMeasured: true, runs: 15 });
   expect(both.scope.replaceAll('\u00a0', ' ')).toBe(
-    'Total throughput over many topics of 8 partitions, the sizes in turn on one server that has all of them: ' +
+    'Total throughput over many topics of 8 partitions, with the topic counts interleaved on one server: ' +
       'kafka keeps 75 % (70–90, n = 3) from 64 to 256 topics; ' +
       'rocketmq was not measured from 64 to 1,000 topics (1,000: not done in 90 s).',
   );
@@ -214,18 +214,18 @@ test.each([
   async (how, why) => {
     const { log, taken } = await measured({ 'make 64': how });
     expect(log).toBe('make 8, make 64, end, make 8, 8, 8, end');
-    expect(taken).toEqual([size(8, [8, 8]), size(64, [], why), size(256, [], `fell out at 64 topics: ${why}`)]);
+    expect(taken).toEqual([size(8, [8, 8]), size(64, [], why), size(256, [], `failed at 64 topics: ${why}`)]);
   },
 );
 
 test.each([
   [refuses, 'refused'],
-  [never, 'not done in 0.1 s'],
+  [never, 'timed out after 0.1 s'],
 ])('where a window fails the server ends, and what was taken stands', async (how, why) => {
   let windows = 0;
   const { log, taken } = await measured({ '64': () => (++windows === 2 ? how() : Promise.resolve()) });
   expect(log).toBe('make 8, make 64, make 256, 8, 64, 256, 256, 64, end');
-  const over = `ended with a window over 64 topics: ${why}`;
+  const over = `failed during a window with 64 topics: ${why}`;
   const busy = { ...size(256, [256, 256]), failed: { records: 6, why: 'busy' } };
   expect(taken).toEqual([size(8, [8], over), size(64, [64], why), busy]);
 });
@@ -234,8 +234,8 @@ test('a server that does not start says why; one that starts after all ends', as
   const refused = await measureTopics(BOUNDS, refuses, () => {});
   expect(refused.map(({ missed }) => missed)).toEqual([
     'refused',
-    'fell out at 8 topics: refused',
-    'fell out at 8 topics: refused',
+    'failed at 8 topics: refused',
+    'failed at 8 topics: refused',
   ]);
   const log: string[] = [];
   const slow = Promise.withResolvers<void>();

@@ -59,7 +59,7 @@ test('before: violated, shrunk to one record and one crash, and its token replay
   expect(historyText(parseHistory(historyText(again.history)))).toBe(historyText(again.history));
   const story = storyOf(again.history, result.witness!.finding);
   expect(story.length).toBeLessThanOrEqual(5);
-  expect(story.at(-1)).toContain('never took effect');
+  expect(story.at(-1)).toContain('was never processed');
   const { processes, events } = timelineOf(again.history, result.witness!.finding);
   expect(processes).toEqual(['p1', 'c1', 'kit']);
   expect(events.at(-1)!.kind).toBe('violation');

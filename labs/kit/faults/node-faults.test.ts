@@ -61,16 +61,16 @@ test('without a cluster the plans of a seed are what they were', () => {
 test('words', () => {
   const text = (fault: Omit<Fault, 'at'>): string => describeFault({ ...fault, at: { ms: 5 } }).text;
   expect(text({ kind: 'kill-broker', node: 'leader', durationMs: 9 })).toBe('at 5 ms: kill the leader for 9 ms');
-  expect(text({ kind: 'power-cut', node: 'all' })).toBe('at 5 ms: cut the power of every node');
-  expect(text({ kind: 'stop-broker', node: 2 })).toBe('at 5 ms: shut node 2 down');
-  expect(text({ kind: 'cut-nodes', node: 'controller' })).toBe('at 5 ms: cut the controller off from all others');
+  expect(text({ kind: 'power-cut', node: 'all' })).toBe('at 5 ms: power off every node');
+  expect(text({ kind: 'stop-broker', node: 2 })).toBe('at 5 ms: shut down node 2');
+  expect(text({ kind: 'cut-nodes', node: 'controller' })).toBe('at 5 ms: isolate the controller from all others');
   expect(text({ kind: 'cut-nodes', node: 1, peer: 2, direction: 'out' })).toBe(
-    'at 5 ms: lose what node 1 sends to node 2',
+    'at 5 ms: drop traffic from node 1 to node 2',
   );
-  expect(text({ kind: 'cut-nodes', node: 1, direction: 'in' })).toBe('at 5 ms: lose what all others send to node 1');
+  expect(text({ kind: 'cut-nodes', node: 1, direction: 'in' })).toBe('at 5 ms: drop traffic from all others to node 1');
   expect(text({ kind: 'clock-skew', node: 3, skewMs: -40 })).toBe('at 5 ms: set the clock of node 3 40 ms back');
   expect(text({ kind: 'slow-link', node: 1, peer: 3, latencyMs: 7 })).toBe(
-    'at 5 ms: slow the link between node 1 and node 3 by 7 ms',
+    'at 5 ms: delay the link between node 1 and node 3 by 7 ms',
   );
   expect(text({ kind: 'kill-broker' })).toBe('at 5 ms: kill the broker');
   expect(hitText('cut-nodes', { nodes: [1], peers: [2, 3] })).toBe('node 1 from nodes 2, 3');

@@ -80,12 +80,12 @@ test('JSON: objects over several lines, old line ends, no name that tells', asyn
 
 test.each<[name: string, content: string | Buffer, cause: string, options?: InputOptions]>([
   ['equal.csv', 'id,customer,customer\n1,a,b\n', 'line 1: columns 2 and 3 are both named "customer": rename one'],
-  ['nameless.csv', 'id,customer,\n1,a,\n2,b,c\n', 'line 3: "c" stands in column 3, which has no name'],
+  ['nameless.csv', 'id,customer,\n1,a,\n2,b,c\n', 'line 3: "c" is in column 3, which has no name'],
   ['orders.xlsx', Buffer.from('504b030414000600', 'hex'), 'a workbook'],
-  ['orders.csv.gz', Buffer.from('1f8b0800', 'hex'), 'compressed by gzip'],
-  ['zero.csv', 'id\n1\0\n', 'line 2: a zero byte'],
+  ['orders.csv.gz', Buffer.from('1f8b0800', 'hex'), 'compressed with gzip'],
+  ['zero.csv', 'id\n1\0\n', 'line 2: contains a NUL byte'],
   ['cut.csv', Buffer.from('id\né', 'utf8').subarray(0, 4), 'line 2: the file ends inside a character'],
-  ['quote.csv', 'id,b\n1,2\n2,"x\n', 'a quote that is not closed'],
+  ['quote.csv', 'id,b\n1,2\n2,"x\n', 'a quote is not closed'],
 ])('%s: a line names the cause', async (name, content, cause, options) => {
   await expect(readInput({ file: file(name, content), ...options })).rejects.toThrow(`${name}`);
   await expect(readInput({ file: file(name, content), ...options })).rejects.toThrow(cause);
@@ -96,13 +96,13 @@ test('what is not used, or read in a way that one may want to change, is said', 
   expect(await sharedInputWithNotes({ file: many, key: 'customer' })).toMatchObject({
     records: { length: 20_000 },
     notes: [
-      'many.csv: the first 20000 records are used; the file has more',
-      'many.csv: 10000 records have nothing in "customer": they share one key',
+      'many.csv: only the first 20000 records are used',
+      'many.csv: 10000 records have an empty "customer" and share one key',
     ],
   });
   const exact = file('exact.csv', `id\n${'1\n'.repeat(20_000)}`);
   expect((await sharedInputWithNotes({ file: exact })).notes).toEqual([
-    'exact.csv: the key is the first field, "id"; --key names another',
+    'exact.csv: the key is the first field, "id"; use --key to choose another',
   ]);
 });
 
@@ -110,7 +110,7 @@ test.each([
   ['units.csv', 'id,delay\n,min\na,1.5\nb,-2\n', ['line 2 looks like a row of units', 'on line 2 has no key']],
   ['named-units.csv', 'id,delay\ncode,min\na,1.5\nb,-2\n', ['line 2 looks like a row of units']],
   ['totals.csv', 'id,delay\na,1\nb,2\nTotal,3\n', ['line 4 looks like a row of totals']],
-  ['blank-keys.csv', 'id,delay\na,1\n ,2\n,3\n', ['2 records have nothing in "id" (lines 3, 4)']],
+  ['blank-keys.csv', 'id,delay\na,1\n ,2\n,3\n', ['2 records have an empty "id" (lines 3, 4)']],
   ['null-key.jsonl', '{"id":"a"}\n{"id":null}\n', ['on line 2 has no key']],
   ['ordinary.csv', 'id,delay,miles\na,n/a,5\nTotally,1,6\n', []],
 ])('%s: warns about rows that may not be records', async (name, content, warnings) => {
@@ -123,5 +123,5 @@ test('memory is bounded by characters, not by records alone', async () => {
   const { records, notes } = await sharedInputWithNotes({ file: long });
   const held = records.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
   expect(held).toBeLessThanOrEqual(INPUT_CHARACTERS_MAX);
-  expect(notes[0]).toBe('long.jsonl: the first 8 records (16 Mi characters) are used; the file has more');
+  expect(notes[0]).toBe('long.jsonl: only the first 8 records (16 Mi characters) are used');
 });
