@@ -1,5 +1,8 @@
 import { brokerCommand } from './commands/broker.ts';
 import { runProgram } from './kit/program.ts';
 
-/** `mqlab broker` without the other commands: what the start image is made of (`start-image.ts`), a script, which cannot wait at its top. */
+/**
+ * Entry point of the start image (`start-image.ts`): `mqlab broker` alone. The image is a script, so it cannot use
+ * top-level await.
+ */
 void runProgram([brokerCommand()]);

@@ -1,4 +1,7 @@
 import { channel } from 'node:diagnostics_channel';
 
-/** Told once, when clients can connect to the broker of this process: between the start image and whoever runs it, which share no module. */
+/**
+ * Published once, when this process's broker accepts connections. The start image and its launcher share no module, so
+ * they use a channel.
+ */
 export const brokerReady = channel('mqlab.broker.ready');

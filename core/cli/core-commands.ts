@@ -1,6 +1,6 @@
 import type { CommandSet } from './kit/command-set.ts';
 
-/** Brokers, clusters, and what stands for Kafka's scripts. */
+/** The commands that run brokers, and the counterparts of Kafka's scripts. */
 export const coreCommands: CommandSet = {
   commands: {
     'Run a broker:': {

@@ -5,17 +5,18 @@ import { constants, Script } from 'node:vm';
 import { brokerReady } from './broker-ready.ts';
 
 /**
- * Runs the start image (`start-image.ts`), with the engine's code of all that a broker's start and its first requests call.
+ * Runs the start image (`start-image.ts`) with a V8 code cache that covers startup and the first requests.
  *
- * Why not as a module: the runtime's own cache keeps what was compiled while a module was loaded, and what a start calls beyond that is compiled anew each time. Run so, an empty start takes
- * a third less of processor time until it is ready.
+ * Node's module compile cache holds only the code compiled while a module loads, so functions called later are
+ * recompiled on every start. With this cache, an empty broker needs a third less CPU time to become ready.
  *
- * Invariant: the code only saves work. The engine refuses what another version of it, or another source, has left; then, and where none is there, this process leaves its own: once it
- * is ready, and again at its end if it knows more by then (of functions that were not called for long the engine lets go).
+ * Invariant: the cache only affects speed. V8 rejects a cache from another version or source. If the cache is rejected
+ * or missing, this process writes one when the broker is ready. It writes it again on exit if it has grown (V8 flushes
+ * the code of functions that were not called recently).
  */
 export function runImage(path: string): void {
   const codePath = `${path}.code`;
-  // The image is ASCII: nothing is to be decoded.
+  // The image is ASCII, so it needs no decoding.
   const source = `(function (exports, require, module, __filename, __dirname, Buffer, process) {${readFileSync(path, 'latin1')}\n})`;
   const script = new Script(source, {
     filename: path,
@@ -25,11 +26,14 @@ export function runImage(path: string): void {
   const isRefused = script.cachedDataRejected === true;
   if (isRefused ? hasPlainEngine() : script.cachedDataRejected === undefined) keepCode(script, codePath);
   const module = { exports: {} };
-  // As globals the last two are getters, and every request asks for them many times.
+  // The globals Buffer and process are getters, and every request reads them many times.
   script.runInThisContext()(module.exports, createRequire(path), module, path, dirname(path), Buffer, process);
 }
 
-/** An engine with flags of its own may refuse the others' code, and must not replace it: they would refuse its own. */
+/**
+ * V8 with custom flags may reject the shared cache. It must not overwrite it, or other processes would reject the new
+ * one.
+ */
 function hasPlainEngine(): boolean {
   return process.execArgv.length === 0 && (process.env.NODE_OPTIONS ?? '') === '';
 }
@@ -38,7 +42,7 @@ function codeIn(path: string): Buffer | undefined {
   try {
     return readFileSync(path);
   } catch {
-    return undefined; // The first start since the image was made.
+    return undefined; // This is the first start since the image was built.
   }
 }
 
@@ -53,12 +57,12 @@ function keepCode(script: Script, path: string): void {
       writeFileSync(temporary, code);
       renameSync(temporary, path);
     } catch {
-      // A folder that cannot be written: every start compiles for itself.
+      // The directory is not writable, so every start compiles from source.
     }
   };
   const onReady = (): void => {
     brokerReady.unsubscribe(onReady);
-    // Whoever waits for the ready line has it first.
+    // Let the ready line go out first.
     setImmediate(keep);
     process.once('exit', keep);
   };

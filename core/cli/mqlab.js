@@ -1,10 +1,11 @@
 #!/usr/bin/env node
 /**
- * Starts the command line. Plain JavaScript: any Node from 20 on can read it.
+ * The launcher of the command line. It is plain JavaScript, so that it runs on Node 20 and later.
  *
- * In a checkout the program runs from source, on the pinned runtime, whatever node called it: the calling process becomes the pinned one (execv) where that can be, so
- * that there is one process, one pid, and a signal, kill −9 included, reaches the broker itself. Where it cannot be, a child runs and signals and exit code are
- * passed on. The installed package is compiled, and runs on the node that called it.
+ * In a checkout, the program runs from source on the pinned Node version. Where possible the launcher replaces itself
+ * with that runtime (execv), so there is one pid and every signal, including SIGKILL, reaches the broker. Otherwise it
+ * spawns a child and forwards signals and the exit code. The installed package is compiled and runs on the calling
+ * Node.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import module from 'node:module';
@@ -12,15 +13,15 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Of fcntl(2). */
+/** See fcntl(2). */
 const F_SETFD = 2;
 const require = module.createRequire(import.meta.url);
 const launcher = fileURLToPath(import.meta.url);
 
-// Stripping types and compiling takes most of a start: what one start did, the next ones, child processes included, take from this folder.
+// Type stripping and compilation dominate startup. Later starts, including child processes, reuse this cache.
 process.env.NODE_COMPILE_CACHE ??= join(tmpdir(), 'mqlab-compile-cache');
 
-// What the runtime has to say of others' code is no help to who runs a lab.
+// Node's warnings about dependencies are of no use to the user.
 if (process.env.MQLAB_DEBUG === undefined) {
   process.env.NODE_NO_WARNINGS ??= '1';
   process.removeAllListeners('warning');
@@ -30,7 +31,7 @@ if (existsSync(new URL('main.ts', import.meta.url))) await runSource();
 else await runCompiled();
 
 async function runCompiled() {
-  // The package's command, or its copy among the compiled modules, which starts brokers.
+  // This file is either the package's bin script or its copy among the compiled modules, which starts brokers.
   const modules = existsSync(new URL('broker-main.js', import.meta.url)) ? '../../' : '../../dist/';
   module.enableCompileCache?.(process.env.NODE_COMPILE_CACHE);
   await import(`${modules}${process.argv[2] === 'broker' ? 'core/cli/broker-main' : 'main'}.js`);
@@ -51,7 +52,9 @@ async function runSource() {
   runAsChild(runtime, args);
 }
 
-/** As one file, since brokers are started often; module by module where there is none. */
+/**
+ * Uses the start image if there is one, because brokers are started often. Otherwise loads the modules individually.
+ */
 async function runBroker() {
   const { brokerImage } = await import('./start-image.ts');
   const image = brokerImage();
@@ -60,14 +63,16 @@ async function runBroker() {
   runImage(image);
 }
 
-/** With the commands of all packages. The checkout names it, since core knows nobody above it; by itself core has its own commands. */
+/**
+ * The root package.json names the full program, because core cannot import labs. Without it, only core's commands run.
+ */
 function wholeProgram() {
   const manifest = new URL('../../package.json', import.meta.url);
   const named = existsSync(manifest) ? JSON.parse(readFileSync(manifest, 'utf8')).config?.program : undefined;
   return named === undefined ? './main.ts' : new URL(named, manifest).href;
 }
 
-/** Returns only when it failed. */
+/** Returns only on failure. */
 function become(runtime, args) {
   if (process.platform === 'win32') return;
   try {
@@ -75,12 +80,12 @@ function become(runtime, args) {
     const koffi = require('koffi');
     const libc = koffi.load(null);
     const execv = libc.func('int execv(const char *path, const char **argv)');
-    // Node marks its standard streams close-on-exec; the runtime is to inherit them.
+    // Node marks its standard streams close-on-exec, but the new runtime must inherit them.
     const fcntl = libc.func('int fcntl(int fd, int command, ...)');
     for (const fd of [0, 1, 2]) fcntl(fd, F_SETFD, 'int', 0);
     execv(runtime, [runtime, ...args, null]);
   } catch {
-    // No way to replace this process here: a child it is.
+    // execv is unavailable. Fall back to a child process.
   }
 }
 
@@ -89,7 +94,7 @@ function runAsChild(runtime, args) {
   const child = spawn(runtime, args, { stdio: 'inherit' });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill(signal));
   child.on('error', (error) => {
-    process.stderr.write(`mqlab: the runtime ${runtime} does not start: ${error.message}\n`);
+    process.stderr.write(`mqlab: cannot start the runtime ${runtime}: ${error.message}\n`);
     process.exit(1);
   });
   child.on('exit', (code, signal) => {

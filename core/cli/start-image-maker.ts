@@ -1,4 +1,7 @@
-/** Makes the start image (`start-image.ts`) in the folder that is its argument, a process of its own. What is native stays outside. */
+/**
+ * A script that bundles the start image (`start-image.ts`) into the directory given as its argument. Native modules
+ * stay external.
+ */
 import { createHash } from 'node:crypto';
 import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
@@ -27,17 +30,17 @@ const bundle = await rolldown({
       load: (id) => (id.startsWith(LOADER) ? `module.exports = require('${id.slice(LOADER.length)}');` : null),
     },
   ],
-  // Every module runs, in the order in which it would run by itself.
+  // Keep every module, in its normal evaluation order.
   treeshake: false,
 });
 const { output } = await bundle.generate({ format: 'cjs', codeSplitting: false, comments: false });
 const [chunk] = output;
-// Sources are looked at after they were read: one that changed meanwhile is caught by whoever made the change last, at the next start but one.
+// Sources are stat'ed after bundling, so an edit made during the build is noticed only when that file changes again.
 const sources = chunk.moduleIds.flatMap((id): ImageSource[] => {
   const source = id.startsWith('/') || /^[A-Za-z]:/.test(id) ? sourceOf(relative(core, id)) : null;
   return source === null ? [] : [source];
 });
-// One character beyond Latin-1 would make two bytes of each of the engine's copy.
+// A single character outside Latin-1 would make V8 store the whole source with two bytes per character.
 const code = chunk.code.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 const image = `broker-${createHash('sha256').update(code).digest('hex').slice(0, 16)}.cjs`;
 replace(image, code);
@@ -46,7 +49,7 @@ for (const name of readdirSync(folder)) {
   if (name.startsWith('broker-') && !name.startsWith(image)) rmSync(join(folder, name), { force: true });
 }
 
-/** A reader sees the old file or the new one. */
+/** Replaces the file atomically. */
 function replace(name: string, text: string): void {
   const temporary = join(folder, `${name}.${process.pid}.tmp`);
   writeFileSync(temporary, text);

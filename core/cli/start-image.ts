@@ -3,30 +3,33 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 
 /**
- * The start image: the broker's modules as one file, run with the engine's code of it (`image-code.ts`). Five hundred modules with their two thousand imports cost more
- * to find and to link than everything else that a start does, and their bookkeeping takes memory for good.
+ * The start image: the broker's modules bundled into one file and run with a V8 code cache (`image-code.ts`). Resolving
+ * and linking 500 modules with 2,000 imports costs more than the rest of startup, and their metadata stays in memory.
  *
- * Invariant: an image is used only while every file that it was made of has the size and the time of change that it had then. Where it cannot be made or used
- * (no bundler, a folder that cannot be written, hooks that look at modules, MQLAB_START_IMAGE=off) the modules are loaded as they stand: the same program.
+ * Invariant: an image is used only while the size and modification time of every source file are unchanged. The same
+ * modules are loaded individually if there is no bundler, the directory is read-only, module hooks are installed, or
+ * MQLAB_START_IMAGE=off.
  */
 const CORE = resolve(import.meta.dirname, '..');
 const FOLDER = join(CORE, 'node_modules', '.cache', 'mqlab');
 const MANIFEST = join(FOLDER, 'broker.json');
 const LOCK = join(FOLDER, 'broker.lock');
-/** Who holds the lock for longer was killed. */
+/** An older lock belongs to a process that was killed. */
 const LOCK_MS_MAX = 30_000;
 const MODULE_HOOKS = /(^|\s)(--import|--require|-r|--loader|--experimental-loader)\b/;
 
-/** Of a file below core/: path, size in bytes, time of change. */
+/** A source file under core/: path, size in bytes, modification time. */
 export type ImageSource = readonly [path: string, bytes: number, changedMs: number];
 
 export interface ImageManifest {
-  /** A file in the same folder, named by its content. */
+  /** The image file in the same directory, named by its content hash. */
   readonly image: string;
   readonly sources: readonly ImageSource[];
 }
 
-/** The image's path; made when there is none that is fresh. Null: load the modules as they stand. */
+/**
+ * Returns the path of the image, building it if it is stale. Returns null if the modules must be loaded individually.
+ */
 export function brokerImage(): string | null {
   const { NODE_OPTIONS = '', MQLAB_START_IMAGE } = process.env;
   if (MQLAB_START_IMAGE === 'off' || MODULE_HOOKS.test([NODE_OPTIONS, ...process.execArgv].join(' '))) return null;
@@ -44,7 +47,7 @@ function freshImage(): string | null {
     const path = join(FOLDER, image);
     return areUnchanged(sources) && existsSync(path) ? path : null;
   } catch {
-    return null; // None was made yet, or it is damaged: it will be made anew.
+    return null; // The image is missing or corrupt and will be rebuilt.
   }
 }
 
@@ -55,7 +58,9 @@ export function areUnchanged(sources: readonly ImageSource[]): boolean {
   });
 }
 
-/** In a process of its own: the bundler's memory is not the broker's. One at a time; who comes second does not wait. */
+/**
+ * Builds in a child process to keep the bundler's memory out of the broker. If another build is running, does not wait.
+ */
 function make(): boolean {
   const require = createRequire(import.meta.url);
   try {

@@ -3,8 +3,8 @@ import { coreCommands } from './core-commands.ts';
 import { type CommandSet, commandsOf } from './kit/command-set.ts';
 
 /**
- * The program for who looks at its commands without running one: nothing is said, and the process is not ended. `name`: with that command only. Commands of other
- * packages come by `sets`.
+ * Builds the program for inspection: it prints nothing and never exits the process. With `name`, it has only that
+ * command. `sets` adds the commands of other workspaces.
  */
 export async function quietProgram(name?: string, sets: readonly CommandSet[] = [coreCommands]): Promise<Command> {
   const root = new Command('mqlab');
@@ -22,23 +22,23 @@ export function everyCommand(root: Command): Command[] {
 }
 
 export interface RunHere {
-  /** What the program would tell, and end with; null: it went well. */
+  /** The error that the program would print, or null on success. */
   readonly error: Error | null;
   readonly stdout: string;
   readonly stderr: string;
-  /** Names of the options that the command's code looked at, as commander names them. */
+  /** The commander names of the options that the command read. */
   readonly read: ReadonlySet<string>;
 }
 
-/** A command in this process: for tests that call many. One at a time, since it takes the standard streams. */
+/** Runs a command in this process, for tests. Calls must not overlap, because it captures stdout and stderr. */
 export async function runHere(...args: readonly string[]): Promise<RunHere> {
   return runIn(await quietProgram(args[0]), args);
 }
 
-/** The same in a program of other commands. */
+/** Like `runHere`, for the given program. */
 export async function runIn(program: Command, args: readonly string[]): Promise<RunHere> {
   const read = new Set<string>();
-  // Behind each command's own check of its flags, which looks at all of them.
+  // This hook runs after the flag validation, which reads every option.
   for (const each of everyCommand(program))
     each.hook('preAction', (_, acting) => {
       if (acting === each) watchReads(each, read);

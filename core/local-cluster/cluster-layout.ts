@@ -4,37 +4,38 @@ import { addressText } from '../ports/address.ts';
 import type { Files } from '../ports/files.ts';
 
 /**
- * A cluster of nodes on one machine as data: who they are, where they listen, and the settings that follow from it. `cluster.json` keeps it in
- * the data folder, so that a restart over the same data finds the same cluster.
+ * The layout of a local cluster: its nodes, their ports and the settings derived from them. It is saved as
+ * `cluster.json` in the data directory, so that a restart finds the same cluster.
  *
- * Invariant: brokers are numbered from 1, controllers of their own from 101. Without such controllers every broker is one too; of a broker for each core
- * the first three are, or the first, where there are fewer. A sole node is a quorum of one and has no controller's socket.
+ * Invariant: broker IDs start at 1, and dedicated controller IDs at 101. Without dedicated controllers, every broker is
+ * also a controller. With one broker per core, the first three are (or only the first, if there are fewer). A single
+ * node has no controller listener.
  */
 export interface ClusterNode {
   readonly id: number;
   readonly isBroker: boolean;
   readonly isController: boolean;
   readonly host: string;
-  /** Where clients and other brokers connect; 0 for a controller. */
+  /** The port for clients and other brokers, or 0 on a dedicated controller. */
   readonly port: number;
-  /** Where the quorum connects; 0 for a node that has no such socket. */
+  /** The port of the controller listener, or 0 if the node has none. */
   readonly controllerPort: number;
 }
 
 export interface ClusterLayout {
   readonly clusterId: string;
   readonly nodes: readonly ClusterNode[];
-  /** Clients and nodes prove who they are: `cluster-security.ts`. */
+  /** Whether the cluster uses TLS and SASL. See `cluster-security.ts`. */
   readonly isSecure?: boolean;
-  /** There is a broker for each core of one machine, and this is its name: their common rack. */
+  /** Set if there is one broker per core: the host name, which is the rack of all brokers. */
   readonly rack?: string;
 }
 
 export interface ClusterShape {
   readonly brokers: number;
-  /** 0: brokers are the controllers too. */
+  /** The number of dedicated controllers. With 0, brokers also act as controllers. */
   readonly controllers: number;
-  /** The machine whose cores the brokers are. */
+  /** The host name, if there is one broker per core. */
   readonly rack?: string;
 }
 
@@ -44,11 +45,11 @@ const FIRST_CONTROLLER_ID = 101;
 const LAYOUT_VERSION = 1;
 const LAYOUT_FILE = 'cluster.json';
 
-/** Where clients and brokers come in, by the name of its protocol. */
+/** The listener for clients and brokers is named after its security protocol. */
 const PLAIN_LISTENER = 'PLAINTEXT';
 export const SECURE_LISTENER = 'SASL_SSL';
 
-/** What a node's place in the cluster decides, whatever the user sets. */
+/** Settings that the layout determines. Users cannot override them. */
 export const LAYOUT_SETTINGS: readonly string[] = [
   'node.id',
   'broker.id',
@@ -65,24 +66,24 @@ export const LAYOUT_SETTINGS: readonly string[] = [
   'metadata.log.dir',
 ];
 
-/** On one machine more voters would guard against nothing more, and each costs every change of metadata a write. */
+/** On one machine, more voters add no fault tolerance, and each adds a write to every metadata change. */
 const VOTERS_OF_CORES = 3;
 
-/** Brokers that are controllers too. Two voters would be worse than one: both would have to live. */
+/** Returns how many brokers are also controllers. Two voters are worse than one, because both must be up. */
 function votersAmongBrokers({ brokers, controllers, rack }: ClusterShape): number {
   if (controllers > 0) return 0;
   if (rack === undefined) return brokers;
   return brokers < VOTERS_OF_CORES ? 1 : VOTERS_OF_CORES;
 }
 
-/** Ports that a cluster of this shape needs. */
+/** Returns the number of ports that the cluster needs. */
 export function portCount(shape: ClusterShape): number {
   const { brokers, controllers } = shape;
   if (controllers > 0) return brokers + controllers;
   return brokers === 1 ? 1 : brokers + votersAmongBrokers(shape);
 }
 
-/** `ports`: the brokers' first. `hostOf`: the loopback address by default. */
+/** Brokers take the first of `ports`. `hostOf` defaults to the loopback address. */
 export function planCluster(
   shape: ClusterShape,
   clusterId: string,
@@ -90,7 +91,7 @@ export function planCluster(
   hostOf: (id: number) => string = () => '127.0.0.1',
 ): ClusterLayout {
   const { brokers, controllers, rack } = shape;
-  if (ports.length < portCount(shape)) throw new Error(`${ports.length} ports, ${portCount(shape)} are needed`);
+  if (ports.length < portCount(shape)) throw new Error(`expected ${portCount(shape)} ports, got ${ports.length}`);
   const voters = votersAmongBrokers(shape);
   const nodes: ClusterNode[] = [];
   for (let at = 0; at < brokers; at++) {
@@ -107,7 +108,7 @@ export function planCluster(
   return { clusterId, nodes, ...(rack === undefined ? {} : { rack }) };
 }
 
-/** `id@host:port,…` as this node reaches them: by default directly. */
+/** Formats `controller.quorum.voters` as `id@host:port,…`. By default, voters are addressed directly. */
 export function votersText(
   layout: ClusterLayout,
   addressOf: (voter: ClusterNode) => { readonly host: string; readonly port: number } = (voter) => ({
@@ -126,8 +127,11 @@ export function votersText(
 const REPLICAS_OF_INTERNAL_TOPICS = 3;
 
 /**
- * What the user may set otherwise: in a cluster of fewer brokers than Kafka's internal topics have replicas, groups work too. A broker for each core: one copy on
- * this machine, a topic that nobody said more of has a partition for each core, and a broker that ends, as all do together, waits for nobody to take over.
+ * Returns defaults that users can override. Internal topics get no more replicas than there are brokers, so that groups
+ * work in a small cluster.
+ *
+ * With one broker per core, topics default to one replica and one partition per core. Controlled shutdown is off,
+ * because all brokers stop together.
  */
 export function layoutDefaults(layout: ClusterLayout): Record<string, string> {
   const { brokers, rack } = shapeOf(layout);
@@ -153,7 +157,7 @@ function replicasOfInternalTopics(count: number): Record<string, string> {
   };
 }
 
-/** The settings of a node that its place decides. */
+/** Returns the settings that the layout determines for a node. */
 export function layoutProperties(layout: ClusterLayout, node: ClusterNode, logDir: string): Record<string, string> {
   const voters = votersText(layout);
   const isSecure = layout.isSecure === true;
@@ -177,7 +181,7 @@ export function layoutProperties(layout: ClusterLayout, node: ClusterNode, logDi
   };
 }
 
-/** Marks a new log dir as one of this cluster's, as Kafka's `kafka-storage format` does; the node adds the folder's own id when it opens it. */
+/** Formats a new log directory, like `kafka-storage format`. The node adds the directory ID when it first opens it. */
 export function formatLogDir(files: Files, path: string, clusterId: string, nodeId: number): void {
   files.makeDirectory(path);
   const name = `${path}/meta.properties`;
@@ -187,17 +191,18 @@ export function formatLogDir(files: Files, path: string, clusterId: string, node
   file.close();
 }
 
-/** What `folder` holds; null when it holds no cluster. Throws where its description cannot be read. */
+/** Returns the layout saved in `folder`, or null if there is none. Throws if it is invalid. */
 export function readLayout(folder: string): ClusterLayout | null {
   const path = join(folder, LAYOUT_FILE);
   if (!existsSync(path)) return null;
   try {
     const layout = JSON.parse(readFileSync(path, 'utf8')) as ClusterLayout & { readonly version: number };
-    if (layout.version !== LAYOUT_VERSION) throw new Error(`version ${layout.version}, ${LAYOUT_VERSION} is known`);
+    if (layout.version !== LAYOUT_VERSION)
+      throw new Error(`unsupported version ${layout.version}, expected ${LAYOUT_VERSION}`);
     if (typeof layout.clusterId !== 'string' || !layout.nodes.every(isNode))
-      throw new Error('something is missing in it');
+      throw new Error('required fields are missing');
     const { clusterId, nodes, isSecure, rack } = layout;
-    if (rack !== undefined && typeof rack !== 'string') throw new Error('its rack is no name');
+    if (rack !== undefined && typeof rack !== 'string') throw new Error('"rack" must be a string');
     return { clusterId, nodes, ...(isSecure === true ? { isSecure } : {}), ...(rack === undefined ? {} : { rack }) };
   } catch (error) {
     throw new Error(`${path} does not describe a cluster: ${(error as Error).message}`);

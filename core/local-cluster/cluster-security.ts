@@ -7,16 +7,16 @@ import { SCRAM_ITERATIONS_MIN, SCRAM_SHA_512, saltedPasswordOf, scramCredential 
 import { type ClusterLayout, type ClusterNode, SECURE_LISTENER } from './cluster-layout.ts';
 
 /**
- * What `mqlab cluster --secure` makes, once, in DATA/security: an authority and a certificate for each node, users with random passwords, and files by which clients
- * log in. Clients and brokers speak SASL_SSL with SCRAM-SHA-512; controllers know each other by their certificates.
+ * Generates DATA/security for `mqlab cluster --secure`: a CA, a certificate per node, users with random passwords, and
+ * client configs. Clients and brokers use SASL_SSL with SCRAM-SHA-512. Controllers use mutual TLS.
  *
  *     client.properties       user admin, for Kafka's tools and mqlab
- *     app.properties          user app, who has no rights of their own once there are access rules
+ *     app.properties          user app, which has no permissions once an authorizer is enabled
  *     librdkafka.conf         user admin, for kcat -F
- *     nodes.properties        what all nodes are started with
+ *     nodes.properties        settings for all nodes
  *     node-N.pem, ca.pem      certificates
  *
- * Invariant: what holds a password or a key is for its owner alone, and no password stands on a command line.
+ * Invariant: files with a password or key are readable only by their owner, and no password appears on a command line.
  */
 const FOLDER = 'security';
 const OWNER_ONLY = 0o600;
@@ -31,7 +31,7 @@ const MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule';
 const certificateOf = (data: string, { id }: ClusterNode): string => join(data, FOLDER, `node-${id}.pem`);
 export const clientFile = (data: string): string => join(data, FOLDER, 'client.properties');
 
-/** `nodeFolder`: the log dir of a node, formatted. */
+/** `nodeFolder` returns the formatted log directory of a node. */
 export async function makeSecurity(
   data: string,
   layout: ClusterLayout,
@@ -68,14 +68,14 @@ export async function makeSecurity(
     write(file, clientProperties(jaasOf(name, passwords.get(name)!), authority.certificate));
   }
   write('librdkafka.conf', librdkafka(data, passwords.get('admin')!));
-  // Last: it says that the others are there.
+  // Written last, because its presence marks the directory as complete.
   write('nodes.properties', propertiesText(nodeSettings(passwords.get('broker')!)));
 }
 
 const jaasOf = (name: string, password: string): string =>
   `${MODULE} required username="${name}" password="${password}";`;
 
-/** Of every node, whatever its place. */
+/** Returns the security settings that all nodes share. */
 export function nodeSettings(password: string): Record<string, string> {
   return {
     'sasl.enabled.mechanisms': SCRAM_SHA_512.mechanism,
@@ -85,12 +85,12 @@ export function nodeSettings(password: string): Record<string, string> {
   };
 }
 
-/** Who needs no access rules, once there are some: the administrator and the nodes. */
+/** Returns `super.users`: the administrator and the nodes. */
 export function superUsers({ nodes }: ClusterLayout): string {
   return ['User:admin', 'User:broker', ...nodes.map(({ id }) => `User:CN=node-${id},O=${ORGANIZATION}`)].join(';');
 }
 
-/** A file that may be carried elsewhere: the authority's certificate stands in it. */
+/** The CA certificate is inline, so that the file can be copied elsewhere. */
 function clientProperties(jaas: string, certificate: string): string {
   return propertiesText({
     'security.protocol': SECURE_LISTENER,
@@ -119,7 +119,7 @@ const propertiesText = (settings: Readonly<Record<string, string>>): string =>
 /** The file with the settings of all nodes. */
 export const nodesFile = (data: string): string => join(data, FOLDER, 'nodes.properties');
 
-/** What is a node's own of them; a folder that has moved is found again. */
+/** Returns the security settings of one node. They are computed on each start, so the data directory can be moved. */
 export function securityProperties(data: string, node: ClusterNode): Record<string, string> {
   return {
     'ssl.keystore.type': 'PEM',
@@ -129,7 +129,7 @@ export function securityProperties(data: string, node: ClusterNode): Record<stri
   };
 }
 
-/** Its one path follows the folder. */
+/** Updates the CA path in librdkafka.conf, in case the data directory has moved. */
 export function renewPaths(data: string): void {
   const path = join(data, FOLDER, 'librdkafka.conf');
   if (!existsSync(path)) return;

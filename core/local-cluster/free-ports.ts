@@ -32,7 +32,9 @@ async function findPorts(count: number): Promise<number[]> {
     const port = unused.shift();
     if (port === undefined) {
       if (tried++ === BLOCKS)
-        throw new Error(`no ${count} free ports between ${PORT_MIN} and ${PORT_MIN + BLOCKS * PORTS_PER_BLOCK}`);
+        throw new Error(
+          `cannot find ${count} free ports between ${PORT_MIN} and ${PORT_MIN + BLOCKS * PORTS_PER_BLOCK}`,
+        );
       unused = await claimBlock(PORT_MIN + (nextBlock++ % BLOCKS) * PORTS_PER_BLOCK);
       continue;
     }

@@ -10,32 +10,33 @@ import {
 import { NodeProcess } from './node-process.ts';
 
 /**
- * A cluster on this machine as one thing: each node of the layout a process of its own, over its own folder below `data`.
+ * Runs a local cluster: one process per node, each with its own directory under `data`.
  *
- * Invariant: all nodes start together, since none is ready before a majority of the controllers is there; a node that dies is told and not started again.
+ * Invariant: all nodes start together, because none becomes ready without a majority of the controllers. A node that
+ * dies is reported and not restarted.
  */
 
-/** How long one broker may take to hand over before the next is asked to end as well. */
+/** How long to wait for one broker's controlled shutdown before stopping the next. */
 const STOP_STEP_MS = 5_000;
 const STOP_MS_MAX = 30_000;
 
 export interface LocalClusterOptions {
   readonly data: string;
   readonly layout: ClusterLayout;
-  /** Of every node, by Kafka's names. */
+  /** Kafka settings for every node. */
   readonly settings: Readonly<Record<string, string>>;
   readonly ports: Ports;
-  /** What a node logs. */
+  /** Receives each log line of each node. */
   readonly onLog?: (node: string, line: string) => void;
-  /** What becomes of the nodes. */
+  /** Receives lifecycle messages, such as that a node died. */
   readonly onNote?: (note: string) => void;
-  /** The last one died, and nobody had asked for its end. */
+  /** Called when the last node dies unexpectedly. */
   readonly onNoneLeft?: () => void;
 }
 
 export interface LocalNode {
   readonly node: ClusterNode;
-  /** `broker 1`. */
+  /** For example, `broker 1`. */
   readonly name: string;
   readonly folder: string;
   readonly process: NodeProcess;
@@ -43,13 +44,13 @@ export interface LocalNode {
 
 export class LocalCluster {
   readonly nodes: readonly LocalNode[];
-  /** Of a secure one: the settings by which clients log in. */
+  /** The client properties file, if the cluster is secure. */
   readonly clientFile: string | undefined;
   readonly #isOfCores: boolean;
   readonly #onNote: (note: string) => void;
   #isEnding = false;
 
-  /** Makes the folders that are missing; starts nothing. */
+  /** Creates any missing directories. Starts no node. */
   static async open(options: LocalClusterOptions): Promise<LocalCluster> {
     const { data, layout, ports } = options;
     for (const node of layout.nodes) formatLogDir(ports.files, folderOf(data, node), layout.clusterId, node.id);
@@ -74,7 +75,7 @@ export class LocalCluster {
           configFile: security?.configFile,
           onLog: (line) => onLog?.(name, line),
           onDeath: (how) => {
-            onNote(`${name} died (${how}); it is not started again`);
+            onNote(`${name} died (${how}) and will not be restarted`);
             if (!this.#isEnding && this.nodes.every((each) => !each.process.isRunning)) onNoneLeft?.();
           },
         },
@@ -87,7 +88,10 @@ export class LocalCluster {
     return this.nodes.filter(({ node }) => node.isBroker);
   }
 
-  /** Resolves when every node is ready, or was ended meanwhile; rejects with why one is not. The processes are there at once. */
+  /**
+   * Spawns all processes synchronously. Resolves when every node is ready or has been stopped. Rejects if one fails to
+   * start.
+   */
   async start(): Promise<void> {
     const starts = await Promise.allSettled(this.nodes.map(({ process }) => process.start()));
     const failed = starts.find((each) => each.status === 'rejected');
@@ -95,9 +99,11 @@ export class LocalCluster {
   }
 
   /**
-   * Brokers one after another, so that each can hand its partitions to those that are left; one that takes long does not hold up the next. Then the controllers.
-   * Brokers of cores have nobody to hand to: they end together, and the controllers among them after them.
-   * True when all ended cleanly.
+   * Stops the brokers one by one, so that each can transfer leadership, then stops the controllers. A slow broker does
+   * not delay the next. With one broker per core there are no other replicas, so brokers stop together, and those that
+   * are also controllers stop last.
+   *
+   * @returns true if all nodes shut down cleanly
    */
   async end(): Promise<boolean> {
     this.#isEnding = true;
@@ -106,7 +112,7 @@ export class LocalCluster {
     const end = async ({ name, process }: LocalNode): Promise<boolean> => {
       if (!process.isRunning) return true;
       const isClean = await process.stop(Math.max(1, deadline - performance.now()));
-      if (!isClean) this.#onNote(`${name} did not end cleanly`);
+      if (!isClean) this.#onNote(`${name} did not shut down cleanly`);
       return isClean;
     };
     const brokers = this.brokers.toReversed();

@@ -1,4 +1,4 @@
-/** The node that is meant: the only one when no id is given. Throws with the ids that there are. */
+/** Returns the node with the given ID, or the only node if `id` is undefined. Throws otherwise. */
 export function nodeMeant<Node extends { readonly id: number }>(nodes: readonly Node[], id: number | undefined): Node {
   if (id === undefined) {
     if (nodes.length !== 1) throw new Error(`which node? nodes: ${nodes.map((node) => node.id).join(', ')}`);

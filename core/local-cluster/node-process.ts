@@ -5,28 +5,29 @@ import { platformHas, platformLacks } from '../ports/real/platform.ts';
 import { LIFELINE, requestShutdown } from './lifeline.ts';
 
 /**
- * A real node: `mqlab broker` as a child process that can be started, shut down, killed, paused and resumed.
+ * Runs `mqlab broker` as a child process that can be started, stopped, killed, paused and resumed.
  *
- * Invariant: at most one process; `start` resolves when it printed `ready`. The data folder outlives the process. What it logs last is told when it fails to start.
+ * Invariant: at most one process runs at a time, and `start` resolves once it prints `ready`. The data directory
+ * outlives the process. A startup error includes the last log lines.
  */
 const READY_MS_MAX = 60_000;
 const LOG_LINES_KEPT = 30;
 
-/** Whatever ends this process ends its nodes too: nobody else knows them. What leaves it no time for that, their lifeline tells them. */
+/** Killed when this process exits. If this process is killed first, the nodes notice through their lifeline. */
 const living = new Set<ChildProcess>();
 process.once('exit', () => {
   for (const child of living) child.kill('SIGKILL');
 });
 
 export interface NodeProcessOptions {
-  /** On top of this process's own. */
+  /** Added to the environment of this process. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Settings that others on this machine should not read from its command line. */
+  /** A file for secret settings, which other users could read from the command line. */
   readonly configFile?: string | undefined;
-  /** Signals of the terminal do not reach it: who started it decides when it ends. */
+  /** Runs the node in its own process group, so that terminal signals reach only the parent. */
   readonly ownGroup?: boolean;
   readonly onLog?: (line: string) => void;
-  /** It ended after it was ready and nobody here asked for it. */
+  /** Called if the node exits unexpectedly after it became ready. */
   readonly onDeath?: (how: string) => void;
 }
 
@@ -36,13 +37,13 @@ export class NodeProcess {
   #child: ChildProcess | null = null;
   #starting: Promise<boolean> | null = null;
 
-  /** `properties` by Kafka's names. */
+  /** `properties` are Kafka broker settings. */
   constructor(properties: Readonly<Record<string, string>>, options: NodeProcessOptions = {}) {
     this.#properties = properties;
     this.#options = options;
   }
 
-  /** From `start` on, also before it is ready. */
+  /** True from `start` on, even before the node is ready. */
   get isRunning(): boolean {
     return this.#child !== null;
   }
@@ -51,7 +52,10 @@ export class NodeProcess {
     return this.#child?.pid;
   }
 
-  /** True once it is ready; false when it was killed or stopped from here before that. At once when it runs. Rejects when it fails to start. */
+  /**
+   * Resolves to true when the node is ready, or to false if it was killed or stopped first. Rejects if it fails to
+   * start.
+   */
   start(): Promise<boolean> {
     if (this.#starting === null && this.#child !== null) return Promise.resolve(true);
     if (this.#starting !== null) return this.#starting;
@@ -112,12 +116,12 @@ export class NodeProcess {
     });
   }
 
-  /** kill −9; also of a stopped process. */
+  /** Sends SIGKILL. Also works on a paused process. */
   async kill(): Promise<void> {
     await this.#end((child) => child.kill('SIGKILL'));
   }
 
-  /** A clean shutdown; killed when it takes longer than `msMax`. True when it ended cleanly, or did not run. */
+  /** Shuts down cleanly, or kills the node after `msMax`. Returns true if it exited cleanly or was not running. */
   async stop(msMax?: number): Promise<boolean> {
     return this.#end((child) => requestShutdown(child.stdin!), msMax);
   }
@@ -129,7 +133,7 @@ export class NodeProcess {
     this.#child?.kill('SIGSTOP');
   }
 
-  /** SIGCONT. */
+  /** Sends SIGCONT. */
   resume(): void {
     if (platformHas('pause-signals')) this.#child?.kill('SIGCONT');
   }

@@ -67,19 +67,19 @@ describe.each(acting.map((each) => [each.path.join(' '), each] as const))('mqlab
   test('refuses each flag where it would have no effect', async () => {
     for (const each of flags) {
       if (each.refusal !== null) {
-        expect(await refusal([...actionFor(each), each])).toBe(`${each.long} is not taken: ${each.refusal}`);
+        expect(await refusal([...actionFor(each), each])).toBe(`${each.long} is not supported: ${each.refusal}`);
         continue;
       }
       const needsAction = each.companions.some((name) => actions.some(({ long }) => long === name));
       for (const action of needsAction ? actions : []) {
         if (each.companions.includes(action.long!)) continue;
         expect(await refusal([action, each])).toContain(
-          `${each.long} goes with ${each.companions.join(' or ')}, not with ${action.long}`,
+          `${each.long} requires ${each.companions.join(' or ')} and cannot be used with ${action.long}`,
         );
       }
       if (each.companions.length > 0 && !needsAction)
         expect(await refusal([...actionFor(each), each])).toContain(
-          `${each.long} needs ${each.companions.join(' or ')}`,
+          `${each.long} requires ${each.companions.join(' or ')}`,
         );
       for (const name of each.rivals) {
         const rival = byName.get(name)!;
@@ -93,7 +93,7 @@ describe.each(acting.map((each) => [each.path.join(' '), each] as const))('mqlab
             .map((other) => byName.get(other)!),
         );
         const given = new Set([...(shared.length > 0 ? [shared[0]!] : actions.slice(0, 1)), ...needed, each, rival]);
-        expect(await refusal([...given])).toMatch(/exclude each other|goes with|needs/);
+        expect(await refusal([...given])).toMatch(/cannot be used with|requires/);
       }
       if (each.required && !each.isList && !each.variadic)
         expect(await refusal([...actionFor(each), each], each.long!, 'y')).toContain(

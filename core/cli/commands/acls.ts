@@ -8,7 +8,7 @@ import { sayRows } from '../kit/rows.ts';
 import { UsageError } from '../kit/usage-error.ts';
 import { entriesByPattern, patternsOf, principalOf, type RuleFlags } from '../values/access-rules.ts';
 
-/** `mqlab acls`: who may do what with which topics, groups and other resources. Flags of Kafka's kafka-acls. */
+/** `mqlab acls`: the counterpart of kafka-acls. */
 interface Flags extends ClientFlags, RuleFlags {
   readonly add?: boolean;
   readonly remove?: boolean;
@@ -26,42 +26,56 @@ export function aclsCommand(): Command {
     flag(flags, about).with('--allow-principal').not('--operation', '--deny-principal', '--deny-host');
   return command({
     name: 'acls',
-    about: 'who may do what with topics, groups and the cluster',
+    about: 'Add, remove and list ACLs',
+    examples: [
+      'mqlab acls --bootstrap-server localhost:9092 --add --allow-principal User:alice --producer --topic orders',
+      'mqlab acls --bootstrap-server localhost:9092 --list --topic orders',
+    ],
     actions: [
-      flag('--add', 'add rules'),
-      flag('--remove', 'remove rules; without a principal all of the resource'),
-      flag('--list', 'show rules; of the resources that are given, or all'),
+      flag('--add', 'Add ACLs'),
+      flag('--remove', 'Remove ACLs. Without a principal, remove all ACLs of the resource'),
+      flag('--list', 'List the ACLs of the given resources (default: all resources)'),
     ],
     flags: [
       ...serverFlags(),
-      refused('--bootstrap-controller <server>', 'brokers pass it on: give --bootstrap-server'),
-      flag('--topic <name>', "a topic; '*' is every one; may be repeated").many(),
-      flag('--group <id>', 'a group; may be repeated').many(),
-      flag('--transactional-id <id>', 'a transactional id; may be repeated').many(),
-      flag('--delegation-token <id>', 'a delegation token; may be repeated').many(),
-      flag('--user-principal <principal>', 'a user as a resource, whose tokens others make; may be repeated').many(),
-      flag('--cluster', 'the cluster as a whole'),
+      refused('--bootstrap-controller <server>', 'use --bootstrap-server; brokers forward requests to the controller'),
+      flag('--topic <name>', "Topic resource, or '*' for all topics (repeatable)").many(),
+      flag('--group <id>', 'Group resource (repeatable)').many(),
+      flag('--transactional-id <id>', 'Transactional ID resource (repeatable)').many(),
+      flag('--delegation-token <id>', 'Delegation token resource (repeatable)').many(),
+      flag(
+        '--user-principal <principal>',
+        'User resource, for creating and describing tokens of that user (repeatable)',
+      ).many(),
+      flag('--cluster', 'The cluster resource'),
       flag(
         '--resource-pattern-type <type>',
-        'how names are meant: literal, prefixed; to list and remove also any, match',
+        'How resource names match: literal or prefixed. --list and --remove also accept any and match (default: literal)',
       ),
-      flag('--allow-principal <principal>', 'User:NAME who may; User:* is everybody; may be repeated')
+      flag('--allow-principal <principal>', 'Principal to allow, such as User:alice or User:* (repeatable)')
         .many()
         .with(...CHANGES),
-      flag('--deny-principal <principal>', 'who may not, whatever else allows it; may be repeated')
+      flag('--deny-principal <principal>', 'Principal to deny. Deny takes precedence over allow (repeatable)')
         .many()
         .with(...CHANGES),
-      flag('--allow-host <address>', 'from there only; may be repeated').many().with('--allow-principal'),
-      flag('--deny-host <address>', 'from there only; may be repeated').many().with('--deny-principal'),
-      flag('--operation <name>', 'Read, Write, Create, Delete, Alter, Describe, … (default: All); may be repeated')
+      flag('--allow-host <address>', 'IP address that the ACL applies to (repeatable, default: all hosts)')
+        .many()
+        .with('--allow-principal'),
+      flag('--deny-host <address>', 'IP address that the ACL applies to (repeatable, default: all hosts)')
+        .many()
+        .with('--deny-principal'),
+      flag(
+        '--operation <name>',
+        'Operation, such as Read, Write, Create, Delete, Alter or Describe (repeatable, default: All)',
+      )
         .many()
         .with(...PRINCIPALS),
-      role('--producer', 'what a producer needs on --topic and --transactional-id'),
-      role('--consumer', 'what a consumer needs on --topic and --group'),
-      flag('--idempotent', 'and to write idempotently to any topic').with('--producer'),
-      flag('--principal <principal>', 'only rules about them; may be repeated').many().with('--list'),
-      flag('--force', 'do not ask').with('--remove'),
-      jsonFlag('rule'),
+      role('--producer', 'Use the operations that a producer needs on --topic and --transactional-id'),
+      role('--consumer', 'Use the operations that a consumer needs on --topic and --group'),
+      flag('--idempotent', 'Include IdempotentWrite on the cluster').with('--producer'),
+      flag('--principal <principal>', 'List only the ACLs of this principal (repeatable)').many().with('--list'),
+      flag('--force', 'Do not prompt for confirmation').with('--remove'),
+      jsonFlag('ACL'),
     ],
   }).action((flags: Flags) => {
     const act = flags.add ? add(flags) : flags.remove ? remove(flags) : list(flags);
@@ -76,18 +90,18 @@ function add(flags: Flags): Act {
     const { patternType } = pattern;
     if (patternType !== 'LITERAL' && patternType !== 'PREFIXED') {
       throw new UsageError(
-        `--resource-pattern-type ${flags.resourcePatternType}: allowed with --add are literal, prefixed`,
+        `--resource-pattern-type ${flags.resourcePatternType}: --add accepts only literal or prefixed`,
       );
     }
     return entries.map((entry): AccessRule => ({ ...pattern, patternType, ...entry }));
   });
-  if (rules.length === 0) throw new UsageError(`--add needs ${PRINCIPALS.join(' or ')}`);
+  if (rules.length === 0) throw new UsageError(`--add requires ${PRINCIPALS.join(' or ')}`);
   return async (admin) => {
     const known = new Set<string>();
     for (const rule of rules) for (const each of await admin.describeAccessRules(rule)) known.add(keyOf(each));
     const missing = rules.filter((rule) => !known.has(keyOf(rule)));
     if (missing.length > 0) await admin.createAccessRules(missing);
-    sayRules(flags, missing, 'no rules were added: they are there already', 'added');
+    sayRules(flags, missing, 'No ACLs added: they already exist.', 'Added');
   };
 }
 
@@ -98,15 +112,10 @@ function remove(flags: Flags): Act {
   return async (admin) => {
     if (!flags.force) {
       const found = await rulesOf(admin, filters);
-      if (found.length > 0 && !(await agrees(`Remove ${found.length} rule${found.length === 1 ? '' : 's'}? (y/n) `)))
+      if (found.length > 0 && !(await agrees(`Remove ${found.length} ACL${found.length === 1 ? '' : 's'}? (y/n) `)))
         return;
     }
-    sayRules(
-      flags,
-      await admin.deleteAccessRules(filters),
-      'no rules were removed: there are none like that',
-      'removed',
-    );
+    sayRules(flags, await admin.deleteAccessRules(filters), 'No ACLs removed: none match.', 'Removed');
   };
 }
 
@@ -116,10 +125,10 @@ function list(flags: Flags): Act {
   const filters = (patterns.length === 0 ? [{}] : patterns).flatMap((pattern) =>
     principals.map((principal) => (principal === undefined ? pattern : { ...pattern, principal })),
   );
-  return async (admin) => sayRules(flags, await rulesOf(admin, filters), 'no rules');
+  return async (admin) => sayRules(flags, await rulesOf(admin, filters), 'No ACLs found.');
 }
 
-/** Each once, also where several filters match it. */
+/** Returns each ACL once, even if several filters match it. */
 async function rulesOf(admin: Admin, filters: readonly AccessRuleFilter[]): Promise<readonly AccessRule[]> {
   const found = new Map<string, AccessRule>();
   for (const filter of filters)
@@ -128,7 +137,7 @@ async function rulesOf(admin: Admin, filters: readonly AccessRuleFilter[]): Prom
 }
 
 async function agrees(question: string): Promise<boolean> {
-  if (!process.stdin.isTTY) throw new UsageError('--remove asks on a terminal: elsewhere --force is needed');
+  if (!process.stdin.isTTY) throw new UsageError('--remove requires --force when stdin is not a terminal');
   const reader = createInterface({ input: process.stdin, output: process.stderr });
   try {
     return (await reader.question(question)).trim().toLowerCase() === 'y';
@@ -137,10 +146,10 @@ async function agrees(question: string): Promise<boolean> {
   }
 }
 
-/** `done`: what became of them, for people. */
+/** `done` is the verb of the heading, such as "Added". */
 function sayRules({ json }: Flags, rules: readonly AccessRule[], empty: string, done?: string): void {
   if (!json && done !== undefined && rules.length > 0)
-    say(`${done} ${rules.length} rule${rules.length === 1 ? '' : 's'}:`);
+    say(`${done} ${rules.length} ACL${rules.length === 1 ? '' : 's'}:`);
   const rows = rules.map((each) => [
     each.resourceType,
     each.resourceName,

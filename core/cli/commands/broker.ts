@@ -15,8 +15,10 @@ import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { metricsAddress } from '../metrics/metrics-address.ts';
 
 /**
- * `mqlab broker`: a broker in the foreground. stdout gets one line, `ready HOST:PORT`; everything else goes to stderr.
- * SIGTERM, SIGINT and SIGHUP end it cleanly with exit 0; a second one ends it at once. So does the end of whoever started it as a node of his own (`local-cluster/node-process.ts`).
+ * `mqlab broker`: runs a broker in the foreground. It prints one line to stdout, `ready HOST:PORT`, and logs to stderr.
+ *
+ * SIGTERM, SIGINT and SIGHUP shut it down cleanly with exit code 0. A second signal exits immediately. A broker started
+ * by `local-cluster/node-process.ts` also exits when its parent does.
  */
 interface Flags {
   readonly config?: string;
@@ -30,21 +32,22 @@ interface Flags {
 export function brokerCommand(): Command {
   return command({
     name: 'broker',
-    about: 'run a broker in the foreground',
+    about: 'Run a broker in the foreground',
+    examples: ['mqlab broker --port 9092 --data ./data', 'mqlab broker server.properties --set num.partitions=3'],
     flags: [
-      flag('--config <file>', 'a server.properties'),
-      flag('--data <dir>', 'where its data is kept: log.dirs (default: ./data)'),
-      flag('--port <n>', 'where clients connect on this machine, 0 for a free one: listeners (default: 9092)'),
-      flag('--metrics <[host:]port>', 'serve /metrics for Prometheus there; without a host on this machine alone'),
+      flag('--config <file>', 'Read broker settings from a server.properties file'),
+      flag('--data <dir>', 'Data directory. Sets log.dirs (default: ./data)'),
+      flag('--port <n>', 'Listen on this port of 127.0.0.1, or 0 for a free port. Sets listeners (default: 9092)'),
+      flag('--metrics <[host:]port>', 'Serve Prometheus metrics at /metrics on this address (default host: 127.0.0.1)'),
       flag(
         '--temporary',
-        'for tests: use a free port and a temporary directory, and exit when stdin closes ' +
+        'For tests: use a free port and a temporary directory, and exit when stdin closes ' +
           '(if stdin is /dev/null or a file: when the parent process exits)',
       ).not('--data'),
-      flag('--set <key=value>', 'one setting, over those of the file; may be repeated').also('--override').many(),
+      flag('--set <key=value>', 'Set a broker setting, overriding the file (repeatable)').also('--override').many(),
     ],
   })
-    .argument('[file]', 'the same as --config')
+    .argument('[file]', 'Same as --config')
     .action(async (file: string | undefined, flags: Flags) => {
       const metrics = flags.metrics === undefined ? null : metricsAddress('--metrics', flags.metrics);
       const settings = settingsOf(file, flags);
@@ -71,19 +74,18 @@ function makeTemporary(settings: Map<string, string>, flags: Flags): void {
 
 function settingsOf(file: string | undefined, flags: Flags): Map<string, string> {
   if (file !== undefined && flags.config !== undefined)
-    throw new UsageError(`${file} and --config ${flags.config}: one file of settings is taken`);
+    throw new UsageError(`only one configuration file is allowed, got ${file} and --config ${flags.config}`);
   const path = flags.config ?? file;
   const given = path === undefined ? new Map<string, string>() : readProperties('--config', path);
   const single = new Map<string, string>();
   for (const each of flags.set ?? []) {
     const at = each.indexOf('=');
-    if (at <= 0) throw new UsageError(`--set ${each}: key=value is expected`);
+    if (at <= 0) throw new UsageError(`--set ${each}: expected KEY=VALUE`);
     single.set(each.slice(0, at).trim(), each.slice(at + 1).trim());
   }
   const short = (name: string, value: string, ...settings: string[]): void => {
     const same = settings.find((setting) => single.has(setting));
-    if (same !== undefined)
-      throw new UsageError(`${name} and --set ${same}=${single.get(same)} are the same: give one`);
+    if (same !== undefined) throw new UsageError(`${name} conflicts with --set ${same}=${single.get(same)}`);
     for (const setting of settings) given.delete(setting);
     single.set(settings[0]!, value);
   };
@@ -94,7 +96,10 @@ function settingsOf(file: string | undefined, flags: Flags): Map<string, string>
   return given;
 }
 
-/** A node whose cluster is gone has nobody to hand over to. */
+/**
+ * Shutdown time limit after the parent exits. The rest of the cluster is gone too, so no broker can take over
+ * leadership.
+ */
 const ORPHAN_MS_MAX = 3_000;
 
 async function run(
@@ -110,14 +115,15 @@ async function run(
   if (!parsed.ok) throw new UsageError(parsed.errors.join('\nmqlab: '));
   const log = (message: string): void => note(`${new Date().toISOString()} ${message}`);
   for (const warning of parsed.warnings) log(`warning: ${warning}`);
-  // For who tests a full disk on real processes: it is one while that file exists.
+  // For tests with real processes: the disk reports ENOSPC while this file exists.
   const fullDiskFile = process.env.MQLAB_DISK_FULL_FILE;
   const ports =
     fullDiskFile === undefined
       ? system
       : { ...system, files: (await import('../../ports/real/full-disk.ts')).fullWhile(system.files, fullDiskFile) };
   const broker = new Broker({ ports, config: parsed.config, onLog: log, onEnded: () => process.exit(1) });
-  // A line of JSON for each client's first request of an API's version: the tests of foreign clients collect them. Appended at once, since brokers are killed.
+  // Logs a JSON line for each client's first request of each API version, for the third-party client tests. Writes are
+  // synchronous because those tests kill brokers.
   const tallyFile = process.env.MQLAB_REQUEST_TALLY;
   if (tallyFile !== undefined) {
     const { RequestTally } = await import('../../broker/telemetry/request-tally.ts');
@@ -132,19 +138,19 @@ async function run(
     isStopping = true;
     const { bytesReceived, bytesSentFromMemory, bytesSentBySendfile, bytesSentByCopy } = ports.network.metrics;
     log(
-      `${signal}: shutting down; received ${bytesReceived} bytes, sent ${bytesSentFromMemory} from memory, ${bytesSentBySendfile} by sendfile, ${bytesSentByCopy} of files by copy`,
+      `${signal}: shutting down; received ${bytesReceived} bytes, sent ${bytesSentFromMemory} from memory, ${bytesSentBySendfile} by sendfile, ${bytesSentByCopy} copied from files`,
     );
     broker.shutdown().then(
       () => process.exit(0),
       (error: unknown) => {
-        log(`the shutdown failed: ${String(error)}`);
+        log(`shutdown failed: ${String(error)}`);
         process.exit(1);
       },
     );
   };
   for (const signal of SHUTDOWN_SIGNALS) process.on(signal, () => stop(signal));
   onNpxEnd(() => {
-    if (!isStopping) stop('npx is gone');
+    if (!isStopping) stop('npx exited');
   });
   const orphaned = (why: string) => (): void => {
     setTimeout(() => process.exit(1), ORPHAN_MS_MAX).unref();
@@ -158,7 +164,7 @@ async function run(
   } else if (process.env[LIFELINE] !== undefined) {
     onLifelineEnd(orphaned('stdin closed'));
     onShutdownRequest(() => {
-      if (!isStopping) stop('request of the parent process');
+      if (!isStopping) stop('requested by the parent process');
     });
   }
   const address = await broker.start();
@@ -167,7 +173,7 @@ async function run(
     log(`metrics at ${await serveMetrics(broker, system, metrics)}`);
   }
   process.stdout.write(`ready ${addressText(address)}\n`);
-  // Compiled code is kept now and not at the end: a broker that is killed has no end.
+  // Save the compile cache now, because a killed broker runs no exit handler.
   flushCompileCache();
   brokerReady.publish(address);
 }

@@ -5,7 +5,7 @@ import { say, sayJson } from '../kit/output.ts';
 import { sayRows } from '../kit/rows.ts';
 import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 
-/** Below `mqlab cluster`, which starts one, what Kafka's kafka-cluster asks of a cluster that runs: its id, its endpoints, the end of a broker's registration. */
+/** The subcommands of `mqlab cluster` that act on a running cluster: the counterpart of kafka-cluster. */
 interface Flags extends ClientFlags {
   readonly id?: string;
   readonly includeFencedBrokers?: boolean;
@@ -18,11 +18,15 @@ export function clusterTools(): Command[] {
     return [
       server!,
       config!.also('--config'),
-      refused('--bootstrap-controller <server>', 'brokers pass it on: give --bootstrap-server'),
+      refused('--bootstrap-controller <server>', 'use --bootstrap-server; brokers forward requests to the controller'),
     ];
   };
   return [
-    command({ name: 'cluster-id', about: 'of a cluster that runs: its id', flags: [...servers(), jsonFlag('cluster')] })
+    command({
+      name: 'cluster-id',
+      about: 'Print the ID of a running cluster',
+      flags: [...servers(), jsonFlag('cluster')],
+    })
       .alias('id')
       .action((flags: Flags) =>
         withAdmin('cluster', flags, async (admin) => {
@@ -33,10 +37,10 @@ export function clusterTools(): Command[] {
       ),
     command({
       name: 'unregister',
-      about: 'of a cluster that runs: forget a broker that will not come back',
-      flags: [...servers(), flag('-i, --id <id>', 'the id of the broker')],
+      about: 'Unregister a broker that was permanently removed',
+      flags: [...servers(), flag('-i, --id <id>', 'Broker ID')],
     }).action(async (flags: Flags) => {
-      if (flags.id === undefined) throw new UsageError('--id is needed: the id of a broker');
+      if (flags.id === undefined) throw new UsageError('--id is required');
       const id = wholeNumber('--id', flags.id, 0);
       await withAdmin('cluster', flags, async (admin) => {
         await admin.unregisterBroker(id);
@@ -45,8 +49,8 @@ export function clusterTools(): Command[] {
     }),
     command({
       name: 'list-endpoints',
-      about: 'of a cluster that runs: where its brokers are',
-      flags: [...servers(), flag('--include-fenced-brokers', 'those too that are not there'), jsonFlag('broker')],
+      about: 'List the broker endpoints of a running cluster',
+      flags: [...servers(), flag('--include-fenced-brokers', 'Include fenced brokers'), jsonFlag('broker')],
     }).action((flags: Flags) =>
       withAdmin('cluster', flags, async (admin) => {
         const { brokers } = await admin.describeCluster({ includesFenced: flags.includeFencedBrokers === true });
@@ -59,7 +63,7 @@ export function clusterTools(): Command[] {
             rack,
             isFenced ? 'fenced' : 'unfenced',
           ]);
-        sayRows(flags.json, ['ID', 'HOST', 'PORT', 'RACK', 'STATE'], rows, 'no brokers');
+        sayRows(flags.json, ['ID', 'HOST', 'PORT', 'RACK', 'STATE'], rows, 'No brokers found.');
       }),
     ),
   ];

@@ -28,10 +28,11 @@ import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { clusterTools } from './cluster-tools.ts';
 
 /**
- * `mqlab cluster`: brokers (and controllers) as processes of their own on the loopback address. stdout gets a line for each node and then
- * `ready HOST:PORT,…`; what the nodes log goes to stderr, each line with its node's name.
+ * `mqlab cluster`: runs each broker and controller as a separate process on the loopback address. It prints one line
+ * per node to stdout, then `ready HOST:PORT,…`. Node logs go to stderr, prefixed with the node's name.
  *
- * SIGTERM, SIGINT and SIGHUP end all of it cleanly with exit 0; a second one ends it at once, and kill −9 its nodes too. A node that dies is told and not started again.
+ * SIGTERM, SIGINT and SIGHUP shut the cluster down cleanly with exit code 0. A second signal exits immediately and
+ * kills the nodes. A node that dies is reported and not restarted.
  */
 interface ClusterFlags {
   readonly brokers?: string;
@@ -44,29 +45,34 @@ interface ClusterFlags {
 }
 
 const BROKERS_DEFAULT = 3;
-/** In place of a number: a broker for each core of this machine. */
+/** The value of `--brokers` that starts one broker per CPU core. */
 const CORES = 'cores';
 
 export function clusterCommand(): Command {
   const cluster = command({
     name: 'cluster',
-    about: 'run a cluster on this machine: each node a process of its own',
+    about: 'Run a local cluster, one process per node',
+    examples: [
+      'mqlab cluster --brokers 3 --port 9092',
+      'mqlab cluster --brokers 3 --controllers 3 --secure --data ./secure',
+    ],
     flags: [
       flag(
         '--brokers <n>',
-        `how many brokers, 1 to ${BROKERS_MAX}, or ${CORES}: one for each core of this machine (default: ${BROKERS_DEFAULT}, or as the data has it)`,
+        `Number of brokers: 1 to ${BROKERS_MAX}, or "${CORES}" for one per CPU core (default: ${BROKERS_DEFAULT}, or that of the cluster in --data)`,
       ),
       flag(
         '--controllers <n>',
-        `controllers of their own, 0 to ${CONTROLLERS_MAX} (default: 0, the brokers are controllers too)`,
+        `Number of dedicated controllers: 0 to ${CONTROLLERS_MAX} (default: 0, brokers also act as controllers)`,
       ),
-      flag('--data <dir>', 'where the nodes keep their data: the same folder again is the same cluster').default(
-        './data-cluster',
+      flag('--data <dir>', 'Data directory. Reuse it to restart the same cluster').default('./data-cluster'),
+      flag(
+        '--port <n>',
+        'Port of the first broker. Other listeners use the following ports (default: free ports, saved in --data)',
       ),
-      flag('--port <n>', "the first broker's port; the others' follow (default: free ones, kept with the data)"),
-      flag('--secure', 'TLS and logins, with certificates, users and files for clients, all made in DATA/security'),
-      flag('--config <file>', 'a server.properties for all nodes'),
-      flag('--set <key=value>', 'one setting for all nodes, over those of the file; may be repeated')
+      flag('--secure', 'Enable TLS and SASL, and generate certificates, users and client configs in DATA/security'),
+      flag('--config <file>', 'Read settings for all nodes from a server.properties file'),
+      flag('--set <key=value>', 'Set a setting on all nodes, overriding the file (repeatable)')
         .also('--override')
         .many(),
     ],
@@ -88,7 +94,7 @@ async function settingsOf(flags: ClusterFlags): Promise<Record<string, string>> 
   const taken = Object.keys(settings).filter((name) => LAYOUT_SETTINGS.includes(name));
   if (taken.length > 0) {
     throw new UsageError(
-      `${taken.join(', ')}: each node of a cluster has its own; leave out ${LAYOUT_SETTINGS.join(', ')}`,
+      `cannot set ${taken.join(', ')}: mqlab cluster sets these per node: ${LAYOUT_SETTINGS.join(', ')}`,
     );
   }
   return settings;
@@ -102,7 +108,7 @@ function keptLayout(data: string): ClusterLayout | null {
   }
 }
 
-/** The cluster that the data folder holds, or a new one. */
+/** Loads the layout from the data directory, or creates a new one. */
 async function layoutOf(data: string, flags: ClusterFlags): Promise<ClusterLayout> {
   const isForCores = flags.brokers === CORES;
   const brokers =
@@ -118,11 +124,11 @@ async function layoutOf(data: string, flags: ClusterFlags): Promise<ClusterLayou
     if (isMissingCores || isOther(brokers, shape.brokers) || isOther(controllers, shape.controllers)) {
       const has = shape.rack === undefined ? shape.brokers : CORES;
       throw new UsageError(
-        `${data} holds a cluster with --brokers ${has} --controllers ${shape.controllers}: allowed is that, or another --data`,
+        `${data} holds a cluster with --brokers ${has} --controllers ${shape.controllers}; use these values or another --data`,
       );
     }
     if (flags.secure === true && kept.isSecure !== true) {
-      throw new UsageError(`${data} holds a cluster without --secure: allowed is that, or another --data`);
+      throw new UsageError(`${data} holds a cluster without --secure; omit --secure or use another --data`);
     }
     const first = kept.nodes[0]!.port;
     if (isOther(port, first)) throw new UsageError(`--port ${port}: the cluster in ${data} has --port ${first}`);
@@ -130,7 +136,7 @@ async function layoutOf(data: string, flags: ClusterFlags): Promise<ClusterLayou
   }
   if (existsSync(join(data, 'meta.properties'))) {
     throw new UsageError(
-      `--data ${data}: that is the folder of a single broker; allowed is a new one, or one of a cluster`,
+      `--data ${data} is the data directory of a single broker; use a new directory or that of a cluster`,
     );
   }
   const shape = isForCores
@@ -138,7 +144,9 @@ async function layoutOf(data: string, flags: ClusterFlags): Promise<ClusterLayou
     : { brokers: brokers ?? BROKERS_DEFAULT, controllers: controllers ?? 0 };
   const count = portCount(shape);
   if (port !== undefined && port + count > 65_536) {
-    throw new UsageError(`--port ${port}: ${count} ports from there are needed; allowed are 1 to ${65_536 - count}`);
+    throw new UsageError(
+      `--port ${port}: the cluster needs ${count} consecutive ports, so expected 1 to ${65_536 - count}`,
+    );
   }
   const ports = port === undefined ? await freePorts(count) : Array.from({ length: count }, (_, at) => port + at);
   const { newId } = await import('../../controller/controller.ts');
@@ -160,7 +168,7 @@ async function layoutOf(data: string, flags: ClusterFlags): Promise<ClusterLayou
   return layout;
 }
 
-/** What a node would refuse is refused before any is started. */
+/** Validates every node's settings before any node starts. */
 async function checkSettings(layout: ClusterLayout, settings: Readonly<Record<string, string>>): Promise<void> {
   const { BrokerConfig } = await import('../../broker/config/broker-config.ts');
   const security = layout.isSecure === true ? await import('../../local-cluster/cluster-security.ts') : null;
@@ -181,7 +189,7 @@ async function checkSettings(layout: ClusterLayout, settings: Readonly<Record<st
   }
 }
 
-/** Users' rules are theirs; with access rules switched on, a secure cluster still has an administrator. */
+/** With an authorizer, a secure cluster still needs an administrator. A `super.users` set by the user is kept. */
 async function withSuperUsers(
   layout: ClusterLayout,
   settings: Record<string, string>,
@@ -203,7 +211,7 @@ async function run(data: string, layout: ClusterLayout, settings: Readonly<Recor
     onLog: (node, line) => log(`${node} | ${line}`),
     onNote: note,
     onNoneLeft: () => {
-      note('no node is left');
+      note('all nodes have exited');
       process.exit(1);
     },
   });
@@ -211,12 +219,12 @@ async function run(data: string, layout: ClusterLayout, settings: Readonly<Recor
   const stop = (signal: string): void => {
     if (isEnding) process.exit(1);
     isEnding = true;
-    note(`${signal}: ending the cluster`);
+    note(`${signal}: shutting down the cluster`);
     void cluster.end().then((isClean) => process.exit(isClean ? 0 : 1));
   };
   for (const signal of SHUTDOWN_SIGNALS) process.on(signal, () => stop(signal));
   onNpxEnd(() => {
-    if (!isEnding) stop('npx is gone');
+    if (!isEnding) stop('npx exited');
   });
   const started = cluster.start();
   for (const { node, name, folder, process: child } of cluster.nodes) {
@@ -233,12 +241,13 @@ async function run(data: string, layout: ClusterLayout, settings: Readonly<Recor
   if (isEnding) return;
   process.stdout.write(`ready ${cluster.brokers.map(({ node }) => addressText(node)).join(',')}\n`);
   if (layout.rack !== undefined) note(wordsOfCores(cluster.brokers.length, layout.rack));
-  if (cluster.clientFile !== undefined) note(`clients log in with --command-config ${cluster.clientFile}`);
+  if (cluster.clientFile !== undefined) note(`connect with --command-config ${cluster.clientFile}`);
 }
 
-/** What who starts it must know: a second copy here would fall with the first. */
+/** Warns that `--brokers cores` does not replicate: a second replica would fail together with the first. */
 function wordsOfCores(brokers: number, rack: string): string {
   const cores = availableParallelism();
-  const others = cores === brokers ? '' : `; this machine has ${cores} cores, its data were begun with ${brokers}`;
-  return `a broker for each core, ${brokers} in all, in one rack (${rack}): each record is kept once, since a second copy would be on the same machine${others}`;
+  const others =
+    cores === brokers ? '' : `. This machine has ${cores} cores, but the cluster was created with ${brokers}`;
+  return `one broker per core (${brokers} in rack ${rack}). The default replication factor is 1, because all replicas would be on this machine${others}`;
 }

@@ -4,7 +4,10 @@ import { SCRAM, SCRAM_ITERATIONS_MAX, SCRAM_ITERATIONS_MIN } from '../../securit
 import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { credentialParts } from '../values/listed-properties.ts';
 
-/** Users' SCRAM credentials as kafka-configs names them: `SCRAM-SHA-512=[iterations=8192,password=…]`. No message shows the password. */
+/**
+ * SCRAM credentials in the syntax of kafka-configs: `SCRAM-SHA-512=[iterations=8192,password=…]`. Messages never
+ * include the password.
+ */
 export const isCredential = ({ name }: ConfigChange): boolean => /^SCRAM/i.test(name);
 
 export function scramChangeOf({ name, operation, value }: ConfigChange): ScramChange {
@@ -13,14 +16,14 @@ export function scramChangeOf({ name, operation, value }: ConfigChange): ScramCh
   const isKnown = SCRAM.some(({ mechanism }) => mechanism === name);
   if (password === undefined || password === '' || !isKnown) {
     const names = SCRAM.map(({ mechanism }) => mechanism).join(' or ');
-    throw new UsageError(`--add-config ${name}: allowed is ${names}, each =[iterations=N,password=…]`);
+    throw new UsageError(`--add-config ${name}: expected ${names}, followed by =[iterations=N,password=…]`);
   }
   if (iterations === undefined) return { mechanism: name, password };
   const rounds = wholeNumber('iterations', iterations, SCRAM_ITERATIONS_MIN, SCRAM_ITERATIONS_MAX);
   return { mechanism: name, password, iterations: rounds };
 }
 
-/** Of the users that quotas are described of; nobody's where clients are named too. */
+/** Returns the SCRAM credentials of the described users, or none if the entity includes a client ID. */
 export async function credentialsOf(
   admin: Admin,
   entities: readonly { readonly type: string; readonly name: string | null | undefined }[],

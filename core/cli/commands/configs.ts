@@ -10,10 +10,7 @@ import { oneOf, UsageError } from '../kit/usage-error.ts';
 import { listedProperties } from '../values/listed-properties.ts';
 import { credentialsOf, isCredential, scramChangeOf } from './configs-credentials.ts';
 
-/**
- * `mqlab configs`: shows and changes the settings of topics, brokers, groups, loggers and subscriptions to client metrics, and the quotas of users,
- * client ids and addresses. Flags of Kafka's kafka-configs.
- */
+/** `mqlab configs`: the counterpart of kafka-configs, for dynamic settings, client quotas and SCRAM credentials. */
 const SOURCES: Readonly<Record<number, string>> = {
   1: 'topic',
   2: 'broker',
@@ -36,7 +33,7 @@ const RESOURCES = {
 } as const;
 const QUOTA_ENTITIES = { users: 'user', clients: 'client-id', ips: 'ip' } as const;
 const ENTITY_TYPES = [...Object.keys(RESOURCES), ...Object.keys(QUOTA_ENTITIES)];
-/** Flags that name type and entity at once. */
+/** Shorthand flags that give an entity type and name together. */
 const SHORT = {
   topic: 'topics',
   broker: 'brokers',
@@ -48,7 +45,7 @@ const SHORT = {
   ip: 'ips',
 } as const;
 
-/** Those that have nothing of their own: flags of Kafka's script. */
+/** Shorthand flags for the default entity of a type. */
 const DEFAULTS = {
   brokerDefaults: 'brokers',
   userDefaults: 'users',
@@ -73,33 +70,49 @@ interface Options
 }
 
 export function configsCommand(): Command {
-  const short = Object.keys(SHORT).map((name) => `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`);
+  const long = (name: string): string => `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
   return command({
     name: 'configs',
-    about: 'show and change settings of topics, brokers, groups; quotas of users and clients',
-    actions: [flag('--describe', 'show settings'), flag('--alter', 'change settings')],
+    about: 'Describe and alter settings, quotas and SCRAM credentials',
+    examples: [
+      'mqlab configs --bootstrap-server localhost:9092 --describe --topic orders',
+      'mqlab configs --bootstrap-server localhost:9092 --alter --topic orders --add-config retention.ms=86400000',
+    ],
+    actions: [
+      flag('--describe', 'Show the settings that differ from the defaults'),
+      flag('--alter', 'Change settings'),
+    ],
     flags: [
       ...serverFlags(),
-      flag('--add-config <k=v,...>', 'set; a value with commas goes in brackets: k=[a,b]').many().with('--alter'),
-      flag('--add-config-file <file>', 'set what a properties file holds').with('--alter'),
-      flag('--delete-config <k,...>', 'back to the default').many().with('--alter'),
-      flag('--entity-type <type>', `${ENTITY_TYPES.join(', ')}; users and clients go together`).many(),
-      flag('--entity-name <name>', 'which one, in the order of the types').many().with('--entity-type'),
-      flag('--entity-default', 'those that have nothing of their own (brokers: all of them)').with('--entity-type'),
-      flag('--topic <name>', 'short for --entity-type topics --entity-name NAME'),
-      ...short.slice(1).map((name) => flag(`${name} <name>`, 'likewise')),
-      flag('--broker-defaults', 'short for --entity-type brokers --entity-default'),
-      flag('--user-defaults', 'likewise'),
-      flag('--client-defaults', 'likewise'),
-      flag('--ip-defaults', 'likewise'),
-      flag('--all', 'defaults too').with('--describe'),
+      flag('--add-config <k=v,...>', 'Settings to add or update. Put a value with commas in brackets: k=[a,b]')
+        .many()
+        .with('--alter'),
+      flag('--add-config-file <file>', 'Read the settings to add from a properties file').with('--alter'),
+      flag('--delete-config <k,...>', 'Settings to reset to their defaults').many().with('--alter'),
+      flag(
+        '--entity-type <type>',
+        `Entity type: ${ENTITY_TYPES.join(', ')}. Only users and clients can be combined`,
+      ).many(),
+      flag('--entity-name <name>', 'Entity name, one for each --entity-type in the same order')
+        .many()
+        .with('--entity-type'),
+      flag('--entity-default', 'Use the default entity of the type, such as the cluster-wide broker default').with(
+        '--entity-type',
+      ),
+      ...Object.entries(SHORT).map(([name, type]) =>
+        flag(`${long(name)} <name>`, `Short for --entity-type ${type} --entity-name NAME`),
+      ),
+      ...Object.entries(DEFAULTS).map(([name, type]) =>
+        flag(long(name), `Short for --entity-type ${type} --entity-default`),
+      ),
+      flag('--all', 'Include settings that have their default values').with('--describe'),
       jsonFlag('setting'),
-      refused('--bootstrap-controller <server>', 'brokers pass changes on: give --bootstrap-server'),
+      refused('--bootstrap-controller <server>', 'use --bootstrap-server; brokers forward requests to the controller'),
     ],
   }).action(run);
 }
 
-/** A null name: the default of the type. `undefined`: not given. */
+/** A null name is the default entity of the type. An undefined name was not given. */
 interface Entity {
   readonly type: string;
   readonly name: string | null | undefined;
@@ -109,7 +122,8 @@ async function run(options: Options): Promise<void> {
   const entities = entitiesOf(options);
   const changes = options.alter ? changesOf(options) : [];
   const isQuota = entities[0]!.type in QUOTA_ENTITIES;
-  if (isQuota && options.all) throw new UsageError(`--all: ${entities[0]!.type} have quotas, and these no defaults`);
+  if (isQuota && options.all)
+    throw new UsageError(`--all cannot be used with ${entities[0]!.type}: quotas have no default values`);
   await withAdmin('configs', options, async (admin) => {
     if (isQuota) await (options.alter ? alterQuotas : describeQuotas)(admin, entities, changes, options);
     else await (options.alter ? alterResource : describeResources)(admin, entities[0]!, changes, options);
@@ -126,27 +140,27 @@ function entitiesOf(options: Options): Entity[] {
     if (options[flag as keyof typeof DEFAULTS]) entities.push({ type, name: null });
   const { entityType = [], entityName = [], entityDefault } = options;
   if (entities.length === 0 && entityType.length === 0)
-    throw new UsageError(`--entity-type is needed: ${ENTITY_TYPES.join(', ')}`);
+    throw new UsageError(`--entity-type is required: ${ENTITY_TYPES.join(', ')}`);
   const named = entityName.length + (entityDefault ? 1 : 0);
   if (named > entityType.length)
     throw new UsageError(
-      `more ${entityDefault ? '--entity-name and --entity-default' : '--entity-name'} than --entity-type`,
+      `each ${entityDefault ? '--entity-name and --entity-default' : '--entity-name'} requires its own --entity-type`,
     );
   for (const [i, given] of entityType.entries()) {
     const type = oneOf('--entity-type', given, ENTITY_TYPES);
-    // A default stands for the first type that has no name.
+    // --entity-default applies to the first type without a name.
     const isDefault = entityDefault === true && i === entityName.length;
     entities.push({ type, name: entityName[i] ?? (isDefault ? null : undefined) });
   }
   const types = entities.map(({ type }) => type).sort();
   if (types.length > 1 && types.join() !== 'clients,users')
-    throw new UsageError(`entity types ${types.join(', ')}: only users and clients go together`);
+    throw new UsageError(`entity types ${types.join(', ')}: only users and clients can be combined`);
   for (const { type, name } of entities) {
     const isBrokers = type === 'brokers' || type === 'broker-loggers';
     if (isBrokers && typeof name === 'string' && !/^\d{1,9}$/.test(name))
-      throw new UsageError(`--entity-name ${name}: allowed is the id of a broker`);
+      throw new UsageError(`--entity-name ${name}: expected a broker ID`);
     if (name === null && type !== 'brokers' && !(type in QUOTA_ENTITIES))
-      throw new UsageError(`--entity-default: allowed with brokers, ${Object.keys(QUOTA_ENTITIES).join(', ')}`);
+      throw new UsageError(`--entity-default is supported only for brokers, ${Object.keys(QUOTA_ENTITIES).join(', ')}`);
   }
   return entities;
 }
@@ -154,7 +168,7 @@ function entitiesOf(options: Options): Entity[] {
 function changesOf(options: Options): ConfigChange[] {
   const changes = new Map<string, ConfigChange>();
   const add = (change: ConfigChange): void => {
-    if (changes.has(change.name)) throw new UsageError(`${change.name} is to be changed twice: once is allowed`);
+    if (changes.has(change.name)) throw new UsageError(`${change.name} is specified more than once`);
     changes.set(change.name, change);
   };
   const { addConfig = [], addConfigFile, deleteConfig = [] } = options;
@@ -164,14 +178,14 @@ function changesOf(options: Options): ConfigChange[] {
   for (const given of addConfig)
     for (const [name, value] of listedProperties('--add-config', given)) add({ name, operation: 'set', value });
   for (const name of deleteConfig.flatMap((each) => each.split(','))) add({ name: name.trim(), operation: 'delete' });
-  if (changes.size === 0) throw new UsageError('--alter needs --add-config, --add-config-file or --delete-config');
+  if (changes.size === 0) throw new UsageError('--alter requires --add-config, --add-config-file or --delete-config');
   return [...changes.values()];
 }
 
 // ── settings ──
 
 function resourceOf({ type, name }: Entity): ConfigResource {
-  if (name === undefined) throw new UsageError(`--entity-name is needed for ${type}`);
+  if (name === undefined) throw new UsageError(`--entity-name is required for ${type}`);
   return { type: RESOURCES[type as keyof typeof RESOURCES], name: name ?? '' };
 }
 
@@ -281,7 +295,7 @@ async function describeQuotas(
     all.map(({ mechanism, iterations }) => [user, mechanism, String(iterations)]),
   );
   if (rows.length > 0 || users.length === 0)
-    say(rows.length === 0 ? 'no quotas' : table(['USER', 'CLIENT-ID', 'IP', 'QUOTA', 'VALUE'], rows));
+    say(rows.length === 0 ? 'No quotas found.' : table(['USER', 'CLIENT-ID', 'IP', 'QUOTA', 'VALUE'], rows));
   if (users.length > 0) say(table(['USER', 'CREDENTIAL', 'ITERATIONS'], users));
 }
 
@@ -292,20 +306,20 @@ async function alterQuotas(
   options: Options,
 ): Promise<void> {
   const entity = entities.map(({ type, name }) => {
-    if (name === undefined) throw new UsageError(`--entity-name or --entity-default is needed for ${type}`);
+    if (name === undefined) throw new UsageError(`--entity-name or --entity-default is required for ${type}`);
     return { type: QUOTA_ENTITIES[type as keyof typeof QUOTA_ENTITIES], name };
   });
   const credentials = changes.filter(isCredential).map(scramChangeOf);
   if (credentials.length > 0) {
     const [user, other] = entity;
     if (user?.type !== 'user' || user.name === null || other !== undefined)
-      throw new UsageError('SCRAM credentials are those of a user: --entity-type users --entity-name NAME');
+      throw new UsageError('SCRAM credentials require --entity-type users --entity-name NAME');
     await admin.alterScramCredentials(user.name, credentials);
   }
   const quotas: Record<string, number | null> = {};
   for (const { name, value } of changes.filter((each) => !isCredential(each))) {
     quotas[name] = value === undefined ? null : Number(value);
-    if (Number.isNaN(quotas[name])) throw new UsageError(`--add-config ${name}=${value}: a number is wanted`);
+    if (Number.isNaN(quotas[name])) throw new UsageError(`--add-config ${name}=${value}: expected a number`);
   }
   if (Object.keys(quotas).length > 0) await admin.alterQuotas(entity, quotas);
   told(options, entity.map(({ type, name }) => `${type} ${name ?? 'default'}`).join(', '), changes);
@@ -313,10 +327,10 @@ async function alterQuotas(
 
 function told(options: Options, what: string, changes: readonly ConfigChange[]): void {
   if (options.json) sayJson({ entity: what, changes: changes.map(withoutSecret) });
-  else say(`changed ${changes.map(({ name }) => name).join(', ')} of ${what}`);
+  else say(`Updated ${changes.map(({ name }) => name).join(', ')} for ${what}.`);
 }
 
-/** Whoever reads the output later need not know it. */
+/** Hides secrets, because the output may end up in a log. */
 function withoutSecret(change: ConfigChange): ConfigChange {
   const isSecret = isCredential(change) || /password|jaas|secret|\.key$|certificate/.test(change.name);
   return isSecret && change.value !== undefined ? { ...change, value: '(hidden)' } : change;

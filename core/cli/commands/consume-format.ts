@@ -5,10 +5,10 @@ import { UsageError } from '../kit/usage-error.ts';
 import { deserializerOf, type TextOf, utf8Of, visibleBytes } from '../values/record-text.ts';
 
 /**
- * How `mqlab consume` writes a record.
+ * Record formatting for `mqlab consume`.
  *
- * Invariant: bytes come out as they went in, also those that are no text; only a terminal gets them made visible. In JSON, bytes that are no UTF-8
- * stand in `keyBase64`, `valueBase64` beside the text that is left of them.
+ * Invariant: bytes are written unchanged, even if they are not text. They are escaped only on a terminal. In JSON, a
+ * key or value that is not valid UTF-8 also appears as `keyBase64` or `valueBase64`.
  */
 export const PROPERTIES = [
   'print.timestamp',
@@ -42,7 +42,7 @@ export function deserializersOf(
   const one = (flag: string, name: string | undefined, property: string): TextOf | null => {
     const other = given[property];
     if (name !== undefined && other !== undefined && name !== other)
-      throw new UsageError(`${flag} ${name} and ${property}=${other} are the same: give one`);
+      throw new UsageError(`${flag} ${name} conflicts with ${property}=${other}`);
     const chosen = name ?? other;
     return chosen === undefined ? null : deserializerOf(name === undefined ? property : flag, chosen);
   };
@@ -116,7 +116,7 @@ function joined(parts: readonly Buffer[], separator: Buffer): Buffer {
   return Buffer.concat(parts.flatMap((part, i) => (i === 0 ? [part] : [separator, part])));
 }
 
-/** What Kafka's formatters of the internal topics show, as JSON. */
+/** Kafka's formatters for the internal topics, and the decoder that replaces each. They print JSON. */
 const DECODED = {
   OffsetsMessageFormatter: 'offsets',
   GroupMetadataMessageFormatter: 'offsets',
@@ -124,14 +124,17 @@ const DECODED = {
   ShareGroupStateMessageFormatter: 'share-group-state',
 } as const;
 
-/** Kafka's formatters by their class names, old ones too (`kafka.tools.NoOpMessageFormatter`); null: the usual one. */
+/**
+ * Looks up a formatter by class name, including old names such as `kafka.tools.NoOpMessageFormatter`. Returns null for
+ * the default.
+ */
 export async function formatterOf(name: string): Promise<Format | null> {
   const short = name.slice(Math.max(name.lastIndexOf('.'), name.lastIndexOf('$')) + 1);
   if (short === 'DefaultMessageFormatter') return null;
   if (short === 'NoOpMessageFormatter') return () => '';
   if (!(short in DECODED)) {
     const allowed = ['DefaultMessageFormatter', 'NoOpMessageFormatter', ...Object.keys(DECODED)];
-    throw new UsageError(`--formatter ${name}: allowed are ${allowed.join(', ')}`);
+    throw new UsageError(`--formatter ${name}: expected one of ${allowed.join(', ')}`);
   }
   const { DECODERS } = await import('../dump/decoders.ts');
   const { plain } = await import('../dump/plain.ts');

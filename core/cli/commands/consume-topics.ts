@@ -6,15 +6,17 @@ import { note } from '../kit/output.ts';
 import { UsageError } from '../kit/usage-error.ts';
 
 /**
- * What a consumer without a group reads: the partitions of a topic, or of all topics that match, those included that are added while it reads.
+ * Assigns partitions to a consumer without a group: those of one topic or of all matching topics, including partitions
+ * that are added later.
  *
- * Invariant: what is added is read from its beginning, as nothing in it is older than this consumer; the assignment changes between two polls only.
+ * Invariant: an added partition is read from the beginning, because all its records are newer than this consumer. The
+ * assignment changes only between polls.
  */
 const REFRESH_MS = 3_000;
 const RETRY_MS = 100;
-/** A topic that does not exist is waited for, and that long at most. */
+/** Maximum wait for a topic that does not exist yet. */
 const ABSENT_MS_MAX = 60_000;
-/** For the connection, however short the user's own patience is. */
+/** Minimum time allowed for connecting, however short `--timeout-ms` is. */
 const ANSWER_MS_MIN = 2_000;
 
 export class FollowedTopics {
@@ -36,7 +38,7 @@ export class FollowedTopics {
     this.#wanted = wanted;
   }
 
-  /** Assigns what is there, or one partition of it. Rejects when there is none within the time. */
+  /** Assigns all existing partitions, or only the given one. Rejects if the topic does not appear in time. */
   async begin(
     place: { readonly partition: number; readonly offset?: string } | null,
     patienceMs: number,
@@ -56,9 +58,7 @@ export class FollowedTopics {
     }
     const only = partitions.find(({ partition }) => partition === place.partition);
     if (only === undefined)
-      throw new UsageError(
-        `--partition ${place.partition}: a whole number from 0 to ${partitions.length - 1} is wanted`,
-      );
+      throw new UsageError(`--partition ${place.partition}: expected an integer from 0 to ${partitions.length - 1}`);
     this.#consumer.assign([only]);
     if (place.offset === 'earliest') this.#consumer.seekToBeginning([only]);
     else if (place.offset === 'latest') this.#consumer.seekToEnd([only]);
@@ -93,7 +93,7 @@ export class FollowedTopics {
     }
   }
 
-  /** Between two polls: takes what was added, and looks again now and then. */
+  /** Call between polls. Assigns added partitions and refreshes the metadata periodically. */
   advance(): void {
     const added = this.#found?.filter((each) => !this.#known.has(keyOf(each))) ?? [];
     this.#found = null;
@@ -109,7 +109,7 @@ export class FollowedTopics {
         (found) => {
           this.#found = found;
         },
-        () => {}, // It will be asked again; what is assigned goes on.
+        () => {}, // The next refresh retries. The current assignment is unaffected.
       )
       .finally(() => {
         this.#refreshAtMs = performance.now() + REFRESH_MS;

@@ -12,9 +12,10 @@ import { asJson, asLine, deserializersOf, type Format, formatterOf, PROPERTIES }
 import { FollowedTopics } from './consume-topics.ts';
 
 /**
- * `mqlab consume`: records to the standard output, a line each. Flags of Kafka's console consumer.
+ * `mqlab consume`: the counterpart of kafka-console-consumer. Prints one line per record.
  *
- * With `--group` it is a member of that group and commits; without one it reads all partitions for itself, also those that are added, and commits nothing.
+ * With `--group` it joins the group and commits offsets. Without it, it assigns itself all partitions, including those
+ * added later, and commits nothing.
  */
 const POLL_MS = 500;
 
@@ -42,44 +43,59 @@ export function consumeCommand(): Command {
   const [server, config] = serverFlags();
   return command({
     name: 'consume',
-    about: 'print the records of a topic',
+    about: 'Print the records of a topic',
+    examples: [
+      'mqlab consume --bootstrap-server localhost:9092 --topic orders --from-beginning --max-messages 10',
+      'mqlab consume --bootstrap-server localhost:9092 --topic orders --group billing --json',
+    ],
     flags: [
       server!,
       config!.also('--consumer.config'),
-      flag('--command-property <name=value>', 'a setting of the consumer, such as fetch.min.bytes=1000')
+      flag('--command-property <name=value>', 'Consumer setting, such as fetch.min.bytes=1000 (repeatable)')
         .also('--consumer-property')
         .many(),
-      flag('--topic <name>', 'what to read'),
-      flag('--include <pattern>', 'in place of --topic: all topics whose whole name matches')
+      flag('--topic <name>', 'Topic to consume'),
+      flag('--include <pattern>', 'Consume all topics whose whole name matches this regular expression')
         .also('--whitelist')
         .not('--topic', '--partition'),
-      flag('--group <id>', 'be a member of this group, and commit').not('--partition'),
-      flag('--from-beginning', 'where nothing is committed, from the first record instead of the end'),
-      flag('--max-messages <n>', 'end after so many'),
-      flag('--partition <n>', 'only this partition, without a group'),
-      flag('--offset <where>', 'earliest, latest or an offset').with('--partition').not('--from-beginning'),
-      flag('--timeout-ms <ms>', 'end when no record came for so long'),
-      flag('--isolation-level <level>', 'read_uncommitted or read_committed (default: read_uncommitted)'),
-      flag('--formatter-property <name=value>', `how records are printed: ${PROPERTIES.join(', ')}`)
+      flag('--group <id>', 'Join this consumer group and commit offsets (default: no group, no commits)').not(
+        '--partition',
+      ),
+      flag('--from-beginning', 'Start at the earliest offset if no offset is committed (default: the latest)'),
+      flag('--max-messages <n>', 'Exit after this many records (default: no limit)'),
+      flag('--partition <n>', 'Consume only this partition, without a group'),
+      flag('--offset <where>', 'Start at earliest, latest or this offset (default: latest)')
+        .with('--partition')
+        .not('--from-beginning'),
+      flag('--timeout-ms <ms>', 'Exit when no record arrives for this many milliseconds (default: never)'),
+      flag(
+        '--isolation-level <level>',
+        'Isolation level: read_uncommitted or read_committed (default: read_uncommitted)',
+      ),
+      flag('--formatter-property <name=value>', `Output option (repeatable): ${PROPERTIES.join(', ')}`)
         .also('--property')
         .many()
         .not('--json'),
-      flag('--formatter-config <file>', 'a properties file with the same').not('--json'),
-      flag('--formatter <class>', "Kafka's formatter, such as OffsetsMessageFormatter for __consumer_offsets").not(
-        '--json',
+      flag('--formatter-config <file>', 'Read --formatter-property options from a properties file').not('--json'),
+      flag(
+        '--formatter <class>',
+        'Name of a Kafka formatter, such as OffsetsMessageFormatter for __consumer_offsets',
+      ).not('--json'),
+      flag(
+        '--key-deserializer <class>',
+        'Name of a Kafka deserializer for keys, such as LongDeserializer (default: raw bytes)',
       ),
-      flag('--key-deserializer <class>', 'of the keys, such as LongDeserializer'),
-      flag('--value-deserializer <class>', 'of the values'),
-      flag('--skip-message-on-error', 'go on behind a record that cannot be printed'),
+      flag('--value-deserializer <class>', 'Name of a Kafka deserializer for values (default: raw bytes)'),
+      flag('--skip-message-on-error', 'Skip a record that cannot be formatted instead of exiting'),
       jsonFlag('record'),
-      refused('--enable-systest-events', "it is for Kafka's own system tests"),
+      refused('--enable-systest-events', "it is only for Kafka's system tests"),
     ],
   }).action(run);
 }
 
 async function run(options: Options): Promise<void> {
   const { topic, include } = options;
-  if (topic === undefined && include === undefined) throw new UsageError('--topic or --include is needed');
+  if (topic === undefined && include === undefined) throw new UsageError('--topic or --include is required');
   const { settings, groupId } = settingsOf(options);
   const countMax =
     options.maxMessages === undefined || options.maxMessages === '-1'
@@ -107,7 +123,7 @@ async function run(options: Options): Promise<void> {
   const stopWatch = tellIfUnreachable(settings['bootstrap.servers']);
   process.once('SIGINT', stop);
   process.once('SIGTERM', stop);
-  process.stdout.once('error', stop); // a reader such as head that has seen enough
+  process.stdout.once('error', stop); // the reader closed the pipe, as head does
   try {
     if (topics === null) consumer.subscribe(matching ?? [topic!]);
     else await topics.begin(place, idleMaxMs);
@@ -120,7 +136,7 @@ async function run(options: Options): Promise<void> {
       const wanted = records.slice(0, countMax - count);
       count += wanted.length;
       if (wanted.length > 0 && !(await write(Buffer.concat(wanted.map(format))))) break;
-      // What was read beyond --max-messages must not count as read.
+      // Records fetched beyond --max-messages must not be committed.
       if (wanted.length < records.length) rewind(consumer, records.slice(wanted.length));
     }
   } catch (error) {
@@ -141,11 +157,11 @@ function settingsOf(options: Options) {
   const { 'group.id': named, 'auto.offset.reset': reset } = fromFlags;
   const groupId = options.group ?? named ?? null;
   if (named !== undefined && named !== groupId)
-    throw new UsageError(`--group ${groupId} and group.id=${named} are the same: give one`);
+    throw new UsageError(`--group ${groupId} conflicts with group.id=${named}`);
   if (groupId !== null && options.partition !== undefined)
-    throw new UsageError('--partition and group.id exclude each other');
+    throw new UsageError('--partition cannot be used with group.id');
   if (options.fromBeginning && reset !== undefined && reset !== 'earliest')
-    throw new UsageError(`--from-beginning and auto.offset.reset=${reset} exclude each other`);
+    throw new UsageError(`--from-beginning cannot be used with auto.offset.reset=${reset}`);
   const { isolationLevel } = options;
   const settings = {
     'client.id': 'console-consumer',
@@ -173,7 +189,7 @@ async function formatOf(options: Options): Promise<(record: ConsumerRecord) => B
   return options.json ? asJson(deserializers) : asLine(given, deserializers, process.stdout.isTTY === true);
 }
 
-/** A record that cannot be printed is named. */
+/** Adds the record's partition and offset to formatting errors. */
 function guarded(format: Format, { skipMessageOnError }: Options): (record: ConsumerRecord) => Buffer {
   return (record) => {
     try {
@@ -181,7 +197,7 @@ function guarded(format: Format, { skipMessageOnError }: Options): (record: Cons
       return typeof printed === 'string' ? Buffer.from(printed) : printed;
     } catch (error) {
       const where = `${record.topic}-${record.partition} offset ${record.offset}: ${(error as Error).message}`;
-      if (!skipMessageOnError) throw new Error(`${where} (--skip-message-on-error goes on)`);
+      if (!skipMessageOnError) throw new Error(`${where} (use --skip-message-on-error to continue)`);
       note(`skipped ${where}`);
       return Buffer.alloc(0);
     }
@@ -192,7 +208,7 @@ function placeOf({ partition, offset }: Options): { readonly partition: number; 
   if (partition === undefined) return null;
   if (offset === undefined) return { partition: wholeNumber('--partition', partition, 0) };
   if (!/^(earliest|latest|\d{1,15})$/i.test(offset))
-    throw new UsageError(`--offset ${offset}: allowed are earliest, latest and an offset from 0`);
+    throw new UsageError(`--offset ${offset}: expected earliest, latest or a non-negative integer`);
   return { partition: wholeNumber('--partition', partition, 0), offset: offset.toLowerCase() };
 }
 

@@ -7,7 +7,7 @@ import { say, sayJson } from '../kit/output.ts';
 import { UsageError } from '../kit/usage-error.ts';
 import { numberIn, readPartitions } from '../values/partition-files.ts';
 
-/** `mqlab delete-records`: forgets the beginning of logs, up to an offset of each. Flags and file of Kafka's kafka-delete-records. */
+/** `mqlab delete-records`: the counterpart of kafka-delete-records. */
 interface Flags extends ClientFlags {
   readonly offsetJsonFile?: string;
   readonly json?: boolean;
@@ -18,18 +18,18 @@ const FILE = '--offset-json-file';
 export function deleteRecordsCommand(): Command {
   return command({
     name: 'delete-records',
-    about: 'forget the beginning of logs',
+    about: 'Delete the records before an offset',
     flags: [
       ...serverFlags(),
       flag(
         `${FILE} <file>`,
-        '{"partitions":[{"topic":"t","partition":0,"offset":5}],"version":1}: all before 5; -1: all',
+        'Delete before these offsets (-1: all): {"version":1,"partitions":[{"topic":"t","partition":0,"offset":5}]}',
       ),
       jsonFlag('partition'),
     ],
   }).action(async (flags: Flags) => {
     const path = flags.offsetJsonFile;
-    if (path === undefined) throw new UsageError(`${FILE} is needed`);
+    if (path === undefined) throw new UsageError(`${FILE} is required`);
     const places = readPartitions(FILE, path).map((each) => ({
       topic: each.topic,
       partition: each.partition,

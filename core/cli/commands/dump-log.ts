@@ -12,8 +12,8 @@ import { visibleName } from '../kit/visible.ts';
 import { decoderOf } from '../values/record-text.ts';
 
 /**
- * `mqlab dump-log`: what stands in the files of a partition, and whether it is sound. Flags of Kafka's kafka-dump-log; a folder stands for its files.
- * The records of the internal topics are decoded by their folder's name. Exit code 1 when something is wrong.
+ * `mqlab dump-log`: the counterpart of kafka-dump-log. It also accepts directories, and picks the decoder for an
+ * internal topic from the directory name. Exits with code 1 if it finds corruption.
  */
 const FLAGS: Readonly<Record<string, DecoderName>> = {
   offsetsDecoder: 'offsets',
@@ -48,34 +48,37 @@ interface Options {
 
 export function dumpLogCommand(): Command {
   const decoder = (name: string, topic: string) =>
-    flag(name, `records are those of ${topic}`).not(...DECODER_FLAGS.filter((each) => each !== name));
+    flag(name, `Decode records as those of ${topic}`).not(...DECODER_FLAGS.filter((each) => each !== name));
   const textDecoder = (name: string, what: string) =>
-    flag(name, `${what}: StringDecoder, LongDecoder or IntegerDecoder`).not(...DECODER_FLAGS);
+    flag(name, `Decode ${what} with StringDecoder, LongDecoder or IntegerDecoder (default: StringDecoder)`).not(
+      ...DECODER_FLAGS,
+    );
   return command({
     name: 'dump-log',
-    about: 'show and check the files of a partition',
+    about: 'Print and verify log segments, indexes and snapshots',
+    examples: ['mqlab dump-log --files data/orders-0 --print-data-log'],
     flags: [
-      flag('--files <paths>', 'files or folders, several with commas').many(),
-      flag('--deep-iteration', 'show each record'),
-      flag('--print-data-log', 'show each record with its key and value'),
+      flag('--files <paths>', 'Comma-separated files or partition directories').many(),
+      flag('--deep-iteration', 'Print each record, not only each batch'),
+      flag('--print-data-log', 'Print each record with its key and value'),
       decoder('--offsets-decoder', '__consumer_offsets'),
       decoder('--transaction-log-decoder', '__transaction_state'),
       decoder('--share-group-state-decoder', '__share_group_state'),
       decoder('--cluster-metadata-decoder', '__cluster_metadata'),
-      textDecoder('--key-decoder-class <class>', 'what keys are'),
-      textDecoder('--value-decoder-class <class>', 'what values are'),
-      flag('--skip-record-metadata', 'of records only key and value').with(
+      textDecoder('--key-decoder-class <class>', 'keys'),
+      textDecoder('--value-decoder-class <class>', 'values'),
+      flag('--skip-record-metadata', 'Print only the key and value of each record').with(
         '--print-data-log',
         '--key-decoder-class',
         '--value-decoder-class',
         ...DECODER_FLAGS,
       ),
-      flag('--max-bytes <n>', 'only the batches that begin within so many bytes'),
-      flag('--index-sanity-check', 'of indexes: only whether they are sound'),
-      flag('--verify-index-only', 'the same'),
+      flag('--max-bytes <n>', 'Print only the batches that start within this many bytes (default: all)'),
+      flag('--index-sanity-check', 'Verify indexes without printing their entries'),
+      flag('--verify-index-only', 'Same as --index-sanity-check'),
       jsonFlag('line'),
-      refused('--max-message-size <n>', 'records of every size are shown'),
-      refused('--remote-log-metadata-decoder', 'there is no tiered storage'),
+      refused('--max-message-size <n>', 'records of any size are printed'),
+      refused('--remote-log-metadata-decoder', 'mqlab has no tiered storage'),
     ],
   }).action(run);
 }
@@ -102,16 +105,17 @@ async function run(options: Options): Promise<void> {
 }
 
 function filesOf(paths: readonly string[]): string[] {
-  if (paths.length === 0) throw new UsageError('--files is needed: files or folders, several with commas');
+  if (paths.length === 0) throw new UsageError('--files is required: comma-separated files or directories');
   return paths.flatMap((path) => {
-    if (!existsSync(path)) throw new UsageError(`--files ${path}: there is no such file`);
+    if (!existsSync(path)) throw new UsageError(`--files ${path}: no such file or directory`);
     if (statSync(path).isDirectory()) {
       const names = readdirSync(path).filter((name) => SUFFIXES.some((suffix) => name.endsWith(suffix)));
-      if (names.length === 0) throw new UsageError(`--files ${path}: no file in it ends in ${SUFFIXES.join(', ')}`);
+      if (names.length === 0)
+        throw new UsageError(`--files ${path}: the directory has no file ending in ${SUFFIXES.join(', ')}`);
       return names.sort().map((name) => join(path, name));
     }
     if (!SUFFIXES.some((suffix) => path.endsWith(suffix)))
-      throw new UsageError(`--files ${path}: allowed are files that end in ${SUFFIXES.join(', ')}`);
+      throw new UsageError(`--files ${path}: expected a file ending in ${SUFFIXES.join(', ')}`);
     return [path];
   });
 }
@@ -141,7 +145,7 @@ async function linesOf(file: string, options: Options): Promise<Iterable<DumpedL
   }
 }
 
-/** How keys and values are shown; null where nobody asked for them. */
+/** Returns the decoder for keys and values, or null if they are not to be printed. */
 async function payloadOf(file: string, options: Options): Promise<RecordDecoder | null> {
   const { keyDecoderClass, valueDecoderClass } = options;
   const { DECODERS, decoderOfFolder } = await import('../dump/decoders.ts');
@@ -159,7 +163,7 @@ async function payloadOf(file: string, options: Options): Promise<RecordDecoder 
   );
 }
 
-/** `name: value` pairs, as Kafka's tool writes them: records stand to the right of their batch. */
+/** Formats `name: value` pairs as kafka-dump-log does. Record lines start with `|`. */
 function textOf({ kind, fields }: DumpedLine): string {
   let text = kind === 'record' ? '|' : '';
   for (const name in fields) {

@@ -8,7 +8,7 @@ import { say, sayJson } from '../kit/output.ts';
 import { oneOf, UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { readPartitions } from '../values/partition-files.ts';
 
-/** `mqlab elect-leaders`: gives partitions their preferred leaders back, or any when no replica in sync is left. Flags of Kafka's kafka-leader-election. */
+/** `mqlab elect-leaders`: the counterpart of kafka-leader-election. */
 interface Flags extends ClientFlags {
   readonly electionType?: string;
   readonly topic?: string;
@@ -28,15 +28,24 @@ export function electLeadersCommand(): Command {
   };
   return command({
     name: 'elect-leaders',
-    about: 'elect leaders anew',
+    about: 'Trigger a preferred or unclean leader election',
+    examples: [
+      'mqlab elect-leaders --bootstrap-server localhost:9092 --election-type preferred --all-topic-partitions',
+    ],
     flags: [
       server!,
       config!.also('--admin.config'),
-      flag('--election-type <type>', 'preferred: the first replica; unclean: any, where no leader can be had'),
-      scope('--topic <name>', 'of this topic'),
-      flag('--partition <n>', 'its partition').with('--topic'),
-      scope('--all-topic-partitions', 'of all that need it'),
-      scope('--path-to-json-file <file>', 'of these: {"partitions":[{"topic":"t","partition":0}]}'),
+      flag(
+        '--election-type <type>',
+        'Either preferred (elect the first replica) or unclean (if there is no leader, elect one outside the ISR)',
+      ),
+      scope('--topic <name>', 'Topic of the partition'),
+      flag('--partition <n>', 'Partition number').with('--topic'),
+      scope('--all-topic-partitions', 'Elect leaders for all partitions that need an election'),
+      scope(
+        '--path-to-json-file <file>',
+        'Read the partitions from a file: {"partitions":[{"topic":"t","partition":0}]}',
+      ),
       jsonFlag('partition'),
     ],
   }).action(run);
@@ -44,11 +53,11 @@ export function electLeadersCommand(): Command {
 
 async function run(flags: Flags): Promise<void> {
   const { electionType, topic, partition, pathToJsonFile: path } = flags;
-  if (electionType === undefined) throw new UsageError('--election-type is needed: preferred or unclean');
+  if (electionType === undefined) throw new UsageError('--election-type is required: preferred or unclean');
   const type: ElectionType = oneOf('--election-type', electionType.toLowerCase(), ['preferred', 'unclean']);
-  if (topic !== undefined && partition === undefined) throw new UsageError('--topic needs --partition');
+  if (topic !== undefined && partition === undefined) throw new UsageError('--topic requires --partition');
   if (topic === undefined && path === undefined && !flags.allTopicPartitions)
-    throw new UsageError(`one of ${SCOPES.join(', ')} is needed`);
+    throw new UsageError(`one of ${SCOPES.join(', ')} is required`);
   const places: readonly TopicPartition[] | null =
     topic !== undefined
       ? [{ topic, partition: wholeNumber('--partition', partition!, 0) }]
@@ -62,9 +71,9 @@ async function run(flags: Flags): Promise<void> {
       const isNeedless = result instanceof ClientError && result.kind === 'ELECTION_NOT_NEEDED';
       if (result instanceof ClientError && !isNeedless) failures.push(result.message);
       else if (flags.json) sayJson({ partition: key, elected: !isNeedless });
-      else say(isNeedless ? `${key}: it is led as it should be` : `${key}: a leader was elected (${type})`);
+      else say(isNeedless ? `${key}: no election needed` : `${key}: completed ${type} leader election`);
     }
-    if (results.size === 0 && !flags.json) say('every partition is led as it should be');
+    if (results.size === 0 && !flags.json) say('No partition needs an election.');
     if (failures.length > 0) throw new Error(failures.join('\n'));
   });
 }

@@ -15,7 +15,7 @@ import {
   releaseOf,
 } from '../values/release-features.ts';
 
-/** `mqlab features`: what a cluster has switched on, and up to where it could. Subcommands and flags of Kafka's kafka-features. */
+/** `mqlab features`: the counterpart of kafka-features. */
 interface DescribeFlags extends ClientFlags {
   readonly nodeId?: string;
   readonly json?: boolean;
@@ -29,14 +29,15 @@ interface ChangeFlags extends ClientFlags {
 }
 
 export function featuresCommand(): Command {
-  const controller = () => refused('--bootstrap-controller <server>', 'brokers pass it on: give --bootstrap-server');
+  const controller = () =>
+    refused('--bootstrap-controller <server>', 'use --bootstrap-server; brokers forward requests to the controller');
   const servers = () => [...serverFlags(), controller()];
-  const features = command({ name: 'features', about: 'what a cluster has switched on', flags: servers() });
+  const features = command({ name: 'features', about: 'Describe and change feature levels', flags: servers() });
   features.addCommand(
     command({
       name: 'describe',
-      about: 'each feature: its levels, and the one in force',
-      flags: [...servers(), flag('--node-id <id>', 'as this node says'), jsonFlag('feature')],
+      about: 'Show the supported and finalized levels of each feature',
+      flags: [...servers(), flag('--node-id <id>', 'Query this broker (default: any broker)'), jsonFlag('feature')],
     }).action((flags: DescribeFlags) => withAdmin('features', flags, (admin) => describe(admin, flags))),
   );
   const change = (name: string, about: string, own: readonly Flag[]) => {
@@ -45,35 +46,43 @@ export function featuresCommand(): Command {
       about,
       flags: [
         ...servers(),
-        flag('--feature <name=level>', 'which; may be repeated').many(),
+        flag(
+          '--feature <name=level>',
+          'Feature and level, such as group.version=1. For disable, only the name (repeatable)',
+        ).many(),
         ...own,
-        flag('--dry-run', 'only say whether it could be done'),
+        flag('--dry-run', 'Validate the change without applying it'),
       ],
     });
     features.addCommand(made);
     return made;
   };
   const release = () =>
-    flag('--release-version <release>', 'all features as this release has them, such as 4.0')
+    flag('--release-version <release>', 'Use the feature levels of this Kafka release, such as 4.0')
       .also('--metadata')
       .not('--feature');
-  const unsafe = () => flag('--unsafe', 'also where metadata would be lost');
-  change('upgrade', 'raise levels', [release()]).action((flags: ChangeFlags) => update('upgrade', flags));
-  change('downgrade', 'lower levels', [release(), unsafe()]).action((flags: ChangeFlags) => update('downgrade', flags));
-  change('disable', 'switch features off: level 0', [unsafe()]).action((flags: ChangeFlags) =>
+  const unsafe = () => flag('--unsafe', 'Downgrade even if metadata would be lost');
+  change('upgrade', 'Upgrade features', [release()]).action((flags: ChangeFlags) => update('upgrade', flags));
+  change('downgrade', 'Downgrade features', [release(), unsafe()]).action((flags: ChangeFlags) =>
+    update('downgrade', flags),
+  );
+  change('disable', 'Disable features by setting them to level 0', [unsafe()]).action((flags: ChangeFlags) =>
     update('disable', flags),
   );
   for (const each of releaseCommands()) features.addCommand(each);
   return features;
 }
 
-/** What needs no cluster; `mqlab storage` has them too. */
+/** The subcommands that need no cluster. `mqlab storage` has them too. */
 export function releaseCommands(): Command[] {
   return [
     command({
       name: 'version-mapping',
-      about: 'the features of a release',
-      flags: [flag('-r, --release-version <release>', 'such as 4.0 (default: the latest)'), jsonFlag('feature')],
+      about: 'Show the feature levels of a Kafka release',
+      flags: [
+        flag('-r, --release-version <release>', 'Kafka release, such as 4.0 (default: the latest)'),
+        jsonFlag('feature'),
+      ],
     }).action((flags: { releaseVersion?: string; json?: boolean }) => {
       const version =
         flags.releaseVersion === undefined
@@ -86,10 +95,16 @@ export function releaseCommands(): Command[] {
     }),
     command({
       name: 'feature-dependencies',
-      about: 'what a level of a feature needs',
-      flags: [flag('-f, --feature <name=level>', 'which; may be repeated').many(), jsonFlag('feature')],
+      about: 'Show the dependencies of a feature level',
+      flags: [
+        flag(
+          '-f, --feature <name=level>',
+          'Feature and level, such as group.version=1. For disable, only the name (repeatable)',
+        ).many(),
+        jsonFlag('feature'),
+      ],
     }).action((flags: { feature?: readonly string[]; json?: boolean }) => {
-      if (flags.feature === undefined) throw new UsageError('--feature is needed');
+      if (flags.feature === undefined) throw new UsageError('--feature is required');
       const levels = flags.feature.map((each) => featureLevel('--feature', each));
       for (const each of levels) {
         const needs = dependenciesOf('--feature', each);
@@ -114,7 +129,7 @@ async function describe(admin: Admin, { nodeId, json }: DescribeFlags): Promise<
       shown(name, finalized.get(name)?.max ?? 0),
       finalizedEpoch < 0 ? null : finalizedEpoch,
     ]);
-  sayRows(json, ['FEATURE', 'MIN-VERSION', 'MAX-VERSION', 'LEVEL', 'EPOCH'], rows, 'no features');
+  sayRows(json, ['FEATURE', 'MIN-VERSION', 'MAX-VERSION', 'LEVEL', 'EPOCH'], rows, 'No features found.');
 }
 
 async function update(kind: 'upgrade' | 'downgrade' | 'disable', flags: ChangeFlags): Promise<void> {
@@ -137,9 +152,9 @@ function updatesOf(kind: 'upgrade' | 'downgrade' | 'disable', flags: ChangeFlags
     return kind === 'upgrade' ? levels.filter(({ level }) => level > 0) : levels;
   }
   if (feature.length === 0)
-    throw new UsageError(kind === 'disable' ? '--feature is needed' : '--feature or --release-version is needed');
+    throw new UsageError(kind === 'disable' ? '--feature is required' : '--feature or --release-version is required');
   if (kind !== 'disable') return feature.map((each) => featureLevel('--feature', each));
   const named = feature.find((each) => each.includes('='));
-  if (named !== undefined) throw new UsageError(`--feature ${named}: only its name; it will be at 0`);
+  if (named !== undefined) throw new UsageError(`--feature ${named}: disable expects a feature name without a level`);
   return feature.map((name) => ({ name, level: 0 }));
 }

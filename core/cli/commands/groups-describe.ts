@@ -6,9 +6,10 @@ import { note } from '../kit/output.ts';
 import { type Cell, sayRows } from '../kit/rows.ts';
 
 /**
- * `mqlab groups --describe`: one question a broker, however many groups there are.
+ * `mqlab groups --describe`. Sends one request per broker, however many groups there are.
  *
- * Invariant: what cannot be had (the end of a log without a leader, one group of many) is shown as `-` and told on stderr, and takes nothing from the rest.
+ * Invariant: a partial failure, such as a partition without a leader, is shown as `-` and reported on stderr. The other
+ * results are still printed.
  */
 export interface DescribeFlags {
   readonly members?: boolean;
@@ -18,10 +19,10 @@ export interface DescribeFlags {
   readonly json?: boolean;
 }
 
-/** For the ends of logs whose leader is named and does not answer. */
+/** Time limit for fetching log end offsets from an unresponsive leader. */
 const ENDS_MS_MAX = 5_000;
 const NOTES_MAX = 10;
-/** Per broker, to count the records in the lag. */
+/** Maximum fetches per broker for counting the records in the lag. */
 const FETCHES_MAX = 16;
 
 export async function describeGroups(
@@ -54,7 +55,7 @@ export async function describeGroups(
         options.json,
         [...head, 'CONSUMER-ID', 'HOST', 'CLIENT-ID'],
         rows,
-        `no offsets in ${groupIds.join(', ')}`,
+        `No committed offsets for ${groupIds.join(', ')}.`,
       );
   }
   if (absent.length > 0) failures.push(`no such group: ${absent.join(', ')}`);
@@ -72,7 +73,7 @@ function sayStates(groups: readonly GroupDescription[], options: DescribeFlags):
     ...(options.verbose ? [each.epoch, each.targetEpoch] : []),
   ]);
   const head = ['GROUP', 'TYPE', 'COORDINATOR', 'ASSIGNOR', 'STATE', 'MEMBERS'];
-  sayRows(options.json, options.verbose ? [...head, 'EPOCH', 'TARGET-EPOCH'] : head, rows, 'no groups');
+  sayRows(options.json, options.verbose ? [...head, 'EPOCH', 'TARGET-EPOCH'] : head, rows, 'No groups found.');
 }
 
 function sayMembers(groups: readonly GroupDescription[], groupIds: readonly string[], options: DescribeFlags): void {
@@ -90,15 +91,15 @@ function sayMembers(groups: readonly GroupDescription[], groupIds: readonly stri
   );
   const head = ['GROUP', 'CONSUMER-ID', 'INSTANCE-ID', 'HOST', 'CLIENT-ID', 'PARTITIONS', 'ASSIGNMENT'];
   const full = options.verbose ? [...head, 'EPOCH', 'TARGET-ASSIGNMENT'] : head;
-  sayRows(options.json, full, rows, `no members in ${groupIds.join(', ')}`);
+  sayRows(options.json, full, rows, `No members in ${groupIds.join(', ')}.`);
 }
 
-/** A place where a group stands, and how far the log is. */
+/** A group's position in one partition. */
 interface Position extends TopicPartition {
   readonly groupId: string;
   readonly offset: number | null;
   readonly leaderEpoch: number | null;
-  /** Null: to be worked out from the end of the log. */
+  /** Null if the lag must be computed from the log end offset. */
   readonly lag: number | null;
   readonly owner: { readonly memberId: string; readonly host: string; readonly clientId: string } | null;
 }
@@ -160,7 +161,7 @@ async function countLags(
   return counts;
 }
 
-/** What is committed, and what is assigned without having been. */
+/** Returns the partitions with a committed offset, and those that are assigned but have none. */
 function consumerPositions(group: GroupDescription, committed: ReadonlyMap<string, CommittedOffset>): Position[] {
   const owners = new Map(group.members.flatMap((member) => member.partitions.map((each) => [keyOf(each), member])));
   const places = new Map<string, TopicPartition>([...committed].map(([key, each]) => [key, each]));
@@ -180,7 +181,7 @@ function consumerPositions(group: GroupDescription, committed: ReadonlyMap<strin
   });
 }
 
-/** A record of a share group may be any member's: positions have no owner. */
+/** Any member of a share group can receive any record, so these positions have no owner. */
 function sharePositions(
   groupId: string,
   starts: Iterable<(TopicPartition & { startOffset: number; lag: number }) | ClientError>,
@@ -199,7 +200,7 @@ function sharePositions(
   return found.sort(comparePartitions);
 }
 
-/** The ends of the logs that can be had. */
+/** Returns the log end offsets that are available. */
 async function endsOf(
   admin: Admin,
   places: readonly TopicPartition[],
@@ -212,7 +213,7 @@ async function endsOf(
   const unknown: string[] = [];
   for (const [key, each] of found) {
     if (!(each instanceof ClientError)) ends.set(key, each.offset);
-    // Of a topic that was deleted there is no end to tell of.
+    // A deleted topic is not worth a warning.
     else if (each.kind !== 'UNKNOWN_TOPIC_OR_PARTITION') unknown.push(each.message);
   }
   for (const message of unknown.slice(0, NOTES_MAX)) note(message);

@@ -7,7 +7,7 @@ import { readText } from '../kit/text-file.ts';
 import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { durationOf, timeOf } from '../values/datetime.ts';
 
-/** `mqlab groups --reset-offsets`: where groups go on. */
+/** `mqlab groups --reset-offsets`. */
 export interface ResetFlags {
   readonly topic?: readonly string[];
   readonly allTopics?: boolean;
@@ -26,7 +26,7 @@ export interface ResetFlags {
 }
 
 interface FileLine extends TopicPartition {
-  /** Null: the file is of one group, and does not name it. */
+  /** Null if the file is for a single group and has no group column. */
   readonly groupId: string | null;
   readonly offset: number;
 }
@@ -38,7 +38,7 @@ export type ResetPlan =
 export function resetPlanOf(options: ResetFlags): ResetPlan {
   const plan = kindOf(options);
   if (options.topic === undefined && !options.allTopics && plan.kind !== 'file')
-    throw new UsageError('--topic or --all-topics is needed');
+    throw new UsageError('--topic or --all-topics is required');
   return plan;
 }
 
@@ -55,11 +55,11 @@ function kindOf(options: ResetFlags): ResetPlan {
     return { kind: 'time', timestamp: Date.now() - durationOf('--by-duration', options.byDuration) };
   if (options.fromFile !== undefined) return { kind: 'file', lines: linesOf(options.fromFile) };
   throw new UsageError(
-    'one of --to-earliest, --to-latest, --to-current, --to-datetime, --by-duration, --to-offset, --shift-by, --from-file is needed',
+    'one of --to-earliest, --to-latest, --to-current, --to-datetime, --by-duration, --to-offset, --shift-by, --from-file is required',
   );
 }
 
-/** `topic,partition,offset`, or with the group in front. */
+/** Parses lines of `[group,]topic,partition,offset`. */
 function linesOf(path: string): FileLine[] {
   const lines = readText('--from-file', path)
     .split(/\r?\n/)
@@ -69,7 +69,7 @@ function linesOf(path: string): FileLine[] {
     const cells = line.split(/[,;\t]/).map((cell) => cell.trim().replace(/^"(.*)"$/, '$1'));
     const [offset, partition, topic, groupId = null] = cells.toReversed();
     const isSound = (cells.length === 3 || cells.length === 4) && /^\d+$/.test(offset!) && /^\d+$/.test(partition!);
-    if (!isSound) throw new UsageError(`--from-file ${path}, line ${i + 1}: allowed is [GROUP,]TOPIC,PARTITION,OFFSET`);
+    if (!isSound) throw new UsageError(`--from-file ${path}, line ${i + 1}: expected [GROUP,]TOPIC,PARTITION,OFFSET`);
     return [{ groupId, topic: topic!, partition: Number(partition), offset: Number(offset) }];
   });
 }
@@ -87,7 +87,7 @@ export async function resetOffsets(
       plan.kind === 'file' ? await planFile(admin, groupId, plan.lines) : await planReset(admin, groupId, plan, named);
     for (const { outside, ...place } of reset.moves) {
       if (outside !== undefined)
-        note(`${keyOf(place)}: ${outside.wanted} is outside of the log, which has ${outside.first} to ${outside.last}`);
+        note(`${keyOf(place)}: offset ${outside.wanted} is out of range (${outside.first} to ${outside.last})`);
     }
     if (options.execute) await resetGroup(admin, reset);
     rows.push(...reset.moves.map((each) => [groupId, each.topic, each.partition, each.current, each.offset]));
@@ -98,9 +98,10 @@ export async function resetOffsets(
       say([...(isOne ? [] : [groupId]), topic, partition, offset].join(','));
   } else {
     const head = ['GROUP', 'TOPIC', 'PARTITION', 'OLD-OFFSET', 'NEW-OFFSET'];
-    sayRows(options.json, head, rows, `nothing to reset in ${groupIds.join(', ')}`);
+    sayRows(options.json, head, rows, `No offsets to reset for ${groupIds.join(', ')}.`);
   }
-  if (!options.execute && !options.json && !options.dryRun) note('dry run: nothing was changed; --execute does it');
+  if (!options.execute && !options.json && !options.dryRun)
+    note('dry run: nothing was changed; add --execute to apply');
 }
 
 function planFile(admin: Admin, groupId: string, lines: readonly FileLine[]) {
@@ -109,17 +110,17 @@ function planFile(admin: Admin, groupId: string, lines: readonly FileLine[]) {
   return planReset(admin, groupId, { kind: 'each', offsets }, own);
 }
 
-/** Of `NAME` and `NAME:PARTITION,PARTITION…`. */
+/** Resolves `NAME` and `NAME:PARTITION,PARTITION…` to partitions. */
 async function partitionsOf(admin: Admin, named: readonly string[]): Promise<readonly TopicPartition[]> {
   const places = new Map<string, TopicPartition>();
   for (const given of named) {
     const match = /^([^:]+)(?::(\d+(?:,\d+)*))?$/.exec(given);
-    if (match === null) throw new UsageError(`--topic ${given}: allowed is NAME or NAME:PARTITION,PARTITION…`);
+    if (match === null) throw new UsageError(`--topic ${given}: expected NAME or NAME:PARTITION,PARTITION…`);
     const [topic] = await admin.describeTopics([match[1]!]);
     const { name, partitions } = topic!;
     for (const partition of match[2]?.split(',').map(Number) ?? partitions.map((each) => each.index)) {
       if (partition >= partitions.length)
-        throw new UsageError(`--topic ${given}: ${name} has the partitions 0 to ${partitions.length - 1}`);
+        throw new UsageError(`--topic ${given}: ${name} has partitions 0 to ${partitions.length - 1}`);
       places.set(keyOf({ topic: name, partition }), { topic: name, partition });
     }
   }

@@ -11,7 +11,7 @@ import { pattern } from '../values/names.ts';
 import { type DescribeFlags, describeGroups } from './groups-describe.ts';
 import { type ResetFlags, resetOffsets, resetPlanOf } from './groups-reset.ts';
 
-/** `mqlab groups`: list, describe and delete groups of every kind, and move what they have committed. Flags of Kafka's kafka-consumer-groups. */
+/** `mqlab groups`: the counterpart of kafka-consumer-groups, kafka-share-groups and kafka-groups. */
 interface Options extends ClientFlags, DescribeFlags, ResetFlags {
   readonly list?: boolean;
   readonly describe?: boolean;
@@ -49,53 +49,68 @@ export function groupsCommand(): Command {
   };
   return command({
     name: 'groups',
-    about: 'list, describe, delete groups of every kind; reset their offsets',
+    about: 'List, describe and delete groups, and reset their offsets',
+    examples: [
+      'mqlab groups --bootstrap-server localhost:9092 --describe --group billing',
+      'mqlab groups --bootstrap-server localhost:9092 --reset-offsets --group billing --all-topics --to-earliest --execute',
+    ],
     actions: [
-      flag('--list', 'the groups, with their states'),
-      flag('--describe', 'positions and lag; with --members the members, with --state the state'),
-      flag('--delete', 'delete groups that have no members'),
-      flag('--reset-offsets', 'move the committed offsets of a group that has no members'),
-      flag('--delete-offsets', 'forget the committed offsets of topics that a group does not read'),
-      flag('--validate-regex <re2>', 'say whether this is a pattern for subscriptions'),
+      flag('--list', 'List groups with their type and state'),
+      flag('--describe', 'Show committed offsets and lag, or what --members or --state selects'),
+      flag('--delete', 'Delete groups that have no members'),
+      flag('--reset-offsets', 'Reset the committed offsets of a group that has no members'),
+      flag('--delete-offsets', 'Delete the committed offsets of topics that the group is not subscribed to'),
+      flag('--validate-regex <re2>', 'Check that a subscription pattern is a valid regular expression'),
     ],
     flags: [
       ...serverFlags(),
-      flag('--group <id>', 'which group; may be given many times')
+      flag('--group <id>', 'Group ID (repeatable)')
         .many()
         .with('--describe', '--delete', '--reset-offsets', '--delete-offsets')
         .not('--all-groups'),
-      flag('--all-groups', 'every group').with('--describe', '--delete', '--reset-offsets'),
-      flag('--offsets', 'the positions, as without it').with('--describe').not('--members', '--state'),
-      flag('--members', 'the members').with('--describe').not('--state'),
-      flag('--state [states]', 'the state; with --list only groups in these states, such as stable,empty').with(
+      flag('--all-groups', 'Apply to all groups').with('--describe', '--delete', '--reset-offsets'),
+      flag('--offsets', 'Show committed offsets and lag (the default)').with('--describe').not('--members', '--state'),
+      flag('--members', 'Show members and their assignments').with('--describe').not('--state'),
+      flag('--state [states]', 'Show the group state, or list only groups in these states, such as stable,empty').with(
         '--describe',
         '--list',
       ),
-      flag('--verbose', 'epochs too').with('--describe'),
-      flag('--type [types]', 'only groups of these types: classic, consumer, share')
+      flag('--verbose', 'Also show epochs').with('--describe'),
+      flag('--type [types]', 'List only groups of these types: classic, consumer, share')
         .also('--group-type')
         .with('--list'),
-      flag('--protocol <name>', 'only groups of this protocol').with('--list'),
-      flag('--consumer', 'only groups of consumers').with('--list').not('--share'),
-      flag('--share', 'only share groups').with('--list'),
-      flag('--topic <name[:partitions]>', 'which topics, such as t or t:0,2')
+      flag('--protocol <name>', 'List only groups with this protocol type, such as consumer or connect').with('--list'),
+      flag('--consumer', 'List only consumer groups').with('--list').not('--share'),
+      flag('--share', 'List only share groups').with('--list'),
+      flag(
+        '--topic <name[:partitions]>',
+        'Topic, optionally with partitions, such as orders or orders:0,2 (repeatable)',
+      )
         .many()
         .with('--reset-offsets', '--delete-offsets')
         .not('--all-topics')
-        .orElse('a group is deleted as a whole; offsets of a topic are forgotten by --delete-offsets'),
-      flag('--all-topics', 'every topic that the group has committed').with('--reset-offsets'),
-      scenario('--to-earliest', 'to the first offset'),
-      scenario('--to-latest', 'to the end'),
-      scenario('--to-current', 'to what is committed already'),
-      scenario('--to-datetime <time>', 'to the first record at or after, such as 2026-01-31T12:00:00.000; UTC'),
-      scenario('--by-duration <duration>', 'to the first record that is not older, such as PT1H30M'),
-      scenario('--to-offset <n>', 'to this offset'),
-      scenario('--shift-by <n>', 'forward, or back when negative'),
-      scenario('--from-file <csv>', 'as a file says that --export wrote').not('--topic', '--all-topics'),
-      flag('--dry-run', 'only show what would be done (the default)').with('--reset-offsets').not('--execute'),
-      flag('--execute', 'do it').with('--reset-offsets'),
-      flag('--export', 'print lines for --from-file').with('--reset-offsets').not('--json'),
-      flag('--timeout <ms>', 'how long to ask on for what cannot be had').with(
+        .orElse('to delete only the offsets of a topic, use --delete-offsets'),
+      flag('--all-topics', 'Reset all topics that the group has committed offsets for').with('--reset-offsets'),
+      scenario('--to-earliest', 'Reset to the earliest offset'),
+      scenario('--to-latest', 'Reset to the latest offset'),
+      scenario('--to-current', 'Reset to the current committed offset'),
+      scenario(
+        '--to-datetime <time>',
+        'Reset to the first record at or after this time, such as 2026-01-31T12:00:00.000 (default zone: UTC)',
+      ),
+      scenario('--by-duration <duration>', 'Reset to this long before now, such as PT1H30M'),
+      scenario('--to-offset <n>', 'Reset to this offset'),
+      scenario('--shift-by <n>', 'Shift the offset by n, which may be negative'),
+      scenario('--from-file <csv>', 'Reset to the offsets in a CSV file written by --export').not(
+        '--topic',
+        '--all-topics',
+      ),
+      flag('--dry-run', 'Show the new offsets without committing them (the default)')
+        .with('--reset-offsets')
+        .not('--execute'),
+      flag('--execute', 'Commit the new offsets').with('--reset-offsets'),
+      flag('--export', 'Print the new offsets as CSV for --from-file').with('--reset-offsets').not('--json'),
+      flag('--timeout <ms>', 'Time limit for each request and its retries, in milliseconds (default: 60000)').with(
         '--list',
         '--describe',
         '--delete',
@@ -110,9 +125,9 @@ export function groupsCommand(): Command {
 async function run(options: Options): Promise<void> {
   if (options.validateRegex !== undefined) return validate(options.validateRegex, options);
   const { list: isList, group = [], allGroups } = options;
-  if (!isList && group.length === 0 && !allGroups) throw new UsageError('--group or --all-groups is needed');
-  if (options.deleteOffsets && options.topic === undefined) throw new UsageError('--delete-offsets needs --topic');
-  if (options.deleteOffsets && group.length > 1) throw new UsageError('--delete-offsets: one --group at a time');
+  if (!isList && group.length === 0 && !allGroups) throw new UsageError('--group or --all-groups is required');
+  if (options.deleteOffsets && options.topic === undefined) throw new UsageError('--delete-offsets requires --topic');
+  if (options.deleteOffsets && group.length > 1) throw new UsageError('--delete-offsets accepts only one --group');
   const plan = options.resetOffsets ? resetPlanOf(options) : null;
   const timeoutMs = options.timeout === undefined ? undefined : wholeNumber('--timeout', options.timeout, 1);
   const limit = timeoutMs === undefined ? {} : { timeoutMs };
@@ -136,7 +151,7 @@ function validate(text: string, { json }: Options): void {
   }
   if (json) sayJson({ pattern: text, valid: problem === null });
   else say(problem === null ? `The regular expression \`${text}\` is valid.` : problem);
-  if (problem !== null) throw new UsageError(`--validate-regex ${text}: not valid`);
+  if (problem !== null) throw new UsageError(`--validate-regex ${text}: invalid regular expression`);
 }
 
 async function list(admin: Admin, options: Options): Promise<void> {
@@ -152,10 +167,10 @@ async function list(admin: Admin, options: Options): Promise<void> {
       (!options.consumer || type === 'Consumer' || (type === 'Classic' && ['consumer', ''].includes(protocolType))),
   );
   const rows = groups.map((each) => [each.groupId, each.type, each.protocolType, each.state]);
-  sayRows(options.json, ['GROUP', 'TYPE', 'PROTOCOL', 'STATE'], rows, 'no groups');
+  sayRows(options.json, ['GROUP', 'TYPE', 'PROTOCOL', 'STATE'], rows, 'No groups found.');
 }
 
-/** Tries all of them; fails when one could not be deleted. */
+/** Tries to delete every group, then fails if any deletion failed. */
 async function remove(admin: Admin, groupIds: readonly string[], { json }: Options): Promise<void> {
   const results = await admin.deleteGroupsEach(groupIds);
   const failures: ClientError[] = [];
@@ -163,7 +178,7 @@ async function remove(admin: Admin, groupIds: readonly string[], { json }: Optio
     const result = results.get(groupId);
     if (result instanceof ClientError) failures.push(result);
     else if (json) sayJson({ group: groupId, deleted: true });
-    else say(`deleted group ${groupId}`);
+    else say(`Deleted group ${groupId}.`);
   }
   if (failures.length > 0) throw new Error(failures.map((each) => each.message).join('\n'));
 }
@@ -175,10 +190,10 @@ async function removeOffsets(admin: Admin, groupId: string, options: Options): P
   const places: TopicPartition[] = [];
   for (const given of options.topic!) {
     const match = /^([^:]+)(?::(\d+(?:,\d+)*))?$/.exec(given);
-    if (match === null) throw new UsageError(`--topic ${given}: allowed is NAME or NAME:PARTITION,PARTITION…`);
+    if (match === null) throw new UsageError(`--topic ${given}: expected NAME or NAME:PARTITION,PARTITION…`);
     const own = [...committed.values()].filter(({ topic }) => topic === match[1]);
     const partitions = match[2]?.split(',').map(Number) ?? own.map(({ partition }) => partition);
-    if (partitions.length === 0) throw new Error(`group ${groupId} has committed nothing in ${match[1]}`);
+    if (partitions.length === 0) throw new Error(`group ${groupId} has no committed offsets for ${match[1]}`);
     places.push(...partitions.map((partition) => ({ topic: match[1]!, partition })));
   }
   const results = await admin.deleteGroupOffsetsEach(groupId, places);
@@ -186,23 +201,24 @@ async function removeOffsets(admin: Admin, groupId: string, options: Options): P
     const result = results.get(`${topic}-${partition}`);
     return [groupId, topic, partition, result instanceof ClientError ? result.message : 'deleted'];
   });
-  sayRows(options.json, ['GROUP', 'TOPIC', 'PARTITION', 'STATUS'], rows, `nothing to delete in ${groupId}`);
+  sayRows(options.json, ['GROUP', 'TOPIC', 'PARTITION', 'STATUS'], rows, `No offsets to delete for ${groupId}.`);
   const failed = [...results.values()].filter((each) => each instanceof ClientError).length;
   if (failed > 0) throw new Error(`${failed} of ${places.length} offsets could not be deleted`);
-  if (!options.json) note(`${places.length} offsets of ${groupId} are forgotten`);
+  if (!options.json) note(`deleted ${places.length} offsets of group ${groupId}`);
 }
 
-/** Of whole topics: a share group has no offset of a single partition to forget. */
+/** Share group offsets can be deleted only for whole topics. */
 async function removeShareOffsets(admin: Admin, groupId: string, options: Options): Promise<void> {
   const topics = options.topic!;
   const split = topics.find((each) => each.includes(':'));
-  if (split !== undefined) throw new UsageError(`--topic ${split}: of a share group, whole topics are forgotten`);
+  if (split !== undefined)
+    throw new UsageError(`--topic ${split}: share group offsets can be deleted only for whole topics`);
   const results = await admin.deleteShareGroupOffsetsEach(groupId, topics);
   const failed = topics.flatMap((topic) => {
     const result = results.get(topic);
     if (result instanceof ClientError) return [result.message];
     if (options.json) sayJson({ group: groupId, topic, partition: null, status: 'deleted' });
-    else say(`deleted the offsets of ${topic} in share group ${groupId}`);
+    else say(`Deleted the offsets of ${topic} in share group ${groupId}.`);
     return [];
   });
   if (failed.length > 0) throw new Error(failed.join('\n'));

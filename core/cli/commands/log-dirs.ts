@@ -8,7 +8,7 @@ import { type Cell, sayRows } from '../kit/rows.ts';
 import { UsageError } from '../kit/usage-error.ts';
 import { brokerIds } from '../values/partition-files.ts';
 
-/** `mqlab log-dirs`: what lies in the brokers' folders. Flags of Kafka's kafka-log-dirs; `--json` prints the object that its script prints. */
+/** `mqlab log-dirs`: the counterpart of kafka-log-dirs. `--json` prints the same object as that script. */
 interface Flags extends ClientFlags {
   readonly topicList?: string;
   readonly brokerList?: string;
@@ -18,13 +18,13 @@ interface Flags extends ClientFlags {
 export function logDirsCommand(): Command {
   return command({
     name: 'log-dirs',
-    about: 'how much lies in which folder of which broker',
+    about: 'Show the size of each partition in each log directory',
     flags: [
       ...serverFlags(),
-      flag('--describe', 'as without it'),
-      flag('--topic-list <names>', 'only these topics, several with commas'),
-      flag('--broker-list <ids>', 'only these brokers, such as 1,2'),
-      flag('--json', 'one object for all: {"version":1,"brokers":[{"broker":1,"logDirs":[…]}]}'),
+      flag('--describe', 'Describe the log directories (the default)'),
+      flag('--topic-list <names>', 'Comma-separated topics (default: all)'),
+      flag('--broker-list <ids>', 'Comma-separated broker IDs (default: all)'),
+      flag('--json', 'Print one JSON object, as kafka-log-dirs does'),
     ],
   }).action(run);
 }
@@ -37,20 +37,20 @@ async function run(flags: Flags): Promise<void> {
     const known = brokers.map(({ nodeId }) => nodeId).sort((a, b) => a - b);
     const absent = wanted?.filter((id) => !known.includes(id)) ?? [];
     if (absent.length > 0)
-      throw new UsageError(`--broker-list: there is no broker ${absent.join(', ')}; there are ${known.join(', ')}`);
+      throw new UsageError(`--broker-list: unknown broker ${absent.join(', ')}; the brokers are ${known.join(', ')}`);
     const ids = wanted ?? known;
     const described = await admin.describeLogDirsEach(ids, topics === undefined ? {} : { topics });
     const found = ids.map((broker) => ({ broker, dirs: partValue(described, String(broker)) }));
     if (flags.json) return sayJson({ version: 1, brokers: found.map(asKafka) });
     const rows = found.flatMap(({ broker, dirs }) => dirs.flatMap((dir) => rowsOf(broker, dir)));
-    sayRows(false, ['BROKER', 'LOG-DIR', 'PARTITION', 'BYTES', 'LAG', 'NOTE'], rows, 'no log dirs');
+    sayRows(false, ['BROKER', 'LOG-DIR', 'PARTITION', 'BYTES', 'LAG', 'NOTE'], rows, 'No log directories found.');
   });
 }
 
 function rowsOf(broker: number, { path, error, replicas }: LogDirDescription): Cell[][] {
   if (replicas.length === 0) return [[broker, path, null, null, null, error?.kind ?? 'empty']];
   return replicas.map(({ topic, partition, sizeBytes, offsetLag, isFuture }) => {
-    const note = error?.kind ?? (isFuture ? 'on its way here' : null);
+    const note = error?.kind ?? (isFuture ? 'future replica' : null);
     return [broker, path, `${topic}-${partition}`, sizeBytes, offsetLag, note];
   });
 }

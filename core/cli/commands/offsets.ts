@@ -8,7 +8,7 @@ import { note, say, sayJson } from '../kit/output.ts';
 import { UsageError } from '../kit/usage-error.ts';
 import { type NameChoice, namesOf } from '../values/names.ts';
 
-/** `mqlab offsets`: where logs begin and end, and what offset a time has. Flags and lines (`topic:partition:offset`) of Kafka's kafka-get-offsets. */
+/** `mqlab offsets`: the counterpart of kafka-get-offsets. Prints `topic:partition:offset` lines. */
 interface Flags extends ClientFlags {
   readonly topic?: readonly string[];
   readonly partitions?: string;
@@ -18,7 +18,7 @@ interface Flags extends ClientFlags {
   readonly json?: boolean;
 }
 
-/** By Kafka's names, and its numbers for them. */
+/** The names that kafka-get-offsets accepts, in the order of its numbers -1, -2 and so on. */
 const TIMES: Readonly<Record<string, OffsetSpec>> = {
   latest: 'latest',
   earliest: 'earliest',
@@ -32,14 +32,21 @@ const SPECIAL = Object.keys(TIMES);
 export function offsetsCommand(): Command {
   return command({
     name: 'offsets',
-    about: 'where logs begin and end, or what offset a time has',
+    about: 'Show the earliest or latest offsets, or the offsets at a timestamp',
+    examples: ['mqlab offsets --bootstrap-server localhost:9092 --topic orders --time earliest'],
     flags: [
       ...serverFlags(),
-      flag('--topic <name>', 'the topic, or a pattern over whole names; may be repeated (default: all)').many(),
-      flag('--partitions <ids>', 'only these, such as 0,2'),
-      flag('--topic-partitions <list>', 'topics with partitions: t:1,u:0-3,v:5-,w').not('--topic', '--partitions'),
-      flag('--time <time>', `ms since the epoch, or ${SPECIAL.join(', ')}`).default('latest'),
-      flag('--exclude-internal-topics', 'leave out the topics of the brokers themselves'),
+      flag(
+        '--topic <name>',
+        'Topic name, or a regular expression for the whole name (repeatable, default: all)',
+      ).many(),
+      flag('--partitions <ids>', 'Comma-separated partition numbers (default: all)'),
+      flag(
+        '--topic-partitions <list>',
+        'Topics with partitions or ranges, such as t:1,u:0-3,v:5-,w. Ranges exclude the upper bound',
+      ).not('--topic', '--partitions'),
+      flag('--time <time>', `Timestamp in milliseconds since the epoch, or ${SPECIAL.join(', ')}`).default('latest'),
+      flag('--exclude-internal-topics', 'Exclude internal topics'),
       jsonFlag('partition'),
     ],
   }).action(run);
@@ -65,7 +72,7 @@ async function run(flags: Flags): Promise<void> {
         sayJson({ ...place, offset: offset < 0 ? null : offset, timestamp: timestamp < 0 ? null : timestamp });
       } else if (result !== undefined && result.offset >= 0) say(`${place.topic}:${place.partition}:${result.offset}`);
     }
-    if (failed > 0) throw new Error(`${failed} of ${places.length} partitions did not say`);
+    if (failed > 0) throw new Error(`could not get the offsets of ${failed} of ${places.length} partitions`);
   });
 }
 
@@ -77,7 +84,7 @@ function specOf(text: string): OffsetSpec {
   const special = SPECIAL[-number - 1];
   if (special !== undefined) return TIMES[special]!;
   throw new UsageError(
-    `--time ${text}: allowed are ms since the epoch, ${SPECIAL.join(', ')}, or -1 to -${SPECIAL.length} for these`,
+    `--time ${text}: expected milliseconds since the epoch, or one of ${SPECIAL.join(', ')} (-1 to -${SPECIAL.length})`,
   );
 }
 
@@ -85,17 +92,17 @@ function byFlags({ topic, partitions }: Flags): Filter {
   const names: NameChoice | null = topic === undefined ? null : namesOf('--topic', topic);
   const ids = partitions?.split(',').map((each) => {
     if (/^\s*\d{1,9}\s*$/.test(each)) return Number(each);
-    throw new UsageError(`--partitions ${partitions}: allowed are numbers, several with commas`);
+    throw new UsageError(`--partitions ${partitions}: expected comma-separated partition numbers`);
   });
   return (place) => (names === null || names.has(place.topic)) && (ids === undefined || ids.includes(place.partition));
 }
 
-/** Each with a partition, or a range that ends before its upper bound. */
+/** Each topic may have a partition or a range. A range excludes its upper bound. */
 function byList(text: string): Filter {
   const rules = text.split(',').map((rule): Filter => {
     const match = /^([^:,]*)(?::(?:(\d+)|(\d*)-(\d*)))?$/.exec(rule.trim());
     if (match === null || rule.trim() === '')
-      throw new UsageError(`--topic-partitions ${rule}: allowed are TOPIC, TOPIC:1, TOPIC:0-3, TOPIC:5- and TOPIC:-3`);
+      throw new UsageError(`--topic-partitions ${rule}: expected TOPIC, TOPIC:1, TOPIC:0-3, TOPIC:5- or TOPIC:-3`);
     const [, name, only, from, to] = match;
     const names = name === '' ? null : namesOf('--topic-partitions', [name!]);
     const first = Number(only ?? (from || 0));

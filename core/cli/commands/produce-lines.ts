@@ -4,7 +4,7 @@ import { flagProperty, unescaped } from '../kit/client-options.ts';
 import { note } from '../kit/output.ts';
 import { UsageError } from '../kit/usage-error.ts';
 
-/** The lines of an input, and how a line becomes a record: the rules and names of Kafka's LineMessageReader, over bytes. */
+/** Splits the input into lines and parses each into a record. Follows Kafka's LineMessageReader, but works on bytes. */
 export const PROPERTIES = [
   'parse.key',
   'key.separator',
@@ -64,11 +64,11 @@ export function lineParser(given: Record<string, string>): (line: Buffer, lineNu
 
 function separator(given: Record<string, string>, name: string, fallback: string): Buffer {
   const text = unescaped(given[name] ?? fallback);
-  if (text === '') throw new UsageError(`--reader-property ${name}=: allowed is a text that is not empty`);
+  if (text === '') throw new UsageError(`--reader-property ${name} must not be empty`);
   return Buffer.from(text);
 }
 
-/** Separators of headers that are the same, or the mark of null, would cut where nobody meant it. */
+/** Rejects ambiguous separators: two equal header separators, or a separator equal to the null marker. */
 function checkApart(
   separators: Readonly<Record<string, Buffer>>,
   nullMarker: Buffer | null,
@@ -78,12 +78,10 @@ function checkApart(
   const ofHeaders = names.filter((name) => name !== 'key.separator');
   for (const [i, name] of ofHeaders.entries()) {
     const same = ofHeaders.slice(i + 1).find((other) => separators[other]!.equals(separators[name]!));
-    if (same !== undefined)
-      throw new UsageError(`--reader-property ${name} and ${same} are the same: they must differ`);
+    if (same !== undefined) throw new UsageError(`--reader-property ${name} and ${same} must differ`);
   }
   const marked = nullMarker === null ? undefined : names.find((name) => separators[name]!.equals(nullMarker));
-  if (marked !== undefined)
-    throw new UsageError(`--reader-property null.marker and ${marked} are the same: they must differ`);
+  if (marked !== undefined) throw new UsageError(`--reader-property null.marker and ${marked} must differ`);
 }
 
 function split(bytes: Buffer, delimiter: Buffer): Buffer[] {
@@ -96,7 +94,7 @@ function split(bytes: Buffer, delimiter: Buffer): Buffer[] {
   return [...parts, bytes.subarray(start)];
 }
 
-/** Before anything is sent: the file can be read. */
+/** Checks that the file is readable before anything is sent. */
 export function checkFile(file: string | undefined): void {
   if (file === undefined) return;
   try {
@@ -106,7 +104,7 @@ export function checkFile(file: string | undefined): void {
   }
 }
 
-/** Lines without their end (`\n` or `\r\n`), as bytes; without the byte-order mark of a text file. */
+/** Yields lines as bytes, without the line ending (`\n` or `\r\n`) and without a leading byte order mark. */
 export async function* linesOf(file: string | undefined): AsyncGenerator<Buffer> {
   const input: AsyncIterable<Buffer> =
     file === undefined ? process.stdin : createReadStream(file, { highWaterMark: 1 << 20 });
@@ -124,7 +122,7 @@ export async function* linesOf(file: string | undefined): AsyncGenerator<Buffer>
       start = end + 1;
     }
     rest = bytes.subarray(start);
-    if (rest.length > LINE_BYTES_MAX) throw new UsageError(`a line of more than ${LINE_BYTES_MAX} bytes`);
+    if (rest.length > LINE_BYTES_MAX) throw new UsageError(`a line exceeds the maximum of ${LINE_BYTES_MAX} bytes`);
   }
   if (rest.length > 0) yield withoutReturn(rest);
 }
@@ -133,11 +131,11 @@ function withoutMark(bytes: Buffer): Buffer {
   if (isUtf16(bytes))
     throw new UsageError('the input is UTF-16: save it as UTF-8, or convert it (iconv -f UTF-16 -t UTF-8)');
   if (!bytes.subarray(0, BYTE_ORDER_MARK.length).equals(BYTE_ORDER_MARK)) return bytes;
-  note("the input's byte-order mark is no part of its first line: it is left out");
+  note('skipping the byte order mark at the start of the input');
   return bytes.subarray(BYTE_ORDER_MARK.length);
 }
 
-/** A mark, and a line end of two bytes behind it: other bytes may begin so too. */
+/** Requires both a byte order mark and a two-byte line ending, because binary data can start with the same bytes. */
 function isUtf16(bytes: Buffer): boolean {
   const mark = bytes.readUInt16BE(0);
   if (mark !== 0xfffe && mark !== 0xfeff) return false;

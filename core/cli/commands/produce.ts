@@ -11,14 +11,14 @@ import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { checkFile, lineParser, linesOf, PROPERTIES } from './produce-lines.ts';
 
 /**
- * `mqlab produce`: each line of the input is a record, its bytes as they are. Flags of Kafka's console producer.
+ * `mqlab produce`: the counterpart of kafka-console-producer. Sends the bytes of each input line as one record.
  *
- * A record that no broker takes is named by its line, and the others go on; what would befall all of them (no such partition, no broker) ends it, and says where.
- * Exit code 1 when a record was not delivered.
+ * An error that affects one record is reported with its line number, and sending continues. An error that would affect
+ * all records, such as an unknown partition, stops the command. Exits with code 1 if any record was not delivered.
  */
 const CLOSE_TIMEOUT_MS = 5_000;
 const NAMED_MAX = 10;
-/** Errors of a single record. */
+/** Errors that affect only a single record. */
 const OF_ONE_RECORD: readonly string[] = [
   'RECORD_TOO_LARGE',
   'MESSAGE_TOO_LARGE',
@@ -27,7 +27,7 @@ const OF_ONE_RECORD: readonly string[] = [
   'SERIALIZATION',
 ];
 
-/** Flags that stand for a setting of the producer. */
+/** Flags that map to a producer setting. */
 const SETTING_FLAGS = {
   compressionCodec: ['--compression-codec', 'compression.type'],
   requestRequiredAcks: ['--request-required-acks', 'acks'],
@@ -55,40 +55,61 @@ export function produceCommand(): Command {
   const [server, config] = serverFlags();
   return command({
     name: 'produce',
-    about: 'send each line of the input as a record',
+    about: 'Send each line of stdin or a file as a record',
+    examples: [
+      'echo hello | mqlab produce --bootstrap-server localhost:9092 --topic orders',
+      'mqlab produce --bootstrap-server localhost:9092 --topic orders --file orders.tsv --reader-property parse.key=true',
+    ],
     flags: [
       server!.also('--broker-list'),
       config!.also('--producer.config'),
-      flag('--command-property <name=value>', 'a setting of the producer, such as linger.ms=20')
+      flag('--command-property <name=value>', 'Producer setting, such as linger.ms=20 (repeatable)')
         .also('--producer-property')
         .many(),
-      flag('--topic <name>', 'where to'),
-      flag('--file <path>', 'read from a file instead of the standard input'),
-      flag('--partition <n>', 'all records to this partition'),
-      flag('--reader-property <name=value>', `how lines are read: ${PROPERTIES.join(', ')}`)
+      flag('--topic <name>', 'Topic to produce to'),
+      flag('--file <path>', 'Read from this file instead of stdin'),
+      flag('--partition <n>', 'Send all records to this partition (default: chosen by the partitioner)'),
+      flag('--reader-property <name=value>', `Input option (repeatable): ${PROPERTIES.join(', ')}`)
         .also('--property')
         .many(),
-      flag('--reader-config <file>', 'a properties file with the same'),
-      flag('--compression-codec [name]', 'none, gzip, snappy, lz4 or zstd; gzip when none is named').preset('gzip'),
-      flag('--request-required-acks <acks>', 'all (-1), 1 or 0'),
-      flag('--sync', 'wait for each record before the next'),
-      flag('--batch-size <bytes>', 'of a batch').also('--max-partition-memory-bytes'),
-      flag('--timeout <ms>', 'how long a batch waits for more records'),
-      flag('--max-block-ms <ms>', 'how long a record waits for room or for its topic'),
-      flag('--max-memory-bytes <bytes>', 'for records that wait'),
-      flag('--message-send-max-retries <n>', 'attempts after the first'),
-      flag('--request-timeout-ms <ms>', 'how long an answer may take'),
-      flag('--retry-backoff-ms <ms>', 'before the next attempt'),
-      flag('--metadata-expiry-ms <ms>', 'how old what is known of the cluster may be'),
-      refused('--line-reader <class>', 'readers are Java classes; --reader-property says how lines are read'),
-      refused('--socket-buffer-size <bytes>', 'the system sizes the buffers of sockets'),
+      flag('--reader-config <file>', 'Read --reader-property options from a properties file'),
+      flag('--compression-codec [name]', 'Compression: none, gzip, snappy, lz4 or zstd (default: none)').preset('gzip'),
+      flag(
+        '--request-required-acks <acks>',
+        'Acknowledgements to wait for: all (or -1), 1 or 0. Sets acks (default: all)',
+      ),
+      flag('--sync', 'Wait for each acknowledgement before sending the next record'),
+      flag('--batch-size <bytes>', 'Maximum batch size in bytes. Sets batch.size (default: 16384)').also(
+        '--max-partition-memory-bytes',
+      ),
+      flag('--timeout <ms>', 'Milliseconds that a batch waits for more records. Sets linger.ms (default: 5)'),
+      flag(
+        '--max-block-ms <ms>',
+        'Milliseconds to wait for metadata or buffer memory. Sets max.block.ms (default: 60000)',
+      ),
+      flag('--max-memory-bytes <bytes>', 'Bytes of memory for unsent records. Sets buffer.memory (default: 33554432)'),
+      flag(
+        '--message-send-max-retries <n>',
+        'Maximum retries per batch. Sets retries (default: retry until delivery.timeout.ms)',
+      ),
+      flag(
+        '--request-timeout-ms <ms>',
+        'Milliseconds to wait for a response. Sets request.timeout.ms (default: 30000)',
+      ),
+      flag('--retry-backoff-ms <ms>', 'Milliseconds to wait before a retry. Sets retry.backoff.ms (default: 100)'),
+      flag(
+        '--metadata-expiry-ms <ms>',
+        'Milliseconds between metadata refreshes. Sets metadata.max.age.ms (default: 300000)',
+      ),
+      refused('--line-reader <class>', 'Java classes cannot be loaded; use --reader-property'),
+      refused('--socket-buffer-size <bytes>', 'the operating system sizes socket buffers'),
     ],
   }).action(run);
 }
 
 async function run(options: Options): Promise<void> {
   const settings = settingsOf(options);
-  if (options.topic === undefined) throw new UsageError('--topic is needed');
+  if (options.topic === undefined) throw new UsageError('--topic is required');
   const { topic } = options;
   checkFile(options.file);
   const partition = options.partition === undefined ? undefined : wholeNumber('--partition', options.partition, 0);
@@ -112,7 +133,7 @@ async function run(options: Options): Promise<void> {
     if (!tally.isHopeless) await producer.flush();
   } finally {
     stopWatch();
-    // After bad input what was read before it still goes out.
+    // Records read before an invalid line are still sent.
     await producer.close({ timeoutMs: CLOSE_TIMEOUT_MS });
     note(`${tally.sent} records sent to ${topic}`);
   }
@@ -136,10 +157,10 @@ async function send(
   } else if (!producer.send(record, (error) => tally.settle(error, lineNumber))) await producer.ready();
 }
 
-/** What became of the lines. */
+/** Counts delivered and failed records. */
 class Tally {
   sent = 0;
-  /** An error that the next records would meet too. */
+  /** Set after an error that would affect the following records too. */
   isHopeless = false;
   #lines = 0;
   #failed = 0;
@@ -164,10 +185,10 @@ class Tally {
     else if (this.#failed === NAMED_MAX + 1) note('… and more');
   }
 
-  /** Throws when a record was not delivered. */
+  /** Throws if any record was not delivered. */
   check(): void {
     if (this.#first === null) return;
-    const rest = this.isHopeless ? `; nothing behind line ${this.#lines} was read` : '';
+    const rest = this.isHopeless ? `; stopped after line ${this.#lines}` : '';
     throw new Error(`${this.#failed} records not delivered: ${this.#first.message}${rest}`);
   }
 }
@@ -179,7 +200,7 @@ function settingsOf(options: Options) {
     const value = options[key as keyof typeof SETTING_FLAGS];
     if (value === undefined) continue;
     if (named[setting] !== undefined && named[setting] !== value)
-      throw new UsageError(`${name} ${value} and ${setting}=${named[setting]} are the same setting: give one`);
+      throw new UsageError(`${name} ${value} conflicts with ${setting}=${named[setting]}`);
     settings[setting] = value;
   }
   return settings;

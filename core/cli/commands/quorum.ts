@@ -6,7 +6,7 @@ import { say, sayJson } from '../kit/output.ts';
 import { type Cell, sayRows } from '../kit/rows.ts';
 import { UsageError } from '../kit/usage-error.ts';
 
-/** `mqlab quorum`: who keeps the cluster's metadata, and how far each is. `describe` of Kafka's kafka-metadata-quorum. */
+/** `mqlab quorum`: the counterpart of `kafka-metadata-quorum describe`. */
 interface Flags extends ClientFlags {
   readonly status?: boolean;
   readonly replication?: boolean;
@@ -14,23 +14,26 @@ interface Flags extends ClientFlags {
   readonly json?: boolean;
 }
 
-const FIXED = 'the quorum is what controller.quorum.voters names; it changes with the nodes’ settings';
+const FIXED = 'the quorum is static; change controller.quorum.voters on every node instead';
 
 export function quorumCommand(): Command {
   const servers = () => [
     ...serverFlags(),
-    refused('--bootstrap-controller <server>', 'brokers pass it on: give --bootstrap-server'),
+    refused('--bootstrap-controller <server>', 'use --bootstrap-server; brokers forward requests to the controller'),
   ];
-  const quorum = command({ name: 'quorum', about: 'who keeps the metadata, and how far each is', flags: servers() });
+  const quorum = command({ name: 'quorum', about: 'Describe the KRaft controller quorum', flags: servers() });
   quorum.addCommand(
     command({
       name: 'describe',
-      about: 'the state of the quorum',
-      actions: [flag('--status', 'a summary'), flag('--replication', 'a row for each replica')],
+      about: 'Show the status or replication progress of the quorum',
+      actions: [
+        flag('--status', 'Show the leader, epoch, high watermark and voters'),
+        flag('--replication', 'Show the log end offset and lag of each replica'),
+      ],
       flags: [
         ...servers(),
-        flag('--human-readable', 'times as how long ago').with('--replication').not('--json'),
-        flag('--json', 'a JSON object; with --replication one for each replica'),
+        flag('--human-readable', 'Show timestamps as milliseconds ago').with('--replication').not('--json'),
+        flag('--json', 'Print JSON: one object, or one per replica with --replication'),
       ],
     }).action((flags: Flags) =>
       withAdmin('quorum', flags, async (admin) => {
@@ -43,11 +46,11 @@ export function quorumCommand(): Command {
   );
   for (const name of ['add-controller', 'remove-controller'])
     quorum.addCommand(
-      command({ name, about: `not taken: ${FIXED}`, flags: servers() })
+      command({ name, about: `Not supported: ${FIXED}`, flags: servers() })
         .allowUnknownOption()
         .allowExcessArguments()
         .action(() => {
-          throw new UsageError(`${name} is not taken: ${FIXED}`);
+          throw new UsageError(`${name} is not supported: ${FIXED}`);
         }),
       { hidden: true },
     );
@@ -94,5 +97,5 @@ function replication({ leaderId, voters, observers }: QuorumDescription, { json,
     ...observers.map(row('Observer')),
   ];
   const head = ['NODE-ID', 'DIRECTORY-ID', 'LOG-END-OFFSET', 'LAG', 'LAST-FETCH', 'LAST-CAUGHT-UP', 'STATUS'];
-  sayRows(json, head, rows, 'no replicas');
+  sayRows(json, head, rows, 'No replicas found.');
 }

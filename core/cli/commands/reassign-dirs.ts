@@ -5,10 +5,10 @@ import { ClientError } from '../../client/client-error.ts';
 import { keyOf } from '../../client/consumer/topic-partition.ts';
 import { say } from '../kit/output.ts';
 
-/** Moves of `mqlab reassign` between the log dirs of a broker. */
+/** Moves replicas between the log directories of a broker, for `mqlab reassign`. */
 const RETRY_MS = 100;
 
-/** A replica that its broker does not have yet can be told its dir only when it is there: tried until then. */
+/** A broker accepts a directory move only once it has the replica, so this retries for up to `startMs`. */
 export async function startDirMoves(admin: Admin, moves: readonly ReplicaMove[], startMs: number): Promise<void> {
   const deadlineMs = performance.now() + startMs;
   let left = [...moves];
@@ -29,14 +29,14 @@ export async function startDirMoves(admin: Admin, moves: readonly ReplicaMove[],
     });
     if (left.length === 0) return;
     if (performance.now() >= deadlineMs)
-      throw new Error(`not begun within ${startMs} ms: ${left.map(replicaKey).join(', ')}: ${last}`);
+      throw new Error(`could not start moving ${left.map(replicaKey).join(', ')} within ${startMs} ms: ${last}`);
     await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
   }
 }
 
 export interface DirMoveState extends ReplicaMove {
   readonly state: 'completed' | 'in progress' | 'not begun' | 'no such replica';
-  /** Where it is; null: nowhere on that broker. */
+  /** Null if the broker has no such replica. */
   readonly currentDir: string | null;
 }
 

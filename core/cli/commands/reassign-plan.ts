@@ -1,6 +1,6 @@
 import type { TopicPartition } from '../../client/consumer/topic-partition.ts';
 
-/** A proposal for `mqlab reassign --generate`: the same number of replicas for each partition, spread evenly over some brokers. */
+/** Plans `mqlab reassign --generate`: spreads replicas evenly over the brokers and keeps each replication factor. */
 export interface Placed extends TopicPartition {
   readonly replicas: readonly number[];
 }
@@ -11,14 +11,14 @@ export interface PlaceableBroker {
 }
 
 /**
- * Leaders go round the brokers; the followers of each partition come from the other racks first, and a step further each time that the leaders have been all round, so
- * that the same brokers do not always follow the same one. Throws where there are fewer brokers than replicas.
+ * Assigns leaders round-robin. Followers come from other racks first, and shift by one after each round of leaders, so
+ * that the same brokers are not always paired. Throws if there are fewer brokers than replicas.
  */
 export function proposed(current: readonly Placed[], brokers: readonly PlaceableBroker[]): Placed[] {
   const ring = byRacksInTurn(brokers);
   return current.map(({ topic, partition, replicas: { length: count } }, i) => {
     if (count > ring.length)
-      throw new Error(`${topic}-${partition} has ${count} replicas, and there are ${ring.length} brokers for them`);
+      throw new Error(`${topic}-${partition} has ${count} replicas, but only ${ring.length} brokers are available`);
     const first = i % ring.length;
     const shift = Math.floor(i / ring.length);
     const leader = ring[first]!;
@@ -34,7 +34,7 @@ export function proposed(current: readonly Placed[], brokers: readonly Placeable
   });
 }
 
-/** a1 b1 c1 a2 b2 …: neighbours are in different racks. */
+/** Orders brokers as a1 b1 c1 a2 b2 …, so that neighbors are in different racks. */
 function byRacksInTurn(brokers: readonly PlaceableBroker[]): PlaceableBroker[] {
   const racks = Map.groupBy(
     brokers.toSorted((a, b) => a.id - b.id),

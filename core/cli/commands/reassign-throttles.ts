@@ -2,7 +2,7 @@ import type { Admin, ConfigChange, ConfigChanges, OngoingReassignment, ReplicaMo
 import { keyOf, type TopicPartition } from '../../client/consumer/topic-partition.ts';
 import { say } from '../kit/output.ts';
 
-/** The settings by which brokers hold moves back: which replicas (of the topic), and how much a second (of the broker). */
+/** Replication throttles: topic settings select the replicas, and broker settings limit the bytes per second. */
 const RATES = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];
 const DIR_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second';
 const LEADERS = 'leader.replication.throttled.replicas';
@@ -13,13 +13,13 @@ interface Placed extends TopicPartition {
 }
 
 export interface ThrottledMoves {
-  /** Under way already. */
+  /** Reassignments already in progress. */
   readonly moving: readonly OngoingReassignment[];
-  /** Of the targets, in their order: where they are. */
+  /** The current replicas of each target, in the same order. */
   readonly current: readonly Placed[];
   readonly targets: readonly Placed[];
   readonly dirs: readonly ReplicaMove[];
-  /** Bytes a second; null: as they are. */
+  /** Bytes per second, or null to leave the throttle unchanged. */
   readonly throttle: number | null;
   readonly dirThrottle: number | null;
 }
@@ -72,7 +72,7 @@ interface Route extends TopicPartition {
   readonly to: readonly number[];
 }
 
-/** From whom to whom bytes go: of moves under way and of the new ones. */
+/** Returns the source and destination brokers of both ongoing and new reassignments. */
 function routesOf({ moving, current, targets }: ThrottledMoves): Route[] {
   const routes = new Map<string, Route>();
   for (const { topic, partition, replicas, addingReplicas } of moving)
@@ -90,7 +90,7 @@ function routesOf({ moving, current, targets }: ThrottledMoves): Route[] {
   return [...routes.values()];
 }
 
-/** True when there were some. */
+/** Returns true if any throttle was removed. */
 export async function clearThrottles(admin: Admin, targets: readonly TopicPartition[]): Promise<boolean> {
   const { brokers } = await admin.describeCluster();
   const resources = [

@@ -14,9 +14,9 @@ import { proposed } from './reassign-plan.ts';
 import { clearThrottles, setThrottles } from './reassign-throttles.ts';
 
 /**
- * `mqlab reassign`: moves replicas between brokers, and between the log dirs of a broker. Flags and files of Kafka's kafka-reassign-partitions.
+ * `mqlab reassign`: the counterpart of kafka-reassign-partitions.
  *
- * Invariant: what stands in the file is checked as a whole before anything moves, and what was there before is printed as a file that brings it back.
+ * Invariant: the whole file is validated before any replica moves, and the previous assignment is printed for rollback.
  */
 interface Flags extends ClientFlags {
   readonly generate?: boolean;
@@ -44,34 +44,45 @@ const DIR_START_MS_MAX = 10_000;
 export function reassignCommand(): Command {
   return command({
     name: 'reassign',
-    about: 'move replicas to other brokers or log dirs',
+    about: 'Move replicas between brokers or log directories',
+    examples: [
+      'mqlab reassign --bootstrap-server localhost:9092 --execute --reassignment-json-file plan.json',
+      'mqlab reassign --bootstrap-server localhost:9092 --verify --reassignment-json-file plan.json',
+    ],
     actions: [
-      flag('--generate', 'propose where the partitions of some topics could go'),
-      flag('--execute', 'begin the moves of a file'),
-      flag('--verify', 'say how far they are, and take throttles away when they are done'),
-      flag('--cancel', 'end them, with the replicas as they were'),
-      flag('--list', 'what moves now'),
+      flag('--generate', 'Propose a reassignment for some topics'),
+      flag('--execute', 'Start the reassignment in a file'),
+      flag('--verify', 'Show the progress of a reassignment, and remove its throttles once it completes'),
+      flag('--cancel', 'Cancel a reassignment and restore the previous replicas'),
+      flag('--list', 'List the reassignments in progress'),
     ],
     flags: [
       ...serverFlags(),
-      flag(`${FILE} <file>`, '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}').with(
-        '--execute',
-        '--verify',
-        '--cancel',
-      ),
-      flag(`${TOPICS_FILE} <file>`, '{"version":1,"topics":[{"topic":"t"}]}').with('--generate'),
-      flag('--broker-list <ids>', 'the brokers that are to have them, such as 1,2,3').with('--generate'),
-      flag('--disable-rack-aware', 'without a look at racks').with('--generate'),
-      flag('--additional', 'beside moves that are under way').with('--execute'),
-      flag('--throttle <bytes>', 'a second, between brokers').with('--execute'),
-      flag('--replica-alter-log-dirs-throttle <bytes>', 'a second, between log dirs').with('--execute'),
-      flag('--disallow-replication-factor-change', 'refuse a file that changes how many replicas there are').with(
+      flag(
+        `${FILE} <file>`,
+        'The reassignment: {"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}',
+      ).with('--execute', '--verify', '--cancel'),
+      flag(`${TOPICS_FILE} <file>`, 'The topics to move: {"version":1,"topics":[{"topic":"t"}]}').with('--generate'),
+      flag('--broker-list <ids>', 'Comma-separated IDs of the target brokers').with('--generate'),
+      flag('--disable-rack-aware', 'Ignore racks when placing replicas').with('--generate'),
+      flag('--additional', 'Start even if other reassignments are in progress').with('--execute'),
+      flag('--throttle <bytes>', 'Limit replication between brokers, in bytes per second (default: unchanged)').with(
         '--execute',
       ),
-      flag('--timeout <ms>', 'how long moves between log dirs may take to begin').with('--execute', '--cancel'),
-      flag('--preserve-throttles', 'leave throttles as they are').with('--verify', '--cancel'),
-      flag('--json', 'print JSON').with('--list', '--verify', '--generate'),
-      refused('--bootstrap-controller <server>', 'brokers pass it on: give --bootstrap-server'),
+      flag(
+        '--replica-alter-log-dirs-throttle <bytes>',
+        'Limit moves between log directories, in bytes per second (default: unchanged)',
+      ).with('--execute'),
+      flag('--disallow-replication-factor-change', 'Reject a reassignment that changes the replication factor').with(
+        '--execute',
+      ),
+      flag(
+        '--timeout <ms>',
+        `Milliseconds to wait for log directory moves to start (default: ${DIR_START_MS_MAX})`,
+      ).with('--execute', '--cancel'),
+      flag('--preserve-throttles', 'Do not remove throttles').with('--verify', '--cancel'),
+      flag('--json', 'Print JSON').with('--list', '--verify', '--generate'),
+      refused('--bootstrap-controller <server>', 'use --bootstrap-server; brokers forward requests to the controller'),
     ],
   }).action(run);
 }
@@ -80,7 +91,7 @@ async function run(flags: Flags): Promise<void> {
   if (flags.generate) return generate(flags);
   if (flags.list) return withAdmin('reassign', flags, (admin) => list(admin, flags));
   const path = flags.reassignmentJsonFile;
-  if (path === undefined) throw new UsageError(`${FILE} is needed`);
+  if (path === undefined) throw new UsageError(`${FILE} is required`);
   const file = readMoves(path);
   const action = flags.execute ? execute : flags.verify ? verify : cancel;
   await withAdmin('reassign', flags, (admin) => action(admin, file, flags));
@@ -101,18 +112,18 @@ function readMoves(path: string): MovesFile {
     const name = keyOf({ topic, partition });
     const isSound =
       Array.isArray(replicas) && replicas.length > 0 && replicas.every((id) => Number.isInteger(id) && id >= 0);
-    if (!isSound) throw new UsageError(`${FILE} ${path}: ${name} needs "replicas", ids of brokers`);
+    if (!isSound) throw new UsageError(`${FILE} ${path}: ${name} requires "replicas", a list of broker IDs`);
     const ids = replicas as number[];
     if (new Set(ids).size < ids.length)
-      throw new UsageError(`${FILE} ${path}: ${name} has a broker twice in "replicas"`);
+      throw new UsageError(`${FILE} ${path}: ${name} has a duplicate broker in "replicas"`);
     if (paths === undefined) return { topic, partition, replicas: ids };
     if (!Array.isArray(paths) || paths.length !== ids.length || paths.some((each) => typeof each !== 'string'))
-      throw new UsageError(`${FILE} ${path}: ${name} needs as many "log_dirs" as replicas: paths, or "any"`);
+      throw new UsageError(`${FILE} ${path}: ${name} requires one "log_dirs" entry per replica, a path or "any"`);
     for (const [i, dir] of (paths as string[]).entries())
       if (dir !== 'any') dirs.push({ topic, partition, brokerId: ids[i]!, logDir: dir });
     return { topic, partition, replicas: ids };
   });
-  if (targets.length === 0) throw new UsageError(`${FILE} ${path}: it names no partition`);
+  if (targets.length === 0) throw new UsageError(`${FILE} ${path}: the file lists no partitions`);
   return { targets, dirs };
 }
 
@@ -123,18 +134,18 @@ const fileOf = (partitions: readonly Target[]) => ({
 
 async function generate(flags: Flags): Promise<void> {
   const { topicsToMoveJsonFile: path, brokerList } = flags;
-  if (path === undefined) throw new UsageError(`${TOPICS_FILE} is needed`);
-  if (brokerList === undefined) throw new UsageError('--broker-list is needed: the brokers that are to have them');
+  if (path === undefined) throw new UsageError(`${TOPICS_FILE} is required`);
+  if (brokerList === undefined) throw new UsageError('--broker-list is required');
   const brokers = brokerIds('--broker-list', brokerList);
   const file = readJson(TOPICS_FILE, path) as { topics?: { topic?: unknown }[] } | null;
   const names = Array.isArray(file?.topics) ? file.topics.map((each) => each?.topic) : [];
   if (names.length === 0 || names.some((name) => typeof name !== 'string'))
-    throw new UsageError(`${TOPICS_FILE} ${path}: allowed is {"version":1,"topics":[{"topic":"t"}]}`);
+    throw new UsageError(`${TOPICS_FILE} ${path}: expected {"version":1,"topics":[{"topic":"t"}]}`);
   await withAdmin('reassign', flags, async (admin) => {
     const topics = await admin.describeTopics([...new Set(names as string[])]);
     const { brokers: known } = await admin.describeCluster();
     const absent = brokers.filter((id) => !known.some(({ nodeId }) => nodeId === id));
-    if (absent.length > 0) throw new UsageError(`--broker-list ${brokerList}: there is no broker ${absent.join(', ')}`);
+    if (absent.length > 0) throw new UsageError(`--broker-list ${brokerList}: unknown broker ${absent.join(', ')}`);
     const racks = new Map(known.map(({ nodeId, rack }) => [nodeId, flags.disableRackAware ? null : rack]));
     const current = topics.flatMap(({ name, partitions }) =>
       partitions.map(({ index, replicas }) => ({ topic: name, partition: index, replicas })),
@@ -161,7 +172,7 @@ async function execute(admin: Admin, { targets, dirs }: MovesFile, flags: Flags)
   const moving = [...(await admin.listReassignments()).values()];
   if (moving.length > 0 && !additional)
     throw new Error(
-      `${moving.length} partitions move already: --additional begins more beside them, and --list shows them`,
+      `${moving.length} partitions are already being reassigned; use --list to see them, or --additional to start more`,
     );
   await checkBrokers(admin, targets);
   const current = await currentOf(admin, targets);
@@ -185,15 +196,16 @@ async function checkBrokers(admin: Admin, targets: readonly Target[]): Promise<v
   const { brokers } = await admin.describeCluster();
   const known = new Set(brokers.map(({ nodeId }) => nodeId));
   const absent = [...new Set(targets.flatMap(({ replicas }) => replicas))].filter((id) => !known.has(id));
-  if (absent.length > 0) throw new Error(`there is no broker ${absent.join(', ')}; there are ${[...known].join(', ')}`);
+  if (absent.length > 0)
+    throw new Error(`unknown broker ${absent.join(', ')}; the brokers are ${[...known].join(', ')}`);
 }
 
-/** Where they are now. Throws for what does not exist. */
+/** Returns the current replicas. Throws if a partition does not exist. */
 async function currentOf(admin: Admin, places: readonly TopicPartition[]): Promise<Target[]> {
   const topics = await admin.describeTopics([...new Set(places.map(({ topic }) => topic))]);
   return places.map(({ topic, partition }) => {
     const found = topics.find(({ name }) => name === topic)?.partitions.find(({ index }) => index === partition);
-    if (found === undefined) throw new Error(`there is no partition ${topic}-${partition}`);
+    if (found === undefined) throw new Error(`partition ${topic}-${partition} does not exist`);
     return { topic, partition, replicas: found.replicas };
   });
 }
@@ -231,7 +243,8 @@ async function verify(admin: Admin, { targets, dirs }: MovesFile, flags: Flags):
     for (const { state, logDir, brokerId, ...place } of moves)
       say(`Reassignment of replica ${keyOf(place)}-${brokerId} to ${logDir}: ${state}.`);
   }
-  if (isDone && !flags.preserveThrottles && (await clearThrottles(admin, targets))) note('throttles are taken away');
+  if (isDone && !flags.preserveThrottles && (await clearThrottles(admin, targets)))
+    note('removed the replication throttles');
 }
 
 async function cancel(admin: Admin, { targets, dirs }: MovesFile, flags: Flags): Promise<void> {
@@ -248,7 +261,7 @@ async function cancel(admin: Admin, { targets, dirs }: MovesFile, flags: Flags):
   }
   const moves = (await dirMoveStates(admin, dirs)).filter(({ state }) => state === 'in progress');
   const startMs = flags.timeout === undefined ? DIR_START_MS_MAX : wholeNumber('--timeout', flags.timeout, 0);
-  // Back to where each is now ends the copy on its way.
+  // Moving a replica to its current directory cancels the copy in progress.
   await startDirMoves(
     admin,
     moves.map(({ currentDir, ...move }) => ({ ...move, logDir: currentDir! })),

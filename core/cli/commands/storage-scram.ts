@@ -10,7 +10,7 @@ import {
 import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { credentialParts } from '../values/listed-properties.ts';
 
-/** `--add-scram` of kafka-storage: a user with whom a new cluster begins. No message shows the password. */
+/** Parses `--add-scram`, an initial user of a new cluster. Messages never include the password. */
 const NAMES = ['name', 'password', 'saltedpassword', 'salt', 'iterations'];
 const SALT_BYTES = 16;
 
@@ -19,7 +19,7 @@ export function scramRecord(text: string, random: Random): NewMetadataRecord {
   const scram = SCRAM.find((each) => each.mechanism === mechanism);
   const refuse = (): UsageError =>
     new UsageError(
-      `--add-scram: allowed is ${SCRAM.map((each) => each.mechanism).join(' or ')}=[name=NAME,password=…], and iterations, salt, saltedpassword`,
+      `--add-scram: expected ${SCRAM.map((each) => each.mechanism).join(' or ')}=[name=NAME,password=…], optionally with iterations, salt, saltedpassword`,
     );
   if (scram === undefined) throw refuse();
   const given = partsOf(inner);

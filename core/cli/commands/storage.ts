@@ -12,8 +12,8 @@ import { releaseCommands } from './features.ts';
 import { scramRecord } from './storage-scram.ts';
 
 /**
- * `mqlab storage`: the log dirs of a node, before it runs. Subcommands and flags of Kafka's kafka-storage. A broker here formats an empty folder by itself: `format` is
- * for who wants to give the cluster's id, and for scripts that call it.
+ * `mqlab storage`: the counterpart of kafka-storage. A broker formats an empty directory automatically, so `format` is
+ * only needed to choose the cluster ID, initial users or feature levels.
  */
 interface FormatFlags {
   readonly config?: string;
@@ -26,36 +26,44 @@ interface FormatFlags {
 }
 
 export function storageCommand(): Command {
-  const storage = command({ name: 'storage', about: 'the log dirs of a node, before it runs', flags: [] });
-  const config = () => flag('-c, --config <file>', 'the server.properties of the node');
+  const storage = command({
+    name: 'storage',
+    about: 'Format and inspect the log directories of a stopped node',
+    flags: [],
+  });
+  const config = () => flag('-c, --config <file>', "The node's server.properties file");
   storage.addCommand(
-    command({ name: 'info', about: 'what the log dirs hold', flags: [config(), jsonFlag('log dir')] }).action(info),
+    command({
+      name: 'info',
+      about: 'Show the cluster and node IDs in each log directory',
+      flags: [config(), jsonFlag('log directory')],
+    }).action(info),
   );
   storage.addCommand(
     command({
       name: 'format',
-      about: 'mark log dirs as those of a node of a cluster',
+      about: 'Format the log directories of a node',
       flags: [
         config(),
-        flag('-t, --cluster-id <id>', 'the cluster, as random-uuid makes it'),
-        flag('-g, --ignore-formatted', 'pass over log dirs that are formatted'),
-        flag('-s, --standalone', 'the node is the whole quorum').not('--no-initial-controllers'),
-        flag('-N, --no-initial-controllers', 'the node joins a quorum that is there'),
-        refused('-I, --initial-controllers <list>', 'name the quorum by controller.quorum.voters'),
-        refused('-r, --release-version <release>', 'set single features with --feature'),
+        flag('-t, --cluster-id <id>', 'Cluster ID, such as one from random-uuid'),
+        flag('-g, --ignore-formatted', 'Skip directories that are already formatted'),
+        flag('-s, --standalone', 'Format a node that is the only controller').not('--no-initial-controllers'),
+        flag('-N, --no-initial-controllers', 'Format a node that joins an existing quorum'),
+        refused('-I, --initial-controllers <list>', 'set controller.quorum.voters instead'),
+        refused('-r, --release-version <release>', 'set individual features with --feature'),
         flag(
           '-f, --feature <name=level>',
-          'initial level of a feature, such as eligible.leader.replicas.version=0',
+          'Initial level of a feature, such as eligible.leader.replicas.version=0 (repeatable)',
         ).many(),
         flag(
           '-S, --add-scram <credential>',
-          'a user to begin with: SCRAM-SHA-512=[name=NAME,password=…]; the same on each controller',
+          'Initial user: SCRAM-SHA-512=[name=NAME,password=…]. Use the same on every controller (repeatable)',
         ).many(),
       ],
     }).action(format),
   );
   storage.addCommand(
-    command({ name: 'random-uuid', about: 'an id for a new cluster', flags: [] }).action(async () => {
+    command({ name: 'random-uuid', about: 'Print a random cluster ID', flags: [] }).action(async () => {
       const { newId } = await import('../../controller/controller.ts');
       const { realRandom } = await import('../../ports/real/random.ts');
       say(newId(realRandom()));
@@ -66,7 +74,7 @@ export function storageCommand(): Command {
 }
 
 async function configOf(path: string | undefined) {
-  if (path === undefined) throw new UsageError('--config is needed: a server.properties');
+  if (path === undefined) throw new UsageError('--config is required: a server.properties file');
   const { BrokerConfig } = await import('../../broker/config/broker-config.ts');
   const given = readProperties('--config', path);
   const parsed = BrokerConfig.parse(given, realEnvironment());
@@ -103,10 +111,11 @@ async function format(flags: FormatFlags): Promise<void> {
   const users = (flags.addScram ?? []).map((text) => scramRecord(text, random));
   const levels = await featureLevels(flags.feature ?? []);
   const { clusterId } = flags;
-  if (clusterId === undefined) throw new UsageError('--cluster-id is needed: mqlab storage random-uuid makes one');
+  if (clusterId === undefined)
+    throw new UsageError('--cluster-id is required; generate one with mqlab storage random-uuid');
   if (!/^[A-Za-z0-9_-]{1,64}$/.test(clusterId))
     throw new UsageError(
-      `--cluster-id ${clusterId}: letters, digits, _ and - are allowed; mqlab storage random-uuid makes one`,
+      `--cluster-id ${clusterId}: expected up to 64 letters, digits, _ or -; generate one with mqlab storage random-uuid`,
     );
   const quorum = flags.standalone
     ? '--standalone'
@@ -114,7 +123,7 @@ async function format(flags: FormatFlags): Promise<void> {
       ? '--no-initial-controllers'
       : null;
   if (quorum !== null && given.has('controller.quorum.voters'))
-    throw new UsageError(`${quorum}: the settings name the quorum by controller.quorum.voters; leave out one of them`);
+    throw new UsageError(`${quorum} cannot be used with controller.quorum.voters`);
   const formatted = folders.filter((folder) => metaOf(folder) !== null);
   const other = formatted.find((folder) => metaOf(folder)!['cluster.id'] !== clusterId);
   if (formatted.length > 0 && !flags.ignoreFormatted)
@@ -129,7 +138,7 @@ async function format(flags: FormatFlags): Promise<void> {
   for (const folder of folders) {
     if (formatted.includes(folder)) continue;
     formatLogDir(files, folder, clusterId, config.nodeId);
-    say(`Formatted ${folder} as that of node ${config.nodeId} of cluster ${clusterId}.`);
+    say(`Formatted ${folder} for node ${config.nodeId} of cluster ${clusterId}.`);
   }
   const { metadataLogDir } = config;
   if (users.length + levels.size > 0 && !formatted.includes(metadataLogDir)) {

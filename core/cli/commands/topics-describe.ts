@@ -51,7 +51,7 @@ async function chosen(
   );
   if (found.length > 0 || flags.ifExists || (choice === null && topicId === undefined)) return found;
   throw new Error(
-    topicId === undefined ? `no topic matches ${flags.topic!.join(', ')}` : `no topic has the id ${topicId}`,
+    topicId === undefined ? `no topic matches ${flags.topic!.join(', ')}` : `no topic has the ID ${topicId}`,
   );
 }
 
@@ -96,7 +96,7 @@ function describe(
   }
 }
 
-/** Conditions of which a partition that is shown fulfils at least one. */
+/** Returns the partition filters. A partition is shown if it matches any of them. */
 function reportsOf(flags: DescribeFlags, minIsr: number): ((partition: PartitionMetadata) => boolean)[] {
   return [
     ...(flags.unavailablePartitions ? [({ leader }: PartitionMetadata) => leader < 0] : []),

@@ -7,7 +7,7 @@ import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { type NameChoice, namesOf } from '../values/names.ts';
 import { type DescribeFlags, describeTopics } from './topics-describe.ts';
 
-/** `mqlab topics`: create, list, describe, alter and delete topics, with the flags of kafka-topics. */
+/** `mqlab topics`: the counterpart of kafka-topics. */
 interface Flags extends ClientFlags, DescribeFlags {
   readonly topic?: readonly string[];
   readonly partitions?: string;
@@ -34,40 +34,46 @@ export function topicsCommand(): Command {
   server!.description += ` (default: ${SERVER})`;
   return command({
     name: 'topics',
-    about: 'create, list, describe, alter and delete topics',
+    about: 'Create, list, describe, alter and delete topics',
+    examples: ['mqlab topics --create --topic orders --partitions 3', 'mqlab topics --describe --topic orders'],
     actions: [
-      flag('--create', 'create a topic'),
-      flag('--list', 'names, one a line'),
-      flag('--describe', 'partitions and settings'),
-      flag('--alter', 'raise the number of partitions'),
-      flag('--delete', 'delete topics'),
+      flag('--create', 'Create a topic'),
+      flag('--list', 'List topic names'),
+      flag('--describe', 'Show the partitions, leaders, ISR and settings of topics'),
+      flag('--alter', 'Increase the number of partitions'),
+      flag('--delete', 'Delete topics'),
     ],
     flags: [
       server!,
       ...rest,
-      flag('--topic <name>', 'the topic, or a pattern over whole names; may be repeated').many(),
-      flag('--partitions <n>', "how many (default: the broker's)")
+      flag('--topic <name>', 'Topic name, or a regular expression for the whole name (repeatable)').many(),
+      flag('--partitions <n>', "Number of partitions (default: the broker's num.partitions)")
         .with('--create', '--alter')
-        .orElse('the number of partitions changes by --alter'),
-      flag('--replication-factor <n>', "how many replicas (default: the broker's)")
+        .orElse('to add partitions, use --alter'),
+      flag('--replication-factor <n>', "Replicas per partition (default: the broker's default.replication.factor)")
         .with('--create')
-        .orElse('replicas of a topic that exists change by mqlab reassign'),
-      flag('--replica-assignment <list>', 'brokers of each partition: 1:2,2:3').with('--create', '--alter'),
-      flag('--config <key=value>', 'a setting of the new topic; may be repeated')
+        .orElse('to change the replicas of an existing topic, use mqlab reassign'),
+      flag('--replica-assignment <list>', 'Broker IDs of each partition, such as 1:2,2:3 for two partitions').with(
+        '--create',
+        '--alter',
+      ),
+      flag('--config <key=value>', 'Topic setting, such as retention.ms=3600000 (repeatable)')
         .many()
         .with('--create')
-        .orElse('settings of a topic that exists change by mqlab configs --alter --topic NAME --add-config KEY=VALUE'),
-      flag('--if-not-exists', 'no error when the topic exists').with('--create'),
-      flag('--if-exists', 'no error when the topic does not exist').with('--describe', '--alter', '--delete'),
-      flag('--exclude-internal', 'leave out the topics of the brokers themselves').with('--list', '--describe'),
-      flag('--topic-id <id>', 'the topic of this id').with('--describe').not('--topic'),
-      flag('--unavailable-partitions', 'only partitions without a leader').with('--describe'),
-      flag('--under-replicated-partitions', 'only partitions with replicas out of sync').with('--describe'),
-      flag('--under-min-isr-partitions', 'only partitions with fewer replicas in sync than min.insync.replicas').with(
+        .orElse('to change an existing topic, use mqlab configs --alter --topic NAME --add-config KEY=VALUE'),
+      flag('--if-not-exists', 'Do not fail if the topic already exists').with('--create'),
+      flag('--if-exists', 'Do not fail if the topic does not exist').with('--describe', '--alter', '--delete'),
+      flag('--exclude-internal', 'Exclude internal topics').with('--list', '--describe'),
+      flag('--topic-id <id>', 'Select the topic by ID').with('--describe').not('--topic'),
+      flag('--unavailable-partitions', 'Show only partitions without a leader').with('--describe'),
+      flag('--under-replicated-partitions', 'Show only partitions with replicas outside the ISR').with('--describe'),
+      flag('--under-min-isr-partitions', 'Show only partitions whose ISR is smaller than min.insync.replicas').with(
         '--describe',
       ),
-      flag('--at-min-isr-partitions', 'only partitions with just as many').with('--describe'),
-      flag('--topics-with-overrides', 'only topics with settings of their own, without their partitions')
+      flag('--at-min-isr-partitions', 'Show only partitions whose ISR size equals min.insync.replicas').with(
+        '--describe',
+      ),
+      flag('--topics-with-overrides', 'Show only topics with overridden settings, without their partitions')
         .with('--describe')
         .not(
           '--unavailable-partitions',
@@ -76,12 +82,12 @@ export function topicsCommand(): Command {
           '--at-min-isr-partitions',
         ),
       jsonFlag('topic').with('--list', '--describe'),
-      refused('--delete-config <name>', 'settings change by mqlab configs --alter --topic NAME --delete-config KEY'),
-      refused('--partition-size-limit-per-response <n>', 'answers are not cut into pages'),
-      refused('--zookeeper <server>', 'brokers of this kind have none: give --bootstrap-server HOST:PORT'),
+      refused('--delete-config <name>', 'use mqlab configs --alter --topic NAME --delete-config KEY'),
+      refused('--partition-size-limit-per-response <n>', 'the output is not paginated'),
+      refused('--zookeeper <server>', 'use --bootstrap-server HOST:PORT'),
     ],
   }).action(async (flags: Flags) => {
-    if (!flags.list && !flags.describe && flags.topic === undefined) throw new UsageError('--topic is missing');
+    if (!flags.list && !flags.describe && flags.topic === undefined) throw new UsageError('--topic is required');
     const action = flags.create ? create : flags.list ? list : flags.describe ? describe : flags.alter ? alter : remove;
     const choice = flags.create || flags.topic === undefined ? null : namesOf('--topic', flags.topic);
     await action(flags, choice);
@@ -95,7 +101,7 @@ async function create(flags: Flags): Promise<void> {
   const configs = properties('--config', flags.config ?? []);
   const { partitions, replicationFactor, replicaAssignment } = flags;
   if (replicaAssignment !== undefined && (partitions !== undefined || replicationFactor !== undefined))
-    throw new UsageError('--replica-assignment says how many partitions and replicas there are: leave out the others');
+    throw new UsageError('--replica-assignment cannot be used with --partitions or --replication-factor');
   const shape: Omit<NewTopic, 'name'> = {
     ...(partitions === undefined ? {} : { partitions: wholeNumber('--partitions', partitions, 1, PARTITIONS_MAX) }),
     ...(replicationFactor === undefined
@@ -105,7 +111,7 @@ async function create(flags: Flags): Promise<void> {
     configs,
   };
   const names = flags.topic!.flatMap((each) => each.split(',')).filter((each) => each !== '');
-  if (names.length === 0) throw new UsageError('--topic is missing');
+  if (names.length === 0) throw new UsageError('--topic is required');
   await onCluster(flags, async (admin) => {
     for (const name of names) {
       try {
@@ -138,17 +144,17 @@ async function list(flags: Flags, choice: NameChoice | null): Promise<void> {
 
 async function describe(flags: Flags, choice: NameChoice | null): Promise<void> {
   if (flags.ifExists && choice === null && flags.topicId === undefined)
-    throw new UsageError('--if-exists needs --topic or --topic-id');
+    throw new UsageError('--if-exists requires --topic or --topic-id');
   await onCluster(flags, (admin) => describeTopics(admin, flags, choice));
 }
 
 async function alter(flags: Flags, choice: NameChoice | null): Promise<void> {
-  if (flags.partitions === undefined) throw new UsageError('--alter needs --partitions');
+  if (flags.partitions === undefined) throw new UsageError('--alter requires --partitions');
   const count = wholeNumber('--partitions', flags.partitions, 1, PARTITIONS_MAX);
   const assignment = flags.replicaAssignment === undefined ? null : parseAssignment(flags.replicaAssignment);
   if (assignment !== null && assignment.length !== count)
     throw new UsageError(
-      `--replica-assignment ${flags.replicaAssignment}: it names ${assignment.length} partitions, where --partitions says ${count}`,
+      `--replica-assignment ${flags.replicaAssignment} lists ${assignment.length} partitions, but --partitions is ${count}`,
     );
   await onCluster(flags, async (admin) => {
     for (const name of await existing(admin, choice!, flags)) {
@@ -168,7 +174,7 @@ async function remove(flags: Flags, choice: NameChoice | null): Promise<void> {
   });
 }
 
-/** The names themselves, or those that a pattern matches; an error where it matches none. */
+/** Returns the exact names, or the topics that match a pattern. Throws if a pattern matches none. */
 async function existing(admin: Admin, choice: NameChoice, flags: Flags): Promise<readonly string[]> {
   if (choice.exact !== null) return choice.exact;
   const names = (await admin.listTopics({ includeInternal: true })).filter((name) => choice.has(name));

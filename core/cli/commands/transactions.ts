@@ -13,23 +13,25 @@ import { say, sayJson } from '../kit/output.ts';
 import { table } from '../kit/table.ts';
 import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 
-/**
- * `mqlab transactions`: what producers have open, and the end of what nobody will end. Subcommands and flags of Kafka's kafka-transactions.
- */
+/** `mqlab transactions`: the counterpart of kafka-transactions. */
 interface Common extends ClientFlags {
   readonly json?: boolean;
 }
 
 type Cell = string | number | null;
 
-/** Longer than the greatest timeout that brokers allow by default: such a transaction is not its coordinator's any more. */
+/** The default `transaction.max.timeout.ms`. The coordinator would have aborted an older transaction. */
 const HANGING_MINUTES = 15;
 
 export function transactionsCommand(): Command {
   const common = () => [...serverFlags(), jsonFlag('row')];
   const transactions = command({
     name: 'transactions',
-    about: 'list and describe transactions; find and end those that hang',
+    about: 'List and describe transactions, and abort hanging ones',
+    examples: [
+      'mqlab transactions --bootstrap-server localhost:9092 list',
+      'mqlab transactions --bootstrap-server localhost:9092 find-hanging --topic orders',
+    ],
     flags: common(),
   });
   const add = <F extends Common>(
@@ -47,56 +49,61 @@ export function transactionsCommand(): Command {
     });
     transactions.addCommand(made);
   };
-  const place = (about: string) => [flag('--topic <name>', about), flag('--partition <n>', 'its partition')];
-  const broker = flag('--broker-id <id>', 'ask this replica, not the leader');
+  const place = (about: string) => [flag('--topic <name>', about), flag('--partition <n>', 'Partition number')];
+  const broker = flag('--broker-id <id>', 'Query the replica on this broker (default: the leader)');
 
   add<ListFlags>(
     'list',
-    'the transactional ids, with their states',
+    'List transactional IDs and their states',
     [
-      flag('--duration-filter <ms>', 'only transactions that are open for longer'),
-      flag('--transactional-id-pattern <re2>', 'only ids that match'),
+      flag('--duration-filter <ms>', 'List only transactions open for longer than this many milliseconds'),
+      flag('--transactional-id-pattern <re2>', 'List only transactional IDs that match this regular expression'),
     ],
     list,
   );
-  const id = () => flag('--transactional-id <id>', 'which');
+  const id = () => flag('--transactional-id <id>', 'Transactional ID');
   const hasId = (flags: IdFlags) => void needed('--transactional-id', flags.transactionalId);
-  add<IdFlags>('describe', 'one transactional id', [id()], describe, hasId);
+  add<IdFlags>('describe', 'Describe the transaction state of a transactional ID', [id()], describe, hasId);
   add<PlaceFlags>(
     'describe-producers',
-    'the producers that a partition knows',
-    [...place('the topic'), broker],
+    'List the active producers of a partition',
+    [...place('Topic of the partition'), broker],
     producers,
     placeOf,
   );
   add<HangingFlags>(
     'find-hanging',
-    'transactions that their coordinator does not know any more',
+    'Find open transactions that their coordinator no longer tracks',
     [
-      flag('--topic <name>', 'only this topic (default: all)'),
-      flag('--partition <n>', 'only this partition of it').with('--topic'),
-      flag('--broker-id <id>', 'only partitions of which this broker has a replica, as it sees them'),
-      flag('--max-transaction-timeout <minutes>', 'open for longer than this').default(String(HANGING_MINUTES)),
+      flag('--topic <name>', 'Search only this topic (default: all)'),
+      flag('--partition <n>', 'Search only this partition').with('--topic'),
+      flag('--broker-id <id>', 'Search only the replicas on this broker'),
+      flag(
+        '--max-transaction-timeout <minutes>',
+        'Report only transactions idle for longer than this many minutes',
+      ).default(String(HANGING_MINUTES)),
     ],
     findHanging,
   );
   const byProducer = ['--producer-id', '--producer-epoch', '--coordinator-epoch'];
   add<AbortFlags>(
     'abort',
-    'write the abort marker of a hanging transaction',
+    'Abort a hanging transaction',
     [
-      ...place('the topic'),
-      flag('--start-offset <offset>', 'where the transaction starts, as find-hanging says').not(...byProducer),
-      flag('--producer-id <id>', 'or whose it is, for brokers before 3.0').with('--producer-epoch'),
-      flag('--producer-epoch <n>', 'the epoch of that producer').with('--producer-id'),
-      flag('--coordinator-epoch <n>', 'the epoch of its coordinator').with('--producer-id'),
+      ...place('Topic of the partition'),
+      flag('--start-offset <offset>', 'First offset of the transaction, as shown by find-hanging').not(...byProducer),
+      flag('--producer-id <id>', 'Producer ID, instead of --start-offset, for brokers before Kafka 3.0').with(
+        '--producer-epoch',
+      ),
+      flag('--producer-epoch <n>', 'Producer epoch').with('--producer-id'),
+      flag('--coordinator-epoch <n>', 'Coordinator epoch').with('--producer-id'),
     ],
     abort,
     placeOf,
   );
   add<IdFlags>(
     'force-terminate',
-    'abort what a transactional id has open, and fence its producer',
+    'Abort the open transaction of a transactional ID and fence its producer',
     [id().also('--transactionalId')],
     terminate,
     hasId,
@@ -132,7 +139,7 @@ interface AbortFlags extends PlaceFlags {
 }
 
 function needed(flag: string, value: string | undefined): string {
-  if (value === undefined) throw new UsageError(`${flag} is needed`);
+  if (value === undefined) throw new UsageError(`${flag} is required`);
   return value;
 }
 
@@ -159,7 +166,7 @@ async function list(admin: Admin, flags: ListFlags): Promise<void> {
     ...(pattern === undefined ? {} : { pattern }),
   });
   const rows = found.map((each) => [each.transactionalId, each.coordinator, each.producerId, each.state]);
-  show(flags, ['transactionalId', 'coordinator', 'producerId', 'state'], rows, 'no transactional ids');
+  show(flags, ['transactionalId', 'coordinator', 'producerId', 'state'], rows, 'No transactions found.');
 }
 
 async function describe(admin: Admin, flags: IdFlags): Promise<void> {
@@ -193,10 +200,10 @@ async function producers(admin: Admin, flags: PlaceFlags): Promise<void> {
     known(each.transactionStartOffset),
   ]);
   const names = ['producerId', 'producerEpoch', 'coordinatorEpoch', 'lastSequence', 'lastTime', 'transactionStart'];
-  show(flags, names, rows, `no producers in ${place.topic}-${place.partition}`);
+  show(flags, names, rows, `No active producers in ${place.topic}-${place.partition}.`);
 }
 
-/** As the leader knows them, or the replica that was named. */
+/** Queries the leader, or the replica given by `--broker-id`. */
 function producersOf(
   admin: Admin,
   place: TopicPartition,
@@ -240,10 +247,10 @@ async function findHanging(admin: Admin, flags: HangingFlags): Promise<void> {
     new Date(producer.lastTimestamp).toISOString(),
   ]);
   const names = ['topic', 'partition', 'producerId', 'producerEpoch', 'startOffset', 'lastTime'];
-  show(flags, names, rows, 'no hanging transactions');
+  show(flags, names, rows, 'No hanging transactions found.');
 }
 
-/** What coordinators know to be open, by producer id. */
+/** Returns the transactions that the coordinators track, by producer ID. */
 async function openTransactions(admin: Admin): Promise<ReadonlyMap<number, TransactionDescription>> {
   const open = new Map<number, TransactionDescription>();
   for (const { transactionalId, producerId } of await admin.listTransactions())
@@ -262,19 +269,19 @@ async function abort(admin: Admin, flags: AbortFlags): Promise<void> {
     };
     await admin.abortTransaction(place, producer);
     if (flags.json) sayJson({ ...place, producerId: producer.producerId, aborted: true });
-    else say(`aborted the transaction of producer ${producer.producerId} in ${name}`);
+    else say(`Aborted the transaction of producer ${producer.producerId} in ${name}.`);
     return;
   }
   const startOffset = wholeNumber('--start-offset', needed('--start-offset', flags.startOffset), 0);
   const found = (await admin.describeProducers(place)).find((each) => each.transactionStartOffset === startOffset);
-  if (found === undefined) throw new Error(`no transaction is open in ${name} that starts at ${startOffset}`);
+  if (found === undefined) throw new Error(`no open transaction starts at offset ${startOffset} of ${name}`);
   await admin.abortTransaction(place, found);
   if (flags.json) sayJson({ ...place, startOffset, producerId: found.producerId, aborted: true });
-  else say(`aborted the transaction of producer ${found.producerId} that started at ${startOffset} of ${name}`);
+  else say(`Aborted the transaction of producer ${found.producerId} that started at offset ${startOffset} of ${name}.`);
 }
 
 async function terminate(admin: Admin, { transactionalId, json }: IdFlags): Promise<void> {
   await fenceProducer(admin.calls, transactionalId!);
   if (json) sayJson({ transactionalId, terminated: true });
-  else say(`${transactionalId}: its transaction is aborted, and its producer fenced`);
+  else say(`Aborted the transaction of ${transactionalId} and fenced its producer.`);
 }

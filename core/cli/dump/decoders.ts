@@ -5,7 +5,7 @@ import { decodeShareGroupRecord } from '../../groups/share-group-records.ts';
 import { decodeShareRecord } from '../../shares/records.ts';
 import { decodeTransactionRecord } from '../../transactions/records.ts';
 
-/** What the records of the internal topics say. */
+/** Decodes a record of an internal topic. */
 export type RecordDecoder = (key: Buffer | null, value: Buffer | null) => Record<string, unknown>;
 
 export const DECODERS = {
@@ -31,7 +31,7 @@ const TOPICS: Readonly<Record<string, DecoderName>> = {
   __cluster_metadata: 'cluster-metadata',
 };
 
-/** The decoder of a folder's topic; null for a topic of the user's. */
+/** Returns the decoder for a partition directory, or null if it is not of an internal topic. */
 export function decoderOfFolder(folder: string): RecordDecoder | null {
   const name = TOPICS[folder.replace(/-\d+$/, '')];
   return name === undefined ? null : DECODERS[name];

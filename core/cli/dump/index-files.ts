@@ -4,9 +4,10 @@ import { decodeSnapshot } from '../../log/producer-snapshot.ts';
 import { batchesOfFile, type DumpedLine } from './log-file.ts';
 
 /**
- * The files beside a log: sparse indexes, aborted transactions, producers. Each is checked by itself, and the sparse ones against the log they are of.
+ * Dumps the offset index, time index, transaction index and producer snapshots. The offset and time indexes are also
+ * verified against their log segment.
  *
- * Invariant: reads files, changes none. Entries of zeros behind the first are space that was taken beforehand, and no entries.
+ * Invariant: no file is modified. All-zero entries after the first are preallocated space and are skipped.
  */
 const OFFSET_ENTRY_BYTES = 8;
 const TIME_ENTRY_BYTES = 12;
@@ -24,11 +25,13 @@ export function* dumpOffsetIndex(path: string): Generator<DumpedLine> {
     const offset = baseOffset + relative;
     yield { kind: 'entry', fields: { offset, position } };
     if (offset <= last.offset || (position <= last.position && at > 0))
-      yield problem(`entry ${offset} at ${position} does not rise above ${last.offset} at ${last.position}`);
+      yield problem(
+        `entry (offset ${offset}, position ${position}) is not greater than the previous (${last.offset}, ${last.position})`,
+      );
     last = { offset, position };
     const batch = batches?.find(position, (each) => each.position);
     if (batches !== null && batch?.lastOffset !== offset)
-      yield problem(`entry ${offset} at ${position}: the log has ${describe(batch)} there`);
+      yield problem(`entry (offset ${offset}, position ${position}) points to ${describe(batch)}`);
   }
 }
 
@@ -44,14 +47,16 @@ export function* dumpTimeIndex(path: string): Generator<DumpedLine> {
     const offset = baseOffset + relative;
     yield { kind: 'entry', fields: { timestamp, offset } };
     if (at > 0 && (timestamp <= last.timestamp || offset < last.offset))
-      yield problem(`entry ${timestamp} at ${offset} does not rise above ${last.timestamp} at ${last.offset}`);
+      yield problem(
+        `entry (timestamp ${timestamp}, offset ${offset}) is not greater than the previous (${last.timestamp}, ${last.offset})`,
+      );
     last = { timestamp, offset };
     const largest = batches?.find(offset, (each) => each.lastOffset)?.largestTimestamp;
     if (batches !== null && largest === undefined)
-      yield problem(`entry of offset ${offset}: no batch of the log ends there`);
+      yield problem(`entry for offset ${offset}: no batch ends at this offset`);
     else if (largest !== undefined && largest !== timestamp)
       yield problem(
-        `entry of offset ${offset}: ${timestamp}, where the largest timestamp of the log so far is ${largest}`,
+        `entry for offset ${offset} has timestamp ${timestamp}, but the largest timestamp up to there is ${largest}`,
       );
   }
 }
@@ -66,9 +71,9 @@ export function* dumpAbortedIndex(path: string): Generator<DumpedLine> {
       Number(buffer.readBigInt64BE(at + field)),
     ) as [number, number, number, number];
     yield { kind: 'entry', fields: { version, producerId, firstOffset, lastOffset, lastStableOffset } };
-    if (version !== 0) yield problem(`version ${version}: known is 0`);
+    if (version !== 0) yield problem(`unsupported version ${version}, expected 0`);
     if (lastOffset <= last || firstOffset > lastOffset)
-      yield problem(`entry ${firstOffset} to ${lastOffset} behind ${last}`);
+      yield problem(`entry ${firstOffset} to ${lastOffset} is out of order after ${last}`);
     last = lastOffset;
   }
 }
@@ -76,7 +81,7 @@ export function* dumpAbortedIndex(path: string): Generator<DumpedLine> {
 export function* dumpSnapshot(path: string): Generator<DumpedLine> {
   const { buffer } = read(path);
   const entries = decodeSnapshot(buffer);
-  if (entries === null) return yield problem('not a sound snapshot: its version, CRC or length is wrong');
+  if (entries === null) return yield problem('corrupt snapshot: invalid version, CRC or length');
   for (const entry of entries) {
     const { producerId, producerEpoch, lastSequence, lastOffset, lastTimestamp, coordinatorEpoch } = entry;
     const currentTxnFirstOffset = entry.currentTxnFirstOffset ?? -1;
@@ -95,14 +100,14 @@ function problem(text: string): DumpedLine {
 
 function* remainder(buffer: Buffer, entryBytes: number): Generator<DumpedLine> {
   const left = buffer.length % entryBytes;
-  if (left !== 0) yield problem(`${left} bytes behind the last whole entry`);
+  if (left !== 0) yield problem(`${left} trailing bytes after the last complete entry`);
 }
 
 interface Place {
   readonly position: number;
   readonly baseOffset: number;
   readonly lastOffset: number;
-  /** Of all batches up to and with this one. */
+  /** The maximum over all batches up to and including this one. */
   readonly largestTimestamp: number;
 }
 
@@ -115,7 +120,7 @@ function logBeside(path: string, suffix: string): LogWalk | null {
   return existsSync(log) ? new LogWalk(log) : null;
 }
 
-/** The batches of a log beside the entries of an index: both rise, so one walk through both is enough, and no batch is kept. */
+/** Scans a segment in step with its index. Both are sorted, so one pass is enough and no batch is retained. */
 class LogWalk {
   readonly #log: string;
   #batches: Iterator<Place>;
@@ -127,7 +132,10 @@ class LogWalk {
     this.#current = this.#batches.next().value;
   }
 
-  /** The batch whose `by` is `wanted`; asked for by the same `by` each time. An entry that goes back begins the walk again. */
+  /**
+   * Finds the batch for which `by` returns `wanted`. Every call must pass the same `by`. A smaller value restarts the
+   * scan.
+   */
   find(wanted: number, by: (place: Place) => number): Place | undefined {
     if (this.#current === undefined || by(this.#current) > wanted) {
       this.#batches.return?.();

@@ -6,9 +6,10 @@ import { type TextOf, utf8Of } from '../values/record-text.ts';
 import type { RecordDecoder } from './decoders.ts';
 
 /**
- * The batches and records of a `.log` file, as `dump-log` shows them, with what is wrong with them.
+ * Dumps and verifies the batches and records of a `.log` file.
  *
- * Invariant: reads one batch at a time, whatever the file's size. A batch whose length cannot be ends the walk: behind it nothing has a place.
+ * Invariant: only one batch is in memory at a time. An invalid batch length ends the scan, because the next batch
+ * cannot be located.
  */
 export interface DumpedLine {
   readonly kind: 'batch' | 'record' | 'entry' | 'problem';
@@ -17,17 +18,17 @@ export interface DumpedLine {
 
 export interface LogDumpOptions {
   readonly records: boolean;
-  /** What keys and values say; null: leave them out. */
+  /** Decodes keys and values, or null to omit them. */
   readonly payload: RecordDecoder | null;
-  /** Without offset, time and sizes of a record, and without control records. */
+  /** Omits record offsets, timestamps and sizes, and control records. */
   readonly payloadOnly?: boolean;
-  /** Batches that begin behind so many bytes are left out. */
+  /** Omits batches that start after this many bytes. */
   readonly bytesMax?: number;
 }
 
 const BATCH_BYTES_MAX = 0x7fff_ffff;
 
-/** One batch after the other, with its place; `problem` instead of a batch where the walk ends early. */
+/** Yields each batch with its position. Yields a `problem` if the scan ends early. */
 export function* batchesOfFile(
   path: string,
 ): Generator<
@@ -40,14 +41,15 @@ export function* batchesOfFile(
     for (let position = 0; position < size; ) {
       const left = size - position;
       if (readSync(file, header, 0, Math.min(left, BATCH_HEADER_BYTES), position) < BATCH_HEADER_BYTES)
-        return yield { position, problem: `${left} bytes behind the last whole batch` };
+        return yield { position, problem: `${left} trailing bytes after the last complete batch` };
       const bytes = batchBytesAt(header, 0);
-      // What was taken for a segment beforehand is not given back by a kill.
+      // A killed broker leaves the preallocated part of a segment in place.
       if (bytes === BATCH_HEADER_BYTES - 49 && header.every((byte) => byte === 0))
-        return yield { position, problem: `${left} bytes that were never written` };
+        return yield { position, problem: `${left} preallocated bytes that were never written` };
       if (bytes < BATCH_HEADER_BYTES || bytes > BATCH_BYTES_MAX)
-        return yield { position, problem: `a batch of ${bytes} bytes` };
-      if (bytes > left) return yield { position, problem: `a batch of ${bytes} bytes where the file has ${left}` };
+        return yield { position, problem: `invalid batch size of ${bytes} bytes` };
+      if (bytes > left)
+        return yield { position, problem: `truncated batch: expected ${bytes} bytes, but only ${left} remain` };
       const buffer = Buffer.allocUnsafe(bytes);
       readSync(file, buffer, 0, bytes, position);
       yield { batch: new RecordBatch(buffer), position };
@@ -69,8 +71,9 @@ export function* dumpLogFile(path: string, options: LogDumpOptions): Generator<D
     const { batch } = found;
     const { isCrcValid } = batch;
     yield { kind: 'batch', fields: { ...headerOf(batch), position, isvalid: isCrcValid } };
-    if (!isCrcValid) yield problem(`CRC ${batch.crc} where the bytes have ${batch.computeCrc()}`);
-    if (batch.baseOffset < nextOffset) yield problem(`base offset ${batch.baseOffset} behind ${nextOffset - 1}`);
+    if (!isCrcValid) yield problem(`stored CRC ${batch.crc} does not match computed CRC ${batch.computeCrc()}`);
+    if (batch.baseOffset < nextOffset)
+      yield problem(`base offset ${batch.baseOffset} is not greater than the previous offset ${nextOffset - 1}`);
     nextOffset = batch.nextOffset;
     if (!isCrcValid) continue;
     try {
@@ -102,7 +105,7 @@ function headerOf(batch: RecordBatch): Record<string, unknown> {
   };
 }
 
-/** Goes through all of them, so that what does not decompress or parse is seen. */
+/** Reads every record, so that decompression and parsing errors are found. */
 function* recordLines(batch: RecordBatch, { payload, payloadOnly }: LogDumpOptions): Generator<DumpedLine> {
   const timeName = batch.isLogAppendTime ? 'LogAppendTime' : 'CreateTime';
   let sequence = batch.baseSequence;
@@ -134,7 +137,7 @@ function controlOf(batch: RecordBatch, key: Buffer | null): Record<string, unkno
   };
 }
 
-/** Keys and values as text. Bytes that are none stand beside what is left of them, in base64. */
+/** Decodes keys and values as text. Bytes that are not valid UTF-8 are also given in base64. */
 export function textPayload(keyText: TextOf, valueText: TextOf): RecordDecoder {
   const field = (name: string, bytes: Buffer | null, textOf: TextOf): Record<string, string | null> => {
     if (bytes === null) return { [name]: null };

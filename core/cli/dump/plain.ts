@@ -1,4 +1,4 @@
-/** For JSON.stringify, what it does not know: 64-bit numbers, bytes, maps and sets. */
+/** A JSON.stringify replacer for bigints, bytes, maps and sets. */
 export function plain(this: Record<string, unknown>, name: string, value: unknown): unknown {
   const raw = this[name];
   if (typeof raw === 'bigint') return String(raw);

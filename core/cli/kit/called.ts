@@ -1,4 +1,4 @@
-/** A command as this one was called, so that it can be copied. */
+/** Formats a command the way this program was invoked (with or without npx), so that the user can copy it. */
 export function called(command: string): string {
   return `${process.env.npm_command === 'exec' ? 'npx mqlab' : 'mqlab'} ${command}`;
 }

@@ -4,5 +4,5 @@ import { UsageError } from './usage-error.ts';
 const IS_CHECKOUT = import.meta.url.endsWith('.ts');
 
 export function needSources(command: string): void {
-  if (!IS_CHECKOUT) throw new UsageError(`${command} works on mqlab's own source: run it in a clone of the repository`);
+  if (!IS_CHECKOUT) throw new UsageError(`${command} needs mqlab's source code: run it in a clone of the repository`);
 }

@@ -8,7 +8,7 @@ import { note } from './output.ts';
 import { tellIfUnreachable } from './unreachable.ts';
 import { UsageError } from './usage-error.ts';
 
-/** What the commands that are clients have in common: the flags of Kafka's console tools, and how they become settings. */
+/** The connection flags that all client commands share, and their conversion to client settings. */
 export interface ClientFlags {
   readonly bootstrapServer?: string;
   readonly commandConfig?: string;
@@ -16,21 +16,21 @@ export interface ClientFlags {
 
 export function serverFlags(): Flag[] {
   return [
-    flag('--bootstrap-server <servers>', 'HOST:PORT, several with commas'),
-    flag('--command-config <file>', 'a properties file with settings of the client'),
+    flag('--bootstrap-server <servers>', 'Comma-separated HOST:PORT addresses of brokers'),
+    flag('--command-config <file>', 'Properties file with client settings, such as those for TLS and SASL'),
   ];
 }
 
-export const jsonFlag = (each: string): Flag => flag('--json', `print a JSON object for each ${each}`);
+export const jsonFlag = (each: string): Flag => flag('--json', `Print one JSON object per ${each}`);
 
-/** The servers of `--bootstrap-server`; a UsageError where one is none. */
+/** Validates `--bootstrap-server`. Throws UsageError if it is missing or invalid. */
 export function bootstrapServers(value: string | undefined): string {
-  if (value === undefined) throw new UsageError('--bootstrap-server is needed: HOST:PORT, several with commas');
+  if (value === undefined) throw new UsageError('--bootstrap-server is required: comma-separated HOST:PORT addresses');
   for (const server of value.split(',')) {
     try {
       addressOf(server.trim());
     } catch {
-      throw new UsageError(`--bootstrap-server ${value}: allowed is HOST:PORT, several with commas`);
+      throw new UsageError(`--bootstrap-server ${value}: expected comma-separated HOST:PORT addresses`);
     }
   }
   return value;
@@ -39,8 +39,8 @@ export function bootstrapServers(value: string | undefined): string {
 type ClientKind = 'producer' | 'consumer' | 'admin';
 
 /**
- * The settings of a client: those of the file, over them those of single flags. A file may serve several clients: what only another one has is passed over;
- * what none knows is told, as Kafka's tools do.
+ * Builds client settings from `--command-config`, overridden by individual flags. One file can serve several client
+ * types, so settings of other types are skipped. Unknown settings cause a warning, as in Kafka's tools.
  */
 export function clientSettings(
   kind: ClientKind,
@@ -57,7 +57,8 @@ export function clientSettings(
       if (clients.includes(kind) || isClientSecuritySetting(name) || isProviderSetting(name)) settings[name] = value;
       else if (clients.length === 0) unknown.push(name);
     }
-    if (unknown.length > 0) note(`--command-config ${flags.commandConfig}: no effect here: ${unknown.join(', ')}`);
+    if (unknown.length > 0)
+      note(`--command-config ${flags.commandConfig}: ignoring unknown settings: ${unknown.join(', ')}`);
   }
   if (flags.bootstrapServer !== undefined) delete settings['bootstrap.servers'];
   const resolved = resolveForCommand({ ...settings, ...single });
@@ -65,7 +66,7 @@ export function clientSettings(
   return { ...resolved, 'bootstrap.servers': bootstrapServers(servers) };
 }
 
-/** Runs `action` with an admin, which is closed behind it. */
+/** Runs `action` with an admin client, then closes the client. */
 export async function withAdmin<T>(
   name: string,
   flags: ClientFlags,
@@ -86,7 +87,7 @@ export async function withAdmin<T>(
   }
 }
 
-/** `key=value` pairs of a flag. With `allowed`, only these keys. */
+/** Parses the `key=value` pairs of a flag. If `allowed` is given, other keys are rejected. */
 export function properties(
   name: string,
   pairs: readonly string[],
@@ -95,10 +96,10 @@ export function properties(
   const result: Record<string, string> = {};
   for (const pair of pairs) {
     const at = pair.indexOf('=');
-    if (at <= 0) throw new UsageError(`${name} ${pair}: allowed is NAME=VALUE`);
+    if (at <= 0) throw new UsageError(`${name} ${pair}: expected NAME=VALUE`);
     const key = pair.slice(0, at);
     if (allowed !== undefined && !allowed.includes(key)) {
-      throw new UsageError(`${name} ${pair}: allowed names are ${allowed.join(', ')}`);
+      throw new UsageError(`${name} ${pair}: unknown name; expected one of ${allowed.join(', ')}`);
     }
     result[key] = pair.slice(at + 1);
   }
@@ -109,17 +110,17 @@ export function flagProperty(name: string, values: Record<string, string>, key: 
   const value = values[key];
   if (value === undefined) return fallback;
   if (/^(true|false)$/i.test(value.trim())) return value.trim().toLowerCase() === 'true';
-  throw new UsageError(`${name} ${key}=${value}: allowed are true and false`);
+  throw new UsageError(`${name} ${key}=${value}: expected true or false`);
 }
 
-/** `\t` and `\n` written out, as a shell passes them on. */
+/** Replaces escapes such as `\t` and `\n`, which a shell passes on literally. */
 export function unescaped(text: string): string {
   return text.replace(/\\([tnr0\\])/g, (_, letter: keyof typeof ESCAPES) => ESCAPES[letter]!);
 }
 
 const ESCAPES = { t: '\t', n: '\n', r: '\r', 0: '\0', '\\': '\\' } as const;
 
-/** For commander: gathers a flag that may be given many times. */
+/** A commander parser that collects the values of a repeatable flag. */
 export function collect(value: string, previous: readonly string[]): string[] {
   return [...previous, value];
 }

@@ -9,9 +9,11 @@ import { readCommandConfig } from './command-config.ts';
 import { UsageError } from './usage-error.ts';
 
 /**
- * How labs and benchmarks reach a cluster that wants to know who they are: by real ports that log in, so that no code of theirs has to say so.
+ * Lets labs and benchmarks connect to a secured cluster. The returned ports apply TLS and SASL, so callers need no
+ * security code.
  *
- * The file is that of `--command-config`. Who is not told its name finds it in the environment, which the threads and processes of a benchmark inherit.
+ * The settings come from the `--command-config` file. Its path is also stored in the environment, which worker threads
+ * and child processes inherit.
  */
 const COMMAND_CONFIG = 'MQLAB_COMMAND_CONFIG';
 
@@ -31,12 +33,12 @@ function unresolvedSecurity(path: string | undefined): Record<string, string> {
   return Object.fromEntries(all.filter(([name]) => isClientSecuritySetting(name) || isProviderSetting(name)));
 }
 
-/** For this run and all that it starts. What is wrong with the file is told now. */
+/** Validates the file and applies it to this process and its children. */
 export function useCommandConfig(path: string): void {
   process.env[COMMAND_CONFIG] = checkedCommandConfig(path);
 }
 
-/** The file's whole name. Throws UsageError for what is wrong with it. */
+/** Returns the absolute path of the file. Throws UsageError if the file is invalid. */
 export function checkedCommandConfig(path: string): string {
   try {
     commandPorts(path);

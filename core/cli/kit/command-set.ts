@@ -1,17 +1,17 @@
 import type { Command } from 'commander';
 
-/** Loads a command and makes a new one: a command keeps what it was given. */
+/** Loads a command's module and creates a new instance. Instances cannot be reused, because they keep parsed values. */
 export type CommandMaker = () => Promise<Command>;
 
-/** What a package brings to the program. The package on top puts all of it together. */
+/** The commands that one workspace contributes. `labs` combines all sets into the program. */
 export interface CommandSet {
-  /** By the part of `mqlab --help` where they stand, then by name. */
+  /** By section of `mqlab --help`, then by name. */
   readonly commands: Readonly<Partial<Record<HelpGroup, Readonly<Record<string, CommandMaker>>>>>;
-  /** Errors that are the user's to mend, by name: the modules that throw them are loaded when a command runs. */
+  /** Names of the error classes that mean exit code 2. Names are used because their modules are loaded lazily. */
   readonly usageErrors?: readonly string[];
 }
 
-/** In the order of the help. */
+/** The sections of `mqlab --help`, in order. */
 export const HELP_GROUPS = [
   'Learn:',
   'Run a broker:',
@@ -23,8 +23,8 @@ export const HELP_GROUPS = [
 export type HelpGroup = (typeof HELP_GROUPS)[number];
 
 /**
- * The command of that name alone, which starts in less than half the time that all take; all of them where none has the name. Within a part of the help
- * those of the first set stand first.
+ * Loads only the command called `name`, which takes less than half the time of loading all. Loads all commands if none
+ * has that name. Within a help section, commands appear in the order of `sets`.
  */
 export async function commandsOf(sets: readonly CommandSet[], name?: string): Promise<Command[]> {
   const makers = HELP_GROUPS.flatMap((title) =>

@@ -3,21 +3,21 @@ import { UsageError } from './usage-error.ts';
 import { withVersion } from './version.ts';
 
 /**
- * A command as data: its flags, and which of them go together.
+ * Declarative flags, with rules for which flags can be combined.
  *
- * Invariant: a flag that would have no effect is refused before anything is done, with its name and what is allowed. A command's own code checks values only.
- * `flags.test.ts` walks all commands and tries every combination that is declared as none.
+ * Invariant: a flag that would have no effect is rejected before the command runs. Commands validate only values.
+ * `flags.test.ts` tries every invalid combination of every command.
  */
 export class Flag extends Option {
-  /** One of these must be given too. */
+  /** This flag requires one of these flags. */
   companions: readonly string[] = [];
-  /** None of these may be given too. */
+  /** This flag cannot be used with any of these flags. */
   rivals: readonly string[] = [];
-  /** Other names of the same. */
+  /** Alternative names. */
   aliases: readonly string[] = [];
-  /** What the user may have wanted, when it is refused. */
+  /** A hint that is appended to the error when the flag is rejected. */
   advice = '';
-  /** Why it is refused always: a flag of Kafka's script that has no meaning here. */
+  /** Set for a flag of Kafka's script that is not supported: the reason. */
   refusal: string | null = null;
   isList = false;
 
@@ -31,13 +31,13 @@ export class Flag extends Option {
     return this;
   }
 
-  /** Names that Kafka's scripts have or had for it. They are taken, and not listed. */
+  /** Adds current or former names from Kafka's scripts. They are accepted but not listed in the help. */
   also(...flags: string[]): this {
     this.aliases = [...this.aliases, ...flags];
     return this;
   }
 
-  /** May be given many times: the values in their order. */
+  /** Makes the flag repeatable. Values are collected in order. */
   many(): this {
     this.isList = true;
     return this.argParser((value: string, before: readonly string[] | undefined) => [...(before ?? []), value]);
@@ -53,7 +53,7 @@ export function flag(flags: string, about: string): Flag {
   return new Flag(flags, about);
 }
 
-/** A flag of Kafka's script that this command does not take, and why. */
+/** Declares a flag of Kafka's script that is not supported, with the reason. */
 export function refused(flags: string, why: string): Flag {
   const made = new Flag(flags, why).hideHelp();
   made.refusal = why;
@@ -63,14 +63,16 @@ export function refused(flags: string, why: string): Flag {
 export interface CommandShape {
   readonly name: string;
   readonly about: string;
-  /** Exactly one of these flags says what is to be done. */
+  /** Shell command lines that are shown at the end of the help. */
+  readonly examples?: readonly string[];
+  /** Exactly one of these flags must be given. */
   readonly actions?: readonly Flag[];
   readonly flags: readonly Flag[];
 }
 
-/** What `shapeOf` knows of a command that was made here. */
+/** The declaration of each command, for `shapeOf`. */
 const shapes = new WeakMap<Command, CommandShape>();
-/** All values that each flag was given, by its long name: the parser itself keeps the last one only. */
+/** Every value given for each flag, by long name. Commander keeps only the last one. */
 type Given = ReadonlyMap<string, readonly unknown[]>;
 const given = new WeakMap<Command, Given>();
 
@@ -83,17 +85,19 @@ export function command(shape: CommandShape): Command {
   return withFlags(made, shape);
 }
 
-/** The same for a command that exists. */
+/** Like `command`, for an existing Command. */
 export function withFlags(made: Command, shape: CommandShape): Command {
   const actions = shape.actions ?? [];
   for (const each of [...actions, ...shape.flags]) {
-    // What it goes with stands in its help; where that is every action but one, it would only be long.
+    // The help lists the required flags, unless the list is too long to be useful.
     const isWide = each.companions.length > MENTIONED_MAX;
     if (each.companions.length > 0 && !isWide)
-      each.description = `with ${each.companions.join(', ')}: ${each.description}`;
+      each.description = `${each.description}. Requires ${each.companions.join(' or ')}`;
     made.addOption(each);
     for (const alias of each.aliases) made.addOption(aliasOf(each, alias));
   }
+  if (shape.examples !== undefined)
+    made.addHelpText('after', `\nExamples:\n${shape.examples.map((each) => `  ${each}`).join('\n')}`);
   return checked(made, shape);
 }
 
@@ -110,13 +114,16 @@ function checked(made: Command, shape: CommandShape): Command {
   return made;
 }
 
-/** Flags stand before and behind a subcommand's name. Those of the parent that have no meaning for this one are refused. */
+/**
+ * Flags may appear before or after a subcommand. Copies the parent's flags, and rejects those that the subcommand
+ * lacks.
+ */
 function takeParents(made: Command): void {
   for (let parent = made.parent; parent?.parent; parent = parent.parent) {
     for (const option of parent.options) {
       if (parent.getOptionValueSource(option.attributeName()) !== 'cli') continue;
       const own = made.options.find(({ long }) => long === option.long);
-      if (own === undefined) throw new UsageError(`${option.long} is no flag of ${pathOf(made)}`);
+      if (own === undefined) throw new UsageError(`${option.long} is not an option of ${pathOf(made)}`);
       checkRefusal(own as Flag);
       checkOnce(option, given.get(parent) ?? new Map());
       const value = parent.getOptionValue(option.attributeName());
@@ -129,21 +136,21 @@ function takeParents(made: Command): void {
   }
 }
 
-/** `mqlab transactions list`. */
+/** Returns the full command name, such as `mqlab transactions list`. */
 export function pathOf(made: Command): string {
   return made.parent === null ? made.name() : `${pathOf(made.parent)} ${made.name()}`;
 }
 
 export interface FlagRule {
-  /** One of these is needed. */
+  /** The flag requires one of these flags. */
   readonly with?: readonly string[];
-  /** None of these may be there. */
+  /** The flag cannot be used with any of these flags. */
   readonly not?: readonly string[];
 }
 
 export type FlagRules = Readonly<Record<string, FlagRule>>;
 
-/** The same for a command whose options are commander's own: which of them go together. */
+/** Adds combination rules to a command that was built with plain commander options. */
 export function ruled(made: Command, rules: FlagRules = {}): Command {
   const flags = made.options.map((option) => {
     const each = option as Flag;
@@ -195,8 +202,8 @@ function checkFlags(made: Command, { actions = [], flags }: CommandShape, values
     const all = actions.map((each) => each.long).join(', ');
     throw new UsageError(
       asked.length === 0
-        ? `one of ${all} is needed`
-        : `${asked.map((each) => each.long).join(' and ')}: only one of ${all} at a time`,
+        ? `one of ${all} is required`
+        : `${asked.map((each) => each.long).join(' and ')} cannot be combined; use only one of ${all}`,
     );
   }
   const action = asked[0]?.long;
@@ -209,25 +216,27 @@ function checkFlags(made: Command, { actions = [], flags }: CommandShape, values
         action !== undefined && each.companions.every((one) => actions.some(({ long }) => long === one));
       const allowed = each.companions.join(' or ');
       throw new UsageError(
-        isOfAction ? `${name} goes with ${allowed}, not with ${action}${advice}` : `${name} needs ${allowed}${advice}`,
+        isOfAction
+          ? `${name} requires ${allowed} and cannot be used with ${action}${advice}`
+          : `${name} requires ${allowed}${advice}`,
       );
     }
     const rival = each.rivals.find((one) => typed.has(one));
-    if (rival !== undefined) throw new UsageError(`${name} and ${typed.get(rival)} exclude each other${advice}`);
+    if (rival !== undefined) throw new UsageError(`${name} cannot be used with ${typed.get(rival)}${advice}`);
   }
 }
 
 function checkRefusal({ long, refusal }: Flag): void {
-  if (refusal !== null) throw new UsageError(`${long} is not taken: ${refusal}`);
+  if (refusal !== null) throw new UsageError(`${long} is not supported: ${refusal}`);
 }
 
 function checkOnce(option: Option, values: Given): void {
   const different = new Set(values.get(option.long!));
   if (different.size > 1 && !(option as Flag).isList && !option.variadic)
-    throw new UsageError(`${option.long} is given twice, with ${[...different].join(' and ')}: once is allowed`);
+    throw new UsageError(`${option.long} is given twice, with ${[...different].join(' and ')}`);
 }
 
-/** Gives an alias's value to the flag that it stands for. The names under which that was given. */
+/** Copies the values of aliases to the main flag. Returns the names that were used. */
 function takeAliases(made: Command, each: Flag, isGiven: (option: Option) => boolean): string[] {
   const names: string[] = isGiven(each) ? [each.long!] : [];
   for (const alias of each.aliases) {
@@ -237,7 +246,7 @@ function takeAliases(made: Command, each: Flag, isGiven: (option: Option) => boo
     const before = names.length === 0 ? undefined : made.getOptionValue(each.attributeName());
     const isList = Array.isArray(value);
     if (before !== undefined && !isList && before !== value)
-      throw new UsageError(`${names[0]} ${before} and ${alias} ${value} are the same flag: give one`);
+      throw new UsageError(`${names[0]} ${before} conflicts with its alias ${alias} ${value}`);
     made.setOptionValueWithSource(each.attributeName(), isList ? [...(before ?? []), ...value] : value, 'cli');
     names.push(alias);
   }

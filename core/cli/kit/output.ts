@@ -2,14 +2,14 @@ import { once } from 'node:events';
 import { visible } from './visible.ts';
 
 /**
- * The one way of a command to its reader. What is written waits for who reads, so that a long answer takes no memory; a reader who has seen enough
- * (`| head`) ends it quietly; and what users bring (names, messages) reaches a terminal as text, never as its commands.
+ * All command output goes through this module. Writes respect backpressure, so long output needs little memory. A
+ * closed pipe (`| head`) is not an error. Control characters in user data are escaped.
  */
 const CHUNK_CHARACTERS = 1 << 16;
 
 let isGone = false;
 
-/** Who reads has left. Installed once, by the program: without it a closed pipe is an uncaught error. */
+/** Ignores a closed pipe, which would otherwise be an uncaught error. The program calls this once. */
 export function endQuietly(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on('error', (error: NodeJS.ErrnoException) => {
@@ -20,24 +20,24 @@ export function endQuietly(): void {
   }
 }
 
-/** False once nobody reads any more: who only prints may stop. */
+/** Resolves to false once the reader has closed stdout, so that the caller can stop. */
 export async function write(bytes: string | Uint8Array): Promise<boolean> {
   if (isGone || process.stdout.destroyed) return false;
   if (!process.stdout.write(bytes)) await once(process.stdout, 'drain').catch(() => {});
   return !isGone;
 }
 
-/** A line for people; tabs and line ends that are ours may stand in it. */
+/** Prints a line to stdout. Control characters other than tab and newline are escaped. */
 export function say(line: string): void {
   if (!isGone) process.stdout.write(`${visible(line)}\n`);
 }
 
-/** The same beside the results. */
+/** Like `say`, for stderr. */
 export function note(line: string): void {
   process.stderr.write(`${visible(line)}\n`);
 }
 
-/** A JSON object, a line. Escapes mean the same to who parses it. */
+/** Prints a value as one line of JSON. Control characters become JSON escapes. */
 export function sayJson(value: unknown): void {
   if (!isGone) process.stdout.write(`${jsonLine(value)}\n`);
 }
@@ -52,7 +52,9 @@ function escaped(json: string): string {
   return json.replace(HIDDEN_IN_JSON, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-/** Many lines, in bounded memory: the next ones are made when there is room for them. False once nobody reads any more. */
+/**
+ * Prints lines in bounded memory, pulling more as stdout drains. Resolves to false once the reader has closed stdout.
+ */
 export async function sayAll(lines: Iterable<string>): Promise<boolean> {
   let chunk = '';
   for (const line of lines) {

@@ -4,39 +4,42 @@ import { withVersion } from './version.ts';
 import { visible } from './visible.ts';
 
 /**
- * A run of the command line with some of its commands: names, and what an error becomes.
- *
- * Exit codes: 0 as asked; 1 it went wrong, or a verdict differs; 2 usage; 3 inconclusive.
+ * Runs the command line and maps errors to exit codes: 0 success, 1 failure or unexpected verdict, 2 usage error, 3
+ * inconclusive.
  */
 const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
 
-/** The clients' own, by name: they are loaded by the commands that need them. */
+/** Matched by name, because the client modules are loaded lazily. */
 const USAGE_ERRORS = ['UsageError', 'ConfigError'];
 
-/** `usageErrors`: names of further errors that are the user's to mend. */
+/** `usageErrors` lists the names of further error classes that mean exit code 2. */
 export async function runProgram(commands: readonly Command[], usageErrors: readonly string[] = []): Promise<void> {
   const program = new Command('mqlab')
-    .description('executable answers to message-queue questions')
-    .showHelpAfterError('(mqlab --help lists the commands)')
+    .description('A Kafka-compatible broker and a workbench for testing, sizing and studying message queues')
+    .showHelpAfterError('(run mqlab --help to list the commands)')
     .configureHelp({ showGlobalOptions: false })
-    .addHelpCommand(new Command('help').argument('[command]').description('the same as --help').helpGroup('Learn:'));
+    .addHelpCommand(
+      new Command('help').argument('[command]').description('Show help for a command').helpGroup('Learn:'),
+    );
   for (const command of commands) program.addCommand(command);
   withVersion(program);
-  overrideExits(program);
+  configure(program);
   endQuietly();
   try {
     await program.parseAsync(process.argv);
   } catch (error) {
     const code = exitCodeFor(error, [...USAGE_ERRORS, ...usageErrors]);
-    // What a command that failed has left open (clients, brokers of a lab) must not keep it from ending.
+    // Exit even if the failed command left clients or brokers open.
     process.stdout.write('', () => process.exit(code));
   }
 }
 
-function overrideExits(command: Command): void {
-  command.exitOverride();
-  for (const each of command.commands) overrideExits(each);
+function configure(command: Command): void {
+  command.exitOverride().helpOption('-h, --help', 'Show this help');
+  if (command.parent !== null && command.commands.length > 0)
+    command.helpCommand('help [command]', 'Show help for a command');
+  for (const each of command.commands) configure(each);
 }
 
 function exitCodeFor(error: unknown, usageErrors: readonly string[]): number {

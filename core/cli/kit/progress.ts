@@ -1,10 +1,9 @@
 import { visibleName } from './visible.ts';
 
 /**
- * How far a long command is: on a terminal one line that is written over, in a pipe a plain line now and then. Always on stderr, so that
- * stdout holds results only.
+ * Shows the progress of a long command on stderr: one updating line on a terminal, occasional plain lines in a pipe.
  *
- * On a terminal the seconds go on by themselves: who waits sees that something is done, also while a part has nothing to say.
+ * On a terminal the elapsed time keeps ticking, even while a step reports nothing.
  */
 export class Progress {
   private readonly stream: NodeJS.WriteStream;
@@ -18,7 +17,7 @@ export class Progress {
     this.stream = stream;
   }
 
-  /** `done` of `of` within a part; `of` 0 when that is not known. */
+  /** Reports `done` out of `of` steps. `of` is 0 if the total is unknown. */
   show(title: string, done: number, of: number, about: string): void {
     const note = visibleName(about);
     if (this.stream.isTTY) {
@@ -39,7 +38,7 @@ export class Progress {
     this.stream.write(`${text}\n`);
   }
 
-  /** Takes the line away, for a result to be printed in its place. */
+  /** Erases the progress line, so that a result can be printed. */
   clear(): void {
     if (this.timer !== null) clearInterval(this.timer);
     this.timer = null;

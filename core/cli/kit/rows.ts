@@ -4,7 +4,10 @@ import { widthOf } from './visible.ts';
 
 export type Cell = string | number | null;
 
-/** Rows as a table for people, or a JSON object each, whose names are the heads: CURRENT-OFFSET becomes currentOffset. */
+/**
+ * Prints rows as a table, or as one JSON object per row. Headers become field names: CURRENT-OFFSET becomes
+ * currentOffset.
+ */
 export function sayRows(
   isJson: boolean | undefined,
   head: readonly string[],
@@ -16,7 +19,7 @@ export function sayRows(
   for (const row of rows) sayJson(Object.fromEntries(names.map((name, i) => [name, row[i] ?? null])));
 }
 
-/** Where a terminal is too narrow, columns without a single value go first. */
+/** Drops empty columns if the terminal is too narrow. */
 function fitted(head: readonly string[], rows: readonly (readonly Cell[])[]): string {
   const whole = table(head, rows);
   const { isTTY, columns } = process.stdout;

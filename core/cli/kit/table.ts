@@ -1,6 +1,6 @@
 import { visibleName, widthOf } from './visible.ts';
 
-/** A table for people: columns as wide as their widest cell, numbers to the right, two spaces between. */
+/** Formats a text table. Numeric columns are right-aligned, and columns are separated by two spaces. */
 export function table(head: readonly string[], rows: readonly (readonly (string | number | null)[])[]): string {
   const cells = rows.map((row) => row.map((cell) => (cell === null ? '-' : visibleName(String(cell)))));
   const isNumeric = head.map(

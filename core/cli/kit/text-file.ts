@@ -4,7 +4,8 @@ import { parseJavaProperties } from '../../security/java-properties.ts';
 import { UsageError } from './usage-error.ts';
 
 /**
- * Files that people bring, as their editors save them: UTF-8 or UTF-16 with a byte-order mark or without, else Latin-1, which Java's own `.properties` are in.
+ * Decodes a user's text file: UTF-8 or UTF-16, with or without a byte order mark. Falls back to Latin-1, the encoding
+ * of Java's `.properties` files.
  */
 export function decodeText(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes);
@@ -18,10 +19,10 @@ function encodingOf(bytes: Uint8Array): string {
 function markedEncoding([first, second]: Uint8Array): string | null {
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';
-  return null; // UTF-8's own mark is left out by its decoder.
+  return null; // The UTF-8 decoder strips its own byte order mark.
 }
 
-/** Settings begin with a Latin letter or a sign: in UTF-16 every second byte of the first ones is 0. */
+/** Detects UTF-16 without a byte order mark. Settings start with ASCII, so every second byte is 0. */
 function unmarkedUtf16(bytes: Uint8Array): string | null {
   if (bytes.length < 4 || bytes.length % 2 === 1) return null;
   if (bytes[1] === 0 && bytes[3] === 0 && bytes[0] !== 0) return 'utf-16le';
@@ -29,7 +30,7 @@ function unmarkedUtf16(bytes: Uint8Array): string | null {
   return null;
 }
 
-/** The text of the file that a flag names; a UsageError where it cannot be read. */
+/** Reads the text file given to a flag. Throws UsageError if it cannot be read. */
 export function readText(flag: string, path: string): string {
   let bytes: Buffer;
   try {
@@ -40,10 +41,10 @@ export function readText(flag: string, path: string): string {
   const text = decodeText(bytes);
   const line = encodingOf(bytes) === 'latin1' ? lineOfMixedText(text) : null;
   if (line === null) return text;
-  throw new UsageError(`${flag} ${path}, line ${line}: partly UTF-8, partly not; save the file as UTF-8`);
+  throw new UsageError(`${flag} ${path}, line ${line}: the file mixes UTF-8 with another encoding; save it as UTF-8`);
 }
 
-/** Letters of UTF-8 that were read as Latin-1, since other bytes of the file are no UTF-8. */
+/** Finds UTF-8 sequences that were decoded as Latin-1 because other bytes of the file are not valid UTF-8. */
 function lineOfMixedText(text: string): number | null {
   const at = text.search(/[\u00c3-\u00df][\u0080-\u00bf]|[\u00e1-\u00ef][\u0080-\u00bf]{2}/);
   return at < 0 ? null : text.slice(0, at).split('\n').length;
@@ -59,6 +60,6 @@ export function readJson(flag: string, path: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw new UsageError(`${flag} ${path}: not JSON: ${(error as Error).message}`);
+    throw new UsageError(`${flag} ${path}: invalid JSON: ${(error as Error).message}`);
   }
 }

@@ -3,14 +3,15 @@ import { addressOf } from '../../client/client-config.ts';
 import { note } from './output.ts';
 
 /**
- * Clients go on trying for a minute: a broker may just be starting. Who mistyped a port is told after a second, and the clients go on.
+ * Warns after one second if no bootstrap server accepts connections. Clients keep retrying for a minute, because a
+ * broker may be starting, but a mistyped port should be noticed sooner.
  *
- * Invariant: connects only where the client itself connects, sends nothing, and says nothing where one server takes the connection.
+ * Invariant: it connects only to the client's bootstrap servers and sends nothing.
  */
 const PATIENCE_MS = 1_000;
 const CONNECT_MS_MAX = 2_000;
 
-/** Returns how to stop it. */
+/** Returns a function that cancels the warning. */
 export function tellIfUnreachable(servers: string): () => void {
   let isOver = false;
   const timer = setTimeout(async () => {
@@ -18,7 +19,7 @@ export function tellIfUnreachable(servers: string): () => void {
     const failures = await Promise.all(names.map(failureOf));
     if (isOver || failures.includes(null)) return;
     const words = names.map((name, i) => `${name} (${failures[i]})`);
-    note(`no connection to ${words.join(', ')}; still trying`);
+    note(`cannot connect to ${words.join(', ')}; still trying`);
   }, PATIENCE_MS);
   timer.unref();
   return () => {
@@ -27,7 +28,7 @@ export function tellIfUnreachable(servers: string): () => void {
   };
 }
 
-/** Null when the server takes connections. */
+/** Resolves to null if the server accepts connections. */
 function failureOf(server: string): Promise<string | null> {
   const { host, port } = addressOf(server);
   return new Promise((resolve) => {
@@ -37,13 +38,13 @@ function failureOf(server: string): Promise<string | null> {
       resolve(failure);
     };
     socket.once('connect', () => end(null));
-    socket.once('timeout', () => end('no answer'));
+    socket.once('timeout', () => end('timed out'));
     socket.once('error', (error: NodeJS.ErrnoException) => end(WORDS[error.code ?? ''] ?? error.code ?? error.message));
   });
 }
 
 const WORDS: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'nobody listens there',
-  ENOTFOUND: 'no such host',
-  EAI_AGAIN: 'no such host',
+  ECONNREFUSED: 'connection refused',
+  ENOTFOUND: 'unknown host',
+  EAI_AGAIN: 'unknown host',
 };

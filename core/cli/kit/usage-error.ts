@@ -1,4 +1,4 @@
-/** The user asked for something that there is not: the message names it and what is allowed. Exit code 2. */
+/** Invalid command-line input (exit code 2). The message names the flag, the value and what is expected. */
 export class UsageError extends Error {
   constructor(message: string) {
     super(message);
@@ -6,17 +6,17 @@ export class UsageError extends Error {
   }
 }
 
-/** One of `allowed`, or a UsageError that lists them. */
+/** Returns `value` if it is in `allowed`. Throws UsageError otherwise. */
 export function oneOf<const T extends string>(flag: string, value: string, allowed: readonly T[]): T {
   if ((allowed as readonly string[]).includes(value)) return value as T;
-  throw new UsageError(`${flag} ${value}: allowed are ${allowed.join(', ')}`);
+  throw new UsageError(`${flag} ${value}: expected one of ${allowed.join(', ')}`);
 }
 
-/** A whole number from `min` on, or a UsageError. */
+/** Parses an integer from `min` to `max`. Throws UsageError otherwise. */
 export function wholeNumber(flag: string, value: string, min: number, max = Number.MAX_SAFE_INTEGER): number {
   const number = Number(value);
   if (value.trim() !== '' && Number.isInteger(number) && number >= min && number <= max) return number;
   throw new UsageError(
-    `${flag} ${value}: a whole number from ${min}${max === Number.MAX_SAFE_INTEGER ? '' : ` to ${max}`} is wanted`,
+    `${flag} ${value}: expected an integer ${max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`}`,
   );
 }

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Command, CommanderError, Option } from 'commander';
 
-/** The version of the package that this file is part of: in the checkout and where it is installed. */
+/** Returns the package version, in a checkout or an installed package. */
 function packageVersion(): string {
   for (let folder = import.meta.dirname; ; folder = dirname(folder)) {
     const manifest = join(folder, 'package.json');
@@ -14,9 +14,9 @@ function packageVersion(): string {
   }
 }
 
-/** `--version` ends the command before anything else, as in Kafka's scripts. */
+/** Adds `--version`, which takes precedence over all other flags, as in Kafka's scripts. */
 export function withVersion(command: Command): Command {
-  command.addOption(new Option('--version', 'the version').hideHelp());
+  command.addOption(new Option('--version', 'Print the version').hideHelp());
   return command.on('option:version', () => {
     const text = `mqlab ${packageVersion()}`;
     process.stdout.write(`${text}\n`);

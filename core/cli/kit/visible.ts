@@ -1,6 +1,6 @@
 /**
- * Text that people brought (names of groups and topics, keys, messages of servers), for a terminal: what would move the cursor, colour, hide or turn text round
- * is shown as its escape. Tabs and line ends pass: `visibleName` is for a place where there must be none.
+ * Escapes untrusted text (topic names, keys, server messages) for a terminal, so that it cannot move the cursor, change
+ * colors, or hide or reverse text. Tabs and newlines are kept. Use `visibleName` to escape those too.
  */
 const HIDDEN =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what it looks for.
@@ -28,7 +28,7 @@ const WIDE =
 const ZERO = /[\p{Mn}\p{Me}\u200c\u200d]/u;
 const PLAIN = /^[ -~]*$/;
 
-/** Cells of a terminal. */
+/** Returns the display width in terminal columns. */
 export function widthOf(text: string): number {
   if (PLAIN.test(text)) return text.length;
   let width = 0;

@@ -1,4 +1,4 @@
-/** Words in lines of at most `width` characters, each after `indent`. */
+/** Wraps text to lines of at most `width` characters, each starting with `indent`. */
 export function wrap(text: string, indent = '', width = 80): string {
   const lines: string[] = [];
   let line = '';

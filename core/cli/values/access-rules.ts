@@ -9,7 +9,7 @@ import {
 } from '../../protocol/acl-codes.ts';
 import { oneOf, UsageError } from '../kit/usage-error.ts';
 
-/** The flags of Kafka's kafka-acls as rules and filters. */
+/** Converts the flags of kafka-acls to ACL bindings and filters. */
 export interface RuleFlags {
   readonly topic?: readonly string[];
   readonly group?: readonly string[];
@@ -31,13 +31,13 @@ export interface RuleFlags {
 type Operation = AccessRule['operation'];
 type Pattern = Required<Pick<AccessRuleFilter, 'resourceType' | 'resourceName'>> &
   Pick<AccessRuleFilter, 'patternType'>;
-/** Who, from where, what. */
+/** An access control entry: an ACL without its resource. */
 type Entry = Pick<AccessRule, 'principal' | 'host' | 'operation' | 'permission'>;
 
 const PATTERN_TYPES = ['literal', 'prefixed', 'any', 'match'] as const;
 const RESOURCE_FLAGS = '--topic, --group, --transactional-id, --delegation-token, --user-principal, --cluster';
 
-/** What the resources of the flags are, as filters. */
+/** Returns a filter for each resource in the flags. */
 export function patternsOf(flags: RuleFlags): Pattern[] {
   const type = oneOf('--resource-pattern-type', (flags.resourcePatternType ?? 'literal').toLowerCase(), PATTERN_TYPES);
   const patternType = type === 'any' ? undefined : (type.toUpperCase() as NonNullable<Pattern['patternType']>);
@@ -58,16 +58,19 @@ export function patternsOf(flags: RuleFlags): Pattern[] {
   ];
 }
 
-/** Each resource with what is said of it. Without principals nothing is: then a filter is about all rules of the resource. */
+/**
+ * Returns each resource with its entries. Without principals there are no entries, and a filter matches all ACLs of the
+ * resource.
+ */
 export function entriesByPattern(
   flags: RuleFlags,
 ): { readonly pattern: Pattern; readonly entries: readonly Entry[] }[] {
   const patterns = patternsOf(flags);
-  if (patterns.length === 0) throw new UsageError(`a resource is needed: one of ${RESOURCE_FLAGS}`);
+  if (patterns.length === 0) throw new UsageError(`a resource is required: one of ${RESOURCE_FLAGS}`);
   const named = (flags.operation ?? ['All']).map(operationOf);
   const isRole = flags.producer === true || flags.consumer === true;
-  if (isRole && flags.topic === undefined) throw new UsageError('--producer and --consumer need --topic');
-  if (flags.consumer && flags.group === undefined) throw new UsageError('--consumer needs --group');
+  if (isRole && flags.topic === undefined) throw new UsageError('--producer and --consumer require --topic');
+  if (flags.consumer && flags.group === undefined) throw new UsageError('--consumer requires --group');
   return patterns.map((pattern) => {
     const { resourceType } = pattern;
     const operations = isRole ? operationsOfRole(flags, resourceType) : named;
@@ -75,14 +78,14 @@ export function entriesByPattern(
     const wrong = operations.find((each) => each !== 'ALL' && !allowed.includes(each));
     if (wrong !== undefined) {
       throw new UsageError(
-        `--operation ${wrong}: of a resource ${resourceType} allowed are ALL, ${allowed.join(', ')}`,
+        `--operation ${wrong} does not apply to ${resourceType} resources; expected one of ALL, ${allowed.join(', ')}`,
       );
     }
     return { pattern, entries: entriesOf(flags, operations) };
   });
 }
 
-/** What a producer, a consumer, or who is both needs on a resource. */
+/** Returns the operations that `--producer` and `--consumer` need on a resource type. */
 function operationsOfRole({ producer, consumer, idempotent }: RuleFlags, type: ResourceName): readonly Operation[] {
   const needed = new Set<Operation>();
   const add = (isNeeded: boolean | undefined, ...operations: Operation[]): void => {
@@ -97,7 +100,7 @@ function operationsOfRole({ producer, consumer, idempotent }: RuleFlags, type: R
   if (type === 'CLUSTER') add(idempotent, 'IDEMPOTENT_WRITE');
   if (needed.size > 0) return [...needed];
   const role = producer ? '--producer' : '--consumer';
-  throw new UsageError(`${role} needs nothing on a resource ${type}: give its rule by itself, with --operation`);
+  throw new UsageError(`${role} does not apply to ${type} resources; use a separate command with --operation`);
 }
 
 function entriesOf(flags: RuleFlags, operations: readonly Operation[]): Entry[] {
@@ -124,14 +127,14 @@ function entriesOf(flags: RuleFlags, operations: readonly Operation[]): Entry[] 
 export function principalOf(flag: string, text: string): string {
   const principal = text.trim();
   if (/^[^:]+:/.test(principal)) return principal;
-  throw new UsageError(`${flag} ${text}: allowed is TYPE:NAME, such as User:alice`);
+  throw new UsageError(`${flag} ${text}: expected TYPE:NAME, such as User:alice`);
 }
 
-/** `DescribeConfigs` and `DESCRIBE_CONFIGS` are the same. */
+/** Accepts both `DescribeConfigs` and `DESCRIBE_CONFIGS`. */
 function operationOf(text: string): Operation {
   const plain = (name: string): string => name.replaceAll('_', '').toLowerCase();
   const names = (Object.keys(AclOperation) as AclOperationName[]).filter((name) => name !== 'ANY') as Operation[];
   const found = names.find((name) => plain(name) === plain(text.trim()));
-  if (found === undefined) throw new UsageError(`--operation ${text}: allowed are ${names.join(', ')}`);
+  if (found === undefined) throw new UsageError(`--operation ${text}: expected one of ${names.join(', ')}`);
   return found;
 }

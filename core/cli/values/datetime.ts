@@ -1,19 +1,19 @@
 import { UsageError } from '../kit/usage-error.ts';
 
-/** Points and lengths of time as Kafka's scripts take them: ISO 8601, and UTC where no zone is named. */
+/** Parses ISO 8601 times and durations, as Kafka's scripts do. The default time zone is UTC. */
 const TIME = /^(\d{4})-(\d{2})-(\d{2})(?:T(\d{2}):(\d{2})(?::(\d{2})(?:[.,](\d{1,9}))?)?(Z|[+-]\d{2}(?::?\d{2})?)?)?$/i;
 
 /** Milliseconds since the epoch. */
 export function timeOf(flag: string, text: string): number {
   const match = TIME.exec(text.trim());
   const refused = new UsageError(
-    `${flag} ${text}: allowed is YYYY-MM-DDThh:mm:ss.sss, UTC unless it ends in a zone (Z, +08:00)`,
+    `${flag} ${text}: expected YYYY-MM-DDThh:mm:ss.sss with an optional zone such as Z or +08:00 (default: UTC)`,
   );
   if (match === null) throw refused;
   const [year, month, day, hour, minute, second] = match.slice(1, 7).map((part) => Number(part ?? 0)) as number[];
   const milliseconds = Number((match[7] ?? '').slice(0, 3).padEnd(3, '0'));
   const date = new Date(Date.UTC(year!, month! - 1, day, hour, minute, second, milliseconds));
-  date.setUTCFullYear(year!); // Years below 100 are no short form.
+  date.setUTCFullYear(year!); // Date.UTC would map years below 100 to the 1900s.
   const isReal =
     date.getUTCMonth() === month! - 1 && date.getUTCDate() === day && hour! < 24 && minute! < 60 && second! < 60;
   const [zoneHours, zoneMinutes] = [match[8]?.slice(1, 3), match[8]?.slice(3).replace(':', '')];
@@ -24,10 +24,10 @@ export function timeOf(flag: string, text: string): number {
 
 const DURATION = /^P(?=.)(?:(\d+)D)?(?:T(?=.)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d{1,9})?)S)?)?$/i;
 
-/** `P1DT2H30M`, in milliseconds. */
+/** Parses a duration such as `P1DT2H30M` to milliseconds. */
 export function durationOf(flag: string, text: string): number {
   const match = DURATION.exec(text.trim());
-  if (match === null) throw new UsageError(`${flag} ${text}: allowed is PnDTnHnMnS, such as PT1H30M or P7D`);
+  if (match === null) throw new UsageError(`${flag} ${text}: expected PnDTnHnMnS, such as PT1H30M or P7D`);
   const [days, hours, minutes, seconds] = match.slice(1).map((part) => Number(part ?? 0)) as number[];
   return Math.round((((days! * 24 + hours!) * 60 + minutes!) * 60 + seconds!) * 1000);
 }

@@ -1,14 +1,15 @@
 import { UsageError } from '../kit/usage-error.ts';
 
 /**
- * Names of topics on the command line: exact ones, several with commas, and patterns over the whole name, as Kafka's scripts take them.
+ * Parses topic arguments: exact names, comma-separated lists, and regular expressions that match the whole name.
  *
- * Invariant: what can be a name is that name alone. Kafka's scripts read `a.b` as a pattern too, and delete `aXb` with it.
+ * Invariant: a valid topic name matches only itself. Kafka's scripts treat `a.b` as a pattern, and would also delete
+ * `aXb`.
  */
 const NAME = /^[A-Za-z0-9._-]+$/;
 
 export interface NameChoice {
-  /** Null when there is a pattern among them: all names are needed then. */
+  /** Null if any argument is a pattern, in which case all topics must be listed. */
   readonly exact: readonly string[] | null;
   has(name: string): boolean;
 }
@@ -18,7 +19,7 @@ export function namesOf(flag: string, given: readonly string[]): NameChoice {
   const patterns: RegExp[] = [];
   for (const text of given) {
     const bare = text.trim().replace(/^["']+|["']+$/g, '');
-    if (bare === '') throw new UsageError(`${flag} ${text}: a name or a pattern is wanted`);
+    if (bare === '') throw new UsageError(`${flag} ${text}: expected a name or a regular expression`);
     for (const part of partsOf(bare)) {
       if (NAME.test(part)) exact.push(part);
       else patterns.push(pattern(flag, part));
@@ -31,14 +32,14 @@ export function namesOf(flag: string, given: readonly string[]): NameChoice {
   };
 }
 
-/** At commas that stand outside of `{1,3}` and of brackets. */
+/** Splits at commas, except inside `{1,3}` and brackets. */
 function partsOf(text: string): string[] {
   return (text.match(/(?:\{[^}]*\}|\[[^\]]*\]|\([^)]*\)|[^,])+/g) ?? [])
     .map((part) => part.trim())
     .filter((part) => part !== '');
 }
 
-/** Over the whole name. */
+/** Compiles a pattern that must match the whole name. */
 export function pattern(flag: string, text: string): RegExp {
   try {
     return new RegExp(`^(?:${text})$`, 'u');

@@ -1,13 +1,13 @@
 import { UsageError } from '../kit/usage-error.ts';
 import { visible } from '../kit/visible.ts';
 
-/** Bytes of keys, values and headers as text: Kafka's deserializers by their class names, and what holds for bytes that are no text. */
+/** Converts keys, values and headers to text. Deserializers have the class names of Kafka's. */
 export type TextOf = (bytes: Buffer) => Buffer | string;
 
 function fixed(name: string, length: number, read: (bytes: Buffer) => string): TextOf {
   return (bytes) => {
     if (bytes.length === length) return read(bytes);
-    throw new Error(`${name}: ${length} bytes are wanted, ${bytes.length} came`);
+    throw new Error(`${name}: expected ${length} bytes, got ${bytes.length}`);
   };
 }
 
@@ -27,11 +27,11 @@ const DESERIALIZERS: Readonly<Record<string, TextOf>> = {
   UUIDDeserializer: asIs,
 };
 
-/** `org.apache.kafka.common.serialization.LongDeserializer`, or its last part. */
+/** Accepts `org.apache.kafka.common.serialization.LongDeserializer` or the simple class name. */
 export function deserializerOf(flag: string, name: string): TextOf {
   const found = DESERIALIZERS[name.slice(name.lastIndexOf('.') + 1)];
   if (found !== undefined) return found;
-  throw new UsageError(`${flag} ${name}: allowed are ${Object.keys(DESERIALIZERS).join(', ')}`);
+  throw new UsageError(`${flag} ${name}: expected one of ${Object.keys(DESERIALIZERS).join(', ')}`);
 }
 
 const DECODERS: Readonly<Record<string, TextOf>> = {
@@ -41,11 +41,11 @@ const DECODERS: Readonly<Record<string, TextOf>> = {
   IntegerDecoder: DESERIALIZERS.IntegerDeserializer!,
 };
 
-/** `org.apache.kafka.tools.api.LongDecoder`, `kafka.serializer.StringDecoder`, or its last part. */
+/** Accepts `org.apache.kafka.tools.api.LongDecoder`, `kafka.serializer.StringDecoder` or the simple class name. */
 export function decoderOf(flag: string, name: string): TextOf {
   const found = DECODERS[name.slice(name.lastIndexOf('.') + 1)];
   if (found !== undefined) return found;
-  throw new UsageError(`${flag} ${name}: allowed are ${Object.keys(DECODERS).join(', ')}`);
+  throw new UsageError(`${flag} ${name}: expected one of ${Object.keys(DECODERS).join(', ')}`);
 }
 
 /** As Java prints it: 5.0, 1.0E10. */
@@ -59,7 +59,7 @@ function javaNumber(value: number): string {
   return `${withPoint(digits!)}E${Number(exponent)}`;
 }
 
-/** The shortest decimal that is this float and no other. */
+/** Returns the shortest decimal that rounds to the same 32-bit float. */
 function shortestFloat(value: number): number {
   for (let digits = 1; digits < 9; digits++) {
     const short = Number(value.toPrecision(digits));
@@ -70,7 +70,7 @@ function shortestFloat(value: number): number {
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Null where they are none. */
+/** Returns null if the bytes are not valid UTF-8. */
 export function utf8Of(bytes: Uint8Array): string | null {
   try {
     return UTF8.decode(bytes);
@@ -79,11 +79,11 @@ export function utf8Of(bytes: Uint8Array): string | null {
   }
 }
 
-/** Well-formed sequences of two to four bytes, each byte a character. */
+/** Matches valid UTF-8 sequences of two to four bytes in a Latin-1 string. */
 const SEQUENCE =
   /[\xc2-\xdf][\x80-\xbf]|\xe0[\xa0-\xbf][\x80-\xbf]|[\xe1-\xec\xee\xef][\x80-\xbf]{2}|\xed[\x80-\x9f][\x80-\xbf]|\xf0[\x90-\xbf][\x80-\xbf]{2}|[\xf1-\xf3][\x80-\xbf]{3}|\xf4[\x80-\x8f][\x80-\xbf]{2}|[\x80-\xff]/g;
 
-/** For a terminal: text as text, every other byte as `\xff`. */
+/** Formats bytes for a terminal: valid UTF-8 as text, other bytes as `\xff`. */
 export function visibleBytes(bytes: Buffer): string {
   const text = utf8Of(bytes);
   if (text !== null) return visible(text);

@@ -9,8 +9,8 @@ import { commandAt, KAFKA_SCRIPTS, notTakenOf, scriptsTable } from './kafka-scri
 
 const program = await quietProgram(undefined, allCommands);
 
-test("the README has the table of Kafka's scripts as it is (node core/test/kafka-scripts/write-table.ts writes it)", () => {
-  expect(readFileSync(new URL('../../cli/README.md', import.meta.url), 'utf8')).toContain(scriptsTable(program));
+test("the manual has the current table of Kafka's scripts (node core/test/kafka-scripts/write-table.ts writes it)", () => {
+  expect(readFileSync(new URL('../../docs/tools.md', import.meta.url), 'utf8')).toContain(scriptsTable(program));
 });
 
 const at = kafkaClasspath();

@@ -2,8 +2,8 @@ import type { Command } from 'commander';
 import { type Flag, shapeOf } from '../../cli/kit/flags.ts';
 
 /**
- * Kafka's scripts as data: what stands for each here, and which of its options are not taken, with the reason. Options that a command refuses are declared with the
- * command; those of scripts that have another shape here stand below. `kafka-scripts.test.ts` compares all of it with what the scripts list themselves.
+ * One of Kafka's scripts, its mqlab counterpart and its unsupported options. Most unsupported options are declared with
+ * the command. `kafka-scripts.test.ts` compares all of them with the help of the real scripts.
  */
 export interface KafkaScript {
   readonly name: string;
@@ -22,23 +22,23 @@ const below = (path: string, names: readonly string[], help = (name: string): re
   { path },
   ...names.map((name) => ({ path: `${path} ${name}`, help: help(name) })),
 ];
-const NO_CONNECT = 'Kafka Connect is a system of its own, and connects to these brokers';
-const FOR_TESTS = "it is for Kafka's own system tests";
-const NO_STREAMS = 'the brokers have no streams groups';
+const NO_CONNECT = "Not included. Run Kafka's own Connect against the brokers";
+const FOR_TESTS = "Only for Kafka's system tests";
+const NO_STREAMS = 'mqlab has no streams groups';
 
 export const KAFKA_SCRIPTS: readonly KafkaScript[] = [
   {
     name: 'kafka-server-start',
     main: 'kafka.Kafka',
     commands: [{ path: 'broker' }],
-    note: 'the properties file may stand without a flag',
+    note: 'Accepts a properties file as its argument',
   },
-  { name: 'kafka-server-stop', note: 'SIGTERM ends a broker cleanly' },
+  { name: 'kafka-server-stop', note: 'Send SIGTERM for a clean shutdown' },
   {
     name: 'kafka-storage',
     main: 'kafka.tools.StorageTool',
     commands: below('storage', ['info', 'format', 'version-mapping', 'feature-dependencies', 'random-uuid']),
-    note: 'a broker formats an empty folder by itself',
+    note: 'Optional: a broker formats an empty directory automatically',
   },
   { name: 'kafka-topics', main: `${TOOLS}TopicCommand`, commands: [{ path: 'topics' }] },
   { name: 'kafka-configs', main: 'kafka.admin.ConfigCommand', commands: [{ path: 'configs' }] },
@@ -46,10 +46,10 @@ export const KAFKA_SCRIPTS: readonly KafkaScript[] = [
     name: 'kafka-client-metrics',
     main: `${TOOLS}ClientMetricsCommand`,
     commands: [{ path: 'configs' }],
-    note: '`--client-metrics NAME`',
+    note: 'Use `--client-metrics NAME`',
     notTaken: {
       '--delete': '`--delete-config interval.ms,match,metrics`',
-      '--generate-name': '`mqlab storage random-uuid` makes one',
+      '--generate-name': '`mqlab storage random-uuid`',
       '--interval': '`--add-config interval.ms=…`',
       '--list': '`--describe --entity-type client-metrics`',
       '--match': '`--add-config match=[…]`',
@@ -59,7 +59,7 @@ export const KAFKA_SCRIPTS: readonly KafkaScript[] = [
   },
   { name: 'kafka-console-producer', main: `${TOOLS}ConsoleProducer`, commands: [{ path: 'produce' }] },
   { name: 'kafka-console-consumer', main: `${TOOLS}consumer.ConsoleConsumer`, commands: [{ path: 'consume' }] },
-  { name: 'kafka-console-share-consumer', note: 'no command; the client has a `ShareConsumer`' },
+  { name: 'kafka-console-share-consumer', note: 'Use the `ShareConsumer` class' },
   {
     name: 'kafka-consumer-groups',
     main: `${TOOLS}consumer.group.ConsumerGroupCommand`,
@@ -75,7 +75,7 @@ export const KAFKA_SCRIPTS: readonly KafkaScript[] = [
   { name: 'kafka-streams-groups', note: NO_STREAMS },
   {
     name: 'kafka-streams-application-reset',
-    note: '`mqlab groups --reset-offsets` and `mqlab topics --delete` do its parts',
+    note: 'Use `mqlab groups --reset-offsets` and `mqlab topics --delete`',
   },
   { name: 'kafka-get-offsets', main: `${TOOLS}GetOffsetShell`, commands: [{ path: 'offsets' }] },
   { name: 'kafka-delete-records', main: `${TOOLS}DeleteRecordsCommand`, commands: [{ path: 'delete-records' }] },
@@ -90,7 +90,7 @@ export const KAFKA_SCRIPTS: readonly KafkaScript[] = [
     name: 'kafka-metadata-quorum',
     main: `${TOOLS}MetadataQuorumCommand`,
     commands: below('quorum', ['describe'], behindServer),
-    note: 'without `add-controller` and `remove-controller`: the quorum is what `controller.quorum.voters` names',
+    note: 'No `add-controller` or `remove-controller`: the quorum is static',
   },
   {
     name: 'kafka-features',
@@ -108,7 +108,7 @@ export const KAFKA_SCRIPTS: readonly KafkaScript[] = [
     name: 'kafka-cluster',
     main: `${TOOLS}ClusterTool`,
     commands: ['cluster-id', 'unregister', 'list-endpoints'].map((name) => ({ path: `cluster ${name}`, help: [name] })),
-    note: '`mqlab cluster` by itself starts one',
+    note: 'Without a subcommand, it starts a cluster',
   },
   {
     name: 'kafka-transactions',
@@ -121,23 +121,23 @@ export const KAFKA_SCRIPTS: readonly KafkaScript[] = [
   { name: 'kafka-dump-log', main: `${TOOLS}DumpLogSegments`, commands: [{ path: 'dump-log' }] },
   { name: 'kafka-producer-perf-test', main: `${TOOLS}ProducerPerformance`, commands: [{ path: 'perf produce' }] },
   { name: 'kafka-consumer-perf-test', main: `${TOOLS}ConsumerPerformance`, commands: [{ path: 'perf consume' }] },
-  { name: 'kafka-e2e-latency', note: '`mqlab perf end-to-end`, whose arguments are flags' },
-  { name: 'kafka-share-consumer-perf-test', note: 'no command; the client has a `ShareConsumer`' },
+  { name: 'kafka-e2e-latency', note: 'Use `mqlab perf end-to-end`, which has flags instead of positional arguments' },
+  { name: 'kafka-share-consumer-perf-test', note: 'Use the `ShareConsumer` class' },
   {
     name: 'kafka-acls',
     main: `${TOOLS}AclCommand`,
     commands: [{ path: 'acls' }],
-    note: 'for brokers with `authorizer.class.name`',
+    note: 'The brokers need `authorizer.class.name`',
   },
   {
     name: 'kafka-delegation-tokens',
-    note: "brokers have the tokens; Kafka's own script manages them",
+    note: "The brokers support tokens. Use Kafka's script",
   },
-  { name: 'kafka-broker-api-versions', note: 'the APIs and their versions stand in [APIS.md](../APIS.md)' },
-  { name: 'kafka-metadata-shell', note: '`mqlab dump-log --cluster-metadata-decoder` shows the records' },
-  { name: 'kafka-jmx', note: 'there is no JVM' },
-  { name: 'kafka-run-class', note: 'there is no JVM' },
-  { name: 'kafka-replica-verification', note: '`mqlab dump-log` checks what each replica has on disk' },
+  { name: 'kafka-broker-api-versions', note: 'See [Kafka APIs](apis.md)' },
+  { name: 'kafka-metadata-shell', note: 'Use `mqlab dump-log --cluster-metadata-decoder`' },
+  { name: 'kafka-jmx', note: 'No JMX. Use `mqlab broker --metrics`' },
+  { name: 'kafka-run-class', note: 'mqlab does not run on a JVM' },
+  { name: 'kafka-replica-verification', note: 'Use `mqlab dump-log` on the files of each replica' },
   { name: 'kafka-verifiable-producer', note: FOR_TESTS },
   { name: 'kafka-verifiable-consumer', note: FOR_TESTS },
   { name: 'kafka-verifiable-share-consumer', note: FOR_TESTS },
@@ -169,18 +169,26 @@ export function notTakenOf(
   return reasons;
 }
 
-/** Markdown. `listed`: what the script itself lists; options of other scripts for the same command are left out of its row. */
+/** Returns two Markdown tables: the counterpart of each script, and the options that are not supported. */
 export function scriptsTable(program: Command): string {
-  const rows = KAFKA_SCRIPTS.map((script) => {
+  const counterparts = KAFKA_SCRIPTS.map((script) => {
     const paths = [...new Set((script.commands ?? []).map(({ path }) => path.split(' ')[0]!))];
     const own = script.commands?.length === 1 ? [script.commands[0]!.path] : paths;
     const here = own.length === 0 ? '–' : own.map((path) => `\`mqlab ${path}\``).join(', ');
-    const reasons = [...notTakenOf(program, script)].map(([option, why]) => `\`${option}\`: ${why}`);
-    return `| ${script.name} | ${here} | ${script.note ?? ''} | ${reasons.join('; ')} |`;
+    return `| ${script.name} | ${here} | ${script.note ?? ''} |`;
   });
+  const unsupported = KAFKA_SCRIPTS.flatMap((script) =>
+    [...notTakenOf(program, script)].map(([option, why]) => `| ${script.name} | \`${option}\` | ${why} |`),
+  );
   return [
-    "| Kafka's script | here | to know | options that are not taken |",
-    '| --- | --- | --- | --- |',
-    ...rows,
+    "| Kafka's script | Counterpart | Notes |",
+    '|---|---|---|',
+    ...counterparts,
+    '',
+    '### Unsupported options',
+    '',
+    "| Kafka's script | Option | Reason or alternative |",
+    '|---|---|---|',
+    ...unsupported,
   ].join('\n');
 }
