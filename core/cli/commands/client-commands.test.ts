@@ -100,7 +100,7 @@ test('lines go in and come out; a group has positions and lag', async () => {
   const rest = await on('consume', '--topic', 't', '--group', 'g', '--max-messages', '50', '--timeout-ms', '10000');
   expect(rest.stdout.trimEnd().split('\n').length).toBe(50);
 
-  expect((await on('groups', '--delete', '--group', 'g')).stdout).toBe('deleted group g\n');
+  expect((await on('groups', '--delete', '--group', 'g')).stdout).toBe('Deleted group g\n');
   expect((await on('groups', '--describe', '--group', 'g')).code).toBe(1);
   const configs = await on('configs', '--describe', '--topic', 't', '--all');
   expect(configs.stdout).toMatch(/^SETTING +VALUE +FROM/);
@@ -142,7 +142,7 @@ test('settings and quotas are changed, shown, and taken back', async () => {
   ];
   expect(quotas).toEqual([{ entity: expect.arrayContaining(entity), quotas: { producer_byte_rate: 5000 } }]);
   await on('configs', '--alter', ...user, '--delete-config', 'producer_byte_rate');
-  expect((await on('configs', '--describe', ...user)).stdout).toBe('no quotas\n');
+  expect((await on('configs', '--describe', ...user)).stdout).toBe('No quotas found.\n');
 }, 60_000);
 
 test('perf says what it measured; dump-log shows the records and sees one broken byte', async () => {
@@ -183,17 +183,17 @@ test('a transaction is listed and described; a hanging one is found by nobody wh
   const [open] = producers.filter(({ transactionStart }) => transactionStart !== null);
   expect(open).toMatchObject({ producerId: listed!.producerId });
   const hanging = await on('transactions', 'find-hanging', '--topic', 't', '--max-transaction-timeout', '0');
-  expect(hanging.stdout).toBe('no hanging transactions\n');
+  expect(hanging.stdout).toBe('No hanging transactions found.\n');
   const none = await on('transactions', 'abort', '--topic', 't', '--partition', '1', '--start-offset', '999999');
-  expect(none).toMatchObject({ code: 1, stderr: expect.stringMatching(/no transaction is open in t-1/) });
+  expect(none).toMatchObject({ code: 1, stderr: expect.stringMatching(/no open transaction starts at t-1/) });
   await producer.abortTransaction();
   await producer.close();
 }, 60_000);
 
 test('bad input is refused with the flag and what is allowed', async () => {
   const cases: [string[], RegExp][] = [
-    [['produce', '--topic', 't'], /--bootstrap-server is needed/],
-    [['produce', '--bootstrap-server', 'nowhere', '--topic', 't'], /--bootstrap-server nowhere: allowed is HOST:PORT/],
+    [['produce', '--topic', 't'], /--bootstrap-server is required/],
+    [['produce', '--bootstrap-server', 'nowhere', '--topic', 't'], /--bootstrap-server nowhere: expected comma-separated HOST:PORT/],
     [
       ['produce', '--bootstrap-server', server, '--topic', 't', '--property', 'parse.keys=true'],
       /allowed names are parse.key/,
@@ -203,20 +203,20 @@ test('bad input is refused with the flag and what is allowed', async () => {
       /acks: "3".*all, -1, 0, 1/,
     ],
     [['consume', '--bootstrap-server', server], /--topic or --include/],
-    [['consume', '--bootstrap-server', server, '--topic', 't', '--offset', '3'], /--offset needs --partition/],
+    [['consume', '--bootstrap-server', server, '--topic', 't', '--offset', '3'], /--offset requires --partition/],
     [['consume', '--bootstrap-server', server, '--topic', 't', '--max-messages', 'x'], /--max-messages x/],
     [['groups', '--bootstrap-server', server], /one of --list, --describe, --delete, --reset-offsets/],
     [
       ['groups', '--bootstrap-server', server, '--reset-offsets', '--group', 'g', '--topic', 't'],
       /one of --to-earliest/,
     ],
-    [['configs', '--bootstrap-server', server, '--describe', '--entity-type', 'hosts'], /allowed are topics, brokers/],
-    [['configs', '--bootstrap-server', server, '--alter', '--topic', 't'], /--alter needs --add-config/],
+    [['configs', '--bootstrap-server', server, '--describe', '--entity-type', 'hosts'], /expected one of topics, brokers/],
+    [['configs', '--bootstrap-server', server, '--alter', '--topic', 't'], /--alter requires --add-config/],
     [
       ['configs', '--bootstrap-server', server, '--alter', '--topic', 't', '--add-config', 'x'],
       /--add-config x: allowed/,
     ],
-    [['transactions', 'describe', '--bootstrap-server', server], /--transactional-id is needed/],
+    [['transactions', 'describe', '--bootstrap-server', server], /--transactional-id is required/],
     [['dump-log', '--files', join(folder, 'nowhere')], /there is no such file/],
     [['perf', 'produce', '--bootstrap-server', server, '--topic', 't', '--num-records', '0'], /--num-records 0/],
   ];

@@ -52,8 +52,8 @@ function refused(...args: string[]): string {
 }
 
 test('what cannot be is refused, with what is allowed', () => {
-  expect(refused('--brokers', '0')).toContain('--brokers 0: a whole number from 1 to 20 is wanted');
-  expect(refused('--controllers', 'many')).toContain('a whole number from 0 to 9');
+  expect(refused('--brokers', '0')).toContain('--brokers 0: expected an integer from 1 to 20');
+  expect(refused('--controllers', 'many')).toContain('expected an integer from 0 to 9');
   expect(refused('--set', 'node.id=7')).toContain('node.id: each node of a cluster has its own');
   expect(refused('--set', 'num.partitionz=7', '--data', join(folder, 'x'))).toContain('did you mean num.partitions');
   expect(refused('--config', join(folder, 'none'))).toContain('ENOENT');

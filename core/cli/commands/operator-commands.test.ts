@@ -158,7 +158,7 @@ test('storage: a cluster is formatted with its first users', async () => {
   const format = (text: string) =>
     runHere('storage', 'format', '--config', config, '--cluster-id', 'x', '--add-scram', text);
   const wrong = await format('SCRAM-SHA-256=[name=joe,pasword=geheim]');
-  expect(String(wrong.error)).toMatch(/--add-scram: allowed is/);
+  expect(String(wrong.error)).toMatch(/--add-scram: expected/);
   expect(String(wrong.error)).not.toContain('geheim');
   expect((await format('SCRAM-SHA-256=[name=joe,password=geheim]')).error).toBeNull();
   const records = readBootstrapFile(realPorts().files, data);

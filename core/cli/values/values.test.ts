@@ -22,7 +22,7 @@ test.each([
   '1769860800',
   '',
 ])('the time %j is refused', (text) => {
-  expect(() => timeOf('--to-datetime', text)).toThrow(`--to-datetime ${text}: allowed is YYYY-MM-DD`);
+  expect(() => timeOf('--to-datetime', text)).toThrow(`--to-datetime ${text}: expected YYYY-MM-DD`);
 });
 
 test('durations are those of ISO 8601', () => {
@@ -48,7 +48,7 @@ test("numbers of Kafka's serializers are printed as Java prints them", () => {
   expect(text('DoubleDeserializer', (bytes) => bytes.writeDoubleBE(5), 8)).toBe('5.0');
   expect(text('DoubleDeserializer', (bytes) => bytes.writeDoubleBE(1.5e10), 8)).toBe('1.5E10');
   expect(text('FloatDeserializer', (bytes) => bytes.writeFloatBE(0.1), 4)).toBe('0.1');
-  expect(() => text('IntegerDeserializer', () => 0, 3)).toThrow('4 bytes are wanted, 3 came');
+  expect(() => text('IntegerDeserializer', () => 0, 3)).toThrow('expected 4 bytes, got 3');
 });
 
 test('bytes are shown as text where they are text', () => {
