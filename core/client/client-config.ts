@@ -22,14 +22,16 @@ import {
 } from './settings.ts';
 
 /**
- * The settings of producer, consumer and admin under Kafka's property names, with the defaults of Kafka 4.x's Java client.
+ * Client settings, with the names and defaults of Kafka 4.x's Java client.
  *
- * Invariant: a parsed configuration is consistent: idempotence has acks=all, retries and at most five requests in flight; the delivery timeout covers
- * linger and one request; heartbeats fit in the session. Where the user named both sides of a conflict it is refused; where one side is only
- * a default, the default yields, as in the Java client. (More than five requests in flight are a conflict there even so.)
+ * Invariant: a parsed configuration is consistent. Idempotence has acks=all, retries and at most five requests in
+ * flight. The delivery timeout covers linger.ms and one request. The heartbeat interval is below the session timeout.
  *
- * Names of Java's client that mean nothing here (metrics reporters, socket buffers, classes of serializers) are taken, so that a properties file of
- * Kafka's tools works as it is; `withoutEffect` names them for whoever wants to say so.
+ * As in the Java client, a conflict between two explicit settings is an error, and a default yields to an explicit
+ * setting. More than five requests in flight is an error even if idempotence is only the default.
+ *
+ * Java-only settings (metrics reporters, socket buffers, serializer classes) are accepted and ignored, so that existing
+ * properties files work. `withoutEffect` lists them.
  */
 const LONG_MAX = Number.MAX_SAFE_INTEGER;
 
@@ -67,10 +69,10 @@ const WITHOUT_EFFECT: readonly string[] = [
   'value.serializer',
 ];
 
-/** The codec has one level. */
+/** The LZ4 codec has only one level. */
 const ONE_LEVEL = 'compression.lz4.level';
 
-/** Settings of Kafka's Java client that are taken here and change nothing. */
+/** Returns the settings in `input` that are accepted but ignored. */
 export function withoutEffect(input: Readonly<Record<string, unknown>>): readonly string[] {
   const unused = Object.keys(input).filter(isUnusedSecuritySetting);
   return [...WITHOUT_EFFECT, ONE_LEVEL, ...FIXED_SETTINGS, ...unused].filter((name) => input[name] !== undefined);
@@ -191,7 +193,7 @@ export function parseProducerConfig(input: ProducerConfigInput, environment?: En
     }
   }
   if (config['transactional.id'] !== null && !config['enable.idempotence']) {
-    throw new ConfigError('transactional.id', 'transactional.id: needs enable.idempotence=true');
+    throw new ConfigError('transactional.id', 'transactional.id: requires enable.idempotence=true');
   }
   const shortest = config['linger.ms'] + config['request.timeout.ms'];
   if (config['delivery.timeout.ms'] < shortest) {
@@ -207,15 +209,15 @@ export function parseProducerConfig(input: ProducerConfigInput, environment?: En
 const IDEMPOTENT_IN_FLIGHT_MAX = 5;
 
 function idempotenceConflict(config: ProducerConfig): string | undefined {
-  if (config.acks !== 'all') return `idempotence needs acks=all, not acks=${config.acks}`;
-  if (config.retries === 0) return 'idempotence needs retries above 0';
+  if (config.acks !== 'all') return `idempotence requires acks=all, not acks=${config.acks}`;
+  if (config.retries === 0) return 'idempotence requires retries above 0';
   const inFlight = config['max.in.flight.requests.per.connection'];
   if (inFlight > IDEMPOTENT_IN_FLIGHT_MAX)
-    return `idempotence needs max.in.flight.requests.per.connection from 1 to 5, not ${inFlight}`;
+    return `idempotence requires max.in.flight.requests.per.connection from 1 to 5, not ${inFlight}`;
   return undefined;
 }
 
-/** With the new protocol these are the broker's: group.consumer.session.timeout.ms and the like. */
+/** With group.protocol=consumer, broker settings such as group.consumer.session.timeout.ms replace these. */
 const CLASSIC_ONLY = ['partition.assignment.strategy', 'heartbeat.interval.ms', 'session.timeout.ms'] as const;
 const NEW_PROTOCOL_ONLY = ['group.remote.assignor'] as const;
 
@@ -237,14 +239,14 @@ export function parseConsumerConfig(input: ConsumerConfigInput, environment?: En
   }
   if (config['group.id'] === null && config['enable.auto.commit']) {
     if (input['enable.auto.commit'] !== undefined) {
-      throw new ConfigError('enable.auto.commit', 'enable.auto.commit: true needs a group.id');
+      throw new ConfigError('enable.auto.commit', 'enable.auto.commit: true requires a group.id');
     }
     config['enable.auto.commit'] = false;
   }
   return config;
 }
 
-/** With share groups these are the broker's, or have no meaning. */
+/** For share groups, these are set on the broker or do not apply. */
 const NOT_SHARED = [
   'auto.offset.reset',
   'enable.auto.commit',
@@ -265,7 +267,7 @@ export function parseShareConsumerConfig(
   if (unfit.length > 0) throw new ConfigError(unfit[0]!, `${unfit.join(', ')}: cannot be set for a share group`);
   const config = parseSettings(shareSettings, effective(input, environment));
   requireServers(config);
-  if (config['group.id'] === null) throw new ConfigError('group.id', 'group.id: needed for a share group');
+  if (config['group.id'] === null) throw new ConfigError('group.id', 'group.id: required for a share group');
   return withBackoff(config, input);
 }
 
@@ -275,7 +277,7 @@ export function parseAdminConfig(input: AdminConfigInput, environment?: Environm
   return withBackoff(config, input);
 }
 
-/** A backoff that was named without its maximum does not grow, as in the Java client. */
+/** If reconnect.backoff.ms is set without its maximum, the backoff is constant, as in the Java client. */
 function withBackoff<T extends CommonConfig>(config: T, input: Readonly<Record<string, unknown>>): T {
   if (input['reconnect.backoff.ms'] === undefined || input['reconnect.backoff.max.ms'] !== undefined) return config;
   return { ...config, 'reconnect.backoff.max.ms': config['reconnect.backoff.ms'] };
@@ -283,12 +285,12 @@ function withBackoff<T extends CommonConfig>(config: T, input: Readonly<Record<s
 
 function requireServers(config: CommonConfig): void {
   if (config['bootstrap.servers'].length === 0) {
-    throw new ConfigError('bootstrap.servers', 'bootstrap.servers: needed; allowed: HOST:PORT, several with commas');
+    throw new ConfigError('bootstrap.servers', 'bootstrap.servers: required; expected comma-separated HOST:PORT addresses');
   }
   for (const server of config['bootstrap.servers']) addressOf(server);
 }
 
-/** HOST:PORT, with an IPv6 host in brackets. Throws ConfigError. */
+/** Parses HOST:PORT, with an IPv6 host in brackets. Throws ConfigError. */
 export function addressOf(server: string): { readonly host: string; readonly port: number } {
   const match = /^(?:[A-Za-z_]+:\/\/)?(?:\[([0-9a-fA-F:.]+)\]|([^:[\]\s]+)):(\d{1,5})$/.exec(server);
   const host = match?.[1] ?? match?.[2];
@@ -296,7 +298,7 @@ export function addressOf(server: string): { readonly host: string; readonly por
   if (host === undefined || !(port >= 1 && port <= 65_535)) {
     throw new ConfigError(
       'bootstrap.servers',
-      `bootstrap.servers: ${JSON.stringify(server)} is not allowed; allowed: HOST:PORT`,
+      `bootstrap.servers: invalid value ${JSON.stringify(server)}; expected HOST:PORT`,
     );
   }
   return { host, port };
@@ -304,7 +306,7 @@ export function addressOf(server: string): { readonly host: string; readonly por
 
 const SETTINGS_OF = { producer: producerSettings, consumer: consumerSettings, admin: adminSettings } as const;
 
-/** Which of the clients has a setting of this name. */
+/** Returns the client types that have a setting of this name. */
 export function clientsThatKnow(name: string): readonly (keyof typeof SETTINGS_OF)[] {
   return (['producer', 'consumer', 'admin'] as const).filter((client) => Object.hasOwn(SETTINGS_OF[client], name));
 }

@@ -2,47 +2,45 @@ import { errorOf } from '../protocol/errors.ts';
 import { RpcError } from '../rpc/rpc-error.ts';
 
 /**
- * What the client's calls fail with. `outcome` says what is known about the effect:
- * - `failed`: it certainly did not happen, and will not.
- * - `unknown`: it may have happened, or may still: a timeout, a connection that broke, a leader that stepped down while it had the request.
- *
- * `kind` is the name of Kafka's error, or one of the client's own below.
+ * What is known about the effect of a failed call.
+ * - `failed`: the operation did not happen and will not.
+ * - `unknown`: it may have happened or may still happen, as after a timeout, a lost connection or a leader change.
  */
 export type Outcome = 'failed' | 'unknown';
 
 export type ClientErrorKind =
-  /** The call's own time limit: max.block.ms, delivery.timeout.ms, default.api.timeout.ms. */
+  /** The call exceeded max.block.ms, delivery.timeout.ms or default.api.timeout.ms. */
   | 'TIMEOUT'
-  /** No connection, or it broke. */
+  /** The connection failed or was lost. */
   | 'DISCONNECTED'
-  /** The broker did not accept the login or the certificate, or this client the broker's. */
+  /** SASL authentication or the TLS handshake failed. */
   | 'AUTHENTICATION_FAILED'
-  /** The producer, consumer or admin was closed. */
+  /** The client was closed. */
   | 'CLOSED'
-  /** A record larger than max.request.size or buffer.memory. */
+  /** The record is larger than max.request.size or buffer.memory. */
   | 'RECORD_TOO_LARGE'
-  /** Too many sends wait for memory or metadata. */
+  /** Too many sends are waiting for memory or metadata. */
   | 'BUFFER_EXHAUSTED'
-  /** auto.offset.reset=none, and a partition has no committed offset. */
+  /** A partition has no committed offset, and auto.offset.reset is none. */
   | 'NO_OFFSET_FOR_PARTITION'
-  /** auto.offset.reset=none, and the position is outside the log. */
+  /** The position is outside the log, and auto.offset.reset is none. */
   | 'OFFSET_OUT_OF_RANGE'
-  /** auto.offset.reset=none, and the log has lost what the consumer read before its position (KIP-320). */
+  /** The log was truncated below the consumer's position (KIP-320), and auto.offset.reset is none. */
   | 'LOG_TRUNCATION'
-  /** Commit by a member that lost its place in the group. */
+  /** The consumer is no longer a member of its group. */
   | 'COMMIT_FAILED'
-  /** The call does not fit the state: two polls at once, assign after subscribe. */
+  /** The call is invalid in this state, such as two concurrent polls, or assign after subscribe. */
   | 'ILLEGAL_STATE'
-  /** The broker does not support what is needed. */
+  /** The broker does not support the required API or version. */
   | 'UNSUPPORTED_VERSION'
-  /** A name of Kafka's error table. */
+  /** The name of a Kafka error code, such as TOPIC_AUTHORIZATION_FAILED. */
   | (string & {});
 
 export const AUTHENTICATION_FAILED = 'AUTHENTICATION_FAILED';
 
 export class ClientError extends Error {
   readonly kind: ClientErrorKind;
-  /** Kafka's error code, or −1. */
+  /** The Kafka error code, or -1 for an error raised by the client. */
   readonly code: number;
   readonly retriable: boolean;
   readonly outcome: Outcome;
@@ -60,13 +58,13 @@ export class ClientError extends Error {
     this.outcome = options.outcome ?? 'failed';
   }
 
-  /** The same, for a caller who knows that trying again is of no use. */
+  /** Returns a copy that is not retriable. */
   withoutRetry(): ClientError {
     return new ClientError(this.kind, this.message, { code: this.code, outcome: this.outcome, cause: this.cause });
   }
 }
 
-/** The error of a code that a broker answered; `context` says of what. */
+/** Creates the error for a broker's error code. `context` names the topic, group or other subject. */
 export function brokerError(code: number, context: string, outcome: Outcome = 'failed', detail?: string | null) {
   const known = errorOf(code);
   const text = detail === undefined || detail === null || detail === '' ? known.message : detail;
@@ -77,7 +75,7 @@ export function brokerError(code: number, context: string, outcome: Outcome = 'f
   });
 }
 
-/** Makes a ClientError of what a call on a connection failed with. */
+/** Converts the failure of a request to a ClientError. */
 export function connectionError(error: unknown, context: string): ClientError {
   if (error instanceof ClientError) return error;
   if (error instanceof RpcError) {

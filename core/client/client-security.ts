@@ -43,7 +43,7 @@ export function clientTlsSettings(config: SecurityConfig): TlsSettings {
   const hasKey = (config['ssl.key.location'] ?? config['ssl.key.pem']) !== null;
   const hasCertificate = (lookup('ssl.keystore.location') ?? lookup('ssl.keystore.certificate.chain')) !== null;
   if (hasKey && !hasCertificate) {
-    throw new ConfigError('ssl.certificate.location', 'ssl.certificate.location: it is required with a private key');
+    throw new ConfigError('ssl.certificate.location', 'ssl.certificate.location: required with a private key');
   }
   // librdkafka can combine a file with inline PEM, which Kafka's rules forbid.
   const isKeystore = (name: string): boolean => hasKey && name.startsWith('ssl.keystore.');
@@ -86,7 +86,7 @@ export function securityOf(
   if (name === null) {
     throw new ConfigError(
       'sasl.mechanism',
-      `sasl.mechanism: needed for ${protocol}, because Kafka's default, Kerberos (GSSAPI), is not supported; allowed: one of ${MECHANISMS.join(', ')}`,
+      `sasl.mechanism: required for ${protocol}, because Kafka's default, Kerberos (GSSAPI), is not supported; expected one of ${MECHANISMS.join(', ')}`,
     );
   }
   const parsed = loginOf(lookup, name, ports, jaasOptionsOf(config));

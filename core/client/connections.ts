@@ -5,7 +5,7 @@ import { canonicalBootstrap } from './canonical-bootstrap.ts';
 import { addressOf, type CommonConfig } from './client-config.ts';
 import { securityOf } from './client-security.ts';
 
-/** The ports that a client needs: it has no files. */
+/** The clock, random source and network that a client uses. `realPorts()` returns those of the current process. */
 export type ClientPorts = LinkPorts;
 
 export interface BrokerAddress extends Address {
@@ -13,13 +13,13 @@ export interface BrokerAddress extends Address {
 }
 
 /**
- * The brokers that this client talks to: links by node id, and the bootstrap addresses until (and whenever) no broker is known or can be reached.
+ * The client's connections, by broker ID. Bootstrap addresses are used while no broker is known or reachable.
  *
- * With metadata.recovery.strategy=rebootstrap (KIP-899) bootstrap addresses that are none of the known brokers' come first as soon as all known ones are
- * down: the cluster may live on at places that this client never heard of. `rebootstrap` forgets the known ones at once (KIP-1102).
+ * With metadata.recovery.strategy=rebootstrap (KIP-899), once all known brokers are down, other bootstrap addresses are
+ * tried first, because the cluster may have moved. `rebootstrap` drops the known brokers immediately (KIP-1102).
  *
- * A channel is a connection of its own to the same broker: a broker answers one request at a time on each, so a long poll on one
- * must not hold up heartbeats on another.
+ * A channel is a separate connection to the same broker. A broker handles one request at a time per connection, so
+ * heartbeats must not share one with a long poll.
  */
 export class Connections {
   private readonly ports: ClientPorts;
@@ -53,7 +53,7 @@ export class Connections {
     this.bootstrap = new Map(config['bootstrap.servers'].map((server) => [server, this.bootstrapLink(server)]));
   }
 
-  /** Takes the brokers that metadata named; links to those that are gone or moved are closed. */
+  /** Replaces the known brokers, and closes the links to those that were removed or changed address. */
   updateBrokers(brokers: readonly BrokerAddress[]): void {
     if (this.closed || brokers.length === 0) return;
     this.brokers = new Map(brokers.map((broker) => [broker.nodeId, broker]));
@@ -65,7 +65,7 @@ export class Connections {
     }
   }
 
-  /** Brokers that an answer named beside a new leader, before metadata does. */
+  /** Adds brokers that a response named along with a new leader, ahead of the next metadata update. */
   addBrokers(brokers: readonly BrokerAddress[]): void {
     if (this.closed) return;
     for (const broker of brokers) this.brokers.set(broker.nodeId, broker);
@@ -83,7 +83,7 @@ export class Connections {
     }
   }
 
-  /** The link to a broker, or null while metadata does not name it. */
+  /** Returns the link to a broker, or null if the broker is unknown. */
   link(nodeId: number, channel = 'main'): Link | null {
     const key = numberedName(channel, nodeId);
     const existing = this.links.get(key);
@@ -95,7 +95,7 @@ export class Connections {
     return link;
   }
 
-  /** The link to a broker whose address came with an answer (a coordinator). */
+  /** Returns the link to a broker whose address came in a response, such as a coordinator. */
   linkTo(broker: BrokerAddress, channel: string): Link {
     const key = numberedName(channel, broker.nodeId);
     const existing = this.links.get(key);
@@ -109,8 +109,8 @@ export class Connections {
   }
 
   /**
-   * Some broker: of those that are connected one that is least busy, else a random one that may be tried now, else the one that may be tried first.
-   * Not always the same one: a broker that is cut off from its cluster answers what was true before.
+   * Picks a broker: the least busy connected one, else a random one that is not backing off, else the one whose backoff
+   * ends first. Ties are broken randomly, because a broker that is cut off from its cluster returns stale metadata.
    */
   any(): Link {
     const known = [...this.brokers.keys()].map((nodeId) => this.link(nodeId)).filter((link) => link !== null);
@@ -128,7 +128,7 @@ export class Connections {
     return candidates.reduce((a, b) => (b.backoffLeftMs < a.backoffLeftMs ? b : a));
   }
 
-  /** Bootstrap addresses to turn to while every known broker is down: those that are none of theirs. */
+  /** If every known broker is down, returns the bootstrap links with other addresses. */
   private elsewhere(known: readonly Link[]): readonly Link[] {
     if (!this.recovers || known.length === 0 || !known.every((link) => link.isDown)) return [];
     const textOf = ({ address }: Link) => `${address.host}:${address.port}`;
@@ -136,7 +136,7 @@ export class Connections {
     return [...this.bootstrap.values()].filter((link) => isUsable(link) && !tried.has(textOf(link)));
   }
 
-  /** Forgets all brokers: what is under way with them fails, and the next question goes to a bootstrap address. */
+  /** Drops all known brokers. Requests in flight fail, and the next request goes to a bootstrap address. */
   rebootstrap(): void {
     if (this.closed || !this.recovers) return;
     for (const link of this.links.values()) link.close();

@@ -10,12 +10,12 @@ export interface FoundCoordinator {
   readonly detail: string | null;
 }
 
-/** Which broker coordinates a group, or the error code. One attempt, at any broker. Rejects with RpcError. */
+/** Returns a group's coordinator or an error code, after one attempt at any broker. Rejects with RpcError. */
 export function findGroupCoordinator(connections: Connections, groupId: string): Promise<FoundCoordinator> {
   return find(connections, GROUP_KEY_TYPE, groupId);
 }
 
-/** The same for a transactional id. */
+/** Like `findGroupCoordinator`, for a transactional ID. */
 export function findTransactionCoordinator(connections: Connections, id: string): Promise<FoundCoordinator> {
   return find(connections, TRANSACTION_KEY_TYPE, id);
 }
@@ -24,7 +24,7 @@ export type CoordinatorKind = 'group' | 'transaction';
 
 const MANY_KEYS_VERSION = 4;
 
-/** Which brokers coordinate these, by id: one question for all where the broker takes that (KIP-699). Rejects with RpcError. */
+/** Looks up many coordinators, in one request if the broker supports it (KIP-699). Rejects with RpcError. */
 export async function findCoordinators(
   connections: Connections,
   kind: CoordinatorKind,

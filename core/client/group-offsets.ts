@@ -7,12 +7,12 @@ import type { OffsetAndMetadata, PartitionOffset } from './consumer/offsets.ts';
 import { groupByTopic, keyOf, type TopicPartition } from './consumer/topic-partition.ts';
 
 /**
- * Committing and reading a group's offsets at its coordinator, for members and for the admin alike. One attempt each.
- * Versions above 9 name topics by id; names are what a group's user has, so 9 is the highest that is asked for.
+ * OffsetCommit and OffsetFetch requests, shared by the consumer and the admin client. Each call makes one attempt.
+ * Versions above 9 identify topics by ID, but callers have names, so they are not used.
  */
 const VERSION_MAX = 9;
 
-/** Who commits: a member of a generation, or nobody in particular (generation −1), which only an empty group takes. */
+/** The group member that commits. Generation -1 means a non-member, which only an empty group accepts. */
 export interface Committer {
   readonly groupId: string;
   readonly memberId: string;
@@ -24,7 +24,7 @@ export function anonymousCommitter(groupId: string): Committer {
   return { groupId, memberId: '', generation: -1, groupInstanceId: null };
 }
 
-/** The error code of each partition, 0 where the offset is stored. Rejects with RpcError. */
+/** Returns each partition's error code, 0 on success. Rejects with RpcError. */
 export async function commitOffsets(
   coordinator: Link,
   committer: Committer,
@@ -60,15 +60,18 @@ export async function commitOffsets(
 }
 
 export interface FetchedOffsets {
-  /** Of the whole answer, or of the first partition that has one. */
+  /** The top-level error, or else the first partition error. */
   readonly errorCode: number;
-  /** Only what is committed. */
+  /** Omits partitions without a committed offset. */
   readonly offsets: readonly (TopicPartition & Required<OffsetAndMetadata>)[];
 }
 
 const MANY_GROUPS_VERSION = 8;
 
-/** All offsets of many groups of one coordinator: in one question where the broker takes that (KIP-709). Rejects with RpcError. */
+/**
+ * Fetches all offsets of several groups on one coordinator, in one request if it supports that (KIP-709). Rejects with
+ * RpcError.
+ */
 export async function fetchOffsetsOfGroups(
   coordinator: Link,
   groupIds: readonly string[],
@@ -85,7 +88,7 @@ export async function fetchOffsetsOfGroups(
   return new Map(response.groups.map((group) => [group.groupId, committedIn(group)]));
 }
 
-/** `partitions` null: all that the group has. Rejects with RpcError. */
+/** If `partitions` is null, fetches all offsets of the group. Rejects with RpcError. */
 export async function fetchOffsets(
   coordinator: Link,
   groupId: string,

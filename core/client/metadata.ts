@@ -10,7 +10,7 @@ import type { ClientPorts, Connections } from './connections.ts';
 
 export interface PartitionMetadata {
   readonly index: number;
-  /** −1 when there is none. */
+  /** The leader's broker ID, or -1 if there is none. */
   readonly leader: number;
   readonly leaderEpoch: number;
   readonly replicas: readonly number[];
@@ -22,7 +22,7 @@ export interface TopicMetadata {
   readonly name: string;
   readonly topicId: string;
   readonly isInternal: boolean;
-  /** By index. */
+  /** Indexed by partition number. */
   readonly partitions: readonly PartitionMetadata[];
 }
 
@@ -34,12 +34,16 @@ export interface BrokerMetadata {
 }
 
 /**
- * What the client knows of the cluster: brokers, and the topics that it wants to know of.
+ * The client's cache of brokers and of the topics that it uses.
  *
- * Invariant: at most one request is under way; while something is stale (`requestUpdate`, a wanted topic without an answer, age above
- * metadata.max.age.ms at `refreshIfOld`) attempts go on with backoff until one succeeds. An answer with an older leader epoch of the same topic does not
- * replace a newer one. No timer runs while nothing is stale.
- * Without an answer for metadata.recovery.rebootstrap.trigger.ms, or when a broker says so, the client begins at its bootstrap addresses again.
+ * Invariants:
+ * - At most one request is in flight. While the cache is stale, it retries with backoff. Otherwise no timer runs.
+ * - The cache is stale after `requestUpdate`, while a needed topic is missing, or when `refreshIfOld` finds it older
+ *   than metadata.max.age.ms.
+ * - An older leader epoch of the same topic never replaces a newer one.
+ *
+ * The client returns to its bootstrap addresses after metadata.recovery.rebootstrap.trigger.ms without a response, or
+ * when a broker requests it.
  */
 export class Metadata {
   private readonly clock: Clock;
@@ -56,21 +60,21 @@ export class Metadata {
   private brokerList: readonly BrokerMetadata[] = [];
   private updating = false;
   private stale = false;
-  /** The next attempt need not wait. */
+  /** If true, the next attempt skips the backoff. */
   private hasNews = false;
   private failures = 0;
   private attemptedAtMs = Number.NEGATIVE_INFINITY;
   private updatedAtMs = Number.NEGATIVE_INFINITY;
-  /** Since when attempts have brought no answer; null while the last one did. */
+  /** When the current run of failed attempts started, or null after a success. */
   private silentSinceMs: number | null = null;
   private timer: Timer | null = null;
   private closed = false;
   clusterId: string | null = null;
   controllerId = -1;
-  /** Why the last attempt failed; null after a success. */
+  /** The error of the last attempt, or null after a success. */
   lastError: ClientError | null = null;
 
-  /** The cluster does not accept this client, or this one the cluster: for the application to know. Attempts go on. */
+  /** The last error, if it was an authentication failure that the application must see. Retries continue. */
   get refusal(): ClientError | null {
     return this.lastError?.kind === AUTHENTICATION_FAILED ? this.lastError : null;
   }
@@ -99,17 +103,17 @@ export class Metadata {
     return this.names.get(topicId);
   }
 
-  /** Topics are asked about anew: what was refused before is told again. */
+  /** Clears topic errors, so that they are reported again if they recur. */
   forgetErrors(): void {
     this.errors.clear();
   }
 
-  /** Topics that were refused for good since the last call (an invalid name, no authorization): each is told once. */
+  /** Returns the topics that got a non-retriable error, such as an invalid name, since the last call. */
   takeRefusedTopics(): readonly string[] {
     return this.refusedTopics.length === 0 ? this.refusedTopics : this.refusedTopics.splice(0);
   }
 
-  /** The last answer's error about a topic, 0 when there was none. */
+  /** Returns the topic's error code in the last response, or 0. */
   errorOf(topic: string): number {
     return this.errors.get(topic) ?? 0;
   }
@@ -122,7 +126,9 @@ export class Metadata {
     return this.updatedAtMs !== Number.NEGATIVE_INFINITY;
   }
 
-  /** An answer named the partition's leader, and where that is reached (KIP-951). True when it is news; older news is ignored. */
+  /**
+   * Applies a leader hint from a Produce or Fetch response (KIP-951). Returns false if it is not newer than the cache.
+   */
   learnLeader(
     topic: string,
     index: number,
@@ -144,14 +150,14 @@ export class Metadata {
     return true;
   }
 
-  /** Adds a topic to those that are asked for. */
+  /** Adds a topic to future requests. */
   want(topic: string): void {
     if (this.wanted === 'all' || this.wanted.has(topic)) return;
     this.wanted.add(topic);
     this.askForNews();
   }
 
-  /** Replaces what is asked for. */
+  /** Replaces the topics of future requests. */
   wantOnly(topics: Iterable<string> | 'all'): void {
     const next = topics === 'all' ? 'all' : new Set(topics);
     const previous = this.wanted;
@@ -159,13 +165,13 @@ export class Metadata {
     if (next === 'all' ? previous !== 'all' : [...next].some((name) => !this.topics.has(name))) this.askForNews();
   }
 
-  /** A topic that nobody asked about yet does not wait out the pause since the last answer. */
+  /** A new topic skips the backoff after a successful response. */
   private askForNews(): void {
     this.hasNews = this.lastError === null;
     this.requestUpdate();
   }
 
-  /** Something showed that the picture is stale. Cheap to call often. */
+  /** Marks the cache as stale. Cheap to call often. */
   requestUpdate(): void {
     if (this.closed) return;
     this.stale = true;
@@ -178,13 +184,13 @@ export class Metadata {
     }
   }
 
-  /** Called after every attempt, whether it brought an answer or not. Returns how to stop it. */
+  /** Calls the listener after every attempt, successful or not. Returns a function that removes it. */
   onUpdate(listener: () => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
 
-  /** The next attempt's end. */
+  /** Resolves when the next attempt ends. */
   nextUpdate(): Promise<void> {
     return new Promise((resolve) => {
       const stop = this.onUpdate(() => {
@@ -267,7 +273,7 @@ export class Metadata {
     for (const listener of [...this.listeners]) listener();
   }
 
-  /** False when a topic's answer is such that asking again may bring more. */
+  /** Returns false if the response is incomplete and should be retried. */
   private apply(response: ResponseOf<typeof MetadataApi>, wanted: Set<string> | 'all'): boolean {
     if (response.errorCode !== 0) throw new ClientError(errorOf(response.errorCode).name, 'metadata');
     this.updatedAtMs = this.clock.monotonic();

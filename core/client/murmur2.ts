@@ -1,6 +1,8 @@
 /**
- * The 32-bit murmur2 of Kafka's Java client: it decides which partition a key belongs to, so it must give the same number in every client
- * that shares a topic. Returns a signed 32-bit integer.
+ * Computes murmur2 exactly as Kafka's Java client does, so that both put a key in the same partition.
+ *
+ * @param bytes The serialized key.
+ * @returns A signed 32-bit hash.
  */
 export function murmur2(bytes: Uint8Array): number {
   const length = bytes.length;
@@ -23,7 +25,13 @@ export function murmur2(bytes: Uint8Array): number {
   return (hash ^ (hash >>> 15)) | 0;
 }
 
-/** The partition of a key: the sign bit is cleared, not negated, as in the Java client. */
+/**
+ * Computes the partition of a key, as the default partitioner of Kafka's Java client does.
+ *
+ * @param key The serialized key.
+ * @param partitionCount The number of partitions of the topic.
+ * @returns The partition number.
+ */
 export function partitionOfKey(key: Uint8Array, partitionCount: number): number {
   return (murmur2(key) & 0x7fff_ffff) % partitionCount;
 }

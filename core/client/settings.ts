@@ -1,9 +1,4 @@
-/**
- * Settings as data: a table of Kafka's property names with type, default and limits, from which come the parser and the TypeScript type.
- *
- * Invariant: what `parseSettings` returns has every setting of the table, valid. An unknown name, or a value outside its limits, is refused
- * with the name and what is allowed. Values may be native or text, as they come from a properties file or a command line.
- */
+/** A client setting is unknown, invalid or in conflict with another. `setting` is its name. */
 export class ConfigError extends Error {
   readonly setting: string;
 
@@ -16,18 +11,18 @@ export class ConfigError extends Error {
 
 export interface Setting<T> {
   readonly defaultValue: T;
-  /** What is allowed, for people. */
+  /** Describes the valid values, for error messages and the manual. */
   readonly allowed: string;
-  /** undefined when the value is not allowed. */
+  /** Returns undefined if the value is invalid. */
   parse(value: unknown): T | undefined;
-  /** No message shows its value. */
+  /** If true, messages never include the value. */
   readonly isSecret?: boolean;
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: the value type of any setting; the types come from inference
 export type Settings = Readonly<Record<string, Setting<any>>>;
 export type ValuesOf<S extends Settings> = { readonly [K in keyof S]: S[K] extends Setting<infer T> ? T : never };
-/** What a user writes: any subset of the names, values native or text. */
+/** User input: any subset of the settings, as native values or strings. */
 export type InputOf<S extends Settings> = { readonly [K in keyof S]?: unknown };
 
 function parseInteger(value: unknown): number | undefined {
@@ -62,18 +57,18 @@ export function flag(defaultValue: boolean): Setting<boolean> {
 export function text<T extends string | null>(defaultValue: T): Setting<string | T> {
   return {
     defaultValue,
-    allowed: 'a text that is not empty',
+    allowed: 'a non-empty string',
     // Kafka trims every string.
     parse: (value) =>
       typeof value === 'string' && (value.trim() !== '' || defaultValue === '') ? value.trim() : undefined,
   };
 }
 
-/** A password or what may hold one. */
+/** A setting that is or may contain a password. */
 export function secret(): Setting<string | null> {
   const parse = (value: unknown) =>
     typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
-  return { defaultValue: null, allowed: 'a text', parse, isSecret: true };
+  return { defaultValue: null, allowed: 'a string', parse, isSecret: true };
 }
 
 export function choice<const T extends string>(defaultValue: T, values: readonly T[]): Setting<T> {
@@ -84,7 +79,7 @@ export function choice<const T extends string>(defaultValue: T, values: readonly
   };
 }
 
-/** Letters may be large or small; the value comes out as the table has it. */
+/** Makes a choice case-insensitive. The parsed value has the canonical case. */
 export function anyCase<T extends string>(setting: Setting<T>): Setting<T> {
   const parse = (value: unknown) =>
     setting.parse(value) ?? setting.parse(String(value).toLowerCase()) ?? setting.parse(String(value).toUpperCase());
@@ -94,7 +89,7 @@ export function anyCase<T extends string>(setting: Setting<T>): Setting<T> {
 export function list(defaultValue: readonly string[], countMin = 0): Setting<readonly string[]> {
   return {
     defaultValue,
-    allowed: `a list with commas${countMin > 0 ? `, at least ${countMin}` : ''}`,
+    allowed: `a ${countMin > 0 ? 'non-empty ' : ''}comma-separated list`,
     parse(value) {
       const items = Array.isArray(value) ? value : typeof value === 'string' ? value.split(',') : undefined;
       if (items === undefined || items.some((item) => typeof item !== 'string')) return undefined;
@@ -113,8 +108,8 @@ export function parseSettings<S extends Settings>(settings: S, input: Readonly<R
     if (setting === undefined) throw unknownSetting(name, Object.keys(settings));
     const parsed = setting.parse(value);
     if (parsed === undefined) {
-      const shown = setting.isSecret === true ? 'its value' : JSON.stringify(value);
-      throw new ConfigError(name, `${name}: ${shown} is not allowed; allowed: ${setting.allowed}`);
+      const shown = setting.isSecret === true ? '(hidden)' : JSON.stringify(value);
+      throw new ConfigError(name, `${name}: invalid value ${shown}; expected ${setting.allowed}`);
     }
     values[name] = parsed;
   }
@@ -123,7 +118,7 @@ export function parseSettings<S extends Settings>(settings: S, input: Readonly<R
 
 function unknownSetting(name: string, known: readonly string[]): ConfigError {
   const near = known.filter((each) => editDistance(each, name) <= 3);
-  const hint = near.length > 0 ? `did you mean ${near.join(' or ')}?` : `known: ${[...known].sort().join(', ')}`;
+  const hint = near.length > 0 ? `did you mean ${near.join(' or ')}?` : `known settings: ${[...known].sort().join(', ')}`;
   return new ConfigError(name, `unknown setting ${JSON.stringify(name)}; ${hint}`);
 }
 

@@ -14,22 +14,24 @@ import { type AnyApi, encodeResponse } from '../rpc/request-codec.ts';
 import { type Reply, ServerConnection } from '../rpc/server-connection.ts';
 
 /**
- * For tests: brokers of which only the answers to Produce are real, and those as the test's script wants them. It shows what a producer does after
- * answers that a sound broker gives only in bad moments; sound ones, and clusters of them, are in `core/sim-cluster`. The partitions share one list of values; sequences are checked as a broker does, of
- * the first batch of a request. All brokers have the same log: what one has taken, the next leader has.
+ * Scripted brokers for producer tests. A script decides each Produce response, which lets a test trigger errors that
+ * real brokers return only rarely. Real simulated brokers are in `core/sim-cluster`.
+ *
+ * All brokers and partitions share one list of values, so a new leader has everything that the old one accepted. The
+ * sequence of the first batch of a request is checked as on a real broker.
  */
 export type Verdict =
-  /** Append (unless the sequence forbids it) and answer so. */
+  /** Append if the sequence is valid, and respond. */
   | 'append'
-  /** Append, and break the connection instead of an answer. */
+  /** Append, then close the connection without responding. */
   | 'append-and-drop'
-  /** Break the connection without appending. */
+  /** Close the connection without appending. */
   | 'drop'
-  /** Never answer. */
+  /** Never respond. */
   | 'silence'
-  /** Refuse with this code. */
+  /** Reject with this error code. */
   | number
-  /** Append, and answer with this code all the same. */
+  /** Append, but respond with this error code. */
   | { readonly appendedBut: number };
 
 export interface SeenBatch {
@@ -44,15 +46,15 @@ const APIS: readonly AnyApi[] = [Produce, Metadata, ApiVersions, InitProducerId]
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
 const NOT_LEADER = 6;
 
-/** What the brokers have in common. */
+/** The state that the brokers share. */
 export class ScriptedCluster {
   readonly log: string[] = [];
   readonly sequences = new Map<string, { next: number; batches: { base: number; offset: number }[] }>();
   readonly nodes: { readonly nodeId: number; readonly host: string; readonly port: number }[] = [];
   leader = { leaderId: 1, leaderEpoch: 0 };
-  /** What Metadata answers, where it is behind. */
+  /** If set, Metadata responses name this stale leader. */
   staleLeader: { readonly leaderId: number; readonly leaderEpoch: number } | null = null;
-  /** Whether who is no leader names the leader (KIP-951). */
+  /** Whether a non-leader's response names the current leader (KIP-951). */
   namesLeader = true;
   metadataRequests = 0;
 
@@ -64,7 +66,7 @@ export class ScriptedCluster {
 export class ScriptedBroker {
   readonly seen: SeenBatch[] = [];
   producerIds = 0;
-  /** What InitProducerId brings. */
+  /** The epoch that InitProducerId returns. */
   producerEpoch = 0;
   partitionCount = 1;
   readonly cluster: ScriptedCluster;
@@ -196,7 +198,7 @@ function hostOf(nodeId: number): string {
   return nodeId === 1 ? 'broker' : `broker${nodeId}`;
 }
 
-/** Runs `use` in a simulated process beside the scripted broker. */
+/** Runs `use` in a simulated process, with one scripted broker. */
 export function withScriptedBroker(
   script: (batch: SeenBatch, index: number) => Verdict,
   use: (ports: Ports, broker: ScriptedBroker, world: SimWorld) => Promise<void>,
@@ -204,7 +206,7 @@ export function withScriptedBroker(
   return withScriptedBrokers([script], (ports, [broker], world) => use(ports, broker!, world));
 }
 
-/** Beside several; the first leads at the beginning. */
+/** Like `withScriptedBroker`, with several brokers. The first starts as the leader. */
 export async function withScriptedBrokers(
   scripts: readonly ((batch: SeenBatch, index: number) => Verdict)[],
   use: (ports: Ports, brokers: readonly ScriptedBroker[], world: SimWorld) => Promise<void>,

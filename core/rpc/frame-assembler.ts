@@ -1,16 +1,16 @@
 /**
- * Cuts a byte stream into Kafka's frames: i32 size, then that many bytes.
+ * Splits a byte stream into Kafka frames: an i32 size, then that many bytes.
  *
  *     chunk │ size │ frame ……… │ size │ fra        next chunk │ me …… │
- *             └── handed on where it lies ──┘      └─ gathered in one buffer ─┘
+ *                  └ zero-copy ┘      └─── gathered into one buffer ──┘
  *
  * Invariants:
- * - A frame that lies wholly within one chunk is handed on without copying.
- * - A size is checked before memory is taken for it, and memory grows with the bytes that arrived: a claim of 100 MiB alone costs 4 KiB.
- * - No frame is handed on while the receiver is stopped; what is left of the chunk then is copied and waits (at most one chunk).
+ * - A frame within one chunk is delivered without copying.
+ * - The size is checked before allocating, and memory grows only as bytes arrive. Declaring 100 MiB costs 4 KiB.
+ * - No frame is delivered while the receiver is stopped. The rest of the chunk is copied and held.
  *
- * With `ownership: 'borrowed'` (the server) a frame is valid only during `onFrame`: its memory is used again. With `'owned'` (the client,
- * whose users keep views of fetched records) it belongs to the receiver for good.
+ * With `ownership: 'borrowed'` (servers), a frame is valid only during `onFrame`. With `'owned'` (clients, whose users
+ * keep views of fetched records), the receiver keeps it.
  */
 import { readInt32 } from '../protocol/big-endian.ts';
 import { giveMemoryBack, takeMemory } from './frame-memory.ts';
@@ -25,7 +25,7 @@ export interface FrameAssemblerOptions {
   readonly ownership: 'borrowed' | 'owned';
 }
 
-/** Says whether the next frame may follow at once. */
+/** Whether the next frame can be delivered immediately. */
 export type AfterFrame = 'continue' | 'stop';
 
 export class FrameSizeError extends Error {
@@ -34,21 +34,21 @@ export class FrameSizeError extends Error {
   constructor(frameBytes: number, options: FrameAssemblerOptions) {
     super(
       isTls(frameBytes)
-        ? 'the other side speaks TLS, and this one does not: security.protocol must be that of the listener'
-        : `a frame of ${frameBytes} bytes; ${options.frameBytesMin} to ${options.frameBytesMax} are allowed`,
+        ? 'the peer uses TLS on a plaintext connection; check that security.protocol matches the listener'
+        : `invalid frame size of ${frameBytes} bytes; expected ${options.frameBytesMin} to ${options.frameBytesMax}`,
     );
     this.name = 'FrameSizeError';
     this.frameBytes = frameBytes;
   }
 }
 
-/** A handshake or an alert of TLS begins with its kind and 03. */
+/** A TLS handshake or alert starts with its content type and 0x03. */
 function isTls(frameBytes: number): boolean {
   const start = frameBytes >>> 16;
   return start === 0x1603 || start === 0x1503;
 }
 
-/** What is left of a chunk that came to a stop. */
+/** The unprocessed rest of a chunk after a stop. */
 interface Waiting {
   readonly memory: Buffer;
   from: number;
@@ -58,15 +58,15 @@ interface Waiting {
 export class FrameAssembler {
   private readonly options: FrameAssemblerOptions;
   private readonly onFrame: (frame: Buffer) => AfterFrame;
-  /** The frame that spans chunks: its declared size (−1: none), its memory, and how much of it is there. */
+  /** The frame that spans chunks: its declared size (-1 if none), its buffer and the bytes received so far. */
   private wanted = -1;
   private gathered: Buffer | null = null;
   private gatheredBytes = 0;
-  /** The bytes of a size field that was cut by the chunk's end. */
+  /** Holds a size field that spans chunks. */
   private readonly sizeField = Buffer.alloc(SIZE_BYTES);
   private sizeFieldBytes = 0;
   private stopped = false;
-  /** What arrived while stopped, copied; normally empty. */
+  /** Copies of the data that arrived while stopped. Normally empty. */
   private readonly waiting: Waiting[] = [];
 
   constructor(options: FrameAssemblerOptions, onFrame: (frame: Buffer) => AfterFrame) {
@@ -74,18 +74,18 @@ export class FrameAssembler {
     this.onFrame = onFrame;
   }
 
-  /** Bytes held for a frame that is not complete, or for frames that wait. */
+  /** The bytes held for incomplete and waiting frames. */
   get heldBytes(): number {
     return this.waiting.reduce((sum, { from, to }) => sum + to - from, this.gatheredBytes + this.sizeFieldBytes);
   }
 
-  /** Takes a chunk that is valid only during the call. Throws FrameSizeError: the connection must end. */
+  /** Processes a chunk, which is valid only during the call. After a FrameSizeError the connection must be closed. */
   push(chunk: Buffer): void {
     const consumed = this.stopped || this.waiting.length > 0 ? 0 : this.consume(chunk);
     if (consumed < chunk.length) this.keepWaiting(chunk, consumed);
   }
 
-  /** After a `'stop'`: goes on with what waits. */
+  /** Continues after a `'stop'`. */
   resume(): void {
     this.stopped = false;
     while (!this.stopped) {
@@ -105,7 +105,7 @@ export class FrameAssembler {
     this.waiting.push({ memory, from: 0, to: bytes });
   }
 
-  /** Returns how many bytes were used: fewer than all only when stopped. */
+  /** Returns the number of bytes consumed, which is less than all only after a stop. */
   private consume(chunk: Buffer): number {
     let at = 0;
     while (at < chunk.length && !this.stopped) {
@@ -164,8 +164,8 @@ export class FrameAssembler {
   }
 
   /**
-   * The gathering buffer with room for `bytes`: it grows with the bytes that arrive. Eightfold, and never beyond the declared size, where each frame has memory of
-   * its own: a fetch of megabytes is then copied once and a little, and no half-sized buffers are left behind.
+   * Returns the gather buffer, grown to at least `bytes`. Owned frames grow eightfold, up to the declared size, so a
+   * large fetch is copied little more than once and leaves few discarded buffers.
    */
   private room(bytes: number): Buffer {
     const current = this.gathered;

@@ -1,30 +1,30 @@
 /**
- * Memory for bytes that outlive the chunk they came in, used again by whichever connection needs some next.
+ * A pool of buffers for data that outlives its network chunk, shared by all connections.
  *
- * New memory for each would not only be touched for the first time: the engine counts it against its heap, and collects the whole heap, of a few MiB, after each
- * ten MiB or so of it: ten times a second at 100 MB/s.
+ * Fresh buffers cost page faults, and V8 counts them as external memory. It runs a full GC after about every 10 MiB of
+ * them, or ten times per second at 100 MB/s.
  *
- * Sizes are powers of two. What is kept is bounded in sum, so a connection that is silent after a large frame holds nothing.
+ * Sizes are powers of two. The pool's total size is bounded, and an idle connection holds no buffer.
  */
 const CLASS_SHIFT_MIN = 12;
 const CLASS_SHIFT_MAX = 21;
 const KEPT_BYTES_MAX = 32 * 1024 * 1024;
-/** Memory at most so many classes above the smallest that would do is taken: what waits a minute with a few bytes must not hold a MiB. */
+/** A request gets a buffer at most this many size classes too large, so that a few waiting bytes cannot pin a MiB. */
 const CLASSES_ABOVE_MAX = 2;
 
 const classes: Buffer[][] = Array.from({ length: CLASS_SHIFT_MAX - CLASS_SHIFT_MIN + 1 }, () => []);
 let keptBytes = 0;
 
-/** At least `bytes` long. Where memory of `bytesWished` is at hand it is that long: it costs nothing then. */
+/** Returns a buffer of at least `bytes`. It has `bytesWished` if the pool already has one that large. */
 export function takeMemory(bytes: number, bytesWished = bytes): Buffer {
   const kept = takeKept(Math.max(bytes, bytesWished)) ?? takeKept(bytes);
   if (kept !== null) return kept;
   const index = classOf(bytes);
-  // allocUnsafeSlow: a buffer of its own, not a corner of the runtime's pool, which it would keep alive.
+  // allocUnsafe could return a slice of Node's shared pool, and keep that whole pool alive.
   return Buffer.allocUnsafeSlow(index < classes.length ? 1 << (index + CLASS_SHIFT_MIN) : bytes);
 }
 
-/** Only what `takeMemory` gave, and that nobody looks at any more. */
+/** Returns a buffer from `takeMemory` to the pool. It must no longer be referenced. */
 export function giveMemoryBack(memory: Buffer): void {
   const index = classOf(memory.length);
   if (index >= classes.length || keptBytes + memory.length > KEPT_BYTES_MAX) return;
@@ -32,7 +32,7 @@ export function giveMemoryBack(memory: Buffer): void {
   classes[index]!.push(memory);
 }
 
-/** The smallest that is kept and long enough, and not much longer; null: none is. */
+/** Takes the smallest pooled buffer that fits and is not much larger, or returns null. */
 function takeKept(bytes: number): Buffer | null {
   const smallest = classOf(bytes);
   for (let index = smallest; index < classes.length && index <= smallest + CLASSES_ABOVE_MAX; index++) {

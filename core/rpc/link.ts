@@ -9,14 +9,14 @@ import { backoffMs } from './backoff.ts';
 import { RpcClient, type SendOptions } from './rpc-client.ts';
 import { RpcError } from './rpc-error.ts';
 
-/** The ports that whoever connects needs. */
+/** The ports needed to open connections. */
 export interface LinkPorts {
   readonly clock: Clock;
   readonly random: Random;
   readonly network: Network;
   /** For config providers, OAuth endpoints and DNS. Absent in the simulator. */
   readonly environment?: Environment | undefined;
-  /** Who connects, where its settings do not say it. */
+  /** The SASL login to use if the options have none. */
   readonly login?: SaslLogin | undefined;
 }
 
@@ -26,25 +26,25 @@ export interface LinkOptions {
   readonly requestTimeoutMs: number;
   readonly reconnectBackoffMs: number;
   readonly reconnectBackoffMsMax: number;
-  /** How long an attempt may take; grows with failures in a row up to the maximum. */
+  /** The connection timeout. It grows with consecutive failures, up to `setupTimeoutMsMax`. */
   readonly setupTimeoutMs: number;
   readonly setupTimeoutMsMax: number;
-  /** How long the versions of a new connection may take to come; left out: as long as a request. */
+  /** The timeout of the initial ApiVersions request. Default: `requestTimeoutMs`. */
   readonly versionsTimeoutMs?: number;
-  /** An idle connection this old is made anew before use; −1: never. */
+  /** A connection that was idle this long is reopened before use. -1 disables this. */
   readonly idleMsMax: number;
-  /** Who this is, where that is asked. */
+  /** The SASL login, for a listener that requires one. */
   readonly login?: SaslLogin | undefined;
 }
 
-/** Requests beyond those on the wire, a link; the callers bound themselves far below it. */
+/** The maximum queued requests per link, beyond those in flight. Callers stay far below it. */
 const PENDING_MAX = 10_000;
 
 /**
- * One broker as its peer or client reaches it: at most one connection, made when first needed and made again after it broke.
+ * A reconnecting link to one broker. It has at most one connection, which is opened on demand.
  *
- * Invariant: after a failed attempt the next one waits for the reconnect backoff (doubled each time, with jitter).
- * A request that was given to a connection is never repeated here: retrying belongs to the caller, who knows whether it may.
+ * Invariant: after a failed attempt, the next waits for an exponential backoff with jitter. A request is never retried
+ * here, because only the caller knows whether that is safe.
  */
 export class Link {
   readonly address: Address;
@@ -76,7 +76,7 @@ export class Link {
     return Math.max(0, this.retryAtMs - this.ports.clock.monotonic());
   }
 
-  /** It broke or could not be made, and is not back yet. */
+  /** Whether the connection failed or was lost, and has not been reestablished. */
   get isDown(): boolean {
     return this.ready === null && this.retryAtMs > 0;
   }
@@ -85,7 +85,7 @@ export class Link {
     return this.connection?.openCount ?? 0;
   }
 
-  /** The connection, made if need be. Rejects with RpcError. */
+  /** Returns the connection, opening it if needed. Rejects with RpcError. */
   connect(): Promise<RpcClient> {
     const ready = this.fresh();
     if (ready !== null) return Promise.resolve(ready);
@@ -104,7 +104,7 @@ export class Link {
     return connection.send(api, body, options);
   }
 
-  /** The caller's time bounds the connecting too; the attempt goes on for those who come later. */
+  /** The request's timeout also limits connecting. The attempt itself continues for later callers. */
   private connectWithin(timeoutMs: number | undefined): Promise<RpcClient> {
     if (timeoutMs === undefined) return this.connect();
     return new Promise((resolve, reject) => {
@@ -132,7 +132,7 @@ export class Link {
     this.connection = null;
   }
 
-  /** The open connection, unless it was idle for so long that the broker may be closing it. */
+  /** Returns the open connection, unless it was idle so long that the broker may be closing it. */
   private fresh(): RpcClient | null {
     const ready = this.ready;
     if (ready === null) return null;
@@ -170,7 +170,7 @@ export class Link {
       this.failures = 0;
       this.usedAtMs = clock.monotonic();
       this.connection = connection;
-      // A connection that breaks at once must not become a busy loop: the first attempt after a break waits as well.
+      // Back off after a disconnect too, so that a connection that closes immediately cannot cause a busy loop.
       connection.whenClosed(() => {
         this.retryAtMs = clock.monotonic() + backoffMs(random, reconnectBackoffMs, Number.MAX_VALUE, 1);
       });

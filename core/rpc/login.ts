@@ -5,8 +5,9 @@ import type { Api, Fields, RequestInput, ResponseOf } from '../protocol/schema.t
 import { SaslError, type SaslLogin } from '../security/sasl-login.ts';
 
 /**
- * A login over a connection: SaslHandshake chooses the mechanism, SaslAuthenticate carries its messages (KIP-152). Returns how long the session may last in
- * milliseconds, 0 for ever (KIP-368). Rejects with a SaslError when who logs in, or how, is refused.
+ * SASL authentication (KIP-152): SaslHandshake selects the mechanism, and SaslAuthenticate carries its messages.
+ * `logIn` returns the session lifetime in milliseconds, or 0 for unlimited (KIP-368). It rejects with SaslError if the
+ * mechanism or the credentials are rejected.
  */
 export type Ask = <Req extends Fields, Res extends Fields>(
   api: Api<Req, Res>,
@@ -19,10 +20,10 @@ export async function logIn(ask: Ask, login: SaslLogin): Promise<number> {
   const offered = await ask(SaslHandshake, { mechanism });
   if (offered.errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM) {
     const others = offered.mechanisms.join(', ') || 'none';
-    throw new SaslError(`${mechanism} is not offered there; sasl.mechanism may be one of ${others}`);
+    throw new SaslError(`the broker has not enabled ${mechanism}; set sasl.mechanism to one of ${others}`);
   }
   if (offered.errorCode === ErrorCode.ILLEGAL_SASL_STATE) {
-    throw new SaslError('that listener has no SASL: security.protocol must be PLAINTEXT or SSL for it');
+    throw new SaslError('the listener does not use SASL; set security.protocol to PLAINTEXT or SSL');
   }
   if (offered.errorCode !== ErrorCode.NONE) throw new SaslError(`SaslHandshake failed with error ${offered.errorCode}`);
   for (let message: Buffer | null = exchange.first; ; ) {

@@ -6,13 +6,14 @@ import type { SendOptions } from './rpc-client.ts';
 import { RpcError } from './rpc-error.ts';
 
 /**
- * The other nodes of the cluster as this one reaches them, by node id. Where a node is reached now is asked at each request: it moves with its registration.
+ * A node's connections to the other nodes, by node ID. The address is looked up for each request, because it changes
+ * when a node registers again.
  *
- * Invariants: one connection to a node and channel (a server answers one request at a time on each, so a long poll must not hold up what is urgent);
- * nothing is repeated here: who asks knows whether it may ask again.
+ * Invariants: there is one connection per node and channel, so that a long poll cannot delay urgent requests. Requests
+ * are never retried here, because only the caller knows whether that is safe.
  */
 export interface NodeLinksOptions extends Partial<LinkOptions> {
-  /** Null while nobody knows. */
+  /** Returns null if the address is unknown. */
   readonly addressOf: (nodeId: number) => Address | null;
 }
 
@@ -41,7 +42,7 @@ export class NodeLinks {
     this.addressOf = addressOf;
   }
 
-  /** Rejects with RpcError: also when nobody knows where the node is. */
+  /** Rejects with RpcError, also if the node's address is unknown. */
   send<Req extends Fields, Res extends Fields>(
     nodeId: number,
     api: Api<Req, Res>,
@@ -50,13 +51,13 @@ export class NodeLinks {
   ): Promise<ResponseOf<Api<Req, Res>>> {
     const link = this.link(nodeId, options.channel ?? 'main');
     if (link === null) {
-      const message = this.closed ? 'the links of this node are closed' : `nobody knows where node ${nodeId} is`;
+      const message = this.closed ? 'the links of this node are closed' : `the address of node ${nodeId} is unknown`;
       return Promise.reject(new RpcError(this.closed ? 'closed' : 'connect-failed', 'not-sent', message));
     }
     return link.request(api, body, options);
   }
 
-  /** Ends the connections to a node: the next request makes new ones. What is open on them fails. */
+  /** Closes the connections to a node and fails their requests. The next request reconnects. */
   drop(nodeId: number): void {
     for (const [key, link] of this.links) {
       if (!key.startsWith(`${nodeId}:`)) continue;

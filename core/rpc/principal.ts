@@ -1,10 +1,10 @@
-/** Who is at the other end of a connection, by Kafka's names (`User:alice`). */
+/** The authenticated peer of a connection, such as `User:alice`. */
 export interface KafkaPrincipal {
   readonly type: string;
   readonly name: string;
-  /** Logged in by a delegation token, with which no other token is made. */
+  /** Whether it authenticated with a delegation token, in which case it cannot create tokens. */
   readonly isByToken: boolean;
 }
 
-/** Who did not say who they are. */
+/** The principal of an unauthenticated connection. */
 export const ANONYMOUS: KafkaPrincipal = { type: 'User', name: 'ANONYMOUS', isByToken: false };

@@ -13,20 +13,20 @@ import { WireError } from '../protocol/wire-error.ts';
 import { Writer } from '../protocol/writer.ts';
 
 /**
- * Whole frames, for client and server: size i32, header (protocol/header.ts), body.
+ * Encodes and decodes whole frames for clients and servers: i32 size, header (protocol/header.ts), body.
  *
- * Invariant: record data in a body, buffers or file slices, becomes a part of the frame without being copied.
+ * Invariant: record data, in buffers or file slices, becomes a part of the frame without being copied.
  */
 const SIZE_BYTES = 4;
 
-/** Key, version and correlation id: no request can be smaller. */
+/** The API key, version and correlation ID, which every request has. */
 export const REQUEST_BYTES_MIN = 8;
 export const RESPONSE_BYTES_MIN = 4;
 
 // biome-ignore lint/suspicious/noExplicitAny: an api whatever its messages
 export type AnyApi = Api<any, any>;
 
-/** The frame as parts; they belong to the caller. */
+/** Returns the frame as parts that the caller owns. */
 export function encodeRequest<Req extends Fields, Res extends Fields>(
   api: Api<Req, Res>,
   apiVersion: number,
@@ -42,7 +42,7 @@ export function encodeRequest<Req extends Fields, Res extends Fields>(
   return sealed(writer);
 }
 
-/** The frame as parts; they belong to the caller. */
+/** Returns the frame as parts that the caller owns. */
 export function encodeResponse<Req extends Fields, Res extends Fields>(
   api: Api<Req, Res>,
   apiVersion: number,
@@ -56,7 +56,7 @@ export function encodeResponse<Req extends Fields, Res extends Fields>(
   return sealed(writer);
 }
 
-/** Puts the size in front. The writer's own bytes come first, so the first part holds the size field. */
+/** Fills in the size field, which is at the start of the first part. */
 function sealed(writer: Writer): Part[] {
   const bytes = writer.length - SIZE_BYTES;
   const parts = writer.parts() as Part[];
@@ -68,7 +68,7 @@ export function readCorrelationId(frame: Buffer): number {
   return readInt32(frame, 0);
 }
 
-/** Decodes a response frame (without its size). Throws WireError, also for bytes behind the message. */
+/** Decodes a response frame without its size field. Throws WireError, also for trailing bytes. */
 export function decodeResponse<Req extends Fields, Res extends Fields>(
   api: Api<Req, Res>,
   apiVersion: number,
@@ -77,6 +77,6 @@ export function decodeResponse<Req extends Fields, Res extends Fields>(
   const reader = new Reader(frame);
   readResponseHeader(reader, responseHeaderVersion(api as AnyApi, apiVersion));
   const body = api.response.read(reader, apiVersion);
-  if (reader.remaining > 0) throw new WireError(`${reader.remaining} bytes behind ${api.name} v${apiVersion}`);
+  if (reader.remaining > 0) throw new WireError(`${reader.remaining} trailing bytes after ${api.name} v${apiVersion}`);
   return body as ResponseOf<Api<Req, Res>>;
 }

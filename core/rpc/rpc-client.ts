@@ -11,33 +11,35 @@ import { type AnyApi, decodeResponse, encodeRequest, RESPONSE_BYTES_MIN, readCor
 import { RpcError } from './rpc-error.ts';
 
 /**
- * The client's side of one connection to one broker.
+ * The client side of one connection to one broker.
  *
  * Invariants:
- * - Responses come in the order of requests; another correlation id than the oldest one's ends the connection.
+ * - Responses arrive in request order. An unexpected correlation ID closes the connection.
  * - Every call settles exactly once: with the response, or with an RpcError that says whether the outcome is known.
- * - A timed-out request takes the connection with it, as an answer that comes late would be taken for the next one's; the others in flight fail
- *   with `connection-lost`.
- * - With a login nothing is sent before it succeeded. When its session comes to an end (KIP-368) requests wait, what is in flight is answered, and the login is
- *   made anew on the same connection.
- * - A client is used for one connection: after it broke, make a new one. Reconnecting and retrying belong to its user.
+ * - A timeout closes the connection, because a late response would be mistaken for the next one. The other requests in
+ *   flight fail with `connection-lost`.
+ * - With SASL, no request is sent before authentication. Before the session expires (KIP-368), new requests wait until
+ *   those in flight complete and the connection has reauthenticated.
+ * - An instance serves one connection. The caller reconnects and retries.
  *
- * Responses own their frame: views of record data in them stay valid as long as they are held.
+ * Responses own their frame, so views of their record data stay valid.
+ *
+ * Connection and timeout messages can appear in lab histories. Rewording them changes the hashes in replay tokens.
  */
 export interface RpcClientOptions {
   readonly clientId: string | null;
   readonly connectTimeoutMs: number;
   readonly requestTimeoutMs: number;
-  /** For the versions, which come before every request; left out: as for a request. */
+  /** The timeout of the initial ApiVersions request. Default: `requestTimeoutMs`. */
   readonly versionsTimeoutMs?: number | undefined;
-  /** Requests on the wire without an answer; further ones wait here. */
+  /** The maximum requests in flight. Further requests are queued. */
   readonly inFlightMax: number;
-  /** Requests that wait for a place on the wire; beyond it `busy`. */
+  /** The maximum queued requests. Further requests fail with `busy`. */
   readonly pendingMax: number;
   readonly frameBytesMax: number;
   readonly softwareName: string;
   readonly softwareVersion: string;
-  /** Who this is, on a listener with SASL. */
+  /** The SASL login, for a listener that requires one. */
   readonly login?: SaslLogin | undefined;
 }
 
@@ -53,11 +55,11 @@ export const RPC_CLIENT_DEFAULTS: RpcClientOptions = {
 };
 
 export interface SendOptions {
-  /** Instead of the client's `requestTimeoutMs`. */
+  /** Overrides the client's `requestTimeoutMs`. */
   readonly timeoutMs?: number;
-  /** Not a higher version than this one, for requests whose meaning changes with the version. */
+  /** The highest version to use, for requests whose meaning depends on the version. */
   readonly versionMax?: number;
-  /** Not a lower one, for requests that say what older versions cannot. */
+  /** The lowest version to use, for requests with fields that older versions lack. */
   readonly versionMin?: number;
 }
 
@@ -67,7 +69,7 @@ export interface VersionRange {
 }
 
 const UNSUPPORTED_VERSION = 35;
-/** The part of a session after which it is renewed, as Java's client has it at the earliest. */
+/** The fraction of the session lifetime after which to reauthenticate. It is the Java client's lower bound. */
 const SESSION_PART = 0.85;
 const TLS_PROBLEM = 'ETLS';
 
@@ -94,19 +96,19 @@ export class RpcClient {
   private readonly pending: Call[] = [];
   private nextCorrelationId = 0;
   private timer: Timer | null = null;
-  /** When the timer rings: never later than the first deadline in flight. */
+  /** When the timer fires. Never later than the earliest deadline in flight. */
   private timerDueMs = Number.POSITIVE_INFINITY;
   private closedBy: RpcError | null = null;
   private closeListeners = new Set<(error: RpcError) => void>();
   private readonly drainListeners = new Set<() => void>();
-  /** The server has answered once. */
+  /** Whether ApiVersions has succeeded. */
   private isTold = false;
-  /** When the login is to be made anew. */
+  /** When to reauthenticate. */
   private renewAtMs = Number.POSITIVE_INFINITY;
   private isRenewing = false;
-  /** Of requests without an answer, while the login is made anew. */
+  /** One-way requests that are held during reauthentication. */
   private heldBack: (readonly Part[])[] = [];
-  /** Finalized features by name, as ApiVersions told them. */
+  /** The finalized feature levels from ApiVersions, by name. */
   readonly finalizedFeatures = new Map<string, number>();
 
   private constructor(clock: Clock, connection: Connection, address: Address, options: RpcClientOptions) {
@@ -128,7 +130,7 @@ export class RpcClient {
     });
   }
 
-  /** Connects and asks for the versions. Rejects with RpcError. */
+  /** Connects, negotiates API versions and authenticates. Rejects with RpcError. */
   static async connect(
     ports: { readonly clock: Clock; readonly network: Network; readonly login?: SaslLogin | undefined },
     address: Address,
@@ -152,12 +154,12 @@ export class RpcClient {
     return this.closedBy !== null;
   }
 
-  /** Requests that have no answer yet, on the wire or waiting. */
+  /** The number of queued and in-flight requests. */
   get openCount(): number {
     return this.inFlight.length + this.pending.length;
   }
 
-  /** Bytes sent and not yet taken by the system: the only brake on requests that have no answer. */
+  /** The bytes that the OS has not accepted yet. This is the only backpressure on one-way requests. */
   get queuedBytes(): number {
     return this.connection.queuedBytes;
   }
@@ -185,7 +187,7 @@ export class RpcClient {
     return version >= Math.max(theirs.minVersion, api.request.versionMin, versionMin) ? version : null;
   }
 
-  /** Called once when the connection is gone, with what open calls got. */
+  /** Calls the listener once when the connection closes, with the error that pending calls received. */
   whenClosed(listener: (error: RpcError) => void): void {
     if (this.closedBy !== null) listener(this.closedBy);
     else this.closeListeners.add(listener);
@@ -217,7 +219,7 @@ export class RpcClient {
     else this.connection.send(parts);
   }
 
-  /** Ends the connection; open calls fail with `closed`. */
+  /** Closes the connection. Pending calls fail with `closed`. */
   close(): void {
     this.end(new RpcError('closed', 'unknown', `the client of ${this.where} was closed`));
   }
@@ -236,7 +238,7 @@ export class RpcClient {
       const error = new RpcError(
         'unsupported-version',
         'not-sent',
-        `${this.where} refused ApiVersions with error ${answer.errorCode}`,
+        `${this.where} rejected ApiVersions with error ${answer.errorCode}`,
       );
       this.end(error);
       throw error;
@@ -255,7 +257,7 @@ export class RpcClient {
     } catch (error) {
       if (error instanceof RpcError) throw error;
       const isRefused = error instanceof SaslError;
-      const what = isRefused ? `${this.where} did not accept the login` : `no login at ${this.where}`;
+      const what = isRefused ? `SASL authentication with ${this.where} failed` : `cannot authenticate with ${this.where}`;
       const message = `${what}: ${(error as Error).message}`;
       const refusal = new RpcError(isRefused ? 'authentication-failed' : 'connect-failed', 'not-sent', message, error);
       this.end(refusal);
@@ -263,19 +265,19 @@ export class RpcClient {
     }
   }
 
-  /** In front of what waits. */
+  /** Sends a request ahead of the queued ones. */
   private ask<Req extends Fields, Res extends Fields>(api: Api<Req, Res>, body: RequestInput<Api<Req, Res>>) {
     const version = this.versionOf(api as AnyApi);
     if (version === null) return Promise.reject(this.unsupported(api as AnyApi));
     return this.call(api, version, body, undefined, (frame) => decodeResponse(api, version, frame), true);
   }
 
-  /** Once nothing is in flight. What waits goes on afterwards, or fails with the connection. */
+  /** Reauthenticates once nothing is in flight. Queued requests then continue, or fail with the connection. */
   private renew(): void {
     this.isRenewing = true;
     this.renewAtMs = Number.POSITIVE_INFINITY;
     void this.logIn()
-      .catch(() => {}) // The connection has ended with it.
+      .catch(() => {}) // The failure has already closed the connection.
       .finally(() => {
         this.isRenewing = false;
         for (const parts of this.heldBack.splice(0)) if (this.closedBy === null) this.connection.send(parts);
@@ -285,7 +287,7 @@ export class RpcClient {
 
   private askVersions(version: number, body: RequestInput<typeof ApiVersions>) {
     return this.call(ApiVersions, version, body, this.options.versionsTimeoutMs, (frame) => {
-      // The error code stands first in every version: 35 means that the rest is v0.
+      // The error code comes first in every version. UNSUPPORTED_VERSION means that the rest is v0.
       const refused = frame.length >= 6 && frame.readInt16BE(4) === UNSUPPORTED_VERSION;
       return decodeResponse(ApiVersions, refused ? 0 : version, frame);
     });
@@ -302,7 +304,7 @@ export class RpcClient {
     return new Promise((resolve, reject) => {
       if (this.closedBy !== null) return reject(this.refused());
       if (this.pending.length >= this.options.pendingMax) {
-        return reject(new RpcError('busy', 'not-sent', `${this.pending.length} requests wait for ${this.where}`));
+        return reject(new RpcError('busy', 'not-sent', `${this.pending.length} requests are already queued for ${this.where}`));
       }
       const correlationId = this.correlate();
       const call: Call = {
@@ -329,7 +331,7 @@ export class RpcClient {
     return id;
   }
 
-  /** Puts waiting requests on the wire while there is room. The time limit runs from here. */
+  /** Sends queued requests up to the in-flight limit. A request's timeout starts here. */
   private pump(): void {
     if (this.isRenewing) return;
     while (this.inFlight.length < this.options.inFlightMax) {
@@ -390,9 +392,9 @@ export class RpcClient {
     const call = this.inFlight[0];
     const correlationId = readCorrelationId(frame);
     if (call === undefined || call.correlationId !== correlationId) {
-      throw new WireError(`an answer to ${correlationId} where ${call?.correlationId ?? 'none'} is due`);
+      throw new WireError(`expected correlation ID ${call?.correlationId ?? 'none'}, got ${correlationId}`);
     }
-    call.complete(frame); // throws when it cannot be read: the call then fails with the connection
+    call.complete(frame); // throws on a malformed response, which fails the call and the connection
     this.inFlight.shift();
     if (this.inFlight.length === 0) {
       this.disarmTimer();
@@ -409,11 +411,11 @@ export class RpcClient {
     this.fail(`connection to ${this.where} lost${why}${this.isTold ? '' : this.earlyEndHint}`);
   }
 
-  /** Servers say no more to clients that they do not understand, or whose certificate they refuse. */
+  /** A broker closes the connection without an error if the protocol is wrong or it rejects the client certificate. */
   private get earlyEndHint(): string {
     return this.connection.certificateName === undefined
       ? ' before its first answer: is security.protocol that of its listener?'
-      : ' before its first answer: it may not accept the certificate of this client';
+      : ' before the first response; the broker may have rejected the client certificate';
   }
 
   private fail(message: string): void {
@@ -444,7 +446,7 @@ export class RpcClient {
   private unsupported(api: AnyApi, versionMin = api.request.versionMin): RpcError {
     const theirs = this.versions[api.key];
     const range =
-      theirs === undefined ? 'does not have it' : `has versions ${theirs.minVersion} to ${theirs.maxVersion}`;
+      theirs === undefined ? 'does not support this API' : `supports versions ${theirs.minVersion} to ${theirs.maxVersion}`;
     return new RpcError(
       'unsupported-version',
       'not-sent',
@@ -457,7 +459,7 @@ function nameOf({ api, version }: Call): string {
   return `${api.name} v${version}`;
 }
 
-/** Over TLS: one side does not accept the other. */
+/** Whether either side rejected the other in the TLS handshake. */
 function isRefusal(error: unknown): boolean {
   return error instanceof NetworkError && error.code === TLS_PROBLEM;
 }

@@ -1,23 +1,23 @@
 /**
- * How a call can fail before a response with a Kafka error code exists. `outcome` is what the caller must know for a retry:
- * `not-sent` = the broker never saw the request; `unknown` = it may have carried it out.
+ * The ways a call can fail without a Kafka error code. `outcome` tells the caller whether a retry is safe: `not-sent`
+ * if the broker never saw the request, `unknown` if it may have executed it.
  */
 export type RpcErrorKind =
-  /** No connection could be made. */
+  /** The connection could not be opened. */
   | 'connect-failed'
-  /** Who connects, or who is connected to, was not accepted: trying again is of no use. */
+  /** SASL authentication or the TLS handshake failed. Retrying does not help. */
   | 'authentication-failed'
-  /** The connection broke while the request was in flight. */
+  /** The connection was lost while the request was in flight. */
   | 'connection-lost'
-  /** No answer in time; the connection was given up with it. */
+  /** No response arrived in time, and the connection was closed. */
   | 'timeout'
-  /** No version that both sides have. */
+  /** The two sides have no API version in common. */
   | 'unsupported-version'
-  /** The answer could not be read; the connection was given up. */
+  /** The response was malformed, and the connection was closed. */
   | 'bad-response'
-  /** This side had closed the client. */
+  /** The client was closed locally. */
   | 'closed'
-  /** More requests wait than `pendingMax` allows. */
+  /** More than `pendingMax` requests are queued. */
   | 'busy';
 
 export class RpcError extends Error {

@@ -6,41 +6,39 @@ import { ANONYMOUS, type KafkaPrincipal } from './principal.ts';
 import { REQUEST_BYTES_MIN } from './request-codec.ts';
 
 /**
- * The server's side of one connection: frames in, answers out.
+ * The server side of one connection: it reads request frames and writes responses. The handler interprets the frames.
  *
  * Invariants:
- * - One request at a time: the next frame is looked at when the answer to this one was queued, so answers keep the order of requests.
- * - Reading stops while a request is parked, while more than `sendQueueBytesMax` wait to be sent, and while the connection is muted (throttled) or held (it has no place yet):
- *   the peer feels it through TCP, and nothing grows here.
- * - A connection without traffic for `idleMsMax` is closed, unless a request of it is parked.
- *
- * What a frame means is the handler's business (broker/requests/dispatch.ts).
+ * - One request is handled at a time, so responses keep the order of requests.
+ * - Reading stops while a request is parked, the send queue exceeds `sendQueueBytesMax`, the connection is throttled,
+ *   or it is waiting for a connection slot. TCP then applies backpressure, and no buffer grows.
+ * - A connection that is idle for `idleMsMax` is closed, unless it has a parked request.
  */
 export interface ServerConnectionLimits {
   readonly frameBytesMax: number;
-  /** connections.max.idle.ms; −1 = never. */
+  /** connections.max.idle.ms, or -1 to disable the timeout. */
   readonly idleMsMax: number;
   readonly sendQueueBytesMax: number;
-  /** Of whoever has not logged in yet, on a listener that wants it. */
+  /** The maximum frame size before authentication, on a SASL listener. */
   readonly loginFrameBytesMax?: number;
 }
 
 export type Reply =
-  /** `muteMs`: how long the connection is not read afterwards (quota). */
+  /** `muteMs` is the quota throttle time, during which the connection is not read. */
   | { readonly kind: 'send'; readonly parts: readonly Part[]; readonly muteMs?: number }
-  /** No answer is expected: produce with acks=0. */
+  /** No response is expected, as for Produce with acks=0. */
   | { readonly kind: 'nothing'; readonly muteMs?: number }
-  /** `parts`: what is said before. */
+  /** `parts` are sent before closing. */
   | { readonly kind: 'close'; readonly reason: string; readonly parts?: readonly Part[] };
 
-/** `frame` is valid only during the call; a returned promise means that the request is parked. A handler that throws ends the connection. */
+/** `frame` is valid only during the call. Returning a promise parks the request. Throwing closes the connection. */
 export type RequestHandler = (frame: Buffer, connection: ServerConnection) => Reply | Promise<Reply>;
 
 export interface ServerConnectionEvents {
   onClose(connection: ServerConnection, reason: string): void;
 }
 
-/** A bare message of SASL has no header. */
+/** A raw SASL message has no request header. */
 const LOGIN_BYTES_MIN = 1;
 
 type State = 'reading' | 'parked' | 'muted' | 'held' | 'draining' | 'closed';
@@ -49,7 +47,7 @@ export class ServerConnection {
   readonly id: number;
   readonly remote: Address;
   readonly local: Address;
-  /** Who logged in; changes with a login. */
+  /** The authenticated principal. */
   principal: KafkaPrincipal = ANONYMOUS;
   private readonly connection: Connection;
   private readonly clock: Clock;
@@ -107,14 +105,16 @@ export class ServerConnection {
     return this.connection.queuedBytes;
   }
 
-  /** It is known who this is: its requests may be as large as everybody's. */
+  /** Sets the principal after authentication, and lifts the smaller frame size limit. */
   admit(principal: KafkaPrincipal): void {
     this.principal = principal;
     this.frames.frameBytesMin = REQUEST_BYTES_MIN;
     this.frames.frameBytesMax = this.limits.frameBytesMax;
   }
 
-  /** Called once when the connection ends; at once when it has. Returns how to take the listener back. */
+  /**
+   * Calls the listener once when the connection closes, or immediately if it has. Returns a function that removes it.
+   */
   whenClosed(listener: () => void): () => void {
     if (this.state === 'closed') {
       listener();
@@ -124,14 +124,14 @@ export class ServerConnection {
     return () => this.closeListeners.delete(listener);
   }
 
-  /** Ends at once. */
+  /** Closes immediately. */
   close(reason: string): void {
     if (this.state === 'closed') return;
     this.connection.destroy();
     this.finish(reason);
   }
 
-  /** Sends what is queued, then ends: for a clean shutdown. */
+  /** Closes after sending the queued data, for a clean shutdown. */
   end(reason: string): void {
     if (this.state === 'closed') return;
     this.connection.end();
@@ -185,14 +185,16 @@ export class ServerConnection {
     }
   }
 
-  /** Is not read until `release`. Only before its first request: a new connection that has to wait. */
+  /**
+   * Stops reading until `release`. Call it only before the first request, for a connection that must wait for a slot.
+   */
   hold(): void {
     if (this.state !== 'reading') return;
     this.state = 'held';
     this.updateFlow();
   }
 
-  /** Is read from now on, or after so long. */
+  /** Resumes reading, now or after `afterMs`. */
   release(afterMs = 0): void {
     if (this.state !== 'reading' && this.state !== 'held') return;
     if (afterMs > 0) {
@@ -222,7 +224,7 @@ export class ServerConnection {
     this.continueReading();
   }
 
-  /** After a stop: first the frames that wait in memory, then the socket. */
+  /** Resumes after a stop: first the buffered frames, then the socket. */
   private continueReading(): void {
     if (this.state === 'reading') this.guarded(() => this.assembler.resume());
     this.updateFlow();
@@ -237,7 +239,7 @@ export class ServerConnection {
     else this.connection.resume();
   }
 
-  /** A peer that breaks the protocol, or a handler that breaks its own invariant, loses its connection and nothing else. */
+  /** A protocol violation or a handler exception closes only this connection. */
   private guarded(work: () => void): void {
     try {
       work();
@@ -251,7 +253,7 @@ export class ServerConnection {
     this.idleTimer = this.clock.setTimer(delayMs, () => {
       if (this.state === 'closed') return;
       if (this.idleMs < this.limits.idleMsMax) return this.armIdleTimer(this.limits.idleMsMax - this.idleMs);
-      // A process that was held up finds its timers due before it has read what came meanwhile: one turn for that.
+      // After a process pause, timers fire before pending data is read. Wait one turn for that data.
       this.clock.defer(() => this.closeIfIdle());
     });
   }
@@ -265,7 +267,7 @@ export class ServerConnection {
     this.armIdleTimer(this.limits.idleMsMax - idleMs);
   }
 
-  /** Since the last byte from or to the peer. */
+  /** The time since the last byte was sent or received. */
   get idleMs(): number {
     return this.clock.monotonic() - this.activeAtMs;
   }

@@ -1,13 +1,13 @@
 /**
- * The network of a broker for tests: real sockets that can be cut, and answers that can be lost.
+ * Wraps the real network of a test broker to inject network partitions and lost responses.
  *
- * Invariant: while a connection is cut, nothing that arrives is read and nothing that is sent leaves; neither end is told, and after `heal` all of it goes on in
- * order. An answer that is dropped was made: the broker has done what the request asked for.
+ * Invariant: during a partition, nothing is read or sent and neither side gets an error. After `heal`, all data
+ * continues in order. A response is dropped only after the broker has executed the request.
  */
 import type { Clock } from '../ports/clock.ts';
 import { type Address, type Connection, type Network, NetworkError, type Part } from '../ports/network.ts';
 
-/** size i32, api key i16, version i16, correlation id i32: where a request begins. */
+/** The start of a request: size i32, API key i16, version i16, correlation ID i32. */
 const HEAD_BYTES = 12;
 
 export class FaultyNetwork {
@@ -17,7 +17,7 @@ export class FaultyNetwork {
   #cutPorts: readonly number[] | 'all' = [];
   #dropped: { readonly apiKey: number; readonly onDrop: () => void } | null = null;
 
-  /** `clientPort`: whose connections are clients'. */
+  /** Only connections to `clientPort` can have responses dropped. */
   constructor(system: Network, clock: Clock, clientPort: number) {
     this.#clock = clock;
     this.network = {
@@ -67,7 +67,7 @@ export class FaultyNetwork {
     if (this.#isCut(port)) link.cut();
   }
 
-  /** A connection to somewhere that does not answer. */
+  /** Simulates a connection attempt that times out. */
   #vainly(address: Address, timeoutMs: number): Promise<never> {
     return new Promise((_, reject) => {
       this.#clock.setTimer(timeoutMs, () =>
@@ -79,13 +79,13 @@ export class FaultyNetwork {
 
 interface LinkEvents {
   readonly onEnd: () => void;
-  /** Whether the answer to this request is to be lost. */
+  /** Whether to drop the response to this request. */
   readonly isDropped: (apiKey: number) => boolean;
 }
 
-/** One connection, whose own methods are replaced: the system's network knows its connections by what they are. */
+/** Patches a connection's methods in place, because the real network tracks connections by identity. */
 class Link {
-  /** Where it was opened to from here; null: it came from outside. */
+  /** The remote port of an outgoing connection, or null for an incoming one. */
   readonly port: number | null;
   readonly #real: Pick<Connection, 'send' | 'pause' | 'resume' | 'end' | 'destroy'>;
   readonly #requests = new RequestHeads();
@@ -151,7 +151,7 @@ class Link {
   }
 }
 
-/** Which requests of a connection wait for their answer. Their bytes go by in pieces of any size. */
+/** Tracks a connection's pending requests by parsing their headers from chunks of any size. */
 class RequestHeads {
   readonly #head = Buffer.alloc(HEAD_BYTES);
   readonly #waiting = new Map<number, number>();
@@ -177,7 +177,7 @@ class RequestHeads {
     }
   }
 
-  /** The API whose answer this is. Answers come in the order of the requests: what is older has none. */
+  /** Returns the API key of a response. Responses are in request order, so older pending requests will get none. */
   answered(parts: readonly Part[]): number | null {
     const [first] = parts;
     if (!(first instanceof Uint8Array) || first.length < 8) return null;

@@ -1,15 +1,15 @@
 /**
- * The files of a broker for tests: real ones, of which the power can take what was not flushed.
+ * Wraps the real files of a test broker to simulate a power loss.
  *
- * Invariant: after `powerOff` each file is as long as it was when it was last flushed; what was there before this process counts as flushed. Names are kept: a
- * file that was made or renamed stays so.
+ * Invariant: `powerOff` truncates each file to its length at the last fsync. Data from before this process started
+ * counts as synced. File creations and renames are never lost.
  */
 import type { File, Files } from '../ports/files.ts';
 
 export class LosingFiles {
   readonly files: Files;
   readonly #system: Files;
-  /** Bytes that are on the device, by path. */
+  /** The synced length of each file, by path. */
   readonly #flushed = new Map<string, { bytes: number }>();
 
   constructor(system: Files) {
@@ -48,7 +48,7 @@ export class LosingFiles {
     }
   }
 
-  /** The file itself: on its way to a socket it must be the system's own. */
+  /** Patches the file in place, because sendfile needs the real File object. */
   #watched(file: File, before: number): File {
     const flushed = this.#flushed.get(file.path) ?? { bytes: before };
     this.#flushed.set(file.path, flushed);

@@ -1,29 +1,29 @@
-/** What a broker for tests is told and what it says: a line of JSON each, orders on stdin, answers on stdout. */
+/** The control protocol of a test broker: JSON lines, with commands on stdin and replies on stdout. */
 export type Order = { readonly number: number } & Task;
 
 export type Task =
-  /** Done when clients can connect. */
+  /** Completes when clients can connect. */
   | {
       readonly task: 'start';
-      /** By Kafka's names. */
+      /** Kafka broker settings. */
       readonly properties: Readonly<Record<string, string>>;
-      /** Taken away when whoever started this process is gone. */
+      /** The directory to delete when the parent process exits. */
       readonly scratch: string;
     }
-  /** A clean shutdown; the process ends after its answer. */
+  /** Shuts down cleanly. The parent ends the process after the reply. */
   | { readonly task: 'stop' }
-  /** Answered at once; then the process stands still until the next order. */
+  /** Replies immediately, then blocks the process until the next command. */
   | { readonly task: 'pause' }
   | { readonly task: 'resume' }
-  /** Bytes stop, and nobody is told: those to and from everybody, or on connections from here to these ports. */
+  /** Silently blocks all traffic, or only the outgoing connections to these ports. */
   | { readonly task: 'cut'; readonly ports: readonly number[] | 'all' }
   | { readonly task: 'heal' }
-  /** The next answer to a client's request of this API is lost, with its connection. */
+  /** Drops the next response to a client for this API, and closes its connection. */
   | { readonly task: 'drop-answer'; readonly apiKey: number }
-  /** What was not flushed is gone, and the process with it: never answered. */
+  /** Discards unsynced data and kills the process. There is no reply. */
   | { readonly task: 'power-off' };
 
 export type Answer =
   | { readonly done: number }
-  /** An answer was dropped. */
+  /** Reports that a response was dropped. */
   | { readonly dropped: number };

@@ -1,7 +1,7 @@
-/** A broker that was started for tests, and what can befall it. */
+/** A broker for tests, with fault injection. */
 import { TestProcess } from './test-process.ts';
 
-/** Whose answers can be lost, and their numbers in the protocol. */
+/** The APIs whose responses can be dropped, and their keys. */
 const APIS = {
   Produce: 0,
   Fetch: 1,
@@ -16,13 +16,13 @@ const APIS = {
 
 export type AnswerOf = keyof typeof APIS;
 
-/** Where a broker lives, from its first start to its last. */
+/** The identity, directories and settings of a broker, which stay the same across restarts. */
 export interface BrokerPlace {
   readonly id: number;
   readonly host: string;
   readonly port: number;
   readonly folder: string;
-  /** Of all brokers that were started together: taken away when nobody is left who would do it. */
+  /** The temporary directory of the whole cluster. The broker deletes it if the parent process exits first. */
   readonly scratch: string;
   readonly properties: Readonly<Record<string, string>>;
 }
@@ -114,7 +114,7 @@ export class TestBroker {
   async dropNextAnswer(to: AnswerOf = 'Produce'): Promise<void> {
     const apiKey = APIS[to];
     if (apiKey === undefined) {
-      throw new TypeError(`dropNextAnswer: "${to}" is none of ${Object.keys(APIS).join(', ')}`);
+      throw new TypeError(`dropNextResponse: unknown API "${to}"; expected one of ${Object.keys(APIS).join(', ')}`);
     }
     await this.#process.order({ task: 'drop-answer', apiKey });
   }

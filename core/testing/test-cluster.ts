@@ -1,4 +1,4 @@
-/** Kafka for tests: brokers as processes of their own, on free ports, over a folder that goes away with them. */
+/** Kafka for tests: each broker is a child process with a free port and a temporary data directory. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Admin, type NewTopic } from '../client/admin/admin.ts';
@@ -19,7 +19,7 @@ import { type BrokerOptions, type ClusterOptions, checkOptions, settingsOf, topi
 
 const BROKERS_MAX = 9;
 const BROKERS_DEFAULT = 3;
-/** Another process may take a port between our look and the broker's. */
+/** Another process can take a port between the check and the broker's bind. */
 const TRIES = 3;
 const LEADER_STEP_MS = 20;
 const LEADER_MS_MAX = 30_000;
@@ -36,7 +36,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestCl
   checkOptions('startCluster', options, ['brokers']);
   const { brokers = BROKERS_DEFAULT } = options;
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > BROKERS_MAX) {
-    throw new RangeError(`brokers: ${brokers}: a whole number from 1 to ${BROKERS_MAX} is wanted`);
+    throw new RangeError(`brokers: expected an integer from 1 to ${BROKERS_MAX}, got ${brokers}`);
   }
   return new TestCluster(await open(brokers, options, (place) => new TestBroker(place)));
 }
@@ -73,7 +73,7 @@ export class TestCluster implements AsyncDisposable {
   broker(id: number): TestBroker {
     const found = this.brokers.find((each) => each.id === id);
     if (found === undefined)
-      throw new RangeError(`no broker ${id}; brokers: ${this.brokers.map((each) => each.id).join(', ')}`);
+      throw new RangeError(`unknown broker ${id}; the brokers are ${this.brokers.map((each) => each.id).join(', ')}`);
     return found;
   }
 
@@ -120,7 +120,7 @@ async function open<Kind extends TestBroker>(
   for (let tried = 1; ; tried++) {
     const brokers = (await plan(count, settings)).map(make);
     try {
-      // Together: none is ready before a majority of the controllers is there.
+      // Start them together, because none becomes ready without a majority of the controllers.
       await Promise.all(brokers.map((broker) => broker.start()));
       if (topics.length > 0) await makeTopics(bootstrapOf(brokers), topics);
       return brokers;
@@ -163,7 +163,7 @@ async function makeTopics(bootstrapServers: string, topics: readonly NewTopic[])
   }
 }
 
-/** `isNew`: the broker that is asked may not have heard of it yet. */
+/** With `isNew`, tolerates a broker that does not know the topic yet. */
 async function leaderOf(admin: Admin, topic: string, partition: number, isNew = false): Promise<number> {
   const deadline = performance.now() + LEADER_MS_MAX;
   for (;;) {

@@ -1,7 +1,7 @@
 /**
- * Where brokers for tests keep their data: a folder of the system's temporary ones, named by who uses it.
+ * Creates the temporary data directory of test brokers. Its name contains the pid of the test process.
  *
- * A broker takes it away when its owner is gone. Of a broker that was killed before its owner nobody can: the next to come does.
+ * A broker deletes it when that process exits. If the broker was killed first, the next call here deletes it.
  */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +18,7 @@ export function makeTestFolder(): string {
       // The name alone does not prove that a test broker created it.
       if (readdirSync(path).every((entry) => /^node-\d+$/.test(entry))) rmSync(path, { recursive: true, force: true });
     } catch {
-      // Somebody else's.
+      // The directory belongs to another user.
     }
   }
   return mkdtempSync(join(tmpdir(), `${PREFIX}${process.pid}-`));

@@ -1,8 +1,9 @@
 /**
- * The process of a broker for tests (`test-process.ts` starts it): orders on stdin, answers on stdout, a line of JSON each; stderr is the log.
+ * The entry point of a test broker's process, started by `test-process.ts`. It reads commands from stdin, replies on
+ * stdout and logs to stderr.
  *
- * Invariant: it ends with its stdin, so with whoever started it, however that one ended, and takes the data away. Also while it is paused: it then waits for
- * nothing but the next order.
+ * Invariant: when stdin closes, it deletes its data and exits, however the parent ended. This also holds while paused,
+ * because a pause blocks only on stdin.
  */
 import { readSync, rmSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
@@ -31,7 +32,7 @@ function log(message: string): void {
   process.stderr.write(`${message}\n`);
 }
 
-/** Whoever started this process is gone. */
+/** Called when the parent process has exited. */
 function end(): never {
   if (scratch !== null) rmSync(scratch, { recursive: true, force: true });
   process.exit(0);
@@ -81,7 +82,7 @@ function take(text: string): void {
   for (let at = unread.indexOf('\n'); at >= 0; at = unread.indexOf('\n')) {
     const order = JSON.parse(unread.slice(0, at)) as Order;
     unread = unread.slice(at + 1);
-    // Nobody can answer later.
+    // Reply first, because a paused process cannot.
     if (order.task === 'pause') answer({ done: order.number });
     obey(order).then(
       () => answer({ done: order.number }),
@@ -93,7 +94,7 @@ function take(text: string): void {
   }
 }
 
-/** Nothing runs here meanwhile, as after SIGSTOP; the system goes on taking connections and bytes. */
+/** Blocks the event loop, like SIGSTOP. The OS still accepts connections and data. */
 function pause(): void {
   const sleeper = new Int32Array(new SharedArrayBuffer(4));
   const chunk = Buffer.alloc(4096);
@@ -110,9 +111,9 @@ function pause(): void {
 }
 
 process.stdin.setEncoding('utf8').on('data', take).on('end', end).on('error', end);
-// Signals of a terminal are for whoever started this process.
+// Terminal signals are meant for the parent process.
 process.on('SIGINT', () => {});
 process.stdout.on('error', () => {});
 answer({ done: 0 });
-// Now and not at the end: a broker that is killed has no end.
+// Save the compile cache now, because a killed broker runs no exit handler.
 flushCompileCache();

@@ -1,25 +1,28 @@
-/** What `startBroker` and `startCluster` are asked for, checked, in Kafka's words. */
+/** The options of `startBroker` and `startCluster`, and their validation. */
 import type { NewTopic } from '../client/admin/admin.ts';
 
-/** A topic by its name alone has one partition in a broker, and in a cluster a copy on each of three. */
+/**
+ * A topic to create: its name, or an object with partitions, replication factor and configs. Omitted values come from
+ * the broker's settings.
+ */
 export type TopicWanted = string | NewTopic;
 
 export interface BrokerOptions {
-  /** By Kafka's names: `{ 'num.partitions': 3 }`. */
+  /** Kafka broker settings, such as `{ 'num.partitions': 3 }`. An unknown name is an error. */
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
-  /** There before the first client. Others are made when they are first used, as Kafka does. */
+  /** Topics to create before the call returns. Other topics are created automatically on first use. */
   readonly topics?: readonly TopicWanted[];
 }
 
 export interface ClusterOptions extends BrokerOptions {
-  /** Default: 3. */
+  /** The number of brokers, from 1 to 9. Default: 3. */
   readonly brokers?: number;
 }
 
 const NAMES = ['settings', 'topics'];
 const TOPIC_NAMES = ['name', 'partitions', 'replicationFactor', 'assignments', 'configs'];
 
-/** What tests want otherwise than production: nobody waits for members to come, and a lost broker is noticed soon. */
+/** Test defaults: no initial rebalance delay, small internal topics, and fast failure detection in a cluster. */
 const FOR_TESTS: Readonly<Record<string, string>> = {
   'group.initial.rebalance.delay.ms': '0',
   'offsets.topic.num.partitions': '5',
@@ -37,7 +40,7 @@ export function settingsOf({ settings = {} }: BrokerOptions, isCluster: boolean)
 }
 
 export function topicsOf({ topics = [] }: BrokerOptions): NewTopic[] {
-  if (!Array.isArray(topics)) throw new TypeError("topics: an array is wanted: ['orders', { name, partitions }]");
+  if (!Array.isArray(topics)) throw new TypeError("topics: expected an array, such as ['orders', { name, partitions }]");
   return topics.map((topic: TopicWanted) => {
     if (typeof topic === 'string') return { name: topic };
     checkNames('a topic', topic, TOPIC_NAMES);
@@ -52,5 +55,5 @@ export function checkOptions(call: string, options: object, more: readonly strin
 
 function checkNames(what: string, given: object, allowed: readonly string[]): void {
   const unknown = Object.keys(given).find((name) => !allowed.includes(name));
-  if (unknown !== undefined) throw new TypeError(`${what}: no option "${unknown}"; allowed are ${allowed.join(', ')}`);
+  if (unknown !== undefined) throw new TypeError(`${what}: unknown option "${unknown}"; expected one of ${allowed.join(', ')}`);
 }

@@ -1,7 +1,8 @@
 /**
- * A broker for tests as its owner sees it: a process of its own (`test-node.ts`), its data folder, and what is done to it.
+ * The parent's handle on a test broker's process (`test-node.ts`).
  *
- * Invariant: at most one process at a time. It ends with this one, however this one ends; while nothing is asked of it, it does not keep this one alive.
+ * Invariant: at most one process runs at a time, and it exits with this one. It keeps this process alive only while a
+ * command is pending.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
@@ -28,7 +29,7 @@ export class TestProcess {
   #ended: Promise<void> = Promise.resolve();
   #orders = 0;
 
-  /** `onDrop`: an answer was lost on order. */
+  /** `onDrop` is called when the broker has dropped a response. */
   constructor(name: string, onDrop: () => void) {
     this.#name = name;
     this.#onDrop = onDrop;
@@ -42,7 +43,7 @@ export class TestProcess {
     return this.#child?.pid;
   }
 
-  /** Resolves when clients can connect. Rejects with what it logged. */
+  /** Resolves when clients can connect. Rejects with the broker's last log lines. */
   async start(properties: Readonly<Record<string, string>>, scratch: string): Promise<void> {
     await this.#ended;
     this.#spawn();
@@ -54,10 +55,10 @@ export class TestProcess {
     }
   }
 
-  /** Resolves when it is done; rejects when the process ends before. */
+  /** Sends a command and waits for its reply. Rejects if the process exits first. */
   async order(task: Task): Promise<void> {
     const child = this.#child;
-    if (child === null) throw new Error(`${this.#name} is not running: start() it`);
+    if (child === null) throw new Error(`${this.#name} is not running; call start() first`);
     const number = ++this.#orders;
     hold(child, true);
     try {
@@ -71,7 +72,7 @@ export class TestProcess {
     }
   }
 
-  /** kill −9; resolves when it is gone. */
+  /** Sends SIGKILL and waits for the exit. */
   async kill(): Promise<void> {
     if (this.#child !== null) {
       hold(this.#child, true);
@@ -88,7 +89,7 @@ export class TestProcess {
   #spawn(): void {
     const child = spawn(runtime(), [fileURLToPath(new URL('./test-node.ts', import.meta.url))], {
       stdio: ['pipe', 'pipe', 'pipe'],
-      // Whoever debugs the tests does not debug the broker.
+      // Do not pass the test's debugger flags on to the broker.
       env: {
         ...process.env,
         NODE_OPTIONS: (process.env.NODE_OPTIONS ?? '').replace(/--inspect\S*/g, ''),
@@ -108,7 +109,7 @@ export class TestProcess {
       child.once('error', (error) => end(`did not start: ${error.message}`));
       child.once('close', (code, signal) => end(`ended (${signal ?? `exit code ${code}`})`));
     });
-    // Orders for one that has just ended.
+    // A command may be written just after the process has exited.
     child.stdin!.on('error', () => {});
     createInterface({ input: child.stderr! }).on('line', (line) => {
       this.#log.push(line);
@@ -122,14 +123,14 @@ export class TestProcess {
   }
 }
 
-/** In a checkout the pinned runtime, which runs the source; of the installed package whatever runs this. */
+/** Returns the pinned Node in a checkout, which runs TypeScript, or the current Node in an installed package. */
 function runtime(): string {
   if (!import.meta.url.endsWith('.ts')) return process.execPath;
   const manifest = createRequire(import.meta.url).resolve('node/package.json');
   return join(dirname(manifest), 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
 }
 
-/** Whether this process stays alive for it. */
+/** Sets whether the child keeps this process alive. */
 function hold(child: ChildProcess, isHeld: boolean): void {
   for (const each of [child, child.stdin, child.stdout, child.stderr]) {
     const holder = each as unknown as { ref(): void; unref(): void };

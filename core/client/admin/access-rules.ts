@@ -12,34 +12,34 @@ import { CreateAcls } from '../../protocol/messages/30-create-acls.ts';
 import { DeleteAcls } from '../../protocol/messages/31-delete-acls.ts';
 import type { AdminCalls } from './admin-calls.ts';
 
-/** Who may, or may not, do what with which resources (KIP-140). */
+/** An ACL: allows or denies a principal an operation on a resource (KIP-140). */
 export interface AccessRule {
   readonly resourceType: ResourceName;
-  /** `*` with LITERAL: all of them. Of the type CLUSTER the one name is `kafka-cluster`. */
+  /** `*` with LITERAL matches all resources of the type. The CLUSTER resource is named `kafka-cluster`. */
   readonly resourceName: string;
   readonly patternType: 'LITERAL' | 'PREFIXED';
-  /** `User:alice`; `User:*` is everybody. */
+  /** For example `User:alice`. `User:*` matches every user. */
   readonly principal: string;
-  /** `*`: from anywhere. */
+  /** An IP address, or `*` for all hosts. */
   readonly host: string;
   readonly operation: Exclude<AclOperationName, 'ANY'>;
   readonly permission: 'ALLOW' | 'DENY';
 }
 
-/** What is left out is of any kind. MATCH finds the rules that hold for a resource of that name. */
+/** Selects ACLs. An omitted field matches any value. MATCH finds all ACLs that apply to the named resource. */
 export interface AccessRuleFilter extends Partial<Omit<AccessRule, 'patternType'>> {
   readonly patternType?: 'LITERAL' | 'PREFIXED' | 'MATCH';
 }
 
 export function describeAccessRules(calls: AdminCalls, filter: AccessRuleFilter): Promise<readonly AccessRule[]> {
-  return calls.retrying('describe access rules', async () => {
+  return calls.retrying('describe ACLs', async () => {
     const response = await calls.atAny(DescribeAcls, filterCodes(filter));
-    calls.check(response.errorCode, 'access rules', response.errorMessage);
+    calls.check(response.errorCode, 'ACLs', response.errorMessage);
     return response.resources.flatMap(({ acls, ...resource }) => acls.map((each) => ruleOf({ ...resource, ...each })));
   });
 }
 
-/** Those that are there already stay as they are. */
+/** ACLs that already exist are unchanged. */
 export async function createAccessRules(calls: AdminCalls, rules: readonly AccessRule[]): Promise<void> {
   const creations = rules.map(({ patternType, permission, ...rule }) => ({
     ...rule,
@@ -48,20 +48,20 @@ export async function createAccessRules(calls: AdminCalls, rules: readonly Acces
     operation: AclOperation[rule.operation],
     permissionType: AclPermission[permission],
   }));
-  await calls.retrying('create access rules', async () => {
+  await calls.retrying('create ACLs', async () => {
     const { results } = await calls.atController(CreateAcls, { creations });
-    for (const each of results) calls.check(each.errorCode, 'access rule', each.errorMessage);
+    for (const each of results) calls.check(each.errorCode, 'ACL', each.errorMessage);
   });
 }
 
-/** What any of the filters matches. Resolves with the rules that were removed. */
+/** Deletes the ACLs that match any filter, and returns them. */
 export function deleteAccessRules(
   calls: AdminCalls,
   filters: readonly AccessRuleFilter[],
 ): Promise<readonly AccessRule[]> {
-  return calls.retrying('delete access rules', async () => {
+  return calls.retrying('delete ACLs', async () => {
     const { filterResults } = await calls.atController(DeleteAcls, { filters: filters.map(filterCodes) });
-    for (const each of filterResults) calls.check(each.errorCode, 'access rules', each.errorMessage);
+    for (const each of filterResults) calls.check(each.errorCode, 'ACLs', each.errorMessage);
     return filterResults.flatMap(({ matchingAcls }) => matchingAcls.map(ruleOf));
   });
 }

@@ -13,12 +13,7 @@ import { type CoordinatorKind, findCoordinators } from '../find-coordinator.ts';
 import type { BrokerMetadata } from '../metadata.ts';
 import { isUnsupported, type PartResult, type PartResults } from './parts.ts';
 
-/**
- * How an admin calls: any broker, a named one, the controller, a coordinator; with retries.
- *
- * Invariant: what a retry can cure is tried again within default.api.timeout.ms; everything else rejects with ClientError at once. A coordinator is
- * looked for afresh after each failure.
- */
+/** The brokers and the ID of a cluster. */
 export interface ClusterDescription {
   readonly clusterId: string;
   readonly controllerId: number;
@@ -31,7 +26,7 @@ interface Coordinator {
 }
 
 export interface CallOptions {
-  /** In place of default.api.timeout.ms. */
+  /** The time limit of the call, including retries. Default: `default.api.timeout.ms`. */
   readonly timeoutMs?: number;
 }
 
@@ -52,13 +47,13 @@ export class AdminCalls {
     this.connections = new Connections(ports, this.config);
   }
 
-  /** Throws what an error code says. A topic that is not there is what the caller asked about, not something to wait for. */
+  /** Throws the error for a non-zero code. An unknown topic is not retried, because the caller named it explicitly. */
   check(code: number, context: string, detail: string | null = null): void {
     const error = this.refusal(code, context, detail);
     if (error !== null) throw error;
   }
 
-  /** The same as a value; null for 0. */
+  /** Like `check`, but returns the error, or null for code 0. */
   refusal(code: number, context: string, detail: string | null = null): ClientError | null {
     if (code === ErrorCode.NONE) return null;
     const error = brokerError(code, context, code === ErrorCode.REQUEST_TIMED_OUT ? 'unknown' : 'failed', detail);
@@ -88,7 +83,7 @@ export class AdminCalls {
     return this.at(this.connections.any(), api, body);
   }
 
-  /** Changes go to the controller; under KRaft any broker passes them on. */
+  /** Sends a request to the controller. Under KRaft, any broker forwards it. */
   async atController<Req extends Fields, Res extends Fields>(
     api: Api<Req, Res>,
     body: RequestInput<Api<Req, Res>>,
@@ -129,7 +124,10 @@ export class AdminCalls {
     });
   }
 
-  /** Asks each coordinator about all of its ids at once, and again about those whose error a retry can cure. Rejects only with CLOSED. */
+  /**
+   * Sends one request per coordinator for all its IDs, and retries the IDs with retriable errors. Rejects only with
+   * CLOSED.
+   */
   eachAtCoordinator<T>(
     kind: CoordinatorKind,
     ids: readonly string[],
@@ -156,7 +154,7 @@ export class AdminCalls {
     });
   }
 
-  /** Those that are not known yet are looked for with one question. Rejects when nobody can be asked. */
+  /** Looks up all uncached coordinators in one request. Rejects if no broker is reachable. */
   private async coordinatorsOf(
     kind: CoordinatorKind,
     ids: readonly string[],
@@ -247,8 +245,8 @@ export class AdminCalls {
   }
 
   /**
-   * Asks about many parts in rounds, each about those without an answer yet: what a retry can cure comes again until the time is over, and then its last
-   * error stands. So one part that cannot be had takes nothing from the others. Rejects only with CLOSED.
+   * Runs a multi-item call in rounds. Each round retries the items with retriable errors, until the deadline leaves
+   * them with their last error. A failed item does not affect the others. Rejects only with CLOSED.
    */
   async each<T>(
     parts: Iterable<string>,
@@ -259,7 +257,7 @@ export class AdminCalls {
     const results = new Map<string, PartResult<T>>();
     const all = [...new Set(parts)];
     const answers = (): PartResults<T> => {
-      const silent = (part: string) => new ClientError('TIMEOUT', `${part}: no answer`, { retriable: true });
+      const silent = (part: string) => new ClientError('TIMEOUT', `${part}: no response`, { retriable: true });
       return new Map(all.map((part) => [part, results.get(part) ?? silent(part)]));
     };
     let left: readonly string[] = all;
@@ -273,7 +271,7 @@ export class AdminCalls {
       });
       const isLate = await this.isLate(asking, deadlineMs);
       if (this.closed) throw closedError();
-      // What comes after the time is over changes nothing that was handed out.
+      // Responses that arrive after the deadline do not change the returned results.
       if (isLate) break;
       left = left.filter((part) => {
         const result = results.get(part);
@@ -288,7 +286,7 @@ export class AdminCalls {
     return answers();
   }
 
-  /** Waits for the task, or until the time is over. Rejects with what the task does. */
+  /** Waits for the task or the deadline, and returns true if the deadline came first. Rejects if the task rejects. */
   private async isLate(task: Promise<void>, deadlineMs: number): Promise<boolean> {
     let isDone = false;
     let timer: Timer | null = null;
@@ -305,7 +303,7 @@ export class AdminCalls {
     return !isDone;
   }
 
-  /** Ends all connections; calls under way reject. */
+  /** Closes all connections. Calls in progress reject. */
   close(): void {
     this.closed = true;
     this.connections.close();
@@ -327,7 +325,7 @@ export class AdminCalls {
   }
 }
 
-/** What failed as a whole failed for each part. */
+/** If the whole request fails, every item gets its error. */
 async function partsOf<T>(parts: readonly string[], ask: () => Promise<PartResults<T>>): Promise<PartResults<T>> {
   try {
     return await ask();

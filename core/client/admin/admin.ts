@@ -81,17 +81,13 @@ export type { ListOffsetsOptions, OffsetQuery, OffsetSpec } from './log-ends.ts'
 export type { DeletionPoint, ElectionType, OngoingReassignment, Reassignment } from './partitions.ts';
 export type { PartResult, PartResults } from './parts.ts';
 
-/**
- * Managing topics, configs and groups. Every call retries what a retry can cure within default.api.timeout.ms and rejects with ClientError otherwise;
- * calls about several things reject with the first error that any of them had, but for those that end in `Each`: they answer for each thing with a value or
- * its own ClientError, so what cannot be had takes nothing from the rest.
- */
+/** A topic to create. */
 export interface NewTopic {
   readonly name: string;
-  /** −1 or left out: the broker's default. */
+  /** The number of partitions. Default (or -1): the broker's `num.partitions`. */
   readonly partitions?: number;
   readonly replicationFactor?: number;
-  /** By hand, in place of both: the brokers of each partition. */
+  /** The broker IDs of each partition. Replaces `partitions` and `replicationFactor`. */
   readonly assignments?: readonly (readonly number[])[];
   readonly configs?: Readonly<Record<string, string>>;
 }

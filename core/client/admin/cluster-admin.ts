@@ -32,7 +32,7 @@ import {
 } from './partitions.ts';
 import type { PartResults } from './parts.ts';
 
-/** The half of `Admin` that is about brokers, controllers and where partitions lie. */
+/** The methods of {@link Admin} for brokers, controllers, ACLs and replica placement. */
 export class ClusterAdmin {
   readonly calls: AdminCalls;
 
@@ -72,7 +72,7 @@ export class ClusterAdmin {
     return unregisterBroker(this.calls, brokerId, options);
   }
 
-  // ── access rules ──
+  // ── ACLs ──
 
   /** Those that the filter matches; without one all of them. */
   describeAccessRules(filter: AccessRuleFilter = {}): Promise<readonly AccessRule[]> {
@@ -89,7 +89,7 @@ export class ClusterAdmin {
     return deleteAccessRules(this.calls, filters);
   }
 
-  // ── partitions: by `topic-partition` ──
+  // ── partitions ──
 
   /** The first offset that is left of each. */
   deleteRecordsEach(points: readonly DeletionPoint[], options: CallOptions = {}): Promise<PartResults<number>> {

@@ -4,13 +4,13 @@ import { UpdateFeatures } from '../../protocol/messages/57-update-features.ts';
 import { UnregisterBroker } from '../../protocol/messages/64-unregister-broker.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
 
-/** The cluster as a whole: the quorum of its controllers, its feature levels, its brokers. */
+/** A voter or observer of the KRaft quorum. */
 export interface QuorumReplica {
   readonly replicaId: number;
-  /** As a base64url UUID. */
+  /** A base64url UUID. */
   readonly directoryId: string;
   readonly logEndOffset: number;
-  /** In ms since the epoch, as the leader saw it; −1 unknown. */
+  /** Milliseconds since the epoch on the leader's clock, or -1 if unknown. */
   readonly lastFetchTimestamp: number;
   readonly lastCaughtUpTimestamp: number;
 }
@@ -21,7 +21,7 @@ export interface QuorumDescription {
   readonly highWatermark: number;
   readonly voters: readonly QuorumReplica[];
   readonly observers: readonly QuorumReplica[];
-  /** Where the controllers listen; empty where the broker does not say. */
+  /** The controller endpoints. Empty if the broker does not report them. */
   readonly nodes: readonly {
     readonly nodeId: number;
     readonly listeners: readonly { readonly name: string; readonly host: string; readonly port: number }[];
@@ -59,13 +59,13 @@ export interface FeatureRange {
 }
 
 export interface FeatureDescription {
-  /** Grows with each change; −1: nothing is finalized. */
+  /** Increases with each change. -1 if no feature is finalized. */
   readonly finalizedEpoch: number;
   readonly finalized: ReadonlyMap<string, FeatureRange>;
   readonly supported: ReadonlyMap<string, FeatureRange>;
 }
 
-/** As any broker sees them, or one of them. */
+/** Queries `options.brokerId`, or any broker. */
 export function describeFeatures(
   calls: AdminCalls,
   options: CallOptions & { readonly brokerId?: number },
@@ -93,13 +93,13 @@ const UPGRADE_TYPES = { upgrade: 1, 'safe-downgrade': 2, 'unsafe-downgrade': 3 }
 
 export interface FeatureUpdate {
   readonly name: string;
-  /** 0: the feature is finalized no more. */
+  /** The new level. 0 disables the feature. */
   readonly level: number;
-  /** A lower level must be asked for by name. Default: upgrade. */
+  /** A downgrade must be requested explicitly. Default: `upgrade`. */
   readonly type?: keyof typeof UPGRADE_TYPES;
 }
 
-/** All of them, or none. */
+/** Applies all updates or none. */
 export async function updateFeatures(
   calls: AdminCalls,
   updates: readonly FeatureUpdate[],
@@ -121,7 +121,6 @@ export async function updateFeatures(
   await calls.retrying('update features', ask, options.timeoutMs);
 }
 
-/** Forgets a broker that will not come back. */
 export async function unregisterBroker(calls: AdminCalls, brokerId: number, options: CallOptions): Promise<void> {
   const ask = async () => {
     const response = await calls.atController(UnregisterBroker, { brokerId });

@@ -5,7 +5,7 @@ import type { ResponseOf } from '../../protocol/schema.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import { asPart, type PartResults } from './parts.ts';
 
-/** Settings of topics, brokers, groups, subscriptions to client metrics and loggers: read, and changed one by one (KIP-339). */
+/** Describes and incrementally alters the settings of topics, brokers, groups, client metrics and loggers (KIP-339). */
 export const RESOURCE_TYPES = {
   topic: 2,
   broker: 4,
@@ -18,7 +18,7 @@ export type ResourceType = keyof typeof RESOURCE_TYPES;
 
 export interface ConfigResource {
   readonly type: ResourceType;
-  /** Of a broker: its id, or empty for what holds on all brokers. */
+  /** For brokers: the broker ID, or an empty string for the cluster-wide default. */
   readonly name: string;
 }
 
@@ -36,7 +36,7 @@ const OPERATIONS = { set: 0, delete: 1, append: 2, subtract: 3 } as const;
 export interface ConfigChange {
   readonly name: string;
   readonly operation: keyof typeof OPERATIONS;
-  /** Not with `delete`. */
+  /** Omit it for `delete`. */
   readonly value?: string;
 }
 
@@ -44,7 +44,7 @@ export interface ConfigChanges extends ConfigResource {
   readonly changes: readonly ConfigChange[];
 }
 
-/** By `type:name`. */
+/** Results are keyed by `type:name`. */
 export async function describeConfigs(
   calls: AdminCalls,
   resources: readonly ConfigResource[],
@@ -71,11 +71,11 @@ export async function describeConfigs(
 }
 
 export interface ConfigsOptions extends CallOptions {
-  /** Only these settings; left out: all. */
+  /** The settings to describe. Default: all. */
   readonly names?: readonly string[];
 }
 
-/** Of many resources by one question a broker; by `type:name`, each with its own answer. */
+/** Sends one request per broker. Results are keyed by `type:name`. */
 export function describeConfigsEach(
   calls: AdminCalls,
   resources: readonly ConfigResource[],
@@ -122,7 +122,7 @@ function entryOf({ name, value, readOnly, isSensitive, configSource }: AnsweredC
   return { name, value, readOnly, isSensitive, source: configSource };
 }
 
-/** All changes of a resource, or none of them. */
+/** The changes of each resource are atomic. */
 export async function alterConfigs(
   calls: AdminCalls,
   resources: readonly ConfigChanges[],
@@ -163,7 +163,7 @@ export function listConfigResources(calls: AdminCalls, type: ResourceType): Prom
   });
 }
 
-/** The broker that itself knows these settings; null for those of the cluster. */
+/** Returns the broker that must handle this resource, or null if any broker can. */
 function ownerOf({ type, name }: ConfigResource): number | null {
   return (type === 'broker' || type === 'broker-logger') && name !== '' ? Number(name) : null;
 }

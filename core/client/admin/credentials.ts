@@ -6,11 +6,11 @@ import { SCRAM, SCRAM_ITERATIONS_MIN, saltedPasswordOf } from '../../security/sc
 import { ClientError } from '../client-error.ts';
 import type { AdminCalls } from './admin-calls.ts';
 
-/** Users' SCRAM credentials (KIP-554). The password stays here: the cluster gets what is made of it. */
+/** A change to a SCRAM credential (KIP-554). The password is salted and hashed locally, and never sent. */
 export interface ScramChange {
   /** SCRAM-SHA-256 or SCRAM-SHA-512 */
   readonly mechanism: string;
-  /** Null takes the credential away. */
+  /** The new password, or null to delete the credential. */
   readonly password: string | null;
   readonly iterations?: number;
 }
@@ -32,9 +32,9 @@ export async function alterScramCredentials(
     const mechanism = SCRAM.find((each) => each.mechanism === change.mechanism);
     if (mechanism !== undefined) return { ...change, mechanism };
     const allowed = SCRAM.map((each) => each.mechanism).join(', ');
-    throw new ClientError('UNSUPPORTED_SASL_MECHANISM', `${change.mechanism} has no credentials; allowed: ${allowed}`);
+    throw new ClientError('UNSUPPORTED_SASL_MECHANISM', `${change.mechanism} is not a SCRAM mechanism; expected one of ${allowed}`);
   });
-  // The cluster takes one change of a user in a request.
+  // A request may contain only one change per user.
   for (const { mechanism, password, iterations = SCRAM_ITERATIONS_MIN } of typed) {
     const salt = random.bytes(SALT_BYTES);
     const name = { name: user, mechanism: mechanism.type };
@@ -54,7 +54,7 @@ export async function alterScramCredentials(
   }
 }
 
-/** Null: of all users. One who has none is left out. */
+/** Null means all users. Users without credentials are omitted. */
 export function describeScramCredentials(
   calls: AdminCalls,
   users: readonly string[] | null,

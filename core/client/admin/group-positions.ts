@@ -11,13 +11,13 @@ import { anonymousCommitter, commitOffsets, fetchOffsets, fetchOffsetsOfGroups }
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import { type PartResult, type PartResults, partValue } from './parts.ts';
 
-/** Where groups stand: what consumer groups have committed, and where share groups start. Read, set, forgotten. */
+/** Lists, alters and deletes the committed offsets of consumer groups and the start offsets of share groups. */
 export type CommittedOffset = TopicPartition & Required<OffsetAndMetadata>;
 
 export interface ShareGroupOffset extends TopicPartition {
-  /** Everything before it is settled; −1 while the group has not begun there. */
+  /** All records before this offset are finished. -1 if the group has not started on the partition. */
   readonly startOffset: number;
-  /** −1 where the broker does not say. */
+  /** -1 if the broker does not report it. */
   readonly lag: number;
 }
 
@@ -47,14 +47,14 @@ export async function alterGroupOffsets(
       throw connectionError(error, `offsets of group ${groupId}`);
     });
     for (const [partition, code] of codes) {
-      // The coordinator does not know the caller as a member: that is, it has others.
+      // The coordinator rejects a commit from a non-member only if the group has members.
       if (code === ErrorCode.UNKNOWN_MEMBER_ID) throw brokerError(ErrorCode.NON_EMPTY_GROUP, `group ${groupId}`);
       calls.check(code, `offset of ${partition}`);
     }
   });
 }
 
-/** All offsets of many groups, by group and then by `topic-partition`: one question a coordinator. */
+/** Sends one request per coordinator. Results are keyed by group, then by `topic-partition`. */
 export function listGroupOffsetsEach(
   calls: AdminCalls,
   groupIds: readonly string[],
@@ -74,7 +74,7 @@ export function listGroupOffsetsEach(
 
 type Positions = ReadonlyMap<string, CommittedOffset>;
 
-/** Forgets a group's offsets in these partitions, which it must not be subscribed to. By `topic-partition`; `true` where it is forgotten. */
+/** The group must not be subscribed to the topics. Results are keyed by `topic-partition`. */
 export async function deleteGroupOffsetsEach(
   calls: AdminCalls,
   groupId: string,
@@ -99,7 +99,7 @@ export async function deleteGroupOffsetsEach(
   return new Map(results);
 }
 
-/** Fails with the first partition that has no answer. */
+/** Rejects with the first partition error. */
 export async function listShareGroupOffsets(
   calls: AdminCalls,
   groupId: string,
@@ -108,7 +108,7 @@ export async function listShareGroupOffsets(
   return new Map([...starts.keys()].map((key) => [key, partValue(starts, key)]));
 }
 
-/** Where many share groups start, by group and then by `topic-partition`: one question a coordinator. */
+/** Sends one request per coordinator. Results are keyed by group, then by `topic-partition`. */
 export function listShareGroupOffsetsEach(
   calls: AdminCalls,
   groupIds: readonly string[],
@@ -163,7 +163,7 @@ export async function alterShareGroupOffsets(
   });
 }
 
-/** Forgets where a share group without members starts in these topics. By topic; `true` where it is forgotten. */
+/** The group must have no members. Results are keyed by topic. */
 export async function deleteShareGroupOffsetsEach(
   calls: AdminCalls,
   groupId: string,

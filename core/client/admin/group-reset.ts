@@ -3,23 +3,24 @@ import { comparePartitions, keyOf, type TopicPartition } from '../consumer/topic
 import type { Admin } from './admin.ts';
 
 /**
- * Where a group without members goes on, whatever its kind: planned first, then done.
+ * Resets the offsets of an empty consumer group or share group, in two steps: plan, then apply.
  *
- * Invariant: the whole plan stands before anything is changed; a partition whose log cannot be asked fails it. New offsets lie within the log.
+ * Invariant: nothing changes until the plan is complete, and planning fails if any partition is unavailable. New
+ * offsets are clamped to the log's range.
  */
 export type ResetTarget =
   | { readonly kind: 'earliest' | 'latest' | 'current' }
   | { readonly kind: 'time'; readonly timestamp: number }
   | { readonly kind: 'offset'; readonly offset: number }
   | { readonly kind: 'shift'; readonly by: number }
-  /** Its own for each partition, by `keyOf`. */
+  /** One offset per partition, keyed by `keyOf`. */
   | { readonly kind: 'each'; readonly offsets: ReadonlyMap<string, number> };
 
 export interface OffsetMove extends TopicPartition {
-  /** Null: nothing is committed there. */
+  /** Null if no offset is committed. */
   readonly current: number | null;
   readonly offset: number;
-  /** Where the offset that was asked for lies outside of the log: that one, and what the log has. */
+  /** Set if the requested offset was out of range: that offset and the log's range. */
   readonly outside?: { readonly wanted: number; readonly first: number; readonly last: number };
 }
 
@@ -29,7 +30,7 @@ export interface GroupReset {
   readonly moves: readonly OffsetMove[];
 }
 
-/** What a reset would do in these partitions; null: in all where the group has committed. Rejects where the group has members. */
+/** Plans a reset of the given partitions, or (null) of all with committed offsets. Rejects if the group has members. */
 export async function planReset(
   admin: Admin,
   groupId: string,
@@ -53,7 +54,7 @@ export async function planReset(
     const key = keyOf(place);
     const current = committed.get(key)?.offset ?? null;
     if (target.kind === 'shift' && current === null)
-      throw new Error(`group ${groupId} has committed nothing in ${key}: there is nothing to shift`);
+      throw new Error(`cannot shift ${key}: group ${groupId} has no committed offset for it`);
     const log = { first: first.get(key)!, last: last.get(key)! };
     const wanted = newOffset(target, key, current, log, atTime.get(key) ?? -1);
     const offset = Math.min(Math.max(wanted, log.first), log.last);

@@ -10,7 +10,7 @@ import type { TopicPartition } from '../consumer/topic-partition.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import { asPart, isUnsupported, type PartResult, type PartResults, partValue } from './parts.ts';
 
-/** For programs that know them by this module. */
+/** Re-exported for backward compatibility. */
 export {
   alterGroupOffsets,
   alterShareGroupOffsets,
@@ -20,7 +20,7 @@ export {
   type ShareGroupOffset,
 } from './group-positions.ts';
 
-/** Groups of the three kinds: classic, consumer (KIP-848) and share (KIP-932). */
+/** A classic, consumer (KIP-848) or share (KIP-932) group. */
 export interface GroupListing {
   readonly groupId: string;
   readonly protocolType: string;
@@ -34,9 +34,9 @@ export interface GroupMemberDescription {
   readonly clientId: string;
   readonly host: string;
   readonly partitions: readonly TopicPartition[];
-  /** Of members that the coordinator reconciles (KIP-848, share groups); null of classic ones. */
+  /** The member epoch, or null in a classic group. */
   readonly epoch: number | null;
-  /** What it is to get; null where the coordinator does not say. */
+  /** The target assignment, or null if the coordinator does not report it. */
   readonly targetPartitions: readonly TopicPartition[] | null;
 }
 
@@ -50,19 +50,19 @@ export interface GroupDescription {
   readonly assignor: string;
   readonly coordinator: number;
   readonly members: readonly GroupMemberDescription[];
-  /** Of the group, and of the assignment that members are led to; null of classic groups. */
+  /** The group epoch, or null for a classic group. `targetEpoch` is the epoch of the target assignment. */
   readonly epoch: number | null;
   readonly targetEpoch: number | null;
 }
 
-/** Those of one state, type or protocol type only; left out: all. As Kafka spells them, such as `Stable`, `Classic`, `consumer`. */
+/** Selects groups by state, type or protocol type, such as `Stable`, `Classic` and `consumer`. Default: all groups. */
 export interface GroupFilter extends CallOptions {
   readonly states?: readonly string[];
   readonly types?: readonly string[];
   readonly protocolTypes?: readonly string[];
 }
 
-/** Fails with the first broker that does not answer. */
+/** Rejects if any broker fails. */
 export async function listGroups(calls: AdminCalls, filter: GroupFilter): Promise<readonly GroupListing[]> {
   const byBroker = await listGroupsEach(calls, filter);
   const groups = new Map<string, GroupListing>();
@@ -71,7 +71,7 @@ export async function listGroups(calls: AdminCalls, filter: GroupFilter): Promis
   return [...groups.values()].sort((a, b) => (a.groupId < b.groupId ? -1 : 1));
 }
 
-/** By the id of the broker that coordinates them. */
+/** Results are keyed by the ID of the coordinating broker. */
 export async function listGroupsEach(
   calls: AdminCalls,
   filter: GroupFilter,
@@ -102,7 +102,7 @@ export async function listGroupsEach(
   });
 }
 
-/** Fails with the first group that cannot be described. */
+/** Rejects with the first group error. */
 export async function describeGroups(
   calls: AdminCalls,
   groupIds: readonly string[],
@@ -112,8 +112,8 @@ export async function describeGroups(
 }
 
 /**
- * One question a coordinator and kind of group: each kind has an API of its own, which says which of the groups are none of its kind.
- * What no kind knows is described as dead.
+ * Each group type has its own API, so this sends one request per coordinator and type. A group that no API knows is
+ * described as Dead.
  */
 export function describeGroupsEach(
   calls: AdminCalls,
@@ -131,7 +131,7 @@ export function describeGroupsEach(
   });
 }
 
-/** Codes by which a coordinator says that the group is none of this kind, or that it does not know the kind. */
+/** Error codes that mean the group is of another type, or the broker does not support this type. */
 const NOT_OF_THIS_KIND: readonly number[] = [
   ErrorCode.GROUP_ID_NOT_FOUND,
   ErrorCode.UNSUPPORTED_VERSION,
@@ -167,7 +167,7 @@ interface NewDescription {
   }[];
 }
 
-/** Nothing about groups of other kinds; nothing at all where the broker has no such API. */
+/** Omits groups of other types. Returns nothing if the broker lacks the API. */
 async function asNewGroups(
   calls: AdminCalls,
   { type, protocolType, coordinator }: Pick<GroupDescription, 'type' | 'protocolType' | 'coordinator'>,
@@ -256,12 +256,11 @@ async function asClassicGroups(
   return new Map(described);
 }
 
-/** Fails with the first group that could not be deleted. */
+/** Rejects with the first group error. */
 export async function deleteGroups(calls: AdminCalls, groupIds: readonly string[]): Promise<void> {
   for (const groupId of groupIds) partValue(await deleteGroupsEach(calls, [groupId], {}), groupId);
 }
 
-/** `true` where the group is gone. */
 export function deleteGroupsEach(
   calls: AdminCalls,
   groupIds: readonly string[],

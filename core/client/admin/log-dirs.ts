@@ -5,28 +5,28 @@ import { groupByTopic, keyOf, type TopicPartition } from '../consumer/topic-part
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import { asPart, type PartResult, type PartResults } from './parts.ts';
 
-/** Log directories of brokers: what lies in them, and moving replicas between those of one broker (KIP-113). */
+/** A log directory of a broker, and its replicas (KIP-113). */
 export interface LogDirDescription {
   readonly path: string;
-  /** KAFKA_STORAGE_ERROR where the directory is offline; nothing else is known then. */
+  /** KAFKA_STORAGE_ERROR if the directory is offline. The other fields are then empty. */
   readonly error: ClientError | null;
-  /** Of the disk; −1 where the broker does not say (KIP-827). */
+  /** The size of the volume, or -1 if the broker does not report it (KIP-827). */
   readonly totalBytes: number;
   readonly usableBytes: number;
-  /** No new replicas go there (KIP-1066). */
+  /** True if no new replicas are placed in this directory (KIP-1066). */
   readonly isCordoned: boolean;
   readonly replicas: readonly ReplicaInLogDir[];
 }
 
 export interface ReplicaInLogDir extends TopicPartition {
   readonly sizeBytes: number;
-  /** How far it is behind the high watermark; of a future replica: behind the current one. */
+  /** The lag behind the high watermark. For a future replica, the lag behind the current replica. */
   readonly offsetLag: number;
-  /** It is being copied here, and takes over when it has caught up. */
+  /** True for a copy that is being moved here. It replaces the current replica once it has caught up. */
   readonly isFuture: boolean;
 }
 
-/** By broker id. `topics`: only replicas of these are listed. */
+/** Results are keyed by broker ID. */
 export function describeLogDirsEach(
   calls: AdminCalls,
   brokerIds: readonly number[],
@@ -67,12 +67,12 @@ export interface ReplicaMove extends TopicPartition {
   readonly logDir: string;
 }
 
-/** The key of a move's answer: `topic-partition@broker`. */
+/** Returns the result key of a move: `topic-partition@broker`. */
 export function replicaKey({ brokerId, ...place }: TopicPartition & { readonly brokerId: number }): string {
   return `${keyOf(place)}@${brokerId}`;
 }
 
-/** By `topic-partition@broker`; `true` where the copy has begun, or nothing was to do. */
+/** A result is `true` if the move started or was not needed. */
 export function alterReplicaLogDirsEach(
   calls: AdminCalls,
   moves: readonly ReplicaMove[],

@@ -9,19 +9,19 @@ import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import { asPart, type PartResult, type PartResults } from './parts.ts';
 import { askMetadata, topicsIn } from './topics.ts';
 
-/** Offsets of logs, asked of their leaders: one question a broker, and an answer for each partition whatever became of the others. */
+/** Selects an offset of a partition, by name or by timestamp. */
 export type OffsetSpec =
-  /** The first record at or after this time, in ms since the epoch. */
+  /** The first record at or after this time, in milliseconds since the epoch. */
   | number
   | 'earliest'
   | 'latest'
   /** The record with the largest timestamp. */
   | 'max-timestamp'
-  /** The first one on the broker's own disk (KIP-405). */
+  /** The first offset on the broker's local disk (KIP-405). */
   | 'earliest-local'
-  /** The last one in tiered storage (KIP-1005). */
+  /** The last offset in tiered storage (KIP-1005). */
   | 'latest-tiered'
-  /** The first one that is not in tiered storage yet (KIP-1023). */
+  /** The first offset that is not in tiered storage yet (KIP-1023). */
   | 'earliest-pending-upload';
 
 export interface OffsetQuery extends TopicPartition {
@@ -29,15 +29,15 @@ export interface OffsetQuery extends TopicPartition {
 }
 
 export interface ListOffsetsOptions extends CallOptions {
-  /** With read_committed `latest` is the last stable offset. */
+  /** With `read_committed`, `latest` is the last stable offset. Default: `read_uncommitted`. */
   readonly isolationLevel?: 'read_uncommitted' | 'read_committed';
-  /** Ask on while a partition has no leader; else it is told at once that it has none. */
+  /** Retry while a partition has no leader. Default: return its error immediately. */
   readonly waitsForLeader?: boolean;
-  /** What the caller has just been told of these topics; left out: it is asked for. */
+  /** Current topic metadata, if the caller has it. Default: fetch it. */
   readonly topics?: PartResults<TopicMetadata>;
 }
 
-/** Special timestamps, and the version of ListOffsets that brought each. */
+/** The special timestamps, and the ListOffsets version that introduced each. */
 const SPECS = {
   latest: { timestamp: LATEST_TIMESTAMP, versionMin: 1 },
   earliest: { timestamp: EARLIEST_TIMESTAMP, versionMin: 1 },
@@ -47,7 +47,7 @@ const SPECS = {
   'earliest-pending-upload': { timestamp: -6, versionMin: 11 },
 } as const;
 
-/** By `topic-partition`. An offset of −1: no record is there. */
+/** Sends one request per leader. Results are keyed by `topic-partition`. An offset of -1 means no such record. */
 export function listOffsetsEach(
   calls: AdminCalls,
   queries: readonly OffsetQuery[],
@@ -59,7 +59,7 @@ export function listOffsetsEach(
     const asked = left.map((key) => byKey.get(key)!);
     const byLeader = new Map<number, OffsetQuery[]>();
     const leaders = await leadersOf(calls, asked, { ...options, topics });
-    // Whoever did not answer may lead no more.
+    // A broker that did not respond may no longer be the leader.
     topics = undefined;
     for (const [query, leader] of leaders) {
       if (typeof leader !== 'number') settle(keyOf(query), leader);
@@ -73,7 +73,7 @@ export function listOffsetsEach(
   });
 }
 
-/** The leader of each partition, or why it has none. */
+/** Finds the leader of each partition, or the reason that it has none. */
 export async function leadersOf<T extends TopicPartition>(
   calls: AdminCalls,
   partitions: readonly T[],

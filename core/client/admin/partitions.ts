@@ -8,13 +8,13 @@ import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import { leadersOf } from './log-ends.ts';
 import { asPart, type PartResult, type PartResults } from './parts.ts';
 
-/** What is done to single partitions: records deleted, replicas moved, leaders elected. Answers by `topic-partition`. */
+/** A partition and the offset before which its records are deleted. */
 export interface DeletionPoint extends TopicPartition {
-  /** Records before it go; −1: all that are replicated. */
+  /** Records before this offset are deleted. -1 means the high watermark. */
   readonly beforeOffset: number;
 }
 
-/** The first offset that is left of each. */
+/** Returns the new log start offset of each partition. */
 export function deleteRecordsEach(
   calls: AdminCalls,
   points: readonly DeletionPoint[],
@@ -51,16 +51,16 @@ export function deleteRecordsEach(
 }
 
 export interface Reassignment extends TopicPartition {
-  /** The first one is the preferred leader; null ends a move that is under way. */
+  /** The target replicas, with the preferred leader first. Null cancels the reassignment in progress. */
   readonly replicas: readonly number[] | null;
 }
 
 export interface ReassignmentOptions extends CallOptions {
-  /** Whether the number of replicas may change; default true (KIP-860). */
+  /** Whether the replication factor may change (KIP-860). Default: true. */
   readonly allowReplicationFactorChange?: boolean;
 }
 
-/** `true` where the move has begun, or was ended. */
+/** A result is `true` if the reassignment started or was canceled. */
 export function alterReassignmentsEach(
   calls: AdminCalls,
   reassignments: readonly Reassignment[],
@@ -93,7 +93,7 @@ export interface OngoingReassignment extends TopicPartition {
   readonly removingReplicas: readonly number[];
 }
 
-/** Only partitions whose replicas are moving; of these, or of all. */
+/** Null means all partitions. Those without a reassignment in progress are omitted. */
 export function listReassignments(
   calls: AdminCalls,
   partitions: readonly TopicPartition[] | null,
@@ -123,8 +123,8 @@ const ELECTIONS = { preferred: 0, unclean: 1 } as const;
 export type ElectionType = keyof typeof ELECTIONS;
 
 /**
- * Makes the preferred replica the leader, or (`unclean`) any live one where there is none, which may lose records. Null: of all partitions, and then
- * only those that had a reason appear. Where nothing was to do the answer is the error ELECTION_NOT_NEEDED.
+ * Null means all partitions, and omits those that need no election. A named partition that needs none gets
+ * ELECTION_NOT_NEEDED.
  */
 export async function electLeadersEach(
   calls: AdminCalls,
@@ -142,7 +142,7 @@ export async function electLeadersEach(
   const body = { electionType: ELECTIONS[type], topicPartitions, timeoutMs: calls.config['request.timeout.ms'] };
   const ask = async () => {
     const response = await calls.atController(ElectLeaders, body, { versionMin: type === 'preferred' ? 0 : 1 });
-    calls.check(response.errorCode, 'election of leaders');
+    calls.check(response.errorCode, 'leader election');
     return response.replicaElectionResults;
   };
   const elected = await calls.retrying('elect leaders', ask, options.timeoutMs);

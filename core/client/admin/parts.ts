@@ -1,20 +1,22 @@
 import { ClientError } from '../client-error.ts';
 
-/** What a call about many things brings for each of them: a value, or why there is none. Methods that answer so end in `Each`. */
+/**
+ * The result for one item of a multi-item call: its value or its error. Methods whose names end in `Each` return these.
+ */
 export type PartResult<T> = T | ClientError;
 export type PartResults<T> = ReadonlyMap<string, PartResult<T>>;
 
-/** For calls that fail as a whole. Throws the part's error; one that time did not cure as TIMEOUT. */
+/** Returns one item's value or throws its error. A retriable error that outlasted the deadline is thrown as TIMEOUT. */
 export function partValue<T>(results: PartResults<T>, part: string): T {
   const result = results.get(part);
-  if (result === undefined) throw new ClientError('UNKNOWN', `${part}: the answer left it out`, { outcome: 'unknown' });
+  if (result === undefined) throw new ClientError('UNKNOWN', `${part}: missing from the response`, { outcome: 'unknown' });
   if (!(result instanceof ClientError)) return result;
   if (!result.retriable || result.kind === 'TIMEOUT') throw result;
   const message = `${part}: not within default.api.timeout.ms; last: ${result.message}`;
   throw new ClientError('TIMEOUT', message, { retriable: true, outcome: result.outcome, cause: result });
 }
 
-/** For `catch`: the error as this part's answer. Throws what is no ClientError. */
+/** For `catch`: returns a ClientError as the item's result, and rethrows anything else. */
 export function asPart(error: unknown): ClientError {
   if (error instanceof ClientError) return error;
   throw error;

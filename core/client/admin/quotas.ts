@@ -2,10 +2,10 @@ import { DescribeClientQuotas } from '../../protocol/messages/48-describe-client
 import { AlterClientQuotas } from '../../protocol/messages/49-alter-client-quotas.ts';
 import type { AdminCalls } from './admin-calls.ts';
 
-/** Quotas of users, client ids and addresses (KIP-546). */
+/** The entity types that can have client quotas (KIP-546). */
 export type QuotaEntityType = 'user' | 'client-id' | 'ip';
 
-/** One or two parts; a name of null stands for everybody who has no quota of their own. */
+/** One entity, or a user and a client ID. A null name is the default entity of its type. */
 export type QuotaEntity = readonly { readonly type: QuotaEntityType; readonly name: string | null }[];
 
 export interface EntityQuotas {
@@ -15,7 +15,7 @@ export interface EntityQuotas {
 
 export interface QuotaFilterPart {
   readonly type: QuotaEntityType;
-  /** A name, the default, or any. */
+  /** An exact name, the default entity, or any entity of the type. */
   readonly match: { readonly name: string } | 'default' | 'any';
 }
 
@@ -23,7 +23,7 @@ const MATCH_EXACT = 0;
 const MATCH_DEFAULT = 1;
 const MATCH_ANY = 2;
 
-/** Entities that have all parts of the filter; with `strict` no others besides. */
+/** With `strict`, entities that have components beyond the filter are excluded. */
 export function describeQuotas(
   calls: AdminCalls,
   filter: readonly QuotaFilterPart[],
@@ -44,7 +44,7 @@ export function describeQuotas(
   });
 }
 
-/** Sets quotas; null takes one away. */
+/** A null value removes the quota. */
 export async function alterQuotas(
   calls: AdminCalls,
   entity: QuotaEntity,

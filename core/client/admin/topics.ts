@@ -4,10 +4,10 @@ import type { TopicMetadata } from '../metadata.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import type { PartResult, PartResults } from './parts.ts';
 
-/** What any broker says of topics. */
+/** Topic metadata requests of the admin client. */
 export type MetadataAnswer = ResponseOf<typeof MetadataApi>;
 
-/** One attempt at any broker; null: all topics. */
+/** Makes one attempt at any broker. Null means all topics. */
 export async function askMetadata(calls: AdminCalls, names: readonly string[] | null): Promise<MetadataAnswer> {
   const topics = names?.map((name) => ({ name })) ?? null;
   const response = await calls.atAny(MetadataApi, { topics, allowAutoTopicCreation: false });
@@ -16,7 +16,7 @@ export async function askMetadata(calls: AdminCalls, names: readonly string[] | 
   return response;
 }
 
-/** By name. */
+/** Results are keyed by topic name. */
 export function describeTopicsEach(
   calls: AdminCalls,
   names: readonly string[],

@@ -6,7 +6,7 @@ import { ListTransactions } from '../../protocol/messages/66-list-transactions.t
 import type { TopicPartition } from '../consumer/topic-partition.ts';
 import type { AdminCalls } from './admin-calls.ts';
 
-/** What producers have open, as coordinators and as partitions see it, and how to end what nobody will (KIP-664). */
+/** A transactional ID and its state on the coordinator (KIP-664). */
 export interface TransactionListing {
   readonly coordinator: number;
   readonly transactionalId: string;
@@ -17,7 +17,7 @@ export interface TransactionListing {
 export interface TransactionDescription extends TransactionListing {
   readonly producerEpoch: number;
   readonly timeoutMs: number;
-  /** −1: none is open. */
+  /** -1 if no transaction is open. */
   readonly startTimeMs: number;
   readonly partitions: readonly TopicPartition[];
 }
@@ -27,18 +27,18 @@ export interface ActiveProducer {
   readonly producerEpoch: number;
   readonly lastSequence: number;
   readonly lastTimestamp: number;
-  /** −1: none has written a marker for it. */
+  /** -1 if no coordinator has written a marker for this producer. */
   readonly coordinatorEpoch: number;
-  /** −1: no transaction of it is open in this partition. */
+  /** -1 if the producer has no open transaction in this partition. */
   readonly transactionStartOffset: number;
 }
 
 export type ProducerToAbort = Pick<ActiveProducer, 'producerId' | 'producerEpoch' | 'coordinatorEpoch'>;
 
 export interface TransactionFilter {
-  /** Only those open for longer. */
+  /** Lists only transactions that have been open for longer than this. */
   readonly longerThanMs?: number;
-  /** RE2, over the whole id. */
+  /** An RE2 pattern that must match the whole transactional ID. */
   readonly pattern?: string;
 }
 
@@ -95,7 +95,7 @@ export async function describeTransaction(calls: AdminCalls, transactionalId: st
   return described!;
 }
 
-/** Asked of the partition's leader. */
+/** Queries the given broker, normally the partition leader. */
 export function describeProducers(
   calls: AdminCalls,
   { topic, partition }: TopicPartition,
@@ -114,7 +114,7 @@ export function describeProducers(
   });
 }
 
-/** Writes the abort marker of a transaction that its coordinator does not know any more. */
+/** Writes the abort marker of a hanging transaction. */
 export async function abortTransaction(
   calls: AdminCalls,
   { topic, partition }: TopicPartition,
@@ -129,7 +129,7 @@ export async function abortTransaction(
           producerEpoch: producer.producerEpoch,
           transactionResult: false,
           topics: [{ name: topic, partitionIndexes: [partition] }],
-          // What no coordinator has ended yet has the epoch −1, and Kafka's own tool then gives 0.
+          // The epoch is -1 if no marker was ever written. Kafka's own tool sends 0 in that case.
           coordinatorEpoch: Math.max(0, producer.coordinatorEpoch),
           transactionVersion: 0,
         },
@@ -142,7 +142,7 @@ export async function abortTransaction(
   });
 }
 
-/** Takes a transactional id over and lets it go: what it has open is aborted, and the producer that had it can write no more. */
+/** Bumps the producer epoch of a transactional ID, which aborts its open transaction and fences its producer. */
 export function fenceProducer(calls: AdminCalls, transactionalId: string): Promise<void> {
   return calls.atCoordinator('transaction', transactionalId, async (link) => {
     const response = await calls.at(link, InitProducerId, {

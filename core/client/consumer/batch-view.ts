@@ -4,34 +4,38 @@ import { WireError } from '../../protocol/wire-error.ts';
 import { ClientError } from '../client-error.ts';
 import type { PartitionState } from './subscription.ts';
 
-/** A batch whose records are being handed out: what each of them needs of the header, read once. */
+/** A batch that is being read, with the header fields that its records need. */
 export interface OpenBatch {
   readonly cursor: RecordCursor;
   readonly recordCount: number;
   readonly baseOffset: number;
   readonly nextOffset: number;
   readonly baseTimestamp: number;
-  /** null: each record's own. */
+  /** Null if records have their own timestamps. */
   readonly logAppendTime: number | null;
   readonly partitionLeaderEpoch: number;
 }
 
 /**
- * The records of one batch, read one after the other without an object or a Buffer for each:
+ * A cursor over the records of one batch. It allocates nothing per record unless you read `key`, `value` or
+ * `headers()`.
  *
- *     for (const batch of await consumer.pollBatches(100)) while (batch.next()) bytes += batch.valueBytes;
+ * The properties describe the record of the last `next()` that returned true. Records before the consumer's position
+ * are skipped. No deserializer is called, and the returned Buffers remain valid.
  *
- * Invariants: what it shows belongs to the record of the last `next` that returned true; records below the position that was asked for are skipped. Keys and values are
- * bytes: no deserializer is called. Views of them stay valid as long as they are held.
+ * @example
+ * for (const batch of await consumer.pollBatches(100)) {
+ *   while (batch.next()) bytes += batch.valueBytes;
+ * }
  */
 export class BatchView {
   readonly topic: string;
   readonly partition: number;
   readonly leaderEpoch: number;
   readonly timestampType: 'CreateTime' | 'LogAppendTime';
-  /** Of the whole batch, those below the position included. */
+  /** The number of records in the batch, including skipped ones. */
   readonly recordCount: number;
-  /** Behind the last record. */
+  /** The offset after the last record. */
   readonly nextOffset: number;
   private readonly batch: OpenBatch;
   private readonly cursor: RecordCursor;
@@ -50,7 +54,12 @@ export class BatchView {
     this.fromOffset = fromOffset;
   }
 
-  /** Goes to the next record; false at the end. Throws ClientError when the batch is damaged: the consumer's position is behind it. */
+  /**
+   * Advances to the next record.
+   *
+   * @returns False at the end of the batch.
+   * @throws ClientError if the batch is corrupt. The consumer's position is already past it.
+   */
   next(): boolean {
     try {
       while (this.cursor.next()) {
@@ -60,7 +69,7 @@ export class BatchView {
       return false;
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
-      const message = `${this.topic}-${this.partition} behind offset ${this.offset} cannot be decoded: ${error.message}`;
+      const message = `cannot decode ${this.topic}-${this.partition} after offset ${this.offset}: ${error.message}`;
       throw new ClientError('CORRUPT_MESSAGE', message, { code: 2, cause: error });
     }
   }
@@ -78,12 +87,12 @@ export class BatchView {
     return this.cursor.value;
   }
 
-  /** −1: null. */
+  /** The length in bytes, or -1 for null. */
   get keyBytes(): number {
     return this.cursor.keyBytes;
   }
 
-  /** −1: null. */
+  /** The length in bytes, or -1 for null. */
   get valueBytes(): number {
     return this.cursor.valueBytes;
   }

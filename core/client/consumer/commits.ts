@@ -8,11 +8,12 @@ import type { Subscription } from './subscription.ts';
 import { keyOf, placeOf, type TopicPartition } from './topic-partition.ts';
 
 /**
- * A consumer's commits: those that it is asked for, and auto commit.
+ * Explicit and automatic offset commits. `MemberOffsets` makes each attempt.
  *
- * Invariants: what auto commit stores are the positions behind the records that earlier polls handed out; a synchronous commit goes after the
- * asynchronous ones before it; an asynchronous one is never repeated, since a later one may have overtaken it.
- * One attempt, and what an answer means for the membership, belong to `MemberOffsets`.
+ * Invariants:
+ * - Auto commit stores the positions after the records that earlier polls returned.
+ * - A synchronous commit waits for earlier asynchronous ones.
+ * - An asynchronous commit is never retried, because it could overwrite a later one.
  */
 export type CommitCallback = (error: ClientError | null, offsets: readonly PartitionOffset[]) => void;
 
@@ -22,7 +23,7 @@ export class Commits {
   private readonly offsets: MemberOffsets;
   private readonly subscription: Subscription;
   private readonly retries: Retries;
-  /** Told of auto commits that failed for good. */
+  /** Called when an auto commit fails with a non-retriable error. */
   private readonly onAutoCommitError: (error: ClientError) => void;
   private nextAutoCommitMs = 0;
   private underWay: Promise<void> = Promise.resolve();
@@ -44,7 +45,7 @@ export class Commits {
     this.restartInterval();
   }
 
-  /** The committed offsets of the group, those that there are. */
+  /** Returns the committed offsets, omitting partitions that have none. */
   async committed(
     partitions: readonly TopicPartition[],
     timeoutMs: number,
@@ -56,14 +57,14 @@ export class Commits {
     return result;
   }
 
-  /** Commits, retrying until it is certain. Without offsets: the positions of all assigned partitions. */
+  /** Commits with retries. The default is the positions of all assigned partitions. */
   async commitSync(offsets: readonly PartitionOffset[] = this.positions(), timeoutMs: number): Promise<void> {
-    await this.underWay; // in the order of the calls
+    await this.underWay; // keep commits in call order
     if (offsets.length === 0) return;
     await this.retries.run('offset commit', timeoutMs, () => this.attempt(offsets));
   }
 
-  /** Commits once. The callback is called once, with an error or null. */
+  /** Commits without retries, and calls the callback once. */
   commitAsync(offsets: readonly PartitionOffset[] = this.positions(), callback?: CommitCallback): void {
     const attempt = offsets.length === 0 ? Promise.resolve() : this.attempt(offsets);
     this.track(
@@ -74,17 +75,17 @@ export class Commits {
     );
   }
 
-  /** Resolves when no asynchronous commit is under way. */
+  /** Resolves when no asynchronous commit is in flight. */
   get settled(): Promise<void> {
     return this.underWay;
   }
 
-  /** The next auto commit is a whole auto.commit.interval.ms away. */
+  /** Schedules the next auto commit a full auto.commit.interval.ms from now. */
   restartInterval(): void {
     this.nextAutoCommitMs = this.clock.monotonic() + this.config['auto.commit.interval.ms'];
   }
 
-  /** Commits the positions if it is time. */
+  /** Commits the positions if an auto commit is due. */
   autoCommit(): void {
     if (!this.config['enable.auto.commit'] || this.clock.monotonic() < this.nextAutoCommitMs) return;
     this.restartInterval();
@@ -105,7 +106,7 @@ export class Commits {
     return Math.max(1, this.nextAutoCommitMs - this.clock.monotonic());
   }
 
-  /** Before partitions are given up, where auto commit is on. Never rejects. */
+  /** Commits before a revocation, if auto commit is enabled. Never rejects. */
   async autoCommitSync(timeoutMs = this.config['default.api.timeout.ms']): Promise<void> {
     if (!this.config['enable.auto.commit']) return;
     try {
@@ -119,13 +120,13 @@ export class Commits {
     return this.offsets.commit(offsets, this.subscription.isAutomatic);
   }
 
-  /** What the application throws in a commit callback is its own; it must not become an unhandled rejection. */
+  /** An exception in the application's commit callback must not become an unhandled rejection. */
   private track(commit: Promise<unknown>): void {
     const before = this.underWay;
     this.underWay = commit.then(ignore, ignore).then(() => before);
   }
 
-  /** The positions behind what was handed out. */
+  /** Returns the positions after the records that were returned. */
   private positions(): PartitionOffset[] {
     const offsets: PartitionOffset[] = [];
     for (const state of this.subscription.each()) {

@@ -3,13 +3,16 @@ import type { Link } from '../../rpc/link.ts';
 import type { ConsumerConfig } from '../client-config.ts';
 import type { AssignedTopic, HeartbeatAnswer, HeartbeatProtocol } from './epoch-membership.ts';
 
-/** What a member of a consumer group says in its heartbeats (KIP-848): each field when it changed, all of them when it joins. */
+/**
+ * The state that a member reports in ConsumerGroupHeartbeat (KIP-848): all fields on joining, then only those that
+ * changed.
+ */
 export interface ConsumerWishes {
   /** Sorted. */
   topics(): readonly string[];
-  /** For the broker to match (RE2); null: none. */
+  /** An RE2 pattern for the broker to match, or null. */
   regex(): string | null;
-  /** What the member has, after it gave up what it was told to. */
+  /** The partitions that the member owns, after any revocation. */
   owned(): readonly AssignedTopic[];
 }
 
@@ -51,7 +54,7 @@ export class ConsumerHeartbeats implements HeartbeatProtocol {
         rackId: isWhole && config['client.rack'] !== '' ? config['client.rack'] : null,
         rebalanceTimeoutMs: isWhole ? config['max.poll.interval.ms'] : -1,
         subscribedTopicNames: isWhole || next.topics !== sent.topics ? topics : null,
-        // An empty one takes back what was said before.
+        // An empty string clears the previous pattern.
         subscribedTopicRegex: isWhole || regex !== sent.regex ? (regex ?? (sent.regex === null ? null : '')) : null,
         serverAssignor: isWhole ? config['group.remote.assignor'] : null,
         topicPartitions: isWhole || next.owned !== sent.owned ? owned : null,

@@ -14,12 +14,13 @@ import { Writer } from '../../protocol/writer.ts';
 import { groupByTopic, type TopicPartition } from './topic-partition.ts';
 
 /**
- * What members of a classic consumer group say to each other through the coordinator, who does not look inside (protocol type `consumer`):
- * a subscription in JoinGroup's metadata, an assignment in SyncGroup.
+ * The `consumer` protocol of classic groups: subscriptions in JoinGroup and assignments in SyncGroup. Both are opaque
+ * to the coordinator.
  *
- *     version i16 │ fields of that version │ whatever newer versions append (skipped)
+ *     version i16 │ fields of that version │ fields of newer versions (skipped)
  *
- * Subscription v1 adds the owned partitions (KIP-429), v2 the generation (KIP-792), v3 the rack (KIP-881). A reader takes a version above its own as its own.
+ * Subscription v1 adds the owned partitions (KIP-429), v2 the generation (KIP-792) and v3 the rack (KIP-881). A newer
+ * version is parsed as the newest known one.
  */
 const VERSION_MAX = 3;
 
@@ -50,7 +51,7 @@ export interface MemberMetadata {
   readonly topics: readonly string[];
   readonly userData: Buffer | null;
   readonly ownedPartitions: readonly TopicPartition[];
-  /** The generation in which they are owned; −1 when not said. */
+  /** The generation of the owned partitions, or -1 if unknown. */
   readonly generation: number;
   readonly rackId: string | null;
 }
@@ -78,7 +79,7 @@ export function decodeSubscription(buffer: Buffer): MemberMetadata {
   };
 }
 
-/** Some clients say version 1 and stop where version 0 ends. */
+/** Some clients declare version 1 but send only the fields of version 0. */
 function readSubscription(reader: Reader, version: number): MessageOf<typeof Subscription> {
   const { position } = reader;
   try {
@@ -94,7 +95,9 @@ export function encodeAssignment(partitions: readonly TopicPartition[], userData
   return encode(Assignment, VERSION_MAX, { assignedPartitions: wireForm(partitions), userData });
 }
 
-/** No bytes mean no partitions: so says a coordinator whose leader left a member out. Throws WireError. */
+/**
+ * An empty buffer means no partitions. The coordinator sends one if the leader omitted the member. Throws WireError.
+ */
 export function decodeAssignment(buffer: Buffer): readonly TopicPartition[] {
   if (buffer.length === 0) return [];
   const { reader, version } = open(buffer);

@@ -31,21 +31,13 @@ import { type PartitionState, type RebalanceListener, Subscription, Subscription
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from './timestamps.ts';
 import { placeOf, type TopicPartition } from './topic-partition.ts';
 
-/**
- * The consumer. Everything that the application must notice happens inside `poll`: rebalance listeners, auto commit, errors; between polls only
- * heartbeats and fetches that are under way go on.
- *
- *     poll: membership ─→ auto commit ─→ positions (committed, or auto.offset.reset) ─→ records at hand, else fetch and wait
- *
- * Invariants: one poll at a time; a record is handed out once per position; the position is behind the last record that was handed out, so what auto commit
- * stores is what earlier polls returned; after `close` no timer and no connection is left.
- */
+/** The second argument of the {@link Consumer} constructor. */
 export interface ConsumerOptions<K, V> {
   readonly keyDeserializer?: Deserializer<K>;
   readonly valueDeserializer?: Deserializer<V>;
-  /** In place of those that partition.assignment.strategy names. */
+  /** Custom assignors for the classic protocol. They replace `partition.assignment.strategy`. */
   readonly assignors?: readonly Assignor[];
-  /** Told of auto commits that failed for good; the consumer goes on. */
+  /** Called when an auto commit fails with a non-retriable error. The consumer continues. */
   readonly onCommitError?: (error: ClientError) => void;
 }
 
@@ -53,7 +45,7 @@ export type { CommitCallback } from './commits.ts';
 
 const CLOSE_TIMEOUT_MS = 30_000;
 
-/** What a consumer with a group.id has besides. */
+/** The components that exist only with a group.id. */
 interface Group {
   readonly membership: Membership;
   readonly offsets: MemberOffsets;
@@ -127,7 +119,7 @@ export class Consumer<K = Buffer, V = Buffer> {
       : this.classic(link, ports, commitsOf, options.assignors);
   }
 
-  /** Members assign (group.protocol=classic). */
+  /** The group leader assigns partitions (group.protocol=classic). */
   private classic(
     link: CoordinatorLink,
     ports: ClientPorts,
@@ -149,7 +141,7 @@ export class Consumer<K = Buffer, V = Buffer> {
     return { membership, offsets, commits, rebalancer };
   }
 
-  /** The coordinator assigns (group.protocol=consumer, KIP-848). */
+  /** The coordinator assigns partitions (group.protocol=consumer, KIP-848). */
   private brokerAssigned(
     link: CoordinatorLink,
     ports: ClientPorts,
@@ -176,9 +168,9 @@ export class Consumer<K = Buffer, V = Buffer> {
     this.checkOpen();
     const { membership } = this.grouped();
     if (topics instanceof SubscriptionPattern && this.config['group.protocol'] !== 'consumer')
-      throw illegalState('a pattern for the broker needs group.protocol=consumer; give a RegExp');
+      throw illegalState('a SubscriptionPattern requires group.protocol=consumer; use a RegExp instead');
     if (this.subscription.mode.kind === 'manual')
-      throw illegalState('partitions were assigned by hand: unsubscribe first');
+      throw illegalState('cannot subscribe after assign(); call unsubscribe() first');
     this.subscription.listener = listener;
     this.metadata.forgetErrors();
     if (topics instanceof RegExp) {
@@ -188,7 +180,7 @@ export class Consumer<K = Buffer, V = Buffer> {
       this.subscription.mode = { kind: 'broker-pattern', pattern: topics.pattern };
       this.metadata.wantOnly([]);
     } else {
-      if (topics.some((topic) => topic === '')) throw illegalState('a topic without a name');
+      if (topics.some((topic) => topic === '')) throw illegalState('a topic name must not be empty');
       this.subscription.mode = { kind: 'topics', topics: new Set(topics) };
       this.metadata.wantOnly(topics);
     }
@@ -199,7 +191,7 @@ export class Consumer<K = Buffer, V = Buffer> {
   /** Takes partitions without a group. Replaces what was assigned before. */
   assign(partitions: readonly TopicPartition[]): void {
     this.checkOpen();
-    if (this.subscription.isAutomatic) throw illegalState('topics were subscribed to: unsubscribe first');
+    if (this.subscription.isAutomatic) throw illegalState('cannot assign after subscribe(); call unsubscribe() first');
     this.subscription.mode = { kind: 'manual' };
     this.metadata.forgetErrors();
     this.subscription.assign(partitions);
@@ -249,8 +241,8 @@ export class Consumer<K = Buffer, V = Buffer> {
 
   private async polled<T>(timeoutMs: number, collect: () => T[]): Promise<T[]> {
     this.checkOpen();
-    if (this.pollInProgress !== null) throw illegalState('one poll at a time');
-    if (this.subscription.mode.kind === 'none') throw illegalState('neither subscribed nor assigned');
+    if (this.pollInProgress !== null) throw illegalState('another poll is already in progress');
+    if (this.subscription.mode.kind === 'none') throw illegalState('call subscribe() or assign() before poll()');
     this.group?.membership.polling(true);
     const polling = this.pollUntil(this.clock.monotonic() + timeoutMs, collect);
     this.pollInProgress = polling.then(ignore, ignore);
@@ -290,7 +282,7 @@ export class Consumer<K = Buffer, V = Buffer> {
     }
   }
 
-  /** A topic that the cluster refuses for good is the application's to know; the others are read on by the next poll. */
+  /** Throws a non-retriable topic error once. The next poll continues with the other topics. */
   private checkTopics(): void {
     if (this.metadata.refusal !== null) throw this.metadata.refusal;
     const refused = this.metadata.takeRefusedTopics().filter((name) => this.subscription.names(name));
@@ -309,7 +301,7 @@ export class Consumer<K = Buffer, V = Buffer> {
   /** Sets the next offset to be read. */
   seek(partition: TopicPartition, offset: number): void {
     if (!(Number.isSafeInteger(offset) && offset >= 0))
-      throw illegalState(`offset ${offset}; allowed: an integer from 0`);
+      throw illegalState(`invalid offset ${offset}; expected a non-negative integer`);
     this.stateOf(partition).seek(offset);
     this.signal.ring();
   }
@@ -365,7 +357,7 @@ export class Consumer<K = Buffer, V = Buffer> {
     return state;
   }
 
-  // ── offsets of the log: each within default.api.timeout.ms, or the time that is given ──
+  // ── log offsets ──
 
   /** For each partition the first offset at or after its time; null where there is none. */
   async offsetsForTimes(
@@ -435,7 +427,6 @@ export class Consumer<K = Buffer, V = Buffer> {
     commits.commitAsync(offsets ?? undefined, callback);
   }
 
-  // ── the end ──
 
   /** Commits (auto commit), gives up the partitions, leaves the group, and ends all connections. Never rejects; idempotent. */
   async close(options: { timeoutMs?: number } = {}): Promise<void> {
@@ -472,7 +463,7 @@ export class Consumer<K = Buffer, V = Buffer> {
   }
 
   private grouped(): Group {
-    if (this.group === null) throw illegalState('this needs a group.id');
+    if (this.group === null) throw illegalState('this call requires a group.id');
     return this.group;
   }
 

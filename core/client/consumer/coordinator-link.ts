@@ -4,14 +4,12 @@ import { brokerError } from '../client-error.ts';
 import type { BrokerAddress, Connections } from '../connections.ts';
 import { findGroupCoordinator } from '../find-coordinator.ts';
 
-/** A connection of its own: a fetch's long poll must not hold up heartbeats. */
+/** A separate connection, so that a long-polling fetch cannot delay heartbeats. */
 const CHANNEL = 'coordinator';
-/** For what must not wait behind a JoinGroup: nothing on its connection is answered before it. */
+/** For requests that must not queue behind a pending JoinGroup, which blocks its connection. */
 const ASIDE_CHANNEL = 'goodbye';
 
-/**
- * Where the group's coordinator is: found when it is first needed, and again after somebody called `forget`. One attempt; waiting belongs to the caller.
- */
+/** Finds the group coordinator on first use, and again after `forget`. It makes one attempt, and the caller retries. */
 export class CoordinatorLink {
   readonly groupId: string;
   private readonly connections: Connections;
@@ -35,7 +33,7 @@ export class CoordinatorLink {
     return this.current;
   }
 
-  /** The link, if it is known; with `aside` one past a JoinGroup that is not answered. */
+  /** Returns the link if the coordinator is known. With `aside`, returns one that bypasses a pending JoinGroup. */
   known(aside: boolean): Link | null {
     if (this.current === null || this.broker === null) return null;
     return aside ? this.connections.linkTo(this.broker, ASIDE_CHANNEL) : this.current;

@@ -18,29 +18,30 @@ import type { Membership } from './membership.ts';
 import type { TopicPartition } from './topic-partition.ts';
 
 /**
- * A member's side of the classic group protocol: its place in the group, join and sync, leaving, and what heartbeats and refused commits tell of it.
+ * The member side of the classic group protocol: JoinGroup, SyncGroup, LeaveGroup, and heartbeat and commit errors.
  *
- *     unjoined ── JoinGroup ──→ (leader assigns) ── SyncGroup ──→ stable ── heartbeat 27, a new wish ──→ rejoin
+ *     unjoined ── JoinGroup ──→ (leader assigns) ── SyncGroup ──→ stable ── rebalance, new subscription ──→ rejoin
  *         ↑                                                        │
- *         └──── lost: fenced generation, unknown member, session or poll interval over
+ *         └──── lost: illegal generation, unknown member, session or poll timeout
  *
- * Invariants: one join at a time; heartbeats go out only between JoinGroup's answer and the next JoinGroup; what the application must hear (revoked,
- * assigned, lost) is never said here but by the rebalancer inside poll, who asks what `join` came to, and `isLost`.
- * The network errors of a single call never escape: they cost a backoff and, where it helps, another search for the coordinator.
+ * Invariants:
+ * - At most one join is in progress. Heartbeats are sent only between a JoinGroup response and the next JoinGroup.
+ * - Listeners are never called here. The rebalancer calls them inside poll, based on `join` and `isLost`.
+ * - Network errors never escape. They cause a backoff and, where it helps, a new coordinator lookup.
  */
 const NO_GENERATION = -1;
 const PROTOCOL_TYPE = 'consumer';
-/** What a JoinGroup may take beyond the rebalance timeout. */
+/** Added to the rebalance timeout to get the JoinGroup request timeout. */
 const JOIN_EXTRA_MS = 5_000;
 
-/** What the coordinator needs to know of its consumer. */
+/** The consumer state that the join needs. */
 export interface GroupView {
-  /** The topics subscribed to now. */
+  /** The current subscription. */
   topics(): readonly string[];
   owned(): readonly TopicPartition[];
-  /** Partition counts of the topics that exist, asked for where unknown. */
+  /** Returns the partition counts of existing topics, fetching metadata if needed. */
   partitionCounts(topics: readonly string[]): Promise<ReadonlyMap<string, number>>;
-  /** Something changed that poll must look at. */
+  /** Wakes up poll after a state change. */
   onChange(): void;
 }
 
@@ -65,20 +66,20 @@ export class GroupCoordinator implements Membership {
   private readonly heartbeats: Heartbeats;
   private member = '';
   private generationId = NO_GENERATION;
-  /** The membership that the present records were given to: kept when it is lost, until the next one. */
+  /** The membership under which the current records were fetched. It is kept after a loss, until the next join. */
   private joinedAs: Committer | null = null;
   private joining = false;
   private failures = 0;
   private closed = false;
-  /** The group must be joined (again) at the next poll. */
+  /** Whether the next poll must join or rejoin the group. */
   rejoinNeeded = true;
-  /** The membership ended from outside since the last join: what was owned is lost, not revoked. */
+  /** Whether the member was removed since the last join. Its partitions are then lost, not revoked. */
   isLost = false;
-  /** An error that only the application can act on; thrown by the next poll. */
+  /** A non-retriable error for the next poll to throw. */
   fatal: ClientError | null = null;
-  /** Whether this member leads, and the partition counts that its assignment was made from. */
+  /** On the group leader, the partition counts that the assignment was based on. Null on other members. */
   leaderSnapshot: ReadonlyMap<string, number> | null = null;
-  /** What the last assignment was: sticky assignors tell it although it has been given up. */
+  /** The previous assignment. Sticky assignors report it even after it was revoked. */
   private lastAssigned: Pick<Joined, 'partitions' | 'generation'> = { partitions: [], generation: NO_GENERATION };
   private pauseTimer: Timer | null = null;
   private endPause: (() => void) | null = null;
@@ -106,7 +107,7 @@ export class GroupCoordinator implements Membership {
     return this.generationId !== NO_GENERATION;
   }
 
-  /** A rebalance is under way. */
+  /** Whether a rebalance is in progress. */
   get isJoining(): boolean {
     return this.joining;
   }
@@ -122,14 +123,14 @@ export class GroupCoordinator implements Membership {
   }
 
   /**
-   * Under which membership records were handed out. A member that was thrown out meanwhile is told so by whoever it commits with; to be nobody
-   * instead would pass, since a group takes transactional offsets of nobody in particular (KIP-447).
+   * The membership under which records were returned. It is kept after a loss, so that a transactional commit with it
+   * is fenced. An empty membership would be accepted (KIP-447).
    */
   get groupMetadata(): Committer {
     return this.joinedAs ?? this.committer;
   }
 
-  /** Poll begins or ends: between the two max.poll.interval.ms does not run. */
+  /** Marks the start or end of a poll. max.poll.interval.ms does not run during a poll. */
   polling(isPolling: boolean): void {
     this.heartbeats.polling(isPolling);
   }
@@ -140,7 +141,10 @@ export class GroupCoordinator implements Membership {
     this.view.onChange();
   }
 
-  /** One attempt to join. Resolves with the assignment, or null when it is to be tried again (after the backoff, which is part of the call). Never rejects: see `fatal`. */
+  /**
+   * Makes one join attempt. Resolves to the assignment, or to null after a backoff if it must be retried. Never
+   * rejects: see `fatal`.
+   */
   async join(): Promise<Joined | null> {
     this.joining = true;
     this.rejoinNeeded = false;
@@ -205,7 +209,7 @@ export class GroupCoordinator implements Membership {
     this.heartbeats.start();
     const assignor = this.assignors.find((each) => each.name === response.protocolName);
     if (assignor === undefined)
-      throw new ClientError('INCONSISTENT_GROUP_PROTOCOL', `the group chose ${response.protocolName}`);
+      throw new ClientError('INCONSISTENT_GROUP_PROTOCOL', `the group selected the unknown assignor ${response.protocolName}`);
     const isLeader = response.leader === response.memberId;
     const assignments = isLeader && !response.skipAssignment ? await this.assign(assignor, response) : [];
     if (!isLeader) this.leaderSnapshot = null;
@@ -234,7 +238,7 @@ export class GroupCoordinator implements Membership {
     }
   }
 
-  /** The leader's work. */
+  /** Computes the assignment, on the group leader. */
   private async assign(assignor: Assignor, response: ResponseOf<typeof JoinGroup>) {
     const members: GroupMember[] = response.members.map(({ memberId, groupInstanceId, metadata }) => {
       const { topics, ownedPartitions, generation, userData } = decodeSubscription(metadata);
@@ -301,7 +305,9 @@ export class GroupCoordinator implements Membership {
     });
   }
 
-  /** What a heartbeat's answer means. Returns in how many ms the next one is due; null when the membership is over. */
+  /**
+   * Handles a heartbeat response. Returns the milliseconds until the next heartbeat, or null if the membership ended.
+   */
   onHeartbeat(code: number): number | null {
     switch (code) {
       case ErrorCode.NONE:
@@ -327,28 +333,28 @@ export class GroupCoordinator implements Membership {
     }
   }
 
-  /** Too slow: others shall have the partitions. A static member keeps its place until its session ends. */
+  /** Leaves the group after max.poll.interval.ms. A static member remains until its session expires. */
   onPollTimeout(): Promise<void> {
     const leaving = this.leave('consumer poll timeout has expired.');
     this.end(true);
     return leaving;
   }
 
-  /** A commit of this member was refused; one of an earlier membership says nothing of this one. */
+  /** Handles a rejected commit. A commit from an earlier membership is ignored. */
   onCommitRefused(code: number, committer: Committer): void {
     if (committer.generation !== this.generationId || committer.memberId !== this.member) return;
     if (code === ErrorCode.REBALANCE_IN_PROGRESS) return this.requestRejoin();
     if (committer.generation !== NO_GENERATION && !this.joining) this.end(code === ErrorCode.UNKNOWN_MEMBER_ID);
   }
 
-  /** The membership ended while nobody was joining: poll must look. */
+  /** Ends the membership outside a join, and wakes up poll. */
   private end(forgetsMember: boolean): null {
     this.lose(forgetsMember);
     this.view.onChange();
     return null;
   }
 
-  /** The membership is over. */
+  /** Marks the membership as lost. */
   private lose(forgetsMember: boolean): void {
     if (this.isMember) this.isLost = true;
     this.generationId = NO_GENERATION;
@@ -357,7 +363,7 @@ export class GroupCoordinator implements Membership {
     this.heartbeats.stop();
   }
 
-  /** Tells the coordinator goodbye; a static member says nothing. Never rejects. */
+  /** Sends LeaveGroup, unless the member is static. Never rejects. */
   async leave(reason: string): Promise<void> {
     const { member } = this;
     if (member === '' || this.config['group.instance.id'] !== null) return;
@@ -367,11 +373,11 @@ export class GroupCoordinator implements Membership {
       const members = [{ memberId: member, groupInstanceId: null, reason }];
       await link.request(LeaveGroup, { groupId: this.groupId, memberId: member, members });
     } catch {
-      // The session timeout will do it.
+      // The session timeout will remove the member.
     }
   }
 
-  /** Unsubscribed: leaves and forgets the membership without a loss. */
+  /** Leaves after an unsubscribe, without marking partitions as lost. */
   async leaveForGood(reason: string): Promise<void> {
     const leaving = this.leave(reason);
     this.heartbeats.stop();

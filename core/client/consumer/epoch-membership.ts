@@ -10,14 +10,16 @@ import type { CoordinatorLink } from './coordinator-link.ts';
 import type { Membership } from './membership.ts';
 
 /**
- * A member of a group whose coordinator assigns: consumer groups (KIP-848) and share groups (KIP-932). Everything is said in heartbeats; the member's
- * epoch is its place in the group.
+ * Membership in a group whose coordinator assigns partitions: consumer groups (KIP-848) and share groups (KIP-932). All
+ * state travels in heartbeats, and the member epoch fences stale members.
  *
- *     start ─ epoch 0, everything ─→ member ─ only what changed, each interval or as soon as there is news ─→ … ─ epoch −1 ─→ gone
- *                                      └─ fenced, unknown ─→ lost: all partitions, and joined again by the next poll
+ *     start ─ epoch 0, full state ─→ member ─ changes only, each interval or on change ─→ … ─ epoch -1 ─→ left
+ *                                      └─ fenced or unknown ─→ all partitions lost; the next poll rejoins
  *
- * Invariants: one heartbeat under way; an answer about a membership that is over changes nothing; after a failure everything is said again.
- * What an assignment does to the consumer belongs to others: they read `target` inside poll and say `tell` when they have followed it.
+ * Invariants: at most one heartbeat is in flight. A response for an earlier membership is ignored. After a failure, the
+ * full state is sent again.
+ *
+ * Other classes apply the assignment. They read `target` inside poll and call `tell` afterwards.
  */
 export interface AssignedTopic {
   readonly topicId: string;
@@ -29,14 +31,14 @@ export interface HeartbeatAnswer {
   readonly errorMessage: string | null;
   readonly memberEpoch: number;
   readonly heartbeatIntervalMs: number;
-  /** null: as before. */
+  /** Null if unchanged. */
   readonly assignment: { readonly topicPartitions: readonly AssignedTopic[] } | null;
 }
 
 export interface HeartbeatProtocol {
-  /** `isWhole`: everything, not only what changed since the last one. Rejects with RpcError. */
+  /** Sends a heartbeat. With `isWhole`, it includes unchanged fields too. Rejects with RpcError. */
   beat(link: Link, memberId: string, epoch: number, isWhole: boolean): Promise<HeartbeatAnswer>;
-  /** What a member says who goes: −1, or −2 when it means to come back under its group.instance.id. */
+  /** The epoch to leave with: -1, or -2 for a static member that will return. */
   readonly leaveEpoch: number;
 }
 
@@ -46,9 +48,9 @@ export class EpochMembership implements Membership {
   readonly groupId: string;
   readonly isJoining = false;
   isLost = false;
-  /** An error that only the application can act on; thrown by the next poll. */
+  /** A non-retriable error for the next poll to throw. */
   fatal: ClientError | null = null;
-  /** The newest assignment; null before the first. */
+  /** The latest assignment, or null before the first. */
   target: readonly AssignedTopic[] | null = null;
   private readonly ports: ClientPorts;
   private readonly clock: Clock;
@@ -60,7 +62,7 @@ export class EpochMembership implements Membership {
   private epoch = JOINING;
   private joinedAs: Committer | null = null;
   private isActive = false;
-  /** Counts memberships: an answer that belongs to another one is dropped. */
+  /** Counts memberships, so that responses for an earlier one are dropped. */
   private life = 0;
   private isWhole = true;
   private isInFlight = false;
@@ -110,7 +112,7 @@ export class EpochMembership implements Membership {
     this.lastPollMs = this.clock.monotonic();
   }
 
-  /** Joins, unless that has begun. */
+  /** Joins the group, unless already joining or joined. */
   start(): void {
     if (this.isActive || this.closed) return;
     this.isActive = true;
@@ -123,7 +125,7 @@ export class EpochMembership implements Membership {
     if (this.isActive) this.tell();
   }
 
-  /** There is something to say: at once, or right behind the heartbeat that is under way. */
+  /** Sends a heartbeat now, or as soon as the one in flight completes. */
   tell(): void {
     if (!this.isActive) return;
     if (this.isInFlight) this.hasNews = true;
@@ -167,7 +169,7 @@ export class EpochMembership implements Membership {
     return `group ${JSON.stringify(this.groupId)}`;
   }
 
-  /** When the next heartbeat is due. */
+  /** Returns the milliseconds until the next heartbeat. */
   private onAnswer(answer: HeartbeatAnswer): number {
     const { errorCode, memberEpoch, heartbeatIntervalMs, assignment } = answer;
     if (errorCode !== ErrorCode.NONE) return this.onRefusal(errorCode, answer.errorMessage);
@@ -215,14 +217,14 @@ export class EpochMembership implements Membership {
     return backoffMs(this.ports.random, base, max, ++this.failures);
   }
 
-  /** Only the application can do something about it. */
+  /** Records a non-retriable error for the application. */
   private end(error: ClientError): number {
     this.fatal = error;
     this.lose();
     return 0;
   }
 
-  /** The membership is over; the next poll begins another. */
+  /** Marks the membership as lost. The next poll rejoins. */
   private lose(): void {
     if (this.epoch > JOINING) this.isLost = true;
     this.stop();
@@ -238,7 +240,7 @@ export class EpochMembership implements Membership {
     this.timer = null;
   }
 
-  /** Too slow: others shall have the partitions. */
+  /** Leaves the group after max.poll.interval.ms. */
   private onPollTimeout(): Promise<void> {
     const leaving = this.sayGoodbye();
     this.lose();
@@ -265,7 +267,7 @@ export class EpochMembership implements Membership {
     try {
       await this.protocol.beat(link, this.memberId, this.protocol.leaveEpoch, false);
     } catch {
-      // The session's end will do it.
+      // The session timeout will remove the member.
     }
   }
 

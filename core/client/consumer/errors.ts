@@ -1,6 +1,6 @@
 import { ClientError } from '../client-error.ts';
 
-/** The consumer's own errors: those that no broker answered. */
+/** Errors that the consumer raises itself. */
 export function illegalState(message: string): ClientError {
   return new ClientError('ILLEGAL_STATE', message);
 }
@@ -10,9 +10,9 @@ export function closedError(): ClientError {
 }
 
 export function timedOut(what: string, cause?: ClientError): ClientError {
-  const because = cause === undefined ? '' : `; last: ${cause.message}`;
+  const because = cause === undefined ? '' : `; last error: ${cause.message}`;
   const outcome = cause?.outcome ?? 'failed';
-  return new ClientError('TIMEOUT', `${what}: not within the time limit${because}`, {
+  return new ClientError('TIMEOUT', `${what}: timed out${because}`, {
     retriable: true,
     outcome,
     cause,

@@ -1,13 +1,14 @@
 import { ErrorCode } from '../../protocol/errors.ts';
 
 /**
- * The client's half of a fetch session with one broker (KIP-227): both sides remember which partitions are fetched, and from where, so that
- * requests and answers name only what changed.
+ * The client side of an incremental fetch session (KIP-227). Both sides remember the partitions and offsets, so that
+ * requests and responses contain only changes.
  *
- *     full, epoch 0 ─ answer with an id ─→ epoch 1, 2, …: changes and forgotten partitions ─ refused, or broken ─→ full again
+ *     full, epoch 0 ─ response with an ID ─→ epoch 1, 2, …: changed and forgotten partitions ─ error ─→ full again
  *
- * Invariant: after `request` the broker, if it answers, fetches exactly the partitions that were wanted. Pure.
- * A session costs the broker memory and pays where most partitions have nothing new, so it is begun for many partitions only.
+ * Invariant: after `request`, the broker fetches exactly the requested partitions. No I/O happens here.
+ *
+ * A session uses broker memory and helps only when most partitions are idle, so it is used only for many partitions.
  */
 export interface FetchWish {
   readonly partition: number;
@@ -36,10 +37,10 @@ export class FetchSession {
   private id = 0;
   private epoch = FULL_EPOCH;
   private known = new Map<string, Known>();
-  /** What the broker knows once it has answered the request that is under way. */
+  /** The broker's session state after the request in flight. */
   private next = new Map<string, Known>();
 
-  /** The part of a Fetch request that says which partitions. */
+  /** Builds the session and partition fields of a Fetch request. */
   request<W extends FetchWish>(wanted: readonly TopicWishes<W>[]) {
     if (this.epoch === FULL_EPOCH) {
       const count = wanted.reduce((sum, { partitions }) => sum + partitions.length, 0);
@@ -83,7 +84,7 @@ export class FetchSession {
     );
   }
 
-  /** False when the broker refused the session: the next request is a full one, and need not wait. */
+  /** Returns false if the broker rejected the session. The next request is then a full one and needs no backoff. */
   onAnswer(errorCode: number, sessionId: number): boolean {
     switch (errorCode) {
       case ErrorCode.FETCH_SESSION_ID_NOT_FOUND:
@@ -106,7 +107,7 @@ export class FetchSession {
     return true;
   }
 
-  /** Nobody knows what the broker took in: the next request names everything, and closes the session that there may be. */
+  /** Called when the broker's state is unknown. The next request is a full one, and closes any existing session. */
   restart(): void {
     this.epoch = FULL_EPOCH;
     this.known = new Map();

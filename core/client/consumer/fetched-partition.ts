@@ -8,7 +8,7 @@ import type { Deserializer } from '../producer/serializers.ts';
 import { BatchView, type OpenBatch } from './batch-view.ts';
 import type { PartitionState } from './subscription.ts';
 
-/** A record as poll returns it. */
+/** A record returned by `poll`. */
 export interface ConsumerRecord<K = Buffer, V = Buffer> {
   readonly topic: string;
   readonly partition: number;
@@ -19,7 +19,7 @@ export interface ConsumerRecord<K = Buffer, V = Buffer> {
   readonly key: K | null;
   readonly value: V | null;
   readonly headers: readonly RecordHeader[];
-  /** −1 unknown. */
+  /** The leader epoch of the record's batch, or -1 if unknown. */
   readonly leaderEpoch: number;
 }
 
@@ -34,16 +34,18 @@ export interface Deserializers<K, V> {
 }
 
 /**
- * What one fetch brought for one partition, handed out bit by bit: batches are decompressed and decoded only when poll gets to them.
+ * The fetched data of one partition. Batches are decompressed and decoded only when poll reaches them.
  *
- * Invariants: records below the position that was asked for are skipped (a broker sends whole batches); control batches are never handed out;
- * with `aborted` (read_committed) neither are records of aborted transactions: a transaction's records lie between its first offset and its
- * abort marker. `nextOffset` is where the next fetch begins, also behind what was skipped.
+ * Invariants:
+ * - Records before the fetch offset are skipped, because brokers send whole batches.
+ * - Control batches are never returned.
+ * - With read_committed, a producer's records between an aborted transaction's first offset and its marker are skipped.
+ * - `nextOffset` is where the next fetch starts. It advances past skipped records too.
  */
 export class FetchedPartition {
   readonly state: PartitionState;
   nextOffset: number;
-  /** The epoch of the batch before `nextOffset`, shown or not; −1: nothing was taken yet. */
+  /** The leader epoch of the batch before `nextOffset`, even if it was skipped. -1 before the first batch. */
   lastEpoch = -1;
   private readonly batches: Iterator<RecordBatch>;
   private readonly aborted: AbortedTransaction[] | null;
@@ -66,7 +68,10 @@ export class FetchedPartition {
     this.checksCrc = checksCrc;
   }
 
-  /** Appends up to `countMax` records to `target`; returns false when there is nothing left. Throws ClientError, again on each call after the first. */
+  /**
+   * Appends up to `countMax` records to `target`. Returns false if none remain. Once it throws ClientError, every later
+   * call does.
+   */
   take<K, V>(target: ConsumerRecord<K, V>[], countMax: number, deserializers: Deserializers<K, V>): boolean {
     if (this.failure !== null) throw this.failure;
     const end = target.length + countMax;
@@ -84,7 +89,10 @@ export class FetchedPartition {
     return true;
   }
 
-  /** The next batches (the rest of one that was begun) up to `recordsMax` records, at least one; returns false when there is nothing left. Throws ClientError. */
+  /**
+   * Appends at least one batch, up to `recordsMax` records, starting with any partly read batch. Returns false if none
+   * remain. Throws ClientError.
+   */
   takeBatches(target: BatchView[], recordsMax: number): boolean {
     if (this.failure !== null) throw this.failure;
     let left = recordsMax;
@@ -105,7 +113,7 @@ export class FetchedPartition {
     return true;
   }
 
-  /** The next record of the open batch; null at its end, and for one below the position. */
+  /** Returns the next record of the open batch. Returns null at its end, or for a record before the position. */
   private next<K, V>(batch: OpenBatch, deserializers: Deserializers<K, V>): ConsumerRecord<K, V> | null {
     const { cursor, partitionLeaderEpoch } = batch;
     if (!cursor.next()) {
@@ -137,12 +145,12 @@ export class FetchedPartition {
     try {
       return deserializer(this.state.topic, bytes);
     } catch (cause) {
-      const message = `the ${what} of ${this.state.key} at offset ${offset} cannot be read: ${(cause as Error).message}; seek past it to go on`;
+      const message = `cannot deserialize the ${what} of ${this.state.key} at offset ${offset}: ${(cause as Error).message}; seek past the record to continue`;
       throw new ClientError('DESERIALIZATION', message, { cause });
     }
   }
 
-  /** Opens the next batch that has records for the application. null at the end. */
+  /** Opens the next batch with records for the application, or returns null. */
   private openNext(): OpenBatch | null {
     for (;;) {
       const { value: batch, done } = this.batches.next();
@@ -151,7 +159,7 @@ export class FetchedPartition {
       if (this.checksCrc && !batch.isCrcValid) {
         throw new ClientError(
           'CORRUPT_MESSAGE',
-          `the batch of ${this.state.key} at offset ${batch.baseOffset} has a wrong CRC`,
+          `the batch of ${this.state.key} at offset ${batch.baseOffset} has an invalid CRC`,
           {
             code: 2,
           },

@@ -15,13 +15,15 @@ import { parseResetPolicy } from './reset-policy.ts';
 import type { PartitionState, Subscription } from './subscription.ts';
 
 /**
- * Fetches ahead: one request a broker under way, for those of its partitions whose last answer has been used up.
+ * Prefetches records, with at most one request in flight per broker, for the partitions that have no buffered data.
  *
- * Invariants: at most one answer a partition is held, so memory is bounded by fetch.max.bytes a broker; an answer counts only if the partition is still
- * assigned, by the same state, at the offset that was asked for; `position` moves only when records are handed out (or skipped).
+ * Invariants:
+ * - At most one response is buffered per partition, so memory is bounded by fetch.max.bytes per broker.
+ * - A response is used only if the partition still has the same state object and the requested offset.
+ * - `position` advances only when records are returned or skipped.
  *
- * Each fetch names the epoch of the record before it (KIP-320, by way of KIP-595): a leader whose log has not got that record says where the logs part, in the same
- * look at its log in which it would have read, so there is no moment between validation and fetch.
+ * Each fetch includes the last fetched leader epoch (KIP-320, KIP-595). If the logs have diverged, the leader responds
+ * with the divergence point instead of data, so no truncation can slip in between validation and fetch.
  */
 type PartitionAnswer = ResponseOf<typeof Fetch>['responses'][number]['partitions'][number];
 
@@ -33,7 +35,7 @@ export class Fetcher<K, V> {
   private readonly metadata: Metadata;
   private readonly subscription: Subscription;
   private readonly deserializers: Deserializers<K, V>;
-  /** Called when something came in, or a broker may be asked again. */
+  /** Called when data arrives or a broker can be fetched from again. */
   private readonly onProgress: () => void;
   private readonly busyNodes = new Set<number>();
   private readonly sessions = new Map<number, FetchSession>();
@@ -62,7 +64,7 @@ export class Fetcher<K, V> {
     this.onProgress = onProgress;
   }
 
-  /** Up to max.poll.records, in the order of arrival. Throws ClientError for what only the application can decide. */
+  /** Returns up to max.poll.records records in order of arrival. Throws ClientError for non-retriable errors. */
   collect(): ConsumerRecord<K, V>[] {
     return this.gather<ConsumerRecord<K, V>>(
       (fetched, records, countMax) => fetched.take(records, countMax, this.deserializers),
@@ -70,7 +72,7 @@ export class Fetcher<K, V> {
     );
   }
 
-  /** The same as views of batches: as many as begin within max.poll.records. */
+  /** Like `collect`, but returns the batches that start within max.poll.records. */
   collectBatches(): BatchView[] {
     return this.gather<BatchView>(
       (fetched, batches, countMax) => fetched.takeBatches(batches, countMax),
@@ -78,7 +80,7 @@ export class Fetcher<K, V> {
     );
   }
 
-  /** `take` says whether the partition has more; `countOf` counts records. */
+  /** `take` returns whether the partition has more data. `countOf` counts records. */
   private gather<T>(
     take: (fetched: FetchedPartition, target: T[], countMax: number) => boolean,
     countOf: (target: readonly T[]) => number,
@@ -95,7 +97,7 @@ export class Fetcher<K, V> {
       try {
         if (!take(fetched, target, countMax - countOf(target))) this.fetched.delete(key);
       } catch (error) {
-        // What was read before the bad record goes out first; the error comes again at the next poll.
+        // Return the records before the bad one first. The next poll throws the error.
         if (target.length === 0) throw error;
         this.advance(fetched);
         return target;
@@ -120,7 +122,7 @@ export class Fetcher<K, V> {
     return this.subscription.isCurrent(fetched.state) && fetched.state.position === fetched.nextOffset;
   }
 
-  /** Asks every broker that is not being asked. Returns in how many ms to call again, should nothing happen before. */
+  /** Sends a fetch to each broker that has none in flight. Returns the maximum milliseconds until the next call. */
   sendFetches(): number {
     const nowMs = this.clock.monotonic();
     const byNode = new Map<number, PartitionState[]>();
@@ -206,7 +208,7 @@ export class Fetcher<K, V> {
         }
       }
     } catch (error) {
-      // Not reached, or broken: reading again repeats nothing. A broker that has no version of Fetch in common will not learn it.
+      // A fetch is safe to retry after a connection error, but not after an unsupported version.
       const failure = connectionError(error, `fetch from broker ${nodeId}`);
       if (failure.kind === 'UNSUPPORTED_VERSION') this.failure = failure;
       session.restart();
@@ -242,7 +244,7 @@ export class Fetcher<K, V> {
     for (const state of states) state.retryAtMs = untilMs;
   }
 
-  /** `hasNewLeader`: the answer named one that was not known yet. */
+  /** `hasNewLeader` is true if the response named a leader that was not known yet. */
   private accept(state: PartitionState, offset: number, answer: PartitionAnswer, hasNewLeader: boolean): void {
     if (!this.subscription.isCurrent(state) || state.position !== offset) return;
     if (answer.errorCode !== ErrorCode.NONE) return this.onError(state, offset, answer.errorCode, hasNewLeader);
@@ -254,7 +256,7 @@ export class Fetcher<K, V> {
       const untilMs = this.clock.monotonic() + this.config['metadata.max.age.ms'];
       state.preferredReplica = { nodeId: answer.preferredReadReplica, untilMs };
       if (this.connections.link(answer.preferredReadReplica) === null) {
-        // The leader would name it again at once.
+        // Without new metadata, the leader would redirect to the same replica again.
         this.metadata.requestUpdate();
         this.delay([state]);
       }
@@ -294,8 +296,9 @@ export class Fetcher<K, V> {
   }
 
   /**
-   * The log has not got the epoch that was read: where it ends before the position it lost what was read, and is gone on with where the logs part,
-   * unless only the application can decide. Else only the epoch was unknown there, as at the end of a log whose last epochs are empty.
+   * Handles a diverging epoch. If it ends before the position, consumed records were truncated: continue from the
+   * divergence point, or fail if auto.offset.reset is none. Otherwise the leader only lacked the epoch, as happens when
+   * the last epochs of a log are empty.
    */
   private onTruncation(
     state: PartitionState,
@@ -315,7 +318,7 @@ export class Fetcher<K, V> {
 
   private onOutOfRange(state: PartitionState, offset: number): void {
     if (state.preferredReplica !== null) {
-      state.preferredReplica = null; // the follower may be behind: ask the leader
+      state.preferredReplica = null; // the follower may be lagging, so fetch from the leader
       return;
     }
     const { kind: policy } = parseResetPolicy(this.config['auto.offset.reset'])!;

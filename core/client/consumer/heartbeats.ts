@@ -7,16 +7,16 @@ import type { Committer } from '../group-offsets.ts';
 import type { CoordinatorLink } from './coordinator-link.ts';
 
 /**
- * The heartbeats of a member, and the watch over its polls: who does not poll within max.poll.interval.ms gives up its place.
+ * Sends the heartbeats of a classic group member, and enforces max.poll.interval.ms. `GroupCoordinator` interprets the
+ * responses.
  *
- * Invariants: one timer, one request under way; an answer about a membership that is over is not told.
- * What an answer means is for the coordinator to say.
+ * Invariants: there is one timer and at most one request in flight. A response for an earlier membership is dropped.
  */
 export interface HeartbeatMember {
   readonly isMember: boolean;
   readonly isJoining: boolean;
   readonly committer: Committer;
-  /** In how many ms the next one is due; null: none. */
+  /** Returns the milliseconds until the next heartbeat, or null to stop. */
   onHeartbeat(code: number): number | null;
   /** Never rejects. */
   onPollTimeout(): Promise<void>;
@@ -41,7 +41,7 @@ export class Heartbeats {
     this.member = member;
   }
 
-  /** Poll begins or ends: between the two max.poll.interval.ms does not run. */
+  /** Marks the start or end of a poll. max.poll.interval.ms does not run during a poll. */
   polling(isPolling: boolean): void {
     this.isPolling = isPolling;
     this.lastPollMs = this.clock.monotonic();
@@ -90,13 +90,13 @@ export class Heartbeats {
         this.lastAnswerMs = this.clock.monotonic();
       }
     } catch (error) {
-      // The search for a coordinator may be refused for good.
+      // The coordinator lookup can fail with a non-retriable error.
       const isRefusal = error instanceof ClientError && error.code > 0 && !error.retriable;
       code = isRefusal ? error.code : ErrorCode.COORDINATOR_NOT_AVAILABLE;
     }
     this.isInFlight = false;
     if (this.closed || member.isJoining || member.committer.generation !== generation) {
-      // An answer about a membership that is over; a join that got past its first half still needs its heartbeats.
+      // The response is for an earlier membership. A member between JoinGroup and SyncGroup still needs heartbeats.
       if (member.isJoining && member.isMember && this.timer === null) this.arm(this.config['heartbeat.interval.ms']);
       return;
     }

@@ -6,8 +6,8 @@ import type { Retries } from './retries.ts';
 import { keyOf, type TopicPartition } from './topic-partition.ts';
 
 /**
- * The offsets of the logs as this consumer's isolation level shows them: with read_committed a log ends at its last stable offset.
- * `once` is one attempt, for whoever retries himself; the others go on for default.api.timeout.ms.
+ * Looks up log offsets at the consumer's isolation level. With read_committed, a log ends at its last stable offset.
+ * `once` makes one attempt. The other methods retry for default.api.timeout.ms.
  */
 export class LogOffsets {
   private readonly connections: Connections;
@@ -30,12 +30,12 @@ export class LogOffsets {
     this.timeoutMs = timeoutMs;
   }
 
-  /** Rejects with ClientError for what a retry does not cure. */
+  /** Rejects with ClientError for non-retriable errors. */
   once(queries: readonly TimeQuery[]): Promise<OffsetLookup> {
     return lookUpOffsets(this.connections, this.metadata, queries, this.isolationLevel);
   }
 
-  /** By partition; null where no record is at or after the time. */
+  /** A partition's result is null if it has no record at or after the time. */
   async forTimes(
     queries: readonly TimeQuery[],
     timeoutMs = this.timeoutMs,
@@ -44,7 +44,7 @@ export class LogOffsets {
     return new Map([...found].map(([key, each]) => [key, each.offset < 0 ? null : each]));
   }
 
-  /** The offset at one timestamp for all: EARLIEST_TIMESTAMP, LATEST_TIMESTAMP. */
+  /** Looks up the same timestamp, EARLIEST_TIMESTAMP or LATEST_TIMESTAMP, in all partitions. */
   async at(
     partitions: readonly TopicPartition[],
     timestamp: number,

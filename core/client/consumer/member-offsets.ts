@@ -13,10 +13,11 @@ import type { PartitionOffset } from './offsets.ts';
 import type { TopicPartition } from './topic-partition.ts';
 
 /**
- * The group's offsets as a member stores and reads them: one attempt each, under the membership of now.
+ * Commits and fetches offsets under the current membership, with one attempt per call. `Commits` handles retries,
+ * ordering and auto commit.
  *
- * Invariant: a member without a place in the group, or whose group rebalances, stores nothing; a refusal that shows the membership to be over is told
- * to the coordinator. Retrying, order and auto commit belong to `Commits`.
+ * Invariant: nothing is committed while the member is outside the group or rejoining. An error that shows the
+ * membership has ended is passed on to `Membership`.
  */
 export class MemberOffsets {
   private readonly link: CoordinatorLink;
@@ -27,10 +28,10 @@ export class MemberOffsets {
     this.membership = membership;
   }
 
-  /** Rejects with the ClientError of the call, or of the first partition that was refused. */
+  /** Rejects with the ClientError of the request, or of the first rejected partition. */
   async commit(offsets: readonly PartitionOffset[], isGroupManaged: boolean): Promise<void> {
     const { membership } = this;
-    // Behind a JoinGroup it would wait for the next generation, and be refused for having the old one.
+    // The commit would queue behind the JoinGroup, and then be rejected for its old generation.
     if (isGroupManaged && membership.isJoining) throw rebalancing();
     if (isGroupManaged && !membership.isMember) {
       if (!membership.isLost) throw rebalancing();
@@ -63,7 +64,7 @@ export class MemberOffsets {
         this.membership.onCommitRefused(code, committer);
         return rebalancing();
       case ErrorCode.STALE_MEMBER_EPOCH:
-        // A heartbeat has raised the epoch meanwhile, or will.
+        // A heartbeat has bumped the member epoch, or soon will.
         return new ClientError('STALE_MEMBER_EPOCH', `${context}: ${errorOf(code).message}`, { code, retriable: true });
       case ErrorCode.ILLEGAL_GENERATION:
       case ErrorCode.FENCED_MEMBER_EPOCH:
@@ -75,7 +76,7 @@ export class MemberOffsets {
     }
   }
 
-  /** What is committed of these. Rejects with ClientError. */
+  /** Fetches the committed offsets. Rejects with ClientError. */
   async fetchCommitted(partitions: readonly TopicPartition[]): Promise<FetchedOffsets['offsets']> {
     const { groupId } = this.link;
     let fetched: FetchedOffsets;
@@ -99,7 +100,7 @@ export class MemberOffsets {
 function rebalancing(): ClientError {
   return new ClientError(
     'REBALANCE_IN_PROGRESS',
-    'the group is rebalancing: poll first, then commit what is still yours',
+    'the group is rebalancing; call poll(), then commit the partitions that are still assigned',
     {
       code: ErrorCode.REBALANCE_IN_PROGRESS,
     },
@@ -107,6 +108,6 @@ function rebalancing(): ClientError {
 }
 
 function commitFailed(why: string): ClientError {
-  const message = `the offsets cannot be committed (${why}): the group has gone on without this member, because polls came further apart than max.poll.interval.ms or heartbeats failed`;
+  const message = `cannot commit offsets (${why}): the consumer was removed from the group, because the time between polls exceeded max.poll.interval.ms or heartbeats failed`;
   return new ClientError('COMMIT_FAILED', message);
 }

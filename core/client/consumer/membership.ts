@@ -1,36 +1,36 @@
 import type { Committer } from '../group-offsets.ts';
 
-/** A member's place in its group, as the rest of the consumer needs to know it, whichever protocol the group speaks. */
+/** Group membership, independent of the group protocol. */
 export interface Membership {
   readonly isMember: boolean;
-  /** Nothing can be committed before a rebalance is over. Only the classic protocol stops for that. */
+  /** While true, offsets cannot be committed. Only the classic protocol has this state. */
   readonly isJoining: boolean;
-  /** The membership ended from outside: what was owned is lost, not revoked. */
+  /** Whether the member was removed from the group. Its partitions are then lost, not revoked. */
   readonly isLost: boolean;
   readonly committer: Committer;
-  /** Under which membership records were handed out: kept when it is lost, until the next one. */
+  /** The membership under which records were returned. It is kept after a loss, until the next join. */
   readonly groupMetadata: Committer;
-  /** Who reads committed offsets, where the coordinator wants to know (KIP-848); null: anybody may. */
+  /** The member to name in OffsetFetch (KIP-848), or null if the protocol needs none. */
   readonly reader: Committer | null;
-  /** Poll begins or ends: between the two max.poll.interval.ms does not run. */
+  /** Marks the start or end of a poll. max.poll.interval.ms does not run during a poll. */
   polling(isPolling: boolean): void;
-  /** The subscription changed. */
+  /** Called when the subscription changes. */
   requestRejoin(): void;
-  /** A commit was refused in a way that tells of the membership. */
+  /** Called when a commit fails with an error about the membership. */
   onCommitRefused(code: number, committer: Committer): void;
   close(): void;
 }
 
-/** What changes of the assignment do to the consumer: inside poll, unsubscribe and close. */
+/** Applies assignment changes to the consumer, inside poll, unsubscribe and close. */
 export interface Rebalancing {
   /**
-   * Brings the membership as far as it gets without waiting for the network. `isOpen` is asked again after the application was.
-   * Rejects with what the membership failed with for good, and with what a listener throws.
+   * Advances the rebalance as far as possible without waiting for the network. `isOpen` is checked again after each
+   * listener call. Rejects with a non-retriable membership error or a listener's exception.
    */
   advance(isOpen: () => boolean): Promise<void>;
-  /** Metadata has learnt something. */
+  /** Called after a metadata update. */
   onMetadata(): void;
-  /** All that is owned: the consumer unsubscribes or closes. */
+  /** Revokes all partitions, on unsubscribe or close. */
   giveUpOwned(): Promise<void>;
   /** Leaves the group. Never rejects. */
   leave(reason: string): Promise<void>;

@@ -5,9 +5,9 @@ import type { Connections } from '../connections.ts';
 import type { Metadata } from '../metadata.ts';
 import { groupByTopic, keyOf, type TopicPartition } from './topic-partition.ts';
 
-/** Looking up offsets by time or by the log's ends, at the leaders. One attempt: waiting and retrying belong to the caller. */
+/** The result of an offset lookup by timestamp. */
 export interface OffsetAndTimestamp {
-  /** −1 when no record is at or after the time. */
+  /** -1 if no record is at or after the time. */
   readonly offset: number;
   readonly timestamp: number;
   readonly leaderEpoch: number;
@@ -15,7 +15,7 @@ export interface OffsetAndTimestamp {
 
 export interface OffsetLookup {
   readonly found: ReadonlyMap<string, OffsetAndTimestamp>;
-  /** Partitions to ask again; metadata has been told. */
+  /** The partitions to retry. A metadata update has been requested. */
   readonly retry: readonly TopicPartition[];
 }
 
@@ -23,7 +23,7 @@ export interface TimeQuery extends TopicPartition {
   readonly timestamp: number;
 }
 
-/** Throws ClientError for what a retry does not cure. */
+/** Makes one ListOffsets attempt at each leader. Throws ClientError for non-retriable errors. */
 export async function lookUpOffsets(
   connections: Connections,
   metadata: Metadata,
@@ -76,11 +76,11 @@ export async function lookUpOffsets(
   return { found, retry };
 }
 
-/** A committed position. */
+/** A committed offset. */
 export interface OffsetAndMetadata {
-  /** The next offset to be read. */
+  /** The offset of the next record to consume. */
   readonly offset: number;
-  /** Of the record before it; −1 unknown. */
+  /** The leader epoch of the previous record, or -1 if unknown. */
   readonly leaderEpoch?: number;
   readonly metadata?: string;
 }

@@ -13,10 +13,10 @@ import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from './timestamps.ts';
 import { keyOf, placeOf, type TopicPartition } from './topic-partition.ts';
 
 /**
- * Finds where assigned partitions begin: what the group has committed, else (or after a seek to an end) what auto.offset.reset says.
+ * Initializes the positions of assigned partitions from committed offsets, auto.offset.reset, or a seek to either end.
  *
- * Invariants: one look-up at a time, with backoff after one that was not complete; what it finds counts only for a partition that still waits for it,
- * so a seek meanwhile wins. Errors that only the application can act on are kept for the next `update`, which runs inside poll.
+ * Invariants: one lookup runs at a time, with backoff after an incomplete one. A result applies only if the partition
+ * still has no position, so a concurrent seek wins. Non-retriable errors are thrown by the next `update`, inside poll.
  */
 export class Positions {
   private readonly ports: ClientPorts;
@@ -51,7 +51,9 @@ export class Positions {
     this.signal = signal;
   }
 
-  /** Starts looking up what has no position, if that is not under way. Throws what an earlier look-up found. */
+  /**
+   * Starts a lookup for partitions without a position, unless one is running. Throws the error of an earlier lookup.
+   */
   update(): void {
     if (this.failure !== null) {
       const { failure } = this;
@@ -72,7 +74,7 @@ export class Positions {
     );
   }
 
-  /** Until `update` may start again after a failure; infinity when the signal will tell. */
+  /** Returns the remaining backoff, or infinity if the signal will wake the caller. */
   waitMs(): number {
     if (this.task !== null || this.retryAtMs === 0) return Number.POSITIVE_INFINITY;
     const leftMs = this.retryAtMs - this.clock.monotonic();
@@ -96,7 +98,8 @@ export class Positions {
       .map((state) => ({ state, strategy: state.reset! }));
     if (queries.length === 0) return;
     const byDuration = queries.filter(({ strategy }) => strategy === 'by-duration').map(({ state }) => placeOf(state));
-    // Asked for first: where no record is young enough it is the place to begin, and what has come since is read.
+    // Fetch the end offsets first. They are the fallback if no record is recent enough, and later records are not
+    // missed.
     const ends = byDuration.length === 0 ? null : await this.logOffsets.once(byDuration.map(atEnd));
     const { found, retry } = await this.logOffsets.once(
       queries.map(({ state, strategy }) => ({ ...placeOf(state), timestamp: this.timestampOf(strategy) })),
@@ -116,7 +119,7 @@ export class Positions {
     return Math.max(0, this.clock.now() - this.policy.durationMs);
   }
 
-  /** Where nothing is committed the partition is marked for a reset. */
+  /** A partition without a committed offset is marked for a reset. */
   private async findCommitted(states: readonly PartitionState[]): Promise<void> {
     const { kind: policy } = this.policy;
     const committed = this.group === null ? [] : await this.group.fetchCommitted(states);

@@ -9,13 +9,14 @@ import type { Subscription } from './subscription.ts';
 import { keyOf } from './topic-partition.ts';
 
 /**
- * What a rebalance does to the consumer and tells the application: partitions given up before a join, taken after it, or lost.
+ * Runs the consumer's part of a classic rebalance and calls the rebalance listener. `GroupCoordinator` performs the
+ * join.
  *
- *     eager:        commit, revoke all ─→ join ─→ assigned: all
- *     cooperative:  commit             ─→ join ─→ revoke what others get, assigned: what is new ─→ join again, if anything was revoked
+ *     eager:        commit, revoke all ─→ join ─→ assign all
+ *     cooperative:  commit             ─→ join ─→ revoke moved, assign new ─→ rejoin if anything was revoked
  *
- * Invariants: listeners are called here and only here, inside poll, unsubscribe or close; what a cooperative member keeps is read on while the group
- * rebalances, so nothing here waits for the network but the commit. Joining itself belongs to the coordinator.
+ * Invariants: listeners are called only here, inside poll, unsubscribe or close. A cooperative member keeps consuming
+ * its retained partitions, so only the commit waits for the network.
  */
 export class Rebalancer implements Rebalancing {
   private readonly coordinator: GroupCoordinator;
@@ -24,9 +25,9 @@ export class Rebalancer implements Rebalancing {
   private readonly commits: Commits;
   private readonly signal: Signal;
   private readonly isCooperative: boolean;
-  /** The part of a join that needs the application has run; the rest goes on in the background. */
+  /** Whether the commit and revocation for this join have run. The join itself continues in the background. */
   private isPrepared = false;
-  /** What the last join came to, until the poll has seen it. */
+  /** The result of the last join, until poll has handled it. */
   private joinDone: { readonly joined: Joined | null } | null = null;
   /** The subscribed topics as of the last assignment. */
   private topicsSeen = '';
@@ -80,7 +81,7 @@ export class Rebalancer implements Rebalancing {
     }
   }
 
-  /** New partitions, and new topics that a pattern matches, call for a rebalance. */
+  /** Triggers a rebalance for new partitions, or new topics that match the pattern. */
   onMetadata(): void {
     const { coordinator } = this;
     if (!this.subscription.isAutomatic || !coordinator.isMember || coordinator.isJoining) return;
@@ -90,19 +91,19 @@ export class Rebalancer implements Rebalancing {
     if (counts !== null && this.topics.differsFrom(counts)) coordinator.requestRejoin();
   }
 
-  /** All that is owned: the consumer unsubscribes or closes. */
+  /** Revokes all partitions, on unsubscribe or close. */
   async giveUpOwned(): Promise<void> {
     if (this.coordinator.isLost) return this.loseOwned();
     if (this.subscription.assigned.length > 0) await revokePartitions(this.subscription, this.subscription.assigned);
   }
 
-  /** Leaves the group; a join that was prepared is forgotten. */
+  /** Leaves the group and discards any prepared join. */
   leave(reason: string): Promise<void> {
     this.isPrepared = false;
     return this.coordinator.leaveForGood(reason);
   }
 
-  /** Before JoinGroup: commits and gives up what the protocol asks for. */
+  /** Before JoinGroup: commits, and revokes the partitions that the protocol requires. */
   private async prepareJoin(): Promise<void> {
     const owned = this.subscription.assigned;
     if (owned.length === 0) return;
@@ -112,7 +113,7 @@ export class Rebalancer implements Rebalancing {
     if (revoked.length > 0) await revokePartitions(this.subscription, revoked);
   }
 
-  /** After SyncGroup: takes the assignment. */
+  /** After SyncGroup: applies the assignment. */
   private async completeJoin(joined: Joined): Promise<void> {
     const mayHave = this.subscription.mode.kind === 'topics' ? this.subscription.mode.topics : null;
     const assigned = joined.partitions.filter((each) => mayHave === null || mayHave.has(each.topic));
@@ -127,12 +128,12 @@ export class Rebalancer implements Rebalancing {
     this.commits.restartInterval();
     if (this.isCooperative && revoked.length > 0) {
       await revokePartitions(this.subscription, revoked);
-      // The new owners get them in the round that this one asks for.
+      // The new owners receive the revoked partitions in a second rebalance.
       this.coordinator.requestRejoin();
     }
     this.subscription.assign(assigned);
     await this.subscription.listener.onPartitionsAssigned?.(this.isCooperative ? added : assigned);
-    // What metadata learnt while it joined, nobody looked at.
+    // Metadata updates during the join were not handled.
     this.onMetadata();
   }
 

@@ -10,11 +10,11 @@ import type { Subscription } from './subscription.ts';
 import { keyOf, type TopicPartition } from './topic-partition.ts';
 
 /**
- * Follows the coordinator's assignment (KIP-848): what is no longer this member's is committed and given up, what is new is taken, and the next
- * heartbeat says so. The rest is read on meanwhile: no member waits for another.
+ * Reconciles the consumer with its target assignment (KIP-848). It commits and revokes removed partitions, adds new
+ * ones, and acknowledges them in the next heartbeat. Other partitions are consumed throughout.
  *
- * Invariants: listeners are called here and only here, inside poll, unsubscribe or close; what a heartbeat names as owned has been given to the application
- * and not been taken away. A topic whose name is not known yet is looked for by its id, and holds up nothing else.
+ * Invariants: listeners are called only here, inside poll, unsubscribe or close. A heartbeat reports only partitions
+ * that the application currently has. An unknown topic ID is resolved without blocking other topics.
  */
 const TOPIC_IDS_VERSION = 12;
 
@@ -25,7 +25,7 @@ export class Reconciler implements Rebalancing {
   private readonly metadata: Metadata;
   private readonly connections: Connections;
   private readonly commits: Commits;
-  /** What the coordinator is told that this member has. */
+  /** The assignment that heartbeats report. */
   private current: readonly AssignedTopic[] = [];
   private topicsSeen = '';
   private isNaming = false;
@@ -89,7 +89,7 @@ export class Reconciler implements Rebalancing {
     await subscription.listener.onPartitionsAssigned?.(added);
   }
 
-  /** Topics that only the broker's pattern matched, or that were created a moment ago. Never rejects. */
+  /** Resolves the IDs of topics that were just created or matched by a broker-side pattern. Never rejects. */
   private async findNames(target: readonly AssignedTopic[]): Promise<void> {
     const { metadata } = this;
     if (this.subscription.mode.kind !== 'broker-pattern') return metadata.requestUpdate();
@@ -108,7 +108,7 @@ export class Reconciler implements Rebalancing {
     this.isNaming = false;
   }
 
-  /** Topics that come or go change what a pattern of this side stands for. */
+  /** Created and deleted topics change what a client-side pattern matches. */
   onMetadata(): void {
     const names = this.topics.names().join();
     if (names === this.topicsSeen) return;

@@ -1,6 +1,6 @@
 /**
- * auto.offset.reset: where a partition begins that has no valid position. `by_duration:` (KIP-1106) goes back from now by an ISO 8601 duration as
- * Java's Duration reads it: days, hours, minutes, seconds, each with its sign.
+ * A parsed auto.offset.reset. `by_duration:` (KIP-1106) takes an ISO 8601 duration in the syntax of Java's Duration:
+ * days, hours, minutes and seconds, each with an optional sign.
  */
 export type ResetPolicy =
   | { readonly kind: 'earliest' | 'latest' | 'none' }
@@ -10,7 +10,7 @@ const PREFIX = 'by_duration:';
 const DURATION = /^([+-]?)P(?:([+-]?\d+)D)?(T(?:([+-]?\d+)H)?(?:([+-]?\d+)M)?(?:([+-]?\d+)(?:\.(\d{0,9}))?S)?)?$/i;
 const DAY_MS = 86_400_000;
 
-/** null when it is none. */
+/** Returns null if the text is invalid. */
 export function parseResetPolicy(text: string): ResetPolicy | null {
   if (text === 'earliest' || text === 'latest' || text === 'none') return { kind: text };
   if (!text.startsWith(PREFIX)) return null;

@@ -6,10 +6,7 @@ import type { ClientPorts } from '../connections.ts';
 import { closedError, timedOut } from './errors.ts';
 import type { Signal } from './signal.ts';
 
-/**
- * A call of the application that goes on until it works, fails for good, or its time is over: one attempt after the other, with backoff.
- * What an attempt is belongs to the caller; retriable is what its ClientError says.
- */
+/** Retries an attempt with backoff until it succeeds, fails with a non-retriable ClientError, or times out. */
 export class Retries {
   private readonly ports: ClientPorts;
   private readonly clock: Clock;
@@ -23,7 +20,7 @@ export class Retries {
     this.signal = signal;
   }
 
-  /** Rejects with ClientError: what the attempt failed with, TIMEOUT, or CLOSED. */
+  /** Rejects with the attempt's ClientError, TIMEOUT or CLOSED. */
   async run(what: string, timeoutMs: number, attempt: () => Promise<void>): Promise<void> {
     const deadlineMs = this.clock.monotonic() + timeoutMs;
     for (let failures = 1; ; failures++) {

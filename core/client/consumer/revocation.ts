@@ -1,7 +1,7 @@
 import type { PartitionState, Subscription } from './subscription.ts';
 import { placeOf } from './topic-partition.ts';
 
-/** Takes partitions away after the listener has heard of it: nothing more is returned from them meanwhile. */
+/** Calls the listener, then unassigns the partitions. No records are returned from them in between. */
 export async function revokePartitions(subscription: Subscription, states: readonly PartitionState[]): Promise<void> {
   for (const state of states) state.isRevoking = true;
   try {
@@ -12,7 +12,7 @@ export async function revokePartitions(subscription: Subscription, states: reado
   }
 }
 
-/** All are gone already: they may be somebody else's. */
+/** Unassigns all partitions, which may already belong to other members. */
 export async function losePartitions(subscription: Subscription): Promise<void> {
   const partitions = subscription.assigned.map(placeOf);
   subscription.assign([]);

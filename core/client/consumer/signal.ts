@@ -1,9 +1,10 @@
 import type { Clock, Timer } from '../../ports/clock.ts';
 
 /**
- * "Something changed": how answers, metadata and the application's calls wake whoever waits inside the consumer.
+ * Wakes up code that waits inside the consumer when a response, metadata update or API call changes its state.
  *
- * Invariant: a change between `clear` and `wait` is not missed: `wait` then returns at once. After `close` nobody sleeps, and no timer is left.
+ * Invariant: a change between `clear` and `wait` is not missed, because `wait` then returns immediately. After `close`,
+ * no waiter or timer remains.
  */
 export class Signal {
   private readonly clock: Clock;
@@ -24,12 +25,12 @@ export class Signal {
     for (const wake of this.wakers) wake();
   }
 
-  /** Poll looks at everything now: what rang before has been seen. */
+  /** Discards earlier signals. Poll calls this before it checks all state. */
   clear(): void {
     this.hasRung = false;
   }
 
-  /** Until something changes, at most `timeoutMs`. With `always` also when something changed since the poll looked last. */
+  /** Waits for a change, for at most `timeoutMs`. With `always`, it waits even if a signal is pending. */
   wait(timeoutMs: number, always = false): Promise<void> {
     if (this.hasRung && !always) return Promise.resolve();
     return new Promise((resolve) => {
@@ -44,7 +45,7 @@ export class Signal {
     });
   }
 
-  /** The whole time, whatever changes; less only when the consumer is closed. */
+  /** Waits the full delay, unless the consumer is closed. */
   async sleep(delayMs: number): Promise<void> {
     const untilMs = this.clock.monotonic() + delayMs;
     while (!this.closed) {

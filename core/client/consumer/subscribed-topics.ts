@@ -2,8 +2,8 @@ import type { Metadata } from '../metadata.ts';
 import type { Subscription } from './subscription.ts';
 
 /**
- * The topics that a subscription comes to, given what metadata knows. A pattern's topics change with the cluster; a leader of the group also
- * asks about the topics of other members.
+ * Resolves a subscription to topics, using the metadata. A pattern's topics change with the cluster. The group leader
+ * also tracks the topics of other members.
  */
 export class SubscribedTopics {
   private readonly metadata: Metadata;
@@ -16,7 +16,7 @@ export class SubscribedTopics {
     this.excludeInternal = excludeInternal;
   }
 
-  /** False while nobody can say what a pattern matches. */
+  /** False for a pattern until metadata has arrived. */
   get areKnown(): boolean {
     return this.subscription.mode.kind !== 'pattern' || this.metadata.hasAnswer;
   }
@@ -27,12 +27,12 @@ export class SubscribedTopics {
     return this.subscription.topics(existing, this.excludeInternal);
   }
 
-  /** Asks metadata for these and those of `others`, and for no more. A pattern needs all. */
+  /** Limits metadata requests to the subscribed topics and `others`. A pattern needs all topics. */
   want(others: Iterable<string>): void {
     if (this.subscription.mode.kind !== 'pattern') this.metadata.wantOnly([...this.names(), ...others]);
   }
 
-  /** Partition counts of the topics that exist, asked for where unknown. */
+  /** Returns the partition counts of existing topics, fetching metadata if needed. */
   async partitionCounts(topics: readonly string[]): Promise<ReadonlyMap<string, number>> {
     const isComplete = topics.every((topic) => this.metadata.topic(topic) !== undefined);
     this.want(topics);
@@ -48,7 +48,7 @@ export class SubscribedTopics {
     return counts;
   }
 
-  /** Whether a topic has come, gone or grown since the counts were taken. */
+  /** Whether a topic was created, deleted or expanded since `counts` was taken. */
   differsFrom(counts: ReadonlyMap<string, number>): boolean {
     const topics = new Set([...counts.keys(), ...this.names()]);
     return [...topics].some((topic) => {

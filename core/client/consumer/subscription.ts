@@ -1,10 +1,11 @@
 import { keyOf, partitionKey, type TopicPartition } from './topic-partition.ts';
 
 /**
- * What a consumer wants and what it has: the subscription, the assigned partitions and where each of them stands.
+ * The consumer's subscription, its assigned partitions and their positions.
  *
- * Invariant: topics (or a pattern) and partitions assigned by hand exclude each other until `unsubscribe`. A partition that stays assigned over a
- * rebalance keeps its state object; one that goes and comes back gets a new one, by which late answers for the old one are told apart.
+ * Invariant: subscription and manual assignment are mutually exclusive until `unsubscribe`. A partition that stays
+ * assigned across a rebalance keeps its state object. A reassigned partition gets a new one, which identifies stale
+ * responses.
  */
 export type ResetStrategy = 'earliest' | 'latest' | 'by-duration';
 
@@ -14,16 +15,16 @@ export class PartitionState implements TopicPartition {
   readonly key: string;
   /** The next offset to be returned by poll; null until it is known. */
   position: number | null = null;
-  /** The epoch of the batch that was read last; −1 unknown. */
+  /** The leader epoch of the last batch read, or -1 if unknown. */
   positionEpoch = -1;
-  /** Set while the position must come from the log's beginning or end. */
+  /** Set while the position is waiting for a reset. */
   reset: ResetStrategy | null = null;
   isPaused = false;
-  /** Assigned, but its revocation is on the way: nothing more is returned from it. */
+  /** Set during revocation. No more records are returned from the partition. */
   isRevoking = false;
   highWatermark = -1;
   logStartOffset = -1;
-  /** Monotonic: no request for it before this. */
+  /** The monotonic time before which the partition is not fetched. */
   retryAtMs = 0;
   preferredReplica: { readonly nodeId: number; readonly untilMs: number } | null = null;
 
@@ -47,10 +48,13 @@ export class PartitionState implements TopicPartition {
 }
 
 export interface RebalanceListener {
-  /** May be asynchronous: the rebalance waits. Commits belong here. */
+  /** Called before partitions are revoked. Commit offsets here. The rebalance waits for a returned promise. */
   onPartitionsRevoked?(partitions: readonly TopicPartition[]): void | Promise<void>;
   onPartitionsAssigned?(partitions: readonly TopicPartition[]): void | Promise<void>;
-  /** They belong to someone else already: no commit will succeed. Default: onPartitionsRevoked. */
+  /**
+   * Called when the partitions may already belong to another member, so commits will fail. Default:
+   * `onPartitionsRevoked`.
+   */
   onPartitionsLost?(partitions: readonly TopicPartition[]): void | Promise<void>;
 }
 
@@ -58,11 +62,16 @@ export type SubscriptionMode =
   | { readonly kind: 'none' }
   | { readonly kind: 'topics'; readonly topics: ReadonlySet<string> }
   | { readonly kind: 'pattern'; readonly pattern: RegExp }
-  /** Matched by the broker, whose members need not know all topics. */
+  /** The broker matches the pattern, so members need not fetch all topics. */
   | { readonly kind: 'broker-pattern'; readonly pattern: string }
   | { readonly kind: 'manual' };
 
-/** A pattern (RE2, over the whole name) that the broker matches: for `subscribe` with group.protocol=consumer. */
+/**
+ * An RE2 pattern that the broker matches against whole topic names. It requires `group.protocol=consumer`.
+ *
+ * @example
+ * consumer.subscribe(new SubscriptionPattern('orders-.*'));
+ */
 export class SubscriptionPattern {
   readonly pattern: string;
 
@@ -75,14 +84,14 @@ export class Subscription {
   mode: SubscriptionMode = { kind: 'none' };
   listener: RebalanceListener = {};
   private readonly states = new Map<string, PartitionState>();
-  /** Counts changes of the assignment and of positions by seek. */
+  /** Counts assignment changes and seeks. */
   changes = 0;
 
   get isAutomatic(): boolean {
     return this.mode.kind !== 'none' && this.mode.kind !== 'manual';
   }
 
-  /** Whether the application asked for this very topic. */
+  /** Whether the application named this topic explicitly. */
   names(topic: string): boolean {
     if (this.mode.kind === 'topics') return this.mode.topics.has(topic);
     return this.mode.kind === 'manual' && this.assigned.some((state) => state.topic === topic);
@@ -100,7 +109,7 @@ export class Subscription {
     return this.states.get(partitionKey(topic, partition));
   }
 
-  /** Whether this very state is still in force. */
+  /** Whether this state object is still the partition's current one. */
   isCurrent(state: PartitionState): boolean {
     return this.states.get(state.key) === state;
   }
@@ -116,7 +125,7 @@ export class Subscription {
     this.changes++;
   }
 
-  /** The topics that the subscription comes to, given those that exist. */
+  /** Resolves the subscription against the existing topics. */
   topics(
     existing: readonly { readonly name: string; readonly isInternal: boolean }[],
     excludeInternal: boolean,

@@ -3,7 +3,10 @@ export interface TopicPartition {
   readonly partition: number;
 }
 
-/** The text by which Maps hold a partition. A topic's name may end in `-1`, but the last dash decides, so keys are unique. */
+/**
+ * Returns the Map key of a partition. Keys are unique even if a topic name ends in `-1`, because the last dash
+ * separates.
+ */
 export function partitionKey(topic: string, partition: number): string {
   return `${topic}-${partition}`;
 }
@@ -12,7 +15,7 @@ export function keyOf(each: TopicPartition): string {
   return partitionKey(each.topic, each.partition);
 }
 
-/** Only that, of something that has more. */
+/** Copies only the topic and partition fields. */
 export function placeOf({ topic, partition }: TopicPartition): TopicPartition {
   return { topic, partition };
 }
@@ -22,7 +25,7 @@ export function comparePartitions(a: TopicPartition, b: TopicPartition): number 
   return a.partition - b.partition;
 }
 
-/** By topic, in the order of first appearance. */
+/** Groups by topic, in order of first appearance. */
 export function groupByTopic<T extends TopicPartition>(partitions: Iterable<T>): Map<string, T[]> {
   const groups = new Map<string, T[]>();
   for (const each of partitions) {

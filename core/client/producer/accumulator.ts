@@ -5,21 +5,22 @@ import { ProducerBatch, recordBytesMax } from './producer-batch.ts';
 import type { RecordHeader } from './record.ts';
 
 /**
- * The record accumulator: a queue of batches for each partition, within buffer.memory.
+ * The record accumulator: one queue of batches per partition, bounded by buffer.memory.
  *
- *     append → … [closed] [closed] [open ←]      the sender takes from the front; retries come back to the front
+ *     append → … [closed] [closed] [open ←]      the sender takes from the front; retries return to the front
  *
- * Invariants: only the last batch of a queue is open; the bytes reserved by all batches that are not done never exceed `memoryBytesMax`;
- * a batch's memory is used again only after its bytes have left (an answer came) or when it never left.
- * Pure but for the time that it is told.
+ * Invariants: only the last batch of a queue is open. Incomplete batches never reserve more than `memoryBytesMax`. A
+ * batch's buffer is reused only after a response arrived, or if it was never sent.
+ *
+ * It does no I/O. The caller passes in the time.
  */
 export class PartitionQueue {
   readonly topic: string;
   readonly partition: number;
   readonly sequences = new PartitionSequences();
-  /** Front first. */
+  /** Oldest first. */
   readonly batches: ProducerBatch[] = [];
-  /** With one request in flight: no other batch of the partition may leave. */
+  /** With max.in.flight=1, set while a batch of the partition is in flight. */
   isMuted = false;
 
   constructor(topic: string, partition: number) {
@@ -31,7 +32,7 @@ export class PartitionQueue {
     return this.batches.at(-1);
   }
 
-  /** Puts a batch back for a retry: to the front, or by its sequence where it has one. */
+  /** Requeues a batch for a retry: in sequence order if it has a sequence, otherwise at the front. */
   requeue(batch: ProducerBatch): void {
     let index = 0;
     if (batch.hasSequence) {
@@ -42,7 +43,7 @@ export class PartitionQueue {
   }
 }
 
-/** Sequences wrap at 2^31; those of one flight lie within half of that. */
+/** Sequences wrap at 2^31. In-flight sequences are less than half of that apart. */
 function isBefore(a: ProducerBatch, b: ProducerBatch): boolean {
   const distance = b.baseSequence - a.baseSequence;
   return distance > 0 ? distance < 0x4000_0000 : distance < -0x4000_0000;
@@ -52,11 +53,11 @@ export interface AccumulatorOptions {
   readonly batchBytes: number;
   readonly lingerMs: number;
   readonly memoryBytesMax: number;
-  /** Told of what delivery callbacks threw; left out: it is thrown again. */
+  /** Receives exceptions from delivery callbacks. By default they are rethrown. */
   readonly onCallbackError?: (error: unknown) => void;
 }
 
-/** `opened`: a new batch was begun, or the one before it is full: the sender should look. */
+/** `opened` means that a batch was started or filled, so the sender should wake up. */
 export type AppendResult = 'appended' | 'opened' | 'no-memory';
 
 const FREE_BUFFERS_MAX = 4_096;
@@ -65,11 +66,11 @@ export class Accumulator {
   private readonly options: AccumulatorOptions;
   private readonly freeBuffers: Buffer[] = [];
   private reservedBytes = 0;
-  /** Queues that have a batch. */
+  /** The non-empty queues. */
   readonly active = new Set<PartitionQueue>();
-  /** Batches that are not done, oldest first, in queues or on the wire. */
+  /** All queued and in-flight batches, oldest first. */
   readonly incomplete = new Set<ProducerBatch>();
-  /** While above zero every batch may leave at once: flush, close, or senders that wait for memory. */
+  /** While above zero, batches do not linger. Raised by flush, close and sends that wait for memory. */
   urgency = 0;
 
   constructor(options: AccumulatorOptions) {
@@ -90,7 +91,7 @@ export class Accumulator {
     delivery: Delivery,
   ): AppendResult {
     const last = queue.last;
-    // A batch that was sent once is closed, so a last batch that is open has never left.
+    // Sending closes a batch, so an open batch has never been sent.
     if (last?.tryAppend(timestamp, key, value, headers, delivery)) return last.isFull ? 'opened' : 'appended';
     const { batchBytes, memoryBytesMax, onCallbackError } = this.options;
     const reserve = Math.max(batchBytes, recordBytesMax(key, value, headers) + RECORDS_OFFSET);
@@ -111,14 +112,14 @@ export class Accumulator {
       onCallbackError,
     );
     if (!batch.tryAppend(timestamp, key, value, headers, delivery))
-      throw new Error('a new batch has room for one record');
+      throw new Error('the first record must fit into a new batch');
     queue.batches.push(batch);
     this.active.add(queue);
     this.incomplete.add(batch);
     return 'opened';
   }
 
-  /** When the queue's first batch may leave: monotonic milliseconds, 0 = now. */
+  /** Returns the monotonic time at which the first batch is ready to send, or 0 for now. */
   readyAtMs(queue: PartitionQueue): number {
     const first = queue.batches[0];
     if (first === undefined || queue.isMuted) return Number.POSITIVE_INFINITY;
@@ -127,7 +128,7 @@ export class Accumulator {
     return first.createdAtMs + this.options.lingerMs;
   }
 
-  /** Takes the first batch out of its queue; it stays incomplete. */
+  /** Dequeues the first batch. It remains in `incomplete`. */
   take(queue: PartitionQueue): ProducerBatch {
     const batch = queue.batches.shift()!;
     if (queue.batches.length === 0) this.active.delete(queue);
@@ -139,7 +140,7 @@ export class Accumulator {
     this.active.add(queue);
   }
 
-  /** Puts a batch's parts in its place. */
+  /** Replaces a batch with the batches that it was split into. */
   replace(queue: PartitionQueue, batch: ProducerBatch, parts: readonly ProducerBatch[]): void {
     this.incomplete.delete(batch);
     for (const part of [...parts].reverse()) {
@@ -148,7 +149,7 @@ export class Accumulator {
     }
   }
 
-  /** Takes a batch out of its queue if it is there. */
+  /** Removes a batch from its queue, if it is there. */
   remove(queue: PartitionQueue, batch: ProducerBatch): void {
     const index = queue.batches.indexOf(batch);
     if (index < 0) return;
@@ -156,7 +157,7 @@ export class Accumulator {
     if (queue.batches.length === 0) this.active.delete(queue);
   }
 
-  /** The batch is done: gives its memory back. `hasLeft` = nobody else holds its bytes any more. */
+  /** Frees the memory of a completed batch. `hasLeft` means that no connection references its buffer. */
   release(batch: ProducerBatch, hasLeft: boolean): void {
     if (!this.incomplete.delete(batch)) return;
     this.reservedBytes -= batch.reservedBytes;

@@ -3,13 +3,15 @@ import type { BulkSend } from './bulk-send.ts';
 import type { DeliveryCallback, RecordMetadata } from './record.ts';
 
 /**
- * Whom a batch tells about its records, and when they were made.
+ * The callbacks and timestamps of a batch's records, run-length encoded.
  *
- *     deliveries   a        b     a          runs of records that tell the same one (a bulk, or one function for many sends) …
- *     ends         3        4     9          … and where each run ends: records 0–2 tell a, 3 tells b, 4–8 tell a
+ *     deliveries   a        b     a          runs of records with the same callback or bulk send
+ *     ends         3        4     9          where each run ends: records 0–2 use a, 3 uses b, 4–8 use a
  *
- * Invariant: each record is told of exactly once, in order, by `succeed` or `fail`. What a callback throws goes to `onCallbackError`.
- * Records of one millisecond share one entry of `stamps`: [index of the first, timestamp] one after the other.
+ * `stamps` holds pairs of [first record index, timestamp], one per distinct millisecond.
+ *
+ * Invariant: each record is reported exactly once, in order, by `succeed` or `fail`. Exceptions from callbacks go to
+ * `onCallbackError`.
  */
 export type Delivery = DeliveryCallback | BulkSend | undefined;
 
@@ -31,7 +33,7 @@ export class BatchCallbacks {
       this.stamps.push(this.count, timestamp);
       this.lastTimestamp = timestamp;
     }
-    // The last run's end is written when it is over.
+    // The end of a run is written only when the next run starts.
     if (delivery !== this.last || this.count === 0) {
       if (this.count > 0) this.ends.push(this.count);
       this.deliveries.push(delivery);
@@ -40,7 +42,7 @@ export class BatchCallbacks {
     this.count++;
   }
 
-  /** Whom each record tells, in order. */
+  /** Yields each record's callback, in order. */
   *each(): Generator<Delivery> {
     const { deliveries, ends, count } = this;
     let index = 0;
@@ -49,7 +51,7 @@ export class BatchCallbacks {
     }
   }
 
-  /** Forgets all of them: others tell them. */
+  /** Drops all callbacks, after they were moved to other batches. */
   clear(): void {
     this.deliveries = [];
     this.ends = [];
@@ -59,7 +61,7 @@ export class BatchCallbacks {
     this.count = 0;
   }
 
-  /** `baseOffset` −1 when unknown; `logAppendTimeMs` −1 when the record's own timestamps count. */
+  /** `baseOffset` is -1 if unknown. `logAppendTimeMs` is -1 if records keep their own timestamps. */
   succeed(topic: string, partition: number, baseOffset: number, logAppendTimeMs: number): void {
     const { deliveries, ends, stamps, count } = this;
     this.clear();

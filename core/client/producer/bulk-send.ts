@@ -1,21 +1,23 @@
 import type { ClientError } from '../client-error.ts';
 
-/** Where records of one bulk went that follow each other in a partition. */
+/** Consecutive offsets that `sendAll` wrote to one partition. */
 export interface SentRange {
   readonly topic: string;
   readonly partition: number;
-  /** −1 when unknown: acks=0, or a duplicate whose offset the broker no longer knows. */
+  /** -1 if unknown: with acks=0, or for a duplicate whose offset the broker no longer has. */
   readonly baseOffset: number;
   readonly count: number;
 }
 
-/** Called once, when all records are settled: with the first error (null: none), and where the others went. */
+/**
+ * Called once, when all records have completed, with the first error or null, and the offsets of the delivered records.
+ */
 export type BulkCallback = (error: ClientError | null, ranges: readonly SentRange[]) => void;
 
 /**
- * Records that were handed over in one call and are settled as one.
+ * Tracks the records of one `sendAll` call.
  *
- * Invariant: the callback is called once, when each of `count` records was counted by `succeed` or `fail`.
+ * Invariant: the callback is called once, after `succeed` and `fail` have counted all records.
  */
 export class BulkSend {
   private readonly callback: BulkCallback;

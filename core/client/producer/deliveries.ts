@@ -11,20 +11,20 @@ import type { SenderMetrics } from './sender-metrics.ts';
 import type { Transactions } from './transactions.ts';
 
 /**
- * What becomes of a batch that was taken from its queue: acknowledged, back into the queue for a retry, split, or given up.
+ * Handles the outcome of a drained batch: acknowledge, retry, split or fail. `Sender` decides when and where to send.
  *
- * Invariants: every batch is settled once: acknowledged, refused, or given up at delivery.timeout.ms. Once an attempt's outcome was unknown, a later
- * failure is too. Its memory, its sequence, the mute of its queue and the transaction hear of it in the same step.
- * When and where batches go belongs to the sender.
+ * Invariants: every batch completes exactly once, at the latest at delivery.timeout.ms. If one attempt's outcome was
+ * unknown, so is that of a later failure. Memory, sequences, queue muting and the transaction are updated in the same
+ * step.
  */
-/** What a leader answered about a batch. */
+/** The leader's response for one batch. */
 export interface BatchAnswer {
   readonly errorCode: number;
   readonly baseOffset: number;
   readonly logAppendTimeMs: number;
   readonly errorMessage: string | null;
   readonly recordErrors: readonly { readonly batchIndexErrorMessage: string | null }[];
-  /** The answer names a leader that was not known yet: the batch need not wait before it goes there. */
+  /** True if the response named a new leader, so the retry needs no backoff. */
   readonly hasNewLeader: boolean;
 }
 
@@ -38,7 +38,7 @@ const UNKNOWN_OUTCOME: ReadonlySet<number> = new Set([
   ErrorCode.KAFKA_STORAGE_ERROR,
 ]);
 
-/** Error codes that show stale metadata. */
+/** Error codes that indicate stale metadata. */
 const STALE_METADATA: ReadonlySet<number> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.LEADER_NOT_AVAILABLE,
@@ -50,18 +50,18 @@ const STALE_METADATA: ReadonlySet<number> = new Set([
   ErrorCode.REPLICA_NOT_AVAILABLE,
   ErrorCode.KAFKA_STORAGE_ERROR,
   ErrorCode.NETWORK_EXCEPTION,
-  // A leader that its followers do not follow any more may be none.
+  // A leader whose followers stopped fetching may have been replaced.
   ErrorCode.REQUEST_TIMED_OUT,
 ]);
 
-/** Codes about the sequence: an idempotent producer retries them, and may have to raise its epoch. */
+/** An idempotent producer retries sequence errors, and may have to bump its epoch. */
 const SEQUENCE_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
   ErrorCode.UNKNOWN_PRODUCER_ID,
   ErrorCode.INVALID_PRODUCER_EPOCH,
 ]);
 
-/** Not 0, which stands for a batch that was never tried. */
+/** Not 0, which marks a batch that was never sent. */
 const AT_ONCE_MS = 0.001;
 
 export class Deliveries {
@@ -72,7 +72,7 @@ export class Deliveries {
   private readonly accumulator: Accumulator;
   private readonly metrics: SenderMetrics;
   private readonly queueOf: (topic: string, partition: number) => PartitionQueue;
-  /** Called when memory came free. */
+  /** Called when memory is freed. */
   private readonly onRelease: () => void;
   private readonly transactions: Transactions | null;
   private readonly isIdempotent: boolean;
@@ -101,7 +101,7 @@ export class Deliveries {
     this.keepsOrderByMuting = !this.isIdempotent && config['max.in.flight.requests.per.connection'] === 1;
   }
 
-  /** The batch is about to leave: with one in flight nothing else of its partition may. */
+  /** Called before a batch is sent. With max.in.flight=1, mutes its partition. */
   onDrain(queue: PartitionQueue): void {
     if (this.keepsOrderByMuting) queue.isMuted = true;
   }
@@ -116,7 +116,7 @@ export class Deliveries {
     this.onFailure(batch, error, code, answer.hasNewLeader);
   }
 
-  /** `hasLeft`: nobody holds its bytes any more. */
+  /** `hasLeft` means that no connection references the batch's buffer. */
   acknowledge(batch: ProducerBatch, baseOffset: number, logAppendTimeMs: number, hasLeft: boolean): void {
     const queue = this.queueOf(batch.topic, batch.partition);
     batch.isOnWire = false;
@@ -129,7 +129,7 @@ export class Deliveries {
     this.onRelease();
   }
 
-  /** An attempt failed: again, in parts, or for good. */
+  /** Retries, splits or fails a batch after a failed attempt. */
   onFailure(batch: ProducerBatch, error: ClientError, code: number, isAtOnce = false): void {
     const queue = this.queueOf(batch.topic, batch.partition);
     batch.isOnWire = false;
@@ -153,7 +153,7 @@ export class Deliveries {
     }
     const outcome = batch.outcomeUnknown ? 'unknown' : 'failed';
     if (batch.hasSequence) {
-      // Retries that ran out tell nothing about the sequence; a refusal does.
+      // Exhausted retries leave the sequence state unknown. A definite rejection does not.
       if (outcome === 'unknown' || isRetriable) queue.sequences.onFailedUnknown(batch);
       else queue.sequences.onFailedCertainly(batch);
     }
@@ -161,7 +161,7 @@ export class Deliveries {
     this.giveUp(batch, new ClientError(kind, error.message, { code, retriable, outcome, cause: error }));
   }
 
-  /** In a transaction numbers never begin anew: what would need that ends it in an abort. */
+  /** Sequences cannot restart within a transaction, so an error that requires a restart forces an abort. */
   private endsTransaction(queue: PartitionQueue, batch: ProducerBatch, code: number): boolean {
     if (this.transactions === null) return false;
     if (code !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return true;
@@ -176,12 +176,12 @@ export class Deliveries {
     this.metrics.batchesSplit++;
   }
 
-  /** Gives up what is older than delivery.timeout.ms. Returns when the next one will be. */
+  /** Fails batches older than delivery.timeout.ms. Returns the time of the next expiry. */
   expire(nowMs: number): number {
     const limitMs = this.config['delivery.timeout.ms'];
     let expired: ProducerBatch[] | null = null;
     let nextMs = Number.POSITIVE_INFINITY;
-    // Oldest first but for split ones, which are as old as what they came from.
+    // Batches are in age order, except split batches, which inherit the age of the original.
     for (const batch of this.accumulator.incomplete) {
       const dueMs = batch.createdAtMs + limitMs;
       if (dueMs > nowMs) {
@@ -198,7 +198,7 @@ export class Deliveries {
     const outcome = batch.outcomeUnknown || batch.isOnWire ? 'unknown' : 'failed';
     const age = Math.round(nowMs - batch.createdAtMs);
     const place = `${batch.topic}-${batch.partition}`;
-    const last = batch.lastError === null ? '' : `; last: ${batch.lastError.message}`;
+    const last = batch.lastError === null ? '' : `; last error: ${batch.lastError.message}`;
     const message = `${batch.recordCount} records for ${place} were not delivered within ${age} ms${last}`;
     const queue = this.queueOf(batch.topic, batch.partition);
     if (batch.hasSequence) {
@@ -212,7 +212,7 @@ export class Deliveries {
     );
   }
 
-  /** The transaction is over for what has not left; what is on the wire is waited for. */
+  /** Fails the unsent batches of an aborting transaction. In-flight batches are left to complete. */
   dropUnsent(reason: ClientError): void {
     for (const batch of [...this.accumulator.incomplete]) {
       if (batch.isOnWire) continue;
@@ -221,7 +221,7 @@ export class Deliveries {
     }
   }
 
-  /** Gives up everything: the producer ends. */
+  /** Fails all batches when the producer closes. */
   failAll(errorFor: (outcome: Outcome) => ClientError): void {
     for (const batch of [...this.accumulator.incomplete]) {
       this.giveUp(batch, errorFor(batch.outcomeUnknown || batch.isOnWire ? 'unknown' : 'failed'));

@@ -1,7 +1,7 @@
 import type { ProducerBatch } from './producer-batch.ts';
 
 /**
- * Sequence numbers of an idempotent producer (KIP-98, KIP-360): pure bookkeeping, one object a partition.
+ * Tracks the sequence numbers of an idempotent producer (KIP-98, KIP-360), with one object per partition. No I/O.
  *
  *     acked │ in flight, by sequence        │ not numbered yet
  *     ──────┼───────────┬─────────┬─────────┼──────────────────
@@ -9,12 +9,13 @@ import type { ProducerBatch } from './producer-batch.ts';
  *           └ lastAcked = 39
  *
  * Invariants:
- * - `inFlight` (numbered and not done, on the wire or waiting for a retry) is in the order of sequences, without gaps, at most five.
- * - Until the first batch under an epoch is acked it is alone in flight. (The Java client sends on, and can lose its first batch to a change of leader.)
- * - A batch keeps its sequence through retries. It changes only when a batch before it certainly was not appended (the gap is closed)
- *   or when the epoch is raised (numbers begin at 0 again), and the latter never while a batch of the partition is on the wire.
- * - After a loss of knowledge (a numbered batch given up with unknown outcome) nothing new is numbered until the rest is acked: then either the
- *   sequence turns out whole, or the epoch is raised.
+ * - `inFlight` holds at most five numbered, incomplete batches, in sequence order and without gaps.
+ * - The first batch of an epoch is the only one in flight until it is acknowledged. (The Java client keeps sending, and
+ *   can lose its first batch in a leader change.)
+ * - A batch keeps its sequence across retries. It is renumbered only if an earlier batch definitely failed, or on an
+ *   epoch bump. The epoch is never bumped while a batch of the partition is on the wire.
+ * - After a numbered batch fails with an unknown outcome, no new batch is numbered until the rest complete. Then either
+ *   the sequence proves intact, or the epoch is bumped.
  */
 export interface ProducerIdentity {
   readonly producerId: number;
@@ -31,7 +32,7 @@ export class PartitionSequences {
   private lastAcked = -1;
   private unresolved = false;
   private inFlight: ProducerBatch[] = [];
-  /** Set when numbers must begin again under a new epoch. */
+  /** Set when sequences must restart under a new epoch. */
   needsRestart = false;
 
   get inFlightCount(): number {
@@ -42,19 +43,20 @@ export class PartitionSequences {
     return this.inFlight.some((batch) => batch.isOnWire);
   }
 
-  /** Whether the first batch of the queue may go now. */
+  /** Whether the first batch of the queue can be sent now. */
   mayDrain(batch: ProducerBatch, current: ProducerIdentity): boolean {
     if (this.needsRestart) return false;
-    // A retry waits until it is the oldest: this keeps the order when the leader has lost what came before it.
+    // Only the oldest batch is retried. This preserves order if the leader has lost earlier batches.
     if (batch.hasSequence) return this.inFlight[0] === batch;
     if (this.unresolved || this.inFlight.length >= IN_FLIGHT_MAX) return false;
-    // A leader that knows nothing of a producer takes any sequence: a second batch that it took in place of the first would shut the first one out for ever.
+    // A leader accepts any sequence from an unknown producer. If it accepted the second batch, it would reject the
+    // first forever.
     if (this.lastAcked < 0 && this.inFlight.length > 0) return false;
-    // Old and new epoch never mix within a partition's flight.
+    // A partition never has batches of two epochs in flight.
     return this.inFlight.length === 0 || this.isCurrent(current);
   }
 
-  /** Numbers a batch that is about to be sent for the first time. */
+  /** Assigns a sequence to a batch before its first send. */
   onDrain(batch: ProducerBatch, current: ProducerIdentity): void {
     if (batch.hasSequence) return;
     if (!this.isCurrent(current)) this.begin(current);
@@ -70,7 +72,7 @@ export class PartitionSequences {
     this.resolve();
   }
 
-  /** The batch was certainly not appended and is given up: the ones behind it move up. */
+  /** The batch was definitely not appended, so later batches are renumbered to close the gap. */
   onFailedCertainly(batch: ProducerBatch): void {
     const index = this.inFlight.indexOf(batch);
     this.remove(batch);
@@ -84,7 +86,7 @@ export class PartitionSequences {
     this.resolve();
   }
 
-  /** The batch may have been appended and is given up. */
+  /** The batch failed, but may have been appended. */
   onFailedUnknown(batch: ProducerBatch): void {
     this.remove(batch);
     if (!this.belongs(batch)) return;
@@ -97,11 +99,14 @@ export class PartitionSequences {
     if (index >= 0) this.inFlight.splice(index, 1, ...halves);
   }
 
-  /** What to do about OUT_OF_ORDER_SEQUENCE_NUMBER or UNKNOWN_PRODUCER_ID. The batch is retried in any case; sometimes under a new epoch. */
+  /**
+   * Handles OUT_OF_ORDER_SEQUENCE_NUMBER and UNKNOWN_PRODUCER_ID. The batch is always retried, sometimes under a new
+   * epoch.
+   */
   onOutOfOrder(batch: ProducerBatch): void {
     if (!this.belongs(batch)) return;
     const isNext = batch.baseSequence === (this.lastAcked + 1) % SEQUENCE_MODULUS;
-    // Refused only because one before it is being retried, or because its number has changed meanwhile.
+    // The batch was rejected only because an earlier one is being retried, or because it has since been renumbered.
     if (!this.unresolved && (batch.sequenceWasReset || !isNext)) {
       batch.sequenceWasReset = false;
       return;
@@ -109,7 +114,7 @@ export class PartitionSequences {
     this.needsRestart = true;
   }
 
-  /** Numbers begin at 0 under the new identity; what is in flight (nothing of it on the wire) is numbered anew. */
+  /** Restarts sequences at 0 under the new identity, and renumbers the incomplete batches. None may be on the wire. */
   restart(identity: ProducerIdentity): void {
     this.begin(identity);
     for (const batch of this.inFlight) {
@@ -147,7 +152,7 @@ export class PartitionSequences {
   }
 }
 
-/** The same producer under the next epoch, or null when epochs are used up and a new id is needed. */
+/** Returns the identity with the next epoch, or null if the epochs are exhausted and a new producer ID is needed. */
 export function nextEpoch(identity: ProducerIdentity): ProducerIdentity | null {
   return identity.epoch >= EPOCH_MAX ? null : { producerId: identity.producerId, epoch: identity.epoch + 1 };
 }

@@ -2,9 +2,10 @@ import type { ClientError } from '../client-error.ts';
 import type { DeliveryCallback, ProducerRecord, RecordMetadata } from './record.ts';
 
 /**
- * Sees every record before it is serialized, and every outcome before the application does (KIP-42). May return another record.
+ * Intercepts records and their acknowledgements (KIP-42). `onSend` runs before serialization and may return a different
+ * record. `onAcknowledgement` runs before the application's callback.
  *
- * Invariant: an interceptor that throws changes nothing: the record goes on as it was before it, and the others are still called.
+ * An exception from an interceptor is ignored. The record continues unchanged to the next interceptor.
  */
 export interface ProducerInterceptor {
   onSend?(record: ProducerRecord): ProducerRecord;
@@ -17,13 +18,13 @@ export function interceptSend(interceptors: readonly ProducerInterceptor[], reco
     try {
       current = interceptor.onSend?.(current) ?? current;
     } catch {
-      // By contract an interceptor's failure is its own.
+      // Interceptor exceptions are ignored by contract.
     }
   }
   return current;
 }
 
-/** The callback that tells the interceptors first. */
+/** Wraps a callback, so that the interceptors are called first. */
 export function interceptDelivery(
   interceptors: readonly ProducerInterceptor[],
   callback: DeliveryCallback | undefined,
@@ -33,7 +34,7 @@ export function interceptDelivery(
       try {
         interceptor.onAcknowledgement?.(metadata, error);
       } catch {
-        // See above.
+        // Interceptor exceptions are ignored by contract.
       }
     }
     callback?.(error, metadata);

@@ -6,8 +6,8 @@ import type { ProducerTopic } from './producer-topic.ts';
 import type { ProducerRecord } from './record.ts';
 
 /**
- * The partition of a record: the one that it names, else the application's partitioner's, else its key's, else the topic's sticky one.
- * The topic's metadata must be known.
+ * Chooses a record's partition: the explicit one, else the custom partitioner's, else the key's hash, else the sticky
+ * partition. The topic's metadata must be known.
  */
 export class PartitionChoice {
   private readonly partitioner: Partitioner | null;
@@ -20,14 +20,14 @@ export class PartitionChoice {
     this.isAdaptive = config['partitioner.adaptive.partitioning.enable'];
   }
 
-  /** Throws ClientError, and what the partitioner throws. */
+  /** Throws ClientError, or the partitioner's exception. */
   choose(topic: ProducerTopic, record: ProducerRecord, key: Uint8Array | null, value: Uint8Array | null): number {
     if (record.partition !== undefined) return record.partition;
     const partitionCount = topic.metadata!.partitions.length;
     if (this.partitioner !== null) {
       const chosen = this.partitioner({ record, key, value, partitionCount, availablePartitions: topic.available });
       if (Number.isInteger(chosen) && chosen >= 0 && chosen < partitionCount) return chosen;
-      const message = `the partitioner chose ${chosen} for ${topic.name}; allowed: an integer from 0 to ${partitionCount - 1}`;
+      const message = `the partitioner returned ${chosen} for ${topic.name}; expected an integer from 0 to ${partitionCount - 1}`;
       throw new ClientError('INVALID_PARTITION', message);
     }
     if (key !== null && !this.ignoresKeys) return partitionOfKey(key, partitionCount);
@@ -36,7 +36,7 @@ export class PartitionChoice {
     return sticky.choose(partitionCount, topic.available, this.isAdaptive ? topic.queueLengths() : null);
   }
 
-  /** Whether `choose` asks the sticky partition, which then wants to know what was appended. */
+  /** Whether `choose` uses the sticky partition, which must then count the appended bytes. */
   isSticky(record: ProducerRecord, key: Uint8Array | null): boolean {
     return record.partition === undefined && this.partitioner === null && (key === null || this.ignoresKeys);
   }

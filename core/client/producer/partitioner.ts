@@ -2,25 +2,29 @@ import type { Random } from '../../ports/random.ts';
 import { partitionOfKey } from '../murmur2.ts';
 import type { ProducerRecord } from './record.ts';
 
-/**
- * Which partition a record goes to, when the record does not say it.
- *
- * The default: the key's murmur2, the same in every client of the topic; without a key the sticky partition (KIP-480, KIP-794): one partition
- * until about batch.size bytes went to it, then another one drawn at random, a partition with a shorter queue more likely.
- */
+/** The argument of a {@link Partitioner}. `key` and `value` are already serialized. */
 export interface PartitionerInput {
   readonly record: ProducerRecord;
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly partitionCount: number;
-  /** Those that have a leader. */
+  /** The partitions that have a leader. */
   readonly availablePartitions: readonly number[];
 }
 
-/** Returns a partition, 0 ≤ p < partitionCount. */
+/**
+ * Chooses the partition of a record that does not specify one. It must return a number from 0 to `partitionCount - 1`.
+ *
+ * By default, a record with a key goes to the murmur2 hash of that key. Records without a key stick to one partition
+ * for about `batch.size` bytes, then move to a random one, preferring shorter queues (KIP-480, KIP-794).
+ */
 export type Partitioner = (input: PartitionerInput) => number;
 
-/** Each record to the next partition that has a leader, keys or not. Counts by topic. */
+/**
+ * Creates a partitioner that ignores keys.
+ *
+ * @returns A partitioner that cycles through each topic's available partitions.
+ */
 export function roundRobinPartitioner(): Partitioner {
   const counters = new Map<string, number>();
   return ({ record, partitionCount, availablePartitions }) => {
@@ -31,7 +35,7 @@ export function roundRobinPartitioner(): Partitioner {
   };
 }
 
-/** The key's partition; the null key like an empty one, so that a test may know where a record goes. */
+/** Always partitions by key hash, and treats a null key as empty. This makes placement predictable in tests. */
 export const keyHashPartitioner: Partitioner = ({ key, partitionCount }) =>
   partitionOfKey(key ?? new Uint8Array(0), partitionCount);
 
@@ -39,7 +43,7 @@ export const keyHashPartitioner: Partitioner = ({ key, partitionCount }) =>
 export class StickyPartition {
   private readonly random: Random;
   private readonly batchBytes: number;
-  /** −1: none. */
+  /** -1 if no partition is chosen. */
   current = -1;
   private producedBytes = 0;
 
@@ -52,14 +56,17 @@ export class StickyPartition {
     return this.current >= 0 && this.current < partitionCount;
   }
 
-  /** After an append: counts its bytes, and leaves the partition once it had its share at the end of a batch. */
+  /** Counts appended bytes. Switches partitions at a batch boundary once batch.size bytes were sent. */
   appended(bytes: number, batchIsFull: boolean): void {
     this.producedBytes += bytes;
     const enough = this.producedBytes >= this.batchBytes && batchIsFull;
     if (enough || this.producedBytes >= 2 * this.batchBytes) this.current = -1;
   }
 
-  /** Chooses another one. `lengths`: the batches that wait for each available partition; null: all are alike. */
+  /**
+   * Chooses a new partition. `lengths` holds the queue length of each available partition, or is null for a uniform
+   * choice.
+   */
   choose(partitionCount: number, available: readonly number[], lengths: readonly number[] | null): number {
     this.producedBytes = 0;
     const count = available.length;
@@ -70,7 +77,7 @@ export class StickyPartition {
   }
 }
 
-/** An index drawn with weight (longest − own + 1): the emptier a queue, the likelier. */
+/** Draws an index with weight (longest - length + 1), so shorter queues are more likely. */
 export function weightedIndex(random: Random, lengths: readonly number[]): number {
   const longest = Math.max(...lengths);
   let total = 0;

@@ -7,20 +7,20 @@ import { BatchCallbacks, type Delivery } from './batch-callbacks.ts';
 import type { RecordHeader } from './record.ts';
 
 /**
- * A batch under way: records are encoded straight into its memory as they are appended, in front of them room for the header.
+ * A batch being built or sent. Records are encoded directly into its buffer, after space reserved for the header. The
+ * header is written when the batch is sealed, and again if its sequence changes.
  *
- * Invariant: offset deltas are 0, 1, 2… ; once closed nothing is appended; each delivery is told exactly once, in order, by `succeed` or `fail`
- * (`batch-callbacks.ts`).
- * The header is written when the batch is sealed for a request, anew when its sequence has changed since.
+ * Invariant: offset deltas are 0, 1, 2 and so on. Nothing is appended after closing. Each record is reported exactly
+ * once, in order (`batch-callbacks.ts`).
  */
 const RECORD_ATTRIBUTES_BYTES = 1;
 
 export class ProducerBatch {
   readonly topic: string;
   readonly partition: number;
-  /** Monotonic; the delivery timeout runs from here. */
+  /** The monotonic time from which the delivery timeout runs. */
   readonly createdAtMs: number;
-  /** What it takes from buffer.memory. */
+  /** The batch's share of buffer.memory. */
   readonly reservedBytes: number;
   private readonly buffer: Buffer;
   private position = RECORDS_OFFSET;
@@ -36,7 +36,7 @@ export class ProducerBatch {
 
   isClosed = false;
   isDone = false;
-  /** On a connection right now. */
+  /** Whether a request with this batch is in flight. */
   isOnWire = false;
   attempts = 0;
   retryAtMs = 0;
@@ -49,7 +49,7 @@ export class ProducerBatch {
   /** The sequence was changed after the batch had first been sent. */
   sequenceWasReset = false;
 
-  /** `buffer` belongs to the batch until it is done; appending stops at `limitBytes`, but the first record always fits. */
+  /** The batch owns `buffer` until it completes. Appending stops at `limitBytes`, but the first record always fits. */
   constructor(
     topic: string,
     partition: number,
@@ -85,7 +85,7 @@ export class ProducerBatch {
     return this.buffer;
   }
 
-  /** False when there is no room; the batch then takes no more. */
+  /** Returns false if the batch is full. It then accepts no more records. */
   tryAppend(
     timestamp: number,
     key: Uint8Array | null,
@@ -126,7 +126,7 @@ export class ProducerBatch {
     return true;
   }
 
-  /** The whole batch as it goes on the wire. Closes it. */
+  /** Closes the batch and returns its wire format. */
   seal(compression: CompressionType, isTransactional = false, level?: number): Buffer {
     this.isClosed = true;
     this.isOnWire = true;
@@ -162,13 +162,13 @@ export class ProducerBatch {
     this.baseSequence = baseSequence;
   }
 
-  /** Called when the batch is done, whatever the outcome. */
+  /** Calls the listener when the batch completes, successfully or not. */
   whenDone(listener: () => void): void {
     if (this.isDone) listener();
     else (this.doneListeners ??= []).push(listener);
   }
 
-  /** `baseOffset` −1 when unknown; `logAppendTimeMs` −1 when the record's own timestamps count. */
+  /** `baseOffset` is -1 if unknown. `logAppendTimeMs` is -1 if records keep their own timestamps. */
   succeed(baseOffset: number, logAppendTimeMs: number): void {
     if (this.isDone) return;
     this.isDone = true;
@@ -190,8 +190,8 @@ export class ProducerBatch {
   }
 
   /**
-   * The same records in two batches of about half the size each, callbacks and sequences with them. This batch is done without a word.
-   * Memory for the halves is made here: it stands in for what this one holds.
+   * Splits the batch in two, moving its callbacks and sequences to the halves. This batch completes without calling
+   * back. The halves get new buffers, which replace this batch's reservation.
    */
   split(): ProducerBatch[] {
     const half = Math.ceil((this.position - RECORDS_OFFSET) / 2) + RECORDS_OFFSET;
@@ -228,7 +228,7 @@ export class ProducerBatch {
     }
     this.callbacks.clear();
     this.isDone = true;
-    // Who waits for this batch waits for its halves.
+    // Listeners of this batch wait for both halves.
     let open = halves.length;
     for (const each of halves) each.whenDone(() => --open === 0 && this.finish());
     return halves;
@@ -260,7 +260,7 @@ function rethrow(error: unknown): never {
   throw error;
 }
 
-/** The most bytes that a record can take in a batch, its length field included. */
+/** Returns an upper bound of a record's encoded size, including its length field. */
 export function recordBytesMax(
   key: Uint8Array | null,
   value: Uint8Array | null,
@@ -280,7 +280,7 @@ function lengthOf(value: Uint8Array | string | null): number {
 
 function writeBytes(buffer: Buffer, at: number, bytes: Uint8Array | null): number {
   if (bytes === null) {
-    buffer[at] = 1; // zigzag of −1
+    buffer[at] = 1; // zigzag encoding of -1
     return at + 1;
   }
   const start = writeVarint(buffer, at, bytes.length);
@@ -288,7 +288,7 @@ function writeBytes(buffer: Buffer, at: number, bytes: Uint8Array | null): numbe
   return start + bytes.length;
 }
 
-/** Count and headers as they stand behind a record's value. */
+/** Encodes the header count and headers, which follow a record's value. */
 function encodedHeaders(headers: readonly RecordHeader[]): Buffer {
   let bytes = 5;
   for (const header of headers) bytes += 10 + Buffer.byteLength(header.key) + lengthOf(header.value);

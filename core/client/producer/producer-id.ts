@@ -10,14 +10,15 @@ import { nextEpoch, type ProducerIdentity } from './idempotence.ts';
 import type { SenderMetrics } from './sender-metrics.ts';
 
 /**
- * The identity of an idempotent producer without transactions: asked for at any broker, and its epoch raised by the producer itself where
- * numbers must begin again (KIP-360). When the epochs are used up a new producer id is asked for.
+ * The producer ID and epoch of an idempotent, non-transactional producer. Any broker assigns the ID. The producer bumps
+ * the epoch itself when sequences must restart (KIP-360), and requests a new ID when the epochs are exhausted.
  *
- * Invariant: one request at a time, with backoff; an epoch is raised only while nothing of the partition is on the wire.
+ * Invariant: one request runs at a time, with backoff. The epoch is bumped only while the partition has nothing on the
+ * wire.
  */
 const NO_TRANSACTION_TIMEOUT_MS = 0x7fff_ffff;
 
-/** Who is told: at once, or at a monotonic time. */
+/** Wakes up the sender, now or at a monotonic time. */
 export interface Waker {
   wake(): void;
   wakeAt(dueMs: number): void;
@@ -25,7 +26,7 @@ export interface Waker {
 
 export class ProducerId {
   identity: ProducerIdentity | null = null;
-  /** The error that ended this producer for good, or null. */
+  /** The producer's fatal error, or null. */
   fatal: ClientError | null = null;
   private readonly ports: ClientPorts;
   private readonly clock: Clock;
@@ -59,7 +60,10 @@ export class ProducerId {
     this.closed = true;
   }
 
-  /** Raises the epoch where numbers must begin again and nothing of the partition is on the wire (KIP-360); without one left there is no identity. */
+  /**
+   * Bumps the epoch for partitions that need a restart and have nothing on the wire (KIP-360). Clears the identity if
+   * the epochs are exhausted.
+   */
   restartSequences(): void {
     for (const { sequences } of this.accumulator.active) {
       if (this.identity === null) return;
@@ -72,7 +76,7 @@ export class ProducerId {
     }
   }
 
-  /** Asks, unless that is under way. Never rejects. */
+  /** Requests a producer ID, unless a request is in flight. Never rejects. */
   async request(): Promise<void> {
     if (this.isRequested || this.closed) return;
     this.isRequested = true;

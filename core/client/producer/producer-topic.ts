@@ -5,8 +5,9 @@ import { StickyPartition } from './partitioner.ts';
 import type { WaitingSend } from './waiting-sends.ts';
 
 /**
- * A topic as the producer's hot path needs it: its partitions' queues, its sticky partition, and the sends that wait for it to be known.
- * Invariant: `available` (those that have a leader) belongs to `metadata`.
+ * Per-topic state on the produce path: the partition queues, the sticky partition, and the sends waiting for metadata.
+ *
+ * Invariant: `available` lists the partitions that have a leader in `metadata`.
  */
 export class ProducerTopic {
   readonly name: string;
@@ -29,14 +30,14 @@ export class ProducerTopic {
     return this.withLeader;
   }
 
-  /** Takes what metadata says now; nothing new is no change. */
+  /** Applies new metadata. Does nothing if it is unchanged. */
   update(metadata: TopicMetadata | undefined): void {
     if (metadata === undefined || metadata === this.known) return;
     this.known = metadata;
     this.withLeader = metadata.partitions.filter((each) => each.leader >= 0).map((each) => each.index);
   }
 
-  /** Whether the topic is known, with the partition that a record names. */
+  /** Whether the metadata has the topic and, if given, the partition. */
   has(partition: number | undefined): boolean {
     return this.known !== null && (partition === undefined || partition < this.known.partitions.length);
   }
@@ -45,7 +46,7 @@ export class ProducerTopic {
     return (this.queues[partition] ??= new PartitionQueue(this.name, partition));
   }
 
-  /** Batches that wait for each available partition. */
+  /** Returns the number of queued batches of each available partition. */
   queueLengths(): readonly number[] {
     return this.withLeader.map((partition) => this.queues[partition]?.batches.length ?? 0);
   }

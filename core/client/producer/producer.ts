@@ -23,24 +23,15 @@ import { bytesSerializer, type Serializer } from './serializers.ts';
 import { Transactions } from './transactions.ts';
 import { type WaitingSend, WaitingSends } from './waiting-sends.ts';
 
-/**
- * The producer. A record's way: interceptors → serializers → partitioner → accumulator (a queue of batches a partition) → sender → broker → callback.
- *
- *     send ─ topic known, memory free ─→ accumulator                     (synchronous, the rule)
- *        └─ else ─→ waits for metadata ─→ waits for memory ─→ accumulator (each at most max.block.ms after send)
- *
- * Invariants: records of one partition enter the accumulator in the order of `send`; each send is settled exactly once; waiting sends are bounded;
- * no timer a record; after `close` nothing is left: no timer, no connection, no open promise.
- * A promise of `send` that nobody looks at never becomes an unhandled rejection: fire and forget is a legal style.
- */
+/** The second argument of the {@link Producer} constructor. */
 export interface ProducerOptions<K, V> {
   readonly keySerializer?: Serializer<K>;
   readonly valueSerializer?: Serializer<V>;
   readonly partitioner?: Partitioner;
   readonly interceptors?: readonly ProducerInterceptor[];
-  /** Told of what a delivery callback threw; the producer goes on. */
+  /** Receives exceptions from delivery callbacks. The producer continues. Default: ignore them. */
   readonly onCallbackError?: (error: unknown) => void;
-  /** Speak as clients did before this transaction.version, whatever the broker has finalized: for comparing the protocols. */
+  /** Caps the `transaction.version` that the producer uses, for comparing the two transaction protocols. */
   readonly transactionVersionMax?: number;
 }
 
@@ -62,7 +53,7 @@ export class Producer<K = unknown, V = unknown> {
   private readonly waiting: WaitingSends;
   private lastTopic: ProducerTopic | null = null;
   private readonly monotonic = () => this.clock.monotonic();
-  /** Of a record: the smaller one of max.request.size and buffer.memory. */
+  /** The maximum record size: the smaller of max.request.size and buffer.memory. */
   private readonly bytesMax: number;
   private readonly times: SendTimes;
   private state: 'open' | 'closing' | 'closed' = 'open';
@@ -169,7 +160,10 @@ export class Producer<K = unknown, V = unknown> {
     });
   }
 
-  /** A rejection is marked as seen just before it happens: a promise that nobody kept is no crash, and a success costs nothing more. */
+  /**
+   * Marks the promise as handled just before it rejects. An ignored promise then cannot crash the process, and success
+   * costs nothing extra.
+   */
   private promised<T>(begin: (resolve: (value: T) => void, reject: (error: ClientError) => void) => void): Promise<T> {
     let promise: Promise<T> | null = null;
     let failedAtOnce = false;
@@ -247,7 +241,7 @@ export class Producer<K = unknown, V = unknown> {
 
   private transactional(): Transactions {
     if (this.state !== 'open') throw closedError();
-    if (this.transactions === null) throw new ClientError('ILLEGAL_STATE', 'a producer without transactional.id');
+    if (this.transactions === null) throw new ClientError('ILLEGAL_STATE', 'transactions require a transactional.id');
     return this.transactions;
   }
 
@@ -329,7 +323,7 @@ export class Producer<K = unknown, V = unknown> {
     return this.wait(forMemory, record, key, value, delivery);
   }
 
-  /** What tells of one record, and throws nothing. */
+  /** Returns a callback for one record that never throws. */
   private callbackOf(delivery: DeliveryCallback | BulkSend): DeliveryCallback {
     if (typeof delivery !== 'function') {
       return (error, metadata) => {
@@ -420,7 +414,7 @@ export class Producer<K = unknown, V = unknown> {
     }
   }
 
-  /** An error about a topic that asking again will not cure. */
+  /** Returns the topic's non-retriable error, or null. */
   private topicError(name: string): ClientError | null {
     if (this.metadata.refusal !== null) return this.metadata.refusal;
     const code = this.metadata.errorOf(name);
@@ -429,7 +423,7 @@ export class Producer<K = unknown, V = unknown> {
       : brokerError(code, `topic ${JSON.stringify(name)}`);
   }
 
-  /** Lets the sends that waited for a topic go on, in order. */
+  /** Appends the sends that were waiting for the topic's metadata, in order. */
   private admit(topic: ProducerTopic): void {
     while (topic.waiting.length > 0) {
       const first = topic.waiting[0]!;
@@ -458,15 +452,15 @@ export class Producer<K = unknown, V = unknown> {
 
   private memoryTimeout(): ClientError {
     const { 'buffer.memory': bytes, 'max.block.ms': ms } = this.config;
-    const message = `no room in buffer.memory (${bytes} bytes) within max.block.ms (${ms})`;
+    const message = `buffer.memory (${bytes} bytes) was still full after max.block.ms (${ms})`;
     return new ClientError('TIMEOUT', message, { retriable: true });
   }
 
   private metadataTimeout(topic: string): ClientError {
     const last = this.metadata.lastError;
     const code = this.metadata.errorOf(topic);
-    const why = last !== null ? last.message : code !== 0 ? errorOf(code).name : 'no answer';
-    const message = `no metadata for topic ${JSON.stringify(topic)} within max.block.ms (${this.config['max.block.ms']}); last: ${why}`;
+    const why = last !== null ? last.message : code !== 0 ? errorOf(code).name : 'no response';
+    const message = `no metadata for topic ${JSON.stringify(topic)} within max.block.ms (${this.config['max.block.ms']}); last error: ${why}`;
     return new ClientError('TIMEOUT', message, { retriable: true, cause: last ?? undefined });
   }
 

@@ -5,26 +5,28 @@ export interface RecordHeader {
   readonly value: Uint8Array | string | null;
 }
 
-/** A record as the application hands it in. */
+/** A record to send. A null value is a tombstone. */
 export interface ProducerRecord<K = unknown, V = unknown> {
   readonly topic: string;
   readonly value: V | null;
   readonly key?: K | null;
-  /** Decides in place of the partitioner. */
+  /** The partition to send to. Default: chosen by the partitioner. */
   readonly partition?: number;
-  /** Milliseconds since the epoch; now when it is not given. */
+  /** Milliseconds since the epoch. Default: now. */
   readonly timestamp?: number;
   readonly headers?: readonly RecordHeader[];
 }
 
-/** Where a record went. `offset` is −1 with acks=0, and for a duplicate whose offset the broker no longer knows. */
+/**
+ * Where a record was written. `offset` is -1 with acks=0, and for a duplicate whose offset the broker no longer has.
+ */
 export interface RecordMetadata {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
-  /** The record's own, or the broker's when the topic is set to log append time. */
+  /** The record's timestamp, or the broker's if the topic uses LogAppendTime. */
   readonly timestamp: number;
 }
 
-/** Called once: with an error and null, or with null and where the record went. */
+/** Called once per record, with either an error or the record's metadata. */
 export type DeliveryCallback = (error: ClientError | null, metadata: RecordMetadata | null) => void;

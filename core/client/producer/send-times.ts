@@ -1,18 +1,18 @@
 import type { Clock } from '../../ports/clock.ts';
 
 /**
- * When records were handed over. A look at the clock costs as much as encoding a small record, so one look serves many of them: the whole of a bulk, and
- * up to 64 records of one turn of the event loop.
+ * Provides record timestamps. Reading the clock costs as much as encoding a small record, so one reading serves a whole
+ * `sendAll`, or up to 64 records in one turn of the event loop.
  *
- * Invariant: a time is used again only before the sender has run that was woken when it was read, and that is at the end of the same turn.
+ * Invariant: a reading is reused only until the sender runs, which is at the end of the same turn.
  */
 const USES_MAX = 64;
 
-/** The sender, as far as it tells turns apart. */
+/** The sender state that identifies the current turn of the event loop. */
 export interface Turns {
-  /** It was woken and runs at the end of this turn. */
+  /** Whether the sender will run at the end of this turn. */
   readonly isWoken: boolean;
-  /** How often it ran after being woken. */
+  /** The number of times that it has run after a wake-up. */
   readonly turn: number;
 }
 
@@ -20,7 +20,7 @@ export class SendTimes {
   private readonly clock: Clock;
   private readonly turns: Turns;
   private timeMs = 0;
-  /** Of `timeMs`; −1: to be used once. */
+  /** The turn in which `timeMs` was read, or -1 if it must not be reused. */
   private turn = -1;
   private usesLeft = 0;
   private inBulk = false;

@@ -1,4 +1,4 @@
-/** Counts since the producer began. */
+/** Counters since the producer was created. */
 export interface SenderMetrics {
   requestsSent: number;
   batchesSent: number;

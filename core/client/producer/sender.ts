@@ -18,14 +18,17 @@ import { noMetrics, type SenderMetrics } from './sender-metrics.ts';
 import type { Transactions } from './transactions.ts';
 
 /**
- * Takes ready batches from the accumulator to the leaders of their partitions. What becomes of them then is for `Deliveries` to say.
+ * Sends ready batches from the accumulator to the partition leaders. `Deliveries` handles the responses.
  *
  * Invariants:
- * - At most max.in.flight requests a broker; at most one batch of a partition in a request; with one in flight (and no idempotence) the partition's
- *   queue is muted meanwhile, so that order survives retries. With more and no idempotence a retry goes behind what was sent after it, as in Kafka.
- * - `run` is the only place that sends; everything that may make a difference only wakes it. One timer at most.
+ * - Each broker has at most max.in.flight requests, and each request at most one batch per partition.
+ * - With max.in.flight=1 and no idempotence, a partition is muted while its batch is in flight, so retries keep the
+ *   order. With more in flight and no idempotence, retries can reorder, as in Kafka.
+ * - Only `run` sends. Other events only wake it up. There is at most one timer.
  */
-/** With acks=0 nothing answers: a broker gets no more while this many bytes wait in its connection. */
+/**
+ * With acks=0 there are no responses, so sending to a broker pauses while this many bytes are queued on its connection.
+ */
 const ONE_WAY_QUEUED_BYTES_MAX = 1024 * 1024;
 
 class Node {
@@ -51,7 +54,7 @@ export class Sender implements Turns {
   private readonly metadata: Metadata;
   private readonly accumulator: Accumulator;
   private readonly deliveries: Deliveries;
-  /** Null without idempotence, and where transactions bring the identity. */
+  /** Null without idempotence, and for a transactional producer. */
   private readonly producerId: ProducerId | null;
   private readonly nodes = new Map<number, Node>();
   private readonly acks: number;
@@ -94,7 +97,7 @@ export class Sender implements Turns {
     metadata.onUpdate(() => this.wake());
   }
 
-  /** The error that ended this producer for good, or null. */
+  /** The producer's fatal error, or null. */
   get fatalError(): ClientError | null {
     return this.producerId?.fatal ?? null;
   }
@@ -103,7 +106,7 @@ export class Sender implements Turns {
     return (this.transactions ?? this.producerId)?.identity ?? null;
   }
 
-  /** Looks at the end of this tick: whatever was appended until then leaves together. */
+  /** Runs the sender at the end of this tick, so that everything appended until then is sent together. */
   wake(): void {
     if (this.isWoken || this.closed) return;
     this.isWoken = true;
@@ -114,7 +117,7 @@ export class Sender implements Turns {
     });
   }
 
-  /** A batch was begun: it may leave after linger.ms. */
+  /** Schedules a run for when a new batch's linger.ms expires. */
   wakeAt(dueMs: number): void {
     if (this.closed || this.timerDueMs <= dueMs) return;
     this.timer?.cancel();
@@ -126,7 +129,7 @@ export class Sender implements Turns {
     });
   }
 
-  /** Fails what is left and stops. */
+  /** Fails the remaining batches and stops. */
   close(errorFor: (outcome: Outcome) => ClientError): void {
     if (this.closed) return;
     this.closed = true;
@@ -155,7 +158,7 @@ export class Sender implements Turns {
     this.wakeAt(nextMs);
   }
 
-  /** Whether identity and transaction let anything leave now. If not, they wake the sender when they do. */
+  /** Whether the producer ID and the transaction allow sending. If not, they wake the sender later. */
   private mayWrite(): boolean {
     if (this.transactions !== null) return this.followTransaction(this.transactions);
     if (this.producerId === null) return true;
@@ -165,22 +168,22 @@ export class Sender implements Turns {
     return false;
   }
 
-  /** Ends what the transaction has given up, and takes over its identity. */
+  /** Fails the batches of an aborting transaction, and adopts the transaction's producer ID and epoch. */
   private followTransaction(transactions: Transactions): boolean {
     const { identity } = transactions;
     const reason = transactions.problem ?? (transactions.isAborting ? abortedError() : null);
     if (reason !== null) {
-      // What is on the wire is waited for: nothing of this transaction may arrive after its end.
+      // In-flight batches must complete first, so that none arrives after the transaction's end.
       this.deliveries.dropUnsent(reason);
       return false;
     }
     if (identity === null) return false;
-    // A new transaction begins under a raised epoch wherever numbers were lost in the one before.
+    // Partitions that lost sequences in the previous transaction restart under the bumped epoch.
     for (const { sequences } of this.accumulator.active) if (sequences.needsRestart) sequences.restart(identity);
     return true;
   }
 
-  /** Collects at most one batch of each partition. Returns when to look again for those that are not ready. */
+  /** Collects at most one batch per partition. Returns the time at which the next one becomes ready. */
   private drain(nowMs: number, requests: Map<Node, Draining>): number {
     let nextMs = Number.POSITIVE_INFINITY;
     const served: PartitionQueue[] = [];
@@ -218,7 +221,7 @@ export class Sender implements Turns {
       draining.bytes += first.bytes;
       served.push(queue);
     }
-    // Who was served goes to the end, so that a full request never starves the rest.
+    // Move drained queues to the end, so that full requests cannot starve the others.
     for (const queue of served) {
       if (!this.accumulator.active.delete(queue)) continue;
       this.accumulator.active.add(queue);
@@ -226,7 +229,7 @@ export class Sender implements Turns {
     return nextMs;
   }
 
-  /** 0 when a request may go to the node now; infinity when something else will wake the sender. */
+  /** Returns 0 if the node accepts a request now, or infinity if another event will wake the sender. */
   private acceptsAfterMs(node: Node): number {
     const link = this.connections.link(node.nodeId);
     if (link === null) {
@@ -235,7 +238,8 @@ export class Sender implements Turns {
     }
     const ready = link.ready;
     if (ready === null) {
-      // Another one may lead by now. Metadata comes at the pace of retry.backoff.ms, and wakes the sender: attempts to connect become too rare to go by.
+      // The leader may have changed. Metadata refreshes every retry.backoff.ms and wakes the sender, while reconnects
+      // back off much further.
       if (link.isDown) this.metadata.requestUpdate();
       if (!node.isConnecting) {
         node.isConnecting = true;
@@ -334,7 +338,7 @@ export class Sender implements Turns {
     for (const batch of batches) {
       const answer = answers.get(`${batch.topic}-${batch.partition}`);
       if (answer === undefined) {
-        const error = new ClientError('DISCONNECTED', `the answer left out ${batch.topic}-${batch.partition}`);
+        const error = new ClientError('DISCONNECTED', `${batch.topic}-${batch.partition} is missing from the response`);
         this.deliveries.onFailure(batch, error, ErrorCode.UNKNOWN_SERVER_ERROR);
       } else this.deliveries.onAnswer(batch, answer);
     }
@@ -345,7 +349,7 @@ export class Sender implements Turns {
     node.requestsInFlight--;
     if (this.closed) return;
     this.metadata.requestUpdate();
-    // `failed` here only means that this attempt never left; retrying it is harmless.
+    // Here `failed` means that this attempt was never sent, so a retry is safe.
     const code = error.outcome === 'unknown' ? ErrorCode.NETWORK_EXCEPTION : ErrorCode.BROKER_NOT_AVAILABLE;
     for (const batch of batches) this.deliveries.onFailure(batch, error, code);
     this.wake();

@@ -1,26 +1,23 @@
 import { ClientError } from '../client-error.ts';
 
-/**
- * Serializers and deserializers: between the application's values and bytes. null stays null: a tombstone.
- * A serializer may be stateful; it is called once a record, in the order of sends.
- */
+/** Converts a key or value to bytes. It is called once per record, in send order, and never for null. */
 export type Serializer<T> = (topic: string, data: T) => Uint8Array;
 export type Deserializer<T> = (topic: string, data: Buffer) => T;
 
-/** The default: text as UTF-8, bytes as they are. */
+/** The default serializer. Encodes strings as UTF-8 and passes bytes through. */
 export const bytesSerializer: Serializer<unknown> = (_topic, data) => {
   if (data instanceof Uint8Array) return data;
   if (typeof data === 'string') return Buffer.from(data);
   throw new ClientError(
     'SERIALIZATION',
-    `a ${typeof data} given; the default serializer takes text or bytes, others need a serializer of their own`,
+    `cannot serialize a value of type ${typeof data}: the default serializer accepts only strings and bytes; set keySerializer or valueSerializer`,
   );
 };
 
 export const stringSerializer: Serializer<string> = (_topic, data) => Buffer.from(data);
 export const jsonSerializer: Serializer<unknown> = (_topic, data) => Buffer.from(JSON.stringify(data));
 
-/** 8 bytes, big endian, as Kafka's LongSerializer. */
+/** Encodes 8 big-endian bytes, like Kafka's LongSerializer. */
 export const longSerializer: Serializer<number | bigint> = (_topic, data) => {
   const bytes = Buffer.allocUnsafe(8);
   bytes.writeBigInt64BE(BigInt(data));

@@ -17,19 +17,23 @@ import type { Committer } from '../group-offsets.ts';
 import type { ProducerIdentity } from './idempotence.ts';
 
 /**
- * A producer's transactions as its broker knows them (KIP-98, KIP-890): identity, what is in the open transaction, and how it may end.
+ * The producer's transaction state machine (KIP-98, KIP-890).
  *
  *     new ──init──→ ready ──begin──→ open ──commit, abort──→ ending ──→ ready
- *                                     └─ a failure ─→ open with a `problem`: only an abort goes on
- *     fenced, or refused for good ─→ fatal: nothing goes on
+ *                                     └─ abortable error ─→ open with a `problem`: only abort is allowed
+ *     fenced or fatal error ─→ fatal: nothing is allowed
  *
- * With transaction.version 2 finalized, partitions enter by being written and each end brings the next epoch; otherwise they are entered first
- * (AddPartitionsToTxn), and after an abort that left numbered batches behind the epoch is raised by InitProducerId.
- * Every call is one attempt after the other until max.block.ms; TIMEOUT then says that the outcome is unknown, and the same call may be made again.
+ * With transaction.version 2, a write adds its partition implicitly, and every commit or abort bumps the epoch.
+ * Otherwise AddPartitionsToTxn comes first, and InitProducerId bumps the epoch after an abort that left a sequence gap.
+ *
+ * Every call retries for max.block.ms. After TIMEOUT the outcome is unknown, and the same call can be repeated.
  */
 export type TransactionErrorKind = 'abort' | 'fatal';
 
-/** `disposition`: whether an abort lets the producer go on, or a new producer is needed. */
+/**
+ * An error in a transaction. If `disposition` is `abort`, call `abortTransaction` and continue. If it is `fatal`, close
+ * the producer and create a new one.
+ */
 export class TransactionError extends ClientError {
   readonly disposition: TransactionErrorKind;
 
@@ -47,10 +51,10 @@ const FATAL: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_PRODUCER_ID_MAPPING,
 ]);
 
-/** Codes after which the coordinator is looked for again. */
+/** Error codes that trigger a new coordinator lookup. */
 const MOVED: ReadonlySet<number> = new Set([ErrorCode.NOT_COORDINATOR, ErrorCode.COORDINATOR_NOT_AVAILABLE]);
 
-/** An end is often followed at once by what has to wait for its markers: looked at again soon. */
+/** CONCURRENT_TRANSACTIONS usually means that the previous transaction's markers are being written, so retry soon. */
 const CONCURRENT_BACKOFF_MS = 20;
 const TRANSACTION_VERSION_2 = 2;
 const CHANNEL = 'transaction';
@@ -60,17 +64,17 @@ type State = 'new' | 'ready' | 'open' | 'ending' | 'fatal';
 export class Transactions {
   readonly transactionalId: string;
   identity: ProducerIdentity | null = null;
-  /** Why the open transaction can only be aborted, or the producer not be used any more. */
+  /** The abortable or fatal error, if any. */
   problem: TransactionError | null = null;
-  /** The transaction is being thrown away: what was not sent yet is not sent. */
+  /** While true, unsent batches are failed instead of sent. */
   isAborting = false;
   private readonly ports: ClientPorts;
   private readonly clock: Clock;
   private readonly config: ProducerConfig;
   private readonly connections: Connections;
-  /** Partitions came in, or identity and problem changed: the sender should look. */
+  /** Wakes the sender when partitions are added, or the identity or error changes. */
   private readonly onChange: () => void;
-  /** Of transaction.version: what this client makes use of at most. */
+  /** The highest transaction.version that this producer uses. */
   private readonly versionMax: number;
   private state: State = 'new';
   private version2 = false;
@@ -78,9 +82,9 @@ export class Transactions {
   private readonly entered = new Set<string>();
   private readonly wanted = new Map<string, { readonly topic: string; readonly partition: number }>();
   private isEntering = false;
-  /** Something is, or may be, in the transaction at its coordinator. */
+  /** Whether the coordinator may have an open transaction for this producer. */
   private isBegun = false;
-  /** A numbered batch was given up: under this epoch the partition's numbers have a gap. */
+  /** Whether a numbered batch failed, leaving a sequence gap in this epoch. */
   private lostNumbers = false;
   private endingIn: 'commit' | 'abort' | null = null;
   private closed = false;
@@ -106,20 +110,23 @@ export class Transactions {
     this.closed = true;
   }
 
-  /** What limits Produce: from v12 on a write enters its partition, which the broker must be ready for. */
+  /**
+   * The highest usable Produce version. From v12 a write adds its partition implicitly, which needs transaction.version
+   * 2.
+   */
   get produceVersionMax(): number {
     return this.version2 ? 0x7fff : 11;
   }
 
-  /** Throws where no record may be sent now. */
+  /** Throws if no record can be sent in the current state. */
   checkSend(): void {
     if (this.problem !== null) throw this.problem;
     if (this.state !== 'open') throw this.illegal('send', 'no transaction is open');
   }
 
-  /** The first call of all: takes the id over from whoever had it. */
+  /** Initializes the producer ID and fences any earlier producer with this transactional ID. */
   async init(): Promise<void> {
-    if (this.state !== 'new') throw this.illegal('initTransactions', `it is ${this.state}`);
+    if (this.state !== 'new') throw this.illegal('initTransactions', `the transaction state is ${this.state}`);
     await this.initProducerId(null);
     this.state = 'ready';
     this.onChange();
@@ -127,13 +134,13 @@ export class Transactions {
 
   begin(): void {
     if (this.problem !== null) throw this.problem;
-    if (this.state !== 'ready') throw this.illegal('beginTransaction', `it is ${this.state}`);
+    if (this.state !== 'ready') throw this.illegal('beginTransaction', `the transaction state is ${this.state}`);
     this.state = 'open';
     this.isBegun = false;
     this.entered.clear();
   }
 
-  /** Whether a batch of the partition may leave; if not, it is being entered, and `onChange` tells when it is in. */
+  /** Whether the partition is in the transaction. If not, starts adding it, and calls `onChange` when done. */
   mayWrite(topic: string, partition: number): boolean {
     if (this.version2) {
       this.isBegun = true;
@@ -146,14 +153,14 @@ export class Transactions {
     return false;
   }
 
-  /** A batch was given up. `wasNumbered`: its sequence is missing now. */
+  /** Called when a batch fails. `wasNumbered` means that it leaves a sequence gap. */
   onFailed(error: ClientError, wasNumbered = false): void {
     if (this.state !== 'open' && this.state !== 'ending') return;
     if (wasNumbered) this.lostNumbers = true;
     if (!this.isAborting) this.fail(error);
   }
 
-  /** Stores positions of a consumer group with the transaction. */
+  /** Adds a consumer group's offsets to the transaction. */
   async sendOffsets(offsets: readonly PartitionOffset[], group: Committer): Promise<void> {
     this.checkSend();
     if (offsets.length === 0) return;
@@ -193,13 +200,13 @@ export class Transactions {
     });
   }
 
-  /** Throws where the transaction cannot end like that. `end` follows when nothing is on its way any more. */
+  /** Throws if the transaction cannot end this way. Call `end` once no batch is in flight. */
   beginEnd(outcome: 'commit' | 'abort'): void {
     if (this.state === 'fatal') throw this.problem!;
     const name = `${outcome}Transaction`;
     if (this.state === 'ending' && this.endingIn !== outcome)
-      throw this.illegal(name, `a ${this.endingIn} is under way`);
-    if (this.state !== 'open' && this.state !== 'ending') throw this.illegal(name, `it is ${this.state}`);
+      throw this.illegal(name, `the ${this.endingIn} is still in progress`);
+    if (this.state !== 'open' && this.state !== 'ending') throw this.illegal(name, `the transaction state is ${this.state}`);
     if (outcome === 'commit' && this.problem !== null) throw this.problem;
     if (outcome === 'abort') this.isAborting = true;
   }
@@ -253,7 +260,9 @@ export class Transactions {
     });
   }
 
-  /** Enters what is wanted, one request at a time. Never rejects: a failure becomes the transaction's problem. */
+  /**
+   * Adds the pending partitions, one request at a time. Never rejects: a failure becomes the transaction's `problem`.
+   */
   private async enterWanted(): Promise<void> {
     if (this.isEntering || this.identity === null) return;
     this.isEntering = true;
@@ -279,7 +288,7 @@ export class Transactions {
           const codes = response.resultsByTopicV3AndBelow.flatMap((topic) =>
             topic.resultsByPartition.map((each) => each.partitionErrorCode),
           );
-          // What was left undone because of another partition says nothing.
+          // OPERATION_NOT_ATTEMPTED only means that another partition failed.
           const telling = codes.filter((code) => code !== 0 && code !== ErrorCode.OPERATION_NOT_ATTEMPTED);
           return telling[0] ?? codes.find((code) => code !== 0) ?? ErrorCode.NONE;
         });
@@ -312,7 +321,10 @@ export class Transactions {
     return failure;
   }
 
-  /** The same request at the coordinator until it is answered for good. Rejects with TransactionError, or ClientError TIMEOUT. */
+  /**
+   * Retries a coordinator request until it succeeds or definitely fails. Rejects with TransactionError or a TIMEOUT
+   * ClientError.
+   */
   private ask(name: string, request: (link: Link) => Promise<number>): Promise<void> {
     return this.attempts(name, async () => {
       if (this.coordinator === null) {
@@ -350,7 +362,7 @@ export class Transactions {
       const isConcurrent = failure.code === ErrorCode.CONCURRENT_TRANSACTIONS;
       const waitMs = isConcurrent ? CONCURRENT_BACKOFF_MS : backoffMs(this.ports.random, base, max, failures);
       if (this.clock.monotonic() + waitMs >= deadlineMs) {
-        const message = `${context}: no success within max.block.ms (${this.config['max.block.ms']}); last: ${failure.message}`;
+        const message = `${context}: timed out after max.block.ms (${this.config['max.block.ms']}); last error: ${failure.message}`;
         throw new ClientError('TIMEOUT', message, { outcome: 'unknown', retriable: true, cause: failure });
       }
       await sleep(this.clock, waitMs);

@@ -4,11 +4,14 @@ import type { Accumulator } from './accumulator.ts';
 import type { DeliveryCallback, ProducerRecord } from './record.ts';
 
 /**
- * Sends that wait: in their topic's line for metadata, then in the one line for memory, each at most max.block.ms after `send`.
+ * Queues sends that wait: first per topic for metadata, then in one queue for memory. A send waits at most max.block.ms
+ * in total. The producer decides when one can proceed.
  *
- * Invariants: a line keeps the order of `send`; waiting sends are bounded; one timer for all of them, set to the first deadline; while somebody waits for
- * memory, batches leave without lingering. A send leaves its line once: into the accumulator (`settle`), into the other line, or with an error.
- * Who may leave a line belongs to the producer.
+ * Invariants:
+ * - Each queue keeps the order of `send`, and the total is bounded.
+ * - One timer, set to the earliest deadline, serves all sends.
+ * - While any send waits for memory, batches do not linger.
+ * - A send leaves its queue once: to the accumulator (`settle`), to the other queue, or with an error.
  */
 export interface WaitingSend {
   readonly record: ProducerRecord;
@@ -17,18 +20,18 @@ export interface WaitingSend {
   readonly callback: DeliveryCallback;
   readonly deadlineMs: number;
   isSettled: boolean;
-  /** Called when it went into the accumulator or failed. */
+  /** Called when the send is appended or fails. */
   onSettled: (() => void) | null;
 }
 
 export interface WaitingView {
-  /** Those who have a line. */
+  /** The topics and their metadata queues. */
   topics(): Iterable<{ readonly name: string; readonly waiting: WaitingSend[] }>;
   metadataTimeout(topic: string): ClientError;
   memoryTimeout(): ClientError;
 }
 
-/** Further ones fail at once with BUFFER_EXHAUSTED. */
+/** Further sends fail immediately with BUFFER_EXHAUSTED. */
 const WAITING_SENDS_MAX = 100_000;
 
 export class WaitingSends {
@@ -51,7 +54,7 @@ export class WaitingSends {
     return this.total;
   }
 
-  /** To the end of a line. False when there are too many: the callback has been told. */
+  /** Appends to a queue. Returns false, after calling the callback, if too many sends are waiting. */
   add(
     line: WaitingSend[],
     record: ProducerRecord,
@@ -60,7 +63,7 @@ export class WaitingSends {
     callback: DeliveryCallback,
   ): boolean {
     if (this.total >= WAITING_SENDS_MAX) {
-      const message = `${this.total} sends wait for metadata or memory; slow down (await the send, or ready())`;
+      const message = `${this.total} sends are waiting for metadata or memory; await send() or ready() before sending more`;
       callback(new ClientError('BUFFER_EXHAUSTED', message, { retriable: true }), null);
       return false;
     }
@@ -72,13 +75,13 @@ export class WaitingSends {
     return true;
   }
 
-  /** The first of a topic's line goes on to wait for memory. */
+  /** Moves the first send of a topic's queue to the memory queue. */
   moveToMemory(line: WaitingSend[]): void {
     this.forMemory.push(line.shift()!);
     if (this.forMemory.length === 1) this.accumulator.urgency++;
   }
 
-  /** The first `count` for memory have got it. */
+  /** Removes the first `count` sends from the memory queue. */
   leaveMemory(count: number): void {
     if (count === 0) return;
     this.forMemory.splice(0, count);
@@ -106,7 +109,7 @@ export class WaitingSends {
     this.fail(this.forMemory, errorFor);
   }
 
-  /** Resolves when every send that waits now has left its line for good. */
+  /** Resolves when every send that is waiting now has been appended or has failed. */
   tailSettled(): Promise<unknown> {
     const tails = [...this.view.topics()].map((topic) => topic.waiting.at(-1));
     tails.push(this.forMemory.at(-1));
@@ -125,7 +128,7 @@ export class WaitingSends {
     );
   }
 
-  /** No timer is left. */
+  /** Cancels the timer. */
   close(): void {
     this.timer?.cancel();
     this.timer = null;

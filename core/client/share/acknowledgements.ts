@@ -1,14 +1,14 @@
-/** What a member says of records that were delivered to it (KIP-932), in the form of ShareFetch and ShareAcknowledge. Pure. */
+/** The acknowledgement types of ShareFetch and ShareAcknowledge (KIP-932). */
 const TYPE_IDS = {
   /** There is no record at this offset. */
   gap: 0,
-  /** Done. */
+  /** The record was processed. */
   accept: 1,
-  /** Again, for this member or another. */
+  /** Redeliver the record to any member. */
   release: 2,
-  /** Never again, for anybody. */
+  /** Never redeliver the record. */
   reject: 3,
-  /** The member needs more time (KIP-1222): the next poll brings the record once more. */
+  /** Extend the acquisition lock (KIP-1222). The next poll returns the record again. */
   renew: 4,
 } as const;
 
@@ -21,7 +21,7 @@ export interface AcknowledgementBatch {
   readonly acknowledgeTypes: readonly number[];
 }
 
-/** Neighbours with the same verdict as one batch, which names it once. */
+/** Merges consecutive offsets with the same type into one batch. */
 export function batchesOf(verdicts: ReadonlyMap<number, OffsetVerdict>): AcknowledgementBatch[] {
   const batches: { firstOffset: number; lastOffset: number; acknowledgeTypes: number[] }[] = [];
   for (const [offset, verdict] of [...verdicts].sort(([a], [b]) => a - b)) {

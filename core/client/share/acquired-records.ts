@@ -7,9 +7,9 @@ import type { ConsumerRecord, Deserializers } from '../consumer/fetched-partitio
 import { keyOf, type TopicPartition } from '../consumer/topic-partition.ts';
 import type { OffsetVerdict } from './acknowledgements.ts';
 
-/** A record as a share consumer's poll returns it. */
+/** A record returned by a share consumer's `poll`. */
 export interface ShareRecord<K = Buffer, V = Buffer> extends ConsumerRecord<K, V> {
-  /** 1 at the first delivery; the broker gives up after group.share.delivery.count.limit. */
+  /** 1 on the first delivery. The broker stops redelivering at group.share.delivery.count.limit. */
   readonly deliveryCount: number;
 }
 
@@ -21,15 +21,18 @@ export interface AcquiredRange {
 
 export interface AcquiredRecords<K, V> {
   readonly records: readonly ShareRecord<K, V>[];
-  /** Acquired offsets that no application will see: gaps, damaged batches (rejected), records that no deserializer reads (released). */
+  /**
+   * Acquired offsets that are not returned: gaps, corrupt batches (rejected) and records that fail to deserialize
+   * (released).
+   */
   readonly verdicts: ReadonlyMap<number, OffsetVerdict>;
-  /** The first of what could not be read. */
+  /** The first decoding or deserialization error. */
   readonly failure: ClientError | null;
 }
 
 /**
- * The records of a ShareFetch answer that are this member's: a broker sends whole batches and says beside them which offsets it has acquired.
- * Every acquired offset comes out once, as a record or with a verdict.
+ * Extracts this member's records from a ShareFetch response, which has whole batches and a list of acquired offsets.
+ * Each acquired offset yields either a record or an acknowledgement.
  */
 export function acquiredIn<K, V>(
   place: TopicPartition,
@@ -47,7 +50,7 @@ export function acquiredIn<K, V>(
   for (const batch of batchesIn(bytes)) {
     if (batch.isControl) continue;
     try {
-      if (checksCrc && !batch.isCrcValid) throw new Error('a wrong CRC');
+      if (checksCrc && !batch.isCrcValid) throw new Error('invalid CRC');
       const cursor = new RecordCursor(recordDataOf(batch), batch.recordCount);
       while (cursor.next()) {
         const offset = batch.baseOffset + cursor.offsetDelta;
@@ -60,7 +63,7 @@ export function acquiredIn<K, V>(
           records.push(recordOf(place, batch, offset, timestamp, raw, deliveryCount, deserializers));
         } catch (cause) {
           verdicts.set(offset, 'release');
-          const message = `${keyOf(place)} at offset ${offset} cannot be read: ${(cause as Error).message}; it was released`;
+          const message = `cannot deserialize ${keyOf(place)} at offset ${offset}: ${(cause as Error).message}; the record was released`;
           failure ??= new ClientError('DESERIALIZATION', message, { cause });
         }
       }

@@ -16,23 +16,15 @@ import { ShareHeartbeats } from './share-heartbeats.ts';
 import { type Acquired, ShareRequests } from './share-requests.ts';
 import type { SharePartition, Verdicts } from './share-session.ts';
 
-/**
- * A member of a share group (KIP-932): a queue's consumer. Partitions are shared by all members; each record is locked for one of them until that one
- * has decided about it, or the lock ends.
- *
- *     poll: what the last poll returned is decided (implicit: accepted; explicit: it must be) ─→ verdicts go with the next fetch ─→ records
- *
- * Invariants: one poll at a time; a record is in flight from the poll that returned it until its verdict; what has none when the consumer closes goes to
- * others at once.
- */
+/** The second argument of the {@link ShareConsumer} constructor. */
 export interface ShareConsumerOptions<K, V> {
   readonly keyDeserializer?: Deserializer<K>;
   readonly valueDeserializer?: Deserializer<V>;
-  /** Told of each partition's verdicts when the broker has them, or has refused them. */
+  /** Called per partition when the broker has accepted or rejected acknowledgements. */
   readonly onAcknowledged?: (partition: TopicPartition, offsets: readonly number[], error: ClientError | null) => void;
 }
 
-/** What was decided of a partition's records: `true`, or why the broker does not take it. By `topic-partition`. */
+/** The result of committing acknowledgements, keyed by `topic-partition`: `true` or the error. */
 export type AcknowledgementResults = ReadonlyMap<string, true | ClientError>;
 
 /** Records of one partition that one broker delivered. */
@@ -40,7 +32,7 @@ interface Held<K, V> {
   readonly place: SharePartition;
   readonly nodeId: number;
   readonly records: ShareRecord<K, V>[];
-  /** Thrown by the poll that gets here. */
+  /** Thrown by the poll that reaches it. */
   readonly failure: ClientError | null;
 }
 
@@ -65,9 +57,9 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
   private topics: readonly string[] = [];
   private assigned: readonly SharePartition[] = [];
   private held: Held<K, V>[] = [];
-  /** By `topic-partition@offset`: returned by the last poll, without a verdict. */
+  /** Records of the last poll that are not acknowledged yet, keyed by `topic-partition@offset`. */
   private readonly inFlight = new Map<string, InFlight<K, V>>();
-  /** With a verdict of `renew` on its way. */
+  /** Records whose `renew` acknowledgement is pending. */
   private readonly renewing = new Map<string, InFlight<K, V>>();
   private results = new Map<string, true | ClientError>();
   private pollInProgress: Promise<unknown> | null = null;
@@ -110,7 +102,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
   /** Replaces the topics subscribed to. The group is joined by the next poll. */
   subscribe(topics: readonly string[]): void {
     this.checkOpen();
-    if (topics.some((topic) => topic === '')) throw illegalState('a topic without a name');
+    if (topics.some((topic) => topic === '')) throw illegalState('a topic name must not be empty');
     this.topics = [...new Set(topics)].sort();
     this.metadata.forgetErrors();
     this.metadata.wantOnly(this.topics);
@@ -140,10 +132,10 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
    */
   async poll(timeoutMs: number): Promise<ShareRecord<K, V>[]> {
     this.checkOpen();
-    if (this.pollInProgress !== null) throw illegalState('one poll at a time');
-    if (this.topics.length === 0) throw illegalState('not subscribed');
+    if (this.pollInProgress !== null) throw illegalState('another poll is already in progress');
+    if (this.topics.length === 0) throw illegalState('call subscribe() before poll()');
     if (this.isExplicit && this.inFlight.size > 0)
-      throw illegalState(`${this.inFlight.size} records of the last poll have no verdict: acknowledge each of them`);
+      throw illegalState(`${this.inFlight.size} records of the last poll are not acknowledged; call acknowledge() for each`);
     this.acceptImplicitly();
     this.membership.polling(true);
     const polling = this.pollUntil(this.clock.monotonic() + timeoutMs);
@@ -181,7 +173,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     }
   }
 
-  /** Membership and assignment, as far as they have come. Throws what only the application can act on. */
+  /** Applies membership and assignment changes. Throws non-retriable errors. */
   private follow(): void {
     const { membership, metadata, requests } = this;
     if (metadata.refusal !== null) throw metadata.refusal;
@@ -223,7 +215,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
       for (const record of some) this.inFlight.set(idOf(record), { place, nodeId, record });
       taken.push(...some);
       if (records.length > 0) break;
-      // What was read beside the bad record goes out first.
+      // Return the readable records first.
       if (failure !== null && taken.length > 0) break;
       this.held.shift();
       if (failure !== null) throw failure;
@@ -231,7 +223,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     return taken;
   }
 
-  // ── verdicts ──
+  // ── acknowledgements ──
 
   private get isExplicit(): boolean {
     return this.config['share.acknowledgement.mode'] === 'explicit';
@@ -248,10 +240,10 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
   /** Decides about a record of the last poll (share.acknowledgement.mode=explicit). It is told to the broker by the next poll or commit. */
   acknowledge(record: TopicPartition & { readonly offset: number }, type: AcknowledgeType = 'accept'): void {
     this.checkOpen();
-    if (!this.isExplicit) throw illegalState('acknowledge needs share.acknowledgement.mode=explicit');
+    if (!this.isExplicit) throw illegalState('acknowledge() requires share.acknowledgement.mode=explicit');
     const id = idOf(record);
     const found = this.inFlight.get(id);
-    if (found === undefined) throw illegalState(`${id} was not returned by the last poll, or has its verdict`);
+    if (found === undefined) throw illegalState(`${id} was not returned by the last poll, or is already acknowledged`);
     this.inFlight.delete(id);
     if (type === 'renew') this.renewing.set(id, found);
     this.requests.note(found.nodeId, found.place, record.offset, type);
@@ -272,7 +264,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     try {
       this.onAcknowledged?.({ topic: place.topic, partition: place.partition }, said, error);
     } catch {
-      // The application's own.
+      // Exceptions from the application's callback are ignored.
     }
   }
 
@@ -292,7 +284,6 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     void this.requests.deliverVerdicts();
   }
 
-  // ── the end ──
 
   /** Delivers verdicts, gives records without one to others, leaves the group, ends all connections. Never rejects; idempotent. */
   async close(options: { timeoutMs?: number } = {}): Promise<void> {
@@ -322,7 +313,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
   private async within(task: Promise<void>, timeoutMs: number): Promise<void> {
     let timer: Timer | undefined;
     const timeout = new Promise<never>((_, reject) => {
-      const late = () => reject(new ClientError('TIMEOUT', `not within ${timeoutMs} ms`, { outcome: 'unknown' }));
+      const late = () => reject(new ClientError('TIMEOUT', `timed out after ${timeoutMs} ms`, { outcome: 'unknown' }));
       timer = this.clock.setTimer(Math.max(0, timeoutMs), late);
     });
     try {

@@ -2,7 +2,7 @@ import { ShareGroupHeartbeat } from '../../protocol/messages/76-share-group-hear
 import type { Link } from '../../rpc/link.ts';
 import type { HeartbeatAnswer, HeartbeatProtocol } from '../consumer/epoch-membership.ts';
 
-/** What a member of a share group says in its heartbeats (KIP-932): its topics, when they changed. */
+/** Sends ShareGroupHeartbeat (KIP-932), with the subscribed topics whenever they change. */
 export class ShareHeartbeats implements HeartbeatProtocol {
   readonly leaveEpoch = -1;
   private readonly groupId: string;

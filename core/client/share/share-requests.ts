@@ -14,10 +14,11 @@ import type { AcquiredRange } from './acquired-records.ts';
 import { type SharePartition, ShareSession, type Verdicts } from './share-session.ts';
 
 /**
- * A share consumer's requests to the leaders of its partitions: records acquired, verdicts delivered.
+ * A share consumer's ShareFetch and ShareAcknowledge requests to the partition leaders.
  *
- * Invariants: one request a broker at a time, since a session's epochs are in order; a verdict goes to the broker that delivered the record, once, and is told
- * about once; what a broker has not answered is not said again: the record's lock ends, and somebody gets it again.
+ * Invariants: one request is in flight per broker, because session epochs are sequential. An acknowledgement goes once
+ * to the broker that delivered the record, and its result is reported once. It is never retried: the lock expires and
+ * the record is redelivered.
  */
 export interface Acquired {
   readonly place: SharePartition;
@@ -28,9 +29,9 @@ export interface Acquired {
 
 export interface ShareEvents {
   onAcquired(acquired: Acquired): void;
-  /** A broker answered verdicts, or they are lost (an error). */
+  /** Called with the result of acknowledgements, or with an error if they were lost. */
   onVerdicts(nodeId: number, verdicts: Verdicts, error: ClientError | null): void;
-  /** Something came in, or a broker may be asked again. */
+  /** Called when data arrives or a broker can be fetched from again. */
   onProgress(): void;
 }
 
@@ -69,9 +70,9 @@ export class ShareRequests {
   private readonly events: ShareEvents;
   private readonly nodes = new Map<number, Node>();
   private failures = 0;
-  /** An error that only the application can act on. */
+  /** A non-retriable error for the next poll to throw. */
   failure: ClientError | null = null;
-  /** How long an acquired record is this member's; null before the first answer. */
+  /** The acquisition lock timeout, or null before the first response. */
   lockTimeoutMs: number | null = null;
 
   constructor(
@@ -91,7 +92,7 @@ export class ShareRequests {
     this.events = events;
   }
 
-  /** For the broker's ears, with the next request that goes there. */
+  /** Queues an acknowledgement for the next request to the broker. */
   note(nodeId: number, place: SharePartition, offset: number, verdict: OffsetVerdict): void {
     const { unsent } = this.nodeOf(nodeId);
     let verdicts = unsent.get(place.key);
@@ -99,7 +100,7 @@ export class ShareRequests {
     verdicts.offsets.set(offset, verdict);
   }
 
-  /** Asks the leaders that are not being asked. Returns in how many ms to call again, should nothing happen before. */
+  /** Fetches from each leader that has no request in flight. Returns the maximum milliseconds until the next call. */
   fetch(partitions: readonly SharePartition[]): number {
     const nowMs = this.clock.monotonic();
     const byLeader = new Map<number, SharePartition[]>();
@@ -118,7 +119,10 @@ export class ShareRequests {
     return againMs;
   }
 
-  /** Delivers all verdicts that wait. `isFinal`: also ends the sessions, which releases what has none. Never rejects. */
+  /**
+   * Sends all queued acknowledgements. With `isFinal`, also closes the sessions, which releases unacknowledged records.
+   * Never rejects.
+   */
   async deliverVerdicts(isFinal = false): Promise<void> {
     const nodes = [...this.nodes.values()].filter((node) => node.unsent.size > 0 || isFinal);
     await Promise.all(nodes.map((node) => this.inTurn(node, () => this.acknowledgeAt(node, isFinal))));
@@ -141,7 +145,7 @@ export class ShareRequests {
 
   /** Never rejects. */
   private async fetchFrom(node: Node, partitions: readonly SharePartition[]): Promise<void> {
-    // A request that renews acquires nothing: it goes first, alone.
+    // A request with renewals cannot acquire records, so it is sent first and separately.
     if ([...node.unsent.values()].some(hasRenewal)) await this.acknowledgeAt(node, false);
     const { config } = this;
     const { session, nodeId } = node;
@@ -198,7 +202,7 @@ export class ShareRequests {
         }
       }
     }
-    // An answer leaves out what it has nothing to say of.
+    // Partitions without data or errors are omitted from the response.
     for (const each of open.values()) this.tell(node, each, null);
   }
 
@@ -243,7 +247,7 @@ export class ShareRequests {
     }
   }
 
-  /** Verdicts that the session can carry; without one they are lost, and with it the locks that they are about. */
+  /** Returns the acknowledgements to send. Without a session they fail, because their locks ended with it. */
   private sayable(node: Node): readonly Verdicts[] {
     const verdicts = node.takeUnsent();
     if (!node.session.isNew) return verdicts;
@@ -269,7 +273,7 @@ export class ShareRequests {
   private linkTo(nodeId: number): Link {
     const link = this.connections.link(nodeId);
     if (link === null)
-      throw new ClientError('BROKER_NOT_AVAILABLE', `there is no broker ${nodeId}`, { retriable: true });
+      throw new ClientError('BROKER_NOT_AVAILABLE', `unknown broker ${nodeId}`, { retriable: true });
     return link;
   }
 }

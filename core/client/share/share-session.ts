@@ -2,7 +2,7 @@ import { ErrorCode } from '../../protocol/errors.ts';
 import type { TopicPartition } from '../consumer/topic-partition.ts';
 import { type AcknowledgementBatch, batchesOf, type OffsetVerdict } from './acknowledgements.ts';
 
-/** A partition as requests name it. */
+/** A partition with its topic ID. */
 export interface SharePartition extends TopicPartition {
   readonly key: string;
   readonly topicId: string;
@@ -25,7 +25,7 @@ const FIRST_EPOCH = 0;
 const FINAL_EPOCH = -1;
 const EPOCH_MAX = 0x7fff_ffff;
 
-/** After these the broker knows nothing of the session any more. */
+/** Error codes that mean the broker no longer has the session. */
 const SESSION_GONE: ReadonlySet<number> = new Set([
   ErrorCode.SHARE_SESSION_NOT_FOUND,
   ErrorCode.INVALID_SHARE_SESSION_EPOCH,
@@ -33,8 +33,10 @@ const SESSION_GONE: ReadonlySet<number> = new Set([
 ]);
 
 /**
- * The share session with one broker: which partitions it knows of, so that requests name only what changed, and verdicts.
- * Invariant: one request at a time, each with the epoch behind the last one's; a session begins with a fetch that has no verdicts. Pure.
+ * The share session with one broker. It tracks the session's partitions, so that requests contain only changes and
+ * acknowledgements. No I/O.
+ *
+ * Invariant: requests are sequential, each with the next epoch. A session starts with a fetch without acknowledgements.
  */
 export class ShareSession {
   private epoch = FIRST_EPOCH;
@@ -44,7 +46,7 @@ export class ShareSession {
     return this.epoch === FIRST_EPOCH;
   }
 
-  /** Makes the session hold these partitions, and gives what the request has to say for that. */
+  /** Sets the session's partitions, and returns the request fields for that change. */
   fetch(wanted: readonly SharePartition[], verdicts: readonly Verdicts[]) {
     const next = new Map(wanted.map((place) => [place.key, place]));
     const isSame = (place: SharePartition): boolean => this.partitions.get(place.key)?.topicId === place.topicId;

@@ -1,16 +1,11 @@
 import type { TopicPartition } from '../topic-partition.ts';
 
-/**
- * Divides partitions among the members of a group. Run by the group's leader; pure: members and counts in, assignment out.
- *
- * Invariant of every assignor: each partition of a topic that someone subscribed to goes to exactly one member who did (a cooperative one may
- * leave out a partition for one round, while its old owner gives it up).
- */
+/** A group member, as the assignor sees it. */
 export interface GroupMember {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
   readonly topics: readonly string[];
-  /** What it owned when it joined, in which generation (−1: unknown). */
+  /** The partitions that the member owned when it joined, as of `generation` (-1 if unknown). */
   readonly ownedPartitions: readonly TopicPartition[];
   readonly generation: number;
   readonly userData: Buffer | null;
@@ -19,22 +14,22 @@ export interface GroupMember {
 export type GroupAssignment = ReadonlyMap<string, readonly TopicPartition[]>;
 
 /**
- * `eager`: every member gives up everything before it joins. `cooperative` (KIP-429): members keep what they own and give up only what moves,
- * in a second round.
+ * With `eager`, members revoke all partitions before they rejoin. With `cooperative` (KIP-429), they revoke only the
+ * partitions that move, which takes a second rebalance.
  */
 export type RebalanceProtocol = 'eager' | 'cooperative';
 
 export interface Assignor {
-  /** The name under which members agree on it. */
+  /** The protocol name that members use to agree on an assignor. */
   readonly name: string;
   readonly rebalanceProtocols: readonly RebalanceProtocol[];
-  /** `partitionCounts` by topic; a topic that does not exist is not in it. */
+  /** Computes the assignment. `partitionCounts` omits topics that do not exist. */
   assign(partitionCounts: ReadonlyMap<string, number>, members: readonly GroupMember[]): GroupAssignment;
-  /** What a member says of itself beside its topics. */
+  /** Returns extra data for the member's JoinGroup subscription. */
   userData?(owned: readonly TopicPartition[], generation: number): Buffer | null;
 }
 
-/** The order in which members take turns: static members first, by instance id; then by member id. */
+/** Sorts static members first, by instance ID, and then the others by member ID. */
 export function sortMembers<T extends Pick<GroupMember, 'memberId' | 'groupInstanceId'>>(members: readonly T[]): T[] {
   return [...members].sort((a, b) => {
     if (a.groupInstanceId !== null && b.groupInstanceId !== null)
@@ -49,7 +44,7 @@ export function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** Topics that exist and that someone wants, sorted. */
+/** Returns the existing topics that any member subscribes to, sorted. */
 export function wantedTopics(counts: ReadonlyMap<string, number>, members: readonly GroupMember[]): string[] {
   return [...new Set(members.flatMap((member) => member.topics))]
     .filter((topic) => counts.has(topic))

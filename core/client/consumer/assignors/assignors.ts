@@ -4,7 +4,7 @@ import { rangeAssignor } from './range.ts';
 import { roundRobinAssignor } from './round-robin.ts';
 import { cooperativeStickyAssignor, stickyAssignor } from './sticky.ts';
 
-/** The assignors that come with the client, by name. */
+/** The built-in assignors, by their `partition.assignment.strategy` names. */
 export const ASSIGNORS: Readonly<Record<AssignorName, Assignor>> = {
   range: rangeAssignor,
   roundrobin: roundRobinAssignor,

@@ -1,6 +1,6 @@
 import { ConfigError } from '../../settings.ts';
 
-/** The names under which Kafka's assignors meet in a group. */
+/** The protocol names of Kafka's assignors. */
 export const ASSIGNOR_NAMES = ['range', 'roundrobin', 'sticky', 'cooperative-sticky'] as const;
 export type AssignorName = (typeof ASSIGNOR_NAMES)[number];
 
@@ -11,7 +11,7 @@ const CLASSES: Readonly<Record<string, AssignorName>> = {
   CooperativeStickyAssignor: 'cooperative-sticky',
 };
 
-/** Takes an assignor's name, or the name of Kafka's Java class for it. Throws ConfigError. */
+/** Accepts an assignor's name or the name of its Java class. Throws ConfigError. */
 export function assignorOfClass(given: string): AssignorName {
   const name = ASSIGNOR_NAMES.find((each) => each === given);
   if (name !== undefined) return name;
@@ -20,6 +20,6 @@ export function assignorOfClass(given: string): AssignorName {
   const setting = 'partition.assignment.strategy';
   throw new ConfigError(
     setting,
-    `${setting}: ${JSON.stringify(given)} is not allowed; allowed: ${ASSIGNOR_NAMES.join(', ')}`,
+    `${setting}: invalid value ${JSON.stringify(given)}; expected one of ${ASSIGNOR_NAMES.join(', ')}`,
   );
 }

@@ -2,8 +2,8 @@ import type { TopicPartition } from '../topic-partition.ts';
 import { type Assignor, sortMembers, wantedTopics } from './assignor.ts';
 
 /**
- * Range: topic by topic, neighbouring partitions to one member; the first members get one more where the count does not divide.
- * The same partition number of several topics lands on the same member; but the first members get the remainder of every topic.
+ * Assigns each member a contiguous range of each topic's partitions. Equal partition numbers of different topics go to
+ * the same member, but the first members get the remainder of every topic.
  */
 export const rangeAssignor: Assignor = {
   name: 'range',

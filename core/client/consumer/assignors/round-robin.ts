@@ -1,7 +1,7 @@
 import type { TopicPartition } from '../topic-partition.ts';
 import { type Assignor, sortMembers, wantedTopics } from './assignor.ts';
 
-/** Round robin: all partitions of all topics in order, each to the next member that subscribed to its topic. */
+/** Assigns each partition, in order, to the next member that subscribes to its topic. */
 export const roundRobinAssignor: Assignor = {
   name: 'roundrobin',
   rebalanceProtocols: ['eager'],

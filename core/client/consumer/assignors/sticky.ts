@@ -5,13 +5,16 @@ import { comparePartitions, groupByTopic, keyOf, type TopicPartition } from '../
 import { type Assignor, type GroupAssignment, type GroupMember, sortMembers, wantedTopics } from './assignor.ts';
 
 /**
- * Sticky: as even as the subscriptions allow, and among those with few moves. `sticky` tells what it owned in its user data (everything was given
- * up before joining); `cooperative-sticky` keeps it meanwhile, and a partition that changes hands is left out for one round.
+ * The sticky assignors balance partitions as evenly as the subscriptions allow, with few moves. `sticky` is eager and
+ * reports its previous partitions in its user data. `cooperative-sticky` keeps them during the rebalance, and leaves a
+ * moving partition unassigned for one round.
  *
- *     keep what each member owned (newest generation wins) → the free ones to the least loaded → move along paths until no move evens out more
+ * 1. Each member keeps what it owned. The newest generation wins a conflict.
+ * 2. Unowned partitions go to the least loaded members.
+ * 3. Partitions move along chains of members until no chain improves the balance.
  *
- * The last step makes it a balanced assignment in the strict sense: no chain of moves takes from a member and gives to one with at least two fewer
- * (cost-reducing paths of Harvey, Ladner, Lovász and Tamir, "Semi-matchings for bipartite graphs").
+ * After step 3, no chain leads from a member to one with at least two fewer partitions. These are the cost-reducing
+ * paths of Harvey, Ladner, Lovász and Tamir, "Semi-matchings for bipartite graphs".
  */
 const StickyUserData = message(
   'StickyAssignorUserData',
@@ -67,7 +70,7 @@ function fromUserData(member: GroupMember): Owned {
     );
     return { partitions, generation };
   } catch {
-    return { partitions: [], generation: -1 }; // another client's user data: it just owns nothing
+    return { partitions: [], generation: -1 }; // user data in another client's format: treat the member as owning nothing
   }
 }
 
@@ -78,7 +81,10 @@ function fromOwned(member: GroupMember): Owned {
   return { partitions: member.ownedPartitions, generation };
 }
 
-/** Who owned each partition: the claim of the newest generation; two claims of the same generation cancel each other. */
+/**
+ * Returns each partition's previous owner. The newest generation wins, and two claims from the same generation cancel
+ * out.
+ */
 function claimsOf(members: readonly GroupMember[], ownedOf: (member: GroupMember) => Owned): Map<string, string> {
   const best = new Map<string, { memberId: string | null; generation: number }>();
   for (const member of members) {
@@ -100,7 +106,7 @@ interface Taker {
   readonly memberId: string;
   readonly topics: ReadonlySet<string>;
   readonly kept: TopicPartition[];
-  /** Given in this round: moved before what was kept. */
+  /** Partitions assigned in this round. They are moved before retained ones. */
   readonly fresh: TopicPartition[];
 }
 
@@ -128,7 +134,7 @@ function balance(
       else free.push({ topic, partition });
     }
   }
-  // What few can take is given out first.
+  // Partitions with the fewest eligible members are assigned first.
   const takersOf = new Map<string, Taker[]>();
   for (const { topic } of free) {
     if (!takersOf.has(topic))
@@ -147,8 +153,8 @@ function balance(
 }
 
 /**
- * One chain of moves from a member to one with at least two partitions fewer; false when there is none.
- * From those that were given new partitions first, and to the least loaded: so what was kept moves last.
+ * Applies one chain of moves from a member to one with at least two fewer partitions. Returns false if there is none.
+ * It prefers newly assigned partitions and the least loaded target, so retained partitions move last.
  */
 function evenOut(takers: readonly Taker[]): boolean {
   const heaviest = [...takers].sort((a, b) => load(b) - load(a) || b.fresh.length - a.fresh.length);
@@ -195,7 +201,10 @@ function shift(end: Taker, cameFrom: ReadonlyMap<Taker, { from: Taker; moved: To
   }
 }
 
-/** Leaves out what another member still owns: it gets its new owner in the round that follows when the old one gave it up. */
+/**
+ * Omits partitions that another member still owns. They are assigned in the next rebalance, after that member revokes
+ * them.
+ */
 function withoutMoving(assignment: GroupAssignment, members: readonly GroupMember[]): GroupAssignment {
   const owners = new Map<string, string>();
   for (const member of members) for (const each of member.ownedPartitions) owners.set(keyOf(each), member.memberId);
