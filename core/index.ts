@@ -1,7 +1,8 @@
-/** The public face of the package: the client, and the ports of a real process to give it. */
-export { Admin } from './client/admin/admin.ts';
+/** The public API of core: the clients, and the ports that they run on. */
+export type { AclBinding, AclBindingFilter } from './client/admin/acls.ts';
+export { Admin, type NewTopic } from './client/admin/admin.ts';
 export type { OffsetQuery, OffsetSpec } from './client/admin/log-ends.ts';
-export type { PartResult, PartResults } from './client/admin/parts.ts';
+export type { ItemResult, ItemResults, PartResult, PartResults } from './client/admin/parts.ts';
 export type {
   AdminConfigInput,
   ConsumerConfigInput,
@@ -19,7 +20,7 @@ export type { OffsetAndMetadata, OffsetAndTimestamp, PartitionOffset } from './c
 export { type RebalanceListener, SubscriptionPattern } from './client/consumer/subscription.ts';
 export { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP, MAX_TIMESTAMP } from './client/consumer/timestamps.ts';
 export type { TopicPartition } from './client/consumer/topic-partition.ts';
-export { murmur2, partitionOfKey } from './client/murmur2.ts';
+export { murmur2, partitionForKey, partitionOfKey } from './client/murmur2.ts';
 export type { BulkCallback, SentRange } from './client/producer/bulk-send.ts';
 export type { ProducerInterceptor } from './client/producer/interceptors.ts';
 export { keyHashPartitioner, type Partitioner, roundRobinPartitioner } from './client/producer/partitioner.ts';

@@ -170,10 +170,14 @@ export type CommonConfig = ValuesOf<typeof common>;
 export type ProducerConfig = ValuesOf<typeof producerSettings>;
 export type ConsumerConfig = ValuesOf<typeof consumerSettings>;
 export type ShareConsumerConfig = ValuesOf<typeof shareSettings>;
+/** Share consumer settings by their Kafka names. Values can be native or strings. */
 export type ShareConsumerConfigInput = InputOf<typeof shareSettings> & ProviderInput;
 export type AdminConfig = ValuesOf<typeof adminSettings>;
+/** Producer settings by their Kafka names. Values can be native or strings. */
 export type ProducerConfigInput = InputOf<typeof producerSettings> & ProviderInput;
+/** Consumer settings by their Kafka names. Values can be native or strings. */
 export type ConsumerConfigInput = InputOf<typeof consumerSettings> & ProviderInput;
+/** Admin client settings by their Kafka names. Values can be native or strings. */
 export type AdminConfigInput = InputOf<typeof adminSettings> & ProviderInput;
 
 export function parseProducerConfig(input: ProducerConfigInput, environment?: Environment): ProducerConfig {
@@ -285,7 +289,10 @@ function withBackoff<T extends CommonConfig>(config: T, input: Readonly<Record<s
 
 function requireServers(config: CommonConfig): void {
   if (config['bootstrap.servers'].length === 0) {
-    throw new ConfigError('bootstrap.servers', 'bootstrap.servers: required; expected comma-separated HOST:PORT addresses');
+    throw new ConfigError(
+      'bootstrap.servers',
+      'bootstrap.servers: required; expected comma-separated HOST:PORT addresses',
+    );
   }
   for (const server of config['bootstrap.servers']) addressOf(server);
 }
@@ -304,9 +311,19 @@ export function addressOf(server: string): { readonly host: string; readonly por
   return { host, port };
 }
 
-const SETTINGS_OF = { producer: producerSettings, consumer: consumerSettings, admin: adminSettings } as const;
+/** All settings tables. The manual is generated from them. */
+export const CLIENT_SETTINGS = {
+  common,
+  security: securitySettings,
+  producer: producerSettings,
+  consumer: consumerSettings,
+  share: shareSettings,
+  admin: adminSettings,
+  notShared: NOT_SHARED,
+  ignored: WITHOUT_EFFECT,
+} as const;
 
 /** Returns the client types that have a setting of this name. */
-export function clientsThatKnow(name: string): readonly (keyof typeof SETTINGS_OF)[] {
-  return (['producer', 'consumer', 'admin'] as const).filter((client) => Object.hasOwn(SETTINGS_OF[client], name));
+export function clientsThatKnow(name: string): readonly ('producer' | 'consumer' | 'admin')[] {
+  return (['producer', 'consumer', 'admin'] as const).filter((client) => Object.hasOwn(CLIENT_SETTINGS[client], name));
 }

@@ -8,6 +8,7 @@ import { RpcError } from '../rpc/rpc-error.ts';
  */
 export type Outcome = 'failed' | 'unknown';
 
+/** The name of a Kafka error code, or of an error that the client raises itself. */
 export type ClientErrorKind =
   /** The call exceeded max.block.ms, delivery.timeout.ms or default.api.timeout.ms. */
   | 'TIMEOUT'
@@ -38,11 +39,24 @@ export type ClientErrorKind =
 
 export const AUTHENTICATION_FAILED = 'AUTHENTICATION_FAILED';
 
+/**
+ * The error of every failed client call.
+ *
+ * @example
+ * try {
+ *   await producer.send(record);
+ * } catch (error) {
+ *   if (error instanceof ClientError && error.outcome === 'unknown') console.log('may have been written');
+ * }
+ */
 export class ClientError extends Error {
+  /** Identifies the error. Match on this, not on the message. */
   readonly kind: ClientErrorKind;
   /** The Kafka error code, or -1 for an error raised by the client. */
   readonly code: number;
+  /** Whether the same call may succeed later. */
   readonly retriable: boolean;
+  /** Whether the operation definitely failed, or may have taken effect. */
   readonly outcome: Outcome;
 
   constructor(

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { fc, test as property } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
-import { murmur2, partitionOfKey } from './murmur2.ts';
+import { murmur2, partitionForKey } from './murmur2.ts';
 
 const theirs = createRequire(import.meta.url)('kafkajs/src/producer/partitioners/default/murmur2.js') as (
   key: Buffer,
@@ -23,7 +23,7 @@ property.prop([fc.uint8Array({ maxLength: 64 })])('murmur2 is the same as in kaf
 });
 
 property.prop([fc.uint8Array(), fc.integer({ min: 1, max: 1000 })])('a key has a partition in range', (key, count) => {
-  const partition = partitionOfKey(key, count);
+  const partition = partitionForKey(key, count);
   expect(partition).toBeGreaterThanOrEqual(0);
   expect(partition).toBeLessThan(count);
 });

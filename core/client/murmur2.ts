@@ -32,6 +32,9 @@ export function murmur2(bytes: Uint8Array): number {
  * @param partitionCount The number of partitions of the topic.
  * @returns The partition number.
  */
-export function partitionOfKey(key: Uint8Array, partitionCount: number): number {
+export function partitionForKey(key: Uint8Array, partitionCount: number): number {
   return (murmur2(key) & 0x7fff_ffff) % partitionCount;
 }
+
+/** @deprecated Use {@link partitionForKey}. */
+export const partitionOfKey = partitionForKey;

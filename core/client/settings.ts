@@ -118,7 +118,8 @@ export function parseSettings<S extends Settings>(settings: S, input: Readonly<R
 
 function unknownSetting(name: string, known: readonly string[]): ConfigError {
   const near = known.filter((each) => editDistance(each, name) <= 3);
-  const hint = near.length > 0 ? `did you mean ${near.join(' or ')}?` : `known settings: ${[...known].sort().join(', ')}`;
+  const hint =
+    near.length > 0 ? `did you mean ${near.join(' or ')}?` : `known settings: ${[...known].sort().join(', ')}`;
   return new ConfigError(name, `unknown setting ${JSON.stringify(name)}; ${hint}`);
 }
 

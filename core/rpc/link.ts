@@ -39,6 +39,8 @@ export interface LinkOptions {
 
 /** The maximum queued requests per link, beyond those in flight. Callers stay far below it. */
 const PENDING_MAX = 10_000;
+/** A crash explains one or two connections that close before any request is served, but not a third. */
+const EARLY_CLOSES_BEFORE_HINT = 2;
 
 /**
  * A reconnecting link to one broker. It has at most one connection, which is opened on demand.
@@ -53,6 +55,8 @@ export class Link {
   private connection: RpcClient | null = null;
   private attempt: Promise<RpcClient> | null = null;
   private failures = 0;
+  /** Consecutive connections that the broker closed before it served a request. */
+  private earlyCloses = 0;
   private retryAtMs = 0;
   private usedAtMs = 0;
   private waitTimer: Timer | null = null;
@@ -162,6 +166,7 @@ export class Link {
         inFlightMax,
         pendingMax: PENDING_MAX,
         login: this.options.login,
+        isRepeatedlyDropped: this.earlyCloses >= EARLY_CLOSES_BEFORE_HINT,
       });
       if (this.closed) {
         connection.close();
@@ -171,15 +176,22 @@ export class Link {
       this.usedAtMs = clock.monotonic();
       this.connection = connection;
       // Back off after a disconnect too, so that a connection that closes immediately cannot cause a busy loop.
-      connection.whenClosed(() => {
+      connection.whenClosed((error) => {
+        this.countClose(error, connection.hasServed);
         this.retryAtMs = clock.monotonic() + backoffMs(random, reconnectBackoffMs, Number.MAX_VALUE, 1);
       });
       return connection;
     } catch (error) {
       this.failures++;
+      this.countClose(error, false);
       this.retryAtMs = clock.monotonic() + backoffMs(random, reconnectBackoffMs, reconnectBackoffMsMax, this.failures);
       throw error;
     }
+  }
+
+  private countClose(error: unknown, hasServed: boolean): void {
+    const isEarly = !hasServed && error instanceof RpcError && error.kind === 'connection-lost';
+    this.earlyCloses = isEarly ? this.earlyCloses + 1 : 0;
   }
 
   private setupTimeoutMs(): number {

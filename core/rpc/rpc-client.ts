@@ -41,6 +41,8 @@ export interface RpcClientOptions {
   readonly softwareVersion: string;
   /** The SASL login, for a listener that requires one. */
   readonly login?: SaslLogin | undefined;
+  /** Set if the broker closed the last connections without serving a request. Errors then name the likely cause. */
+  readonly isRepeatedlyDropped?: boolean;
 }
 
 export const RPC_CLIENT_DEFAULTS: RpcClientOptions = {
@@ -102,7 +104,9 @@ export class RpcClient {
   private closeListeners = new Set<(error: RpcError) => void>();
   private readonly drainListeners = new Set<() => void>();
   /** Whether ApiVersions has succeeded. */
-  private isTold = false;
+  private hasVersions = false;
+  /** Whether a response other than that to the initial ApiVersions has arrived. */
+  hasServed = false;
   /** When to reauthenticate. */
   private renewAtMs = Number.POSITIVE_INFINITY;
   private isRenewing = false;
@@ -243,7 +247,7 @@ export class RpcClient {
       this.end(error);
       throw error;
     }
-    this.isTold = true;
+    this.hasVersions = true;
     for (const each of answer.apiKeys) if (each.apiKey >= 0) this.versions[each.apiKey] = each;
     for (const each of answer.finalizedFeatures) this.finalizedFeatures.set(each.name, each.maxVersionLevel);
   }
@@ -257,7 +261,9 @@ export class RpcClient {
     } catch (error) {
       if (error instanceof RpcError) throw error;
       const isRefused = error instanceof SaslError;
-      const what = isRefused ? `SASL authentication with ${this.where} failed` : `cannot authenticate with ${this.where}`;
+      const what = isRefused
+        ? `SASL authentication with ${this.where} failed`
+        : `cannot authenticate with ${this.where}`;
       const message = `${what}: ${(error as Error).message}`;
       const refusal = new RpcError(isRefused ? 'authentication-failed' : 'connect-failed', 'not-sent', message, error);
       this.end(refusal);
@@ -304,7 +310,9 @@ export class RpcClient {
     return new Promise((resolve, reject) => {
       if (this.closedBy !== null) return reject(this.refused());
       if (this.pending.length >= this.options.pendingMax) {
-        return reject(new RpcError('busy', 'not-sent', `${this.pending.length} requests are already queued for ${this.where}`));
+        return reject(
+          new RpcError('busy', 'not-sent', `${this.pending.length} requests are already queued for ${this.where}`),
+        );
       }
       const correlationId = this.correlate();
       const call: Call = {
@@ -396,6 +404,7 @@ export class RpcClient {
     }
     call.complete(frame); // throws on a malformed response, which fails the call and the connection
     this.inFlight.shift();
+    this.hasServed = this.hasVersions;
     if (this.inFlight.length === 0) {
       this.disarmTimer();
     }
@@ -408,14 +417,22 @@ export class RpcClient {
       return;
     }
     const why = error === undefined ? '' : `: ${error.code}`;
-    this.fail(`connection to ${this.where} lost${why}${this.isTold ? '' : this.earlyEndHint}`);
+    this.fail(`connection to ${this.where} lost${why}${this.hasServed ? '' : this.earlyCloseHint}`);
   }
 
-  /** A broker closes the connection without an error if the protocol is wrong or it rejects the client certificate. */
-  private get earlyEndHint(): string {
-    return this.connection.certificateName === undefined
-      ? ' before its first answer: is security.protocol that of its listener?'
-      : ' before the first response; the broker may have rejected the client certificate';
+  /** A broker closes the connection without an error if the security protocol is wrong. One close may be a crash. */
+  private get earlyCloseHint(): string {
+    const { isRepeatedlyDropped, login } = this.options;
+    const isTls = this.connection.certificateName !== undefined;
+    if (this.hasVersions) {
+      if (!isRepeatedlyDropped || login !== undefined) return '';
+      const protocol = isTls ? 'SASL_SSL' : 'SASL_PLAINTEXT';
+      return `; the listener probably requires SASL: set security.protocol=${protocol}, sasl.mechanism and credentials`;
+    }
+    if (isTls) return ' before the first response; the broker may have rejected the client certificate';
+    return isRepeatedlyDropped
+      ? ' before the first response; the listener may require TLS: check security.protocol'
+      : ' before its first answer: is security.protocol that of its listener?';
   }
 
   private fail(message: string): void {
@@ -446,7 +463,9 @@ export class RpcClient {
   private unsupported(api: AnyApi, versionMin = api.request.versionMin): RpcError {
     const theirs = this.versions[api.key];
     const range =
-      theirs === undefined ? 'does not support this API' : `supports versions ${theirs.minVersion} to ${theirs.maxVersion}`;
+      theirs === undefined
+        ? 'does not support this API'
+        : `supports versions ${theirs.minVersion} to ${theirs.maxVersion}`;
     return new RpcError(
       'unsupported-version',
       'not-sent',

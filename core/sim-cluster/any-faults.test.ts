@@ -3,7 +3,7 @@ import { Admin } from '../client/admin/admin.ts';
 import { Producer } from '../client/producer/producer.ts';
 import type { SimRandom } from '../ports/sim/random.ts';
 import { recordsOf } from '../protocol/record.ts';
-import { type TestCluster, withCluster } from './test-cluster.ts';
+import { type SimTestCluster, withCluster } from './test-cluster.ts';
 
 /**
  * Whatever is done to a cluster, nothing acknowledged is lost and it comes back: faults of all kinds, drawn from the seed, under a producer with acks=all. MQLAB_SEED replays one plan,
@@ -22,9 +22,9 @@ const SETTINGS = {
   'log.flush.interval.messages': '1',
 };
 
-type Fault = (cluster: TestCluster, id: number, random: SimRandom) => void;
+type Fault = (cluster: SimTestCluster, id: number, random: SimRandom) => void;
 
-const another = ({ ids }: TestCluster, id: number): number => ids[(ids.indexOf(id) + 1) % ids.length]!;
+const another = ({ ids }: SimTestCluster, id: number): number => ids[(ids.indexOf(id) + 1) % ids.length]!;
 
 const KINDS: Readonly<Record<string, Fault>> = {
   kill: (cluster, id) => cluster.kill(id),
@@ -55,7 +55,7 @@ class Writer {
   private isEnding = false;
   private readonly done: Promise<void>;
 
-  constructor(cluster: TestCluster, random: SimRandom) {
+  constructor(cluster: SimTestCluster, random: SimRandom) {
     this.done = this.write(cluster, random);
   }
 
@@ -64,7 +64,7 @@ class Writer {
     return this.done;
   }
 
-  private async write({ ports, bootstrap, wait }: TestCluster, random: SimRandom): Promise<void> {
+  private async write({ ports, bootstrap, wait }: SimTestCluster, random: SimRandom): Promise<void> {
     const producer = new Producer(ports, { 'bootstrap.servers': bootstrap, 'linger.ms': 0 });
     for (let round = 0; !this.isEnding; round++) {
       const sends = Array.from({ length: PARTITIONS }, async (_, partition) => {
@@ -80,7 +80,7 @@ class Writer {
   }
 }
 
-function storedIn(cluster: TestCluster, partition: number): Map<number, string> {
+function storedIn(cluster: SimTestCluster, partition: number): Map<number, string> {
   const found = new Map<number, string>();
   for (const id of cluster.ids) {
     const log = cluster
@@ -97,7 +97,7 @@ function storedIn(cluster: TestCluster, partition: number): Map<number, string> 
 
 async function run(seed: number): Promise<void> {
   const faults: string[] = [];
-  const use = async (cluster: TestCluster): Promise<void> => {
+  const use = async (cluster: SimTestCluster): Promise<void> => {
     const random = cluster.world.random('faults');
     const admin = new Admin(cluster.ports, { 'bootstrap.servers': cluster.bootstrap });
     const configs = { 'min.insync.replicas': '2' };

@@ -4,7 +4,7 @@
  */
 import { runAs } from '../ports/sim/run-as.ts';
 import { SimWorld } from '../ports/sim/world.ts';
-import { TestCluster } from './test-cluster.ts';
+import { SimTestCluster } from './test-cluster.ts';
 
 export { brokerConfig } from '../broker/config/testing.ts';
 export { BROKER_ADDRESS } from './test-cluster.ts';
@@ -13,23 +13,23 @@ export type { SoleBroker as TestCluster };
 type Settings = Readonly<Record<string, string>>;
 type Common = 'world' | 'ports' | 'logged' | 'wait';
 
-interface SoleBroker extends Pick<TestCluster, Common | 'restart'> {
-  connect(options?: Parameters<TestCluster['connect']>[1]): ReturnType<TestCluster['connect']>;
+interface SoleBroker extends Pick<SimTestCluster, Common | 'restart'> {
+  connect(options?: Parameters<SimTestCluster['connect']>[1]): ReturnType<SimTestCluster['connect']>;
 }
 
 export interface SimCluster
-  extends Pick<TestCluster, Common | 'ids' | 'connect' | 'until' | 'broker' | 'kill' | 'start' | 'stop'> {
+  extends Pick<SimTestCluster, Common | 'ids' | 'connect' | 'until' | 'broker' | 'kill' | 'start' | 'stop'> {
   bootstrap(): string;
 }
 
 async function runBeside(
   brokers: number,
   settings: Settings,
-  use: (cluster: TestCluster) => Promise<void>,
+  use: (cluster: SimTestCluster) => Promise<void>,
   seed: number,
 ): Promise<string> {
   const world = new SimWorld({ seed });
-  const cluster = new TestCluster(world, { brokers, settings });
+  const cluster = new SimTestCluster(world, { brokers, settings });
   await runAs(world, world.process('client'), async () => {
     await cluster.startAll();
     await use(cluster);
@@ -39,7 +39,7 @@ async function runBeside(
 
 /** Runs `use` as a process beside a broker; returns the world's hash. */
 export function withBroker(settings: Settings, use: (cluster: SoleBroker) => Promise<void>, seed = 1): Promise<string> {
-  const beside = (cluster: TestCluster): Promise<void> =>
+  const beside = (cluster: SimTestCluster): Promise<void> =>
     use({ ...cluster, connect: (options) => cluster.connect(undefined, options) });
   return runBeside(1, settings, beside, seed);
 }
@@ -50,7 +50,7 @@ export function withCluster(
   use: (cluster: SimCluster) => Promise<void>,
   seed = 1,
 ): Promise<string> {
-  const beside = (cluster: TestCluster): Promise<void> =>
+  const beside = (cluster: SimTestCluster): Promise<void> =>
     use({
       ...cluster,
       bootstrap: () => cluster.bootstrap,

@@ -19,7 +19,7 @@ import { recordsOf } from '../protocol/record.ts';
 import { INVARIANT_NAMES } from './cluster-invariants.ts';
 import type { OffsetRange } from './disk-damage.ts';
 import { drawStoragePlan, type Episode, type Policy, type StoragePlan } from './storage-plan.ts';
-import { type TestCluster, withCluster } from './test-cluster.ts';
+import { type SimTestCluster, withCluster } from './test-cluster.ts';
 
 export interface StorageViolation {
   readonly name: string;
@@ -48,7 +48,7 @@ export function storagePlanOf(seed: number): StoragePlan {
 /** The first violation in the plan of this seed; null if there is none. */
 export async function searchStorage(seed: number): Promise<StorageViolation | null> {
   const plan = storagePlanOf(seed);
-  const use = (cluster: TestCluster): Promise<void> => new StorageRun(cluster, plan).run();
+  const use = (cluster: SimTestCluster): Promise<void> => new StorageRun(cluster, plan).run();
   try {
     await withCluster(plan.brokers, SETTINGS, use, { seed, controllers: plan.controllers });
     return null;
@@ -60,7 +60,7 @@ export async function searchStorage(seed: number): Promise<StorageViolation | nu
 }
 
 class StorageRun {
-  readonly #cluster: TestCluster;
+  readonly #cluster: SimTestCluster;
   readonly #plan: StoragePlan;
   readonly #brokers: readonly number[];
   /** The key of each acknowledged offset. */
@@ -68,7 +68,7 @@ class StorageRun {
   readonly #destroyed: OffsetRange[] = [];
   #wasCompacted = false;
 
-  constructor(cluster: TestCluster, plan: StoragePlan) {
+  constructor(cluster: SimTestCluster, plan: StoragePlan) {
     this.#cluster = cluster;
     this.#plan = plan;
     this.#brokers = cluster.ids.slice(0, plan.brokers);
@@ -106,7 +106,7 @@ class StorageRun {
   async #setPolicy(value: Policy): Promise<void> {
     this.#wasCompacted ||= value === 'compact';
     const changes = [{ name: 'cleanup.policy', operation: 'set', value }] as const;
-    await this.#administer((admin) => admin.alterConfigs([{ type: 'topic', name: TOPIC, changes }]));
+    await this.#administer((admin) => admin.incrementalAlterConfigs([{ type: 'topic', name: TOPIC, changes }]));
   }
 
   async #write(count: number): Promise<void> {

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { Admin } from '../client/admin/admin.ts';
 import { Producer } from '../client/producer/producer.ts';
-import { type TestCluster, type TestOptions, withCluster } from './test-cluster.ts';
+import { type SimTestCluster, type TestOptions, withCluster } from './test-cluster.ts';
 import { whatIsMissing } from './whole-cluster.ts';
 
 const SETTINGS = { 'broker.session.timeout.ms': '2000', 'broker.heartbeat.interval.ms': '500' };
 
 /** The last replica in sync dies, and one leads that lacks an acknowledged record. */
-async function electUnclean(cluster: TestCluster): Promise<void> {
+async function electUnclean(cluster: SimTestCluster): Promise<void> {
   const servers = { 'bootstrap.servers': cluster.bootstrap };
   const admin = new Admin(cluster.ports, servers);
   const configs = { 'unclean.leader.election.enable': 'true' };

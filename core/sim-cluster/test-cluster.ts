@@ -26,7 +26,7 @@ const UNTIL_MS_MAX = 30_000;
 const LINES_SHOWN = 30;
 
 /** What tests take apart is a field, the rest are methods. */
-export class TestCluster extends SimCluster {
+export class SimTestCluster extends SimCluster {
   /** Of the process that the test runs in. */
   readonly ports: Ports;
   /** What the nodes told people: time, node, message. */
@@ -99,7 +99,7 @@ export class TestCluster extends SimCluster {
 export async function withCluster(
   brokers: number,
   settings: Readonly<Record<string, string>>,
-  use: (cluster: TestCluster) => Promise<void>,
+  use: (cluster: SimTestCluster) => Promise<void>,
   { seed = 1, mayBreak = [], ...shape }: TestOptions = {},
 ): Promise<string> {
   const world = new SimWorld({ seed });
@@ -107,7 +107,7 @@ export async function withCluster(
   const broken = new Promise<never>((_, reject) => {
     fail = reject;
   });
-  const cluster = new TestCluster(world, {
+  const cluster = new SimTestCluster(world, {
     ...shape,
     brokers,
     settings,
@@ -127,8 +127,13 @@ export async function withCluster(
 /** Beside a sole broker. */
 export function withBroker(
   settings: Readonly<Record<string, string>>,
-  use: (cluster: TestCluster) => Promise<void>,
+  use: (cluster: SimTestCluster) => Promise<void>,
   options?: TestOptions,
 ): Promise<string> {
   return withCluster(1, settings, use, options);
 }
+
+export {
+  /** @deprecated Use SimTestCluster. */
+  SimTestCluster as TestCluster,
+};

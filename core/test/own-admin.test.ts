@@ -35,14 +35,14 @@ describe('many groups', () => {
       const admin = new Admin(net.ports, server);
       await admin.createTopics([{ name: 't', partitions: 2 }]);
       const ids = Array.from({ length: 200 }, (_, i) => `g${i}`);
-      for (const id of ids) await admin.alterGroupOffsets(id, [{ topic: 't', partition: 0, offset: 0 }]);
+      for (const id of ids) await admin.alterConsumerGroupOffsets(id, [{ topic: 't', partition: 0, offset: 0 }]);
       const reader = new Consumer(ports, { ...server, 'group.id': 'live' });
       reader.subscribe(['t']);
       while (reader.assignment().length < 2) await reader.poll(100);
 
       const before = net.count();
       const groups = await admin.describeGroupsEach([...ids, 'live', 'nobody']);
-      const offsets = await admin.listGroupOffsetsEach(ids);
+      const offsets = await admin.listConsumerGroupOffsetsEach(ids);
       expect(net.count() - before).toBeLessThan(10);
       expect(groups.size).toBe(202);
       expect(groups.get('g7')).toMatchObject({ type: 'Classic', state: 'Empty', members: [] });
@@ -61,9 +61,9 @@ describe('many groups', () => {
         ['live', 'NON_EMPTY_GROUP'],
         ['nobody', 'GROUP_ID_NOT_FOUND'],
       ]);
-      const forgotten = await admin.deleteGroupOffsetsEach('g2', [{ topic: 't', partition: 0 }]);
+      const forgotten = await admin.deleteConsumerGroupOffsetsEach('g2', [{ topic: 't', partition: 0 }]);
       expect(forgotten.get('t-0')).toBe(true);
-      expect((await admin.listGroupOffsets('g2')).size).toBe(0);
+      expect((await admin.listConsumerGroupOffsets('g2')).size).toBe(0);
       await reader.close();
       await admin.close();
     }));
@@ -157,13 +157,13 @@ describe('what Kafka has scripts for', () => {
       expect(await offsetAt(0)).toBe(2);
       expect(await offsetAt(5000)).toBe(-1);
 
-      const moved = await admin.alterReassignmentsEach([
+      const moved = await admin.alterPartitionReassignmentsEach([
         { topic: 't', partition: 0, replicas: [3, 1] },
         { topic: 't', partition: 1, replicas: [2, 9] },
       ]);
       expect(moved.get('t-0')).toBe(true);
       expect(kindOf(moved.get('t-1'))).toBe('INVALID_REPLICA_ASSIGNMENT');
-      await cluster.until(async () => (await admin.listReassignments()).size === 0);
+      await cluster.until(async () => (await admin.listPartitionReassignments()).size === 0);
       const first = async () => (await admin.describeTopics(['t']))[0]!.partitions[0]!;
       expect([...(await first()).replicas].sort()).toEqual([1, 3]);
       const elected = await admin.electLeadersEach('preferred', [{ topic: 't', partition: 0 }]);
@@ -190,7 +190,7 @@ describe('what Kafka has scripts for', () => {
 
       cluster.kill(3);
       await cluster.until(async () => (await admin.describeCluster()).brokers.length === 2);
-      const { brokers } = await admin.describeCluster({ includesFenced: true });
+      const { brokers } = await admin.describeCluster({ includeFencedBrokers: true });
       expect(brokers.find(({ nodeId }) => nodeId === 3)).toMatchObject({ isFenced: true });
       await admin.close();
     }));

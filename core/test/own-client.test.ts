@@ -228,7 +228,7 @@ test('C61, C62: auto commit every 5 s and at close; commitSync and commitAsync',
     const place = { topic: 't', partition: 0 };
     const committed = async (group: string) => {
       const admin = new Admin(ports, server);
-      const offsets = await admin.listGroupOffsets(group);
+      const offsets = await admin.listConsumerGroupOffsets(group);
       await admin.close();
       return offsets.get('t-0')?.offset ?? null;
     };

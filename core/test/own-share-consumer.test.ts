@@ -25,7 +25,7 @@ async function prepare(ports: Ports, bootstrap: string, partitions: number): Pro
   const admin = new Admin(ports, { 'bootstrap.servers': bootstrap });
   await admin.createTopics([{ name: 't', partitions }]);
   const changes = [{ name: 'share.auto.offset.reset', operation: 'set' as const, value: 'earliest' }];
-  await admin.alterConfigs([{ type: 'group', name: 'g', changes }]);
+  await admin.incrementalAlterConfigs([{ type: 'group', name: 'g', changes }]);
   await admin.close();
 }
 

@@ -7,7 +7,7 @@ import { Producer } from '../client/producer/producer.ts';
 import { stringDeserializer } from '../client/producer/serializers.ts';
 import type { TransactionError } from '../client/producer/transactions.ts';
 import type { Ports } from '../ports/ports.ts';
-import { type TestCluster, withBroker } from '../sim-cluster/test-cluster.ts';
+import { type SimTestCluster, withBroker } from '../sim-cluster/test-cluster.ts';
 
 /** Transactions of the project's own client on its own broker, in the simulated world; at last with a kill −9 at every step of a commit. */
 const server = { 'bootstrap.servers': 'broker:9092' };
@@ -194,7 +194,7 @@ test('a transaction that the broker aborted for its age is aborted here too, and
 /** Ends a transaction whose broker is killed just before its `step`-th append since the call. False when the end needs fewer appends. */
 async function killAtStep(step: number, isCommit: boolean, seed: number): Promise<boolean> {
   let wasKilled = false;
-  const use = async (cluster: TestCluster): Promise<void> => {
+  const use = async (cluster: SimTestCluster): Promise<void> => {
     const { ports, wait } = cluster;
     await createTopic(ports, 't', 2);
     const producer = transactional(ports);

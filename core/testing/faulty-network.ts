@@ -45,7 +45,7 @@ export class FaultyNetwork {
     for (const link of [...this.#links]) link.heal();
   }
 
-  dropNextAnswer(apiKey: number, onDrop: () => void): void {
+  dropNextResponse(apiKey: number, onDrop: () => void): void {
     this.#dropped = { apiKey, onDrop };
   }
 

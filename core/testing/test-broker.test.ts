@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { createInterface } from 'node:readline';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Consumer } from '../client/consumer/consumer.ts';
 import { Producer } from '../client/producer/producer.ts';
 import { stringDeserializer, stringSerializer } from '../client/producer/serializers.ts';
@@ -40,16 +40,16 @@ test('a lost answer doubles, kill keeps, a power cut loses what was not flushed,
   await using kafka = await startBroker({ topics: ['orders'], settings: { 'log.retention.hours': 1 } });
   const producer = producerTo(kafka.bootstrapServers, { acks: 1 });
   const send = (value: string) => producer.send({ topic: 'orders', value });
-  await kafka.dropNextAnswer();
+  await kafka.dropNextResponse();
   expect(await send('a')).toMatchObject({ offset: 1 });
-  expect(kafka.answersDropped).toBe(1);
+  expect(kafka.droppedResponses).toBe(1);
   await kafka.kill();
   expect(kafka.isRunning).toBe(false);
-  await expect(kafka.pause()).rejects.toThrow('broker 1 is not running: start() it');
+  await expect(kafka.pause()).rejects.toThrow('broker 1 is not running; call start() first');
   await kafka.start();
   for (const fault of [
     [() => kafka.pause(), () => kafka.resume()],
-    [() => kafka.cut(), () => kafka.heal()],
+    [() => kafka.isolate(), () => kafka.heal()],
   ] as const) {
     await fault[0]();
     let isSent = false;
@@ -83,7 +83,7 @@ test('the leader of three dies, another one leads, and nothing acknowledged is g
 test('kill −9 of whoever started it leaves no process and no folder, also of a paused broker', async () => {
   const program = `import { startBroker } from ${JSON.stringify(new URL('./test-cluster.ts', import.meta.url).href)};
     const running = await startBroker(); const paused = await startBroker(); await paused.pause();
-    console.log(JSON.stringify([running, paused].map((each) => [each.pid, each.folder]))); setInterval(() => {}, 1000);`;
+    console.log(JSON.stringify([running, paused].map((each) => [each.pid, each.logDir]))); setInterval(() => {}, 1000);`;
   const owner = spawn(process.execPath, ['--input-type=module', '-e', program], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -108,11 +108,32 @@ function isRunning(pid: number): boolean {
 
 test('what cannot be is refused by name', async () => {
   await expect(startBroker({ topic: 'orders' } as never)).rejects.toThrow(
-    'startBroker: no option "topic"; allowed are settings, topics',
+    'startBroker: unknown option "topic"; expected one of settings, topics',
   );
   await expect(startBroker({ topics: [{ name: 'a', partition: 3 } as never] })).rejects.toThrow(
     'no option "partition"',
   );
   await expect(startBroker({ settings: { 'num.partition': 3 } })).rejects.toThrow('num.partition');
-  await expect(startCluster({ brokers: 0 })).rejects.toThrow('a whole number from 1 to 9');
+  await expect(startCluster({ brokers: 0 })).rejects.toThrow('expected an integer from 1 to 9');
+});
+
+test('the deprecated names call the current methods', async () => {
+  await using cluster = await startCluster({ brokers: 1, topics: ['orders'] });
+  const broker = cluster.broker(1);
+  expect(broker.folder).toBe(broker.logDir);
+
+  const producer = producerTo(cluster.bootstrapServers);
+  await broker.dropNextAnswer();
+  await producer.send({ topic: 'orders', value: 'a' });
+  await producer.close();
+  expect(broker.answersDropped).toBe(1);
+
+  const isolate = vi.spyOn(broker, 'isolate').mockResolvedValue();
+  const partitionNetwork = vi.spyOn(cluster, 'partitionNetwork').mockResolvedValue();
+  await Promise.all([broker.cut(), cluster.cut(1, 2)]);
+  expect(isolate).toHaveBeenCalledOnce();
+  expect(partitionNetwork).toHaveBeenCalledExactlyOnceWith(1, 2);
+
+  await broker.shutDown();
+  expect(broker.isRunning).toBe(false);
 });

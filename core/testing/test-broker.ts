@@ -14,7 +14,10 @@ const APIS = {
   TxnOffsetCommit: 28,
 } as const;
 
-export type AnswerOf = keyof typeof APIS;
+/** An API whose response {@link TestBroker.dropNextResponse} can drop. */
+export type DroppableApi = keyof typeof APIS;
+/** @deprecated Use DroppableApi. */
+export type AnswerOf = DroppableApi;
 
 /** The identity, directories and settings of a broker, which stay the same across restarts. */
 export interface BrokerPlace {
@@ -27,100 +30,155 @@ export interface BrokerPlace {
   readonly properties: Readonly<Record<string, string>>;
 }
 
+/** A broker process started by `startBroker` or `startCluster`, with methods that inject faults. */
 export class TestBroker {
+  /** The broker ID. */
   readonly id: number;
-  /** `host:port` of this broker: where it was, also after it died. */
+  /** The broker's `host:port`. It stays the same across restarts. */
   readonly address: string;
-  /** Its data, in Kafka's format. */
-  readonly folder: string;
+  /** The broker's data directory, in Kafka's format. */
+  readonly logDir: string;
   readonly #place: BrokerPlace;
   readonly #process: TestProcess;
   #dropped = 0;
 
-  /** For `startBroker` and `startCluster`. */
+  /** Use `startBroker` or `startCluster` instead. */
   constructor(place: BrokerPlace) {
     this.#place = place;
     this.id = place.id;
     this.address = `${place.host}:${place.port}`;
-    this.folder = place.folder;
+    this.logDir = place.folder;
     this.#process = new TestProcess(`broker ${place.id}`, () => void this.#dropped++);
   }
 
+  /** Whether the process is running. A paused broker counts as running. */
   get isRunning(): boolean {
     return this.#process.isRunning;
   }
 
+  /** The process ID, or undefined while the broker is stopped. */
   get pid(): number | undefined {
     return this.#process.pid;
   }
 
-  /** After it was killed, shut down or without power: the same broker, on the same address, with the data that it still has. */
+  /**
+   * Restarts the broker with the same address and its remaining data. Does nothing if it is running.
+   *
+   * @throws Error with the broker's last log lines, if it fails to start.
+   */
   async start(): Promise<void> {
     if (this.isRunning) return;
     await this.#process.start(this.#place.properties, this.#place.scratch);
   }
 
-  /** kill −9: what it wrote is there when it starts again, what it had in memory is not. */
+  /** Kills the process with SIGKILL. Data that was written to the page cache survives. */
   kill(): Promise<void> {
     return this.#process.kill();
   }
 
-  /** The machine loses its power: of each file what was not flushed is gone too. Kafka flushes seldom; copies on other brokers are what protects from it. */
+  /**
+   * Simulates a power loss: kills the process and discards all data that was not fsynced. Like Kafka, the broker rarely
+   * calls fsync, so only replication protects acknowledged records.
+   */
   powerOff(): Promise<void> {
     return this.#process.powerOff();
   }
 
-  /** An orderly end, as SIGTERM asks for: in a cluster it hands its partitions over first. */
-  async shutDown(): Promise<void> {
+  /** Shuts the broker down cleanly and keeps its data. In a cluster, it transfers leadership first. */
+  async shutdown(): Promise<void> {
     if (!this.isRunning) return;
     await this.#process.order({ task: 'stop' });
     await this.#process.kill();
   }
 
-  /** It stands still until `resume`, as in a long pause of its machine: connections stay, nobody gets an answer. */
+  /**
+   * Freezes the process until `resume`, like a long GC pause. Connections stay open, but get no responses.
+   *
+   * @throws Error if the broker is not running.
+   */
   pause(): Promise<void> {
     return this.#process.order({ task: 'pause' });
   }
 
+  /** Resumes a paused broker. */
   resume(): Promise<void> {
     return this.#process.order({ task: 'resume' });
   }
 
-  /** Its network is cut until `heal`: bytes stop, and nobody is told. */
-  cut(): Promise<void> {
+  /**
+   * Cuts the broker off from all clients and brokers until `heal`. Traffic stalls, and no connection is closed.
+   *
+   * @throws Error if the broker is not running.
+   */
+  isolate(): Promise<void> {
     return this.#process.order({ task: 'cut', ports: 'all' });
   }
 
+  /** Restores the broker's network. Stalled traffic continues in order. */
   heal(): Promise<void> {
     return this.#process.order({ task: 'heal' });
   }
 
-  /** Where it listens: to clients, and to other controllers. */
+  /** The ports of the broker's listeners. */
   get ports(): number[] {
     return [...this.#place.properties.listeners!.matchAll(/:(\d+)(?:,|$)/g)].map((match) => Number(match[1]));
   }
 
-  /** The folder of all that were started together. */
+  /** The temporary directory of the whole cluster. For `TestCluster`. */
   get scratch(): string {
     return this.#place.scratch;
   }
 
-  /** Of the network only what leads from here to these ports. */
+  /** Blocks this broker's outgoing connections to the given ports. For `TestCluster`. */
   cutFrom(ports: readonly number[]): Promise<void> {
     return this.#process.order({ task: 'cut', ports });
   }
 
-  /** It will do what the next request of this kind asks for, and the answer is lost with the connection: whoever sent it cannot know, and sends again. */
-  async dropNextAnswer(to: AnswerOf = 'Produce'): Promise<void> {
-    const apiKey = APIS[to];
+  /**
+   * Makes the broker execute the next request of an API, then close the connection instead of responding. The client
+   * cannot tell whether the request succeeded. A producer without idempotence retries and writes a duplicate.
+   *
+   * @param api The API name. Default: `Produce`.
+   * @throws TypeError if responses of that API cannot be dropped.
+   * @example
+   * await kafka.dropNextResponse('Produce');
+   * await producer.send({ topic: 'orders', value: 'order-1' });
+   */
+  async dropNextResponse(api: DroppableApi = 'Produce'): Promise<void> {
+    const apiKey = APIS[api];
     if (apiKey === undefined) {
-      throw new TypeError(`dropNextResponse: unknown API "${to}"; expected one of ${Object.keys(APIS).join(', ')}`);
+      throw new TypeError(`dropNextResponse: unknown API "${api}"; expected one of ${Object.keys(APIS).join(', ')}`);
     }
-    await this.#process.order({ task: 'drop-answer', apiKey });
+    await this.#process.order({ task: 'drop-response', apiKey });
   }
 
-  /** How many answers were lost by `dropNextAnswer`. */
-  get answersDropped(): number {
+  /** The number of responses that `dropNextResponse` has dropped. */
+  get droppedResponses(): number {
     return this.#dropped;
+  }
+
+  /** @deprecated Use {@link TestBroker.dropNextResponse}. */
+  dropNextAnswer(api?: DroppableApi): Promise<void> {
+    return this.dropNextResponse(api);
+  }
+
+  /** @deprecated Use {@link TestBroker.droppedResponses}. */
+  get answersDropped(): number {
+    return this.droppedResponses;
+  }
+
+  /** @deprecated Use {@link TestBroker.shutdown}. */
+  shutDown(): Promise<void> {
+    return this.shutdown();
+  }
+
+  /** @deprecated Use {@link TestBroker.isolate}. */
+  cut(): Promise<void> {
+    return this.isolate();
+  }
+
+  /** @deprecated Use {@link TestBroker.logDir}. */
+  get folder(): string {
+    return this.logDir;
   }
 }

@@ -14,7 +14,7 @@ import {
 import { freePorts } from '../local-cluster/free-ports.ts';
 import { realPorts } from '../ports/real/ports.ts';
 import { type BrokerPlace, TestBroker } from './test-broker.ts';
-import { makeTestFolder } from './test-folder.ts';
+import { createTestDirectory } from './test-directory.ts';
 import { type BrokerOptions, type ClusterOptions, checkOptions, settingsOf, topicsOf } from './test-options.ts';
 
 const BROKERS_MAX = 9;
@@ -24,14 +24,36 @@ const TRIES = 3;
 const LEADER_STEP_MS = 20;
 const LEADER_MS_MAX = 30_000;
 
-/** A broker alone, ready for clients. End it with `stop()`, or write `await using kafka = await startBroker()`. */
+/**
+ * Starts a broker for tests, on a free loopback port and with a temporary data directory. It exits with this process.
+ *
+ * @param options Topics to create, and broker settings.
+ * @returns The broker, ready for clients. Call `stop()` or declare it with `await using`.
+ * @throws TypeError for an unknown option, or Error if the broker rejects a setting.
+ * @example
+ * const kafka = await startBroker({ topics: ['orders'] });
+ * const producer = new Producer({ 'bootstrap.servers': kafka.bootstrapServers });
+ * await producer.send({ topic: 'orders', value: 'order-1' });
+ * await producer.close();
+ * await kafka.stop();
+ */
 export async function startBroker(options: BrokerOptions = {}): Promise<TestKafka> {
   checkOptions('startBroker', options);
   const [kafka] = await open(1, options, (place) => new TestKafka(place));
   return kafka!;
 }
 
-/** A cluster, each broker a process of its own. End it with `stop()`, or write `await using cluster = await startCluster()`. */
+/**
+ * Starts a cluster for tests, with one process per broker. The brokers exit with this process.
+ *
+ * @param options The number of brokers, topics to create, and settings for every broker.
+ * @returns The cluster, ready for clients. Call `stop()` or declare it with `await using`.
+ * @throws RangeError if `brokers` is not from 1 to 9, TypeError for an unknown option, or Error for a rejected setting.
+ * @example
+ * const cluster = await startCluster({ brokers: 3, topics: [{ name: 'orders', replicationFactor: 3 }] });
+ * await (await cluster.leaderOf('orders', 0)).kill();
+ * await cluster.stop();
+ */
 export async function startCluster(options: ClusterOptions = {}): Promise<TestCluster> {
   checkOptions('startCluster', options, ['brokers']);
   const { brokers = BROKERS_DEFAULT } = options;
@@ -41,14 +63,14 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestCl
   return new TestCluster(await open(brokers, options, (place) => new TestBroker(place)));
 }
 
-/** A broker alone. */
+/** The single broker that {@link startBroker} returns. */
 export class TestKafka extends TestBroker implements AsyncDisposable {
-  /** `host:port`: what clients are given. */
+  /** The value for a client's `bootstrap.servers`. */
   get bootstrapServers(): string {
     return this.address;
   }
 
-  /** Ends it and takes its data away. */
+  /** Kills the broker and deletes its data. */
   stop(): Promise<void> {
     return endAll([this]);
   }
@@ -58,18 +80,24 @@ export class TestKafka extends TestBroker implements AsyncDisposable {
   }
 }
 
+/** The cluster that {@link startCluster} returns. */
 export class TestCluster implements AsyncDisposable {
-  /** In order of their ids, which count from 1. */
+  /** The brokers in order of their IDs, which start at 1. */
   readonly brokers: readonly TestBroker[];
-  /** `host:port,…`: what clients are given. */
+  /** The value for a client's `bootstrap.servers`. */
   readonly bootstrapServers: string;
 
-  /** For `startCluster`. */
+  /** Use {@link startCluster} instead. */
   constructor(brokers: readonly TestBroker[]) {
     this.brokers = brokers;
     this.bootstrapServers = bootstrapOf(brokers);
   }
 
+  /**
+   * @param id A broker ID.
+   * @returns The broker, whether or not it is running.
+   * @throws RangeError if there is no such broker.
+   */
   broker(id: number): TestBroker {
     const found = this.brokers.find((each) => each.id === id);
     if (found === undefined)
@@ -77,7 +105,14 @@ export class TestCluster implements AsyncDisposable {
     return found;
   }
 
-  /** The broker that leads a partition now; waits while there is none. */
+  /**
+   * Finds the leader of a partition, waiting up to 30 seconds for an election.
+   *
+   * @param topic The topic name.
+   * @param partition The partition number. Default: 0.
+   * @returns The leader according to the cluster's metadata, which can briefly name a broker that was just killed.
+   * @throws Error if the topic does not exist or no leader is elected in time.
+   */
   async leaderOf(topic: string, partition = 0): Promise<TestBroker> {
     const admin = new Admin(realPorts(), { 'bootstrap.servers': this.bootstrapServers });
     try {
@@ -87,20 +122,30 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /** Bytes between two brokers stop until `heal`, and neither is told. Clients reach both. */
-  async cut(a: number, b: number): Promise<void> {
+  /**
+   * Stalls all traffic between two brokers until `heal`. Clients can still reach both.
+   *
+   * @param a A broker ID.
+   * @param b Another broker ID.
+   */
+  async partitionNetwork(a: number, b: number): Promise<void> {
     const [one, other] = [this.broker(a), this.broker(b)];
     await Promise.all([one.cutFrom(other.ports), other.cutFrom(one.ports)]);
   }
 
-  /** All links whole, nobody paused, and all brokers running. */
+  /** @deprecated Use {@link TestCluster.partitionNetwork}. */
+  cut(a: number, b: number): Promise<void> {
+    return this.partitionNetwork(a, b);
+  }
+
+  /** Removes all network faults, resumes paused brokers and restarts stopped ones. */
   async heal(): Promise<void> {
     const running = this.brokers.filter(({ isRunning }) => isRunning);
     await Promise.all(running.map((broker) => broker.heal()));
     await Promise.all(this.brokers.map((broker) => broker.start()));
   }
 
-  /** Ends all brokers and takes their data away. */
+  /** Kills all brokers and deletes their data. */
   stop(): Promise<void> {
     return endAll(this.brokers);
   }
@@ -135,7 +180,7 @@ async function plan(brokers: number, settings: Readonly<Record<string, string>>)
   const shape = { brokers, controllers: 0 };
   const { files, random } = realPorts();
   const layout = planCluster(shape, newId(random), await freePorts(portCount(shape)));
-  const scratch = makeTestFolder();
+  const scratch = createTestDirectory();
   return layout.nodes.map((node) => {
     const folder = join(scratch, `node-${node.id}`);
     formatLogDir(files, folder, layout.clusterId, node.id);

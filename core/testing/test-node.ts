@@ -10,21 +10,21 @@ import { flushCompileCache } from 'node:module';
 import { Broker } from '../broker/broker.ts';
 import { BrokerConfig } from '../broker/config/broker-config.ts';
 import { realPorts } from '../ports/real/ports.ts';
+import type { Order, Reply } from './control-protocol.ts';
 import { FaultyNetwork } from './faulty-network.ts';
-import { LosingFiles } from './losing-files.ts';
-import type { Answer, Order } from './orders.ts';
+import { PowerLossFiles } from './power-loss-files.ts';
 
 const PAUSE_STEP_MS = 2;
 const STDIN = 0;
 
 const system = realPorts();
-const files = new LosingFiles(system.files);
+const files = new PowerLossFiles(system.files);
 let network: FaultyNetwork | null = null;
 let broker: Broker | null = null;
 let scratch: string | null = null;
 let unread = '';
 
-function answer(line: Answer): void {
+function reply(line: Reply): void {
   process.stdout.write(`${JSON.stringify(line)}\n`);
 }
 
@@ -69,8 +69,8 @@ async function obey(order: Order): Promise<void> {
       return network?.cut(order.ports);
     case 'heal':
       return network?.heal();
-    case 'drop-answer':
-      return network?.dropNextAnswer(order.apiKey, () => answer({ dropped: order.apiKey }));
+    case 'drop-response':
+      return network?.dropNextResponse(order.apiKey, () => reply({ dropped: order.apiKey }));
     case 'power-off':
       files.powerOff();
       process.kill(process.pid, 'SIGKILL');
@@ -83,9 +83,9 @@ function take(text: string): void {
     const order = JSON.parse(unread.slice(0, at)) as Order;
     unread = unread.slice(at + 1);
     // Reply first, because a paused process cannot.
-    if (order.task === 'pause') answer({ done: order.number });
+    if (order.task === 'pause') reply({ done: order.number });
     obey(order).then(
-      () => answer({ done: order.number }),
+      () => reply({ done: order.number }),
       (error: unknown) => {
         log(error instanceof Error ? error.message : String(error));
         process.exit(1);
@@ -114,6 +114,6 @@ process.stdin.setEncoding('utf8').on('data', take).on('end', end).on('error', en
 // Terminal signals are meant for the parent process.
 process.on('SIGINT', () => {});
 process.stdout.on('error', () => {});
-answer({ done: 0 });
+reply({ done: 0 });
 // Save the compile cache now, because a killed broker runs no exit handler.
 flushCompileCache();

@@ -5,15 +5,19 @@ import type { NewTopic } from '../client/admin/admin.ts';
  * A topic to create: its name, or an object with partitions, replication factor and configs. Omitted values come from
  * the broker's settings.
  */
-export type TopicWanted = string | NewTopic;
+export type TopicSpec = string | NewTopic;
+/** @deprecated Use TopicSpec. */
+export type TopicWanted = TopicSpec;
 
+/** The options of `startBroker`. */
 export interface BrokerOptions {
   /** Kafka broker settings, such as `{ 'num.partitions': 3 }`. An unknown name is an error. */
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
   /** Topics to create before the call returns. Other topics are created automatically on first use. */
-  readonly topics?: readonly TopicWanted[];
+  readonly topics?: readonly TopicSpec[];
 }
 
+/** The options of `startCluster`. */
 export interface ClusterOptions extends BrokerOptions {
   /** The number of brokers, from 1 to 9. Default: 3. */
   readonly brokers?: number;
@@ -40,8 +44,9 @@ export function settingsOf({ settings = {} }: BrokerOptions, isCluster: boolean)
 }
 
 export function topicsOf({ topics = [] }: BrokerOptions): NewTopic[] {
-  if (!Array.isArray(topics)) throw new TypeError("topics: expected an array, such as ['orders', { name, partitions }]");
-  return topics.map((topic: TopicWanted) => {
+  if (!Array.isArray(topics))
+    throw new TypeError("topics: expected an array, such as ['orders', { name, partitions }]");
+  return topics.map((topic: TopicSpec) => {
     if (typeof topic === 'string') return { name: topic };
     checkNames('a topic', topic, TOPIC_NAMES);
     if (typeof topic.name !== 'string') throw new TypeError('a topic has no name');
@@ -55,5 +60,6 @@ export function checkOptions(call: string, options: object, more: readonly strin
 
 function checkNames(what: string, given: object, allowed: readonly string[]): void {
   const unknown = Object.keys(given).find((name) => !allowed.includes(name));
-  if (unknown !== undefined) throw new TypeError(`${what}: unknown option "${unknown}"; expected one of ${allowed.join(', ')}`);
+  if (unknown !== undefined)
+    throw new TypeError(`${what}: unknown option "${unknown}"; expected one of ${allowed.join(', ')}`);
 }

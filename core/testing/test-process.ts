@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import type { Answer, Task } from './orders.ts';
+import type { Reply, Task } from './control-protocol.ts';
 
 const READY_MS_MAX = 60_000;
 const LOG_LINES_KEPT = 20;
@@ -116,9 +116,9 @@ export class TestProcess {
       if (this.#log.length > LOG_LINES_KEPT) this.#log.shift();
     });
     createInterface({ input: child.stdout! }).on('line', (line) => {
-      const answer = JSON.parse(line) as Answer;
-      if ('dropped' in answer) this.#onDrop();
-      else this.#waiting.get(answer.done)?.resolve();
+      const reply = JSON.parse(line) as Reply;
+      if ('dropped' in reply) this.#onDrop();
+      else this.#waiting.get(reply.done)?.resolve();
     });
   }
 }

@@ -1,13 +1,16 @@
 /**
- * One run of a handler as members of a consumer group call it, with the faults of a plan.
+ * Simulates one run of a consumer group that calls a handler, with the faults of a plan. It follows Kafka's rules:
  *
- * Invariant: records come in order from the last committed offset; a batch is committed when all of it is handled (or before, where that is asked for). Who crashed
- * does nothing more; who stood still for too long has lost the partition: the next member has begun where the last commit is, and what the first one does when it
- * wakes up still takes effect, but its commit is refused. All this is what Kafka does; no broker is needed for it.
+ * - Records are delivered in order from the last committed offset.
+ * - A batch is committed after it is handled, or before if configured.
+ * - A crashed member does nothing more.
+ * - A paused member loses the partition to the next member. When it resumes, its side effects still happen, but its
+ *   commit is rejected.
  */
 import { Recorder } from '../kit/history/history.ts';
 import type { PlannedFault } from './plans.ts';
 
+/** The record that a checked handler receives. */
 export interface HandledRecord {
   readonly topic: string;
   readonly partition: number;
@@ -16,43 +19,48 @@ export interface HandledRecord {
   readonly value: string;
 }
 
-/** How the handler says where it can be struck, beyond its beginning and its end. */
-export interface Moments {
-  /** `await step()`: here a crash or a pause may come. */
+/** Lets a handler add points at which a crash or a pause can be injected. */
+export interface FaultPoints {
+  /** `await step('name')` adds a fault point. The name appears in the trace. */
   readonly step: (name?: string) => Promise<void>;
-  /** The same object, whose methods return promises: a crash or a pause may come before and after each call. */
-  readonly through: <Store extends object>(store: Store) => Store;
+  /** Wraps an object, so that each method call has a fault point before and after it. The methods become async. */
+  readonly instrument: <Store extends object>(store: Store) => Store;
+  /** @deprecated Use `instrument`. */
+  readonly through: FaultPoints['instrument'];
 }
+
+/** @deprecated Use FaultPoints. */
+export type Moments = FaultPoints;
 
 export interface DeliveryOptions {
   readonly records: readonly HandledRecord[];
-  readonly handle: (record: HandledRecord, moments: Moments) => unknown;
+  readonly handle: (record: HandledRecord, faultPoints: FaultPoints) => unknown;
   readonly commit: 'after' | 'before';
   readonly batch: number;
   readonly handlerMsMax: number;
 }
 
 const ATTEMPTS_MAX = 3;
-/** How many moments of others a short pause lasts. */
+/** The length of a short pause, in fault points passed by other members. */
 const SHORT = 2;
 
 interface Member {
   readonly name: string;
   isDead: boolean;
-  /** Somebody else has the partition. */
+  /** Whether another member has taken over the partition. */
   isFenced: boolean;
-  /** It crashed or stands still: the next one takes over. */
+  /** Call when the member crashes or pauses, so that the next one takes over. */
   readonly left: () => void;
-  /** It does nothing more. */
+  /** Call when the member will do nothing more. */
   readonly over: () => void;
 }
 
 export class Delivery {
   readonly recorder: Recorder;
-  /** What happened, a sentence each. */
-  readonly told: string[] = [];
+  /** The events so far, one sentence each. */
+  readonly trace: string[] = [];
   moments = 0;
-  /** The record that no attempt got past, and the last error. */
+  /** The record that failed on every attempt, and the last error. */
   stuck: { readonly value: string; readonly error: unknown } | null = null;
   readonly #options: DeliveryOptions;
   readonly #faults: readonly PlannedFault[];
@@ -68,7 +76,7 @@ export class Delivery {
     this.recorder = new Recorder(() => this.moments);
   }
 
-  /** Until every record is committed and whoever stood still has finished. */
+  /** Runs until every record is committed and all paused members have finished. */
   async run(): Promise<void> {
     const { records } = this.#options;
     for (const { key, value, ...at } of records) {
@@ -98,7 +106,7 @@ export class Delivery {
     while (this.#committed < records.length && !member.isFenced) {
       const from = this.#committed;
       const polled = records.slice(from, from + batch);
-      this.told.push(`${member.name} gets ${polled.map(({ value }) => value).join(', ')}.`);
+      this.trace.push(`${member.name} polls ${polled.map(({ value }) => value).join(', ')}.`);
       this.recorder.note(member.name, { type: 'poll', records: polled });
       if (commit === 'before') this.#commit(member, from + polled.length);
       for (const record of polled) {
@@ -114,29 +122,29 @@ export class Delivery {
   #commit(member: Member, offset: number): void {
     const { topic, partition } = this.#options.records[0]!;
     if (member.isFenced) {
-      this.told.push(`The commit of ${member.name} is refused.`);
+      this.trace.push(`The commit of ${member.name} is rejected.`);
       return;
     }
     this.#committed = offset;
     this.recorder.note(member.name, { type: 'commit', group: 'group', topic, partition, offset });
   }
 
-  /** False: it threw, and the record comes again, to another member. */
+  /** Returns false if the handler threw. The record is then redelivered to another member. */
   async #handle(member: Member, record: HandledRecord): Promise<boolean> {
     let timer: NodeJS.Timeout | undefined;
     try {
       const late = new Promise<never>((_, reject) => {
-        const error = new Error(`the handler did not end within ${this.#options.handlerMsMax} ms with ${record.value}`);
+        const error = new Error(`the handler timed out after ${this.#options.handlerMsMax} ms on ${record.value}`);
         timer = setTimeout(
           () => (member.isDead || member.isFenced ? undefined : reject(error)),
           this.#options.handlerMsMax,
         );
       });
-      await Promise.race([this.#options.handle(record, this.#momentsOf(member)), late]);
+      await Promise.race([this.#options.handle(record, this.#faultPointsOf(member)), late]);
       return true;
     } catch (error) {
-      this.told.push(
-        `${member.name} fails with ${record.value}: ${error instanceof Error ? error.message : String(error)}.`,
+      this.trace.push(
+        `${member.name} fails on ${record.value}: ${error instanceof Error ? error.message : String(error)}.`,
       );
       const attempts = (this.#attempts.get(record.offset) ?? 0) + 1;
       this.#attempts.set(record.offset, attempts);
@@ -147,25 +155,23 @@ export class Delivery {
     }
   }
 
-  #momentsOf(member: Member): Moments {
+  #faultPointsOf(member: Member): FaultPoints {
     const step = (name?: string): Promise<void> =>
       this.#moment(member, name === undefined ? 'in a step' : `at ${name}`);
-    return {
-      step,
-      through: (store) =>
-        new Proxy(store, {
-          get: (target, name) => {
-            const value: unknown = Reflect.get(target, name, target);
-            if (typeof value !== 'function') return value;
-            return async (...args: unknown[]) => {
-              await this.#moment(member, `before ${String(name)}`);
-              const result: unknown = await value.apply(target, args);
-              await this.#moment(member, `after ${String(name)}`);
-              return result;
-            };
-          },
-        }),
-    };
+    const instrument: FaultPoints['instrument'] = (store) =>
+      new Proxy(store, {
+        get: (target, name) => {
+          const value: unknown = Reflect.get(target, name, target);
+          if (typeof value !== 'function') return value;
+          return async (...args: unknown[]) => {
+            await this.#moment(member, `before ${String(name)}`);
+            const result: unknown = await value.apply(target, args);
+            await this.#moment(member, `after ${String(name)}`);
+            return result;
+          };
+        },
+      });
+    return { step, instrument, through: instrument };
   }
 
   async #moment(member: Member, where: string): Promise<void> {
@@ -180,19 +186,19 @@ export class Delivery {
     if (fault === undefined) return;
     this.recorder.note('fault', { type: 'fault', kind: fault.kind, detail: member.name, inFlight: true });
     if (fault.kind === 'crash') {
-      this.told.push(`${member.name} crashes ${where}.`);
+      this.trace.push(`${member.name} crashes ${where}.`);
       member.isDead = true;
       member.left();
       member.over();
       return new Promise(() => {});
     }
-    this.told.push(`${member.name} stands still ${where}, and loses the partition.`);
+    this.trace.push(`${member.name} pauses ${where} and loses the partition.`);
     member.isFenced = true;
     const until = fault.kind === 'pause' ? Number.POSITIVE_INFINITY : at + SHORT;
     await new Promise<void>((wake) => {
       this.#asleep.push({ until, wake });
       member.left();
     });
-    this.told.push(`${member.name} goes on.`);
+    this.trace.push(`${member.name} resumes.`);
   }
 }

@@ -45,7 +45,7 @@ test.each([
 
 test.each([
   [{ users: '-5' }, '--users -5'],
-  [{ users: 'many' }, '--users many: expected an integer of at least 1'],
+  [{ users: 'many' }, '--users many: a whole number from 1'],
   [{ users: '' }, '--users'],
   [{ users: '1.5' }, 'a whole number'],
   [{ users: '0x10' }, '--users 0x10'],

@@ -28,7 +28,7 @@ beforeAll(async () => {
   const { Admin } = await import('@mqlab/core/client/admin/admin.ts');
   const { realPorts } = await import('@mqlab/core/ports/real/ports.ts');
   const admin = new Admin(realPorts(), { 'bootstrap.servers': server });
-  await admin.alterGroupOffsets('g', [{ topic: 't', partition: 0, offset: 1 }]);
+  await admin.alterConsumerGroupOffsets('g', [{ topic: 't', partition: 0, offset: 1 }]);
   await admin.close();
 }, 60_000);
 
@@ -197,7 +197,11 @@ function argsFor(
   const isAction = (name: string): boolean => actions.some(({ long }) => long === name);
   // What Kafka's scripts ask for, and is done anyway.
   if (action?.long === '--validate-regex' && each.long !== '--json') return null;
-  if (each.refusal !== null || each.description.includes('as without it')) return null;
+  if (
+    each.refusal !== null ||
+    /^(Show committed offsets and lag|Describe the log directories) \(the default\)/.test(each.description)
+  )
+    return null;
   const given = (flag: Flag): string[] => (flag.required ? [flag.long!, VALUES[flag.long!] ?? '1'] : [flag.long!]);
   const companions: Flag[] = [];
   for (let next: Flag | undefined = each; next !== undefined; ) {

@@ -221,10 +221,10 @@ describe('changes', () => {
   });
 
   test('offsets: what would move is shown first', async () => {
-    await admin.alterGroupOffsets('empty', [{ topic: 'orders', partition: 0, offset: 120 }]);
+    await admin.alterConsumerGroupOffsets('empty', [{ topic: 'orders', partition: 0, offset: 120 }]);
     const { plan } = await change({ kind: 'reset-offsets', group: 'empty', to: '-20' });
     expect(plan.rows).toEqual([{ name: 'orders-0', before: '120', after: '100' }]);
-    expect((await admin.listGroupOffsets('empty')).get('orders-0')).toMatchObject({ offset: 100 });
+    expect((await admin.listConsumerGroupOffsets('empty')).get('orders-0')).toMatchObject({ offset: 100 });
   });
 
   test('what is not allowed is refused by its name', async () => {

@@ -17,11 +17,11 @@ async function metricsOf(): Promise<{ readonly broker: string; readonly console:
     await admin.createTopics([{ name: 'orders', partitions: 2 }]);
     const producer = new Producer(ports, servers);
     for (let at = 0; at < 9; at++) await producer.send({ topic: 'orders', partition: 1, value: Buffer.from('four') });
-    await admin.alterGroupOffsets('a "b"\\', [{ topic: 'orders', partition: 1, offset: 2 }]);
+    await admin.alterConsumerGroupOffsets('a "b"\\', [{ topic: 'orders', partition: 1, offset: 2 }]);
     const watch = new ClusterWatch(admin, { intervalMs: 1_000, now: () => ports.clock.now() });
     // Its lag is known at once, and how it changes after some seconds.
     for (let second = 0; second < 7; second++) {
-      await admin.alterGroupOffsets('a "b"\\', [{ topic: 'orders', partition: 1, offset: second }]);
+      await admin.alterConsumerGroupOffsets('a "b"\\', [{ topic: 'orders', partition: 1, offset: second }]);
       await wait(1_000);
       await watch.round();
     }

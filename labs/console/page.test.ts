@@ -23,7 +23,7 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     const servers = { 'bootstrap.servers': kafka.bootstrapServers };
     const [producer, admin] = [new Producer(realPorts(), servers), new Admin(realPorts(), servers)];
     await producer.send({ topic: 'orders', key: Buffer.from(HOSTILE), value: Buffer.from(`{"a":"${HOSTILE}"}`) });
-    await admin.alterGroupOffsets(HOSTILE, [{ topic: 'orders', partition: 0, offset: 0 }]);
+    await admin.alterConsumerGroupOffsets(HOSTILE, [{ topic: 'orders', partition: 0, offset: 0 }]);
     await Promise.all([producer.close(), admin.close()]);
     console = await startConsole({
       clients: { admin: servers, consumer: servers, producer: servers },

@@ -82,7 +82,7 @@ test('the admin client works without DescribeCluster', async () => {
   imitateKafka27();
   expect(await admin.describeCluster()).toMatchObject({ clusterId, brokers: [{ nodeId: 1, isFenced: false }] });
   await admin.createTopics([{ name: 'old' }]);
-  await admin.alterGroupOffsets('old', [{ topic: 'old', partition: 0, offset: 0 }]);
+  await admin.alterConsumerGroupOffsets('old', [{ topic: 'old', partition: 0, offset: 0 }]);
   expect(await admin.listGroups({ types: ['Classic'] })).toContainEqual(expect.objectContaining({ groupId: 'old' }));
   expect(await admin.listGroups({ types: ['Share'] })).toEqual([]);
   await admin.deleteTopics(['old']);

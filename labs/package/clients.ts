@@ -1,4 +1,4 @@
-/** The client, on the ports of this process unless others are given: an application needs no word about them. */
+/** The clients of the package. They default to the ports of the current process, so applications pass only settings. */
 import {
   type AdminConfigInput,
   Admin as AdminOnPorts,
@@ -10,6 +10,9 @@ import {
   Producer as ProducerOnPorts,
   type ProducerOptions,
   realPorts,
+  type ShareConsumerConfigInput,
+  ShareConsumer as ShareConsumerOnPorts,
+  type ShareConsumerOptions,
 } from '@mqlab/core';
 
 type Arguments<Config, Options> = readonly [ClientPorts, Config, Options?] | readonly [Config, Options?];
@@ -19,27 +22,106 @@ function withPorts<Config, Options>(given: Arguments<Config, Options>): [ClientP
   return (isPorts ? given : [realPorts(), ...given]) as [ClientPorts, Config, Options?];
 }
 
+/**
+ * Sends records to a Kafka cluster. It is idempotent with `acks=all` by default, like the Java producer.
+ *
+ * Records of one partition are batched in the order of `send`, and each send completes exactly once. A send that lacks
+ * metadata or buffer memory waits for at most `max.block.ms`. An ignored promise of `send` never causes an unhandled
+ * rejection, so fire-and-forget is safe.
+ *
+ * @example
+ * const producer = new Producer({ 'bootstrap.servers': 'localhost:9092' });
+ * const { partition, offset } = await producer.send({ topic: 'orders', key: 'alice', value: 'book' });
+ * await producer.close();
+ */
 export class Producer<K = unknown, V = unknown> extends ProducerOnPorts<K, V> {
-  /** Throws ConfigError. */
+  /**
+   * @param config Kafka producer settings. `bootstrap.servers` is required.
+   * @param options Serializers, a partitioner and interceptors.
+   * @throws ConfigError if a setting is unknown or invalid.
+   */
   constructor(config: ProducerConfigInput, options?: ProducerOptions<K, V>);
+  /** Runs the client on other ports, such as those of the simulator. */
   constructor(ports: ClientPorts, config: ProducerConfigInput, options?: ProducerOptions<K, V>);
   constructor(...given: Arguments<ProducerConfigInput, ProducerOptions<K, V>>) {
     super(...withPorts(given));
   }
 }
 
+/**
+ * Reads records from a Kafka cluster, alone or as a member of a consumer group.
+ *
+ * Rebalance listeners, auto commits and errors all happen inside `poll`. Between polls, only heartbeats and fetches in
+ * flight continue. Auto commit therefore stores the offsets of records that earlier polls returned. Maps of partitions
+ * are keyed by `topic-partition`, such as `orders-0`.
+ *
+ * @example
+ * const consumer = new Consumer({ 'bootstrap.servers': 'localhost:9092', 'group.id': 'billing' });
+ * consumer.subscribe(['orders']);
+ * for (const record of await consumer.poll(1000)) console.log(record.offset, record.value?.toString());
+ * await consumer.close();
+ */
 export class Consumer<K = Buffer, V = Buffer> extends ConsumerOnPorts<K, V> {
-  /** Throws ConfigError. */
+  /**
+   * @param config Kafka consumer settings. `bootstrap.servers` is required.
+   * @param options Deserializers, assignors and an auto commit error handler.
+   * @throws ConfigError if a setting is unknown or invalid.
+   */
   constructor(config: ConsumerConfigInput, options?: ConsumerOptions<K, V>);
+  /** Runs the client on other ports, such as those of the simulator. */
   constructor(ports: ClientPorts, config: ConsumerConfigInput, options?: ConsumerOptions<K, V>);
   constructor(...given: Arguments<ConsumerConfigInput, ConsumerOptions<K, V>>) {
     super(...withPorts(given));
   }
 }
 
+/**
+ * Reads records as a member of a share group (KIP-932), which gives queue semantics.
+ *
+ * All members can read from the same partition. The broker locks each record for one member until it is acknowledged or
+ * the lock expires. By default, the next `poll` or commit accepts the records of the previous poll. With
+ * `share.acknowledgement.mode=explicit`, call `acknowledge` for each record.
+ *
+ * @example
+ * const consumer = new ShareConsumer({ 'bootstrap.servers': 'localhost:9092', 'group.id': 'workers' });
+ * consumer.subscribe(['jobs']);
+ * for (const record of await consumer.poll(1000)) console.log(record.deliveryCount, record.value?.toString());
+ * await consumer.commitSync();
+ * await consumer.close();
+ */
+export class ShareConsumer<K = Buffer, V = Buffer> extends ShareConsumerOnPorts<K, V> {
+  /**
+   * @param config Kafka consumer settings. `bootstrap.servers` and `group.id` are required.
+   * @param options Deserializers and an acknowledgement callback.
+   * @throws ConfigError if a setting is unknown or invalid.
+   */
+  constructor(config: ShareConsumerConfigInput, options?: ShareConsumerOptions<K, V>);
+  /** Runs the client on other ports, such as those of the simulator. */
+  constructor(ports: ClientPorts, config: ShareConsumerConfigInput, options?: ShareConsumerOptions<K, V>);
+  constructor(...given: Arguments<ShareConsumerConfigInput, ShareConsumerOptions<K, V>>) {
+    super(...withPorts(given));
+  }
+}
+
+/**
+ * Manages topics, settings, groups, ACLs and replicas, like the Admin interface of Kafka's Java client.
+ *
+ * Every method retries retriable errors for `default.api.timeout.ms`, then rejects with a ClientError. A method that
+ * acts on several items rejects with the first error. Its counterpart ending in `Each` returns a value or an error per
+ * item instead. Maps of partitions are keyed by `topic-partition`, such as `orders-0`.
+ *
+ * @example
+ * const admin = new Admin({ 'bootstrap.servers': 'localhost:9092' });
+ * await admin.createTopics([{ name: 'orders', partitions: 3 }]);
+ * await admin.close();
+ */
 export class Admin extends AdminOnPorts {
-  /** Throws ConfigError. */
+  /**
+   * @param config Kafka client settings. `bootstrap.servers` is required.
+   * @throws ConfigError if a setting is unknown or invalid.
+   */
   constructor(config: AdminConfigInput);
+  /** Runs the client on other ports, such as those of the simulator. */
   constructor(ports: ClientPorts, config: AdminConfigInput);
   constructor(...given: Arguments<AdminConfigInput, never>) {
     const [ports, config] = withPorts(given);

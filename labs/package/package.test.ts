@@ -95,7 +95,7 @@ vi.setConfig({ testTimeout: TEST_MS_MAX });
 /** Programs of a page: blocks of js, with what their lines say that they print, and a plain block that follows. */
 function programsOf(page: string): { readonly code: string; readonly printed: readonly string[] }[] {
   const text = readFileSync(join(TOP, page), 'utf8');
-  return [...text.matchAll(/```js\n([\s\S]*?)```\n(?:\n```\n([\s\S]*?)```)?/g)].map(([, code, story]) => {
+  return [...text.matchAll(/```js(?: run)?\n([\s\S]*?)```\n(?:\n```\n([\s\S]*?)```)?/g)].map(([, code, story]) => {
     const comments = [...code!.matchAll(/^console\.log\(.*\); \/\/ (.*)$/gm)].map((match) => match[1]!);
     return { code: code!, printed: [...comments, ...(story === undefined ? [] : story.trim().split('\n'))] };
   });
@@ -105,7 +105,7 @@ function programsOf(page: string): { readonly code: string; readonly printed: re
 describe.each(nodes)('on %s', { concurrent: nodes.length === 1 }, (node) => {
   test('the programs of the READMEs print what they say', async ({ skip }) => {
     if (problem !== null) skip(problem);
-    const programs = ['README.md', 'core/testing/README.md'].flatMap(programsOf);
+    const programs = ['README.md', 'core/docs/testing.md', 'core/docs/client.md'].flatMap(programsOf);
     expect(programs.length).toBeGreaterThan(2);
     await Promise.all(
       programs.map(async ({ code, printed }, at) => {
@@ -197,9 +197,25 @@ describe.each(nodes)('on %s', { concurrent: nodes.length === 1 }, (node) => {
   });
 });
 
+test('the type declarations carry the TSDoc', ({ skip }) => {
+  if (problem !== null) skip(problem);
+  const types = (path: string) => readFileSync(join(app, 'node_modules/mqlab/dist/types', `${path}.d.ts`), 'utf8');
+  for (const path of [
+    'labs/package/clients',
+    'labs/check/check-consumer',
+    'core/testing/test-cluster',
+    'core/client/admin/admin',
+  ])
+    for (const tag of ['@param', '@throws', '@example']) expect(types(path), path).toContain(tag);
+  expect(types('core/client/admin/deprecated-admin')).toContain('@deprecated');
+});
+
 test('strict TypeScript knows it, and vitest runs with it', async ({ skip }) => {
   if (problem !== null) skip(problem);
-  const program = `import { Admin, Consumer, Producer, startBroker, startCluster, checkConsumer, stringSerializer } from 'mqlab';
+  const program = `import { Admin, Consumer, Producer, ShareConsumer, startBroker, startCluster, checkConsumer, stringSerializer } from 'mqlab';
+    import type { AnswerOf, PartResult, PartResults, TopicWanted } from 'mqlab';
+    export type Deprecated = [AnswerOf, PartResult<1>, PartResults<1>, TopicWanted];
+    new ShareConsumer({ 'bootstrap.servers': 'localhost:9092', 'group.id': 'workers' });
     const kafka = await startBroker({ topics: ['orders', { name: 'more', partitions: 3 }], settings: { 'num.partitions': 3 } });
     const producer = new Producer({ 'bootstrap.servers': kafka.bootstrapServers }, { valueSerializer: stringSerializer });
     const { offset }: { offset: number } = await producer.send({ topic: 'orders', value: 'order-1' });

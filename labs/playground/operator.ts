@@ -41,7 +41,7 @@ export function changeTopic(
       if (name === 'partitions') await admin.createPartitions(TOPIC, settings.partitions);
       else {
         const change = { name: CONFIGS[name], operation: 'set', value: String(settings[name]) } as const;
-        await admin.alterConfigs([{ type: 'topic', name: TOPIC, changes: [change] }]);
+        await admin.incrementalAlterConfigs([{ type: 'topic', name: TOPIC, changes: [change] }]);
       }
       answered(null);
     } catch (error) {

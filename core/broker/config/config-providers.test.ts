@@ -82,7 +82,7 @@ test('the broker and the client resolve static and dynamic settings', async () =
   try {
     const admin = connect('${env:K_PW}');
     const alter = (name: string, value: string) =>
-      admin.alterConfigs([{ type: 'broker', name: '1', changes: [{ name, operation: 'set', value }] }]);
+      admin.incrementalAlterConfigs([{ type: 'broker', name: '1', changes: [{ name, operation: 'set', value }] }]);
     // The client sends the text of the placeholder.
     await expect(connect('${env:K_NESTED}').listTopics()).rejects.toThrow('Invalid username or password');
     await expect(alter(jaas, users('${env:K_UNSET}'))).rejects.toThrow('K_UNSET is not set');

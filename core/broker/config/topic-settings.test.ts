@@ -10,7 +10,7 @@ import { IncrementalAlterConfigs } from '../../protocol/messages/44-incremental-
 import { batchesIn, type RecordBatch } from '../../protocol/record-batch.ts';
 import { buildBatch, type RecordInput } from '../../protocol/record-batch-builder.ts';
 import type { RpcClient } from '../../rpc/rpc-client.ts';
-import { type TestCluster, withBroker } from '../../sim-cluster/test-cluster.ts';
+import { type SimTestCluster, withBroker } from '../../sim-cluster/test-cluster.ts';
 
 const NAMES_MAX = { versionMax: 12 };
 const HOUR_MS = 3_600_000;
@@ -19,12 +19,12 @@ const COMPACTED = { 'cleanup.policy': 'compact', ...QUICK_ROLL };
 
 /** A topic of its own, what is done with it, and what is seen: before and after the alteration the same steps, with different ends. */
 class Subject {
-  readonly cluster: TestCluster;
+  readonly cluster: SimTestCluster;
   readonly client: RpcClient;
   readonly name: string;
   flushes = 0;
 
-  constructor(cluster: TestCluster, client: RpcClient, name: string) {
+  constructor(cluster: SimTestCluster, client: RpcClient, name: string) {
     this.cluster = cluster;
     this.client = client;
     this.name = name;

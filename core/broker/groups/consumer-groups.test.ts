@@ -9,12 +9,12 @@ import { ConsumerGroupDescribe } from '../../protocol/messages/69-consumer-group
 import { ShareGroupHeartbeat } from '../../protocol/messages/76-share-group-heartbeat.ts';
 import { ZERO_UUID } from '../../protocol/writer.ts';
 import type { RpcClient } from '../../rpc/rpc-client.ts';
-import { type TestCluster, withBroker } from '../../sim-cluster/test-cluster.ts';
+import { type SimTestCluster, withBroker } from '../../sim-cluster/test-cluster.ts';
 
 /** Consumer groups of a whole broker in virtual time, by raw requests: sessions, time-outs, kills. */
 const SETTINGS = { 'offsets.topic.replication.factor': '1', 'offsets.topic.num.partitions': '3' };
 
-async function connect(cluster: TestCluster, group: string): Promise<RpcClient> {
+async function connect(cluster: SimTestCluster, group: string): Promise<RpcClient> {
   const client = await cluster.connect();
   for (;;) {
     const found = await client.send(FindCoordinator, { keyType: 0, coordinatorKeys: [group] });

@@ -11,7 +11,7 @@ import { AlterClientQuotas } from '../../protocol/messages/49-alter-client-quota
 import { buildBatch } from '../../protocol/record-batch-builder.ts';
 import { encodeRequest } from '../../rpc/request-codec.ts';
 import type { RpcClient } from '../../rpc/rpc-client.ts';
-import { BROKER_ADDRESS, type TestCluster, withBroker } from '../../sim-cluster/test-cluster.ts';
+import { BROKER_ADDRESS, type SimTestCluster, withBroker } from '../../sim-cluster/test-cluster.ts';
 
 const BATCH = buildBatch({
   records: Array.from({ length: 10 }, () => ({ timestamp: 1_767_225_600_000, key: 'k', value: Buffer.alloc(20_000) })),
@@ -53,7 +53,7 @@ function fetch(client: RpcClient, offset: number) {
 }
 
 /** Bytes a second of virtual time. */
-async function measure({ ports }: TestCluster, durationMs: number, step: () => Promise<number>): Promise<number> {
+async function measure({ ports }: SimTestCluster, durationMs: number, step: () => Promise<number>): Promise<number> {
   const startMs = ports.clock.monotonic();
   let bytes = 0;
   while (ports.clock.monotonic() - startMs < durationMs) bytes += await step();

@@ -70,7 +70,7 @@ test('a new certificate and a new user, without a new start', async () => {
   expect(await certificate()).toBe('CN=first');
   const alice = adminAs('alice');
   const alter = (name: string, value: string) =>
-    alice.alterConfigs([{ type: 'broker', name: '1', changes: [{ name, operation: 'set', value }] }]);
+    alice.incrementalAlterConfigs([{ type: 'broker', name: '1', changes: [{ name, operation: 'set', value }] }]);
   await alter(KEYSTORE, store('second'));
   await alter(JAAS, users('alice', 'bob'));
   expect(await certificate()).toBe('CN=second');

@@ -5,7 +5,7 @@ import { Consumer } from '../../client/consumer/consumer.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import type { Ports } from '../../ports/ports.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
-import { type TestCluster, withCluster } from '../../sim-cluster/test-cluster.ts';
+import { type SimTestCluster, withCluster } from '../../sim-cluster/test-cluster.ts';
 import { AUTHORIZER } from './test/guarded-broker.ts';
 
 const jaas = (user: string, users: readonly string[]) =>
@@ -36,7 +36,7 @@ function as(user: string, servers: string): Record<string, string> & { 'bootstra
   };
 }
 
-async function withAdmins(cluster: TestCluster, use: (admin: Admin, alice: Admin) => Promise<void>): Promise<void> {
+async function withAdmins(cluster: SimTestCluster, use: (admin: Admin, alice: Admin) => Promise<void>): Promise<void> {
   const { ports } = cluster;
   const admin = new Admin(ports, as('admin', cluster.bootstrap));
   const alice = new Admin(ports, as('alice', cluster.bootstrap));
@@ -67,7 +67,7 @@ test('rules hold on every node and when leaders die; who asks is known also behi
     await withAdmins(cluster, async (admin, alice) => {
       await expect(alice.createTopics([{ name: 'orders' }])).rejects.toMatchObject(topicRefused);
       await admin.createTopics([{ name: 'orders' }, { name: 'secret' }]);
-      await admin.createAccessRules([
+      await admin.createAcls([
         { ...rule, resourceType: 'TOPIC', resourceName: 'orders', operation: 'ALL' },
         { ...rule, resourceType: 'GROUP', resourceName: 'readers', operation: 'READ' },
         { ...rule, resourceType: 'TRANSACTIONAL_ID', resourceName: 'tx', patternType: 'PREFIXED', operation: 'WRITE' },
@@ -78,7 +78,7 @@ test('rules hold on every node and when leaders die; who asks is known also behi
       for (const id of cluster.ids) {
         const one = new Admin(ports, as('alice', `broker-${id}:9092`));
         const set = (name: string) =>
-          one.alterConfigs([
+          one.incrementalAlterConfigs([
             { type: 'topic', name, changes: [{ name: 'retention.ms', operation: 'set', value: `${id}00000` }] },
           ]);
         await set('orders');

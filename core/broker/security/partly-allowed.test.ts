@@ -145,7 +145,7 @@ test('a broker that is alone needs no rule for itself: transactions and share gr
     const servers = { 'bootstrap.servers': 'broker:9092' };
     const admin = new Admin(ports, servers);
     const earliest = { name: 'share.auto.offset.reset', operation: 'set', value: 'earliest' } as const;
-    await admin.alterConfigs([{ type: 'group', name: 'g', changes: [earliest] }]);
+    await admin.incrementalAlterConfigs([{ type: 'group', name: 'g', changes: [earliest] }]);
     await admin.close();
     const producer = new Producer(ports, { ...servers, 'transactional.id': 'x' });
     await producer.initTransactions();

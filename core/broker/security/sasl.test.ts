@@ -11,7 +11,7 @@ import { AlterUserScramCredentials } from '../../protocol/messages/51-alter-user
 import { encodeRequest } from '../../rpc/request-codec.ts';
 import type { RpcClient } from '../../rpc/rpc-client.ts';
 import { SCRAM, saltedPasswordOf } from '../../security/scram.ts';
-import { BROKER_ADDRESS, type TestCluster, withBroker, withCluster } from '../../sim-cluster/test-cluster.ts';
+import { BROKER_ADDRESS, type SimTestCluster, withBroker, withCluster } from '../../sim-cluster/test-cluster.ts';
 
 const USERS = 'org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="a=b,c" user_bob="two";';
 const SASL = {
@@ -54,7 +54,7 @@ async function giveScram(client: RpcClient, name: string, password: string): Pro
   }
 }
 
-async function withPlainSide(cluster: TestCluster, use: (client: RpcClient) => Promise<void>): Promise<void> {
+async function withPlainSide(cluster: SimTestCluster, use: (client: RpcClient) => Promise<void>): Promise<void> {
   const { RpcClient: Client } = await import('../../rpc/rpc-client.ts');
   const client = await Client.connect(cluster.ports, { host: 'broker', port: 9093 });
   await use(client);

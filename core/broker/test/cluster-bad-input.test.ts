@@ -4,7 +4,7 @@ import type { SimProcess } from '../../ports/sim/process.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { CreateTopics } from '../../protocol/messages/19-create-topics.ts';
 import { startNode } from '../../sim-cluster/start-node.ts';
-import { type TestCluster, withBroker, withCluster } from '../../sim-cluster/test-cluster.ts';
+import { type SimTestCluster, withBroker, withCluster } from '../../sim-cluster/test-cluster.ts';
 
 /** What is wrong when a node starts is refused, and the message names the cause; the others notice nothing. */
 const CLUSTER = { 'initial.broker.registration.timeout.ms': '4000' };
@@ -24,7 +24,12 @@ function startOn(process: SimProcess, settings: Readonly<Record<string, string>>
 }
 
 /** The same, of one that says that it belongs to the cluster. */
-function join({ world, layout }: TestCluster, host: string, id: number, clusterId = layout.clusterId): Promise<string> {
+function join(
+  { world, layout }: SimTestCluster,
+  host: string,
+  id: number,
+  clusterId = layout.clusterId,
+): Promise<string> {
   const process = world.process(host);
   formatLogDir(process.ports.files, '/data', clusterId, id);
   const settings = { ...CLUSTER, 'node.id': String(id), 'process.roles': 'broker' };

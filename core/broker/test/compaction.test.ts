@@ -12,7 +12,7 @@ import { recordsOf } from '../../protocol/record.ts';
 import { batchesIn, type RecordBatch } from '../../protocol/record-batch.ts';
 import { buildBatch, type RecordInput } from '../../protocol/record-batch-builder.ts';
 import type { RpcClient } from '../../rpc/rpc-client.ts';
-import { type TestCluster, withBroker } from '../../sim-cluster/test-cluster.ts';
+import { type SimTestCluster, withBroker } from '../../sim-cluster/test-cluster.ts';
 
 /** The settings of a topic's log do what they say, and from the moment they are altered: compaction, retention, rolling, timestamps, compression. */
 const NAMES_MAX = { versionMax: 12 };
@@ -92,7 +92,7 @@ async function startOffset(client: RpcClient, topic: string): Promise<number> {
   return topics[0]!.partitions[0]!.offset;
 }
 
-function bytesOnDisk({ world }: TestCluster, folder: string): number {
+function bytesOnDisk({ world }: SimTestCluster, folder: string): number {
   let bytes = 0;
   for (const [path, inode] of world.process('broker').disk.files()) {
     if (path.startsWith(`/data/${folder}/`) && path.endsWith('.log')) bytes += inode.size;

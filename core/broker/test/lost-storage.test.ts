@@ -3,22 +3,22 @@ import { Admin } from '../../client/admin/admin.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { layoutProperties } from '../../local-cluster/cluster-layout.ts';
 import { startNode } from '../../sim-cluster/start-node.ts';
-import { type TestCluster, withBroker, withCluster } from '../../sim-cluster/test-cluster.ts';
+import { type SimTestCluster, withBroker, withCluster } from '../../sim-cluster/test-cluster.ts';
 
-async function administer<T>(cluster: TestCluster, use: (admin: Admin) => Promise<T>): Promise<T> {
+async function administer<T>(cluster: SimTestCluster, use: (admin: Admin) => Promise<T>): Promise<T> {
   const admin = new Admin(cluster.ports, { 'bootstrap.servers': cluster.bootstrap });
   const result = await use(admin);
   await admin.close();
   return result;
 }
 
-async function write(cluster: TestCluster, count: number): Promise<void> {
+async function write(cluster: SimTestCluster, count: number): Promise<void> {
   const producer = new Producer(cluster.ports, { 'bootstrap.servers': cluster.bootstrap });
   for (let at = 0; at < count; at++) await producer.send({ topic: 't', value: `${at}` });
   await producer.close();
 }
 
-const logOf = (cluster: TestCluster, id?: number) =>
+const logOf = (cluster: SimTestCluster, id?: number) =>
   cluster
     .broker(id)
     .inspect()
@@ -33,7 +33,7 @@ test.each([
   [2, '1'],
   [3, '1'],
 ])('broker %i returns with an empty disk after a full shutdown; min.insync.replicas=%s', async (id, minInSync) => {
-  const use = async (cluster: TestCluster) => {
+  const use = async (cluster: SimTestCluster) => {
     await administer(cluster, (admin) => admin.createTopics([{ name: 't', assignments: [[1, 2, 3]] }]));
     await write(cluster, 5);
     // Broker 1 is the last leader.
@@ -47,7 +47,7 @@ test.each([
 });
 
 test('when the metadata log is lost, partitions are renamed to -stray and not deleted', async () => {
-  const use = async (cluster: TestCluster) => {
+  const use = async (cluster: SimTestCluster) => {
     await write(cluster, 5);
     await cluster.stop();
     await cluster.damageLog(1, '__cluster_metadata-0', 'delete-directory');

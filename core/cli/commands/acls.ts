@@ -1,12 +1,12 @@
 import { createInterface } from 'node:readline/promises';
 import type { Command } from 'commander';
-import type { AccessRule, AccessRuleFilter, Admin } from '../../client/admin/admin.ts';
+import type { AclBinding, AclBindingFilter, Admin } from '../../client/admin/admin.ts';
 import { type ClientFlags, jsonFlag, serverFlags, withAdmin } from '../kit/client-options.ts';
 import { command, flag, refused } from '../kit/flags.ts';
 import { say } from '../kit/output.ts';
 import { sayRows } from '../kit/rows.ts';
 import { UsageError } from '../kit/usage-error.ts';
-import { entriesByPattern, patternsOf, principalOf, type RuleFlags } from '../values/access-rules.ts';
+import { entriesByPattern, patternsOf, principalOf, type RuleFlags } from '../values/acls.ts';
 
 /** `mqlab acls`: the counterpart of kafka-acls. */
 interface Flags extends ClientFlags, RuleFlags {
@@ -93,20 +93,20 @@ function add(flags: Flags): Act {
         `--resource-pattern-type ${flags.resourcePatternType}: --add accepts only literal or prefixed`,
       );
     }
-    return entries.map((entry): AccessRule => ({ ...pattern, patternType, ...entry }));
+    return entries.map((entry): AclBinding => ({ ...pattern, patternType, ...entry }));
   });
   if (rules.length === 0) throw new UsageError(`--add requires ${PRINCIPALS.join(' or ')}`);
   return async (admin) => {
     const known = new Set<string>();
-    for (const rule of rules) for (const each of await admin.describeAccessRules(rule)) known.add(keyOf(each));
+    for (const rule of rules) for (const each of await admin.describeAcls(rule)) known.add(keyOf(each));
     const missing = rules.filter((rule) => !known.has(keyOf(rule)));
-    if (missing.length > 0) await admin.createAccessRules(missing);
+    if (missing.length > 0) await admin.createAcls(missing);
     sayRules(flags, missing, 'No ACLs added: they already exist.', 'Added');
   };
 }
 
 function remove(flags: Flags): Act {
-  const filters = entriesByPattern(flags).flatMap(({ pattern, entries }): AccessRuleFilter[] =>
+  const filters = entriesByPattern(flags).flatMap(({ pattern, entries }): AclBindingFilter[] =>
     entries.length === 0 ? [pattern] : entries.map((entry) => ({ ...pattern, ...entry })),
   );
   return async (admin) => {
@@ -115,12 +115,12 @@ function remove(flags: Flags): Act {
       if (found.length > 0 && !(await agrees(`Remove ${found.length} ACL${found.length === 1 ? '' : 's'}? (y/n) `)))
         return;
     }
-    sayRules(flags, await admin.deleteAccessRules(filters), 'No ACLs removed: none match.', 'Removed');
+    sayRules(flags, await admin.deleteAcls(filters), 'No ACLs removed: none match.', 'Removed');
   };
 }
 
 function list(flags: Flags): Act {
-  const patterns: readonly AccessRuleFilter[] = patternsOf(flags);
+  const patterns: readonly AclBindingFilter[] = patternsOf(flags);
   const principals = flags.principal?.map((each) => principalOf('--principal', each)) ?? [undefined];
   const filters = (patterns.length === 0 ? [{}] : patterns).flatMap((pattern) =>
     principals.map((principal) => (principal === undefined ? pattern : { ...pattern, principal })),
@@ -129,10 +129,9 @@ function list(flags: Flags): Act {
 }
 
 /** Returns each ACL once, even if several filters match it. */
-async function rulesOf(admin: Admin, filters: readonly AccessRuleFilter[]): Promise<readonly AccessRule[]> {
-  const found = new Map<string, AccessRule>();
-  for (const filter of filters)
-    for (const rule of await admin.describeAccessRules(filter)) found.set(keyOf(rule), rule);
+async function rulesOf(admin: Admin, filters: readonly AclBindingFilter[]): Promise<readonly AclBinding[]> {
+  const found = new Map<string, AclBinding>();
+  for (const filter of filters) for (const rule of await admin.describeAcls(filter)) found.set(keyOf(rule), rule);
   return [...found.values()];
 }
 
@@ -147,7 +146,7 @@ async function agrees(question: string): Promise<boolean> {
 }
 
 /** `done` is the verb of the heading, such as "Added". */
-function sayRules({ json }: Flags, rules: readonly AccessRule[], empty: string, done?: string): void {
+function sayRules({ json }: Flags, rules: readonly AclBinding[], empty: string, done?: string): void {
   if (!json && done !== undefined && rules.length > 0)
     say(`${done} ${rules.length} ACL${rules.length === 1 ? '' : 's'}:`);
   const rows = rules.map((each) => [
@@ -169,7 +168,7 @@ function sayRules({ json }: Flags, rules: readonly AccessRule[], empty: string, 
 
 const keyOfRow = (row: readonly string[]): string => row.join('\0');
 
-function keyOf(rule: AccessRule): string {
+function keyOf(rule: AclBinding): string {
   return JSON.stringify([
     rule.resourceType,
     rule.resourceName,

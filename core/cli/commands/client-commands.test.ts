@@ -100,7 +100,7 @@ test('lines go in and come out; a group has positions and lag', async () => {
   const rest = await on('consume', '--topic', 't', '--group', 'g', '--max-messages', '50', '--timeout-ms', '10000');
   expect(rest.stdout.trimEnd().split('\n').length).toBe(50);
 
-  expect((await on('groups', '--delete', '--group', 'g')).stdout).toBe('Deleted group g\n');
+  expect((await on('groups', '--delete', '--group', 'g')).stdout).toBe('Deleted group g.\n');
   expect((await on('groups', '--describe', '--group', 'g')).code).toBe(1);
   const configs = await on('configs', '--describe', '--topic', 't', '--all');
   expect(configs.stdout).toMatch(/^SETTING +VALUE +FROM/);
@@ -122,7 +122,7 @@ test('settings and quotas are changed, shown, and taken back', async () => {
     '--add-config',
     'retention.ms=1000,cleanup.policy=[compact,delete]',
   );
-  expect(added.stdout).toBe('changed retention.ms, cleanup.policy of topic set\n');
+  expect(added.stdout).toBe('Updated retention.ms, cleanup.policy for topic set.\n');
   const shown = jsonLines(await on('configs', '--describe', '--topic', 'set', '--json'));
   expect(shown.map(({ name, value }) => [name, value])).toEqual([
     ['cleanup.policy', 'compact,delete'],
@@ -166,7 +166,7 @@ test('perf says what it measured; dump-log shows the records and sees one broken
   writeFileSync(log, bytes);
   const broken = await mqlab(['dump-log', '--files', log]);
   expect(broken).toMatchObject({ code: 1, stderr: 'mqlab: 1 problem found\n' });
-  expect(broken.stdout).toMatch(/PROBLEM CRC \d+ where the bytes have \d+/);
+  expect(broken.stdout).toMatch(/PROBLEM stored CRC \d+ does not match computed CRC \d+/);
 }, 60_000);
 
 test('a transaction is listed and described; a hanging one is found by nobody while its coordinator knows it', async () => {
@@ -185,7 +185,10 @@ test('a transaction is listed and described; a hanging one is found by nobody wh
   const hanging = await on('transactions', 'find-hanging', '--topic', 't', '--max-transaction-timeout', '0');
   expect(hanging.stdout).toBe('No hanging transactions found.\n');
   const none = await on('transactions', 'abort', '--topic', 't', '--partition', '1', '--start-offset', '999999');
-  expect(none).toMatchObject({ code: 1, stderr: expect.stringMatching(/no open transaction starts at t-1/) });
+  expect(none).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/no open transaction starts at offset 999999 of t-1/),
+  });
   await producer.abortTransaction();
   await producer.close();
 }, 60_000);
@@ -193,10 +196,13 @@ test('a transaction is listed and described; a hanging one is found by nobody wh
 test('bad input is refused with the flag and what is allowed', async () => {
   const cases: [string[], RegExp][] = [
     [['produce', '--topic', 't'], /--bootstrap-server is required/],
-    [['produce', '--bootstrap-server', 'nowhere', '--topic', 't'], /--bootstrap-server nowhere: expected comma-separated HOST:PORT/],
+    [
+      ['produce', '--bootstrap-server', 'nowhere', '--topic', 't'],
+      /--bootstrap-server nowhere: expected comma-separated HOST:PORT/,
+    ],
     [
       ['produce', '--bootstrap-server', server, '--topic', 't', '--property', 'parse.keys=true'],
-      /allowed names are parse.key/,
+      /expected one of parse.key/,
     ],
     [
       ['produce', '--bootstrap-server', server, '--topic', 't', '--producer-property', 'acks=3'],
@@ -210,7 +216,10 @@ test('bad input is refused with the flag and what is allowed', async () => {
       ['groups', '--bootstrap-server', server, '--reset-offsets', '--group', 'g', '--topic', 't'],
       /one of --to-earliest/,
     ],
-    [['configs', '--bootstrap-server', server, '--describe', '--entity-type', 'hosts'], /expected one of topics, brokers/],
+    [
+      ['configs', '--bootstrap-server', server, '--describe', '--entity-type', 'hosts'],
+      /expected one of topics, brokers/,
+    ],
     [['configs', '--bootstrap-server', server, '--alter', '--topic', 't'], /--alter requires --add-config/],
     [
       ['configs', '--bootstrap-server', server, '--alter', '--topic', 't', '--add-config', 'x'],

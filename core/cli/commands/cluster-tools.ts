@@ -53,7 +53,7 @@ export function clusterTools(): Command[] {
       flags: [...servers(), flag('--include-fenced-brokers', 'Include fenced brokers'), jsonFlag('broker')],
     }).action((flags: Flags) =>
       withAdmin('cluster', flags, async (admin) => {
-        const { brokers } = await admin.describeCluster({ includesFenced: flags.includeFencedBrokers === true });
+        const { brokers } = await admin.describeCluster({ includeFencedBrokers: flags.includeFencedBrokers === true });
         const rows = brokers
           .toSorted((a, b) => a.nodeId - b.nodeId)
           .map(({ nodeId, host, port, rack, isFenced }) => [

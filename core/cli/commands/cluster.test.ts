@@ -54,7 +54,7 @@ function refused(...args: string[]): string {
 test('what cannot be is refused, with what is allowed', () => {
   expect(refused('--brokers', '0')).toContain('--brokers 0: expected an integer from 1 to 20');
   expect(refused('--controllers', 'many')).toContain('expected an integer from 0 to 9');
-  expect(refused('--set', 'node.id=7')).toContain('node.id: each node of a cluster has its own');
+  expect(refused('--set', 'node.id=7')).toContain('cannot set node.id: mqlab cluster sets these per node');
   expect(refused('--set', 'num.partitionz=7', '--data', join(folder, 'x'))).toContain('did you mean num.partitions');
   expect(refused('--config', join(folder, 'none'))).toContain('ENOENT');
   const damaged = mkdtempSync(join(folder, 'damaged-'));
@@ -74,7 +74,7 @@ test('a line for each node, then ready; the dead are told; the same data is the 
   process.kill(Number(nodes[2]![3]), 'SIGKILL');
   await expect
     .poll(() => first.log.join('\n'), { timeout: 5000 })
-    .toContain('broker 3 died (SIGKILL); it is not started');
+    .toContain('broker 3 died (SIGKILL) and will not be restarted');
   expect(await first.end('SIGTERM')).toBe(0);
   expect(first.log.some((line) => line.startsWith('broker 1 | '))).toBe(true);
 
@@ -95,7 +95,7 @@ test('a broker for each core: clients find as many, and are told what one machin
     { encoding: 'utf8' },
   );
   expect(made.status, made.stderr).toBe(0);
-  await expect.poll(() => cluster.log.join('\n')).toContain('each record is kept once');
+  await expect.poll(() => cluster.log.join('\n')).toContain('The default replication factor is 1');
   expect(await cluster.end('SIGTERM')).toBe(0);
   // As many partitions as cores, each led by another.
   const partitionsOf = (id: number): string[] =>

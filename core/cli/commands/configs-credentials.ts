@@ -30,5 +30,5 @@ export async function credentialsOf(
 ): Promise<readonly ScramDescription[]> {
   const [only, other] = entities;
   if (only?.type !== 'users' || only.name === null || other !== undefined) return [];
-  return admin.describeScramCredentials(only.name === undefined ? null : [only.name]);
+  return admin.describeUserScramCredentials(only.name === undefined ? null : [only.name]);
 }

@@ -196,7 +196,7 @@ async function alterResource(
   options: Options,
 ): Promise<void> {
   const resource = resourceOf(entity);
-  await admin.alterConfigs([{ ...resource, changes }]);
+  await admin.incrementalAlterConfigs([{ ...resource, changes }]);
   told(options, `${resource.type} ${resource.name === '' ? 'default' : resource.name}`, changes);
 }
 
@@ -272,7 +272,7 @@ async function describeQuotas(
       match: name === undefined ? 'any' : name === null ? 'default' : { name },
     }),
   );
-  const found = await admin.describeQuotas(filter, false);
+  const found = await admin.describeClientQuotas(filter, false);
   const nameOf = (entity: QuotaEntity, type: QuotaEntityType): string | null => {
     const part = entity.find((each) => each.type === type);
     return part === undefined ? null : (part.name ?? '(default)');
@@ -314,14 +314,14 @@ async function alterQuotas(
     const [user, other] = entity;
     if (user?.type !== 'user' || user.name === null || other !== undefined)
       throw new UsageError('SCRAM credentials require --entity-type users --entity-name NAME');
-    await admin.alterScramCredentials(user.name, credentials);
+    await admin.alterUserScramCredentials(user.name, credentials);
   }
   const quotas: Record<string, number | null> = {};
   for (const { name, value } of changes.filter((each) => !isCredential(each))) {
     quotas[name] = value === undefined ? null : Number(value);
     if (Number.isNaN(quotas[name])) throw new UsageError(`--add-config ${name}=${value}: expected a number`);
   }
-  if (Object.keys(quotas).length > 0) await admin.alterQuotas(entity, quotas);
+  if (Object.keys(quotas).length > 0) await admin.alterClientQuotas(entity, quotas);
   told(options, entity.map(({ type, name }) => `${type} ${name ?? 'default'}`).join(', '), changes);
 }
 

@@ -18,6 +18,8 @@ import { FollowedTopics } from './consume-topics.ts';
  * added later, and commits nothing.
  */
 const POLL_MS = 500;
+/** Poll retries connection errors forever, so the command reports one that lasts this long. */
+const WARN_AFTER_MS = 3_000;
 
 interface Options extends ClientFlags {
   readonly topic?: string;
@@ -128,11 +130,16 @@ async function run(options: Options): Promise<void> {
     if (topics === null) consumer.subscribe(matching ?? [topic!]);
     else await topics.begin(place, idleMaxMs);
     let idleMs = 0;
+    let hasWarned = false;
     while (!stopped && count < countMax && idleMs < idleMaxMs) {
       const begunMs = performance.now();
       topics?.advance();
       const records = await consumer.poll(Math.min(POLL_MS, idleMaxMs - idleMs));
       idleMs = records.length > 0 ? 0 : idleMs + performance.now() - begunMs;
+      if (!hasWarned && idleMs >= WARN_AFTER_MS && consumer.lastConnectionError !== null) {
+        hasWarned = true;
+        note(`${consumer.lastConnectionError.message}; still trying`);
+      }
       const wanted = records.slice(0, countMax - count);
       count += wanted.length;
       if (wanted.length > 0 && !(await write(Buffer.concat(wanted.map(format))))) break;

@@ -116,7 +116,7 @@ async function positions(
       .filter(({ type, state }) => state !== 'Dead' && (type === 'Share') === isShare)
       .map(({ groupId }) => groupId);
   const [committed, starts] = await Promise.all([
-    admin.listGroupOffsetsEach(idsOf(false), limit),
+    admin.listConsumerGroupOffsetsEach(idsOf(false), limit),
     admin.listShareGroupOffsetsEach(idsOf(true), limit),
   ]);
   const found: Position[] = [];

@@ -186,7 +186,7 @@ async function remove(admin: Admin, groupIds: readonly string[], { json }: Optio
 async function removeOffsets(admin: Admin, groupId: string, options: Options): Promise<void> {
   const [group] = await admin.describeGroups([groupId]);
   if (group!.type === 'Share') return removeShareOffsets(admin, groupId, options);
-  const committed = await admin.listGroupOffsets(groupId);
+  const committed = await admin.listConsumerGroupOffsets(groupId);
   const places: TopicPartition[] = [];
   for (const given of options.topic!) {
     const match = /^([^:]+)(?::(\d+(?:,\d+)*))?$/.exec(given);
@@ -196,7 +196,7 @@ async function removeOffsets(admin: Admin, groupId: string, options: Options): P
     if (partitions.length === 0) throw new Error(`group ${groupId} has no committed offsets for ${match[1]}`);
     places.push(...partitions.map((partition) => ({ topic: match[1]!, partition })));
   }
-  const results = await admin.deleteGroupOffsetsEach(groupId, places);
+  const results = await admin.deleteConsumerGroupOffsetsEach(groupId, places);
   const rows = places.map(({ topic, partition }) => {
     const result = results.get(`${topic}-${partition}`);
     return [groupId, topic, partition, result instanceof ClientError ? result.message : 'deleted'];

@@ -96,7 +96,7 @@ test('a partition moves to another broker and back, with a throttle that is take
   const { partitions } = (plan as { proposed: { partitions: { replicas: number[] }[] } }).proposed;
   expect(partitions.flatMap((each) => each.replicas).sort()).toEqual([1, 2]);
   expect(await ok('elect-leaders', '--election-type', 'preferred', '--topic', 'a', '--partition', '0')).toContain(
-    'as it should',
+    'no election needed',
   );
 }, 60_000);
 

@@ -35,7 +35,7 @@ export async function setThrottles(admin: Admin, moves: ThrottledMoves): Promise
     const topics = Map.groupBy(routes, ({ topic }) => topic);
     const list = (own: readonly Route[], of: 'from' | 'to') =>
       own.flatMap((route) => route[of].map((id) => `${route.partition}:${id}`)).join(',');
-    await admin.alterConfigs(
+    await admin.incrementalAlterConfigs(
       [...topics].map(([name, own]) => ({
         type: 'topic',
         name,
@@ -43,7 +43,7 @@ export async function setThrottles(admin: Admin, moves: ThrottledMoves): Promise
       })),
     );
     const brokers = new Set(routes.flatMap(({ from, to }) => [...from, ...to]));
-    await admin.alterConfigs(
+    await admin.incrementalAlterConfigs(
       [...brokers].map((id) =>
         ofBroker(
           id,
@@ -55,7 +55,7 @@ export async function setThrottles(admin: Admin, moves: ThrottledMoves): Promise
   }
   if (dirThrottle !== null) {
     const brokers = new Set(dirs.map(({ brokerId }) => brokerId));
-    await admin.alterConfigs([...brokers].map((id) => ofBroker(id, [set(DIR_RATE, String(dirThrottle))])));
+    await admin.incrementalAlterConfigs([...brokers].map((id) => ofBroker(id, [set(DIR_RATE, String(dirThrottle))])));
     say(`The replica-alter-dir throttle limit was set to ${dirThrottle} B/s`);
   }
 }
@@ -110,6 +110,6 @@ export async function clearThrottles(admin: Admin, targets: readonly TopicPartit
       ? []
       : [{ ...resource, changes: given.map(({ name }) => ({ name, operation: 'delete' })) }];
   });
-  if (changes.length > 0) await admin.alterConfigs(changes);
+  if (changes.length > 0) await admin.incrementalAlterConfigs(changes);
   return changes.length > 0;
 }

@@ -169,7 +169,7 @@ async function execute(admin: Admin, { targets, dirs }: MovesFile, flags: Flags)
   const throttle = limit('--throttle', flags.throttle);
   const dirThrottle = limit('--replica-alter-log-dirs-throttle', flags.replicaAlterLogDirsThrottle);
   const startMs = flags.timeout === undefined ? DIR_START_MS_MAX : wholeNumber('--timeout', flags.timeout, 0);
-  const moving = [...(await admin.listReassignments()).values()];
+  const moving = [...(await admin.listPartitionReassignments()).values()];
   if (moving.length > 0 && !additional)
     throw new Error(
       `${moving.length} partitions are already being reassigned; use --list to see them, or --additional to start more`,
@@ -180,7 +180,7 @@ async function execute(admin: Admin, { targets, dirs }: MovesFile, flags: Flags)
   say(`Save this to use as the ${FILE} option during rollback`);
   await setThrottles(admin, { moving, current, targets, dirs, throttle, dirThrottle });
   const options = { allowReplicationFactorChange: !flags.disallowReplicationFactorChange };
-  checkEach(await admin.alterReassignmentsEach(targets, options));
+  checkEach(await admin.alterPartitionReassignmentsEach(targets, options));
   say(
     `Successfully started partition reassignment${targets.length === 1 ? '' : 's'} for ${targets.map(keyOf).join(',')}`,
   );
@@ -213,7 +213,7 @@ async function currentOf(admin: Admin, places: readonly TopicPartition[]): Promi
 type MoveState = 'in progress' | 'completed' | 'not as in the file';
 
 async function verify(admin: Admin, { targets, dirs }: MovesFile, flags: Flags): Promise<void> {
-  const moving = await admin.listReassignments();
+  const moving = await admin.listPartitionReassignments();
   const current = await currentOf(admin, targets);
   const isSame = (a: readonly number[], b: readonly number[]): boolean => a.join() === b.join();
   const states = targets.map((target, i) => {
@@ -249,11 +249,13 @@ async function verify(admin: Admin, { targets, dirs }: MovesFile, flags: Flags):
 
 async function cancel(admin: Admin, { targets, dirs }: MovesFile, flags: Flags): Promise<void> {
   const wanted = new Set(targets.map(keyOf));
-  const active = [...(await admin.listReassignments()).values()].filter((each) => wanted.has(keyOf(each)));
+  const active = [...(await admin.listPartitionReassignments()).values()].filter((each) => wanted.has(keyOf(each)));
   if (active.length === 0) say('None of the specified partition reassignments are active.');
   else {
     checkEach(
-      await admin.alterReassignmentsEach(active.map(({ topic, partition }) => ({ topic, partition, replicas: null }))),
+      await admin.alterPartitionReassignmentsEach(
+        active.map(({ topic, partition }) => ({ topic, partition, replicas: null })),
+      ),
     );
     say(
       `Successfully cancelled partition reassignment${active.length === 1 ? '' : 's'} for: ${active.map(keyOf).join(',')}`,
@@ -271,7 +273,7 @@ async function cancel(admin: Admin, { targets, dirs }: MovesFile, flags: Flags):
 }
 
 async function list(admin: Admin, { json }: Flags): Promise<void> {
-  const found = [...(await admin.listReassignments()).values()].sort(comparePartitions);
+  const found = [...(await admin.listPartitionReassignments()).values()].sort(comparePartitions);
   const ids = (replicas: readonly number[]) => replicas.join(',') || null;
   if (json) for (const each of found) sayJson(each);
   else {

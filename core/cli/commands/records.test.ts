@@ -96,7 +96,7 @@ test('a topic that does not exist takes as long as the user waits, and a wrong p
   expect(performance.now() - beganMs).toBeLessThan(10_000);
   const nobody = ['--bootstrap-server', '127.0.0.1:1', '--timeout', '2500'];
   const { stderr, error } = await runHere('groups', '--list', ...nobody);
-  expect(stderr).toContain('cannot connect to 127.0.0.1:1 (nobody listens there)');
+  expect(stderr).toContain('cannot connect to 127.0.0.1:1 (connection refused)');
   expect(error).not.toBeNull();
 }, 30_000);
 

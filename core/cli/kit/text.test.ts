@@ -31,7 +31,7 @@ describe('files as people save them', () => {
   test('what is partly UTF-8 is refused with the line, and what is no JSON with the flag', () => {
     const path = join(folder, 'mixed');
     writeFileSync(path, Buffer.concat([Buffer.from('a=1\nb=ü\nc='), Buffer.from([0xfc])]));
-    expect(() => readProperties('--config', path)).toThrow(`--config ${path}, line 2: partly UTF-8`);
+    expect(() => readProperties('--config', path)).toThrow(`--config ${path}, line 2: the file mixes UTF-8`);
     expect(() => readJson('--file', path)).toThrow('--file');
   });
 });

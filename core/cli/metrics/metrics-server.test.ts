@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Broker } from '../../broker/broker.ts';
 import { brokerConfig } from '../../broker/config/testing.ts';
 import { realPorts } from '../../ports/real/ports.ts';
-import { makeTestFolder } from '../../testing/test-folder.ts';
+import { createTestDirectory } from '../../testing/test-directory.ts';
 import { metricsAddress } from './metrics-address.ts';
 import { serveMetrics } from './metrics-server.ts';
 
@@ -17,7 +17,7 @@ test('an address is a port, or a host and a port', () => {
 
 test('Prometheus gets the broker’s figures, and a foreign name nothing', async () => {
   const ports = realPorts();
-  const config = brokerConfig({ listeners: 'PLAINTEXT://127.0.0.1:0', 'log.dirs': makeTestFolder() });
+  const config = brokerConfig({ listeners: 'PLAINTEXT://127.0.0.1:0', 'log.dirs': createTestDirectory() });
   const broker = new Broker({ ports, config });
   await broker.start();
   const url = new URL(await serveMetrics(broker, ports, { host: '127.0.0.1', port: 0 }));

@@ -11,7 +11,7 @@ import { brokerError, ClientError, connectionError } from '../client-error.ts';
 import { type ClientPorts, Connections } from '../connections.ts';
 import { type CoordinatorKind, findCoordinators } from '../find-coordinator.ts';
 import type { BrokerMetadata } from '../metadata.ts';
-import { isUnsupported, type PartResult, type PartResults } from './parts.ts';
+import { type ItemResult, type ItemResults, isUnsupported } from './parts.ts';
 
 /** The brokers and the ID of a cluster. */
 export interface ClusterDescription {
@@ -132,8 +132,8 @@ export class AdminCalls {
     kind: CoordinatorKind,
     ids: readonly string[],
     options: CallOptions,
-    ask: (link: Link, ids: readonly string[], nodeId: number) => Promise<PartResults<T>>,
-  ): Promise<PartResults<T>> {
+    ask: (link: Link, ids: readonly string[], nodeId: number) => Promise<ItemResults<T>>,
+  ): Promise<ItemResults<T>> {
     return this.each<T>(ids, options, async (left, settle) => {
       const groups = new Map<Link, { readonly nodeId: number; readonly ids: string[] }>();
       for (const [id, found] of await this.coordinatorsOf(kind, left)) {
@@ -158,8 +158,8 @@ export class AdminCalls {
   private async coordinatorsOf(
     kind: CoordinatorKind,
     ids: readonly string[],
-  ): Promise<ReadonlyMap<string, PartResult<Coordinator>>> {
-    const result = new Map<string, PartResult<Coordinator>>();
+  ): Promise<ReadonlyMap<string, ItemResult<Coordinator>>> {
+    const result = new Map<string, ItemResult<Coordinator>>();
     const unknown = ids.filter((id) => !this.coordinators.has(`${kind}:${id}`));
     const nameOf = (id: string) => `coordinator of ${kind === 'group' ? 'group' : 'transactional id'} ${id}`;
     if (unknown.length > 0) {
@@ -183,12 +183,12 @@ export class AdminCalls {
   }
 
   /** One attempt; callers retry. Only DescribeCluster v2 (Kafka 4.0) can list fenced brokers. */
-  async describeCluster(includesFenced = false): Promise<ClusterDescription> {
+  async describeCluster(includeFencedBrokers = false): Promise<ClusterDescription> {
     const link = this.connections.any();
     try {
-      return await this.clusterByDescribeCluster(link, includesFenced);
+      return await this.clusterByDescribeCluster(link, includeFencedBrokers);
     } catch (error) {
-      if (includesFenced || !isUnsupported(error)) throw error;
+      if (includeFencedBrokers || !isUnsupported(error)) throw error;
       return this.clusterByMetadata(link);
     }
   }
@@ -202,10 +202,10 @@ export class AdminCalls {
     return { clusterId: response.clusterId ?? '', controllerId: response.controllerId, brokers };
   }
 
-  private async clusterByDescribeCluster(link: Link, includesFenced: boolean): Promise<ClusterDescription> {
-    const body = { includeClusterAuthorizedOperations: false, includeFencedBrokers: includesFenced };
+  private async clusterByDescribeCluster(link: Link, includeFencedBrokers: boolean): Promise<ClusterDescription> {
+    const body = { includeClusterAuthorizedOperations: false, includeFencedBrokers };
     const response = await this.at(link, DescribeCluster, body, {
-      versionMin: includesFenced ? 2 : 0,
+      versionMin: includeFencedBrokers ? 2 : 0,
     });
     this.check(response.errorCode, 'cluster', response.errorMessage);
     const brokers = response.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({
@@ -251,17 +251,17 @@ export class AdminCalls {
   async each<T>(
     parts: Iterable<string>,
     options: CallOptions,
-    round: (left: readonly string[], settle: (part: string, result: PartResult<T>) => void) => Promise<void>,
-  ): Promise<PartResults<T>> {
+    round: (left: readonly string[], settle: (part: string, result: ItemResult<T>) => void) => Promise<void>,
+  ): Promise<ItemResults<T>> {
     const deadlineMs = this.clock.monotonic() + (options.timeoutMs ?? this.config['default.api.timeout.ms']);
-    const results = new Map<string, PartResult<T>>();
+    const results = new Map<string, ItemResult<T>>();
     const all = [...new Set(parts)];
-    const answers = (): PartResults<T> => {
+    const answers = (): ItemResults<T> => {
       const silent = (part: string) => new ClientError('TIMEOUT', `${part}: no response`, { retriable: true });
       return new Map(all.map((part) => [part, results.get(part) ?? silent(part)]));
     };
     let left: readonly string[] = all;
-    const settle = (part: string, result: PartResult<T>) => void results.set(part, result);
+    const settle = (part: string, result: ItemResult<T>) => void results.set(part, result);
     for (let failures = 1; left.length > 0; failures++) {
       if (this.closed) throw closedError();
       const asked = left;
@@ -326,7 +326,7 @@ export class AdminCalls {
 }
 
 /** If the whole request fails, every item gets its error. */
-async function partsOf<T>(parts: readonly string[], ask: () => Promise<PartResults<T>>): Promise<PartResults<T>> {
+async function partsOf<T>(parts: readonly string[], ask: () => Promise<ItemResults<T>>): Promise<ItemResults<T>> {
   try {
     return await ask();
   } catch (error) {

@@ -54,7 +54,7 @@ import {
   listGroupsEach,
 } from './groups.ts';
 import { type ListOffsetsOptions, listOffsetsEach, type OffsetQuery } from './log-ends.ts';
-import type { PartResults } from './parts.ts';
+import { allValues, type ItemResults } from './parts.ts';
 import { alterQuotas, describeQuotas, type EntityQuotas, type QuotaEntity, type QuotaFilterPart } from './quotas.ts';
 import { askMetadata, describeTopicsEach, topicsIn } from './topics.ts';
 import {
@@ -69,7 +69,7 @@ import {
   type TransactionListing,
 } from './transactions.ts';
 
-export type { AccessRule, AccessRuleFilter } from './access-rules.ts';
+export type { AccessRule, AccessRuleFilter, AclBinding, AclBindingFilter } from './acls.ts';
 export type { CallOptions, ClusterDescription } from './admin-calls.ts';
 export type { FeatureDescription, FeatureUpdate, QuorumDescription, QuorumReplica } from './cluster.ts';
 export type { ConfigChange, ConfigChanges, ConfigEntry, ConfigResource } from './configs.ts';
@@ -79,24 +79,37 @@ export type { GroupDescription, GroupFilter, GroupListing, GroupMemberDescriptio
 export type { LogDirDescription, ReplicaInLogDir, ReplicaMove } from './log-dirs.ts';
 export type { ListOffsetsOptions, OffsetQuery, OffsetSpec } from './log-ends.ts';
 export type { DeletionPoint, ElectionType, OngoingReassignment, Reassignment } from './partitions.ts';
-export type { PartResult, PartResults } from './parts.ts';
+export type { ItemResult, ItemResults, PartResult, PartResults } from './parts.ts';
 
 /** A topic to create. */
 export interface NewTopic {
   readonly name: string;
   /** The number of partitions. Default (or -1): the broker's `num.partitions`. */
   readonly partitions?: number;
+  /** The number of replicas. Default (or -1): the broker's `default.replication.factor`. */
   readonly replicationFactor?: number;
   /** The broker IDs of each partition. Replaces `partitions` and `replicationFactor`. */
   readonly assignments?: readonly (readonly number[])[];
+  /** Topic settings, such as `{ 'retention.ms': '3600000' }`. */
   readonly configs?: Readonly<Record<string, string>>;
 }
 
+/**
+ * Manages topics, settings, groups, ACLs and replicas, like the Admin interface of Kafka's Java client.
+ *
+ * Every method retries retriable errors for `default.api.timeout.ms`, then rejects with a {@link ClientError}. A method
+ * that acts on several items rejects with the first error. Its counterpart ending in `Each` returns a value or an error
+ * per item instead. Maps of partitions are keyed by `topic-partition`, such as `orders-0`.
+ */
 export class Admin extends ClusterAdmin {
   private readonly metadata: Metadata;
   private readonly random: Random;
 
-  /** Throws ConfigError. */
+  /**
+   * @param ports The clock, random source and network, normally `realPorts()`.
+   * @param config Kafka client settings. `bootstrap.servers` is required.
+   * @throws ConfigError if a setting is unknown or invalid.
+   */
   constructor(ports: ClientPorts, config: AdminConfigInput) {
     super(ports, config);
     this.random = ports.random;
@@ -105,6 +118,13 @@ export class Admin extends ClusterAdmin {
 
   // ── topics ──
 
+  /**
+   * Creates topics.
+   *
+   * @param topics The topics to create.
+   * @param options With `validateOnly`, nothing is created.
+   * @throws ClientError, such as TOPIC_ALREADY_EXISTS.
+   */
   async createTopics(topics: readonly NewTopic[], options: { validateOnly?: boolean } = {}): Promise<void> {
     const body = {
       topics: topics.map((topic) => ({
@@ -123,6 +143,12 @@ export class Admin extends ClusterAdmin {
     });
   }
 
+  /**
+   * Deletes topics and their records.
+   *
+   * @param names The topic names.
+   * @throws ClientError UNKNOWN_TOPIC_OR_PARTITION if a topic does not exist.
+   */
   async deleteTopics(names: readonly string[]): Promise<void> {
     await this.calls.retrying('delete topics', async () => {
       const response = await this.calls.atController(DeleteTopics, {
@@ -134,7 +160,14 @@ export class Admin extends ClusterAdmin {
     });
   }
 
-  /** Raises a topic's partition count to `count`. With `assignments`: the brokers of each partition that is added. */
+  /**
+   * Increases the number of partitions of a topic.
+   *
+   * @param topic The topic name.
+   * @param count The new total number of partitions.
+   * @param assignments The broker IDs of each added partition. Default: chosen by the controller.
+   * @throws ClientError INVALID_PARTITIONS if `count` is not an increase.
+   */
   async createPartitions(topic: string, count: number, assignments?: readonly (readonly number[])[]): Promise<void> {
     await this.calls.retrying('create partitions', async () => {
       const response = await this.calls.atController(CreatePartitions, {
@@ -146,6 +179,12 @@ export class Admin extends ClusterAdmin {
     });
   }
 
+  /**
+   * Lists topics.
+   *
+   * @param options With `includeInternal`, internal topics are listed too.
+   * @returns The sorted topic names.
+   */
   async listTopics(options: { includeInternal?: boolean } = {}): Promise<readonly string[]> {
     const topics = await this.askMetadata(null);
     return topics
@@ -154,13 +193,19 @@ export class Admin extends ClusterAdmin {
       .sort();
   }
 
-  /** In the order asked for; rejects when one does not exist. Without names: all topics. */
+  /**
+   * Describes the partitions, leaders, replicas and ISR of topics.
+   *
+   * @param names The topic names. Default: all topics.
+   * @returns The topics in the order of `names`.
+   * @throws ClientError UNKNOWN_TOPIC_OR_PARTITION if a topic does not exist.
+   */
   describeTopics(names: readonly string[] | null = null): Promise<readonly TopicMetadata[]> {
     return this.askMetadata(names);
   }
 
-  /** The same with an answer for each: a topic that does not exist takes nothing from the others. */
-  describeTopicsEach(names: readonly string[], options: CallOptions = {}): Promise<PartResults<TopicMetadata>> {
+  /** Like {@link Admin.describeTopics}, with a result or an error per topic name. */
+  describeTopicsEach(names: readonly string[], options: CallOptions = {}): Promise<ItemResults<TopicMetadata>> {
     return describeTopicsEach(this.calls, names, options);
   }
 
@@ -189,7 +234,14 @@ export class Admin extends ClusterAdmin {
     return found;
   }
 
-  /** Offsets by time or by the special timestamps (offsets.ts), by `topic-partition`. */
+  /**
+   * Looks up offsets by timestamp.
+   *
+   * @param queries Partitions, each with a time, EARLIEST_TIMESTAMP, LATEST_TIMESTAMP or MAX_TIMESTAMP.
+   * @param isolationLevel 0 for read_uncommitted (the default), or 1 for read_committed.
+   * @returns The offsets by `topic-partition`.
+   * @throws ClientError UNKNOWN_TOPIC_OR_PARTITION if a topic does not exist.
+   */
   async listOffsets(
     queries: readonly TimeQuery[],
     isolationLevel: 0 | 1 = 0,
@@ -216,162 +268,302 @@ export class Admin extends ClusterAdmin {
     return all;
   }
 
-  /** Offsets at ends of the log or at times, by `topic-partition`, each with its own answer. A partition without a leader is told so at once. */
+  /**
+   * Looks up offsets, with a result or an error per partition.
+   *
+   * @param queries Partitions, each with a timestamp or a name such as `latest`.
+   * @param options The isolation level and time limit. By default, a partition without a leader fails immediately.
+   * @returns The results by `topic-partition`.
+   * @example
+   * const ends = await admin.listOffsetsEach([{ topic: 'orders', partition: 0, at: 'latest' }]);
+   */
   listOffsetsEach(
     queries: readonly OffsetQuery[],
     options: ListOffsetsOptions = {},
-  ): Promise<PartResults<OffsetAndTimestamp>> {
+  ): Promise<ItemResults<OffsetAndTimestamp>> {
     return listOffsetsEach(this.calls, queries, options);
   }
 
   // ── configs ──
 
+  /**
+   * Describes the settings of topics, brokers, groups, loggers or client metrics.
+   *
+   * @param resources The resources, such as `{ type: 'topic', name: 'orders' }`.
+   * @returns The settings by `type:name`.
+   */
   describeConfigs(resources: readonly ConfigResource[]): Promise<ReadonlyMap<string, readonly ConfigEntry[]>> {
     return describeConfigs(this.calls, resources);
   }
 
-  /** Of many resources by one question a broker, each with its own answer. */
+  /** Like {@link Admin.describeConfigs}, with one request per broker and a result or an error per resource. */
   describeConfigsEach(
     resources: readonly ConfigResource[],
     options: ConfigsOptions = {},
-  ): Promise<PartResults<readonly ConfigEntry[]>> {
+  ): Promise<ItemResults<readonly ConfigEntry[]>> {
     return describeConfigsEach(this.calls, resources, options);
   }
 
-  /** Changes single settings and leaves the others as they are. */
-  alterConfigs(changes: readonly ConfigChanges[], options: { validateOnly?: boolean } = {}): Promise<void> {
+  /**
+   * Changes individual settings and leaves the others unchanged. The changes of each resource are atomic.
+   *
+   * @param changes The resources and their changes.
+   * @param options With `validateOnly`, nothing is changed.
+   * @throws ClientError INVALID_CONFIG if the broker rejects a value.
+   * @example
+   * await admin.incrementalAlterConfigs([
+   *   { type: 'topic', name: 'orders', changes: [{ name: 'retention.ms', operation: 'set', value: '3600000' }] },
+   * ]);
+   */
+  incrementalAlterConfigs(changes: readonly ConfigChanges[], options: { validateOnly?: boolean } = {}): Promise<void> {
     return alterConfigs(this.calls, changes, options.validateOnly ?? false);
   }
 
-  /** Names of the resources of a type that have settings of their own. */
+  /**
+   * Lists the resources that can be configured.
+   *
+   * @param type The resource type, such as `group`.
+   * @returns The sorted resource names.
+   */
   listConfigResources(type: ResourceType): Promise<readonly string[]> {
     return listConfigResources(this.calls, type);
   }
 
   // ── quotas ──
 
-  describeQuotas(filter: readonly QuotaFilterPart[], strict: boolean): Promise<readonly EntityQuotas[]> {
+  /**
+   * Describes client quotas.
+   *
+   * @param filter The components that an entity must have.
+   * @param strict Whether to exclude entities that have other components too.
+   * @returns The matching entities and their quotas.
+   */
+  describeClientQuotas(filter: readonly QuotaFilterPart[], strict: boolean): Promise<readonly EntityQuotas[]> {
     return describeQuotas(this.calls, filter, strict);
   }
 
-  /** Sets quotas; null takes one away. */
-  alterQuotas(entity: QuotaEntity, changes: Readonly<Record<string, number | null>>): Promise<void> {
+  /**
+   * Sets or removes the quotas of an entity.
+   *
+   * @param entity A user, client ID or IP address, or a user and a client ID.
+   * @param changes Values by quota name, such as `producer_byte_rate`. Null removes a quota.
+   */
+  alterClientQuotas(entity: QuotaEntity, changes: Readonly<Record<string, number | null>>): Promise<void> {
     return alterQuotas(this.calls, entity, changes);
   }
 
-  /** Users' SCRAM credentials. */
-  alterScramCredentials(user: string, changes: readonly ScramChange[]): Promise<void> {
+  /**
+   * Creates, replaces or deletes a user's SCRAM credentials.
+   *
+   * @param user The user name.
+   * @param changes One change per mechanism.
+   */
+  alterUserScramCredentials(user: string, changes: readonly ScramChange[]): Promise<void> {
     return alterScramCredentials(this.calls, this.random, user, changes);
   }
 
-  /** Null: of all users. */
-  describeScramCredentials(users: readonly string[] | null = null): Promise<readonly ScramDescription[]> {
+  /**
+   * Describes SCRAM credentials.
+   *
+   * @param users The user names. Default: all users.
+   * @returns The mechanisms and iterations of each user that has credentials.
+   */
+  describeUserScramCredentials(users: readonly string[] | null = null): Promise<readonly ScramDescription[]> {
     return describeScramCredentials(this.calls, users);
   }
 
   // ── groups ──
 
+  /**
+   * Lists classic, consumer and share groups.
+   *
+   * @param filter The states and types to list. Default: all.
+   * @returns The groups, sorted by ID.
+   */
   listGroups(filter: GroupFilter = {}): Promise<readonly GroupListing[]> {
     return listGroups(this.calls, filter);
   }
 
-  /** By the id of the broker that coordinates them, each with its own answer. */
-  listGroupsEach(filter: GroupFilter = {}): Promise<PartResults<readonly GroupListing[]>> {
+  /** Like {@link Admin.listGroups}, with a result or an error per broker ID. */
+  listGroupsEach(filter: GroupFilter = {}): Promise<ItemResults<readonly GroupListing[]>> {
     return listGroupsEach(this.calls, filter);
   }
 
-  /** Classic, consumer and share groups. One that does not exist is described as Dead, without members. */
+  /**
+   * Describes the state, members and assignments of groups of any type.
+   *
+   * @param groupIds The group IDs.
+   * @returns One description per group. A group that does not exist has the state `Dead`.
+   */
   describeGroups(groupIds: readonly string[]): Promise<readonly GroupDescription[]> {
     return describeGroups(this.calls, groupIds);
   }
 
-  /** The same with an answer for each, and one question a coordinator. */
-  describeGroupsEach(groupIds: readonly string[], options: CallOptions = {}): Promise<PartResults<GroupDescription>> {
+  /** Like {@link Admin.describeGroups}, with a result or an error per group ID. */
+  describeGroupsEach(groupIds: readonly string[], options: CallOptions = {}): Promise<ItemResults<GroupDescription>> {
     return describeGroupsEach(this.calls, groupIds, options);
   }
 
-  /** Only groups without members can be deleted. */
+  /**
+   * Deletes groups of any type, and their offsets.
+   *
+   * @param groupIds The group IDs.
+   * @throws ClientError NON_EMPTY_GROUP if a group has members.
+   */
   deleteGroups(groupIds: readonly string[]): Promise<void> {
     return deleteGroups(this.calls, groupIds);
   }
 
-  /** `true` where the group is gone. */
-  deleteGroupsEach(groupIds: readonly string[], options: CallOptions = {}): Promise<PartResults<true>> {
+  /** Like {@link Admin.deleteGroups}, with `true` or an error per group ID. */
+  deleteGroupsEach(groupIds: readonly string[], options: CallOptions = {}): Promise<ItemResults<true>> {
     return deleteGroupsEach(this.calls, groupIds, options);
   }
 
-  /** The group's committed offsets by `topic-partition`; of these partitions, or of all. */
-  listGroupOffsets(
+  /**
+   * Lists the committed offsets of a group.
+   *
+   * @param groupId The group ID.
+   * @param partitions The partitions. Default: all with a committed offset.
+   * @returns The offsets by `topic-partition`.
+   */
+  listConsumerGroupOffsets(
     groupId: string,
     partitions: readonly TopicPartition[] | null = null,
   ): Promise<ReadonlyMap<string, CommittedOffset>> {
     return listGroupOffsets(this.calls, groupId, partitions);
   }
 
-  /** All committed offsets of many groups, by group and then by `topic-partition`: one question a coordinator. */
-  listGroupOffsetsEach(
+  /** Lists all committed offsets of several groups, with a result or an error per group ID. */
+  listConsumerGroupOffsetsEach(
     groupIds: readonly string[],
     options: CallOptions = {},
-  ): Promise<PartResults<ReadonlyMap<string, CommittedOffset>>> {
+  ): Promise<ItemResults<ReadonlyMap<string, CommittedOffset>>> {
     return listGroupOffsetsEach(this.calls, groupIds, options);
   }
 
-  /** Forgets committed offsets of topics that the group is not subscribed to. By `topic-partition`. */
-  deleteGroupOffsetsEach(
+  /**
+   * Deletes committed offsets.
+   *
+   * @param groupId The group ID.
+   * @param partitions The partitions.
+   * @param options The time limit.
+   * @throws ClientError GROUP_SUBSCRIBED_TO_TOPIC if the group still consumes one of the topics.
+   */
+  async deleteConsumerGroupOffsets(
     groupId: string,
     partitions: readonly TopicPartition[],
     options: CallOptions = {},
-  ): Promise<PartResults<true>> {
+  ): Promise<void> {
+    allValues(await this.deleteConsumerGroupOffsetsEach(groupId, partitions, options));
+  }
+
+  /** Like {@link Admin.deleteConsumerGroupOffsets}, with `true` or an error per `topic-partition`. */
+  deleteConsumerGroupOffsetsEach(
+    groupId: string,
+    partitions: readonly TopicPartition[],
+    options: CallOptions = {},
+  ): Promise<ItemResults<true>> {
     return deleteGroupOffsetsEach(this.calls, groupId, partitions, options);
   }
 
-  /** Sets committed offsets. The group must have no members. */
-  alterGroupOffsets(groupId: string, offsets: readonly PartitionOffset[]): Promise<void> {
+  /**
+   * Sets the committed offsets of a group.
+   *
+   * @param groupId The group ID.
+   * @param offsets The next offset to consume in each partition.
+   * @throws ClientError NON_EMPTY_GROUP if the group has members.
+   */
+  alterConsumerGroupOffsets(groupId: string, offsets: readonly PartitionOffset[]): Promise<void> {
     return alterGroupOffsets(this.calls, groupId, offsets);
   }
 
-  /** Where a share group starts in each partition: everything before it is settled. */
+  /**
+   * Lists the start offsets of a share group. All records before a start offset are finished.
+   *
+   * @param groupId The group ID.
+   * @returns The start offset and lag by `topic-partition`.
+   */
   listShareGroupOffsets(groupId: string): Promise<ReadonlyMap<string, ShareGroupOffset>> {
     return listShareGroupOffsets(this.calls, groupId);
   }
 
-  /** The same of many groups, by group and then by `topic-partition`, each with its own answer. */
+  /** Like {@link Admin.listShareGroupOffsets} for several groups, with a result or an error per group and partition. */
   listShareGroupOffsetsEach(
     groupIds: readonly string[],
     options: CallOptions = {},
-  ): Promise<PartResults<PartResults<ShareGroupOffset>>> {
+  ): Promise<ItemResults<ItemResults<ShareGroupOffset>>> {
     return listShareGroupOffsetsEach(this.calls, groupIds, options);
   }
 
-  /** Forgets where a share group starts in these topics. The group must have no members. By topic. */
+  /**
+   * Deletes the start offsets of a share group, which must have no members.
+   *
+   * @param groupId The group ID.
+   * @param topics The topic names.
+   * @param options The time limit.
+   */
+  async deleteShareGroupOffsets(groupId: string, topics: readonly string[], options: CallOptions = {}): Promise<void> {
+    allValues(await this.deleteShareGroupOffsetsEach(groupId, topics, options));
+  }
+
+  /** Like {@link Admin.deleteShareGroupOffsets}, with `true` or an error per topic name. */
   deleteShareGroupOffsetsEach(
     groupId: string,
     topics: readonly string[],
     options: CallOptions = {},
-  ): Promise<PartResults<true>> {
+  ): Promise<ItemResults<true>> {
     return deleteShareGroupOffsetsEach(this.calls, groupId, topics, options);
   }
 
-  /** Sets start offsets. The group must have no members. */
+  /**
+   * Sets the start offsets of a share group, which must have no members.
+   *
+   * @param groupId The group ID.
+   * @param offsets The new start offset of each partition.
+   */
   alterShareGroupOffsets(groupId: string, offsets: readonly PartitionOffset[]): Promise<void> {
     return alterShareGroupOffsets(this.calls, groupId, offsets);
   }
 
   // ── transactions ──
 
+  /**
+   * Lists transactional IDs on all brokers.
+   *
+   * @param filter A minimum duration or an ID pattern. Default: all.
+   * @returns Each ID with its state, producer ID and coordinator.
+   */
   listTransactions(filter: TransactionFilter = {}): Promise<readonly TransactionListing[]> {
     return listTransactions(this.calls, filter);
   }
 
+  /**
+   * Describes the transaction state of a transactional ID.
+   *
+   * @param transactionalId The transactional ID.
+   * @returns Its state, and the partitions of its open transaction.
+   * @throws ClientError TRANSACTIONAL_ID_NOT_FOUND if the ID is unknown.
+   */
   describeTransaction(transactionalId: string): Promise<TransactionDescription> {
     return describeTransaction(this.calls, transactionalId);
   }
 
+  /**
+   * Describes the idempotent and transactional producers that a partition's leader tracks.
+   *
+   * @param partition The partition.
+   * @returns Each producer's epoch, last sequence and open transaction.
+   */
   async describeProducers(partition: TopicPartition): Promise<readonly ActiveProducer[]> {
     return describeProducers(this.calls, partition, await this.leaderOf(partition));
   }
 
-  /** Writes the abort marker of a transaction that nobody will end any more. */
+  /**
+   * Aborts a hanging transaction by writing its abort marker.
+   *
+   * @param partition The partition that the transaction blocks.
+   * @param producer The producer, from {@link Admin.describeProducers}.
+   */
   async abortTransaction(partition: TopicPartition, producer: ProducerToAbort): Promise<void> {
     await abortTransaction(this.calls, partition, await this.leaderOf(partition), producer);
   }
@@ -383,7 +575,7 @@ export class Admin extends ClusterAdmin {
     return found.leader;
   }
 
-  /** Ends all connections; calls under way reject. */
+  /** Closes all connections. Calls in progress reject with CLOSED. */
   async close(): Promise<void> {
     this.metadata.close();
     this.calls.close();

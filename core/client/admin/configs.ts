@@ -3,7 +3,7 @@ import { IncrementalAlterConfigs } from '../../protocol/messages/44-incremental-
 import { ListConfigResources } from '../../protocol/messages/74-list-config-resources.ts';
 import type { ResponseOf } from '../../protocol/schema.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
-import { asPart, type PartResults } from './parts.ts';
+import { asPart, type ItemResults } from './parts.ts';
 
 /** Describes and incrementally alters the settings of topics, brokers, groups, client metrics and loggers (KIP-339). */
 export const RESOURCE_TYPES = {
@@ -80,7 +80,7 @@ export function describeConfigsEach(
   calls: AdminCalls,
   resources: readonly ConfigResource[],
   options: ConfigsOptions,
-): Promise<PartResults<readonly ConfigEntry[]>> {
+): Promise<ItemResults<readonly ConfigEntry[]>> {
   const byKey = new Map(resources.map((resource) => [`${resource.type}:${resource.name}`, resource]));
   return calls.each<readonly ConfigEntry[]>(byKey.keys(), options, async (left, settle) => {
     const byOwner = new Map<number | null, string[]>();

@@ -32,7 +32,10 @@ export async function alterScramCredentials(
     const mechanism = SCRAM.find((each) => each.mechanism === change.mechanism);
     if (mechanism !== undefined) return { ...change, mechanism };
     const allowed = SCRAM.map((each) => each.mechanism).join(', ');
-    throw new ClientError('UNSUPPORTED_SASL_MECHANISM', `${change.mechanism} is not a SCRAM mechanism; expected one of ${allowed}`);
+    throw new ClientError(
+      'UNSUPPORTED_SASL_MECHANISM',
+      `${change.mechanism} is not a SCRAM mechanism; expected one of ${allowed}`,
+    );
   });
   // A request may contain only one change per user.
   for (const { mechanism, password, iterations = SCRAM_ITERATIONS_MIN } of typed) {

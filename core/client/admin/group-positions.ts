@@ -9,7 +9,7 @@ import type { OffsetAndMetadata, PartitionOffset } from '../consumer/offsets.ts'
 import { groupByTopic, keyOf, type TopicPartition } from '../consumer/topic-partition.ts';
 import { anonymousCommitter, commitOffsets, fetchOffsets, fetchOffsetsOfGroups } from '../group-offsets.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
-import { type PartResult, type PartResults, partValue } from './parts.ts';
+import { type ItemResult, type ItemResults, partValue } from './parts.ts';
 
 /** Lists, alters and deletes the committed offsets of consumer groups and the start offsets of share groups. */
 export type CommittedOffset = TopicPartition & Required<OffsetAndMetadata>;
@@ -59,12 +59,12 @@ export function listGroupOffsetsEach(
   calls: AdminCalls,
   groupIds: readonly string[],
   options: CallOptions,
-): Promise<PartResults<ReadonlyMap<string, CommittedOffset>>> {
+): Promise<ItemResults<ReadonlyMap<string, CommittedOffset>>> {
   return calls.eachAtCoordinator('group', groupIds, options, async (link, ids) => {
     const fetched = await fetchOffsetsOfGroups(link, ids).catch((error) => {
       throw connectionError(error, 'offsets of groups');
     });
-    const listed = [...fetched].map(([id, { errorCode, offsets }]): [string, PartResult<Positions>] => [
+    const listed = [...fetched].map(([id, { errorCode, offsets }]): [string, ItemResult<Positions>] => [
       id,
       calls.refusal(errorCode, `offsets of group ${id}`) ?? new Map(offsets.map((each) => [keyOf(each), each])),
     ]);
@@ -80,7 +80,7 @@ export async function deleteGroupOffsetsEach(
   groupId: string,
   partitions: readonly TopicPartition[],
   options: CallOptions,
-): Promise<PartResults<true>> {
+): Promise<ItemResults<true>> {
   const topics = [...groupByTopic(partitions)].map(([name, group]) => ({
     name,
     partitions: group.map(({ partition }) => ({ partitionIndex: partition })),
@@ -91,7 +91,7 @@ export async function deleteGroupOffsetsEach(
   });
   const answer = partValue(answers, groupId);
   const results = answer.topics.flatMap(({ name, partitions: own }) =>
-    own.map(({ partitionIndex, errorCode }): [string, PartResult<true>] => {
+    own.map(({ partitionIndex, errorCode }): [string, ItemResult<true>] => {
       const key = keyOf({ topic: name, partition: partitionIndex });
       return [key, calls.refusal(errorCode, `offset of ${key}`) ?? true];
     }),
@@ -113,11 +113,11 @@ export function listShareGroupOffsetsEach(
   calls: AdminCalls,
   groupIds: readonly string[],
   options: CallOptions,
-): Promise<PartResults<PartResults<ShareGroupOffset>>> {
+): Promise<ItemResults<ItemResults<ShareGroupOffset>>> {
   return calls.eachAtCoordinator('group', groupIds, options, async (link, ids) => {
     const groups = ids.map((groupId) => ({ groupId, topics: null }));
     const response = await calls.at(link, DescribeShareGroupOffsets, { groups });
-    const listed = response.groups.map((group): [string, PartResult<PartResults<ShareGroupOffset>>] => [
+    const listed = response.groups.map((group): [string, ItemResult<ItemResults<ShareGroupOffset>>] => [
       group.groupId,
       calls.refusal(group.errorCode, `offsets of group ${group.groupId}`, group.errorMessage) ??
         startsIn(calls, group.topics),
@@ -128,8 +128,8 @@ export function listShareGroupOffsetsEach(
 
 type StartTopics = ResponseOf<typeof DescribeShareGroupOffsets>['groups'][number]['topics'];
 
-function startsIn(calls: AdminCalls, topics: StartTopics): PartResults<ShareGroupOffset> {
-  const starts = new Map<string, PartResult<ShareGroupOffset>>();
+function startsIn(calls: AdminCalls, topics: StartTopics): ItemResults<ShareGroupOffset> {
+  const starts = new Map<string, ItemResult<ShareGroupOffset>>();
   for (const { topicName, partitions } of topics) {
     for (const { partitionIndex, startOffset, lag, errorCode, errorMessage } of partitions) {
       const place = { topic: topicName, partition: partitionIndex };
@@ -169,14 +169,14 @@ export async function deleteShareGroupOffsetsEach(
   groupId: string,
   topics: readonly string[],
   options: CallOptions,
-): Promise<PartResults<true>> {
+): Promise<ItemResults<true>> {
   const body = { groupId, topics: topics.map((topicName) => ({ topicName })) };
   const answers = await calls.eachAtCoordinator('group', [groupId], options, async (link) => {
     const response = await calls.at(link, DeleteShareGroupOffsets, body);
     const refusal = calls.refusal(response.errorCode, `group ${groupId}`, response.errorMessage);
     return new Map([[groupId, refusal ?? response]]);
   });
-  const results = partValue(answers, groupId).responses.map((each): [string, PartResult<true>] => [
+  const results = partValue(answers, groupId).responses.map((each): [string, ItemResult<true>] => [
     each.topicName,
     calls.refusal(each.errorCode, `topic ${each.topicName}`, each.errorMessage) ?? true,
   ]);

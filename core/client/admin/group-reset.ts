@@ -41,7 +41,7 @@ export async function planReset(
   if (group!.state !== 'Empty' && group!.state !== 'Dead')
     throw new Error(`group ${groupId} is ${group!.state}: offsets can be reset only while it has no members`);
   const isShare = group!.type === 'Share';
-  const committed = isShare ? await shareStarts(admin, groupId) : await admin.listGroupOffsets(groupId);
+  const committed = isShare ? await shareStarts(admin, groupId) : await admin.listConsumerGroupOffsets(groupId);
   const places = (partitions ?? [...committed.values()])
     .map(({ topic, partition }) => ({ topic, partition }))
     .sort(comparePartitions);
@@ -64,7 +64,7 @@ export async function planReset(
 }
 
 export function resetGroup(admin: Admin, { groupId, isShare, moves }: GroupReset): Promise<void> {
-  return isShare ? admin.alterShareGroupOffsets(groupId, moves) : admin.alterGroupOffsets(groupId, moves);
+  return isShare ? admin.alterShareGroupOffsets(groupId, moves) : admin.alterConsumerGroupOffsets(groupId, moves);
 }
 
 async function shareStarts(

@@ -8,7 +8,7 @@ import type { Link } from '../../rpc/link.ts';
 import { decodeAssignment } from '../consumer/consumer-protocol.ts';
 import type { TopicPartition } from '../consumer/topic-partition.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
-import { asPart, isUnsupported, type PartResult, type PartResults, partValue } from './parts.ts';
+import { asPart, type ItemResult, type ItemResults, isUnsupported, partValue } from './parts.ts';
 
 /** Re-exported for backward compatibility. */
 export {
@@ -75,14 +75,14 @@ export async function listGroups(calls: AdminCalls, filter: GroupFilter): Promis
 export async function listGroupsEach(
   calls: AdminCalls,
   filter: GroupFilter,
-): Promise<PartResults<readonly GroupListing[]>> {
+): Promise<ItemResults<readonly GroupListing[]>> {
   const { states = [], types = [], protocolTypes = [] } = filter;
   const { brokers } = await calls.retrying('describe cluster', () => calls.describeCluster(), filter.timeoutMs);
   const versionMin = states.length > 0 ? 4 : 0;
   const wantedTypes = types.map((type) => type.toLowerCase());
   const nodeIds = brokers.map(({ nodeId }) => String(nodeId));
   return calls.each<readonly GroupListing[]>(nodeIds, filter, async (left, settle) => {
-    const ask = async (nodeId: string): Promise<PartResult<readonly GroupListing[]>> => {
+    const ask = async (nodeId: string): Promise<ItemResult<readonly GroupListing[]>> => {
       const body = { statesFilter: states, typesFilter: types };
       const { errorCode, groups } = await calls.atBroker(Number(nodeId), ListGroups, body, { versionMin });
       const refusal = calls.refusal(errorCode, `groups of broker ${nodeId}`);
@@ -119,9 +119,9 @@ export function describeGroupsEach(
   calls: AdminCalls,
   groupIds: readonly string[],
   options: CallOptions,
-): Promise<PartResults<GroupDescription>> {
+): Promise<ItemResults<GroupDescription>> {
   return calls.eachAtCoordinator('group', groupIds, options, async (link, ids, coordinator) => {
-    const described = new Map<string, PartResult<GroupDescription>>();
+    const described = new Map<string, ItemResult<GroupDescription>>();
     for (const ask of [asConsumerGroups, asShareGroups, asClassicGroups]) {
       const left = ids.filter((id) => !described.has(id));
       if (left.length === 0) break;
@@ -172,8 +172,8 @@ async function asNewGroups(
   calls: AdminCalls,
   { type, protocolType, coordinator }: Pick<GroupDescription, 'type' | 'protocolType' | 'coordinator'>,
   ask: () => Promise<{ readonly groups: readonly NewDescription[] }>,
-): Promise<PartResults<GroupDescription>> {
-  const described = new Map<string, PartResult<GroupDescription>>();
+): Promise<ItemResults<GroupDescription>> {
+  const described = new Map<string, ItemResult<GroupDescription>>();
   let groups: readonly NewDescription[];
   try {
     groups = (await ask()).groups;
@@ -225,9 +225,9 @@ async function asClassicGroups(
   link: Link,
   groupIds: readonly string[],
   coordinator: number,
-): Promise<PartResults<GroupDescription>> {
+): Promise<ItemResults<GroupDescription>> {
   const { groups } = await calls.at(link, DescribeGroups, { groups: groupIds });
-  const described = groups.map((group): [string, PartResult<GroupDescription>] => {
+  const described = groups.map((group): [string, ItemResult<GroupDescription>] => {
     const { groupId } = group;
     const isAbsent = group.errorCode === ErrorCode.GROUP_ID_NOT_FOUND;
     const refusal = isAbsent ? null : calls.refusal(group.errorCode, `group ${groupId}`, group.errorMessage);
@@ -265,7 +265,7 @@ export function deleteGroupsEach(
   calls: AdminCalls,
   groupIds: readonly string[],
   options: CallOptions,
-): Promise<PartResults<true>> {
+): Promise<ItemResults<true>> {
   return calls.eachAtCoordinator('group', groupIds, options, async (link, ids) => {
     const { results } = await calls.at(link, DeleteGroups, { groupsNames: ids });
     return new Map(

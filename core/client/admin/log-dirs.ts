@@ -3,7 +3,7 @@ import { DescribeLogDirs } from '../../protocol/messages/35-describe-log-dirs.ts
 import type { ClientError } from '../client-error.ts';
 import { groupByTopic, keyOf, type TopicPartition } from '../consumer/topic-partition.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
-import { asPart, type PartResult, type PartResults } from './parts.ts';
+import { asPart, type ItemResult, type ItemResults } from './parts.ts';
 
 /** A log directory of a broker, and its replicas (KIP-113). */
 export interface LogDirDescription {
@@ -31,10 +31,10 @@ export function describeLogDirsEach(
   calls: AdminCalls,
   brokerIds: readonly number[],
   options: CallOptions & { readonly topics?: readonly string[] },
-): Promise<PartResults<readonly LogDirDescription[]>> {
+): Promise<ItemResults<readonly LogDirDescription[]>> {
   const wanted = options.topics === undefined ? null : new Set(options.topics);
   return calls.each<readonly LogDirDescription[]>(brokerIds.map(String), options, async (left, settle) => {
-    const ask = async (brokerId: string): Promise<PartResult<readonly LogDirDescription[]>> => {
+    const ask = async (brokerId: string): Promise<ItemResult<readonly LogDirDescription[]>> => {
       const response = await calls.atBroker(Number(brokerId), DescribeLogDirs, { topics: null });
       const refusal = calls.refusal(response.errorCode, `log dirs of broker ${brokerId}`);
       if (refusal !== null) return refusal;
@@ -77,7 +77,7 @@ export function alterReplicaLogDirsEach(
   calls: AdminCalls,
   moves: readonly ReplicaMove[],
   options: CallOptions,
-): Promise<PartResults<true>> {
+): Promise<ItemResults<true>> {
   const byKey = new Map(moves.map((move) => [replicaKey(move), move]));
   return calls.each<true>(byKey.keys(), options, async (left, settle) => {
     const asked = left.map((key) => byKey.get(key)!);

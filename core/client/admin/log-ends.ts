@@ -6,7 +6,7 @@ import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP, MAX_TIMESTAMP } from '../consumer
 import { groupByTopic, keyOf, type TopicPartition } from '../consumer/topic-partition.ts';
 import type { TopicMetadata } from '../metadata.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
-import { asPart, type PartResult, type PartResults } from './parts.ts';
+import { asPart, type ItemResult, type ItemResults } from './parts.ts';
 import { askMetadata, topicsIn } from './topics.ts';
 
 /** Selects an offset of a partition, by name or by timestamp. */
@@ -24,6 +24,7 @@ export type OffsetSpec =
   /** The first offset that is not in tiered storage yet (KIP-1023). */
   | 'earliest-pending-upload';
 
+/** A partition and the offset to look up in it. */
 export interface OffsetQuery extends TopicPartition {
   readonly at: OffsetSpec;
 }
@@ -32,9 +33,11 @@ export interface ListOffsetsOptions extends CallOptions {
   /** With `read_committed`, `latest` is the last stable offset. Default: `read_uncommitted`. */
   readonly isolationLevel?: 'read_uncommitted' | 'read_committed';
   /** Retry while a partition has no leader. Default: return its error immediately. */
+  readonly waitForLeader?: boolean;
+  /** @deprecated Use `waitForLeader`. */
   readonly waitsForLeader?: boolean;
   /** Current topic metadata, if the caller has it. Default: fetch it. */
-  readonly topics?: PartResults<TopicMetadata>;
+  readonly topics?: ItemResults<TopicMetadata>;
 }
 
 /** The special timestamps, and the ListOffsets version that introduced each. */
@@ -52,7 +55,7 @@ export function listOffsetsEach(
   calls: AdminCalls,
   queries: readonly OffsetQuery[],
   options: ListOffsetsOptions,
-): Promise<PartResults<OffsetAndTimestamp>> {
+): Promise<ItemResults<OffsetAndTimestamp>> {
   const byKey = new Map(queries.map((query) => [keyOf(query), query]));
   let { topics } = options;
   return calls.each<OffsetAndTimestamp>(byKey.keys(), options, async (left, settle) => {
@@ -77,17 +80,20 @@ export function listOffsetsEach(
 export async function leadersOf<T extends TopicPartition>(
   calls: AdminCalls,
   partitions: readonly T[],
-  options: { readonly waitsForLeader?: boolean; readonly topics?: PartResults<TopicMetadata> | undefined },
+  options: Pick<ListOffsetsOptions, 'waitForLeader' | 'waitsForLeader'> & {
+    readonly topics?: ItemResults<TopicMetadata> | undefined;
+  },
 ): Promise<readonly (readonly [T, number | ClientError])[]> {
   const names = (): string[] => [...new Set(partitions.map(({ topic }) => topic))];
   const topics = options.topics ?? topicsIn(calls, await askMetadata(calls, names()));
-  return partitions.map((each) => [each, leaderOf(each, topics.get(each.topic), options.waitsForLeader ?? false)]);
+  const waitForLeader = options.waitForLeader ?? options.waitsForLeader ?? false;
+  return partitions.map((each) => [each, leaderOf(each, topics.get(each.topic), waitForLeader)]);
 }
 
 function leaderOf(
   place: TopicPartition,
-  topic: PartResult<TopicMetadata> | undefined,
-  waitsForLeader: boolean,
+  topic: ItemResult<TopicMetadata> | undefined,
+  waitForLeader: boolean,
 ): number | ClientError {
   if (topic instanceof Error) return topic;
   const found = topic?.partitions.find(({ index }) => index === place.partition);
@@ -95,7 +101,7 @@ function leaderOf(
   if (found === undefined) return brokerError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, context).withoutRetry();
   if (found.leader >= 0) return found.leader;
   const error = brokerError(ErrorCode.LEADER_NOT_AVAILABLE, context);
-  return waitsForLeader ? error : error.withoutRetry();
+  return waitForLeader ? error : error.withoutRetry();
 }
 
 async function askOffsets(
@@ -103,7 +109,7 @@ async function askOffsets(
   nodeId: number,
   queries: readonly OffsetQuery[],
   options: ListOffsetsOptions,
-): Promise<PartResults<OffsetAndTimestamp>> {
+): Promise<ItemResults<OffsetAndTimestamp>> {
   const specs = queries.map(({ at }) => (typeof at === 'number' ? { timestamp: at, versionMin: 1 } : SPECS[at]));
   const topics = [...groupByTopic(queries.map((query, i) => ({ ...query, ...specs[i]! })))].map(([name, own]) => ({
     name,
@@ -116,7 +122,7 @@ async function askOffsets(
     timeoutMs: calls.config['request.timeout.ms'],
   };
   const versionMin = specs.reduce((min, each) => Math.max(min, each.versionMin), body.isolationLevel === 1 ? 2 : 1);
-  const results = new Map<string, PartResult<OffsetAndTimestamp>>();
+  const results = new Map<string, ItemResult<OffsetAndTimestamp>>();
   const response = await calls.atBroker(nodeId, ListOffsets, body, { versionMin }).catch(asPart);
   if (response instanceof Error) {
     for (const query of queries) results.set(keyOf(query), response);

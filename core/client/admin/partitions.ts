@@ -6,7 +6,7 @@ import type { ClientError } from '../client-error.ts';
 import { groupByTopic, keyOf, type TopicPartition } from '../consumer/topic-partition.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import { leadersOf } from './log-ends.ts';
-import { asPart, type PartResult, type PartResults } from './parts.ts';
+import { asPart, type ItemResult, type ItemResults } from './parts.ts';
 
 /** A partition and the offset before which its records are deleted. */
 export interface DeletionPoint extends TopicPartition {
@@ -19,12 +19,12 @@ export function deleteRecordsEach(
   calls: AdminCalls,
   points: readonly DeletionPoint[],
   options: CallOptions,
-): Promise<PartResults<number>> {
+): Promise<ItemResults<number>> {
   const byKey = new Map(points.map((point) => [keyOf(point), point]));
   return calls.each<number>(byKey.keys(), options, async (left, settle) => {
     const byLeader = new Map<number, DeletionPoint[]>();
     const asked = left.map((key) => byKey.get(key)!);
-    for (const [point, leader] of await leadersOf(calls, asked, { waitsForLeader: true })) {
+    for (const [point, leader] of await leadersOf(calls, asked, { waitForLeader: true })) {
       if (typeof leader !== 'number') settle(keyOf(point), leader);
       else byLeader.set(leader, [...(byLeader.get(leader) ?? []), point]);
     }
@@ -65,7 +65,7 @@ export function alterReassignmentsEach(
   calls: AdminCalls,
   reassignments: readonly Reassignment[],
   options: ReassignmentOptions,
-): Promise<PartResults<true>> {
+): Promise<ItemResults<true>> {
   const byKey = new Map(reassignments.map((each) => [keyOf(each), each]));
   const allowReplicationFactorChange = options.allowReplicationFactorChange ?? true;
   return calls.each<true>(byKey.keys(), options, async (left, settle) => {
@@ -131,7 +131,7 @@ export async function electLeadersEach(
   type: ElectionType,
   partitions: readonly TopicPartition[] | null,
   options: CallOptions,
-): Promise<PartResults<true>> {
+): Promise<ItemResults<true>> {
   const topicPartitions =
     partitions === null
       ? null
@@ -147,7 +147,7 @@ export async function electLeadersEach(
   };
   const elected = await calls.retrying('elect leaders', ask, options.timeoutMs);
   const results = elected.flatMap(({ topic, partitionResult }) =>
-    partitionResult.map(({ partitionId, errorCode, errorMessage }): [string, PartResult<true>] => {
+    partitionResult.map(({ partitionId, errorCode, errorMessage }): [string, ItemResult<true>] => {
       const key = keyOf({ topic, partition: partitionId });
       const refusal: ClientError | null = calls.refusal(errorCode, `partition ${key}`, errorMessage);
       return [key, refusal ?? true];

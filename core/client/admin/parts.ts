@@ -3,13 +3,24 @@ import { ClientError } from '../client-error.ts';
 /**
  * The result for one item of a multi-item call: its value or its error. Methods whose names end in `Each` return these.
  */
-export type PartResult<T> = T | ClientError;
-export type PartResults<T> = ReadonlyMap<string, PartResult<T>>;
+export type ItemResult<T> = T | ClientError;
+/** The results of a multi-item call, by item. Test each with `instanceof ClientError`. */
+export type ItemResults<T> = ReadonlyMap<string, ItemResult<T>>;
+/** @deprecated Use ItemResult. */
+export type PartResult<T> = ItemResult<T>;
+/** @deprecated Use ItemResults. */
+export type PartResults<T> = ItemResults<T>;
+
+/** Returns the values of all items, or throws the first error. */
+export function allValues<T>(results: ItemResults<T>): ReadonlyMap<string, T> {
+  return new Map([...results.keys()].map((item) => [item, partValue(results, item)]));
+}
 
 /** Returns one item's value or throws its error. A retriable error that outlasted the deadline is thrown as TIMEOUT. */
-export function partValue<T>(results: PartResults<T>, part: string): T {
+export function partValue<T>(results: ItemResults<T>, part: string): T {
   const result = results.get(part);
-  if (result === undefined) throw new ClientError('UNKNOWN', `${part}: missing from the response`, { outcome: 'unknown' });
+  if (result === undefined)
+    throw new ClientError('UNKNOWN', `${part}: missing from the response`, { outcome: 'unknown' });
   if (!(result instanceof ClientError)) return result;
   if (!result.retriable || result.kind === 'TIMEOUT') throw result;
   const message = `${part}: not within default.api.timeout.ms; last: ${result.message}`;

@@ -15,7 +15,7 @@ import { groupByTopic, keyOf, type TopicPartition } from '../consumer/topic-part
 import type { TopicMetadata } from '../metadata.ts';
 import type { AdminCalls } from './admin-calls.ts';
 import { leadersOf } from './log-ends.ts';
-import { asPart, type PartResults } from './parts.ts';
+import { asPart, type ItemResults } from './parts.ts';
 
 /** The progress of a count. It can be passed to `countRecords` again, with a higher `endOffset`. */
 export interface RecordCount extends TopicPartition {
@@ -39,7 +39,7 @@ export interface CountOptions {
   readonly requestsMax: number;
   readonly timeoutMs: number;
   /** Current metadata, if the caller has it. */
-  readonly topics?: PartResults<TopicMetadata>;
+  readonly topics?: ItemResults<TopicMetadata>;
 }
 
 /** A count that has found a record stops after this many bytes. */

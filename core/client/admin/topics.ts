@@ -2,7 +2,7 @@ import { Metadata as MetadataApi } from '../../protocol/messages/03-metadata.ts'
 import type { ResponseOf } from '../../protocol/schema.ts';
 import type { TopicMetadata } from '../metadata.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
-import type { PartResult, PartResults } from './parts.ts';
+import type { ItemResult, ItemResults } from './parts.ts';
 
 /** Topic metadata requests of the admin client. */
 export type MetadataAnswer = ResponseOf<typeof MetadataApi>;
@@ -21,14 +21,14 @@ export function describeTopicsEach(
   calls: AdminCalls,
   names: readonly string[],
   options: CallOptions,
-): Promise<PartResults<TopicMetadata>> {
+): Promise<ItemResults<TopicMetadata>> {
   return calls.each<TopicMetadata>(names, options, async (left, settle) => {
     for (const [name, topic] of topicsIn(calls, await askMetadata(calls, left))) settle(name, topic);
   });
 }
 
-export function topicsIn(calls: AdminCalls, { topics }: MetadataAnswer): PartResults<TopicMetadata> {
-  const described = topics.map((topic): [string, PartResult<TopicMetadata>] => {
+export function topicsIn(calls: AdminCalls, { topics }: MetadataAnswer): ItemResults<TopicMetadata> {
+  const described = topics.map((topic): [string, ItemResult<TopicMetadata>] => {
     const name = topic.name ?? '';
     return [name, calls.refusal(topic.errorCode, `topic ${name}`) ?? descriptionOf(topic)];
   });

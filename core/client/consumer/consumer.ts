@@ -33,7 +33,9 @@ import { placeOf, type TopicPartition } from './topic-partition.ts';
 
 /** The second argument of the {@link Consumer} constructor. */
 export interface ConsumerOptions<K, V> {
+  /** Converts keys from bytes. By default, keys are Buffers. */
   readonly keyDeserializer?: Deserializer<K>;
+  /** Converts values from bytes. By default, values are Buffers. */
   readonly valueDeserializer?: Deserializer<V>;
   /** Custom assignors for the classic protocol. They replace `partition.assignment.strategy`. */
   readonly assignors?: readonly Assignor[];
@@ -53,12 +55,20 @@ interface Group {
   readonly rebalancer: Rebalancing;
 }
 
+/**
+ * Reads records from a Kafka cluster, alone or as a member of a consumer group.
+ *
+ * Rebalance listeners, auto commits and errors all happen inside `poll`. Between polls, only heartbeats and fetches in
+ * flight continue. Auto commit therefore stores the offsets of records that earlier polls returned. Maps of partitions
+ * are keyed by `topic-partition`, such as `orders-0`.
+ */
 export class Consumer<K = Buffer, V = Buffer> {
+  /** The effective settings, including defaults. */
   readonly config: ConsumerConfig;
   private readonly clock: Clock;
   private readonly connections: Connections;
   private readonly metadata: Metadata;
-  private readonly subscription = new Subscription();
+  private readonly subscriptions = new Subscription();
   private readonly topics: SubscribedTopics;
   private readonly signal: Signal;
   private readonly retries: Retries;
@@ -71,13 +81,18 @@ export class Consumer<K = Buffer, V = Buffer> {
   private state: 'open' | 'closing' | 'closed' = 'open';
   private readonly isOpen = () => this.state === 'open';
 
-  /** Throws ConfigError. */
+  /**
+   * @param ports The clock, random source and network, normally `realPorts()`.
+   * @param config Kafka consumer settings. `bootstrap.servers` is required.
+   * @param options Deserializers, assignors and an auto commit error handler.
+   * @throws ConfigError if a setting is unknown or invalid.
+   */
   constructor(ports: ClientPorts, config: ConsumerConfigInput, options: ConsumerOptions<K, V> = {}) {
     this.clock = ports.clock;
     this.config = parseConsumerConfig(config, ports.environment);
     this.connections = new Connections(ports, this.config);
     this.metadata = new Metadata(ports, this.config, this.connections, this.config['allow.auto.create.topics']);
-    this.topics = new SubscribedTopics(this.metadata, this.subscription, this.config['exclude.internal.topics']);
+    this.topics = new SubscribedTopics(this.metadata, this.subscriptions, this.config['exclude.internal.topics']);
     this.signal = new Signal(ports.clock);
     this.retries = new Retries(ports, this.config, this.signal);
     this.logOffsets = new LogOffsets(
@@ -92,7 +107,7 @@ export class Consumer<K = Buffer, V = Buffer> {
       this.config,
       this.connections,
       this.metadata,
-      this.subscription,
+      this.subscriptions,
       {
         key: options.keyDeserializer ?? (bytesDeserializer as unknown as Deserializer<K>),
         value: options.valueDeserializer ?? (bytesDeserializer as unknown as Deserializer<V>),
@@ -100,7 +115,7 @@ export class Consumer<K = Buffer, V = Buffer> {
       () => this.signal.ring(),
     );
     this.group = this.config['group.id'] === null ? null : this.groupOf(this.config['group.id'], ports, options);
-    const { config: parsed, subscription, logOffsets, signal } = this;
+    const { config: parsed, subscriptions: subscription, logOffsets, signal } = this;
     this.positions = new Positions(ports, parsed, subscription, logOffsets, this.group?.offsets ?? null, signal);
     this.metadata.onUpdate(() => {
       this.signal.ring();
@@ -109,7 +124,7 @@ export class Consumer<K = Buffer, V = Buffer> {
   }
 
   private groupOf(groupId: string, ports: ClientPorts, options: ConsumerOptions<K, V>): Group {
-    const { config, connections, subscription } = this;
+    const { config, connections, subscriptions: subscription } = this;
     const link = new CoordinatorLink(connections, groupId);
     const onCommitError = options.onCommitError ?? (() => {});
     const commitsOf = (offsets: MemberOffsets) =>
@@ -126,7 +141,7 @@ export class Consumer<K = Buffer, V = Buffer> {
     commitsOf: (offsets: MemberOffsets) => Commits,
     given: readonly Assignor[] | undefined,
   ): Group {
-    const { config, subscription, topics, signal } = this;
+    const { config, subscriptions: subscription, topics, signal } = this;
     const names = config['partition.assignment.strategy'] as readonly AssignorName[];
     const assignors = given ?? names.map((name) => ASSIGNORS[name]);
     const membership = new GroupCoordinator(ports, config, link, assignors, {
@@ -147,7 +162,7 @@ export class Consumer<K = Buffer, V = Buffer> {
     ports: ClientPorts,
     commitsOf: (offsets: MemberOffsets) => Commits,
   ): Group {
-    const { config, subscription, topics, signal, metadata, connections } = this;
+    const { config, subscriptions: subscription, topics, signal, metadata, connections } = this;
     const heartbeats = new ConsumerHeartbeats(link.groupId, config, {
       topics: () => topics.names(),
       regex: () => (subscription.mode.kind === 'broker-pattern' ? subscription.mode.pattern : null),
@@ -161,79 +176,104 @@ export class Consumer<K = Buffer, V = Buffer> {
   }
 
   /**
-   * Joins the group for these topics, or for those whose whole name the pattern matches, now and later. A SubscriptionPattern is matched by the broker
-   * (group.protocol=consumer).
+   * Replaces the subscription. The next poll joins the group.
+   *
+   * @param topics Topic names, or a pattern that must match the whole name. A pattern also matches future topics.
+   * @param listener Called inside `poll` when partitions are assigned, revoked or lost.
+   * @throws ClientError ILLEGAL_STATE without a `group.id`, or after `assign`.
    */
   subscribe(topics: readonly string[] | RegExp | SubscriptionPattern, listener: RebalanceListener = {}): void {
     this.checkOpen();
     const { membership } = this.grouped();
     if (topics instanceof SubscriptionPattern && this.config['group.protocol'] !== 'consumer')
       throw illegalState('a SubscriptionPattern requires group.protocol=consumer; use a RegExp instead');
-    if (this.subscription.mode.kind === 'manual')
+    if (this.subscriptions.mode.kind === 'manual')
       throw illegalState('cannot subscribe after assign(); call unsubscribe() first');
-    this.subscription.listener = listener;
+    this.subscriptions.listener = listener;
     this.metadata.forgetErrors();
     if (topics instanceof RegExp) {
-      this.subscription.mode = { kind: 'pattern', pattern: topics };
+      this.subscriptions.mode = { kind: 'pattern', pattern: topics };
       this.metadata.wantOnly('all');
     } else if (topics instanceof SubscriptionPattern) {
-      this.subscription.mode = { kind: 'broker-pattern', pattern: topics.pattern };
+      this.subscriptions.mode = { kind: 'broker-pattern', pattern: topics.pattern };
       this.metadata.wantOnly([]);
     } else {
       if (topics.some((topic) => topic === '')) throw illegalState('a topic name must not be empty');
-      this.subscription.mode = { kind: 'topics', topics: new Set(topics) };
+      this.subscriptions.mode = { kind: 'topics', topics: new Set(topics) };
       this.metadata.wantOnly(topics);
     }
     membership.requestRejoin();
     this.signal.ring();
   }
 
-  /** Takes partitions without a group. Replaces what was assigned before. */
+  /**
+   * Replaces the assignment manually, without group membership.
+   *
+   * @param partitions The partitions to consume.
+   * @throws ClientError ILLEGAL_STATE after `subscribe`.
+   */
   assign(partitions: readonly TopicPartition[]): void {
     this.checkOpen();
-    if (this.subscription.isAutomatic) throw illegalState('cannot assign after subscribe(); call unsubscribe() first');
-    this.subscription.mode = { kind: 'manual' };
+    if (this.subscriptions.isAutomatic) throw illegalState('cannot assign after subscribe(); call unsubscribe() first');
+    this.subscriptions.mode = { kind: 'manual' };
     this.metadata.forgetErrors();
-    this.subscription.assign(partitions);
+    this.subscriptions.assign(partitions);
     this.metadata.wantOnly(partitions.map((each) => each.topic));
     this.signal.ring();
   }
 
-  /** Gives up subscription or assignment, and leaves the group. */
+  /** Clears the subscription or manual assignment, and leaves the group. */
   async unsubscribe(): Promise<void> {
     this.checkOpen();
-    const { mode } = this.subscription;
-    if (this.subscription.isAutomatic) await this.group?.rebalancer.giveUpOwned();
-    this.subscription.assign([]);
-    this.subscription.mode = { kind: 'none' };
+    const { mode } = this.subscriptions;
+    if (this.subscriptions.isAutomatic) await this.group?.rebalancer.giveUpOwned();
+    this.subscriptions.assign([]);
+    this.subscriptions.mode = { kind: 'none' };
     if (mode.kind !== 'manual') await this.group?.rebalancer.leave('the consumer unsubscribed from all topics');
   }
 
+  /** @returns The partitions that are currently assigned. */
   assignment(): readonly TopicPartition[] {
-    return this.subscription.assigned.map(placeOf);
+    return this.subscriptions.assigned.map(placeOf);
   }
 
-  /** The topics subscribed to. */
-  subscriptionTopics(): readonly string[] {
+  /** @returns The subscribed topics, sorted. For a RegExp, these are the topics that currently match. */
+  subscription(): readonly string[] {
     return this.topics.names();
   }
 
-  /** For commits that a transactional producer makes in this member's name, and for people: the membership of the last assignment, also when it has been lost since. */
+  /** @deprecated Use {@link Consumer.subscription}. */
+  subscriptionTopics(): readonly string[] {
+    return this.subscription();
+  }
+
+  /**
+   * @returns The membership of the last assignment, even if since lost, for `producer.sendOffsetsToTransaction`.
+   * @throws ClientError ILLEGAL_STATE without a `group.id`.
+   */
   groupMetadata(): { groupId: string; generation: number; memberId: string; groupInstanceId: string | null } {
     return this.grouped().membership.groupMetadata;
   }
 
   /**
-   * Records, at most max.poll.records, as soon as there are any; an empty list after `timeoutMs`, or after `wakeup`.
-   * Must come again within max.poll.interval.ms, or the member loses its partitions. Rejects with ClientError.
+   * Fetches records. A group member must poll again within `max.poll.interval.ms`, or it loses its partitions.
+   *
+   * Connection errors are retried and not thrown. See {@link Consumer.lastConnectionError}.
+   *
+   * @param timeoutMs How long to wait if no records are available.
+   * @returns Up to `max.poll.records` records, or none after the timeout or `wakeup`.
+   * @throws ClientError for a non-retriable error, such as failed authentication or authorization.
    */
   poll(timeoutMs: number): Promise<ConsumerRecord<K, V>[]> {
     return this.polled(timeoutMs, () => this.fetcher.collect());
   }
 
   /**
-   * The same without an object a record: views of batches, as many as begin within max.poll.records. Keys and values are bytes there: no deserializer is called.
-   * The position is behind all of them; who stops within a batch seeks.
+   * Like {@link Consumer.poll}, but without an object per record and without deserializers. The position moves past all
+   * returned batches, so `seek` back if you stop early.
+   *
+   * @param timeoutMs How long to wait if no records are available.
+   * @returns The batches that start within `max.poll.records`.
    */
   pollBatches(timeoutMs: number): Promise<BatchView[]> {
     return this.polled(timeoutMs, () => this.fetcher.collectBatches());
@@ -242,7 +282,7 @@ export class Consumer<K = Buffer, V = Buffer> {
   private async polled<T>(timeoutMs: number, collect: () => T[]): Promise<T[]> {
     this.checkOpen();
     if (this.pollInProgress !== null) throw illegalState('another poll is already in progress');
-    if (this.subscription.mode.kind === 'none') throw illegalState('call subscribe() or assign() before poll()');
+    if (this.subscriptions.mode.kind === 'none') throw illegalState('call subscribe() or assign() before poll()');
     this.group?.membership.polling(true);
     const polling = this.pollUntil(this.clock.monotonic() + timeoutMs, collect);
     this.pollInProgress = polling.then(ignore, ignore);
@@ -255,7 +295,7 @@ export class Consumer<K = Buffer, V = Buffer> {
     }
   }
 
-  /** Ends the poll that is under way, or the next one, early and empty. */
+  /** Makes the current poll, or else the next one, return without waiting. Unlike in Java, that poll does not throw. */
   wakeup(): void {
     this.isWokenUp = true;
     this.signal.ring();
@@ -267,7 +307,7 @@ export class Consumer<K = Buffer, V = Buffer> {
       signal.clear();
       this.metadata.refreshIfOld();
       this.checkTopics();
-      if (group !== null && this.subscription.isAutomatic) await group.rebalancer.advance(this.isOpen);
+      if (group !== null && this.subscriptions.isAutomatic) await group.rebalancer.advance(this.isOpen);
       if (this.state !== 'open') return [];
       group?.commits.autoCommit();
       positions.update();
@@ -285,20 +325,31 @@ export class Consumer<K = Buffer, V = Buffer> {
   /** Throws a non-retriable topic error once. The next poll continues with the other topics. */
   private checkTopics(): void {
     if (this.metadata.refusal !== null) throw this.metadata.refusal;
-    const refused = this.metadata.takeRefusedTopics().filter((name) => this.subscription.names(name));
+    const refused = this.metadata.takeRefusedTopics().filter((name) => this.subscriptions.names(name));
     const name = refused[0];
     if (name === undefined) return;
     throw brokerError(this.metadata.errorOf(name), `topic ${refused.map((each) => JSON.stringify(each)).join(', ')}`);
   }
 
-  /** Why the cluster has not answered lately; null when it did. Poll goes on trying. */
-  get connectionProblem(): ClientError | null {
+  /** The error of the last metadata request, or null if it succeeded. Check it when polls stay empty. */
+  get lastConnectionError(): ClientError | null {
     return this.metadata.lastError;
+  }
+
+  /** @deprecated Use {@link Consumer.lastConnectionError}. */
+  get connectionProblem(): ClientError | null {
+    return this.lastConnectionError;
   }
 
   // ── positions ──
 
-  /** Sets the next offset to be read. */
+  /**
+   * Sets the position of a partition.
+   *
+   * @param partition An assigned partition.
+   * @param offset The offset of the next record to return.
+   * @throws ClientError ILLEGAL_STATE if the partition is not assigned or the offset is invalid.
+   */
   seek(partition: TopicPartition, offset: number): void {
     if (!(Number.isSafeInteger(offset) && offset >= 0))
       throw illegalState(`invalid offset ${offset}; expected a non-negative integer`);
@@ -306,18 +357,33 @@ export class Consumer<K = Buffer, V = Buffer> {
     this.signal.ring();
   }
 
-  /** Without arguments: all assigned partitions. The offset is looked up by the next poll. */
+  /**
+   * Seeks to the log start offset, which the next poll looks up.
+   *
+   * @param partitions Default: all assigned partitions.
+   */
   seekToBeginning(partitions: readonly TopicPartition[] = this.assignment()): void {
     for (const each of partitions) this.stateOf(each).requestReset('earliest');
     this.signal.ring();
   }
 
+  /**
+   * Seeks to the end of the log, which the next poll looks up.
+   *
+   * @param partitions Default: all assigned partitions.
+   */
   seekToEnd(partitions: readonly TopicPartition[] = this.assignment()): void {
     for (const each of partitions) this.stateOf(each).requestReset('latest');
     this.signal.ring();
   }
 
-  /** The offset of the next record that poll returns; found out first when it is not known. */
+  /**
+   * Returns the position of a partition, looking it up if needed.
+   *
+   * @param partition An assigned partition.
+   * @param timeoutMs The time limit. Default: `default.api.timeout.ms`.
+   * @returns The offset of the next record that poll will return.
+   */
   async position(partition: TopicPartition, timeoutMs = this.config['default.api.timeout.ms']): Promise<number> {
     const state = this.stateOf(partition);
     const deadlineMs = this.clock.monotonic() + timeoutMs;
@@ -331,35 +397,54 @@ export class Consumer<K = Buffer, V = Buffer> {
     return state.position;
   }
 
-  /** Returns nothing from these partitions until `resume`; a rebalance forgets it. */
+  /**
+   * Stops returning records from partitions until `resume`, or until they are revoked.
+   *
+   * @param partitions Assigned partitions.
+   */
   pause(partitions: readonly TopicPartition[]): void {
     for (const each of partitions) this.stateOf(each).isPaused = true;
   }
 
+  /**
+   * Resumes paused partitions.
+   *
+   * @param partitions Assigned partitions.
+   */
   resume(partitions: readonly TopicPartition[]): void {
     for (const each of partitions) this.stateOf(each).isPaused = false;
     this.signal.ring();
   }
 
+  /** @returns The paused partitions. */
   paused(): readonly TopicPartition[] {
-    return this.subscription.assigned.filter((state) => state.isPaused).map(placeOf);
+    return this.subscriptions.assigned.filter((state) => state.isPaused).map(placeOf);
   }
 
-  /** Records between the position and the end of the log, as of the last fetch; null when unknown. */
+  /**
+   * @param partition An assigned partition.
+   * @returns The high watermark of the last fetch minus the position, or null if either is unknown.
+   */
   currentLag(partition: TopicPartition): number | null {
     const { position, highWatermark } = this.stateOf(partition);
     return position === null || highWatermark < 0 ? null : Math.max(0, highWatermark - position);
   }
 
   private stateOf({ topic, partition }: TopicPartition): PartitionState {
-    const state = this.subscription.get(topic, partition);
+    const state = this.subscriptions.get(topic, partition);
     if (state === undefined) throw illegalState(`${topic}-${partition} is not assigned to this consumer`);
     return state;
   }
 
   // ── log offsets ──
 
-  /** For each partition the first offset at or after its time; null where there is none. */
+  /**
+   * Looks up the first offset at or after a time.
+   *
+   * @param queries Partitions, each with a timestamp in milliseconds since the epoch.
+   * @param timeoutMs The time limit. Default: `default.api.timeout.ms`.
+   * @returns The offsets by `topic-partition`, or null if there is no such record.
+   */
   async offsetsForTimes(
     queries: readonly TimeQuery[],
     timeoutMs?: number,
@@ -368,6 +453,11 @@ export class Consumer<K = Buffer, V = Buffer> {
     return this.logOffsets.forTimes(queries, timeoutMs);
   }
 
+  /**
+   * @param partitions The partitions, which need not be assigned.
+   * @param timeoutMs The time limit. Default: `default.api.timeout.ms`.
+   * @returns The log start offsets by `topic-partition`.
+   */
   async beginningOffsets(
     partitions: readonly TopicPartition[],
     timeoutMs?: number,
@@ -376,13 +466,22 @@ export class Consumer<K = Buffer, V = Buffer> {
     return this.logOffsets.at(partitions, EARLIEST_TIMESTAMP, timeoutMs);
   }
 
-  /** With read_committed: the last stable offsets. */
+  /**
+   * @param partitions The partitions, which need not be assigned.
+   * @param timeoutMs The time limit. Default: `default.api.timeout.ms`.
+   * @returns The high watermarks by `topic-partition`, or the last stable offsets with `read_committed`.
+   */
   async endOffsets(partitions: readonly TopicPartition[], timeoutMs?: number): Promise<ReadonlyMap<string, number>> {
     this.checkOpen();
     return this.logOffsets.at(partitions, LATEST_TIMESTAMP, timeoutMs);
   }
 
-  /** The partitions of a topic. Rejects with ClientError: at once where the cluster refuses the topic, else when it does not exist in time. */
+  /**
+   * @param topic The topic name.
+   * @param timeoutMs The time limit. Default: `default.api.timeout.ms`.
+   * @returns The leader, replicas and ISR of each partition.
+   * @throws ClientError TIMEOUT if the topic does not appear in time, or its non-retriable error.
+   */
   async partitionsFor(
     topic: string,
     timeoutMs = this.config['default.api.timeout.ms'],
@@ -402,7 +501,11 @@ export class Consumer<K = Buffer, V = Buffer> {
 
   // ── commits ──
 
-  /** The committed offsets of the group, those that there are. */
+  /**
+   * @param partitions The partitions, which need not be assigned.
+   * @param timeoutMs The time limit. Default: `default.api.timeout.ms`.
+   * @returns The group's committed offsets by `topic-partition`. Partitions without one are omitted.
+   */
   async committed(
     partitions: readonly TopicPartition[],
     timeoutMs = this.config['default.api.timeout.ms'],
@@ -410,7 +513,13 @@ export class Consumer<K = Buffer, V = Buffer> {
     return this.grouped().commits.committed(partitions, timeoutMs);
   }
 
-  /** Commits, retrying until it is certain. Without offsets: the positions of all assigned partitions. */
+  /**
+   * Commits offsets, retrying retriable errors.
+   *
+   * @param offsets The next offset to consume in each partition. Default: the current positions.
+   * @param timeoutMs The time limit. Default: `default.api.timeout.ms`.
+   * @throws ClientError COMMIT_FAILED if the consumer was removed from the group, or REBALANCE_IN_PROGRESS.
+   */
   async commitSync(
     offsets?: readonly PartitionOffset[],
     timeoutMs = this.config['default.api.timeout.ms'],
@@ -420,15 +529,24 @@ export class Consumer<K = Buffer, V = Buffer> {
     return commits.commitSync(offsets, timeoutMs);
   }
 
-  /** Commits once, without a retry: a later commit may have overtaken it. The callback is called once, with an error or null. */
+  /**
+   * Commits offsets in the background. It does not retry, because a retry could overwrite a later commit.
+   *
+   * @param offsets The next offset to consume in each partition. Default: the current positions.
+   * @param callback Called once, with the error or null.
+   */
   commitAsync(offsets?: readonly PartitionOffset[] | null, callback?: CommitCallback): void {
     const { commits } = this.grouped();
     this.checkOpen();
     commits.commitAsync(offsets ?? undefined, callback);
   }
 
-
-  /** Commits (auto commit), gives up the partitions, leaves the group, and ends all connections. Never rejects; idempotent. */
+  /**
+   * Commits if auto commit is enabled, leaves the group and closes all connections. It never rejects and can be called
+   * twice.
+   *
+   * @param options `timeoutMs` limits the commit and the leave. Default: 30 seconds.
+   */
   async close(options: { timeoutMs?: number } = {}): Promise<void> {
     if (this.state !== 'open') return;
     this.state = 'closing';
@@ -448,7 +566,7 @@ export class Consumer<K = Buffer, V = Buffer> {
     if (group === null) return;
     if (!group.membership.isLost) await group.commits.autoCommitSync(deadlineMs - this.clock.monotonic());
     await group.commits.settled;
-    if (!this.subscription.isAutomatic) return;
+    if (!this.subscriptions.isAutomatic) return;
     await group.rebalancer.giveUpOwned().catch(ignore);
     await group.rebalancer.leave('the consumer is being closed');
   }

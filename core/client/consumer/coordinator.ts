@@ -209,7 +209,10 @@ export class GroupCoordinator implements Membership {
     this.heartbeats.start();
     const assignor = this.assignors.find((each) => each.name === response.protocolName);
     if (assignor === undefined)
-      throw new ClientError('INCONSISTENT_GROUP_PROTOCOL', `the group selected the unknown assignor ${response.protocolName}`);
+      throw new ClientError(
+        'INCONSISTENT_GROUP_PROTOCOL',
+        `the group selected the unknown assignor ${response.protocolName}`,
+      );
     const isLeader = response.leader === response.memberId;
     const assignments = isLeader && !response.skipAssignment ? await this.assign(assignor, response) : [];
     if (!isLeader) this.leaderSnapshot = null;

@@ -85,6 +85,7 @@ export interface OffsetAndMetadata {
   readonly metadata?: string;
 }
 
+/** An offset to commit, with its partition. */
 export interface PartitionOffset extends TopicPartition, OffsetAndMetadata {}
 
 export { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP, MAX_TIMESTAMP } from './timestamps.ts';

@@ -47,9 +47,11 @@ export class PartitionState implements TopicPartition {
   }
 }
 
+/** Callbacks for assignment changes. They run inside `poll`, `unsubscribe` and `close`. */
 export interface RebalanceListener {
   /** Called before partitions are revoked. Commit offsets here. The rebalance waits for a returned promise. */
   onPartitionsRevoked?(partitions: readonly TopicPartition[]): void | Promise<void>;
+  /** Called after partitions are assigned, before any of their records is returned. */
   onPartitionsAssigned?(partitions: readonly TopicPartition[]): void | Promise<void>;
   /**
    * Called when the partitions may already belong to another member, so commits will fail. Default:

@@ -1,6 +1,6 @@
 import type { ProducerConfig } from '../client-config.ts';
 import { ClientError } from '../client-error.ts';
-import { partitionOfKey } from '../murmur2.ts';
+import { partitionForKey } from '../murmur2.ts';
 import type { Partitioner } from './partitioner.ts';
 import type { ProducerTopic } from './producer-topic.ts';
 import type { ProducerRecord } from './record.ts';
@@ -30,7 +30,7 @@ export class PartitionChoice {
       const message = `the partitioner returned ${chosen} for ${topic.name}; expected an integer from 0 to ${partitionCount - 1}`;
       throw new ClientError('INVALID_PARTITION', message);
     }
-    if (key !== null && !this.ignoresKeys) return partitionOfKey(key, partitionCount);
+    if (key !== null && !this.ignoresKeys) return partitionForKey(key, partitionCount);
     const { sticky } = topic;
     if (sticky.isChosen(partitionCount)) return sticky.current;
     return sticky.choose(partitionCount, topic.available, this.isAdaptive ? topic.queueLengths() : null);

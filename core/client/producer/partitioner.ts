@@ -1,5 +1,5 @@
 import type { Random } from '../../ports/random.ts';
-import { partitionOfKey } from '../murmur2.ts';
+import { partitionForKey } from '../murmur2.ts';
 import type { ProducerRecord } from './record.ts';
 
 /** The argument of a {@link Partitioner}. `key` and `value` are already serialized. */
@@ -37,7 +37,7 @@ export function roundRobinPartitioner(): Partitioner {
 
 /** Always partitions by key hash, and treats a null key as empty. This makes placement predictable in tests. */
 export const keyHashPartitioner: Partitioner = ({ key, partitionCount }) =>
-  partitionOfKey(key ?? new Uint8Array(0), partitionCount);
+  partitionForKey(key ?? new Uint8Array(0), partitionCount);
 
 /** The sticky partition of one topic. */
 export class StickyPartition {

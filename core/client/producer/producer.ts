@@ -25,9 +25,13 @@ import { type WaitingSend, WaitingSends } from './waiting-sends.ts';
 
 /** The second argument of the {@link Producer} constructor. */
 export interface ProducerOptions<K, V> {
+  /** Converts keys to bytes. By default, strings and bytes are accepted. */
   readonly keySerializer?: Serializer<K>;
+  /** Converts values to bytes. By default, strings and bytes are accepted. */
   readonly valueSerializer?: Serializer<V>;
+  /** Replaces the default partitioner. */
   readonly partitioner?: Partitioner;
+  /** Called in order for every record. */
   readonly interceptors?: readonly ProducerInterceptor[];
   /** Receives exceptions from delivery callbacks. The producer continues. Default: ignore them. */
   readonly onCallbackError?: (error: unknown) => void;
@@ -35,7 +39,15 @@ export interface ProducerOptions<K, V> {
   readonly transactionVersionMax?: number;
 }
 
+/**
+ * Sends records to a Kafka cluster. It is idempotent with `acks=all` by default, like the Java producer.
+ *
+ * Records of one partition are batched in the order of `send`, and each send completes exactly once. A send that lacks
+ * metadata or buffer memory waits for at most `max.block.ms`. An ignored promise of `send` never causes an unhandled
+ * rejection, so fire-and-forget is safe.
+ */
 export class Producer<K = unknown, V = unknown> {
+  /** The effective settings, including defaults. */
   readonly config: ProducerConfig;
   private readonly clock: Clock;
   private readonly ports: ClientPorts;
@@ -58,7 +70,12 @@ export class Producer<K = unknown, V = unknown> {
   private readonly times: SendTimes;
   private state: 'open' | 'closing' | 'closed' = 'open';
 
-  /** Throws ConfigError. */
+  /**
+   * @param ports The clock, random source and network, normally `realPorts()`.
+   * @param config Kafka producer settings. `bootstrap.servers` is required.
+   * @param options Serializers, a partitioner and interceptors.
+   * @throws ConfigError if a setting is unknown or invalid.
+   */
   constructor(ports: ClientPorts, config: ProducerConfigInput, options: ProducerOptions<K, V> = {}) {
     this.ports = ports;
     this.clock = ports.clock;
@@ -108,26 +125,36 @@ export class Producer<K = unknown, V = unknown> {
     this.metadata.onUpdate(() => this.onMetadata());
   }
 
+  /** Counters of requests, batches, records and retries. */
   get metrics(): Readonly<SenderMetrics> {
     return this.sender.metrics;
   }
 
-  /** Sends that wait for metadata or memory. */
+  /** The number of sends that are waiting for metadata or buffer memory. */
   get waitingSends(): number {
     return this.waiting.count;
   }
 
-  /** Bytes of buffer.memory in use. */
+  /** The bytes of `buffer.memory` in use. */
   get bufferedBytes(): number {
     return this.accumulator.memoryBytesUsed;
   }
 
   /**
-   * Hands a record over. Without a callback: a promise of where it went; rejects with ClientError, whose `outcome` says what is known.
-   * With a callback: no promise is made; true when the record is in the accumulator, false when it waits for metadata or memory
-   * (a caller who looks can slow down: `await producer.ready()`).
+   * Sends a record.
+   *
+   * @param record The record.
+   * @returns The record's partition and offset, once it is acknowledged.
+   * @throws ClientError, whose `outcome` says whether the record may still have been written.
    */
   send(record: ProducerRecord<K, V>): Promise<RecordMetadata>;
+  /**
+   * Sends a record without allocating a promise.
+   *
+   * @param record The record.
+   * @param callback Called once with the error or the metadata.
+   * @returns False if the record must wait for metadata or memory. Then `await producer.ready()` for backpressure.
+   */
   send(record: ProducerRecord<K, V>, callback: DeliveryCallback): boolean;
   send(record: ProducerRecord<K, V>, callback?: DeliveryCallback): Promise<RecordMetadata> | boolean {
     if (callback !== undefined) return this.enqueue(record as ProducerRecord, callback);
@@ -139,11 +166,20 @@ export class Producer<K = unknown, V = unknown> {
   }
 
   /**
-   * Hands many records over in one call, as if by `send` in this order, at one point of time, and tells of them once, when all are settled: less work
-   * a record. Without a callback: a promise of where they went; rejects with the first error, also when others arrived.
-   * With one: true when all are in the accumulator.
+   * Sends records in order, with less overhead per record than `send`. It is not atomic.
+   *
+   * @param records The records. Those without a timestamp all get the same one.
+   * @returns The offsets of the records, once all have completed.
+   * @throws ClientError, the first error, even if other records were written.
    */
   sendAll(records: readonly ProducerRecord<K, V>[]): Promise<readonly SentRange[]>;
+  /**
+   * Sends records in order without allocating a promise.
+   *
+   * @param records The records.
+   * @param callback Called once, when all records have completed.
+   * @returns False if any record must wait for metadata or memory.
+   */
   sendAll(records: readonly ProducerRecord<K, V>[], callback: BulkCallback): boolean;
   sendAll(records: readonly ProducerRecord<K, V>[], callback?: BulkCallback): Promise<readonly SentRange[]> | boolean {
     if (callback !== undefined) {
@@ -178,12 +214,12 @@ export class Producer<K = unknown, V = unknown> {
     return promise;
   }
 
-  /** Resolves when no send waits for metadata or memory. */
+  /** Resolves when no send is waiting for metadata or buffer memory. */
   async ready(): Promise<void> {
     while (this.waiting.count > 0) await this.waiting.tailSettled();
   }
 
-  /** Every record sent before the call leaves without lingering; resolves when each of them is settled, whatever the outcome. */
+  /** Sends all buffered records without lingering, and resolves when each has succeeded or failed. */
   async flush(): Promise<void> {
     this.accumulator.urgency++;
     this.sender.wake();
@@ -197,28 +233,45 @@ export class Producer<K = unknown, V = unknown> {
   }
 
   /**
-   * Takes over the transactional id: whoever had it is fenced, and what it left open is aborted. Once, before everything else.
-   * Rejects with TransactionError, or with ClientError TIMEOUT after max.block.ms.
+   * Registers the `transactional.id`, fences any earlier producer with that ID, and aborts its open transaction. Call
+   * it once, before any other transactional method.
+   *
+   * @throws TransactionError, or ClientError TIMEOUT after `max.block.ms`.
+   * @example
+   * await producer.initTransactions();
+   * producer.beginTransaction();
+   * producer.send({ topic: 'payments', value: 'order-1' });
+   * await producer.commitTransaction();
    */
   initTransactions(): Promise<void> {
     return this.transactional().init();
   }
 
+  /**
+   * Starts a transaction.
+   *
+   * @throws ClientError ILLEGAL_STATE before `initTransactions`, or while a transaction is open.
+   */
   beginTransaction(): void {
     this.transactional().begin();
   }
 
   /**
-   * Positions of a consumer group as part of the transaction: `consumer.groupMetadata()` says whose. Rejects with TransactionError, whose
-   * `disposition` says whether an abort is enough to go on.
+   * Commits a consumer's offsets as part of the open transaction.
+   *
+   * @param offsets The next offset to consume in each partition.
+   * @param group The result of `consumer.groupMetadata()`.
+   * @throws TransactionError, whose `disposition` says whether an abort is enough to continue.
    */
   sendOffsetsToTransaction(offsets: readonly PartitionOffset[], group: Committer): Promise<void> {
     return this.transactional().sendOffsets(offsets, group);
   }
 
   /**
-   * Delivers what was sent, then commits. Rejects with TransactionError when that is impossible: abort then, or (`disposition` fatal) make another
-   * producer. After TIMEOUT, whose outcome is unknown, call it again.
+   * Flushes the records of the open transaction and commits it.
+   *
+   * @throws TransactionError. Abort if its `disposition` is `abort`. Create a new producer if it is `fatal`.
+   * @throws ClientError TIMEOUT. The outcome is unknown, so call this method again.
    */
   async commitTransaction(): Promise<void> {
     const transactions = this.transactional();
@@ -227,7 +280,11 @@ export class Producer<K = unknown, V = unknown> {
     await transactions.end('commit');
   }
 
-  /** Throws away what was not sent yet, and aborts. May be called again after TIMEOUT. */
+  /**
+   * Discards unsent records and aborts the open transaction.
+   *
+   * @throws TransactionError if the producer was fenced, or ClientError TIMEOUT, after which it can be called again.
+   */
   async abortTransaction(): Promise<void> {
     const transactions = this.transactional();
     transactions.beginEnd('abort');
@@ -245,7 +302,13 @@ export class Producer<K = unknown, V = unknown> {
     return this.transactions;
   }
 
-  /** The partitions of a topic, asked for when unknown. Rejects with ClientError. */
+  /**
+   * Returns the partitions of a topic, fetching metadata if needed.
+   *
+   * @param topicName The topic name.
+   * @returns The leader, replicas and ISR of each partition.
+   * @throws ClientError TIMEOUT after `max.block.ms`, or the topic's non-retriable error.
+   */
   async partitionsFor(topicName: string): Promise<readonly PartitionMetadata[]> {
     const deadlineMs = this.clock.monotonic() + this.config['max.block.ms'];
     const topic = this.topicOf(topicName);
@@ -260,7 +323,11 @@ export class Producer<K = unknown, V = unknown> {
     return topic.metadata.partitions;
   }
 
-  /** Takes no more sends, delivers what it has for at most `timeoutMs`, fails the rest. Never rejects; idempotent. */
+  /**
+   * Sends the buffered records and closes all connections. It never rejects and can be called twice.
+   *
+   * @param options Records still unsent after `timeoutMs` fail with CLOSED. Default: no limit.
+   */
   async close(options: { timeoutMs?: number } = {}): Promise<void> {
     if (this.state === 'closed') return;
     this.state = 'closing';

@@ -9,13 +9,19 @@ export function checkFields({ topic, partition, timestamp }: ProducerRecord): vo
     throw new ClientError('INVALID_RECORD', `invalid partition ${partition}; expected a non-negative integer`);
   }
   if (timestamp !== undefined && !(Number.isSafeInteger(timestamp) && timestamp >= 0)) {
-    throw new ClientError('INVALID_RECORD', `invalid timestamp ${timestamp}; expected non-negative milliseconds since the epoch`);
+    throw new ClientError(
+      'INVALID_RECORD',
+      `invalid timestamp ${timestamp}; expected non-negative milliseconds since the epoch`,
+    );
   }
 }
 
 export function tooLarge(bytes: number, config: ProducerConfig): ClientError {
   const setting = bytes > config['max.request.size'] ? 'max.request.size' : 'buffer.memory';
-  return new ClientError('RECORD_TOO_LARGE', `the record is ${bytes} bytes, which exceeds ${setting} (${config[setting]})`);
+  return new ClientError(
+    'RECORD_TOO_LARGE',
+    `the record is ${bytes} bytes, which exceeds ${setting} (${config[setting]})`,
+  );
 }
 
 /** Wraps an exception from a serializer or partitioner. */

@@ -7,6 +7,9 @@ export interface SenderMetrics {
   recordsAcknowledged: number;
   recordsFailed: number;
   bytesSent: number;
+  /** How often the idempotent producer bumped its own epoch (KIP-360). */
+  epochBumps: number;
+  /** @deprecated Use `epochBumps`. */
   epochsRaised: number;
 }
 
@@ -19,6 +22,7 @@ export function noMetrics(): SenderMetrics {
     recordsAcknowledged: 0,
     recordsFailed: 0,
     bytesSent: 0,
+    epochBumps: 0,
     epochsRaised: 0,
   };
 }

@@ -2,6 +2,7 @@ import { ClientError } from '../client-error.ts';
 
 /** Converts a key or value to bytes. It is called once per record, in send order, and never for null. */
 export type Serializer<T> = (topic: string, data: T) => Uint8Array;
+/** Converts the bytes of a key or value. It is never called for null. */
 export type Deserializer<T> = (topic: string, data: Buffer) => T;
 
 /** The default serializer. Encodes strings as UTF-8 and passes bytes through. */
@@ -14,7 +15,9 @@ export const bytesSerializer: Serializer<unknown> = (_topic, data) => {
   );
 };
 
+/** Encodes a string as UTF-8. */
 export const stringSerializer: Serializer<string> = (_topic, data) => Buffer.from(data);
+/** Encodes a value as UTF-8 JSON. */
 export const jsonSerializer: Serializer<unknown> = (_topic, data) => Buffer.from(JSON.stringify(data));
 
 /** Encodes 8 big-endian bytes, like Kafka's LongSerializer. */
@@ -24,7 +27,11 @@ export const longSerializer: Serializer<number | bigint> = (_topic, data) => {
   return bytes;
 };
 
+/** The default deserializer. Returns the bytes unchanged. */
 export const bytesDeserializer: Deserializer<Buffer> = (_topic, data) => data;
+/** Decodes UTF-8. */
 export const stringDeserializer: Deserializer<string> = (_topic, data) => data.toString('utf8');
+/** Parses UTF-8 JSON. */
 export const jsonDeserializer: Deserializer<unknown> = (_topic, data) => JSON.parse(data.toString('utf8'));
+/** Decodes 8 big-endian bytes, like Kafka's LongDeserializer. */
 export const longDeserializer: Deserializer<bigint> = (_topic, data) => data.readBigInt64BE(0);

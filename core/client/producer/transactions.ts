@@ -206,7 +206,8 @@ export class Transactions {
     const name = `${outcome}Transaction`;
     if (this.state === 'ending' && this.endingIn !== outcome)
       throw this.illegal(name, `the ${this.endingIn} is still in progress`);
-    if (this.state !== 'open' && this.state !== 'ending') throw this.illegal(name, `the transaction state is ${this.state}`);
+    if (this.state !== 'open' && this.state !== 'ending')
+      throw this.illegal(name, `the transaction state is ${this.state}`);
     if (outcome === 'commit' && this.problem !== null) throw this.problem;
     if (outcome === 'abort') this.isAborting = true;
   }

@@ -12,6 +12,7 @@ const TYPE_IDS = {
   renew: 4,
 } as const;
 
+/** How a share consumer acknowledges a record: `accept`, `release`, `reject` or `renew`. */
 export type AcknowledgeType = Exclude<keyof typeof TYPE_IDS, 'gap'>;
 export type OffsetVerdict = keyof typeof TYPE_IDS;
 

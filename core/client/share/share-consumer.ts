@@ -18,7 +18,9 @@ import type { SharePartition, Verdicts } from './share-session.ts';
 
 /** The second argument of the {@link ShareConsumer} constructor. */
 export interface ShareConsumerOptions<K, V> {
+  /** Converts keys from bytes. By default, keys are Buffers. */
   readonly keyDeserializer?: Deserializer<K>;
+  /** Converts values from bytes. By default, values are Buffers. */
   readonly valueDeserializer?: Deserializer<V>;
   /** Called per partition when the broker has accepted or rejected acknowledgements. */
   readonly onAcknowledged?: (partition: TopicPartition, offsets: readonly number[], error: ClientError | null) => void;
@@ -44,7 +46,15 @@ interface InFlight<K, V> {
 
 const CLOSE_TIMEOUT_MS = 30_000;
 
+/**
+ * Reads records as a member of a share group (KIP-932), which gives queue semantics.
+ *
+ * All members can read from the same partition. The broker locks each record for one member until it is acknowledged or
+ * the lock expires. By default, the next `poll` or commit accepts the records of the previous poll. With
+ * `share.acknowledgement.mode=explicit`, call `acknowledge` for each record.
+ */
 export class ShareConsumer<K = Buffer, V = Buffer> {
+  /** The effective settings, including defaults. */
   readonly config: ShareConsumerConfig;
   private readonly clock: Clock;
   private readonly connections: Connections;
@@ -66,7 +76,12 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
   private isWokenUp = false;
   private state: 'open' | 'closing' | 'closed' = 'open';
 
-  /** Throws ConfigError. */
+  /**
+   * @param ports The clock, random source and network, normally `realPorts()`.
+   * @param config Kafka consumer settings. `bootstrap.servers` and `group.id` are required.
+   * @param options Deserializers and an acknowledgement callback.
+   * @throws ConfigError if a setting is unknown or invalid.
+   */
   constructor(ports: ClientPorts, config: ShareConsumerConfigInput, options: ShareConsumerOptions<K, V> = {}) {
     this.clock = ports.clock;
     this.config = parseShareConsumerConfig(config, ports.environment);
@@ -99,7 +114,11 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     this.metadata.onUpdate(() => this.signal.ring());
   }
 
-  /** Replaces the topics subscribed to. The group is joined by the next poll. */
+  /**
+   * Replaces the subscription. The next poll joins the group.
+   *
+   * @param topics The topic names.
+   */
   subscribe(topics: readonly string[]): void {
     this.checkOpen();
     if (topics.some((topic) => topic === '')) throw illegalState('a topic name must not be empty');
@@ -110,32 +129,38 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     this.signal.ring();
   }
 
+  /** @returns The subscribed topics, sorted. */
   subscription(): readonly string[] {
     return this.topics;
   }
 
-  /** Gives up the subscription and leaves the group; records without a verdict go to others. */
+  /** Clears the subscription and leaves the group. Unacknowledged records are released. */
   async unsubscribe(): Promise<void> {
     this.checkOpen();
     await this.goodbye();
     this.topics = [];
   }
 
-  /** How long a record stays locked for this member, in ms; null before the first records. */
+  /** How long the broker locks a record for this member, or null before the first fetch. */
   get acquisitionLockTimeoutMs(): number | null {
     return this.requests.lockTimeoutMs;
   }
 
   /**
-   * Records, about max.poll.records (whole batches with share.acquire.mode=batch_optimized), as soon as there are any; an empty list after `timeoutMs`, or after
-   * `wakeup`. Rejects with ClientError; in explicit mode also while records of the last poll have no verdict.
+   * Acquires records.
+   *
+   * @param timeoutMs How long to wait if no records are available.
+   * @returns Up to `max.poll.records` records, or none after the timeout or `wakeup`.
+   * @throws ClientError for a non-retriable error, or in explicit mode if the last poll has unacknowledged records.
    */
   async poll(timeoutMs: number): Promise<ShareRecord<K, V>[]> {
     this.checkOpen();
     if (this.pollInProgress !== null) throw illegalState('another poll is already in progress');
     if (this.topics.length === 0) throw illegalState('call subscribe() before poll()');
     if (this.isExplicit && this.inFlight.size > 0)
-      throw illegalState(`${this.inFlight.size} records of the last poll are not acknowledged; call acknowledge() for each`);
+      throw illegalState(
+        `${this.inFlight.size} records of the last poll are not acknowledged; call acknowledge() for each`,
+      );
     this.acceptImplicitly();
     this.membership.polling(true);
     const polling = this.pollUntil(this.clock.monotonic() + timeoutMs);
@@ -149,7 +174,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     }
   }
 
-  /** Ends the poll that is under way, or the next one, early and empty. */
+  /** Makes the current poll, or else the next one, return without waiting. */
   wakeup(): void {
     this.isWokenUp = true;
     this.signal.ring();
@@ -237,7 +262,13 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     }
   }
 
-  /** Decides about a record of the last poll (share.acknowledgement.mode=explicit). It is told to the broker by the next poll or commit. */
+  /**
+   * Acknowledges a record. The next poll or commit sends the acknowledgement.
+   *
+   * @param record A record of the last poll.
+   * @param type `accept` (the default), `release` to redeliver it, `reject` to drop it, or `renew` to extend the lock.
+   * @throws ClientError ILLEGAL_STATE in implicit mode, or if the record is already acknowledged.
+   */
   acknowledge(record: TopicPartition & { readonly offset: number }, type: AcknowledgeType = 'accept'): void {
     this.checkOpen();
     if (!this.isExplicit) throw illegalState('acknowledge() requires share.acknowledgement.mode=explicit');
@@ -268,7 +299,13 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     }
   }
 
-  /** Tells the brokers now what was decided (implicit mode: that the last poll's records are accepted). By partition, what became of it. */
+  /**
+   * Sends the pending acknowledgements. In implicit mode, it first accepts the records of the last poll.
+   *
+   * @param timeoutMs The time limit. Default: `default.api.timeout.ms`.
+   * @returns `true` or an error per `topic-partition`.
+   * @throws ClientError TIMEOUT.
+   */
   async commitSync(timeoutMs = this.config['default.api.timeout.ms']): Promise<AcknowledgementResults> {
     this.checkOpen();
     this.acceptImplicitly();
@@ -277,15 +314,19 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     return this.results;
   }
 
-  /** The same without waiting; `onAcknowledged` tells. */
+  /** Like {@link ShareConsumer.commitSync}, without waiting. The results go to `onAcknowledged`. */
   commitAsync(): void {
     this.checkOpen();
     this.acceptImplicitly();
     void this.requests.deliverVerdicts();
   }
 
-
-  /** Delivers verdicts, gives records without one to others, leaves the group, ends all connections. Never rejects; idempotent. */
+  /**
+   * Sends the pending acknowledgements, releases unacknowledged records, leaves the group and closes all connections.
+   * It never rejects and can be called twice.
+   *
+   * @param options `timeoutMs` limits the wait for the brokers. Default: 30 seconds.
+   */
   async close(options: { timeoutMs?: number } = {}): Promise<void> {
     if (this.state !== 'open') return;
     this.state = 'closing';

@@ -272,8 +272,7 @@ export class ShareRequests {
 
   private linkTo(nodeId: number): Link {
     const link = this.connections.link(nodeId);
-    if (link === null)
-      throw new ClientError('BROKER_NOT_AVAILABLE', `unknown broker ${nodeId}`, { retriable: true });
+    if (link === null) throw new ClientError('BROKER_NOT_AVAILABLE', `unknown broker ${nodeId}`, { retriable: true });
     return link;
   }
 }

@@ -10,6 +10,12 @@ export interface RealPorts extends Ports {
   readonly network: RealNetwork;
 }
 
+/**
+ * Creates the ports of the current process. The clients of the `mqlab` package call this automatically.
+ *
+ * @param options Options of the network adapter.
+ * @returns The real clock, random source, file system, network and environment.
+ */
 export function realPorts(options: RealNetworkOptions = {}): RealPorts {
   return {
     clock: realClock(),

@@ -13,7 +13,7 @@ import { recordsOf } from '../../protocol/record.ts';
 import { batchesIn } from '../../protocol/record-batch.ts';
 import { buildBatch } from '../../protocol/record-batch-builder.ts';
 import type { RpcClient } from '../../rpc/rpc-client.ts';
-import { type TestCluster, withBroker } from '../../sim-cluster/test-cluster.ts';
+import { type SimTestCluster, withBroker } from '../../sim-cluster/test-cluster.ts';
 
 const valueBytes = 1000;
 const BOTH_LISTENERS = 'PLAINTEXT://broker:9092,CONTROLLER://broker:9093';
@@ -21,7 +21,7 @@ const BOTH_LISTENERS = 'PLAINTEXT://broker:9092,CONTROLLER://broker:9093';
 /** With a broker; `again` gives it a new life over the same disk, which is whole again and has room. */
 async function onDisk(
   settings: Readonly<Record<string, string>>,
-  play: (cluster: TestCluster, disk: SimDisk, again: () => Promise<void>) => Promise<void>,
+  play: (cluster: SimTestCluster, disk: SimDisk, again: () => Promise<void>) => Promise<void>,
 ): Promise<void> {
   await withBroker({ 'offsets.topic.num.partitions': '1', ...settings }, (cluster) => {
     const { disk } = cluster.node().process;

@@ -69,10 +69,10 @@ async function readWhole(bootstrap: string): Promise<string[]> {
 async function addRule(bootstrap: string, user: string): Promise<string[]> {
   const admin = new Admin(realPorts(), { 'bootstrap.servers': bootstrap });
   const of = { resourceType: 'TOPIC', resourceName: 'hand', patternType: 'PREFIXED', host: '*' } as const;
-  await admin.createAccessRules([{ ...of, principal: `User:${user}`, operation: 'READ', permission: 'ALLOW' }]);
+  await admin.createAcls([{ ...of, principal: `User:${user}`, operation: 'READ', permission: 'ALLOW' }]);
   // The broker hears of it a moment after the controller has answered.
   const found = await eventually('the new rule', async () => {
-    const users = (await admin.describeAccessRules()).map(({ principal }) => principal);
+    const users = (await admin.describeAcls()).map(({ principal }) => principal);
     return users.includes(`User:${user}`) && users.sort();
   });
   await admin.close();

@@ -58,7 +58,7 @@ describe.skipIf(isMissing)('the own client on Apache Kafka', () => {
 
   test('admin: offsets by name, records deleted, groups of every kind in one question', async () => {
     await fill('a', 2, 20);
-    await admin.alterGroupOffsets('g1', [{ topic: 'a', partition: 0, offset: 4 }]);
+    await admin.alterConsumerGroupOffsets('g1', [{ topic: 'a', partition: 0, offset: 4 }]);
     const deleted = await admin.deleteRecordsEach([{ topic: 'a', partition: 0, beforeOffset: 3 }]);
     expect(deleted.get('a-0')).toBe(3);
     const offsets = await admin.listOffsetsEach([
@@ -74,7 +74,7 @@ describe.skipIf(isMissing)('the own client on Apache Kafka', () => {
     );
     const groups = await admin.describeGroupsEach(['g1', 'nobody']);
     expect([...groups.values()].map((each) => (each as { state: string }).state)).toEqual(['Empty', 'Dead']);
-    expect((await admin.listGroupOffsetsEach(['g1'])).get('g1')).toEqual(
+    expect((await admin.listConsumerGroupOffsetsEach(['g1'])).get('g1')).toEqual(
       new Map([['a-0', expect.objectContaining({ offset: 4 })]]),
     );
     expect((await admin.deleteGroupsEach(['g1', 'nobody'])).get('g1')).toBe(true);
@@ -85,7 +85,7 @@ describe.skipIf(isMissing)('the own client on Apache Kafka', () => {
     expect(kindOf((await admin.electLeadersEach('preferred', [{ topic: 'a', partition: 0 }])).get('a-0'))).toBe(
       'ELECTION_NOT_NEEDED',
     );
-    expect((await admin.listReassignments()).size).toBe(0);
+    expect((await admin.listPartitionReassignments()).size).toBe(0);
   });
 
   test('group.protocol=consumer: two members, a pattern, commits, an unknown assignor', async () => {
@@ -123,7 +123,7 @@ describe.skipIf(isMissing)('the own client on Apache Kafka', () => {
   test('share groups: accepted, released, renewed', async () => {
     await fill('s', 1, 4);
     const changes = [{ name: 'share.auto.offset.reset', operation: 'set' as const, value: 'earliest' }];
-    await admin.alterConfigs([{ type: 'group', name: 'sharers', changes }]);
+    await admin.incrementalAlterConfigs([{ type: 'group', name: 'sharers', changes }]);
     const config = { ...servers, 'group.id': 'sharers', 'share.acknowledgement.mode': 'explicit' };
     const consumer = new ShareConsumer(realPorts(), config, text);
     consumer.subscribe(['s']);

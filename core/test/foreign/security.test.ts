@@ -57,7 +57,7 @@ describe.skipIf(!owned && skipped('security', 'the broker is not ours'))('secure
     const admin = new OwnAdmin(realPorts(), { 'bootstrap.servers': broker.bootstrap });
     await admin.createTopics([{ name: TOPIC, partitions: 1, replicationFactor: 1 }]);
     const scram = MECHANISMS.filter((each) => each !== 'PLAIN');
-    await admin.alterScramCredentials(
+    await admin.alterUserScramCredentials(
       'alice',
       scram.map((mechanism) => ({ mechanism, password: PASSWORD })),
     );

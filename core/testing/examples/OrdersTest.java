@@ -11,8 +11,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Kafka for tests in Java: the command, started as a process. `--temporary` gives it a free port and data that go away; it ends when its standard input does, so with
- * this program, however that ends. With kafka-clients on the class path: `java -cp … OrdersTest.java node_modules/.bin/mqlab`.
+ * Starts `mqlab broker --temporary` from Java. The broker uses a free port and a temporary directory, and exits when
+ * its stdin closes, so it never outlives this program.
+ *
+ * Run it with kafka-clients on the class path: `java -cp … OrdersTest.java node_modules/.bin/mqlab`.
  */
 public class OrdersTest {
   public static void main(String[] command) throws Exception {

@@ -1,8 +1,8 @@
-/** Your own handler under redelivery, crashes and pauses: which order is paid twice, and which is never paid? */
+/** Checks a payment handler for lost and duplicated orders under redelivery, crashes and pauses. */
 import { checkConsumer } from 'mqlab';
 import { expect, test } from 'vitest';
 
-/** Stands for your database. */
+/** A stand-in for your database. */
 class Payments {
   rows: string[] = [];
 
@@ -27,31 +27,31 @@ const store = {
   },
 };
 
-test('looking first is not enough: somebody else may insert between the look and the insert', async () => {
+test('check-then-insert duplicates, because another member can insert in between', async () => {
   const verdict = await checkConsumer({
     ...store,
-    handle: async (record, { through }) => {
-      const database = through(payments);
+    handle: async (record, { instrument }) => {
+      const database = instrument(payments);
       if (!(await database.find(record.value))) await database.insert(record.value);
     },
   });
-  expect(verdict.doubled).toEqual(['order-1']);
-  expect(verdict.story).toContain('stands still after find');
+  expect(verdict.duplicated).toEqual(['order-1']);
+  expect(verdict.trace).toContain('pauses after find');
 });
 
-test('one step that inserts or does nothing holds', async () => {
+test('an atomic insert-if-absent is safe', async () => {
   const verdict = await checkConsumer({
     ...store,
-    handle: (record, { through }) => through(payments).insertOnce(record.value),
+    handle: (record, { instrument }) => instrument(payments).insertOnce(record.value),
   });
-  expect(verdict.story).toMatch(/^Nothing was lost or doubled in \d+ runs/);
+  expect(verdict.trace).toMatch(/^Nothing was lost or duplicated in \d+ runs/);
 });
 
-test('who commits before the work is done loses what a crash interrupts', async () => {
+test('committing before handling loses records in a crash', async () => {
   const verdict = await checkConsumer({
     ...store,
     commit: 'before',
-    handle: (record, { through }) => through(payments).insertOnce(record.value),
+    handle: (record, { instrument }) => instrument(payments).insertOnce(record.value),
   });
   expect(verdict.lost).toEqual(['order-1', 'order-2']);
 });

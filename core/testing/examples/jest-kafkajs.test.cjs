@@ -1,8 +1,8 @@
-/** jest and kafkajs, in CommonJS: a producer outlives the death of its broker. */
+/** Jest with KafkaJS, in CommonJS: a producer survives a broker crash. */
 const { Kafka, logLevel } = require('kafkajs');
 const { startBroker } = require('mqlab');
 
-test('what is sent while the broker is dead arrives when it is back', async () => {
+test('a record sent while the broker is down arrives after the restart', async () => {
   const broker = await startBroker({ topics: ['orders'] });
   try {
     const kafka = new Kafka({

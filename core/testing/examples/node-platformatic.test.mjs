@@ -1,4 +1,4 @@
-/** node:test and @platformatic/kafka: three brokers, and the death of the one that leads. */
+/** node:test with @platformatic/kafka: kills the leader in a cluster of three brokers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Producer, stringSerializers } from '@platformatic/kafka';

@@ -1,4 +1,4 @@
-/** vitest and kafkajs: a service that pays orders is tested against a real broker, and against an order that comes twice. */
+/** Vitest with KafkaJS: tests a payment service against a duplicate write. */
 import { Kafka, logLevel } from 'kafkajs';
 import { startBroker, type TestKafka } from 'mqlab';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -15,8 +15,8 @@ afterAll(() => broker.stop());
 test('an order that was written twice is paid once', async () => {
   const producer = kafka.producer({ allowAutoTopicCreation: false });
   await producer.connect();
-  // The broker stores the order, its answer is lost, and the producer sends again.
-  await broker.dropNextAnswer('Produce');
+  // The broker writes the order, the acknowledgement is lost, and the producer retries.
+  await broker.dropNextResponse('Produce');
   await producer.send({ topic: 'orders', messages: [{ key: 'order-1', value: '100' }] });
   await producer.send({ topic: 'orders', messages: [{ key: 'last', value: '0' }] });
   await producer.disconnect();

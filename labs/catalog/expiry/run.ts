@@ -67,7 +67,7 @@ export async function runExpiry(plan: ExpiryPlan, context: RunContext, way: Way)
   const kit = target.app('p1');
   const admin = new Admin(kit.ports, { 'bootstrap.servers': target.bootstrap });
   await admin.createTopics([{ name: TOPIC, partitions: 1, configs: topicConfigs(plan.retention) }]);
-  await admin.alterGroupOffsets(GROUP, [{ ...AT, offset: 0 }]);
+  await admin.alterConsumerGroupOffsets(GROUP, [{ ...AT, offset: 0 }]);
   recorder.note('kit', { type: 'commit', group: GROUP, ...AT, offset: 0 });
   const producer = await kit.client('mqlab').producer({ acks: -1, lingerMs: 0 });
 
@@ -87,7 +87,7 @@ export async function runExpiry(plan: ExpiryPlan, context: RunContext, way: Way)
   };
 
   const bounds = async (): Promise<Bounds> => {
-    const [offsets, committed] = [await logBounds(admin), await admin.listGroupOffsets(GROUP, [AT])];
+    const [offsets, committed] = [await logBounds(admin), await admin.listConsumerGroupOffsets(GROUP, [AT])];
     return { ...offsets, committed: [...committed.values()][0]?.offset ?? 0 };
   };
 
@@ -179,7 +179,7 @@ export async function runExpiry(plan: ExpiryPlan, context: RunContext, way: Way)
       await sendNext();
     }
   };
-  const keepAll = (): Promise<void> => admin.alterConfigs([{ type: 'topic', name: TOPIC, changes: KEEP }]);
+  const keepAll = (): Promise<void> => admin.incrementalAlterConfigs([{ type: 'topic', name: TOPIC, changes: KEEP }]);
   const watching = watch();
   const producing = produce();
   recorder.note('c1', { type: 'store', text: `out for ${plan.outageMs} ms` });

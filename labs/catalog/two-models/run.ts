@@ -105,7 +105,7 @@ export async function runModels(plan: ModelsPlan, context: RunContext, way: Way)
 export async function readFromTheBeginning({ ports, bootstrap }: AppProcess, group: string): Promise<void> {
   const admin = new Admin(ports, { 'bootstrap.servers': bootstrap });
   const changes = [{ name: 'share.auto.offset.reset', operation: 'set' as const, value: 'earliest' }];
-  await admin.alterConfigs([{ type: 'group', name: group, changes }]);
+  await admin.incrementalAlterConfigs([{ type: 'group', name: group, changes }]);
   await admin.close();
 }
 

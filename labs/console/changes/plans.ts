@@ -126,7 +126,7 @@ async function alterTopic(admin: Admin, { kind, topic, settings }: Input<'alter-
   );
   if (changes.length === 0) throw new ChangeError('settings: none is named');
   const resource = { type: 'topic', name: topic, changes } as const;
-  await admin.alterConfigs([resource], { validateOnly: true });
+  await admin.incrementalAlterConfigs([resource], { validateOnly: true });
   const before = new Map(
     (await admin.describeConfigs([resource])).get(`topic:${topic}`)?.map((each) => [each.name, each.value]),
   );
@@ -136,7 +136,7 @@ async function alterTopic(admin: Admin, { kind, topic, settings }: Input<'alter-
     isLasting: false,
     said: `alter topic ${topic}: ${changes.map(({ name, value }) => `${name}=${value ?? '(default)'}`).join(', ')}`,
     rows: changes.map(({ name, value }) => ({ name, before: before.get(name) ?? null, after: value ?? null })),
-    run: async () => void (await admin.alterConfigs([resource])),
+    run: async () => void (await admin.incrementalAlterConfigs([resource])),
   };
 }
 

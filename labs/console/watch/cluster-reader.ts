@@ -11,7 +11,7 @@ import type {
   LogDirDescription,
   QuorumDescription,
 } from '@mqlab/core/client/admin/admin.ts';
-import { isUnsupported, type PartResults } from '@mqlab/core/client/admin/parts.ts';
+import { type ItemResults, isUnsupported } from '@mqlab/core/client/admin/parts.ts';
 import { countRecords, type RecordCount } from '@mqlab/core/client/admin/record-counts.ts';
 import { askMetadata, topicsIn } from '@mqlab/core/client/admin/topics.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
@@ -39,7 +39,7 @@ export class ClusterReader {
 
   async cluster(): Promise<ClusterDescription> {
     try {
-      return await this.#admin.describeCluster({ includesFenced: this.#asksFenced, timeoutMs: TIMEOUT_MS });
+      return await this.#admin.describeCluster({ includeFencedBrokers: this.#asksFenced, timeoutMs: TIMEOUT_MS });
     } catch (error) {
       if (!this.#asksFenced || !isUnsupported(error)) throw error;
       this.#asksFenced = false;
@@ -86,7 +86,7 @@ export class ClusterReader {
     const idsOf = (each: readonly GroupListing[]): string[] => each.map(({ groupId }) => groupId);
     const options = { timeoutMs: TIMEOUT_MS };
     const [committed, starts] = await Promise.all([
-      this.#admin.listGroupOffsetsEach(idsOf(groups.filter((each) => !isShare(each))), options),
+      this.#admin.listConsumerGroupOffsetsEach(idsOf(groups.filter((each) => !isShare(each))), options),
       this.#admin.listShareGroupOffsetsEach(idsOf(groups.filter(isShare)), options),
     ]);
     const positions = new Map<string, ReadonlyMap<string, Position>>(this.#good(committed));
@@ -131,7 +131,7 @@ export class ClusterReader {
   }
 
   /** Parts that were told. One problem for many that have the same. */
-  #good<T>(results: PartResults<T>): Map<string, T> {
+  #good<T>(results: ItemResults<T>): Map<string, T> {
     const good = new Map<string, T>();
     const failed = new Map<string, { message: string; count: number }>();
     for (const [part, result] of results) {

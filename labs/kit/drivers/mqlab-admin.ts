@@ -36,7 +36,7 @@ export function openMqlabAdmin(ports: Ports, bootstrap: string): AdminDriver {
     },
     committed: async (group, topic) => {
       const partitions = await partitionsOf(topic);
-      const offsets = await admin.listGroupOffsets(group, partitions);
+      const offsets = await admin.listConsumerGroupOffsets(group, partitions);
       return partitions.flatMap((one) => {
         const known = offsets.get(keyOf(one));
         return known === undefined || known.offset < 0 ? [] : [{ partition: one.partition, offset: known.offset }];

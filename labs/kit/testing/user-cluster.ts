@@ -27,7 +27,7 @@ export async function startUserCluster(brokers: number): Promise<UserCluster> {
   await producer.initTransactions();
   producer.beginTransaction();
   await Promise.all(TOPICS.map((topic) => producer.send({ topic, value: 'mine' })));
-  await admin.alterGroupOffsets('billing', [{ topic: 'orders', partition: 0, offset: 1 }]);
+  await admin.alterConsumerGroupOffsets('billing', [{ topic: 'orders', partition: 0, offset: 1 }]);
   const state = async (): Promise<unknown> => {
     const topics = await admin.describeTopics(await admin.listTopics());
     const groups = (await admin.listGroups()).map(({ groupId }) => groupId);
@@ -35,7 +35,7 @@ export async function startUserCluster(brokers: number): Promise<UserCluster> {
       topics: topics.map(({ name, topicId }) => [name, topicId]),
       ends: await admin.listOffsets(TOPICS.map((topic) => ({ topic, partition: 0, timestamp: -1 }))),
       groups,
-      offsets: await admin.listGroupOffsets('billing'),
+      offsets: await admin.listConsumerGroupOffsets('billing'),
       transactions: (await admin.listTransactions()).filter(({ state }) => state === 'Ongoing'),
     };
   };

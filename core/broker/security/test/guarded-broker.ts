@@ -9,7 +9,7 @@ import {
 } from '../../../protocol/acl-codes.ts';
 import { CreateAcls } from '../../../protocol/messages/30-create-acls.ts';
 import { RpcClient } from '../../../rpc/rpc-client.ts';
-import { BROKER_ADDRESS, type TestCluster, withBroker } from '../../../sim-cluster/test-cluster.ts';
+import { BROKER_ADDRESS, type SimTestCluster, withBroker } from '../../../sim-cluster/test-cluster.ts';
 
 /** For tests: a broker with an authorizer, an administrator who may do everything, and a client who may do nothing. Both are ANONYMOUS; their hosts tell them apart. */
 export interface Rule {
@@ -22,7 +22,7 @@ export interface Rule {
   readonly host?: string;
 }
 
-export interface GuardedBroker extends TestCluster {
+export interface GuardedBroker extends SimTestCluster {
   readonly admin: RpcClient;
   readonly client: RpcClient;
   /** Rules for the client, unless they say otherwise. */

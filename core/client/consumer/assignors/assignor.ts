@@ -19,6 +19,12 @@ export type GroupAssignment = ReadonlyMap<string, readonly TopicPartition[]>;
  */
 export type RebalanceProtocol = 'eager' | 'cooperative';
 
+/**
+ * Assigns partitions to the members of a classic group. The group leader runs it.
+ *
+ * Each partition of a subscribed topic must go to exactly one member that subscribes to it. A cooperative assignor
+ * leaves a partition unassigned for one rebalance, while its previous owner revokes it.
+ */
 export interface Assignor {
   /** The protocol name that members use to agree on an assignor. */
   readonly name: string;

@@ -1,5 +1,5 @@
 /** A log for each consumer; a customer's orders are all in one of them. What is done is one number again. */
-import { partitionOfKey } from '@mqlab/core/client/murmur2.ts';
+import { partitionForKey } from '@mqlab/core/client/murmur2.ts';
 import { Lines } from '../lines.ts';
 import type { Machine, OpenQueue, Order } from '../queue.ts';
 
@@ -10,7 +10,7 @@ export const partitions: OpenQueue = async (machine) => {
   const logs = await Promise.all(Array.from({ length: PARTITIONS }, (_, number) => openLog(machine, number)));
   return {
     async send(order) {
-      const partition = partitionOfKey(Buffer.from(order.key), PARTITIONS);
+      const partition = partitionForKey(Buffer.from(order.key), PARTITIONS);
       return { partition, offset: await logs[partition]!.append(order) };
     },
     take(partition) {

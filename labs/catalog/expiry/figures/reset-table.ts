@@ -60,7 +60,7 @@ export async function measureResets(target: Target, input: readonly InputRecord[
     await admin.createTopics(topics.map((name) => ({ name, partitions: 1, configs })));
     for (let at = 0; at < GONE; at++) await Promise.all(topics.map(send));
     await untilDeleted(admin, topics);
-    await admin.alterConfigs(
+    await admin.incrementalAlterConfigs(
       topics.map((name) => ({
         type: 'topic' as const,
         name,
@@ -71,7 +71,7 @@ export async function measureResets(target: Target, input: readonly InputRecord[
     await Promise.all(
       cells.map(async ({ name, topic }) => {
         const offset = CASES[name].committed;
-        if (offset !== null) await admin.alterGroupOffsets(topic, [{ topic, partition: 0, offset }]);
+        if (offset !== null) await admin.alterConsumerGroupOffsets(topic, [{ topic, partition: 0, offset }]);
       }),
     );
     const found = await Promise.all(cells.map(({ way, topic }) => beginOne(way, bootstrap, topic, () => send(topic))));

@@ -75,7 +75,7 @@ export class ClusterOperator {
       EVERYTHING.map((at) => ({ ...at, timestamp: LATEST_TIMESTAMP })),
       1,
     );
-    const stored = await this.#admin.listGroupOffsets(GROUP);
+    const stored = await this.#admin.listConsumerGroupOffsets(GROUP);
     const topics = await this.#admin.describeTopics([MAIN, LEDGER]);
     const key = ({ topic, partition }: { topic: string; partition: number }): string => `${topic}-${partition}`;
     const endOf = (at: { topic: string; partition: number }): number => ends.get(key(at))?.offset ?? -1;

@@ -1,4 +1,4 @@
-import type { AccessRule, AccessRuleFilter } from '../../client/admin/admin.ts';
+import type { AclBinding, AclBindingFilter } from '../../client/admin/admin.ts';
 import {
   AclOperation,
   type AclOperationName,
@@ -28,11 +28,11 @@ export interface RuleFlags {
   readonly idempotent?: boolean;
 }
 
-type Operation = AccessRule['operation'];
-type Pattern = Required<Pick<AccessRuleFilter, 'resourceType' | 'resourceName'>> &
-  Pick<AccessRuleFilter, 'patternType'>;
+type Operation = AclBinding['operation'];
+type Pattern = Required<Pick<AclBindingFilter, 'resourceType' | 'resourceName'>> &
+  Pick<AclBindingFilter, 'patternType'>;
 /** An access control entry: an ACL without its resource. */
-type Entry = Pick<AccessRule, 'principal' | 'host' | 'operation' | 'permission'>;
+type Entry = Pick<AclBinding, 'principal' | 'host' | 'operation' | 'permission'>;
 
 const PATTERN_TYPES = ['literal', 'prefixed', 'any', 'match'] as const;
 const RESOURCE_FLAGS = '--topic, --group, --transactional-id, --delegation-token, --user-principal, --cluster';
@@ -105,7 +105,7 @@ function operationsOfRole({ producer, consumer, idempotent }: RuleFlags, type: R
 
 function entriesOf(flags: RuleFlags, operations: readonly Operation[]): Entry[] {
   const of = (
-    permission: AccessRule['permission'],
+    permission: AclBinding['permission'],
     principals: readonly string[] = [],
     hosts: readonly string[] = [WILDCARD],
   ): Entry[] => {

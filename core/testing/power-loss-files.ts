@@ -6,7 +6,7 @@
  */
 import type { File, Files } from '../ports/files.ts';
 
-export class LosingFiles {
+export class PowerLossFiles {
   readonly files: Files;
   readonly #system: Files;
   /** The synced length of each file, by path. */
@@ -66,3 +66,6 @@ export class LosingFiles {
     return file;
   }
 }
+
+/** @deprecated Use PowerLossFiles. */
+export const LosingFiles = PowerLossFiles;

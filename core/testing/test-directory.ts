@@ -9,7 +9,7 @@ import { join } from 'node:path';
 
 const PREFIX = 'mqlab-test-';
 
-export function makeTestFolder(): string {
+export function createTestDirectory(): string {
   for (const name of readdirSync(tmpdir())) {
     const owner = new RegExp(`^${PREFIX}(\\d+)-[A-Za-z0-9]{6}$`).exec(name)?.[1];
     if (owner === undefined || isAlive(Number(owner))) continue;
@@ -32,3 +32,6 @@ function isAlive(pid: number): boolean {
     return (error as NodeJS.ErrnoException).code !== 'ESRCH';
   }
 }
+
+/** @deprecated Use createTestDirectory. */
+export const makeTestFolder = createTestDirectory;

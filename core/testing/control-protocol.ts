@@ -19,11 +19,14 @@ export type Task =
   | { readonly task: 'cut'; readonly ports: readonly number[] | 'all' }
   | { readonly task: 'heal' }
   /** Drops the next response to a client for this API, and closes its connection. */
-  | { readonly task: 'drop-answer'; readonly apiKey: number }
+  | { readonly task: 'drop-response'; readonly apiKey: number }
   /** Discards unsynced data and kills the process. There is no reply. */
   | { readonly task: 'power-off' };
 
-export type Answer =
+export type Reply =
   | { readonly done: number }
   /** Reports that a response was dropped. */
   | { readonly dropped: number };
+
+/** @deprecated Use Reply. */
+export type Answer = Reply;

@@ -13,7 +13,7 @@ import { DeleteAcls } from '../../protocol/messages/31-delete-acls.ts';
 import type { AdminCalls } from './admin-calls.ts';
 
 /** An ACL: allows or denies a principal an operation on a resource (KIP-140). */
-export interface AccessRule {
+export interface AclBinding {
   readonly resourceType: ResourceName;
   /** `*` with LITERAL matches all resources of the type. The CLUSTER resource is named `kafka-cluster`. */
   readonly resourceName: string;
@@ -27,11 +27,11 @@ export interface AccessRule {
 }
 
 /** Selects ACLs. An omitted field matches any value. MATCH finds all ACLs that apply to the named resource. */
-export interface AccessRuleFilter extends Partial<Omit<AccessRule, 'patternType'>> {
+export interface AclBindingFilter extends Partial<Omit<AclBinding, 'patternType'>> {
   readonly patternType?: 'LITERAL' | 'PREFIXED' | 'MATCH';
 }
 
-export function describeAccessRules(calls: AdminCalls, filter: AccessRuleFilter): Promise<readonly AccessRule[]> {
+export function describeAcls(calls: AdminCalls, filter: AclBindingFilter): Promise<readonly AclBinding[]> {
   return calls.retrying('describe ACLs', async () => {
     const response = await calls.atAny(DescribeAcls, filterCodes(filter));
     calls.check(response.errorCode, 'ACLs', response.errorMessage);
@@ -40,7 +40,7 @@ export function describeAccessRules(calls: AdminCalls, filter: AccessRuleFilter)
 }
 
 /** ACLs that already exist are unchanged. */
-export async function createAccessRules(calls: AdminCalls, rules: readonly AccessRule[]): Promise<void> {
+export async function createAcls(calls: AdminCalls, rules: readonly AclBinding[]): Promise<void> {
   const creations = rules.map(({ patternType, permission, ...rule }) => ({
     ...rule,
     resourceType: ResourceType[rule.resourceType],
@@ -55,10 +55,7 @@ export async function createAccessRules(calls: AdminCalls, rules: readonly Acces
 }
 
 /** Deletes the ACLs that match any filter, and returns them. */
-export function deleteAccessRules(
-  calls: AdminCalls,
-  filters: readonly AccessRuleFilter[],
-): Promise<readonly AccessRule[]> {
+export function deleteAcls(calls: AdminCalls, filters: readonly AclBindingFilter[]): Promise<readonly AclBinding[]> {
   return calls.retrying('delete ACLs', async () => {
     const { filterResults } = await calls.atController(DeleteAcls, { filters: filters.map(filterCodes) });
     for (const each of filterResults) calls.check(each.errorCode, 'ACLs', each.errorMessage);
@@ -66,7 +63,7 @@ export function deleteAccessRules(
   });
 }
 
-function filterCodes({ resourceType, patternType, operation, permission, ...filter }: AccessRuleFilter) {
+function filterCodes({ resourceType, patternType, operation, permission, ...filter }: AclBindingFilter) {
   return {
     resourceTypeFilter: ResourceType[resourceType ?? 'ANY'],
     resourceNameFilter: filter.resourceName ?? null,
@@ -88,14 +85,25 @@ interface RuleCodes {
   readonly permissionType: number;
 }
 
-function ruleOf({ resourceType, patternType, operation, permissionType, ...rule }: RuleCodes): AccessRule {
+function ruleOf({ resourceType, patternType, operation, permissionType, ...rule }: RuleCodes): AclBinding {
   return {
-    resourceType: nameOfCode(ResourceType, resourceType) as AccessRule['resourceType'],
+    resourceType: nameOfCode(ResourceType, resourceType) as AclBinding['resourceType'],
     resourceName: rule.resourceName,
-    patternType: nameOfCode(PatternType, patternType) as AccessRule['patternType'],
+    patternType: nameOfCode(PatternType, patternType) as AclBinding['patternType'],
     principal: rule.principal,
     host: rule.host,
-    operation: nameOfCode(AclOperation, operation) as AccessRule['operation'],
-    permission: nameOfCode(AclPermission, permissionType) as AccessRule['permission'],
+    operation: nameOfCode(AclOperation, operation) as AclBinding['operation'],
+    permission: nameOfCode(AclPermission, permissionType) as AclBinding['permission'],
   };
 }
+
+/** @deprecated Use describeAcls. */
+export const describeAccessRules = describeAcls;
+/** @deprecated Use createAcls. */
+export const createAccessRules = createAcls;
+/** @deprecated Use deleteAcls. */
+export const deleteAccessRules = deleteAcls;
+/** @deprecated Use AclBinding. */
+export type AccessRule = AclBinding;
+/** @deprecated Use AclBindingFilter. */
+export type AccessRuleFilter = AclBindingFilter;
