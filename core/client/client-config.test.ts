@@ -37,21 +37,21 @@ test('values may be text', () => {
 
 test.each([
   [{ 'linger.m': 5 }, /unknown setting "linger.m"; did you mean linger.ms/],
-  [{ nonsense: 5 }, /unknown setting "nonsense"; known: acks/],
-  [{ acks: '2' }, /acks: "2" ; expected one of all, -1, 0, 1/],
-  [{ 'linger.ms': -1 }, /linger.ms: -1 ; expected an integer from 0/],
+  [{ nonsense: 5 }, /unknown setting "nonsense"; known settings: acks/],
+  [{ acks: '2' }, /acks: invalid value "2"; expected one of all, -1, 0, 1/],
+  [{ 'linger.ms': -1 }, /linger.ms: invalid value -1; expected an integer from 0/],
   [{ 'batch.size': '1k' }, /batch.size/],
-  [{ 'bootstrap.servers': 'localhost' }, /bootstrap.servers: "localhost" ; expected HOST:PORT/],
+  [{ 'bootstrap.servers': 'localhost' }, /bootstrap.servers: invalid value "localhost"; expected HOST:PORT/],
   [{ 'bootstrap.servers': '' }, /bootstrap.servers/],
-  [{ 'enable.idempotence': true, acks: '1' }, /idempotence needs acks=all/],
+  [{ 'enable.idempotence': true, acks: '1' }, /idempotence requires acks=all/],
   [{ 'enable.idempotence': true, 'max.in.flight.requests.per.connection': 6 }, /from 1 to 5, not 6/],
   [{ 'max.in.flight.requests.per.connection': 6 }, /from 1 to 5, not 6/],
-  [{ 'compression.gzip.level': 0 }, /compression.gzip.level: 0 ; expected an integer from 1 to 9, or -1/],
+  [{ 'compression.gzip.level': 0 }, /compression.gzip.level: invalid value 0; expected an integer from 1 to 9, or -1/],
   [{ 'compression.zstd.level': 23 }, /from -131072 to 22/],
   [{ 'compression.lz4.level': 18 }, /from 1 to 17/],
   [{ 'security.protocol': 'TLS' }, /one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL/],
   [{ 'sasl.mechanism': 'GSSAPI' }, /one of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER/],
-  [{ 'sasl.jaas.config': {} }, /sasl.jaas.config: its value is not allowed/],
+  [{ 'sasl.jaas.config': {} }, /sasl.jaas.config: invalid value \(hidden\)/],
   [{ 'metadata.recovery.strategy': 'wait' }, /one of rebootstrap, none/],
   [{ 'delivery.timeout.ms': 1000 }, /delivery.timeout.ms: 1000 is below/],
 ])('a producer refuses %j', (input, message) => {
@@ -74,7 +74,7 @@ test.each([
   [{ 'group.protocol': 'consumer', 'session.timeout.ms': 6000 }, /session.timeout.ms: cannot be set/],
   [{ 'group.id': 'g', 'heartbeat.interval.ms': 45_000 }, /heartbeat.interval.ms/],
   [{ 'partition.assignment.strategy': 'best' }, /range, roundrobin, sticky, cooperative-sticky/],
-  [{ 'enable.auto.commit': true }, /needs a group.id/],
+  [{ 'enable.auto.commit': true }, /requires a group.id/],
 ])('a consumer refuses %j', (input, message) => {
   expect(() => parseConsumerConfig({ ...servers, ...input })).toThrow(message);
 });

@@ -57,7 +57,7 @@ export function flag(defaultValue: boolean): Setting<boolean> {
 export function text<T extends string | null>(defaultValue: T): Setting<string | T> {
   return {
     defaultValue,
-    allowed: 'a non-empty string',
+    allowed: defaultValue === '' ? 'a string' : 'a non-empty string',
     // Kafka trims every string.
     parse: (value) =>
       typeof value === 'string' && (value.trim() !== '' || defaultValue === '') ? value.trim() : undefined,

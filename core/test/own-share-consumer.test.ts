@@ -90,7 +90,7 @@ test('explicit: accepted, released, rejected, renewed; without a verdict no poll
     consumer.acknowledge(first[1]!, 'release');
     consumer.acknowledge(first[2]!, 'reject');
     consumer.acknowledge(first[3]!, 'renew');
-    expect(() => consumer.acknowledge(first[0]!)).toThrow(/has its verdict/);
+    expect(() => consumer.acknowledge(first[0]!)).toThrow(/is already acknowledged/);
     expect(await consumer.commitSync()).toEqual(new Map([['t-0', true]]));
     expect(told).toEqual([[0, [0, 1, 2, 3], null]]);
     const again = await pollUntil(consumer, 1);
@@ -145,7 +145,7 @@ test('a broker that restarts loses no record and no member', () =>
 test('settings and topics that do not fit are refused', () =>
   withBroker(quick, async ({ ports }) => {
     expect(() => member(ports, BROKER, { 'auto.offset.reset': 'earliest' })).toThrow(/cannot be set for a share group/);
-    expect(() => member(ports, BROKER, { 'group.id': undefined })).toThrow(/group.id: needed/);
+    expect(() => member(ports, BROKER, { 'group.id': undefined })).toThrow(/group.id: required/);
     const consumer = member(ports, BROKER, { 'allow.auto.create.topics': false });
     await expect(consumer.poll(10)).rejects.toMatchObject({ kind: 'ILLEGAL_STATE' });
     consumer.subscribe(['no name']);

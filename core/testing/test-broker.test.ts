@@ -77,7 +77,7 @@ test('the leader of three dies, another one leads, and nothing acknowledged is g
   expect((await cluster.leaderOf('orders')).id).not.toBe(leader.id);
   expect(await valuesIn(cluster.bootstrapServers, 'orders', 2)).toEqual(['before', 'after']);
   await producer.close();
-  expect(() => cluster.broker(7)).toThrow('no broker 7; brokers: 1, 2, 3');
+  expect(() => cluster.broker(7)).toThrow('unknown broker 7; the brokers are 1, 2, 3');
 });
 
 test('kill −9 of whoever started it leaves no process and no folder, also of a paused broker', async () => {
@@ -111,7 +111,7 @@ test('what cannot be is refused by name', async () => {
     'startBroker: unknown option "topic"; expected one of settings, topics',
   );
   await expect(startBroker({ topics: [{ name: 'a', partition: 3 } as never] })).rejects.toThrow(
-    'no option "partition"',
+    'unknown option "partition"',
   );
   await expect(startBroker({ settings: { 'num.partition': 3 } })).rejects.toThrow('num.partition');
   await expect(startCluster({ brokers: 0 })).rejects.toThrow('expected an integer from 1 to 9');

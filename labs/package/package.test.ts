@@ -207,7 +207,7 @@ test('the type declarations carry the TSDoc', ({ skip }) => {
     'core/client/admin/admin',
   ])
     for (const tag of ['@param', '@throws', '@example']) expect(types(path), path).toContain(tag);
-  expect(types('core/client/admin/deprecated-admin')).toContain('@deprecated');
+  expect(types('core/client/admin/admin')).toContain('@deprecated');
 });
 
 test('strict TypeScript knows it, and vitest runs with it', async ({ skip }) => {

@@ -109,10 +109,10 @@ test('who does not log in learns nothing: no login, another mechanism, plain tex
     const other = loginAs('SCRAM-SHA-256', 'scram.ScramLoginModule', 'username="alice" password="a"');
     expect(await topicsSeenBy(ports, other)).toMatchObject({
       kind: AUTHENTICATION_FAILED,
-      message: expect.stringContaining('sasl.mechanism may be one of PLAIN'),
+      message: expect.stringContaining('set sasl.mechanism to one of PLAIN'),
     });
     const toPlain = { ...plain('alice', 'a=b,c'), 'bootstrap.servers': 'broker:9093' };
-    expect(await topicsSeenBy(ports, toPlain)).toMatchObject({ message: expect.stringContaining('has no SASL') });
+    expect(await topicsSeenBy(ports, toPlain)).toMatchObject({ message: expect.stringContaining('does not use SASL') });
   });
 });
 

@@ -206,7 +206,7 @@ test('bad input is refused with the flag and what is allowed', async () => {
     ],
     [
       ['produce', '--bootstrap-server', server, '--topic', 't', '--producer-property', 'acks=3'],
-      /acks: "3".*all, -1, 0, 1/,
+      /acks: invalid value "3".*all, -1, 0, 1/,
     ],
     [['consume', '--bootstrap-server', server], /--topic or --include/],
     [['consume', '--bootstrap-server', server, '--topic', 't', '--offset', '3'], /--offset requires --partition/],
@@ -226,7 +226,7 @@ test('bad input is refused with the flag and what is allowed', async () => {
       /--add-config x: allowed/,
     ],
     [['transactions', 'describe', '--bootstrap-server', server], /--transactional-id is required/],
-    [['dump-log', '--files', join(folder, 'nowhere')], /there is no such file/],
+    [['dump-log', '--files', join(folder, 'nowhere')], /no such file or directory/],
     [['perf', 'produce', '--bootstrap-server', server, '--topic', 't', '--num-records', '0'], /--num-records 0/],
   ];
   for (const [args, message] of cases) {

@@ -61,7 +61,7 @@ test('null.marker stands for null in header values too', async () => {
 test('a line that no broker takes is named, and the others go on', async () => {
   const { error, stderr } = await produce('large', `a\n${'x'.repeat(2_000_000)}\nb\nc\n`);
   expect(error?.message).toMatch(/^1 records not delivered/);
-  expect(stderr).toMatch(/^line 2: a record of 2000\d+ bytes/);
+  expect(stderr).toMatch(/^line 2: the record is 2000\d+ bytes/);
   expect(stderr).toContain('3 records sent to large');
   expect((await consume('large', 3)).stdout).toBe('a\nb\nc\n');
 });

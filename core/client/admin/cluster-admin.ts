@@ -13,7 +13,6 @@ import {
   unregisterBroker,
   updateFeatures,
 } from './cluster.ts';
-import { DeprecatedAdmin } from './deprecated-admin.ts';
 import { alterReplicaLogDirsEach, describeLogDirsEach, type LogDirDescription, type ReplicaMove } from './log-dirs.ts';
 import {
   alterReassignmentsEach,
@@ -36,13 +35,12 @@ export interface DescribeClusterOptions extends CallOptions {
 }
 
 /** The methods of `Admin` for brokers, controllers, ACLs and replica placement. */
-export class ClusterAdmin extends DeprecatedAdmin {
+export class ClusterAdmin {
   /** For mqlab's own tools. Not part of the public API. */
   readonly calls: AdminCalls;
 
   /** @throws ConfigError if a setting is unknown or invalid. */
   constructor(ports: ClientPorts, config: AdminConfigInput) {
-    super();
     this.calls = new AdminCalls(ports, config);
   }
 
@@ -263,5 +261,30 @@ export class ClusterAdmin extends DeprecatedAdmin {
   /** Like {@link ClusterAdmin.alterReplicaLogDirs}, with `true` or an error per `topic-partition@broker`. */
   alterReplicaLogDirsEach(moves: readonly ReplicaMove[], options: CallOptions = {}): Promise<ItemResults<true>> {
     return alterReplicaLogDirsEach(this.calls, moves, options);
+  }
+
+  /** @deprecated Use {@link ClusterAdmin.describeAcls}. */
+  describeAccessRules(...args: Parameters<ClusterAdmin['describeAcls']>) {
+    return this.describeAcls(...args);
+  }
+
+  /** @deprecated Use {@link ClusterAdmin.createAcls}. */
+  createAccessRules(...args: Parameters<ClusterAdmin['createAcls']>) {
+    return this.createAcls(...args);
+  }
+
+  /** @deprecated Use {@link ClusterAdmin.deleteAcls}. */
+  deleteAccessRules(...args: Parameters<ClusterAdmin['deleteAcls']>) {
+    return this.deleteAcls(...args);
+  }
+
+  /** @deprecated Use {@link ClusterAdmin.listPartitionReassignments}. */
+  listReassignments(...args: Parameters<ClusterAdmin['listPartitionReassignments']>) {
+    return this.listPartitionReassignments(...args);
+  }
+
+  /** @deprecated Use {@link ClusterAdmin.alterPartitionReassignmentsEach}. */
+  alterReassignmentsEach(...args: Parameters<ClusterAdmin['alterPartitionReassignmentsEach']>) {
+    return this.alterPartitionReassignmentsEach(...args);
   }
 }

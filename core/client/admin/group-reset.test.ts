@@ -8,7 +8,7 @@ function adminOf(state = 'Empty'): Admin {
     at === 'earliest' ? 10 : at === 'latest' ? 50 : at === 5 ? 40 : -1;
   const answers = {
     describeGroups: async () => [{ state, type: 'Consumer' }],
-    listGroupOffsets: async () => new Map([['t-0', { topic: 't', partition: 0, offset: 30 }]]),
+    listConsumerGroupOffsets: async () => new Map([['t-0', { topic: 't', partition: 0, offset: 30 }]]),
     listOffsetsEach: async (places: readonly { topic: string; partition: number; at: string | number }[]) =>
       new Map(places.map((each) => [`${each.topic}-${each.partition}`, { offset: offsetAt(each.at) }])),
   };
@@ -43,5 +43,5 @@ test('without partitions: where the group has committed; new offsets lie within 
 
 test('nothing is planned for a group with members, or where there is nothing to shift', async () => {
   await expect(planReset(adminOf('Stable'), 'g', { kind: 'earliest' }, null)).rejects.toThrow('g is Stable');
-  await expect(planReset(adminOf(), 'g', { kind: 'shift', by: 1 }, both)).rejects.toThrow('nothing in t-1');
+  await expect(planReset(adminOf(), 'g', { kind: 'shift', by: 1 }, both)).rejects.toThrow('cannot shift t-1');
 });

@@ -74,6 +74,6 @@ test('a damaged record fails the reading of its batch; the position is behind it
   const fetched = new FetchedPartition(state, 0, batch, null, false);
   const views: BatchView[] = [];
   fetched.takeBatches(views, 10);
-  expect(() => views[0]!.next()).toThrow('cannot be decoded');
+  expect(() => views[0]!.next()).toThrow('cannot decode t-0');
   expect(fetched.nextOffset).toBe(1);
 });

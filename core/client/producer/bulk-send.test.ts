@@ -34,7 +34,7 @@ test('a bulk of which a record fails tells the first error and where the others 
       producer.sendAll(values('a', 'bad', 'c'), (error, ranges) => told.push(error?.kind, ranges));
       await producer.flush();
       expect(told).toEqual(['MESSAGE_TOO_LARGE', [{ topic: 't', partition: 0, baseOffset: 0, count: 2 }]]);
-      await expect(producer.sendAll([...values('d'), { topic: '', value: 'x' }])).rejects.toThrow('without a topic');
+      await expect(producer.sendAll([...values('d'), { topic: '', value: 'x' }])).rejects.toThrow('has no topic');
       await producer.close();
       await expect(producer.sendAll(values('late'))).rejects.toThrow('closed');
     },

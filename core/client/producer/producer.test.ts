@@ -157,6 +157,7 @@ test('after an unknown loss the epoch is raised and new records are accepted', (
       expect(await outcome(producer.send({ topic: 't', value: 'lost' }))).toMatchObject({ outcome: 'unknown' });
       expect(await outcome(producer.send({ topic: 't', value: 'b' }))).toBe(1);
       expect(broker.seen.at(-1)).toMatchObject({ producerEpoch: 1, baseSequence: 0 });
+      expect(producer.metrics).toMatchObject({ epochBumps: 1, epochsRaised: 1 });
       await producer.close();
     },
   ));

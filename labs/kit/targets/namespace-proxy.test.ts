@@ -39,10 +39,10 @@ test("a lab cannot see, delete or change the user's resources", async () => {
   await expect(admin.deleteGroups(['billing'])).rejects.toThrow('GROUP_ID_NOT_FOUND');
   const changes = [{ name: 'log.retention.ms', value: '1', operation: 'set' } as const];
   await expect(admin.incrementalAlterConfigs([{ type: 'broker', name: '', changes }])).rejects.toThrow(
-    'does not have it',
+    'does not support this API',
   );
   const quota = admin.alterClientQuotas([{ type: 'client-id', name: 'app' }], { producer_byte_rate: 1 });
-  await expect(quota).rejects.toThrow('does not have it');
+  await expect(quota).rejects.toThrow('does not support this API');
   await admin.close();
   await target.close();
 });

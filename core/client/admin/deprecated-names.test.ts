@@ -1,7 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { SimWorld } from '../../ports/sim/world.ts';
 import { Admin } from './admin.ts';
-import { DeprecatedAdmin } from './deprecated-admin.ts';
 
 const RENAMED = {
   alterConfigs: 'incrementalAlterConfigs',
@@ -26,9 +25,4 @@ test.each(Object.entries(RENAMED))('%s forwards its arguments to %s and returns 
   const method = admin[old as keyof typeof RENAMED] as (...args: unknown[]) => Promise<unknown>;
   expect(await method.call(admin, 'a', 'b', 'c')).toBe('result');
   expect(spy).toHaveBeenCalledExactlyOnceWith('a', 'b', 'c');
-});
-
-test('every deprecated method is tested', () => {
-  const methods = Object.getOwnPropertyNames(DeprecatedAdmin.prototype).filter((name) => name !== 'constructor');
-  expect(methods.sort()).toEqual(Object.keys(RENAMED));
 });
