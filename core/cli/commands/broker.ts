@@ -137,8 +137,9 @@ async function run(
     if (isStopping) process.exit(1);
     isStopping = true;
     const { bytesReceived, bytesSentFromMemory, bytesSentBySendfile, bytesSentByCopy } = ports.network.metrics;
+    // The benchmarks parse this line, also from older releases.
     log(
-      `${signal}: shutting down; received ${bytesReceived} bytes, sent ${bytesSentFromMemory} from memory, ${bytesSentBySendfile} by sendfile, ${bytesSentByCopy} copied from files`,
+      `${signal}: shutting down; received ${bytesReceived} bytes, sent ${bytesSentFromMemory} from memory, ${bytesSentBySendfile} by sendfile, ${bytesSentByCopy} of files by copy`,
     );
     broker.shutdown().then(
       () => process.exit(0),
