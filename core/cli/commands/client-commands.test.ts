@@ -223,7 +223,7 @@ test('bad input is refused with the flag and what is allowed', async () => {
     [['configs', '--bootstrap-server', server, '--alter', '--topic', 't'], /--alter requires --add-config/],
     [
       ['configs', '--bootstrap-server', server, '--alter', '--topic', 't', '--add-config', 'x'],
-      /--add-config x: allowed/,
+      /--add-config x: expected/,
     ],
     [['transactions', 'describe', '--bootstrap-server', server], /--transactional-id is required/],
     [['dump-log', '--files', join(folder, 'nowhere')], /no such file or directory/],
