@@ -1,9 +1,9 @@
 /**
- * Child processes that end with this one, however it ends: by itself, by a signal, by kill −9.
+ * Kills child processes when this process exits, even after SIGKILL.
  *
- * At its own end this process kills them. For an end of which it hears nothing, a shell is told the pids of those that live, a line whenever they change;
- * its input ends with this process, and it kills those of the last line. It is in a session of its own: no Ctrl-C ends it. Where there is no POSIX shell,
- * there is only the first.
+ * On a normal exit, an exit handler kills them. For all other cases, a watchdog shell receives the current pids on its
+ * stdin, and kills the last ones that it received when stdin closes. The shell runs in a separate session, so Ctrl-C
+ * does not stop it. Without a POSIX shell, only the exit handler applies.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -40,10 +40,10 @@ function tell(): void {
 function startShell(): Socket {
   const shell = spawn('sh', ['-c', SHELL_PROGRAM], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
   const input = shell.stdin as Socket;
-  // It may not be there, or be killed by somebody: the children are no worse off than without it.
+  // The watchdog is best effort. It may be missing or get killed.
   shell.on('error', () => {});
   input.on('error', () => {});
-  // This process does not stay alive for it.
+  // The watchdog must not keep this process alive.
   shell.unref();
   input.unref();
   return input;

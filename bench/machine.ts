@@ -1,7 +1,7 @@
 import { cpus, release, totalmem, type } from 'node:os';
 import type { Machine } from '@mqlab/reports/run-data.ts';
 
-/** The machine that a run happens on, as its data names it. */
+/** Describes this machine for run data. */
 export function thisMachine(): Machine {
   const cores = cpus();
   return {

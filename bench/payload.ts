@@ -1,23 +1,27 @@
 /**
- * What the records of a load hold: real text cut to the wanted size, or random text. Never zeros and never one record over and over: both
- * compress to nothing and make a broker look better than it is.
+ * A pool of record values, cut from real text or generated randomly. Zeros or one repeated record would compress too
+ * well and flatter the broker.
  *
- * Invariant: every value is exactly `recordBytes` long (or, as `real`, as long as the record it came from); the pool is larger than a batch, so that no batch holds a
- * value twice unless the source does. Shared memory brings it to the threads.
+ * Invariants: every value has exactly `recordBytes` bytes, or its original size with `real`. The pool is larger than a
+ * batch, so a batch has no duplicate values unless the source does. The pool is in shared memory, for the worker
+ * threads.
  */
 export interface Payload {
   readonly bytes: SharedArrayBuffer;
-  /** Value i lies from `ends[i - 1]` (0 for the first) to `ends[i]`. */
+  /** Value i spans from `ends[i - 1]` (0 for the first) to `ends[i]`. */
   readonly ends: Uint32Array;
-  /** What it is, for people. */
+  /** A description for reports. */
   readonly name: string;
 }
 
-/** Of a pool, in bytes: several times the largest batch. */
+/** Several times the largest batch. */
 const POOL_BYTES = 4 * 1024 * 1024;
 const POOL_VALUES_MAX = 20_000;
 
-/** Views of the thread's own copy: applications do not send from shared memory, and copying out of it costs twice as much. */
+/**
+ * Returns views of a thread-local copy. Applications do not send from shared memory, and copying from it costs twice as
+ * much.
+ */
 export function valuesOf(payload: Payload): Buffer[] {
   const values: Buffer[] = [];
   const own = Buffer.from(new Uint8Array(payload.bytes));
@@ -52,12 +56,12 @@ function poolCount(recordBytes: number): number {
   return Math.max(16, Math.min(POOL_VALUES_MAX, Math.ceil(POOL_BYTES / recordBytes)));
 }
 
-/** Real records, in their order, run together and cut to `recordBytes`; `real` keeps each as it is. */
+/** Concatenates the records and cuts them into values of `recordBytes`. `real` keeps each record unchanged. */
 export function recordPayload(records: readonly string[], recordBytes: number | 'real', name: string): Payload {
-  if (records.length === 0) throw new RangeError('no records for the payload');
+  if (records.length === 0) throw new RangeError('The payload needs at least one record');
   if (recordBytes === 'real') {
     const parts = records.slice(0, POOL_VALUES_MAX).map((record) => Buffer.from(record));
-    return packed(parts, `${name}, each as it is`);
+    return packed(parts, `${name}, unchanged`);
   }
   const parts: Uint8Array[] = [];
   let next = 0;
@@ -72,7 +76,7 @@ export function recordPayload(records: readonly string[], recordBytes: number | 
 
 const ALPHABET = Buffer.from('abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+/');
 
-/** Text of 64 letters by chance: six bits in each byte, so it hardly compresses. The same seed gives the same text. */
+/** Generates seeded random text from 64 characters. With six bits per byte, it barely compresses. */
 export function randomTextPayload(recordBytes: number, seed: number): Payload {
   let state = (seed ^ 0x9e37_79b9) >>> 0 || 1;
   const parts = Array.from({ length: poolCount(recordBytes) }, () => {

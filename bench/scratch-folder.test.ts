@@ -18,13 +18,13 @@ test('a run that ends early takes its folders along', () => {
 
 test("a session's folder that is left to the caller outlives the run", () => {
   const program = `
-    import { newDataDir, Session } from ${JSON.stringify(new URL('compare/session.ts', import.meta.url))};
+    import { Session } from ${JSON.stringify(new URL('compare/session.ts', import.meta.url))};
     const peer = { name: 'kept', driver: new URL('data:text/javascript,'), start: () => ({ stop() {} }) };
     const [kept, open] = [await Session.open({ peer }, false), await Session.open({ peer }, false)];
     await kept.close(true);
-    console.log([newDataDir('kept'), kept.dataDir, open.dataDir].join('\\n'));`;
+    console.log([kept.dataDir, open.dataDir].join('\\n'));`;
   const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' });
   const folders = stdout.trim().split('\n');
-  expect(folders.map(existsSync)).toEqual([true, true, false]);
-  for (const folder of folders.slice(0, 2)) rmdirSync(folder);
+  expect(folders.map(existsSync)).toEqual([true, false]);
+  rmdirSync(folders[0]!);
 });

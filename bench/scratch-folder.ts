@@ -1,4 +1,4 @@
-/** Temporary folders that go with this process: an interrupted run leaves no gigabytes behind. */
+/** Temporary directories that are deleted when this process exits, also after an interrupted run. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,14 +10,14 @@ function removeAll(): void {
 }
 
 export function scratchFolder(name: string): string {
-  // Not at load time: labs import this module in the browser too.
+  // Not registered at load time, because labs also import this module in the browser.
   if (!process.listeners('exit').includes(removeAll)) process.on('exit', removeAll);
   const folder = mkdtempSync(join(tmpdir(), `mqlab-${name}-`));
   folders.add(folder);
   return folder;
 }
 
-/** From now on it outlives this process. */
+/** Keeps the directory after this process exits. */
 export function keepScratch(folder: string): string {
   folders.delete(folder);
   return folder;
@@ -25,6 +25,6 @@ export function keepScratch(folder: string): string {
 
 export function removeScratch(folder: string): void {
   folders.delete(folder);
-  // A server that was just killed may still make a file.
+  // A server that was just killed may still create a file.
   rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
 }

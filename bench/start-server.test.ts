@@ -99,10 +99,10 @@ test('a line and a port: both', async () => {
 test('one that ends before it is ready: an error with what was expected and all that it said', async () => {
   const program = `console.log('first'); process.stderr.write('no end of line'); process.exitCode = 3;`;
   expect(await failureOf(program, { line: /serving/, ports: [1, 2] })).toBe(
-    'the tiny server ended with code 3 before it was ready; expected: a line with /serving/ and connections on port 1, 2\nfirst\nno end of line',
+    'the tiny server exited with code 3 before it was ready; expected: a line matching /serving/ and connections on port 1, 2\nfirst\nno end of line',
   );
   expect(await failureOf(`process.kill(process.pid, 'SIGTERM');${STAYS}`, { ports: [1] })).toBe(
-    'the tiny server ended with SIGTERM before it was ready; expected: connections on port 1',
+    'the tiny server exited with SIGTERM before it was ready; expected: connections on port 1',
   );
   expect(await failureOf('', ANY_LINE, { command: 'no-such-command-of-mqlab' })).toContain(
     'the tiny server did not start: spawn no-such-command-of-mqlab ENOENT',
@@ -112,7 +112,7 @@ test('one that ends before it is ready: an error with what was expected and all 
 test('one that is not ready in time is gone when that is said', async () => {
   const program = `process.on('SIGTERM', () => {}); console.log(process.pid);${STAYS}`;
   const message = await failureOf(program, { line: /ready/ }, { startMsMax: 3_000 });
-  expect(message).toContain('the tiny server was not ready within 3000 ms; expected: a line with /ready/\n');
+  expect(message).toContain('the tiny server was not ready within 3000 ms; expected: a line matching /ready/\n');
   expect(isAlive(Number(message.split('\n')[1]))).toBe(false);
 });
 
@@ -153,7 +153,7 @@ test('a grandchild that holds the output open delays neither an end nor an error
   expect(isAlive(leftOver[0]!)).toBe(true);
   const message = await failureOf(`${WITH_GRANDCHILD}process.exit(1);`, { line: /ready/ });
   leftOver.push(Number(/grandchild (\d+)/.exec(message)?.[1]));
-  expect(message).toContain('ended with code 1');
+  expect(message).toContain('exited with code 1');
 });
 
 test('what is kept of the output is bounded', async () => {
@@ -203,7 +203,7 @@ test('processes that are one server: all or none', async () => {
   const [port] = (await freePorts(1)) as [number];
   const listens = nodeCommand(`require('node:net').createServer().listen(${port}, '127.0.0.1')`, { ports: [port] });
   const ends = nodeCommand('process.exit(2)', ANY_LINE, { name: 'the other one' });
-  await expect(startServers([listens, ends])).rejects.toThrow('the other one ended with code 2');
+  await expect(startServers([listens, ends])).rejects.toThrow('the other one exited with code 2');
   const again = await startServers([listens]);
   await again.stop();
 });

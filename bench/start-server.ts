@@ -1,10 +1,9 @@
 /**
- * A server as a child process: started, awaited until it serves, ended.
+ * Starts a server as a child process, waits until it is ready, and stops it. The caller provides its configuration,
+ * data directory and ports.
  *
- * Invariants: it does not outlive this process, however that ends; what it says is kept in bounded memory and is part of every error; a grandchild that holds
- * its output open delays no end by more than `CLOSE_MS_MAX`.
- *
- * Left to others: its configuration, its data folder, its ports (`core/local-cluster/free-ports.ts`).
+ * Invariants: the server never outlives this process. Its output is kept in a bounded buffer and included in every
+ * error. A grandchild that holds the output open delays a stop by at most `CLOSE_MS_MAX`.
  */
 
 import { spawn } from 'node:child_process';
@@ -16,50 +15,59 @@ import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { endWithThisProcess } from './end-with-this-process.ts';
 
 export interface ServerCommand {
-  /** What errors call it. */
+  /** The name in error messages. */
   readonly name: string;
   readonly command: string;
   readonly args: readonly string[];
-  /** Over this process's environment. */
+  /** Added to this process's environment. */
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
   readonly ready: ReadyCondition;
-  /** A start that takes longer has failed. */
+  /** The startup timeout. */
   readonly startMsMax: number;
-  /** A clean end may take this long; then it is killed. */
+  /** The time allowed for a clean shutdown before SIGKILL. */
   readonly stopMsMax: number;
-  /** It is an mqlab broker. Where SIGTERM would kill it, the shutdown is requested through its stdin. */
+  /** Set for an mqlab broker. On platforms where SIGTERM would kill it, the shutdown is requested through stdin. */
   readonly hasLifeline?: boolean;
 }
 
-/** It serves once it has written a line of stdout or stderr in which `line` is found, and then all of `ports` accept connections on 127.0.0.1. */
+/**
+ * The server is ready once a line of stdout or stderr matches `line`, and all `ports` then accept connections on
+ * 127.0.0.1.
+ */
 export type ReadyCondition =
   | { readonly line: RegExp; readonly ports?: readonly number[] }
   | { readonly line?: undefined; readonly ports: readonly number[] };
 
 export interface RunningServer {
   readonly pid: number;
-  /** What `ready.line` found: the whole, then its groups. Empty where only ports were awaited. */
+  /** The match of `ready.line`, followed by its groups. Empty if only ports were awaited. */
   readonly ready: readonly string[];
-  /** Right before the process was started, on the scale of this thread's `performance.now()`. */
+  /** The value of `performance.now()` right before the process was started. */
   readonly startedAtMs: number;
-  /** From then until the ready condition was met. */
+  /** The time from `startedAtMs` until the server was ready. */
   readonly startMs: number;
-  /** The newest lines of both streams, oldest first; all that it wrote once `stop` or `kill` has resolved, as far as they are kept. */
+  /**
+   * Returns the most recent lines of both streams, oldest first. It includes the final lines once `stop` or `kill` has
+   * resolved.
+   */
   readonly output: () => readonly string[];
-  /** SIGTERM, and SIGKILL after `stopMsMax`. Resolves when the process is gone, at once if it has ended by itself. */
+  /** Sends SIGTERM, then SIGKILL after `stopMsMax`. Resolves when the process has exited. */
   readonly stop: () => Promise<void>;
-  /** SIGKILL, also during a `stop`. Resolves when the process is gone. */
+  /** Sends SIGKILL, also during a `stop`. Resolves when the process has exited. */
   readonly kill: () => Promise<void>;
 }
 
 const PORT_POLL_MS = 10;
-/** From the end of the process until its last lines are read. */
+/** How long to wait for remaining output after the process exits. */
 const CLOSE_MS_MAX = 2_000;
 const LINES_KEPT = 400;
 const LINE_CHARS_MAX = 2_000;
 
-/** Rejects when it cannot be started, ends before it serves, or does not serve in time; it is gone then. The error has what was expected and what it said. */
+/**
+ * Rejects if the server cannot be started, exits early or is not ready in time. The process has exited by then, and the
+ * error includes its output.
+ */
 export async function startServer(server: ServerCommand): Promise<RunningServer> {
   const startedAtMs = performance.now();
   const usesLifeline = server.hasLifeline === true && !platformHas('sigterm');
@@ -73,7 +81,7 @@ export async function startServer(server: ServerCommand): Promise<RunningServer>
   const closed = new Promise((resolve) => child.once('close', resolve));
   const ended = new Promise<string>((resolve) => {
     child.on('error', (error) => resolve(`did not start: ${error.message}`));
-    child.once('exit', (code, signal) => resolve(`ended with ${signal ?? `code ${code}`} before it was ready`));
+    child.once('exit', (code, signal) => resolve(`exited with ${signal ?? `code ${code}`} before it was ready`));
   });
   const end = async (first: NodeJS.Signals): Promise<void> => {
     if (usesLifeline && first === 'SIGTERM') requestShutdown(child.stdin);
@@ -113,13 +121,13 @@ export async function startServer(server: ServerCommand): Promise<RunningServer>
 
 export interface RunningServers {
   readonly pids: readonly number[];
-  /** From the start of the first process until the last one's ready condition was met. */
+  /** The time from starting the first process until the last one was ready. */
   readonly startMs: number;
-  /** One after the other, the last one first. */
+  /** Stops the processes sequentially, in reverse order. */
   readonly stop: () => Promise<void>;
 }
 
-/** Processes that are one server together, started side by side in this order. Rejects when one of them does; all are gone then. */
+/** Starts the processes of one server concurrently, in this order. If one fails, it stops the others and rejects. */
 export async function startServers(servers: readonly ServerCommand[]): Promise<RunningServers> {
   const starts = await Promise.allSettled(servers.map(startServer));
   const running = starts.flatMap((start) => (start.status === 'fulfilled' ? [start.value] : []));
@@ -136,10 +144,10 @@ export async function startServers(servers: readonly ServerCommand[]): Promise<R
   return { pids: running.map(({ pid }) => pid), startMs: readyAtMs - startedAtMs, stop };
 }
 
-/** The newest lines of some streams. Of a line that is longer than what is kept, its beginning. */
+/** Keeps the most recent lines of several streams. Long lines are truncated. */
 class Output {
   readonly #lines: string[] = [];
-  /** What each stream has written after its last line's end. */
+  /** The incomplete last line of each stream. */
   readonly #rests: string[];
   #onLine: (line: string) => void = () => {};
 
@@ -153,7 +161,7 @@ class Output {
       });
   }
 
-  /** The first line to come in which it is found, with its groups. */
+  /** Resolves with the match of the next line that matches. */
   lineWith(pattern: RegExp): Promise<readonly string[]> {
     return new Promise((resolve) => {
       this.#onLine = (line) => {
@@ -176,7 +184,7 @@ class Output {
   }
 }
 
-/** Asks until it does; rejects when aborted. */
+/** Polls until the port accepts a connection. Rejects when aborted. */
 async function accepts(port: number, signal: AbortSignal): Promise<void> {
   while (!(await isOpen(port, signal))) await delay(PORT_POLL_MS, null, { signal });
 }
@@ -194,7 +202,7 @@ function isOpen(port: number, signal: AbortSignal): Promise<boolean> {
 
 function wordsOf({ line, ports = [] }: ReadyCondition): string {
   const parts = [
-    ...(line === undefined ? [] : [`a line with ${line}`]),
+    ...(line === undefined ? [] : [`a line matching ${line}`]),
     ...(ports.length === 0 ? [] : [`connections on port ${ports.join(', ')}`]),
   ];
   return parts.join(' and ');

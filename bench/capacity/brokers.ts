@@ -1,8 +1,9 @@
 /**
- * How many machines: throughput by what one core was measured to keep up with, and safety, kept apart. Pure.
+ * Computes the number of machines from two separate requirements: throughput and fault tolerance.
  *
- * A broker's event loop takes one core, so a machine has a broker for each, and takes as many times as much, less a tenth for what cores share. That is a model, which `mqlab bench cores` tries.
- * Figures of a cluster elsewhere are a machine's already.
+ * A broker's event loop uses one core, so a machine runs one broker per core. The model assumes linear scaling minus 10
+ * % for contention, which `mqlab bench cores` checks. Measurements of an external cluster already cover a whole
+ * machine.
  */
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { derived, type Figures } from './figures.ts';
@@ -10,22 +11,22 @@ import type { CapacityInputs } from './inputs.ts';
 import { ruleOfThumb } from './rule-of-thumb.ts';
 import { measuredSizes, writeRecordsPerSecond } from './write-model.ts';
 
-/** One broker may be gone, and two copies are still there. */
+/** Two replicas remain after one broker fails. */
 const SAFE_BROKERS_MIN = 3;
-/** Of its maximum, where no open loop says what a broker keeps up with. */
+/** The share of the maximum that is assumed to be sustainable if no open-loop rate was sustained. */
 const KNEE_SHARE_UNKNOWN = 0.25;
 
-/** Of as many times one core as a machine has cores. */
+/** The share of linear scaling that several cores achieve. */
 const CORES_KEPT = 0.9;
 
-/** Whole cores of each machine; null where whole brokers of other machines were measured. */
+/** Returns the cores per machine, or null if whole brokers of an external cluster were measured. */
 function coresOf(inputs: CapacityInputs, figures: Readonly<Figures>): number | null {
   return figures.cores === undefined ? null : (inputs.cores ?? figures.cores.value);
 }
 
 /**
- * What one core keeps up with at this size of record: the knee of its own curve where it was measured. In between, the maximum by the line through what was,
- * times the share of its maximum that the nearest size kept up with.
+ * Returns the rate that one core sustains at this record size. For a size that was not measured, this is the
+ * interpolated maximum times the share that was sustained at the nearest measured size.
  */
 function kneeOf(figures: Readonly<Figures>, recordBytes: number, maximum: Figure): Figure {
   const kneeOfSize = (tag: string): Figure | undefined => figures[`knee-${tag}`];
@@ -39,18 +40,18 @@ function kneeOf(figures: Readonly<Figures>, recordBytes: number, maximum: Figure
     return derived(
       maximum.value * KNEE_SHARE_UNKNOWN,
       'bytes/s',
-      `no load of an open loop was kept up with: ${KNEE_SHARE_UNKNOWN * 100} % of the maximum is taken`,
+      `${KNEE_SHARE_UNKNOWN * 100} % of the maximum is assumed, because no tested rate was sustained`,
     );
   const share = Math.min(1, kneeOfSize(near)!.value / figures[`max-${near}`]!.value);
   const nearBytes = figures[`record-bytes-${near}`]!.value;
   return derived(
     maximum.value * share,
     'bytes/s',
-    `maximum × ${Number((share * 100).toPrecision(2))} %, the share that was kept up with at ${nearBytes} B`,
+    `maximum × ${Number((share * 100).toPrecision(2))} %, the share that was sustained with ${nearBytes} B records`,
   );
 }
 
-/** Also for sensitivity: how many machines other inputs would need. */
+/** Returns the machine count and its intermediate values. */
 export function brokersOf(inputs: CapacityInputs, figures: Readonly<Figures>) {
   const { replicas, recordBytes, consumerGroups, targetUtilization } = inputs;
   const { peakBytesPerSecond: peak } = ruleOfThumb(inputs);
@@ -69,11 +70,11 @@ export function brokersOf(inputs: CapacityInputs, figures: Readonly<Figures>) {
   const coresWorth = cores === null || cores === 1 ? 1 : cores * CORES_KEPT;
   const writes = (peak * replicas) / (writeBytesPerSecond * coresWorth);
   const reads = fetch === undefined ? 0 : (peak * (replicas - 1 + consumerGroups)) / (fetch.value * coresWorth);
-  const readWords = fetch === undefined ? '' : ' + peak × (replicas − 1 + groups) / gives';
+  const readWords = fetch === undefined ? '' : ' + peak × (replicas − 1 + groups) / fetch rate';
   const busy = derived(
     writes + reads,
     'count',
-    `peak × replicas / keeps up with${readWords}; a follower's append at the price of a produce`,
+    `peak × replicas / produce rate${readWords}; a follower's append costs as much as a produce`,
   );
   const throughput = Math.max(1, Math.ceil(busy.value / targetUtilization - 1e-9));
   const safety = replicas === 1 ? 1 : Math.max(SAFE_BROKERS_MIN, replicas);
@@ -86,39 +87,47 @@ export function brokersOf(inputs: CapacityInputs, figures: Readonly<Figures>) {
     ceiling,
     knee,
     cores,
-    /** What one machine keeps up with. */
+    /** The rate that one machine sustains. */
     machine: derived(
       knee.value * coresWorth,
       'bytes/s',
       cores === null
-        ? 'as measured: a whole broker'
+        ? 'measured on a whole broker'
         : cores === 1
-          ? 'it has one core'
-          : `one core × ${cores} cores × ${CORES_KEPT}: a broker for each core (mqlab cluster --brokers cores)`,
+          ? 'the machine has one core'
+          : `one core × ${cores} cores × ${CORES_KEPT}, with one broker per core (mqlab cluster --brokers cores)`,
     ),
-    planned: derived(knee.value * coresWorth * targetUtilization, 'bytes/s', `keeps up with × ${targetUtilization}`),
+    planned: derived(
+      knee.value * coresWorth * targetUtilization,
+      'bytes/s',
+      `sustained produce rate × ${targetUtilization}`,
+    ),
     busy,
-    byThroughput: derived(throughput, 'count', `busy / ${targetUtilization} of each, rounded up`),
+    byThroughput: derived(throughput, 'count', `fully loaded machines / ${targetUtilization}, rounded up`),
     bySafety: derived(
       safety,
       'count',
       replicas === 1
-        ? 'one replica: a lost machine is lost data, more machines do not help'
-        : `a machine for each replica, and at least ${SAFE_BROKERS_MIN}, so that one may be gone and writes go on`,
+        ? 'with one replica, a failed machine loses data however many machines there are'
+        : `one per replica and at least ${SAFE_BROKERS_MIN}, so that writes continue after one failure`,
     ),
-    figure: derived(count, 'count', replicas === 1 ? 'by throughput' : 'the larger of throughput + 1 and to lose one'),
-    utilization: derived((busy.value / count) * 100, '%', 'busy / machines'),
+    figure: derived(
+      count,
+      'count',
+      replicas === 1 ? 'machines for throughput' : 'max(machines for throughput + 1, machines for fault tolerance)',
+    ),
+    utilization: derived((busy.value / count) * 100, '%', 'fully loaded machines / machines'),
     utilizationOneDown: derived(
       (busy.value / Math.max(1, count - 1)) * 100,
       '%',
-      'busy / (machines − 1); not measured: there is one machine here',
+      'fully loaded machines / (machines − 1); not measured',
     ),
   };
 }
 
 export type Brokers = ReturnType<typeof brokersOf>;
 
-/** Of the sizes that were measured, the nearest first. */
+/** Returns the tags of the measured record sizes, nearest first. */
 function sizeTagsByDistance(figures: Readonly<Figures>, recordBytes: number): string[] {
   const distance = (bytes: number): number => Math.abs(Math.log(bytes / recordBytes));
   return Object.entries(figures)

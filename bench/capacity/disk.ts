@@ -17,30 +17,38 @@ export function diskOf(inputs: CapacityInputs, figures: Readonly<Figures>, broke
   const rolled = derived(
     partitions * replicas * RULE_SEGMENT_BYTES,
     'bytes',
-    'partitions × replicas × one segment of 1 GiB: only whole segments are deleted',
+    'partitions × replicas × 1 GiB, because retention deletes whole segments',
   );
-  const kept = derived(stored * replicas * days, 'bytes', 'stored a day × replicas × days');
-  const total = derived((kept.value + rolled.value) / RULE_DISK_FILL, 'bytes', `(kept + unrolled) / ${RULE_DISK_FILL}`);
+  const kept = derived(stored * replicas * days, 'bytes', 'stored per day × replicas × days');
+  const total = derived(
+    (kept.value + rolled.value) / RULE_DISK_FILL,
+    'bytes',
+    `(retained + awaiting deletion) / ${RULE_DISK_FILL}`,
+  );
   return {
     lines: (notes: Figure): PlanLine[] => [
-      line('bytes-per-day', 'values a day', derived(bytesPerDay, 'bytes', 'messages a day × bytes')),
+      line('bytes-per-day', 'payload per day', derived(bytesPerDay, 'bytes', 'messages per day × message size')),
       line(
         'disk-factor',
-        `on disk for each byte, ${compression}`,
+        `disk bytes per payload byte (${compression})`,
         factor ?? null,
         undefined,
-        `bytes on disk with ${compression} were not measured: 1 is taken`,
+        `compression=${compression} was not measured, so 1 is assumed`,
       ),
       line(
         'stored-per-day',
-        'stored a day',
-        derived(stored, 'bytes', factor === undefined ? 'values a day × 1' : 'values a day × factor'),
+        'stored per day',
+        derived(
+          stored,
+          'bytes',
+          factor === undefined ? 'payload per day × 1' : 'payload per day × disk bytes per payload byte',
+        ),
       ),
-      line('kept', 'kept, over all machines', kept),
-      line('unrolled', 'segments not yet deleted, at most', rolled),
-      line('disk-fill', 'disk that may be filled', borrowed(RULE_DISK_FILL * 100, '%', 'the notes')),
-      line('disk', 'disk, over all machines', total, notes),
-      line('disk-per-broker', 'disk of each machine', derived(total.value / brokers.count, 'bytes', 'disk / machines')),
+      line('kept', 'retained data, all machines', kept),
+      line('unrolled', 'segments awaiting deletion, at most', rolled),
+      line('disk-fill', 'maximum disk utilization', borrowed(RULE_DISK_FILL * 100, '%', 'a common rule of thumb')),
+      line('disk', 'disk, all machines', total, notes),
+      line('disk-per-broker', 'disk per machine', derived(total.value / brokers.count, 'bytes', 'disk / machines')),
     ],
   };
 }

@@ -3,7 +3,7 @@ import type { Figure } from '@mqlab/reports/run-data.ts';
 
 export type Figures = Record<string, Figure>;
 
-/** `1k`, `100b`: how a size stands in the names of figures. */
+/** Returns a record size as it appears in metric names, such as `1k` or `100b`. */
 export function sizeTag(recordBytes: number): string {
   return recordBytes % 1024 === 0 ? `${recordBytes / 1024}k` : `${recordBytes}b`;
 }

@@ -1,31 +1,31 @@
-/** What a user knows of the load to come: the inputs of a plan, and those of the interview's notes. */
+/** The workload to plan for. */
 export interface CapacityInputs {
   readonly users: number;
-  /** Of each user in a day. */
+  /** Per day. */
   readonly messagesPerUser: number;
-  /** Of one message. */
+  /** The size of one message. */
   readonly recordBytes: number;
-  /** Peak over the average of the day. */
+  /** The peak rate divided by the daily average. */
   readonly peakFactor: number;
   readonly replicas: number;
-  /** Of each machine; null: as many as the machine has that was measured. */
+  /** Cores per machine. Null means those of the measured machine. */
   readonly cores: number | null;
   readonly retentionSeconds: number;
-  /** Of what a broker was measured to do: the rest is for the unforeseen. */
+  /** The share of the sustained rate to use at peak, from 0 to 1. The rest is headroom. */
   readonly targetUtilization: number;
-  /** Consumer groups that each read everything. */
+  /** Consumer groups that each read every message. */
   readonly consumerGroups: number;
-  /** What one consumer takes to process one record; null: nothing is said, so only what reading costs counts. */
+  /** Processing time per record. If null, only the cost of fetching counts. */
   readonly consumerMsPerRecord: number | null;
-  /** How far behind a consumer may be and still read from memory. */
+  /** The consumer lag that the page cache must cover. */
   readonly lagSeconds: number;
-  /** As stored: producers compress. */
+  /** The producers' compression type, which is also the format on disk. */
   readonly compression: string;
 }
 
 export const DAY_SECONDS = 86_400;
 
-/** The example of the notes; what the notes do not say stands at this tool's defaults. */
+/** The usual interview example. Inputs that it does not specify have the planner's defaults. */
 export const EXAMPLE_INPUTS: CapacityInputs = {
   users: 1e6,
   messagesPerUser: 100,
@@ -41,10 +41,10 @@ export const EXAMPLE_INPUTS: CapacityInputs = {
   compression: 'none',
 };
 
-/** The same load, planned so that an acknowledged record survives the loss of a broker: three replicas, as the lab `acks` found. */
+/** The default inputs: the example with three replicas, so that acknowledged records survive a broker failure. */
 export const PLAN_INPUTS: CapacityInputs = { ...EXAMPLE_INPUTS, replicas: 3 };
 
-/** Which of them the notes name. */
+/** The inputs that the example specifies. */
 export const EXAMPLE_INPUT_NAMES = [
   'users',
   'messagesPerUser',

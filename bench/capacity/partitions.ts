@@ -13,15 +13,15 @@ export function parallelOf(inputs: CapacityInputs, figures: Readonly<Figures>, b
     writeBytesPerSecond,
     'bytes/s',
     brokers.cores === null
-      ? 'one partition on one broker alone, as above'
-      : 'one core leads it, and keeps up with as above',
+      ? 'the sustained produce rate of one broker'
+      : 'the sustained produce rate of the core that leads it',
   );
   const byWrites = Math.max(1, Math.ceil(peak / (writeBytesPerSecond * targetUtilization) - 1e-9));
   const reading = figures['fetch-records-1'];
   const processing =
     consumerMsPerRecord === null
       ? null
-      : derived(1000 / consumerMsPerRecord, 'records/s', `a second / ${consumerMsPerRecord} ms for each record`);
+      : derived(1000 / consumerMsPerRecord, 'records/s', `1 s / ${consumerMsPerRecord} ms per record`);
   const rates = [reading?.value, processing?.value].filter((rate): rate is number => rate !== undefined);
   const perConsumer =
     rates.length === 0 ? null : processing !== null && processing.value <= Math.min(...rates) ? processing : reading!;
@@ -32,23 +32,23 @@ export function parallelOf(inputs: CapacityInputs, figures: Readonly<Figures>, b
   return {
     partitions,
     lines: [
-      line('per-partition', 'one partition takes', perPartition),
+      line('per-partition', 'throughput per partition', perPartition),
       line(
         'per-consumer',
-        'one consumer takes',
+        'throughput per consumer',
         perConsumer,
         undefined,
-        'no consumer was measured; say --consumer-ms-per-record',
+        'no consumer was measured; use --consumer-ms-per-record',
       ),
       line(
         'partitions-by-writes',
-        'partitions, by writing',
-        derived(byWrites, 'count', `peak / one partition ${share}`),
+        'partitions for produce throughput',
+        derived(byWrites, 'count', `peak / throughput per partition ${share}`),
       ),
       line(
         'consumers',
-        consumerGroups === 1 ? 'consumers' : `consumers of each of ${consumerGroups} groups`,
-        consumers === null ? null : derived(consumers, 'count', `peak / one consumer ${share}`),
+        consumerGroups === 1 ? 'consumers' : `consumers in each of ${consumerGroups} groups`,
+        consumers === null ? null : derived(consumers, 'count', `peak / throughput per consumer ${share}`),
       ),
       line(
         'partitions',
@@ -56,7 +56,7 @@ export function parallelOf(inputs: CapacityInputs, figures: Readonly<Figures>, b
         derived(
           partitions,
           'count',
-          `the largest of both and of ${brokers.cores === null ? 'machines: a consumer has one at least, and each broker' : 'all cores: a consumer has one at least, and each core'} leads one`,
+          `max(partitions for produce throughput, consumers, ${brokers.cores === null ? 'machines' : 'cores of all machines'})`,
         ),
       ),
     ],

@@ -1,13 +1,13 @@
 import type { Figure } from '@mqlab/reports/run-data.ts';
 
 export interface PlanLine {
-  /** Stable, for scripts: `brokers`. */
+  /** A stable identifier for scripts, such as `brokers`. */
   readonly name: string;
   readonly words: string;
-  /** null: no run took it; `missing` says why. */
+  /** Null if the value was not measured. `missing` then gives the reason. */
   readonly figure: Figure | null;
   readonly missing?: string;
-  /** What the notes' formula says of the same. */
+  /** The value according to a common rule of thumb. The name is part of the `--json` output. */
   readonly notes?: Figure;
 }
 
@@ -17,6 +17,6 @@ export function line(name: string, words: string, figure: Figure | null, notes?:
     words,
     figure,
     ...(notes === undefined ? {} : { notes }),
-    ...(figure === null ? { missing: missing ?? 'no run measured it' } : {}),
+    ...(figure === null ? { missing: missing ?? 'not measured' } : {}),
   };
 }

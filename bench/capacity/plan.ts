@@ -1,8 +1,8 @@
 /**
- * The plan: from inputs and measured figures to machines, disk, memory, partitions and consumers, with the notes' formula beside it.
+ * Computes machines, disk, memory, partitions and consumers from a workload and measurements. The function is pure.
  *
- * Invariant: every number is a Figure that says whether it was measured, derived (with its formula), borrowed (from whom) or given. Pure: the same inputs and
- * figures give the same plan. A figure that no run took leaves its line without a number and with the reason.
+ * Invariant: every number is labeled as given, measured, recorded, derived or borrowed. Derived numbers include their
+ * formula and borrowed ones their source. A value that was not measured is null and has a reason.
  */
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { brokersOf } from './brokers.ts';
@@ -23,13 +23,13 @@ export interface PlanSection {
 export interface Plan {
   readonly sections: readonly PlanSection[];
   readonly brokers: number;
-  /** By throughput alone, without the loss of one. */
+  /** The machines needed for throughput, without a spare. */
   readonly brokersByThroughput: number;
   readonly limits: readonly string[];
 }
 
 const GUIDE = "Apache Kafka's operations guide";
-/** Two of three controllers still are a majority when one is lost. */
+/** Three controllers keep a majority after one failure. */
 const CONTROLLERS = 3;
 const CONTROLLER_BYTES = 5e9;
 export const KAFKA_HEAP_BYTES = 6 * 2 ** 30;
@@ -53,48 +53,52 @@ export interface PlanOptions {
 export function planCapacity(inputs: CapacityInputs, taken: Readonly<Figures>, options: PlanOptions = {}): Plan {
   const { said, ruleInputs = inputs, fallback } = options;
   const figures = withFallback(taken, fallback);
-  const notes = ruleOfThumb(ruleInputs);
+  const rule = ruleOfThumb(ruleInputs);
   const fromRule = (value: number, unit: string, source: string): Figure =>
-    borrowed(value, unit, `the notes: ${source}`);
+    borrowed(value, unit, `a common rule of thumb: ${source}`);
   const load = ruleOfThumb(inputs);
   const brokers = brokersOf(inputs, figures);
   const disk = diskOf(inputs, figures, brokers);
   const parallel = parallelOf(inputs, figures, brokers);
   const rss = figures['rss-peak'];
   const writtenPerBroker = (load.peakBytesPerSecond * inputs.replicas) / brokers.count;
-  const one = brokers.cores === null ? 'one broker' : 'one core';
+  const unit = brokers.cores === null ? 'per broker' : 'per core';
   const leadersPerBroker = Math.ceil(parallel.partitions / brokers.count);
   const cache = derived(
     writtenPerBroker * inputs.lagSeconds,
     'bytes',
-    `peak written per machine × ${inputs.lagSeconds} s that a consumer may lag (${GUIDE}: 30 s at least)`,
+    `peak write rate per machine × ${inputs.lagSeconds} s of consumer lag (${GUIDE} suggests 30 s)`,
   );
 
   const sections: PlanSection[] = [
     {
-      title: 'Given',
+      title: 'Inputs',
       claim: '',
-      lines: givenLines(inputs, (name) => (said === undefined || said.has(name) ? 'as asked' : 'default')),
+      lines: givenLines(inputs, (name) => (said === undefined || said.has(name) ? 'specified' : 'default')),
     },
     {
       title: 'Load',
       claim: 'C80',
       lines: [
-        line('records-per-day', 'messages a day', derived(notes.recordsPerDay, 'count', 'users × messages')),
-        line('records-per-second', 'average', derived(notes.recordsPerSecond, 'records/s', 'a day / 86,400 s')),
+        line('records-per-day', 'messages per day', derived(rule.recordsPerDay, 'count', 'users × messages')),
+        line(
+          'records-per-second',
+          'average rate',
+          derived(rule.recordsPerSecond, 'records/s', 'messages per day / 86,400 s'),
+        ),
         line(
           'bytes-per-second',
-          'average, bytes',
-          derived(notes.bytesPerSecond, 'bytes/s', 'average × bytes of a message'),
+          'average throughput',
+          derived(rule.bytesPerSecond, 'bytes/s', 'average × message size'),
         ),
         line(
           'peak-records-per-second',
-          'peak',
-          derived(notes.peakRecordsPerSecond, 'records/s', 'average × peak factor'),
+          'peak rate',
+          derived(rule.peakRecordsPerSecond, 'records/s', 'average × peak factor'),
         ),
         line(
           'peak-bytes-per-second',
-          'peak, bytes',
+          'peak throughput',
           derived(load.peakBytesPerSecond, 'bytes/s', 'average × peak factor'),
         ),
       ],
@@ -105,107 +109,93 @@ export function planCapacity(inputs: CapacityInputs, taken: Readonly<Figures>, o
       lines: [
         line(
           'knee',
-          `${one} keeps up with`,
+          `sustained produce rate ${unit}`,
           brokers.knee,
-          borrowed(RULE_BROKER_BYTES_PER_SECOND, 'bytes/s', 'the notes: what one broker carries'),
+          borrowed(RULE_BROKER_BYTES_PER_SECOND, 'bytes/s', 'a common rule of thumb: throughput per broker'),
         ),
-        line('machine', 'one machine keeps up with', brokers.machine),
-        line('broker-planned', 'of that the plan uses', brokers.planned),
-        line('broker-write', `${one} takes flat out, with a queue`, brokers.write),
+        line('machine', 'sustained produce rate per machine', brokers.machine),
+        line('broker-planned', 'planned produce rate per machine', brokers.planned),
+        line('broker-write', `maximum produce rate ${unit}`, brokers.write),
         ...(figures['max-all-cores'] === undefined
           ? []
-          : [line('machine-write', 'all cores took, with the generator on them', figures['max-all-cores'])]),
-        line(
-          'generator-ceiling',
-          "the load generator's own ceiling",
-          brokers.ceiling,
-          undefined,
-          'no ceiling was measured',
-        ),
-        line(
-          'broker-fetch',
-          `${one} gives, to one consumer`,
-          figures['fetch-1'] ?? null,
-          undefined,
-          'no fetch was measured',
-        ),
-        line('busy', 'machines at their knee that the peak would fill', brokers.busy),
-        line('brokers-by-throughput', 'machines, by throughput', brokers.byThroughput),
-        line('brokers-by-safety', 'machines, to lose one', brokers.bySafety),
+          : [line('machine-write', 'maximum of all cores, with local producers', figures['max-all-cores'])]),
+        line('generator-ceiling', 'load generator limit', brokers.ceiling, undefined, 'not measured'),
+        line('broker-fetch', `fetch rate ${unit}, one consumer`, figures['fetch-1'] ?? null, undefined, 'not measured'),
+        line('busy', 'fully loaded machines at peak', brokers.busy),
+        line('brokers-by-throughput', 'machines for throughput', brokers.byThroughput),
+        line('brokers-by-safety', 'machines for fault tolerance', brokers.bySafety),
         line(
           'brokers',
           'machines',
           brokers.figure,
-          fromRule(notes.brokers, 'count', '2 × (peak MB/s × replicas / 100) + 1, not rounded'),
+          fromRule(rule.brokers, 'count', '2 × (peak MB/s × replicas / 100) + 1, not rounded'),
         ),
-        line('utilization', 'busy share of each, at the peak', brokers.utilization),
+        line('utilization', 'utilization at peak', brokers.utilization),
         ...(inputs.replicas > 1
-          ? [line('utilization-one-down', 'the same with one machine down', brokers.utilizationOneDown)]
+          ? [line('utilization-one-down', 'utilization with one machine down', brokers.utilizationOneDown)]
           : []),
         ...networkLines(inputs, load.peakBytesPerSecond, brokers.count),
       ],
     },
     {
-      title: 'Controllers, on machines of their own',
+      title: 'Dedicated controllers',
       claim: 'C81',
       lines: [
         line(
           'controllers',
           'controllers',
-          borrowed(CONTROLLERS, 'count', `${GUIDE}: 3 or 5, apart from the brokers; 3 bear the loss of one`),
+          borrowed(CONTROLLERS, 'count', `${GUIDE}: 3 or 5, separate from the brokers; 3 tolerate one failure`),
         ),
         line(
           'controller-memory',
-          'memory of each',
+          'memory per controller',
           borrowed(CONTROLLER_BYTES, 'bytes', `${GUIDE}, for a typical cluster`),
         ),
-        line('controller-disk', 'disk of each', borrowed(CONTROLLER_BYTES, 'bytes', `${GUIDE}, for a typical cluster`)),
+        line(
+          'controller-disk',
+          'disk per controller',
+          borrowed(CONTROLLER_BYTES, 'bytes', `${GUIDE}, for a typical cluster`),
+        ),
       ],
     },
     {
       title: 'Disk',
       claim: 'C82',
-      lines: disk.lines(fromRule(notes.diskBytes, 'bytes', 'a day × replicas × days / 0.7')),
+      lines: disk.lines(fromRule(rule.diskBytes, 'bytes', 'payload per day × replicas × days / 0.7')),
     },
     {
-      title: 'Memory of each machine',
+      title: 'Memory per machine',
       claim: 'C83',
       lines: [
         line(
           'heap',
-          'heap of Apache Kafka',
-          borrowed(KAFKA_HEAP_BYTES, 'bytes', `${GUIDE}: what busy clusters run with (-Xmx6g)`),
-          fromRule(RULE_HEAP_BYTES.min, 'bytes', 'heap of 10 to 15 GB; the lower end'),
+          'Apache Kafka heap',
+          borrowed(KAFKA_HEAP_BYTES, 'bytes', `${GUIDE}: the setting of a busy cluster (-Xmx6g)`),
+          fromRule(RULE_HEAP_BYTES.min, 'bytes', 'the lower end of a 10 to 15 GB heap'),
         ),
         line(
           'kafka-heap',
-          'its default, for a test machine',
+          'Apache Kafka default heap',
           borrowed(SCRIPT_HEAP_BYTES, 'bytes', "KAFKA_HEAP_OPTS of Kafka's start script"),
         ),
         line(
           'own-process',
-          brokers.cores === null
-            ? "this project's broker took, in the run"
-            : "this project's brokers took, of all cores",
+          brokers.cores === null ? 'peak RSS of the mqlab broker' : 'peak RSS of all mqlab brokers',
           rss ?? null,
           undefined,
-          'the broker is no process of this machine',
+          'the broker does not run on this machine',
         ),
         line(
           'page-cache',
-          'page cache, to read what is lagging from memory',
+          'page cache for lagging consumers',
           cache,
-          fromRule(
-            leadersPerBroker * notes.cacheBytesPerLeader,
-            'bytes',
-            'leader partitions of a broker × 1 GiB × 25 %',
-          ),
+          fromRule(leadersPerBroker * rule.cacheBytesPerLeader, 'bytes', 'leader partitions per broker × 1 GiB × 25 %'),
         ),
         line(
           'memory',
           'memory',
-          derived(KAFKA_HEAP_BYTES + cache.value, 'bytes', 'heap + page cache; the system wants some more'),
-          fromRule(RULE_HEAP_BYTES.min + leadersPerBroker * notes.cacheBytesPerLeader, 'bytes', 'heap + page cache'),
+          derived(KAFKA_HEAP_BYTES + cache.value, 'bytes', 'heap + page cache; add some for the operating system'),
+          fromRule(RULE_HEAP_BYTES.min + leadersPerBroker * rule.cacheBytesPerLeader, 'bytes', 'heap + page cache'),
         ),
       ],
     },
@@ -223,33 +213,33 @@ function givenLines(inputs: CapacityInputs, from: (name: keyof CapacityInputs) =
   const input = (name: keyof CapacityInputs & string, words: string, unit: string, factor = 1): PlanLine =>
     line(name, words, given((inputs[name] as number) * factor, unit, from(name)));
   return [
-    input('users', 'users a day', 'count'),
-    input('messagesPerUser', 'messages of each user', 'count'),
-    input('recordBytes', 'bytes of a message', 'B'),
-    input('peakFactor', 'peak over the average', 'ratio'),
-    input('replicas', 'replicas', 'count'),
-    ...(inputs.cores === null ? [] : [input('cores', 'cores of each machine', 'count')]),
+    input('users', 'daily users', 'count'),
+    input('messagesPerUser', 'messages per user per day', 'count'),
+    input('recordBytes', 'message size', 'B'),
+    input('peakFactor', 'peak-to-average ratio', 'ratio'),
+    input('replicas', 'replication factor', 'count'),
+    ...(inputs.cores === null ? [] : [input('cores', 'cores per machine', 'count')]),
     input('retentionSeconds', 'retention', 'days', 1 / DAY_SECONDS),
     input('targetUtilization', 'target utilization', '%', 100),
-    input('consumerGroups', 'consumer groups that read everything', 'count'),
-    ...(inputs.consumerMsPerRecord === null ? [] : [input('consumerMsPerRecord', 'processing of one record', 'ms')]),
-    input('lagSeconds', 'lag to be read from memory', 's'),
+    input('consumerGroups', 'consumer groups', 'count'),
+    ...(inputs.consumerMsPerRecord === null ? [] : [input('consumerMsPerRecord', 'processing time per record', 'ms')]),
+    input('lagSeconds', 'lag served from page cache', 's'),
   ];
 }
 
-/** A network card is chosen for the peak, with the load of a lost broker on the others. */
+/** The network must carry the peak with one broker down. */
 function networkLines({ replicas, consumerGroups }: CapacityInputs, peak: number, brokers: number): PlanLine[] {
   const left = replicas === 1 ? brokers : Math.max(1, brokers - 1);
   const sharedBy = left === brokers ? 'machines' : '(machines − 1)';
   return [
     line(
       'network-in',
-      'network into each, at worst',
+      'network in per machine, worst case',
       derived((peak * replicas) / left, 'bytes/s', `peak × replicas / ${sharedBy}`),
     ),
     line(
       'network-out',
-      'network out of each, at worst',
+      'network out per machine, worst case',
       derived(
         (peak * (replicas - 1 + consumerGroups)) / left,
         'bytes/s',

@@ -1,16 +1,16 @@
 /**
- * The formulas of the notes (claims C80 to C83), computed exactly, with the constants that they take for granted. No rounding but where the notes
- * themselves must round to come to their answer.
+ * A common rule of thumb for sizing Kafka (claims C80 to C83), with the constants that it assumes. Results are not
+ * rounded unless the name says so.
  */
 import { type CapacityInputs, DAY_SECONDS } from './inputs.ts';
 
-/** MB/s that one broker is taken to carry. */
+/** The assumed throughput of one broker. */
 export const RULE_BROKER_BYTES_PER_SECOND = 100e6;
-/** Part of a disk that may be filled. */
+/** The maximum disk utilization. */
 export const RULE_DISK_FILL = 0.7;
 export const RULE_HEAP_BYTES = { min: 10e9, max: 15e9 } as const;
 export const RULE_SEGMENT_BYTES = 2 ** 30;
-/** Part of a leader's active segment that should be in memory. */
+/** The share of a leader's active segment that should be in the page cache. */
 export const RULE_CACHED_SHARE = 0.25;
 
 export interface RuleOfThumb {
@@ -20,12 +20,12 @@ export interface RuleOfThumb {
   readonly peakBytesPerSecond: number;
   readonly peakRecordsPerSecond: number;
   readonly bytesPerDay: number;
-  /** 2 × (peak × replicas / 100 MB/s) + 1 as it is written. */
+  /** 2 × (peak × replicas / 100 MB/s) + 1. */
   readonly brokers: number;
-  /** The same with the bracket rounded up first. */
+  /** The same, with the term in parentheses rounded up first. */
   readonly brokersBracketUp: number;
   readonly diskBytes: number;
-  /** Of page cache for each leader partition, over the whole cluster. */
+  /** The page cache needed per leader partition. */
   readonly cacheBytesPerLeader: number;
 }
 

@@ -1,8 +1,9 @@
 /**
- * What one broker takes at a size of record that may not have been measured: time for each record = a + b × bytes, through the two nearest measured sizes.
+ * Estimates produce throughput at any record size. The time per record is a + b × bytes, fitted to the two nearest
+ * measured sizes. With only one measured size, bytes per second are assumed to be constant.
  *
- * Invariant: at a measured size the measured figure itself comes back. With one size only, bytes per second are taken to be the same at every size, and the
- * source says so. Neither a nor b is ever below zero: noise must not make a larger record quicker.
+ * Invariants: a measured size returns the measurement itself. Neither a nor b is negative, so noise cannot make larger
+ * records faster.
  */
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { derived, type Figures } from './figures.ts';
@@ -26,24 +27,24 @@ export function writeRecordsPerSecond(sizes: readonly MeasuredSize[], recordByte
   const exact = sizes.find((size) => size.recordBytes === recordBytes);
   if (exact !== undefined) return exact.recordsPerSecond;
   const [only] = sizes;
-  if (only === undefined) throw new Error('no throughput was measured');
+  if (only === undefined) throw new Error('Cannot plan capacity: no produce throughput was measured');
   if (sizes.length === 1) {
     const value = (only.recordsPerSecond.value * only.recordBytes) / recordBytes;
     return derived(
       value,
       'records/s',
-      `measured at ${only.recordBytes} B; the same bytes per second taken for granted`,
+      `measured with ${only.recordBytes} B records; the same bytes per second are assumed`,
     );
   }
   const [small, large] = nearestTwo(sizes, recordBytes);
   const secondsOf = (size: MeasuredSize): number => 1 / size.recordsPerSecond.value;
   const slope = (secondsOf(large) - secondsOf(small)) / (large.recordBytes - small.recordBytes);
   const fixed = secondsOf(small) - slope * small.recordBytes;
-  const through = `a + b × bytes for a record, through ${small.recordBytes} and ${large.recordBytes} B as measured`;
-  if (slope < 0) return derived(1 / secondsOf(small), 'records/s', `${through}; b taken as 0`);
+  const through = `time per record = a + b × bytes, fitted to the results for ${small.recordBytes} B and ${large.recordBytes} B`;
+  if (slope < 0) return derived(1 / secondsOf(small), 'records/s', `${through}; b is set to 0`);
   if (fixed < 0) {
     const perByte = secondsOf(large) / large.recordBytes;
-    return derived(1 / (perByte * recordBytes), 'records/s', `${through}; a taken as 0`);
+    return derived(1 / (perByte * recordBytes), 'records/s', `${through}; a is set to 0`);
   }
   return derived(1 / (fixed + slope * recordBytes), 'records/s', through);
 }

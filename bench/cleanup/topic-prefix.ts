@@ -2,7 +2,7 @@
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 
 export const TOPIC_PREFIX_DEFAULT = 'mqlab-';
-export const TOPIC_PREFIX_HELP = `prefix of the topics, groups and transactional ids (default: ${TOPIC_PREFIX_DEFAULT})`;
+export const TOPIC_PREFIX_HELP = `Prefix of the topics, groups and transactional ids (default: ${TOPIC_PREFIX_DEFAULT})`;
 
 /** Kafka allows 249 characters. The rest is for the run's id and the topic's own name. */
 const PREFIX_CHARACTERS_MAX = 150;

@@ -1,9 +1,9 @@
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 
-/** The commit that `--against` means. */
+/** Resolves `--against` to a commit hash. */
 export async function commitOf(against: string): Promise<string> {
   const { resolveRevision } = await import('../revision/revision.ts');
   const commit = resolveRevision(against);
   if (commit !== null) return commit;
-  throw new UsageError(`--against ${against}: not a revision of this repository (a branch, tag or commit is wanted)`);
+  throw new UsageError(`--against ${against}: expected a branch, tag or commit of this repository`);
 }

@@ -1,7 +1,7 @@
 import type { CommandMaker, CommandSet } from '@mqlab/core/cli/kit/command-set.ts';
 import type { ReportWriter } from './report-writer.ts';
 
-/** Measurements. `more`: those below `mqlab bench` that need what stands above this package. */
+/** The `perf` and `bench` commands. `more` adds subcommands of `bench` that depend on higher layers. */
 export function benchCommands(writeReports: ReportWriter, more: readonly CommandMaker[] = []): CommandSet {
   return {
     commands: {

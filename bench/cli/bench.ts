@@ -9,11 +9,12 @@ import { benchCompareCommand, benchInstallCommand } from './compare.ts';
 import { benchCoresCommand } from './cores.ts';
 import { benchGoalsCommand } from './goals.ts';
 import { benchGuardCommand } from './guard.ts';
+import { withJsonName } from './json-names.ts';
 import type { ReportWriter } from './report-writer.ts';
 import { benchScaleCommand } from './scale.ts';
 
 const EXIT_INTERRUPTED = 130;
-/** A few for each server that runs. */
+/** Each running server adds a few listeners. */
 const EXIT_LISTENERS_MAX = 100;
 
 const SCALE_RULES = {
@@ -22,15 +23,17 @@ const SCALE_RULES = {
   '--command-config': { with: ['--bootstrap-server'] },
 };
 
-/** `mqlab bench …`: measurements, and `more` of them. They are no tests: no figure makes them fail. */
+/** Creates `mqlab bench`, with the subcommands in `more` added. */
 export function benchCommand(writeReports: ReportWriter, more: readonly Command[]): Command {
-  const bench = new Command('bench').description('measure on this machine').addCommand(benchScaleCommand(writeReports));
+  const bench = new Command('bench')
+    .description('Run benchmarks on this machine')
+    .addCommand(benchScaleCommand(writeReports));
   bench
     .command('micro')
-    .description('single operations, and the same fetch by sendfile and by copy')
-    .option('--profile <profile>', 'quick or full', 'quick')
-    .option('--out <dir>', 'where the report is written', REPORTS_OUT)
-    .option('--json', 'one JSON object a line for each result')
+    .description('Time single operations, and compare sendfile with copying')
+    .option('--profile <profile>', 'Length of the run: quick or full', 'quick')
+    .option('--out <dir>', 'Directory for the report', REPORTS_OUT)
+    .option('--json', 'Print one JSON object per result')
     .action(async (flags: { profile: string; out: string; json?: boolean }) => {
       const { runMicro } = await import('../micro/micro.ts');
       const { formatQuantity } = await import('@mqlab/reports/index.ts');
@@ -43,14 +46,14 @@ export function benchCommand(writeReports: ReportWriter, more: readonly Command[
       });
       progress.clear();
       for (const result of data.results) {
-        if (flags.json) console.log(JSON.stringify(result));
+        if (flags.json) console.log(JSON.stringify(withJsonName(result)));
         else {
           const figure = formatQuantity(result.median, result.unit);
           console.log(`${result.group.padEnd(14)} ${`${result.workload}, ${result.metric}`.padEnd(76)} ${figure}`);
         }
       }
       await writeReports(flags.out, { runs: [data] });
-      if (!flags.json) console.log(`read ${join(flags.out, 'bench-micro.md')} or ${join(flags.out, 'index.html')}`);
+      if (!flags.json) console.log(`Report: ${join(flags.out, 'bench-micro.md')} and ${join(flags.out, 'index.html')}`);
     });
   bench.addCommand(benchCompareCommand(writeReports));
   bench.addCommand(benchInstallCommand());
@@ -59,7 +62,7 @@ export function benchCommand(writeReports: ReportWriter, more: readonly Command[
   bench.addCommand(benchCoresCommand());
   for (const each of more) bench.addCommand(each);
   for (const each of bench.commands) ruled(each, each.name() === 'scale' ? SCALE_RULES : {});
-  // Servers, their folders and checkouts are taken away at the process's end: an interruption is to be one.
+  // Servers, data directories and worktrees are removed on exit, so a signal must lead to a normal exit.
   bench.hook('preAction', () => {
     process.setMaxListeners(EXIT_LISTENERS_MAX);
     cleanUpOnSignals({ interruptedExitCode: EXIT_INTERRUPTED });

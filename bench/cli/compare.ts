@@ -4,9 +4,10 @@ import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { oneOf, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
 import { Command } from 'commander';
+import { withJsonName } from './json-names.ts';
 import type { ReportWriter } from './report-writer.ts';
 
-/** `mqlab bench compare` and `mqlab bench install`: systems side by side, and what is needed for them. */
+/** The flags of `mqlab bench compare`. */
 interface CompareFlags {
   readonly workload: readonly string[];
   readonly system: readonly string[];
@@ -24,19 +25,19 @@ const WORKLOADS = ['records-1k'];
 
 export function benchCompareCommand(writeReports: ReportWriter): Command {
   return new Command('compare')
-    .description('one workload, several systems, in turn: throughput, latency, processor time, memory, start')
+    .description('Compare throughput, latency, CPU time, memory and startup time of several systems')
+    .option('--workload <name|file>', 'Built-in workload or JSON file; repeatable (default: records-1k)', collect, [])
     .option(
-      '--workload <name|file>',
-      'one of bench/compare/workloads, or a file; may be repeated (default: records-1k)',
+      '--system <name>',
+      'System to measure, such as mqlab or kafka; repeatable (default: all installed systems)',
       collect,
       [],
     )
-    .option('--system <name>', 'only these systems; may be repeated (default: all that are installed)', collect, [])
-    .option('--pairs <n>', `rounds (default: ${PAIRS}, with --quick ${PAIRS_QUICK})`)
-    .option('--quick', 'short runs: for a look, not for a figure')
-    .option('--no-tools', 'without Kafka’s own tools and the generators’ ceilings')
-    .option('--out <dir>', 'where the report is written', REPORTS_OUT)
-    .option('--json', 'one JSON object a line for each figure')
+    .option('--pairs <n>', `Number of measured rounds (default: ${PAIRS}, or ${PAIRS_QUICK} with --quick)`)
+    .option('--quick', 'Use short runs, for a smoke test only')
+    .option('--no-tools', 'Skip Kafka’s performance tools and the null sink')
+    .option('--out <dir>', 'Directory for the report', REPORTS_OUT)
+    .option('--json', 'Print one JSON object per result')
     .action((flags: CompareFlags) => compare(flags, writeReports));
 }
 
@@ -70,15 +71,15 @@ async function compare(flags: CompareFlags, writeReports: ReportWriter): Promise
     progress: (text) => progress.show('bench compare', 0, 0, text),
     onSkipped: ({ name, why }) => {
       progress.clear();
-      process.stderr.write(`skipped ${name}: ${why}\n`);
+      process.stderr.write(`Skipped ${name}: ${why}\n`);
     },
   });
   progress.clear();
-  if (flags.json) for (const result of data.results) console.log(jsonLine(result));
+  if (flags.json) for (const result of data.results) console.log(jsonLine(withJsonName(result)));
   else await print(data.results);
   for (const limit of data.limits.slice(2)) process.stderr.write(`${limit}\n`);
   await writeReports(flags.out, { runs: [data] });
-  if (!flags.json) console.log(`read ${join(flags.out, 'bench-compare.md')} or ${join(flags.out, 'index.html')}`);
+  if (!flags.json) console.log(`Report: ${join(flags.out, 'bench-compare.md')} and ${join(flags.out, 'index.html')}`);
 }
 
 async function print(results: readonly import('@mqlab/reports/run-data.ts').BenchResult[]): Promise<void> {
@@ -97,8 +98,8 @@ async function print(results: readonly import('@mqlab/reports/run-data.ts').Benc
 
 export function benchInstallCommand(): Command {
   return new Command('install')
-    .description('fetch a system to compare with (kafka: by Maven)')
-    .argument('<name>', 'which')
+    .description('Download a system to compare with (needs Java 17 and Maven)')
+    .argument('<name>', 'The system: kafka, rocketmq or artemis')
     .action(async (name: string) => {
       const { INSTALLS: installs } = await import('../peers/peers.ts');
       await installs[oneOf('bench install', name, Object.keys(installs))]!((line) => console.log(line));

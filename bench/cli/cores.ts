@@ -2,7 +2,7 @@ import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { Command } from 'commander';
 
-/** `mqlab bench cores`: one broker against a broker for each core of this machine, and what the model says of it. */
+/** The flags of `mqlab bench cores`. */
 interface CoresFlags {
   readonly pairs: string;
   readonly megabytes: string;
@@ -12,11 +12,11 @@ interface CoresFlags {
 
 export function benchCoresCommand(): Command {
   return new Command('cores')
-    .description('one broker against a broker for each core of this machine')
-    .option('--pairs <n>', 'rounds', '5')
-    .option('--megabytes <n>', 'to each broker in each round', '200')
-    .option('--batch <bytes>', 'size of a batch', '16384')
-    .option('--json', 'one JSON object')
+    .description('Compare the throughput of one broker with that of one broker per core')
+    .option('--pairs <n>', 'Number of measured rounds', '5')
+    .option('--megabytes <n>', 'Data sent to each broker per round, in MB', '200')
+    .option('--batch <bytes>', 'Batch size in bytes', '16384')
+    .option('--json', 'Print the results as one JSON object')
     .action(run);
 }
 
@@ -43,20 +43,19 @@ async function run(flags: CoresFlags): Promise<void> {
   const of = ({ median, min, max }: typeof speedup, digits: number, times = 1): string =>
     `${(median * times).toFixed(digits)} (${(min * times).toFixed(digits)}–${(max * times).toFixed(digits)})`;
   row('', 'one broker', `${cores} brokers`);
-  row('throughput, MB/s', of(one.bytesPerSecond, 0, 1e-6), of(all.bytesPerSecond, 0, 1e-6));
-  row('brokers, processor seconds a GB', of(one.brokerSecondsPerGb, 2), of(all.brokerSecondsPerGb, 2));
-  row('generator, processor seconds a GB', of(one.generatorSecondsPerGb, 2), of(all.generatorSecondsPerGb, 2));
-  console.log(
-    `throughput of all over one, pair by pair    ${of(speedup, 2)}; by the model ${speedupByModel.toFixed(2)}`,
-  );
-  console.log(`what a byte costs a broker, all over one    ${of(costRatio, 2)}`);
+  row('Throughput, MB/s', of(one.bytesPerSecond, 0, 1e-6), of(all.bytesPerSecond, 0, 1e-6));
+  row('Broker CPU seconds per GB', of(one.brokerSecondsPerGb, 2), of(all.brokerSecondsPerGb, 2));
+  row('Load generator CPU seconds per GB', of(one.generatorSecondsPerGb, 2), of(all.generatorSecondsPerGb, 2));
+  console.log(`Throughput, all brokers / one               ${of(speedup, 2)}, predicted ${speedupByModel.toFixed(2)}`);
+  console.log(`CPU time per GB, all brokers / one          ${of(costRatio, 2)}`);
   console.log(verdictOf(cores, costRatio, COST_RATIO_MAX));
 }
 
-/** Decided only when every pair says the same. */
+/** The result is conclusive only if all rounds agree. */
 function verdictOf(cores: number, { median, min, max }: { median: number; min: number; max: number }, limit: number) {
-  const worth = `${cores} cores with no load generator on them take ${(cores / median).toFixed(1)} times what one takes`;
-  if (max <= limit) return `The model stands: a byte costs the same when all cores work. ${worth}.`;
-  if (min > limit) return `The model is refuted here: a byte costs more when all cores work. ${worth}.`;
-  return `Open: the model allows ${limit.toFixed(2)} times the cost, and the pairs lie on both sides. Measure on a quiet machine, or with more --pairs.`;
+  const worth = `With remote clients, ${cores} cores would deliver ${(cores / median).toFixed(1)} times the throughput of one`;
+  if (max <= limit)
+    return `Scaling is linear: CPU time per GB stays within the limit when all cores are busy. ${worth}.`;
+  if (min > limit) return `Scaling is not linear: CPU time per GB rises when all cores are busy. ${worth}.`;
+  return `Inconclusive: the CPU time ratios fall on both sides of the limit of ${limit.toFixed(2)}. Use an idle machine or more --pairs.`;
 }

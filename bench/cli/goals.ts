@@ -6,9 +6,10 @@ import { oneOf, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
 import { Command } from 'commander';
 import { commitOf } from './against.ts';
+import { jsonName } from './json-names.ts';
 import type { ReportWriter } from './report-writer.ts';
 
-/** `mqlab bench goals`: the table of the goals of performance, by one run. A goal that is not reached is no failure of the command. */
+/** The flags of `mqlab bench goals`. A goal that is not reached does not change the exit code. */
 interface GoalsFlags {
   readonly pairs: string;
   readonly part: readonly string[];
@@ -20,13 +21,21 @@ interface GoalsFlags {
 
 export function benchGoalsCommand(writeReports: ReportWriter): Command {
   return new Command('goals')
-    .description('the goals of performance: measured value, ratio to Kafka, reached or not')
-    .option('--pairs <n>', 'rounds', '5')
-    .option('--part <name>', 'only this part of the run; may be repeated', collect, [])
-    .option('--against <revision>', 'judge this branch, tag or commit too, in the same rounds: was a goal lost?')
-    .option('--quick', 'short runs: for a look, not for a figure')
-    .option('--out <dir>', 'where the report is written', REPORTS_OUT)
-    .option('--json', 'one JSON object a line for each goal')
+    .description('Measure mqlab against its performance goals (takes up to an hour)')
+    .option('--pairs <n>', 'Number of measured rounds', '5')
+    .option(
+      '--part <name>',
+      'Part to run, such as tools, topics or start-up; repeatable (default: all parts)',
+      collect,
+      [],
+    )
+    .option(
+      '--against <revision>',
+      'Also measure this branch, tag or commit, and report the goals that were lost since',
+    )
+    .option('--quick', 'Use short runs, for a smoke test only')
+    .option('--out <dir>', 'Directory for the report', REPORTS_OUT)
+    .option('--json', 'Print one JSON object per goal')
     .action((flags: GoalsFlags) => goals(flags, writeReports));
 }
 
@@ -54,7 +63,7 @@ async function goals(flags: GoalsFlags, writeReports: ReportWriter): Promise<voi
     progress: (text) => progress.show('bench goals', 0, 0, text),
     onSkipped: ({ name, why }) => {
       progress.clear();
-      process.stderr.write(`skipped ${name}: ${why}\n`);
+      process.stderr.write(`Skipped ${name}: ${why}\n`);
     },
   });
   progress.clear();
@@ -64,7 +73,7 @@ async function goals(flags: GoalsFlags, writeReports: ReportWriter): Promise<voi
       const { unit, value, reached } = line;
       console.log(
         JSON.stringify({
-          goal: what,
+          goal: jsonName(what),
           workload,
           demand: goal,
           unit,
@@ -81,5 +90,5 @@ async function goals(flags: GoalsFlags, writeReports: ReportWriter): Promise<voi
   if (lost !== null && !flags.json) console.log(lost);
   for (const failure of failures) process.stderr.write(`${failure}\n`);
   await writeReports(flags.out, { runs: [data] });
-  if (!flags.json) console.log(`read ${join(flags.out, 'bench-goals.md')} or ${join(flags.out, 'index.html')}`);
+  if (!flags.json) console.log(`Report: ${join(flags.out, 'bench-goals.md')} and ${join(flags.out, 'index.html')}`);
 }

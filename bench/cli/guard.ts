@@ -3,10 +3,11 @@ import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { Command } from 'commander';
 import { commitOf } from './against.ts';
+import { jsonName } from './json-names.ts';
 
 /**
- * `mqlab bench guard --against REV`: this checkout's broker beside the one of another revision, in pairs. Ratios, not times; no part of the tests.
- * Exit codes: 0 measured; 1 a ratio is below `--fail-below`; 2 usage; 3 it could not measure.
+ * The flags of `mqlab bench guard`. Exit codes: 0 measured, 1 a ratio is below `--fail-below`, 2 usage error, 3 the
+ * measurement failed.
  */
 interface GuardFlags {
   readonly against?: string;
@@ -21,21 +22,21 @@ const EXIT_NOT_MEASURED = 3;
 
 export function benchGuardCommand(): Command {
   return new Command('guard')
-    .description('this checkout beside another revision, in pairs: has the hot path become slower?')
-    .option('--against <revision>', 'a branch, tag or commit of this repository')
-    .option('--pairs <n>', 'rounds', '5')
-    .option('--seconds <n>', 'of each measurement', '2')
-    .option('--fail-below <ratio>', 'exit 1 when a ratio’s median is below, such as 0.9')
-    .option('--json', 'one JSON object a line for each ratio')
+    .description('Check this checkout for performance regressions against another revision')
+    .option('--against <revision>', 'Branch, tag or commit to compare with (required)')
+    .option('--pairs <n>', 'Number of measured rounds', '5')
+    .option('--seconds <n>', 'Length of each measurement in seconds', '2')
+    .option('--fail-below <ratio>', 'Exit with 1 if a median ratio is below this value, such as 0.9 (default: never)')
+    .option('--json', 'Print one JSON object per ratio')
     .action((flags: GuardFlags) => guard(flags));
 }
 
 async function guard(flags: GuardFlags): Promise<void> {
   needSources('bench guard');
-  if (flags.against === undefined) throw new UsageError('--against is needed: a branch, tag or commit');
+  if (flags.against === undefined) throw new UsageError('--against is required: name a branch, tag or commit');
   const failBelow = flags.failBelow === undefined ? null : Number(flags.failBelow);
   if (failBelow !== null && !(failBelow > 0 && failBelow <= 10))
-    throw new UsageError(`--fail-below ${flags.failBelow}: a number above 0, such as 0.9, is wanted`);
+    throw new UsageError(`--fail-below ${flags.failBelow}: expected a number above 0 and at most 10, such as 0.9`);
   const pairs = wholeNumber('--pairs', flags.pairs, 1, 100);
   const seconds = wholeNumber('--seconds', flags.seconds, 1, 60);
   const commit = await commitOf(flags.against);
@@ -51,17 +52,20 @@ async function guard(flags: GuardFlags): Promise<void> {
     progress.clear();
     const times = (value: number): string => value.toFixed(3);
     if (!flags.json)
-      console.log(`this checkout to ${flags.against} (${commit.slice(0, 10)}), ${pairs} pairs; above 1 is better`);
+      console.log(
+        `This checkout compared with ${flags.against} (${commit.slice(0, 10)}), rounds: ${pairs}. Above 1 is better.`,
+      );
     for (const { what, ratio } of ratios) {
-      if (flags.json) console.log(JSON.stringify({ what, against: commit, ...ratio, pairs: ratio.samples }));
-      else console.log(`${what.padEnd(44)} ${times(ratio.median)}  (${times(ratio.min)} to ${times(ratio.max)})`);
+      if (flags.json)
+        console.log(JSON.stringify({ what: jsonName(what), against: commit, ...ratio, pairs: ratio.samples }));
+      else console.log(`${what.padEnd(50)} ${times(ratio.median)}  (${times(ratio.min)} to ${times(ratio.max)})`);
     }
     const below = failBelow === null ? [] : ratios.filter(({ ratio }) => ratio.median < failBelow);
-    for (const { what } of below) process.stderr.write(`below ${failBelow}: ${what}\n`);
+    for (const { what } of below) process.stderr.write(`Below ${failBelow}: ${what}\n`);
     if (below.length > 0) process.exitCode = EXIT_BELOW;
   } catch (error) {
     progress.clear();
-    process.stderr.write(`mqlab: not measured: ${(error as Error).message}\n`);
+    process.stderr.write(`mqlab: the measurement failed: ${(error as Error).message}\n`);
     process.exitCode = EXIT_NOT_MEASURED;
   }
 }

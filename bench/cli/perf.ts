@@ -15,8 +15,8 @@ import type { Command } from 'commander';
 import { withCleanup } from '../cleanup/with-cleanup.ts';
 
 /**
- * `mqlab perf`: one producer, one consumer, or both in turn, against any cluster. Flags of Kafka's kafka-producer-perf-test,
- * kafka-consumer-perf-test and kafka-e2e-latency. For comparisons between systems there is `mqlab bench`.
+ * `mqlab perf` measures a producer, a consumer or end-to-end latency on any cluster. It accepts the flags of
+ * kafka-producer-perf-test, kafka-consumer-perf-test and kafka-e2e-latency.
  */
 const INTERVAL_MS = 5_000;
 
@@ -29,13 +29,13 @@ interface Common extends ClientFlags {
   readonly json?: boolean;
 }
 
-const NO_METRICS = 'these clients keep no further metrics';
-const SOCKETS = 'the system sizes the buffers of sockets';
+const NO_METRICS = 'the mqlab clients have no further metrics';
+const SOCKETS = 'the operating system sizes the socket buffers';
 
 export function perfCommand(): Command {
   const perf = command({
     name: 'perf',
-    about: 'how fast a producer or a consumer is; latency from end to end',
+    about: 'Measure producer throughput, consumer throughput or end-to-end latency on any cluster',
     flags: serverFlags(),
   });
   const add = (name: string, about: string, client: string, flags: readonly Flag[]): Command => {
@@ -46,11 +46,11 @@ export function perfCommand(): Command {
       flags: [
         ownServer!,
         ownConfig!.also(`--${client}.config`),
-        flag('--command-property <name=value...>', `settings of the ${client}, such as ${EXAMPLES[client]}`)
+        flag('--command-property <name=value...>', `Settings of the ${client}, such as ${EXAMPLES[client]}`)
           .also(`--${client}-props`)
           .many(),
-        flag('--topic <name>', 'where'),
-        flag('--num-records <n>', 'how many').also('--messages'),
+        flag('--topic <name>', 'Topic to use (required)'),
+        flag('--num-records <n>', 'Number of records (required)').also('--messages'),
         jsonFlag('run'),
         refused('--print-metrics', NO_METRICS),
         ...flags,
@@ -59,33 +59,37 @@ export function perfCommand(): Command {
     perf.addCommand(made);
     return made;
   };
-  const size = () => flag('--record-size <bytes>', 'of random text (default: 1024)');
-  add('produce', 'send records, as fast as they go or at a rate', 'producer', [
+  const size = () => flag('--record-size <bytes>', 'Size in bytes of each record of random text (default: 1024)');
+  add('produce', 'Measure producer throughput and latency', 'producer', [
     size().not('--payload-file', '--payload-monotonic'),
-    flag('--payload-file <file>', 'send its lines in turn, in place of random text').not('--payload-monotonic'),
-    flag('--payload-delimiter <text>', 'between the records of that file (default: a line end)').with('--payload-file'),
-    flag('--payload-monotonic', 'send the numbers from 0 on'),
-    flag('--throughput <n>', 'records per second; -1: as fast as they go').default('-1'),
-    flag('--reporting-interval <ms>', 'how often to say how it goes (default: 5000)'),
-    refused('--transactional-id <id>', 'it sends without transactions'),
-    refused('--transaction-duration-ms <ms>', 'it sends without transactions'),
-    refused('--warmup-records <n>', 'mqlab bench compare measures behind a warm-up'),
+    flag('--payload-file <file>', 'Send the lines of this file in order, instead of random text').not(
+      '--payload-monotonic',
+    ),
+    flag('--payload-delimiter <text>', 'Separator between the records in --payload-file (default: newline)').with(
+      '--payload-file',
+    ),
+    flag('--payload-monotonic', 'Send consecutive numbers, starting at 0'),
+    flag('--throughput <n>', 'Target rate in records per second, or -1 for no limit').default('-1'),
+    flag('--reporting-interval <ms>', 'Interval between progress lines in milliseconds (default: 5000)'),
+    refused('--transactional-id <id>', 'this command does not use transactions'),
+    refused('--transaction-duration-ms <ms>', 'this command does not use transactions'),
+    refused('--warmup-records <n>', 'use mqlab bench compare for a measurement with a warm-up'),
   ]).action((flags: ProduceFlags) => produce(flags));
-  add('consume', 'read records, from the beginning', 'consumer', [
-    flag('--group <id>', 'the group (default: a temporary one, deleted afterwards)'),
-    flag('--from-latest', 'only what comes from now on'),
-    flag('--fetch-size <bytes>', 'of a partition in one answer'),
-    flag('--timeout <ms>', 'end when no record came for so long').default('10000'),
-    refused('--include <pattern>', 'one topic is measured: give --topic'),
-    refused('--reporting-interval <ms>', 'one line tells the whole run'),
-    refused('--show-detailed-stats', 'one line tells the whole run'),
-    refused('--hide-header', 'there is none; --json is for scripts'),
-    refused('--date-format <format>', 'no dates are printed'),
+  add('consume', 'Measure consumer throughput, starting at the earliest offset', 'consumer', [
+    flag('--group <id>', 'Consumer group (default: a temporary group that is deleted afterwards)'),
+    flag('--from-latest', 'Start at the latest offset if the group has no committed offset'),
+    flag('--fetch-size <bytes>', 'Maximum bytes per partition in one fetch response (default: 1048576)'),
+    flag('--timeout <ms>', 'Fail if no record arrives for this many milliseconds').default('10000'),
+    refused('--include <pattern>', 'this command reads one topic; use --topic'),
+    refused('--reporting-interval <ms>', 'this command prints only a summary'),
+    refused('--show-detailed-stats', 'this command prints only a summary'),
+    refused('--hide-header', 'the output has no header; use --json in scripts'),
+    refused('--date-format <format>', 'the output has no dates'),
     refused('--socket-buffer-size <bytes>', SOCKETS),
   ]).action((flags: ConsumeFlags) => withCleanup(() => consume(flags)));
-  add('end-to-end', 'one record at a time, from send to receipt', 'client', [
+  add('end-to-end', 'Measure latency from producer to consumer, one record at a time', 'client', [
     size(),
-    flag('--producer-acks <acks>', 'all, 1 or 0').default('1'),
+    flag('--producer-acks <acks>', 'Producer acks: all, 1 or 0').default('1'),
   ]).action((flags: EndToEndFlags) => endToEnd(flags));
   return perf;
 }
@@ -104,8 +108,8 @@ interface Known {
 
 function known(kind: 'producer' | 'consumer' | 'admin', flags: Common): Known {
   const settings = clientSettings(kind, flags, properties('--command-property', flags.commandProperty ?? []));
-  if (flags.topic === undefined) throw new UsageError('--topic is needed');
-  if (flags.numRecords === undefined) throw new UsageError('--num-records is needed');
+  if (flags.topic === undefined) throw new UsageError('--topic is required');
+  if (flags.numRecords === undefined) throw new UsageError('--num-records is required');
   return { settings, topic: flags.topic, records: wholeNumber('--num-records', flags.numRecords, 1) };
 }
 
@@ -137,7 +141,7 @@ interface ProduceFlags extends Common {
 async function produce(flags: ProduceFlags): Promise<void> {
   const { settings, topic, records } = known('producer', flags);
   const throughput = wholeNumber('--throughput', flags.throughput, -1);
-  if (throughput === 0) throw new UsageError('--throughput 0: allowed are -1 and whole numbers from 1');
+  if (throughput === 0) throw new UsageError('--throughput 0: expected a positive integer, or -1 for no limit');
   const payload = payloadOf(flags, records);
   const { reportingInterval: interval } = flags;
   const { producePerf } = await import('../perf/produce.ts');
@@ -170,20 +174,20 @@ async function watched<T>(settings: { readonly 'bootstrap.servers': string }, ru
 
 const NUMBERS_MAX = 1_000_000;
 
-/** Null: random text. */
+/** Returns null if random text should be sent. */
 function payloadOf(
   { payloadFile, payloadDelimiter, payloadMonotonic }: ProduceFlags,
   records: number,
 ): string[] | null {
   if (payloadMonotonic) {
-    if (records > NUMBERS_MAX) throw new UsageError(`--payload-monotonic: with up to ${NUMBERS_MAX} records`);
+    if (records > NUMBERS_MAX) throw new UsageError(`--payload-monotonic supports at most ${NUMBERS_MAX} records`);
     return Array.from({ length: records }, (_, i) => String(i));
   }
   if (payloadFile === undefined) return null;
   const text = readText('--payload-file', payloadFile);
   const delimiter = payloadDelimiter === undefined ? /\r?\n/ : unescaped(payloadDelimiter);
   const lines = text.split(delimiter).filter((line) => line !== '');
-  if (lines.length === 0) throw new UsageError(`--payload-file ${payloadFile}: it has no lines`);
+  if (lines.length === 0) throw new UsageError(`--payload-file ${payloadFile}: the file has no records`);
   return lines;
 }
 
@@ -218,10 +222,10 @@ async function consume(flags: ConsumeFlags): Promise<void> {
     const rate = `${recordsPerSecond.toFixed(0)} records/s, ${megabytesPerSecond.toFixed(2)} MB/s`;
     const fetch = `${report.fetchRecordsPerSecond.toFixed(0)} records/s, ${report.fetchMegabytesPerSecond.toFixed(2)} MB/s`;
     say(`${report.records} records in ${seconds.toFixed(2)} s: ${rate}`);
-    say(`without the ${waitedSeconds.toFixed(2)} s until the first record: ${fetch}`);
+    say(`Excluding the ${waitedSeconds.toFixed(2)} s before the first record: ${fetch}`);
   }
   if (report.records < records)
-    throw new Error(`${report.records} of ${records} records: none came for ${flags.timeout} ms`);
+    throw new Error(`Received ${report.records} of ${records} records, then none for ${flags.timeout} ms`);
 }
 
 interface EndToEndFlags extends Common {
@@ -230,7 +234,7 @@ interface EndToEndFlags extends Common {
 
 async function endToEnd(flags: EndToEndFlags): Promise<void> {
   const { settings: given, topic, records } = known('admin', flags);
-  const { 'default.api.timeout.ms': _, ...settings } = given; // The producer has none.
+  const { 'default.api.timeout.ms': _, ...settings } = given; // Not a producer setting.
   const { endToEndPerf } = await import('../perf/end-to-end.ts');
   const latency = await watched(settings, () =>
     endToEndPerf({ topic, records, recordBytes: recordBytes(flags), acks: flags.producerAcks, settings }),

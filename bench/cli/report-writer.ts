@@ -1,7 +1,7 @@
 import type { RunData } from '@mqlab/reports/run-data.ts';
 
 /**
- * Puts a run into the reports of a folder. The study page has the brokers of the labs in it, which nobody in bench/ knows: who puts the program together says how
- * it is written.
+ * Adds runs to the reports in a directory. The caller supplies this function, because the report page includes code
+ * from `labs/`, which `bench/` must not import.
  */
 export type ReportWriter = (out: string, options: { readonly runs: readonly RunData[] }) => Promise<unknown>;

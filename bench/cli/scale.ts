@@ -6,6 +6,7 @@ import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
 import { Command } from 'commander';
 import { checkedTopicPrefix, TOPIC_PREFIX_HELP } from '../cleanup/topic-prefix.ts';
 import { withCleanup } from '../cleanup/with-cleanup.ts';
+import { withJsonName } from './json-names.ts';
 import type { ReportWriter } from './report-writer.ts';
 
 const PARTS = ['starts', 'throughput', 'connections'] as const;
@@ -21,21 +22,21 @@ interface ScaleFlags {
   readonly json?: boolean;
 }
 
-/** `mqlab bench scale`: what many partitions, topics and connections cost a node. */
+/** Creates `mqlab bench scale`. */
 export function benchScaleCommand(writeReports: ReportWriter): Command {
   return new Command('scale')
-    .description('what many partitions, topics and connections cost a node')
-    .option('--quick', 'fewer sizes, shorter runs')
-    .option('--only <parts>', `some of ${PARTS.join(', ')}`)
-    .option('--bootstrap-server <host:port>', 'measure throughput on an existing cluster')
+    .description('Measure a broker with many partitions, topics and connections')
+    .option('--quick', 'Use fewer sizes and shorter runs')
+    .option('--only <parts>', `Comma-separated parts to run: ${PARTS.join(', ')} (default: all)`)
+    .option('--bootstrap-server <host:port>', 'Measure only throughput, on this existing cluster')
     .option('--topic-prefix <prefix>', TOPIC_PREFIX_HELP)
     .option(
       '--command-config <file>',
-      "a properties file with that server's security: security.protocol, sasl.*, ssl.*",
+      'Properties file with the security settings of that cluster: security.protocol, sasl.*, ssl.*',
     )
-    .option('--system <name>', 'what that server is, for the report')
-    .option('--out <dir>', 'where the report is written', REPORTS_OUT)
-    .option('--json', 'one JSON object a line for each result')
+    .option('--system <name>', 'Name of that cluster in the report (default: external)')
+    .option('--out <dir>', 'Directory for the report', REPORTS_OUT)
+    .option('--json', 'Print one JSON object per result')
     .action((flags: ScaleFlags) => withCleanup(() => run(flags, writeReports)));
 }
 
@@ -45,7 +46,8 @@ async function run(flags: ScaleFlags, writeReports: ReportWriter): Promise<void>
   if (flags.commandConfig !== undefined) useCommandConfig(flags.commandConfig);
   const parts = new Set<string>(flags.only?.split(',') ?? PARTS);
   for (const part of parts) {
-    if (!PARTS.some((each) => each === part)) throw new UsageError(`--only ${part}: some of ${PARTS.join(', ')}`);
+    if (!PARTS.some((each) => each === part))
+      throw new UsageError(`--only ${part}: expected a comma-separated list of ${PARTS.join(', ')}`);
   }
   const progress = new Progress();
   const data = await runScale({
@@ -60,7 +62,7 @@ async function run(flags: ScaleFlags, writeReports: ReportWriter): Promise<void>
   });
   progress.clear();
   for (const result of data.results) {
-    if (flags.json) console.log(JSON.stringify(result));
+    if (flags.json) console.log(JSON.stringify(withJsonName(result)));
     else {
       const spread = `${formatQuantity(result.min, result.unit)} … ${formatQuantity(result.max, result.unit)}`;
       const figure = `${formatQuantity(result.median, result.unit)} (${spread})`;
@@ -68,5 +70,6 @@ async function run(flags: ScaleFlags, writeReports: ReportWriter): Promise<void>
     }
   }
   await writeReports(flags.out, { runs: [data] });
-  if (!flags.json) console.log(`read ${join(flags.out, `bench-${data.bench}.md`)} or ${join(flags.out, 'index.html')}`);
+  if (!flags.json)
+    console.log(`Report: ${join(flags.out, `bench-${data.bench}.md`)} and ${join(flags.out, 'index.html')}`);
 }

@@ -1,7 +1,9 @@
 /**
- * What the load generators reach against a broker that keeps nothing (`load/null-sink.ts`): a figure near one of these says more about the generator than about
- * the server. The sink keeps nothing, so there is no such ceiling for consumers; the time from end to end has one (`load/null-relay.ts`), which is measured as a system among
- * the others.
+ * Measures the load generator's limit against the null sink (`load/null-sink.ts`). A result close to that limit
+ * measures the generator and not the server.
+ *
+ * There is no such limit for consumers, because the sink stores nothing. The lower bound of end-to-end latency is the
+ * null relay (`load/null-relay.ts`), which is measured like any other system.
  */
 
 import { loadPeer } from '../load/peer-load.ts';
@@ -15,15 +17,15 @@ import type { System } from './session.ts';
 import { type CompareWorkload, producerSetting } from './workload.ts';
 
 const PAYLOAD_SEED = 20_260_106;
-const GROUP = 'What the generators reach';
+const GROUP = 'Load generator limits';
 
-/** As a system it stands beside the others in the figures. */
+/** The null sink as a system, so that it appears in the results. */
 export const nullSink: System = {
   peer: {
     ...mqlabBroker,
     name: 'null-sink',
-    title: 'a sink that keeps nothing',
-    settings: ['answers every produce at once'],
+    title: 'null sink',
+    settings: ['acknowledges every produce request immediately and stores nothing'],
     start: () => running(() => startNullSink(1)),
   },
   version: '1',
@@ -34,8 +36,8 @@ export const nullRelay: System = {
   peer: {
     ...mqlabBroker,
     name: 'null-relay',
-    title: 'a relay that keeps nothing',
-    settings: ['answers every produce at once, and every fetch out of memory'],
+    title: 'null relay',
+    settings: ['acknowledges every produce request immediately and serves fetches from memory'],
     start: () => running(startNullRelay),
   },
   version: '1',
@@ -58,7 +60,7 @@ export async function measureCeilings(
 ): Promise<void> {
   for (const workload of options.workloads) {
     if (workload.recordsPerSecond !== 'max') continue;
-    options.progress(`${workload.name}: the generator alone`);
+    options.progress(`${workload.name}: null sink`);
     const sink = await startNullSink(workload.partitions);
     try {
       const payload: Payload = randomTextPayload(workload.recordBytes, PAYLOAD_SEED);
@@ -74,7 +76,7 @@ export async function measureCeilings(
         recorder.add(GROUP, workload.name, 'produce rate', system, index, result.recordsPerSecond);
       });
     } catch (error) {
-      failures.push(`${workload.name}, the generator alone: ${(error as Error).message}`);
+      failures.push(`${workload.name}, null sink: ${(error as Error).message}`);
     } finally {
       await sink.stop();
     }

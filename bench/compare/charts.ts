@@ -1,11 +1,11 @@
-/** Pictures of a comparison, made of its figures. Pure; a picture without data is left out. */
+/** Builds the charts of a comparison. A chart without data is left out. */
 import type { BarChart, ChartSpec, LineChart } from '@mqlab/reports/chart-spec.ts';
 import type { BenchResult } from '@mqlab/reports/run-data.ts';
 import { START_UP } from './start-up.ts';
 
-const SOURCE = 'measured on this machine, systems in turn, medians with their range';
+const SOURCE = 'measured on this machine in interleaved rounds; median and range';
 const MB = 1e6;
-/** Percentiles of the latency pictures, by the metric’s own words. */
+/** The percentiles in the latency charts, as they appear in metric names. */
 const PERCENTILES = [
   ['p50', 50],
   ['p99', 99],
@@ -17,32 +17,18 @@ export function compareCharts(results: readonly BenchResult[]): Record<string, C
   const charts: Record<string, ChartSpec | null> = {
     'produce-throughput': bars(results, 'produce throughput', 'Produced', 'throughput', 'MB/s', MB),
     'drain-throughput': bars(results, 'drain throughput', 'Drained', 'throughput', 'MB/s', MB),
-    'produce-cpu': bars(
-      results,
-      'produce processor time per GB',
-      'Produced: processor time of the server',
-      'processor time per GB',
-      's',
-      1,
-    ),
-    'drain-cpu': bars(
-      results,
-      'drain processor time per GB',
-      'Drained: processor time of the server',
-      'processor time per GB',
-      's',
-      1,
-    ),
-    'memory-peak': bars(results, 'memory peak', 'Memory at its peak', 'resident memory', 'MB', MB),
+    'produce-cpu': bars(results, 'produce CPU time per GB', 'Server CPU time, produce', 'CPU time per GB', 's', 1),
+    'drain-cpu': bars(results, 'drain CPU time per GB', 'Server CPU time, backlog drain', 'CPU time per GB', 's', 1),
+    'memory-peak': bars(results, 'memory peak', 'Peak memory', 'resident memory', 'MB', MB),
     'start-up': bars(
       results,
       'start to first acknowledged produce',
-      'From the start to the first acknowledged record',
+      'Time from startup to the first acknowledged record',
       'time',
       'ms',
       1,
     ),
-    'memory-idle': bars(results, 'memory idle', 'Memory at rest, one topic', 'resident memory', 'MB', MB),
+    'memory-idle': bars(results, 'memory idle', 'Idle memory with one topic', 'resident memory', 'MB', MB),
   };
   for (const workload of new Set(results.map((each) => each.workload)))
     for (const [where, chart] of latencyLines(results, workload)) charts[`latency-${workload}-${where}`] = chart;
@@ -84,7 +70,7 @@ function bars(
   };
 }
 
-/** Latency against percentile, a line a system, for each load of a workload. */
+/** Returns one chart of latency by percentile for each load level, with one line per system. */
 function latencyLines(results: readonly BenchResult[], workload: string): [string, LineChart][] {
   const own = results.filter((each) => each.workload === workload && each.metric.startsWith('end to end p50 '));
   const places = [...new Set(own.map((each) => each.metric.slice('end to end p50 '.length)))];
@@ -97,7 +83,7 @@ function latencyLines(results: readonly BenchResult[], workload: string): [strin
           (each) =>
             each.workload === workload && each.system === system && each.metric === `end to end ${name} ${place}`,
         );
-        // Nines as distance from all: 50 % is 2, 99 % is 100.
+        // Plotted as "one in N": p50 is 2 and p99 is 100.
         return found === undefined ? [] : [[Math.round(100 / (100 - percent)), found.median] as const];
       }),
     }));
@@ -108,11 +94,11 @@ function latencyLines(results: readonly BenchResult[], workload: string): [strin
         .toLowerCase(),
       {
         type: 'line',
-        title: `${workload}: latency from end to end ${place}`,
+        title: `${workload}: end-to-end latency ${place}`,
         caption:
-          'From the moment a record was due until a consumer had it: one in so many records waited at least as long.',
+          'From the intended send time until a consumer received the record. One in N records took at least this long.',
         source: SOURCE,
-        x: { name: 'one in … records', unit: '', scale: 'log' },
+        x: { name: 'one in N records', unit: '', scale: 'log' },
         y: { name: 'latency', unit: 'ms', scale: 'log' },
         series,
       } satisfies LineChart,

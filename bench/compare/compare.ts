@@ -1,11 +1,12 @@
 /**
- * Compares systems: for each workload all of them are started, each on a fresh data folder, warmed up, and then measured in rounds, A B, B A, A B…; the next
- * round's topics are new, those of the last are gone.
+ * Compares systems. For each workload, every system is started on an empty data directory, warmed up and measured in
+ * interleaved rounds. Each round uses new topics.
  *
- * Why the servers run on through the rounds of a workload: a server on a virtual machine of its own needs a while until its code is compiled; a fresh one in each
- * round would be measured cold. How long a cold one takes is `start-up.ts`.
+ * Servers keep running through all rounds, because a JIT-compiled server would be cold after a restart. `start-up.ts`
+ * measures cold starts.
  *
- * Invariants: one system is under load at a time; a system that fails leaves the workload, with its reason in `failures`, and the others go on.
+ * Invariants: one system is under load at a time. A system that fails drops out of the workload, its error is added to
+ * `failures`, and the others continue.
  */
 
 import { writeBack } from '../load/page-cache.ts';
@@ -31,13 +32,13 @@ export interface CompareOptions {
 
 export interface CompareMeasured {
   readonly samples: readonly Sample[];
-  /** What went wrong, a sentence each. */
+  /** One message per failure. */
   readonly failures: readonly string[];
 }
 
 const PAYLOAD_SEED = 20_260_105;
 
-/** Where samples and reasons go. */
+/** Collects samples and failure messages. */
 export interface Findings {
   readonly recorder: Recorder;
   readonly failures: string[];
@@ -61,10 +62,10 @@ export async function measureStartUps(
     progress(`${START_UP}: ${system.peer.name}, ${label}`);
     const { firstAcknowledgedMs, rssBytesIdle, cpuPercentIdle } = await measureStartUp(system, idleMs);
     const add = (metric: string, value: number | null): void =>
-      recorder.add('Start and rest', START_UP, metric, system, index, value);
+      recorder.add('Startup and idle', START_UP, metric, system, index, value);
     add('start to first acknowledged produce', firstAcknowledgedMs);
     add('memory idle', rssBytesIdle);
-    add('processor idle', cpuPercentIdle);
+    add('CPU usage idle', cpuPercentIdle);
   });
 }
 
@@ -146,7 +147,7 @@ class WorkloadComparison {
       if (backlogBytes > 0 && consumers > 0) await drainPeer(session.target, topics, consumers, wanted);
     });
     if (recordsPerSecond === 'max') return;
-    // Fetches that wait and small requests are other code: compiling it would be the tail of the first rounds.
+    // Long polls and small requests use other code paths. Compiling them would inflate the first rounds' tail latency.
     await this.withTopics(session, async (topics) => {
       await this.load(session, topics, recordsPerSecond, consumers, { warmupMs: 0, measureMs: systemWarmupMs });
     });
@@ -159,16 +160,16 @@ class WorkloadComparison {
       const { system } = session;
       this.add(system, pair, 'produce throughput', produced.bytesPerSecond);
       this.add(system, pair, 'produce rate', produced.recordsPerSecond);
-      this.add(system, pair, 'produce processor time per GB', produced.cpuSecondsPerGb);
-      this.add(system, pair, 'produce processor time per record', produced.cpuUsPerRecord);
+      this.add(system, pair, 'produce CPU time per GB', produced.cpuSecondsPerGb);
+      this.add(system, pair, 'produce CPU time per record', produced.cpuUsPerRecord);
       this.maxima.set(system, [...(this.maxima.get(system) ?? []), produced.recordsPerSecond]);
       this.noteFailed(system, 'maximum', produced);
       if (backlogBytes === 0 || consumers === 0) return;
       const drained = await drainPeer(session.target, topics, consumers, this.backlogRecords(produced));
       this.add(system, pair, 'drain throughput', drained.bytesPerSecond);
       this.add(system, pair, 'drain rate', drained.recordsPerSecond);
-      this.add(system, pair, 'drain processor time per GB', drained.cpuSecondsPerGb);
-      this.add(system, pair, 'drain processor time per record', drained.cpuUsPerRecord);
+      this.add(system, pair, 'drain CPU time per GB', drained.cpuSecondsPerGb);
+      this.add(system, pair, 'drain CPU time per record', drained.cpuUsPerRecord);
     });
   }
 
@@ -198,9 +199,9 @@ class WorkloadComparison {
         this.add(system, pair, `${name} p99.9 ${where}`, summary.p999Ms);
         this.add(system, pair, `${name} p99.99 ${where}`, summary.p9999Ms);
       }
-      this.add(system, pair, `lateness of the generator p99 ${where}`, result.lateness?.p99Ms ?? null);
+      this.add(system, pair, `load generator delay p99 ${where}`, result.lateness?.p99Ms ?? null);
       this.add(system, pair, `rate reached ${where}`, result.recordsPerSecond);
-      this.add(system, pair, `produce processor time per record ${where}`, result.cpuUsPerRecord);
+      this.add(system, pair, `produce CPU time per record ${where}`, result.cpuUsPerRecord);
       this.noteFailed(system, where, result);
     });
   }
@@ -242,7 +243,7 @@ class WorkloadComparison {
     if (failed === 0 && unfinished === 0 && missing === 0) return;
     const first = failure === null ? '' : ` (${failure})`;
     this.failures.push(
-      `${this.workload.name}, ${system.peer.name}, ${where}: ${failed} records failed, ${unfinished} not answered and ${missing} not received in time${first}`,
+      `${this.workload.name}, ${system.peer.name}, ${where}: ${failed} records failed, ${unfinished} were not acknowledged in time and ${missing} were not received in time${first}`,
     );
   }
 

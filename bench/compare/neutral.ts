@@ -1,10 +1,12 @@
 /**
- * Load that is neither side's own: Kafka's ProducerPerformance, ConsumerPerformance and EndToEndLatency against everything that speaks Kafka, in rounds.
+ * Runs Kafka's ProducerPerformance, ConsumerPerformance and EndToEndLatency against every Kafka-compatible system, as a
+ * neutral client.
  *
- * Method: two rounds of warm-up, in which a JVM server compiles most of what it will need; each tool is a new JVM, and the first part of the producer's records is warm-up
- * to it; processor time of the server is taken around the whole call and divided by all bytes of it. Before a round all that was written goes to the device. The consumer
- * reads what the producer has just written, from the page cache (`cached-window.ts`); what a server read from the device all the same is a figure.
- * Systems take turns at each step of a round, so that the two sides of a ratio lie seconds apart.
+ * Two warm-up rounds let a JVM server compile its hot code. Each tool runs in a new JVM, so the producer's first
+ * records are also a warm-up. Server CPU time covers the whole tool run and is divided by all of its bytes.
+ *
+ * Dirty pages are flushed before each producer run. The consumer then reads the same data from the page cache
+ * (`cached-window.ts`). Bytes that the server still reads from disk are reported.
  */
 
 import { cachedWindow } from '../load/cached-window.ts';
@@ -28,23 +30,26 @@ export interface NeutralOptions {
 
 export const NEUTRAL = 'kafka-tools-1k';
 export const NEUTRAL_LARGE_BATCHES = 'kafka-tools-1k-64k';
-const GROUP = 'Kafka’s own tools';
-/** The second round of Kafka 4.3 still takes twice the user time of its fourth: its compiler is at work. */
+const GROUP = 'Kafka’s performance tools';
+/** Kafka 4.3 uses twice as much user time in its second round as in its fourth, because of JIT compilation. */
 const WARMUP_ROUNDS = 2;
-/** Of the records: warm-up. */
+/** The share of the records that is not measured. */
 const WARMUP_SHARE = 0.2;
 
-/** ProducerPerformance as it comes but for acks, and with batches four times as large. What the first wrote is what the consumer reads. */
+/**
+ * ProducerPerformance with acks=1, with the default batch size and with four times that. The consumer reads the output
+ * of the first.
+ */
 export const TOOL_PRODUCERS = [
   { workload: NEUTRAL, settings: { acks: '1' } },
   { workload: NEUTRAL_LARGE_BATCHES, settings: { acks: '1', 'batch.size': '65536' } },
 ] as const;
 
-/** For a report: what stands beside the tool's own defaults. */
+/** Returns the non-default tool settings, for the report. */
 export function toolSettings(): Record<string, string> {
   return Object.fromEntries(
     TOOL_PRODUCERS.map(({ workload, settings }) => [
-      `ProducerPerformance of ${workload}`,
+      `ProducerPerformance in ${workload}`,
       Object.entries(settings)
         .map(([key, value]) => `${key}=${value}`)
         .join(', '),
@@ -120,9 +125,9 @@ async function produceAndDrain(
     const [produced, produceCpu] = await withMemoryAtHand(() => measured(() => producerPerformance(setting)));
     add('produce throughput', produced.bytesPerSecond);
     add('produce rate', produced.recordsPerSecond);
-    add('produce processor time per GB', produceCpu.cpuSecondsPerGb);
-    add('produce processor time per record', produceCpu.cpuUsPerRecord);
-    // In a closed loop a record waits for those before it in the producer's memory: what the tool prints, not what the server takes.
+    add('produce CPU time per GB', produceCpu.cpuSecondsPerGb);
+    add('produce CPU time per record', produceCpu.cpuUsPerRecord);
+    // In a closed loop, this latency is mostly time in the producer's buffer and not in the server.
     add('acknowledged p50 by ProducerPerformance', produced.p50Ms);
     add('acknowledged p99 by ProducerPerformance', produced.p99Ms);
     add('acknowledged p99.9 by ProducerPerformance', produced.p999Ms);
@@ -138,10 +143,10 @@ async function produceAndDrain(
     const [consumed, drainCpu] = drain.result;
     add('drain throughput', consumed.bytesPerSecond);
     add('drain rate', consumed.recordsPerSecond);
-    add('drain processor time per GB', drainCpu.cpuSecondsPerGb);
-    add('drain processor time per record', drainCpu.cpuUsPerRecord);
-    add('drain read from the device', drain.deviceBytes);
-    add('drain run again', drain.repeats);
+    add('drain CPU time per GB', drainCpu.cpuSecondsPerGb);
+    add('drain CPU time per record', drainCpu.cpuUsPerRecord);
+    add('drain bytes read from disk', drain.deviceBytes);
+    add('drain retries', drain.repeats);
   });
 }
 

@@ -1,4 +1,4 @@
-/** Run data of a comparison, from its samples. Pure: what it says of the machine is given. */
+/** Converts the samples of a comparison to run data. */
 import type { BenchRunData, Machine, Table } from '@mqlab/reports/run-data.ts';
 import { benchRunSchema } from '@mqlab/reports/run-data.ts';
 import type { Peer } from '../peers/peer.ts';
@@ -18,22 +18,25 @@ export interface CompareReport {
   readonly skipped: readonly Skipped[];
   readonly samples: readonly Sample[];
   readonly failures: readonly string[];
-  /** What the run as a whole was given: touched memory, tools. */
+  /** Settings of the whole run, such as pre-faulted memory and tool options. */
   readonly settings: Readonly<Record<string, string>>;
 }
 
-export const ABOUT = `Several systems under the same load on one machine, in turn: A B, B A, A B…, after a warm-up of each. Within a workload every system runs on a
-data folder of its own from its warm-up to its last round; topics are new for each round. The figure is the median over the rounds, with its range; the ratio to
-Kafka is taken round by round, and the median of those ratios stands in the table.
+export const ABOUT = `Several systems run the same workload on one machine. After a warm-up they are measured in interleaved rounds (A B, B A,
+A B). Each system keeps its process and data directory for the whole workload, and each round uses new topics. A result
+is the median of the rounds with its range. The ratio to Kafka is computed per round, and the table shows its median.
 
-Throughput is a closed loop with a bound on what is sent and not answered. Latency is an open loop: a record counts from the moment when it was due, whatever became of those
-before it (no coordinated omission), in an HdrHistogram; the generator's own lateness is in it and is given beside it. Payloads are random text. Processor time and memory are
-those of all of a server's processes, from /proc. Before a window all that was written goes to the device, and what speaks Kafka gives up the page cache of a deleted topic
-at once. What is read has just been written: it lies in the page cache.`;
+Throughput is measured in a closed loop with a limit on unacknowledged bytes. Latency is measured in an open loop from
+each record's intended send time, which avoids coordinated omission, and is recorded in an HdrHistogram. It includes the
+load generator's delay, which is also reported separately. Payloads are random text. CPU time and memory come from /proc
+and cover all processes of a server.
+
+Dirty pages are flushed to disk before each measurement. Kafka and mqlab release the page cache of a deleted topic
+immediately. Consumers read data that was just written, so it comes from the page cache.`;
 
 const LIMITS = [
-  'Clients and servers share the cores of one machine; the network is loopback.',
-  'The generator’s timers are no finer than a millisecond: latencies far below that cannot be told apart from it.',
+  'Clients and servers share the cores of one machine and communicate over loopback.',
+  'The load generator’s timers have a resolution of about 1 ms. Latencies far below that cannot be distinguished from its delay.',
 ];
 
 export function compareRunData(report: CompareReport): BenchRunData {
@@ -45,7 +48,7 @@ export function compareRunData(report: CompareReport): BenchRunData {
     schema: benchRunSchema,
     kind: 'compare',
     bench: 'compare',
-    title: 'Systems compared',
+    title: 'System comparison',
     about: ABOUT,
     replay: report.replay,
     machine: report.machine,
@@ -83,12 +86,12 @@ function workloadTable(workloads: readonly CompareWorkload[]): Table {
   };
 }
 
-/** Every sample, in rounds: what the medians are made of. */
+/** Returns a table of all samples, with one column per round. */
 export function sampleTable(samples: readonly Sample[]): Table {
   const rounds = Math.max(0, ...samples.map(({ pair }) => pair + 1));
   const bySystem = Map.groupBy(samples, (each) => JSON.stringify([each.workload, each.metric, each.system]));
   return {
-    title: 'Every round',
+    title: 'Results per round',
     columns: [
       { name: 'workload' },
       { name: 'metric' },

@@ -1,4 +1,4 @@
-/** `mqlab bench compare`: finds the systems, measures, and hands over run data. */
+/** Implements `mqlab bench compare`: finds the systems, measures them and returns run data. */
 import type { BenchRunData } from '@mqlab/reports/run-data.ts';
 import { withMemoryReserve } from '../load/memory-reserve.ts';
 import { thisMachine } from '../machine.ts';
@@ -17,7 +17,7 @@ export interface RunCompareOptions {
   readonly peers: readonly Peer[];
   readonly pairs: number;
   readonly quick: boolean;
-  /** Kafka's own tools and the generators' ceilings as well. */
+  /** Also run Kafka's performance tools and the null sink. */
   readonly neutral: boolean;
   readonly replay: string;
   readonly progress: (text: string) => void;
@@ -46,7 +46,7 @@ async function compare(options: RunCompareOptions, touched: string): Promise<Ben
   if (options.neutral) {
     const toolsMissing = kafkaToolsMissing();
     if (toolsMissing !== null) {
-      const why = { name: 'Kafka’s own tools', why: toolsMissing };
+      const why = { name: 'Kafka’s performance tools', why: toolsMissing };
       options.onSkipped(why);
       skipped.push(why);
     } else {
@@ -70,9 +70,9 @@ async function compare(options: RunCompareOptions, touched: string): Promise<Ben
     settings: {
       size,
       ...(options.neutral ? toolSettings() : {}),
-      'memory touched before': touched,
+      'memory pre-faulted': touched,
       compression: 'none',
-      'client of what speaks Kafka': 'the project’s own, in threads',
+      'client for Kafka and mqlab': 'the mqlab client, in worker threads',
     },
   });
 }

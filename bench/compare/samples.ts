@@ -1,8 +1,8 @@
 /**
- * Samples of a comparison and the figures made of them. Pure.
+ * Aggregates the samples of a comparison.
  *
- * Invariants: a sample belongs to one pair (round); a ratio to Kafka is taken pair by pair, within a round, and the median of those stands for all; a system that has
- * no Kafka beside it in any round has no ratio.
+ * The ratio to Kafka is computed per round, and the median of those ratios is reported. There is no ratio if Kafka has
+ * no sample in any of the same rounds.
  */
 
 import type { BenchResult } from '@mqlab/reports/run-data.ts';
@@ -11,21 +11,21 @@ import { pairedRatios, type Spread, spreadOf } from '../measure/statistics.ts';
 export const REFERENCE = 'kafka';
 
 export interface Sample {
-  /** Heading under which results stand together. */
+  /** The report section. */
   readonly group: string;
   readonly workload: string;
   readonly metric: string;
-  /** As figures of run data have them. */
+  /** A unit that `reports/format.ts` knows. */
   readonly unit: string;
   readonly betterIs: 'higher' | 'lower';
   readonly system: string;
   readonly version: string;
-  /** The round, from 0. */
+  /** The index of the round, from 0. */
   readonly pair: number;
   readonly value: number;
 }
 
-/** One figure a workload, metric and system, in the order in which they first came. */
+/** Returns one result per workload, metric and system, in order of first appearance. */
 export function figuresOf(samples: readonly Sample[]): BenchResult[] {
   const bySystem = Map.groupBy(samples, (each) => JSON.stringify([each.workload, each.metric, each.system]));
   return [...bySystem.values()].map((own) => {
@@ -47,7 +47,7 @@ export function figuresOf(samples: readonly Sample[]): BenchResult[] {
   });
 }
 
-/** Pair by pair; null where the reference was not measured beside it. */
+/** Returns the per-round ratios to the system `to`, or null if it has no sample in the same rounds. */
 export function ratioOf(own: readonly Sample[], all: readonly Sample[], to: string = REFERENCE): Spread | null {
   const { workload, metric } = own[0]!;
   const reference = all.filter((each) => each.system === to && each.workload === workload && each.metric === metric);
@@ -58,7 +58,7 @@ export function ratioOf(own: readonly Sample[], all: readonly Sample[], to: stri
   return ratios.length === 0 ? null : spreadOf(ratios);
 }
 
-/** The stable shape of `bench compare --json`: one line a figure. */
+/** Formats one line of `bench compare --json`. The fields are a public interface. */
 export function jsonLine(result: BenchResult): string {
   const { workload, metric, unit, system, version, median, min, max, samples } = result;
   const pairs = result.pairs ?? samples;

@@ -1,16 +1,16 @@
-/** A peer that runs for a while, on a data folder of its own that goes away with it. */
+/** A running peer with a temporary data directory. */
 import { randomFillSync } from 'node:crypto';
 import type { LoadTarget } from '../load/peer-load.ts';
 import type { Peer, PeerDriver, PeerTopic, RunningPeer } from '../peers/peer.ts';
 import { keepScratch, removeScratch, scratchFolder } from '../scratch-folder.ts';
 
-/** A peer that was found on this machine. */
+/** A peer that is installed on this machine. */
 export interface System {
   readonly peer: Peer;
   readonly version: string;
-  /** It has every topic that is asked for, and nothing can be read from it. */
+  /** The server accepts any topic name and cannot be read from. */
   readonly isSink?: boolean;
-  /** Of another revision of mqlab, which is measured wherever this one is: its `core/cli/mqlab.js`. */
+  /** For another revision of mqlab, the path of its `core/cli/mqlab.js`. It is measured wherever mqlab is. */
   readonly otherLauncher?: string;
 }
 
@@ -19,7 +19,7 @@ export interface Skipped {
   readonly why: string;
 }
 
-/** Which of these are here; the others with the reason. */
+/** Splits the peers into installed and skipped ones. */
 export async function findSystems(peers: readonly Peer[]): Promise<{ systems: System[]; skipped: Skipped[] }> {
   const systems: System[] = [];
   const skipped: Skipped[] = [];
@@ -32,10 +32,10 @@ export async function findSystems(peers: readonly Peer[]): Promise<{ systems: Sy
 }
 
 let topicsMade = 0;
-/** Longer than Kafka's index.interval.bytes, so that the third append has written an index entry. */
+/** Larger than Kafka's index.interval.bytes, so that three appends write an index entry. */
 const TOUCH_RECORD = randomFillSync(Buffer.alloc(5_000));
 const TOUCHES = 3;
-/** A server works off one connection's requests in turn, several connections' side by side. */
+/** A server handles one connection's requests sequentially, so several connections are faster. */
 const TOUCHING_PRODUCERS = 4;
 
 export class Session {
@@ -54,7 +54,7 @@ export class Session {
     this.madeDataDir = madeDataDir;
   }
 
-  /** `givenDir`: a data folder that the caller keeps over several sessions. */
+  /** @param givenDir A data directory that the caller reuses across sessions. */
   static async open(system: System, flushBeforeAck: boolean, givenDir?: string): Promise<Session> {
     const dataDir = givenDir ?? scratchFolder(`bench-${system.peer.name}`);
     const { default: driver } = (await import(system.peer.driver.href)) as { default: PeerDriver };
@@ -85,15 +85,15 @@ export class Session {
     if (!this.system.isSink) await this.driver.deleteTopics?.(this.running.address, topics);
   }
 
-  /** One record in the topic's first partition, acknowledged. */
+  /** Sends one record to the topic's first partition and waits for the acknowledgement. */
   produceOne(topic: PeerTopic): Promise<void> {
     return this.sendOneEach([{ ...topic, partitions: 1 }], Buffer.from('the first record'));
   }
 
   /**
-   * A few records in every partition, acknowledged: what a partition costs once is over then. Kafka's first append flushes the partition's leader-epoch checkpoint
-   * before the answer, and its first entry in an index takes space for it: 2 and 6 ms a partition here, which would be all that a short run over thousands of
-   * partitions measures.
+   * Writes a few records to every partition, so that one-time costs are not measured. Kafka's first append flushes the
+   * leader epoch checkpoint (2 ms), and its first index entry allocates disk space (6 ms). With thousands of
+   * partitions, these would dominate a short run.
    */
   async touch(topics: readonly PeerTopic[]): Promise<void> {
     const perProducer = Math.ceil(topics.length / TOUCHING_PRODUCERS);
@@ -122,7 +122,7 @@ export class Session {
     }
   }
 
-  /** Ends the server; `keepData` leaves its folder to the caller. */
+  /** Stops the server, and deletes its data directory unless `keepData` is set. */
   async close(keepData = false): Promise<void> {
     if (this.isStopped) return;
     this.isStopped = true;
@@ -133,9 +133,4 @@ export class Session {
       else if (this.madeDataDir) keepScratch(this.dataDir);
     }
   }
-}
-
-/** It stays until the caller removes it; a `scratchFolder` goes with the process. */
-export function newDataDir(name: string): string {
-  return keepScratch(scratchFolder(`bench-${name}`));
 }

@@ -1,7 +1,7 @@
 /**
- * From nothing to the first acknowledged record, and what a server takes while nobody asks anything of it.
+ * Measures the time from process start to the first acknowledged record, and idle memory and CPU usage.
  *
- * The time runs from the start of the process until the record is acknowledged; the making of the topic is in it, what a system does once before its first start (formatting) is not.
+ * The time includes creating the topic. It excludes one-time setup such as formatting the storage.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicMs } from '../load/monotonic.ts';
@@ -10,13 +10,13 @@ import { usageOfAll } from '../load/process-usage.ts';
 import type { PeerTopic } from '../peers/peer.ts';
 import { Session, type System } from './session.ts';
 
-/** The workload’s name in figures. */
+/** The workload name in results. */
 export const START_UP = 'start-up';
 
 export interface StartUp {
   readonly firstAcknowledgedMs: number;
   readonly rssBytesIdle: number | null;
-  /** Share of one core, in percent, over the idle time. */
+  /** CPU usage while idle, in percent of one core. */
   readonly cpuPercentIdle: number | null;
 }
 
@@ -43,8 +43,9 @@ export async function measureStartUp(system: System, idleMs: number): Promise<St
 }
 
 /**
- * A start that does not count, right before one that does: the program's files, and those of `dataDir`, are in the page cache then, which some machines empty within seconds.
- * All that was written goes to the device as well, since the flushes of a start would wait for it.
+ * Starts and stops the server once, right before a measured start. This loads the program and `dataDir` into the page
+ * cache, which some machines evict within seconds. It also flushes dirty pages, which would delay the fsyncs of the
+ * next start.
  */
 export async function rehearseStart(system: System, dataDir?: string): Promise<void> {
   const session = await Session.open(system, false, dataDir);

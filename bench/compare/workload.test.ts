@@ -26,19 +26,19 @@ test('a wrong property is refused by its name, with what is allowed', () => {
   expect(refused({ keys: 'mine' })).toBe('x: keys "mine"; allowed: "none", "round-robin", "random"');
   expect(refused({ recordsPerSecond: 0 })).toMatch(/^x: recordsPerSecond 0; allowed: .*or "max"$/);
   expect(refused({ loadPercents: [50, 101] })).toMatch(/^x: loadPercents \[50,101\]; allowed: a list/);
-  expect(refused({ replicationFactor: 3 })).toBe('x: replicationFactor 3; allowed: a whole number from 1 to 1');
+  expect(refused({ replicationFactor: 3 })).toBe('x: replicationFactor 3; allowed: an integer from 1 to 1');
   expect(refused({ flushBeforeAck: 'yes' })).toBe('x: flushBeforeAck "yes"; allowed: true, false');
   expect(refused({ colour: 1 })).toMatch(/^x: unknown property colour; known: name, /);
   expect(refused({ topics: 10_000, partitions: 10_000 })).toBe(
     'x: topics × partitions is 100000000; allowed: at most 20000',
   );
-  expect(refused({ recordsPerSecond: 100 })).toMatch(/^x: loadPercents are shares of a maximum/);
+  expect(refused({ recordsPerSecond: 100 })).toMatch(/^x: loadPercents is only allowed with/);
 });
 
 test('what is missing is named, and so is a file that is none', () => {
   const { acks: _acks, ...without } = base;
   expect(() => parseCompareWorkload(without, 'x')).toThrow('x: acks is missing; allowed: "0", "1", "all"');
-  expect(() => parseCompareWorkload([], 'x')).toThrow('x: a workload is an object');
+  expect(() => parseCompareWorkload([], 'x')).toThrow('x: a workload must be a JSON object');
   expect(() => loadWorkload('nothing')).toThrow(/^workload nothing: no such file; allowed: a file, or /);
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-workload-'));
   try {

@@ -1,8 +1,9 @@
 /**
- * A workload of a comparison, as data: what is sent and read, with which guarantees, at which rates. Files in `workloads/` hold one each; the properties are those of the
- * OpenMessaging Benchmark's workloads, in this project's words (README).
+ * Loads and validates the workloads of a comparison. The properties follow the OpenMessaging Benchmark (see
+ * `docs/benchmarks.md`).
  *
- * Invariant: a parsed workload is complete and within limits; an unknown, missing or wrong property is refused by its name, with what is allowed.
+ * Invariant: a parsed workload is complete and within limits. The error for an unknown, missing or invalid property
+ * names it and lists the allowed values.
  */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -13,44 +14,44 @@ import type { PeerLoadSetting } from '../load/peer-load.ts';
 import { ACKS, WorkloadError } from '../load/workload.ts';
 
 export interface CompareWorkload {
-  /** Lower case, digits and dashes. */
+  /** Lowercase letters, digits and hyphens. */
   readonly name: string;
-  /** One sentence for the report. */
+  /** A one-sentence description. */
   readonly about: string;
   readonly topics: number;
-  /** Of each topic. */
+  /** Per topic. */
   readonly partitions: number;
-  /** 1: whatever processes a system has on this machine, a second copy would lie beside the first. */
+  /** Must be 1, because all replicas would be on the same machine. */
   readonly replicationFactor: number;
-  /** Of the value. */
+  /** The size of each value. */
   readonly recordBytes: number;
-  /** How records spread over the partitions. */
+  /** How records are assigned to partitions. */
   readonly keys: Keys;
   readonly acks: (typeof ACKS)[number];
-  /** Nothing is acknowledged before it is on the device. */
+  /** The server must fsync before it acknowledges. */
   readonly flushBeforeAck: boolean;
   readonly batchBytes: number;
   readonly lingerMs: number;
-  /** Threads, each with a client of its own. */
+  /** Producer threads, each with one client. */
   readonly producers: number;
-  /** Threads that read along in the open loops, and drain the backlog. 0: nothing is read. */
+  /** Consumer threads. They follow the open loops and drain the backlog. */
   readonly consumers: number;
-  /** Sent and not answered, of all producers together, in bytes of values. */
+  /** The limit on unacknowledged payload bytes, over all producers. */
   readonly outstandingBytesMax: number;
-  /** `max`: first as fast as answers come, then open loops at shares of that; else one open loop at this rate. */
+  /** `max` runs a closed loop, then open loops at `loadPercents`. A number runs an open loop at that rate. */
   readonly recordsPerSecond: number | 'max';
-  /** Open loops at these shares of each system's own maximum, in percent. */
+  /** Open-loop rates, in percent of each system's maximum. */
   readonly loadPercents: readonly number[];
-  /** Open loops at these rates, the same for every system. */
+  /** Open-loop rates in records per second, the same for all systems. */
   readonly equalRates: readonly number[];
-  /** Consumers drain at most so much of what the run at the maximum wrote, in bytes of values; 0: none. */
+  /** The most payload bytes to drain after a run at the maximum rate. 0 skips the drain. */
   readonly backlogBytes: number;
-  /** Once for each system, before the first pair: at the maximum, not measured. */
+  /** An unmeasured run at the maximum rate, once per system before the first round. */
   readonly systemWarmupMs: number;
-  /** Of each run. */
+  /** The warm-up of each measurement. */
   readonly warmupMs: number;
   readonly measureMs: number;
-  /** After the window: how long to wait for what is still open. */
+  /** How long to wait for outstanding records after a measurement. */
   readonly drainMsMax: number;
 }
 
@@ -61,7 +62,7 @@ interface Check {
 
 function whole(min: number, max: number): Check {
   return {
-    allowed: `a whole number from ${min} to ${max}`,
+    allowed: `an integer from ${min} to ${max}`,
     holds: (value) => Number.isInteger(value) && (value as number) >= min && (value as number) <= max,
   };
 }
@@ -80,7 +81,7 @@ function wholeOrMax(min: number, max: number): Check {
 
 function listOf(each: Check, countMax: number): Check {
   return {
-    allowed: `a list of at most ${countMax}, each ${each.allowed}`,
+    allowed: `a list of at most ${countMax} items, each ${each.allowed}`,
     holds: (value) => Array.isArray(value) && value.length <= countMax && value.every(each.holds),
   };
 }
@@ -89,10 +90,10 @@ const RATE_MAX = 100_000_000;
 
 const PROPERTIES: Readonly<Record<keyof CompareWorkload, Check>> = {
   name: {
-    allowed: 'lower case letters, digits and dashes',
+    allowed: 'lowercase letters, digits and hyphens',
     holds: (value) => typeof value === 'string' && /^[a-z][a-z0-9-]*$/.test(value),
   },
-  about: { allowed: 'a sentence', holds: (value) => typeof value === 'string' && value !== '' },
+  about: { allowed: 'a non-empty string', holds: (value) => typeof value === 'string' && value !== '' },
   topics: whole(1, 10_000),
   partitions: whole(1, 10_000),
   replicationFactor: whole(1, 1),
@@ -115,12 +116,12 @@ const PROPERTIES: Readonly<Record<keyof CompareWorkload, Check>> = {
   drainMsMax: whole(0, 600_000),
 };
 
-/** Partitions of all topics: what one run may ask of a server. */
+/** The limit on partitions over all topics. */
 const PARTITIONS_MAX = 20_000;
 
 export function parseCompareWorkload(value: unknown, origin: string): CompareWorkload {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new WorkloadError(`${origin}: a workload is an object`);
+    throw new WorkloadError(`${origin}: a workload must be a JSON object`);
   const given = value as Readonly<Record<string, unknown>>;
   const known = Object.keys(PROPERTIES);
   for (const name of Object.keys(given))
@@ -137,15 +138,13 @@ export function parseCompareWorkload(value: unknown, origin: string): CompareWor
   if (all > PARTITIONS_MAX)
     throw new WorkloadError(`${origin}: topics × partitions is ${all}; allowed: at most ${PARTITIONS_MAX}`);
   if (workload.recordsPerSecond !== 'max' && workload.loadPercents.length > 0)
-    throw new WorkloadError(
-      `${origin}: loadPercents are shares of a maximum; allowed with recordsPerSecond "max" only`,
-    );
+    throw new WorkloadError(`${origin}: loadPercents is only allowed with recordsPerSecond "max"`);
   return workload;
 }
 
 const directory = new URL('./workloads/', import.meta.url);
 
-/** Those in `workloads/`. */
+/** Returns the names of the built-in workloads. */
 export function workloadNames(): string[] {
   return readdirSync(directory)
     .filter((file) => extname(file) === '.json')
@@ -153,7 +152,7 @@ export function workloadNames(): string[] {
     .sort();
 }
 
-/** One of `workloads/` by its name, or a file by its path. */
+/** Loads a built-in workload by name, or a file by path. */
 export function loadWorkload(nameOrFile: string): CompareWorkload {
   if (workloadNames().includes(nameOrFile))
     return read(new URL(`${nameOrFile}.json`, directory), `workload ${nameOrFile}`);
@@ -172,7 +171,7 @@ function read(file: string | URL, origin: string): CompareWorkload {
   return parseCompareWorkload(value, origin);
 }
 
-/** The same with less of everything that takes time: for a look, not for a figure. */
+/** Shortens a workload for `--quick`. */
 export function shortened(workload: CompareWorkload): CompareWorkload {
   return {
     ...workload,

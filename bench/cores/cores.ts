@@ -1,11 +1,13 @@
 /**
- * One broker against a broker for each core, on one machine: does the throughput rise with the cores?
+ * Measures whether throughput scales with cores.
  *
- * The same brokers in both: `mqlab cluster --brokers cores`. For one, frames go to one of them, in turn; for all, to each at once, as many bytes to each. A generator of prebuilt frames costs little, and what it costs is told.
+ * Both sides use the same `mqlab cluster --brokers cores`. One side sends prebuilt frames to a single broker, a
+ * different one in each round. The other sends the same amount to every broker at once.
  *
- * The model: a byte costs a broker the same processor time whatever the other cores do. So N cores that do nothing else take N times what one takes, and a machine that
- * generates its own load takes cores / (broker's + generator's seconds a GB). `costRatio` above `COST_RATIO_MAX` refutes it: then cores share what there is only once
- * (memory bandwidth, caches, locks of the system).
+ * The model is that CPU time per byte does not depend on the other cores. N dedicated cores then deliver N times the
+ * throughput of one. With a local load generator, throughput is cores / (CPU seconds per GB of broker and generator). A
+ * `costRatio` above `COST_RATIO_MAX` refutes the model, and means contention for memory bandwidth, caches or kernel
+ * locks.
  */
 
 import { once } from 'node:events';
@@ -24,7 +26,7 @@ import type { FramesReport, FramesTask } from './frames-worker.ts';
 
 export interface CoresOptions {
   readonly pairs: number;
-  /** To each broker, in each run. */
+  /** Per broker and run. */
   readonly megabytes: number;
   readonly batchBytes: number;
   readonly progress: (text: string) => void;
@@ -39,21 +41,21 @@ export interface Run {
 export interface CoresMeasured {
   readonly cores: number;
   readonly batchBytes: number;
-  /** One broker at work, and all. */
+  /** In each pair, `a` is one busy broker and `b` is all of them. */
   readonly runs: readonly Pair<Run>[];
   readonly one: Readonly<Record<keyof Run, Spread>>;
   readonly all: Readonly<Record<keyof Run, Spread>>;
-  /** Throughput of all over that of one, pair by pair. */
+  /** Throughput of all brokers / one broker, per round. */
   readonly speedup: Spread;
-  /** What a byte costs a broker while all work, over what it costs while one does, pair by pair. */
+  /** CPU time per byte with all brokers busy / with one busy, per round. */
   readonly costRatio: Spread;
-  /** By the model, of this machine with its own generator: throughput of all over that of one. */
+  /** The speedup that the model predicts with the load generator on this machine. */
   readonly speedupByModel: number;
 }
 
-/** A goal of performance: N cores take N times as much, less a tenth. */
+/** The goal is 90 % of linear scaling. */
 export const COST_RATIO_MAX = 1 / 0.9;
-/** As if several producers sent: a write of many batches costs the generator little. */
+/** Imitates several producers. Writing many batches at once keeps the generator cheap. */
 const IN_FLIGHT = 32;
 const TOGETHER = 16;
 const RECORD_BYTES = 1024;
@@ -62,7 +64,7 @@ export async function measureCores(options: CoresOptions): Promise<CoresMeasured
   const missing = platformLacks('proc');
   if (missing !== null) throw new Error(`Cannot compare the CPU time of brokers: ${missing}`);
   const dataDir = scratchFolder('cores');
-  options.progress('starting a broker for each core');
+  options.progress('starting one broker per core');
   const cores = await startCores(join(dataDir, 'data'), { 'log.segment.delete.delay.ms': '0' });
   try {
     const { brokers } = cores;
@@ -98,7 +100,7 @@ export async function measureCores(options: CoresOptions): Promise<CoresMeasured
   }
 }
 
-/** One broker and the generator's thread for it have a core each, or share the only one. */
+/** With one busy broker, the broker and its generator thread each have a core, unless the machine has only one. */
 export function speedupByModel(
   cores: number,
   one: Readonly<Record<'brokerSecondsPerGb' | 'generatorSecondsPerGb', { readonly median: number }>>,

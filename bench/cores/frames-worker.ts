@@ -1,4 +1,7 @@
-/** A thread that sends one broker prebuilt frames: it says when it could begin, begins when told, and says when the last answer came. */
+/**
+ * A worker thread that sends prebuilt frames to one broker. It reports that it is ready, starts on a message, and
+ * reports after the last response.
+ */
 import { parentPort, workerData } from 'node:worker_threads';
 import { monotonicMs } from '../load/monotonic.ts';
 import { prebuiltBatch, produceFrames } from '../load/prebuilt-frames.ts';
@@ -8,16 +11,16 @@ export interface FramesTask {
   readonly topic: string;
   readonly batchBytes: number;
   readonly recordBytes: number;
-  /** Of batches, at least. */
+  /** The minimum number of batch bytes to send. */
   readonly bytes: number;
   readonly inFlight: number;
-  /** Batches that go in one write. */
+  /** Batches per write. */
   readonly together: number;
 }
 
 export interface FramesReport {
   readonly bytes: number;
-  /** On the scale of `monotonicMs`. */
+  /** A `monotonicMs` timestamp. */
   readonly beganMs: number;
   readonly endedMs: number;
 }

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { checkRunData, renderReports } from '@mqlab/reports/index.ts';
 import { expect, test } from 'vitest';
 import type { Sample } from '../compare/samples.ts';
@@ -49,9 +49,11 @@ test('a goal is lost only where the other revision reaches it in the same rounds
   ];
   expect(lost.against).toEqual({ system: 'abc1234', reached: 'reached', isLost: true });
   expect(lostWords([lost, won])).toBe(
-    'Goals measured for both revisions: 2. This one reaches 1, abc1234 reaches 1. Lost: start.',
+    'Goals measured for both revisions: 2. This revision reaches 1, and abc1234 reaches 1. Lost: start.',
   );
-  expect(lostWords([won, slowMachine, alone])).toMatch(/: 2\. This one reaches 1, abc1234 reaches 0\. Lost: none/);
+  expect(lostWords([won, slowMachine, alone])).toMatch(
+    /: 2\. This revision reaches 1, and abc1234 reaches 0\. Lost: none/,
+  );
   expect(lostWords([alone, judge(goal, of('mqlab', [1]))])).toBeNull();
 });
 
@@ -69,7 +71,10 @@ test('a ratio to another peer than Kafka', () => {
 test('each row of the goals says what it demands, and the run data of a table without samples are whole', () => {
   for (const { demands, evidence } of GOALS) {
     expect(demands.length).toBeGreaterThan(0);
-    expect(existsSync(new URL(`../../${evidence}`, import.meta.url)), evidence).toBe(true);
+    const [path, section] = evidence.split('#');
+    expect(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8').toLowerCase()).toContain(
+      `\n## ${section}\n`,
+    );
   }
   const data = goalsRunData({
     machine: { cpu: 'c', cores: 2, memoryBytes: 1e9, kernel: 'k', node: 'v26' },
@@ -83,7 +88,7 @@ test('each row of the goals says what it demands, and the run data of a table wi
   const page = renderReports([data]).get('bench-goals.md')!;
   expect(page).toContain('not measured');
   expect(page).toContain('simulation: there is none');
-  expect(page.match(/Not reached: .*/g)).toEqual([expect.stringMatching(/start\. Where .*there\.md/)]);
+  expect(page.match(/Not reached: .*/g)).toEqual([expect.stringMatching(/start\. See there\.md for the profile/)]);
 });
 
 test('what other rooms measure is read from their data', () => {

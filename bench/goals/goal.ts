@@ -1,29 +1,30 @@
 /**
- * A goal of performance.md as data, and the judgement of it. Pure.
+ * Evaluates a performance goal.
  *
- * Invariant: a goal is reached when each of its demands holds for the median; a demand without a measurement behind it makes the goal `not measured`, never reached.
+ * Invariant: a goal is reached only if the median meets all of its conditions. A condition without samples never counts
+ * as met.
  */
 import { ratioOf, type Sample } from '../compare/samples.ts';
 import { type Spread, spreadOf } from '../measure/statistics.ts';
 
 export interface Demand {
-  /** Of mqlab's value, or of its ratio to a peer, pair by pair. */
+  /** The condition applies to mqlab's value, or to its per-round ratio to another system. */
   readonly of: 'value' | { readonly ratioTo: string };
   readonly bound: 'at least' | 'at most';
-  /** In the unit of the samples. */
+  /** The threshold, in the unit of the samples or as a ratio. */
   readonly than: number;
-  /** As the table says it: `≥ 1.5 × Kafka`. */
+  /** The condition as text, such as `≥ 1.5 × Kafka`. */
   readonly words: string;
 }
 
 export interface Goal {
-  /** As in performance.md. */
+  /** The goal's name. */
   readonly what: string;
   readonly workload: string;
-  /** Which samples: those of this workload and metric. */
+  /** Selects the samples that the goal is evaluated on. */
   readonly samples: { readonly workload: string; readonly metric: string };
   readonly demands: readonly Demand[];
-  /** Where it is not reached: the file that has the profile, what was tried, and the limit. */
+  /** The manual section with the profile and the known limits. Reports cite it if the goal is not reached. */
   readonly evidence: string;
 }
 
@@ -33,19 +34,21 @@ export interface GoalLine {
   readonly goal: Goal;
   readonly unit: string;
   readonly value: Spread | null;
-  /** By demand: to whom, and the ratio pair by pair. */
+  /** The per-round ratio to each other system. */
   readonly ratios: readonly { readonly to: string; readonly ratio: Spread | null }[];
-  /** The peers' own values. */
+  /** The values of the other systems. */
   readonly peers: readonly { readonly system: string; readonly value: Spread }[];
   readonly demands: readonly { readonly words: string; readonly reached: Reached }[];
   readonly reached: Reached;
-  /** Another revision, judged by the same goal in the same rounds. `isLost`: it reaches the goal, and this one does not. */
+  /**
+   * The result of another revision in the same rounds. `isLost` means that it reaches the goal and this one does not.
+   */
   readonly against?: { readonly system: string; readonly reached: Reached; readonly isLost: boolean };
 }
 
 export const OURS = 'mqlab';
 
-/** `against`: the name of another revision among the systems. */
+/** @param against The system name of another revision. */
 export function judge(goal: Goal, all: readonly Sample[], against?: string): GoalLine {
   const line = lineOf(OURS, goal, all);
   if (against === undefined) return line;
@@ -90,7 +93,7 @@ function reachedBy({ bound, than }: Demand, spread: Spread | null): Reached {
   return holds ? 'reached' : 'not reached';
 }
 
-/** One that fails decides; else one that is missing. */
+/** `not reached` takes precedence over `not measured`. */
 function whole(all: readonly Reached[]): Reached {
   if (all.includes('not reached')) return 'not reached';
   return all.includes('not measured') ? 'not measured' : 'reached';

@@ -1,4 +1,4 @@
-/** The goals of performance.md, row by row; where their samples come from is `parts/`. Pure data. */
+/** The performance goals. `parts/` collects their samples. */
 import { NEUTRAL, NEUTRAL_LARGE_BATCHES } from '../compare/neutral.ts';
 import { START_UP } from '../compare/start-up.ts';
 import type { Demand, Goal } from './goal.ts';
@@ -10,10 +10,10 @@ function ratioTo(peer: string, title: string, bound: Demand['bound'], than: numb
 }
 
 const toKafka = (bound: Demand['bound'], than: number): Demand => ratioTo('kafka', 'Kafka', bound, than);
-/** What the load tool reaches against a broker that keeps nothing is the limit of any. */
-const toSink = (than: number): Demand => ratioTo('null-sink', 'the sink', 'at least', than);
-/** The same of the time from end to end. */
-const toRelay = (than: number): Demand => ratioTo('null-relay', 'the relay', 'at most', than);
+/** No broker can exceed the load generator's throughput against the null sink. */
+const toSink = (than: number): Demand => ratioTo('null-sink', 'null sink', 'at least', than);
+/** No broker can have a lower end-to-end latency than the null relay. */
+const toRelay = (than: number): Demand => ratioTo('null-relay', 'null relay', 'at most', than);
 
 function value(bound: Demand['bound'], than: number, words: string): Demand {
   return { of: 'value', bound, than, words: `${sign(bound)} ${words}` };
@@ -23,24 +23,24 @@ function sign(bound: Demand['bound']): string {
   return bound === 'at least' ? '≥' : '≤';
 }
 
-/** Names of workloads and metrics that only the goals have. */
+/** Names that only the goals use. */
 export const FLUSH_PEER = 'rabbitmq-quorum';
 export const START_WITH_PARTITIONS = 'start-up-1000-partitions';
 export const FAILOVER = 'failover';
 export const SIMULATION = 'simulation';
 export const CORES = 'cores';
-/** A simulation had so many events a second of one core when the goal was set: twice as many. */
+/** Twice the events per CPU second that the simulator ran when the goal was set. */
 const SIMULATED_EVENTS = 2 * 41_765;
 export const TOPIC_COUNTS = [64, 1000] as const;
 export function topicsWorkload(topics: number): string {
   return `topics-${topics}`;
 }
 
-const TOOLS = '1 KiB, 1 partition, acks=1, Kafka’s own tool';
+const TOOLS = '1 KiB, 1 partition, acks=1, Kafka’s performance tools';
 const LARGE = `${TOOLS} with batch.size=65536`;
-const BROKER = 'bench/HOT-PATH.md';
-const CLIENT = 'bench/HOT-PATH-CLIENT.md';
-const SIM = 'bench/SIM-SPEED.md';
+const BROKER = 'bench/docs/performance.md#broker';
+const CLIENT = 'bench/docs/performance.md#client';
+const SIM = 'bench/docs/performance.md#simulator';
 const PACED = '1 KiB, 10,000/s, open loop';
 
 export const GOALS: readonly Goal[] = [
@@ -60,7 +60,7 @@ export const GOALS: readonly Goal[] = [
   },
   {
     what: 'produce, records/s',
-    workload: '100 B, the own client, batches',
+    workload: '100 B, mqlab client, batched',
     samples: { workload: 'records-100b', metric: 'produce rate' },
     demands: [value('at least', 3_000_000, '3,000,000/s')],
     evidence: CLIENT,
@@ -73,23 +73,23 @@ export const GOALS: readonly Goal[] = [
     evidence: BROKER,
   },
   {
-    what: 'broker processor seconds per GB, produce',
+    what: 'broker CPU seconds per GB, produce',
     workload: TOOLS,
-    samples: { workload: NEUTRAL, metric: 'produce processor time per GB' },
+    samples: { workload: NEUTRAL, metric: 'produce CPU time per GB' },
     demands: [toKafka('at most', 0.4)],
     evidence: BROKER,
   },
   {
-    what: 'broker processor seconds per GB, produce, larger batches',
+    what: 'broker CPU seconds per GB, produce, larger batches',
     workload: LARGE,
-    samples: { workload: NEUTRAL_LARGE_BATCHES, metric: 'produce processor time per GB' },
+    samples: { workload: NEUTRAL_LARGE_BATCHES, metric: 'produce CPU time per GB' },
     demands: [toKafka('at most', 0.4)],
     evidence: BROKER,
   },
   {
-    what: 'broker processor seconds per GB, fetch',
+    what: 'broker CPU seconds per GB, fetch',
     workload: TOOLS,
-    samples: { workload: NEUTRAL, metric: 'drain processor time per GB' },
+    samples: { workload: NEUTRAL, metric: 'drain CPU time per GB' },
     demands: [toKafka('at most', 0.33)],
     evidence: BROKER,
   },
@@ -125,14 +125,14 @@ export const GOALS: readonly Goal[] = [
   ),
   {
     what: 'start to first acknowledged produce, empty',
-    workload: 'a fresh data folder',
+    workload: 'an empty data directory',
     samples: { workload: START_UP, metric: 'start to first acknowledged produce' },
     demands: [value('at most', 150, '150 ms')],
     evidence: BROKER,
   },
   {
     what: 'start to first acknowledged produce, 1,000 partitions',
-    workload: 'a data folder with 1,000 partitions, clean shutdown before',
+    workload: 'a data directory with 1,000 partitions, after a clean shutdown',
     samples: { workload: START_WITH_PARTITIONS, metric: 'start to first acknowledged produce' },
     demands: [value('at most', 300, '300 ms')],
     evidence: BROKER,
@@ -146,7 +146,7 @@ export const GOALS: readonly Goal[] = [
   },
   {
     what: 'memory, loaded',
-    workload: 'RSS at its peak, after the runs of Kafka’s own tools',
+    workload: 'peak RSS under Kafka’s performance tools',
     samples: { workload: NEUTRAL, metric: 'memory peak' },
     demands: [value('at most', 100 * MB, '100 MB')],
     evidence: BROKER,
@@ -159,17 +159,17 @@ export const GOALS: readonly Goal[] = [
     evidence: BROKER,
   },
   {
-    what: 'simulation, events a second',
-    workload: 'three brokers with their clients in a storm of faults, one core',
+    what: 'simulation, events per second',
+    workload: 'three brokers and their clients under frequent faults, one core',
     samples: { workload: SIMULATION, metric: 'simulated events' },
     demands: [value('at least', SIMULATED_EVENTS, SIMULATED_EVENTS.toLocaleString('en-US'))],
     evidence: SIM,
   },
   {
     what: 'a machine with N cores',
-    workload: 'a broker for each; what a byte costs one of them while all work, against while one does',
+    workload: 'one broker per core; CPU time per GB with one broker busy / with all brokers busy',
     samples: { workload: CORES, metric: 'throughput kept' },
-    demands: [value('at least', 90, '90 % of N × one')],
+    demands: [value('at least', 90, '90 % of linear scaling')],
     evidence: BROKER,
   },
 ];

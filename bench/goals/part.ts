@@ -1,30 +1,31 @@
 /**
- * A part of the goals' run: it takes samples for one or more rows. Parts are independent: one that fails leaves its rows unmeasured, with its reason.
+ * A part of `bench goals` collects the samples of one or more goals. If it fails, its goals are `not measured` and the
+ * other parts still run.
  *
- * To add one: a file in `parts/`, a line in `parts/parts.ts`, and its rows in `goals.ts`.
+ * To add a part, create a file in `parts/`, list it in `parts/parts.ts`, and add its goals to `goals.ts`.
  */
 import type { Recorder } from '../compare/recorder.ts';
 import type { System } from '../compare/session.ts';
 
 export interface PartContext {
-  /** Those that are installed. */
+  /** The installed systems. */
   readonly systems: readonly System[];
   readonly pairs: number;
   readonly isQuick: boolean;
   readonly recorder: Recorder;
-  /** What went wrong, a sentence each. */
+  /** One message per failure. */
   readonly failures: string[];
   readonly progress: (text: string) => void;
 }
 
 export interface Part {
-  /** Stable: `--part NAME`. */
+  /** The value of `--part`. It is a public interface. */
   readonly name: string;
   readonly about: string;
   run(context: PartContext): Promise<void>;
 }
 
-/** `mqlab` stands for its other revision too, which comes behind it. */
+/** Selects systems by name. `mqlab` also selects its other revision, which comes after it. */
 export function only(systems: readonly System[], ...names: readonly string[]): System[] {
   return systems.filter(({ peer, otherLauncher }) => names.includes(otherLauncher === undefined ? peer.name : 'mqlab'));
 }

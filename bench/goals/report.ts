@@ -1,4 +1,4 @@
-/** Run data of the goals, from their samples. Pure. */
+/** Converts the evaluated goals to run data and text. */
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import type { BenchRunData, Table, TableCell } from '@mqlab/reports/run-data.ts';
@@ -12,17 +12,18 @@ export interface GoalsReport extends Omit<CompareReport, 'workloads'> {
   readonly lines: readonly GoalLine[];
 }
 
-const ABOUT = `The goals of the project's performance, each with its measured value and, where it is a comparison, the ratio to the other system, taken round by
-round. All of it is one run of one command on one machine. Method and words are those of the comparison of systems: systems in turn after a warm-up, medians with their range, open loops from the
-due moment, processor time and memory from /proc. A goal is reached when each of its demands holds for the median.
+const ABOUT = `Each performance goal is listed with its measured value and, for comparisons, the ratio to the other system. All results
+come from one run on one machine. After a warm-up, the systems are measured in interleaved rounds, and ratios are
+computed per round. Latency counts from the intended send time. CPU time and memory come from /proc. A goal is reached
+if the median meets all of its conditions.
 
-Beside Kafka stand two that keep nothing and so show what the load generators reach by themselves: null-sink answers every produce at once, null-relay also hands on
-what it got to who waits for it.`;
+Two servers that store nothing show the limits of the load generators. The null sink acknowledges every produce request
+immediately. The null relay also passes the records on to waiting consumers.`;
 
 const LIMITS = [
-  'Clients and servers share the cores of one machine; the network is loopback.',
-  'The generator’s timers are no finer than a millisecond; its own lateness is contained in the latencies.',
-  'With many topics Kafka has its rounds after those of mqlab, and the sink of the own client runs last. Those ratios between systems contain the machine’s change of pace; no goal is judged by them.',
+  'Clients and servers share the cores of one machine and communicate over loopback.',
+  'The load generator’s timers have a resolution of about 1 ms, and the latencies include its delay.',
+  'Two comparisons are not interleaved: Kafka runs after mqlab with many topics, and the null sink runs last with the mqlab client. Those ratios include drift of the machine, and no goal depends on them.',
 ];
 
 export function goalsRunData(report: GoalsReport): BenchRunData {
@@ -35,7 +36,7 @@ export function goalsRunData(report: GoalsReport): BenchRunData {
     schema: benchRunSchema,
     kind: 'compare',
     bench: 'goals',
-    title: 'Goals of performance',
+    title: 'Performance goals',
     about: lost === null ? ABOUT : `${ABOUT}\n\n${lost}`,
     replay: report.replay,
     machine: report.machine,
@@ -58,7 +59,7 @@ export function goalsRunData(report: GoalsReport): BenchRunData {
 
 function whereLimit({ goal, reached }: GoalLine): string[] {
   if (reached !== 'not reached') return [];
-  return [`Not reached: ${goal.what}. Where the time goes, what was tried and what the limit is: ${goal.evidence}.`];
+  return [`Not reached: ${goal.what}. See ${goal.evidence} for the profile and the known limits.`];
 }
 
 const TONES: Readonly<Record<Reached, 'good' | 'bad' | 'warn'>> = {
@@ -71,14 +72,14 @@ function goalTable(lines: readonly GoalLine[]): Table {
   const against = lines[0]?.against?.system;
   return {
     title: 'Goals',
-    // Verdicts first: the table is wider than a page.
+    // The verdicts come first, because the table is wider than the page.
     columns: [
       { name: 'what' },
       { name: 'reached' },
       ...(against === undefined ? [] : [{ name: `by ${against}` }]),
       { name: 'goal' },
       { name: 'mqlab', align: 'right' },
-      { name: 'ratio, pair by pair', align: 'right' },
+      { name: 'ratio per round', align: 'right' },
       { name: 'others', align: 'right' },
       { name: 'workload' },
     ],
@@ -90,7 +91,7 @@ function goalTable(lines: readonly GoalLine[]): Table {
   };
 }
 
-/** Whether a goal was lost against the other revision; null where none was measured. */
+/** Summarizes the comparison with the other revision. Returns null if no goal was measured for both. */
 export function lostWords(lines: readonly GoalLine[]): string | null {
   const both = lines.filter(
     ({ reached, against }) => against !== undefined && ![reached, against.reached].includes('not measured'),
@@ -99,7 +100,7 @@ export function lostWords(lines: readonly GoalLine[]): string | null {
   const ours = both.filter(({ reached }) => reached === 'reached').length;
   const theirs = both.filter(({ against }) => against!.reached === 'reached').length;
   const lost = both.filter(({ against }) => against!.isLost).map(({ goal }) => goal.what);
-  return `Goals measured for both revisions: ${both.length}. This one reaches ${ours}, ${both[0]!.against!.system} reaches ${theirs}. Lost: ${lost.join('; ') || 'none'}.`;
+  return `Goals measured for both revisions: ${both.length}. This revision reaches ${ours}, and ${both[0]!.against!.system} reaches ${theirs}. Lost: ${lost.join('; ') || 'none'}.`;
 }
 
 export interface GoalWords {
@@ -111,7 +112,7 @@ export interface GoalWords {
   readonly ratios: string;
 }
 
-/** A row of the table as text. */
+/** Formats one row of the table. */
 export function goalWords({ goal, unit, value, peers, ratios, demands }: GoalLine): GoalWords {
   const quantity = (spread: Spread): string => withRange(spread, (each) => formatQuantity(each, unit));
   return {
@@ -142,9 +143,9 @@ function ratioChart(lines: readonly GoalLine[]): BarChart | null {
   if (rows.length === 0) return null;
   return {
     type: 'bar',
-    title: 'mqlab as a multiple of Apache Kafka',
-    caption: 'Throughput above one is better; time, processor time and memory below one are better.',
-    source: 'measured on this machine, pair by pair, medians with their range',
+    title: 'mqlab relative to Apache Kafka',
+    caption: 'For throughput, above 1 is better. For time, CPU time and memory, below 1 is better.',
+    source: 'measured on this machine in interleaved rounds; median and range',
     horizontal: true,
     x: { name: 'goal', unit: '' },
     y: { name: 'ratio to Kafka', unit: '', scale: 'log' },

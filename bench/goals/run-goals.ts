@@ -1,4 +1,4 @@
-/** `mqlab bench goals`: one command, one run: the table of performance.md's goals. */
+/** Implements `mqlab bench goals`: runs the parts and evaluates the goals. */
 
 import type { BenchRunData } from '@mqlab/reports/run-data.ts';
 import { toolSettings } from '../compare/neutral.ts';
@@ -19,7 +19,7 @@ export interface RunGoalsOptions {
   readonly parts: readonly Part[];
   readonly pairs: number;
   readonly quick: boolean;
-  /** A commit whose broker takes turns with the systems, and is judged as well. */
+  /** A commit whose broker is measured in the same rounds and evaluated too. */
   readonly against?: string | undefined;
   readonly replay: string;
   readonly progress: (text: string) => void;
@@ -46,7 +46,7 @@ async function measureGoals(options: RunGoalsOptions, touched: string, other?: S
   const startedAt = new Date();
   const began = performance.now();
   const { pairs, quick, progress, onSkipped } = options;
-  // The goals are those of one broker, which has one core; `bench cores` says what more cores bring.
+  // The goals apply to one broker on one core. `bench cores` covers scaling.
   const peers = options.peers.map((peer) => (peer.name === mqlabBroker.name ? mqlabBroker : peer));
   const { systems, skipped } = await findSystems(peers.filter(({ name }) => SYSTEMS.includes(name)));
   if (other !== undefined) systems.splice(systems.findIndex(({ peer }) => peer === mqlabBroker) + 1, 0, other);
@@ -75,7 +75,7 @@ async function measureGoals(options: RunGoalsOptions, touched: string, other?: S
       size: quick ? 'quick' : 'full',
       parts: options.parts.map(({ name }) => name).join(', '),
       ...toolSettings(),
-      'memory touched before': touched,
+      'memory pre-faulted': touched,
     },
   });
   return { lines, data, failures };

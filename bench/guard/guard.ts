@@ -1,10 +1,10 @@
 /**
- * The regression guard: the broker of this checkout and that of another revision, the same load in interleaved pairs, ratios out (above 1: this checkout is better).
+ * Compares this checkout's broker with that of another revision, in interleaved pairs. A ratio above 1 means that this
+ * checkout is better.
  *
- * Both brokers are driven by this checkout's client, so that only brokers differ. One row is another: 100 byte records by the own client, where each revision brings its
- * client too (a revision from before `peers/kafka-driver.ts` has none that can be driven; the row then says that it is this checkout's on both sides).
- *
- * Left to others: what a ratio means. A machine that does something else shows in the range.
+ * This checkout's client drives both brokers, so only the brokers differ. The exception is the row for 100-byte
+ * records, where each revision uses its own client. A revision without `peers/kafka-driver.ts` has no usable client,
+ * and the row's name then says so.
  */
 
 import { existsSync } from 'node:fs';
@@ -36,7 +36,7 @@ interface Figure {
   readonly betterIs: 'higher' | 'lower';
 }
 
-/** What one broker did in one round. */
+/** The results of one broker in one round, by metric. */
 export type Round = Readonly<Record<string, Figure>>;
 
 const SEED = 20_260_107;
@@ -69,13 +69,13 @@ async function guard(options: GuardOptions): Promise<GuardRatio[]> {
       };
     },
   });
-  const ownClient = `${OWN_CLIENT}, ${hasBothClients ? 'own client each' : 'this client on both'}`;
+  const ownClient = `${OWN_CLIENT}, ${hasBothClients ? 'client of each revision' : 'current client for both'}`;
   return ratiosOf(results.map(({ a, b }) => ({ here: b, there: a }))).map((each) =>
     each.what === OWN_CLIENT ? { ...each, what: ownClient } : each,
   );
 }
 
-/** Pair by pair, and such that above 1 is better. Pure. */
+/** Computes per-round ratios, oriented so that above 1 is better. */
 export function ratiosOf(rounds: readonly { readonly here: Round; readonly there: Round }[]): GuardRatio[] {
   return Object.entries(rounds[0]?.here ?? {}).map(([what, { betterIs }]) => {
     const ours = rounds.map(({ here }) => here[what]?.value);
@@ -112,7 +112,7 @@ const BASE = {
   recordsPerSecond: 'max',
 } as const;
 
-/** Into a topic of its own, which is gone afterwards. */
+/** Runs the load on a temporary topic. */
 async function run({ session, setting, payload, driver, partitions = 1, drain = false }: Run) {
   const topics = await session.newTopics(1, partitions);
   const target = { ...session.target, driver: driver ?? session.system.peer.driver };
@@ -135,25 +135,25 @@ async function oneRound(session: Session, driver: URL | undefined, measureMs: nu
   const steady = { ...base, lingerMs: 0, consumers: 1, recordsPerSecond: RATE };
   const paced = await run({ session, setting: steady, payload });
   const endToEnd = paced.produced.endToEnd;
-  if (endToEnd === null) throw new Error('no record came through');
+  if (endToEnd === null) throw new Error('the consumer received no records');
   return measuredOnly({
     'produce 1 KiB, MB/s': higher(large.produced.bytesPerSecond),
-    'produce 1 KiB, processor time per GB': lower(large.produced.cpuSecondsPerGb),
+    'produce 1 KiB, CPU time per GB': lower(large.produced.cpuSecondsPerGb),
     'fetch 1 KiB, MB/s': higher(large.drained!.bytesPerSecond),
-    'fetch 1 KiB, processor time per GB': lower(large.drained!.cpuSecondsPerGb),
+    'fetch 1 KiB, CPU time per GB': lower(large.drained!.cpuSecondsPerGb),
     [OWN_CLIENT]: higher(tiny.produced.recordsPerSecond),
     'end to end p50 at 10,000/s': lower(endToEnd.p50Ms),
     'end to end p99 at 10,000/s': lower(endToEnd.p99Ms),
   });
 }
 
-/** Requests that wait for the device, several in flight on each connection. */
+/** Measures produce requests that wait for an fsync, with several in flight per connection. */
 async function flushRound(session: Session, measureMs: number): Promise<Round> {
   const setting = { ...BASE, measureMs, acks: 'all', batchBytes: 16_384, lingerMs: 0, producers: 4 } as const;
   const { produced } = await run({ session, setting, payload: randomTextPayload(1024, SEED), partitions: 4 });
   return measuredOnly({
     'flush before ack, records/s': higher(produced.recordsPerSecond),
-    'flush before ack, processor time per GB': lower(produced.cpuSecondsPerGb),
+    'flush before ack, CPU time per GB': lower(produced.cpuSecondsPerGb),
   });
 }
 
@@ -165,7 +165,7 @@ function lower(value: number | null): Figure {
   return { value: value ?? Number.NaN, betterIs: 'lower' };
 }
 
-/** Where there is no /proc there are no processor times. */
+/** Drops CPU times on platforms without /proc. */
 function measuredOnly(round: Round): Round {
   return Object.fromEntries(Object.entries(round).filter(([, { value }]) => Number.isFinite(value)));
 }

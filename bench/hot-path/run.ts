@@ -1,7 +1,10 @@
-// Broker processor seconds per GB on the hot path, of this tree or of it against another checkout, interleaved:
-//   node bench/hot-path/run.ts [--against REV] [--batch 16384] [--fetch 1048576] [--in-flight 5] [--pairs 101] [--megabytes 30] [--set key=value]…
-// Prints one JSON object a line for each metric. Processor time is asked, not the clock: what else the machine does disturbs it least. Many short pairs, since a
-// shared machine changes its pace within a second: the median of their ratios shows a few percent.
+// Compares the broker's CPU seconds per GB with another revision, and prints one JSON object per metric.
+//
+//   node bench/hot-path/run.ts [--against REV] [--batch 16384] [--fetch 1048576] [--in-flight 5] [--pairs 101]
+//     [--megabytes 30] [--set key=value]…
+//
+// CPU time is less sensitive to background load than wall time. The pairs are short and many, because a shared machine
+// changes speed within a second. Their median ratio resolves a few percent.
 import { parseArgs } from 'node:util';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';

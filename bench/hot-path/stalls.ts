@@ -1,6 +1,9 @@
-// How long a broker answers nobody while a log rolls and when it is deleted, of this tree against another checkout, interleaved:
+// Compares the broker's longest stall during segment roll and topic deletion with another revision, and prints one JSON
+// object per metric.
+//
 //   node bench/hot-path/stalls.ts [--against REV] [--pairs 5] [--megabytes 1800] [--rate 200]
-// One connection writes at the rate (MB/s), past the end of a segment; another asks for the API versions again and again. Prints one JSON object a line for each metric.
+//
+// One connection writes at `--rate` MB/s past the end of a segment. Another repeatedly sends ApiVersions requests.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';

@@ -1,7 +1,10 @@
-// What a start costs until a record is acknowledged, of this tree or of it against another checkout, interleaved:
+// Compares the time to the first acknowledged record with another revision, and prints one JSON object per metric.
+// Linux only.
+//
 //   node bench/hot-path/start.ts [--against REV] [--partitions 1000] [--pairs 5]
-// Without partitions over an empty folder, the making of a topic included; else over a folder that a clean end left, of its own for each checkout. Prints one JSON object a line for
-// each metric. As in run.ts the main thread's processor time says most, and of the samples the least (Linux only).
+//
+// Without `--partitions`, the data directory is empty and the time includes creating a topic. Otherwise each revision
+// restarts on its own directory after a clean shutdown. The most reliable result is the minimum of `mainThreadMs`.
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { Session, type System } from '../compare/session.ts';
@@ -23,7 +26,7 @@ const topicCount = Math.ceil(Number(flags.partitions) / PARTITIONS_PER_TOPIC);
 
 interface Place {
   readonly system: System;
-  /** Null: a new one for each start. */
+  /** Null means a new directory for each start. */
   readonly folder: string | null;
   readonly topic: PeerTopic | null;
 }
@@ -42,7 +45,7 @@ async function start({ system, folder, topic }: Place): Promise<Record<string, n
   try {
     const wallMs = await firstAcknowledgedMs(session, topic ?? undefined);
     const [pid] = session.running.pids;
-    // Of a process: nanoseconds that its first thread ran.
+    // The first field is the main thread's CPU time in nanoseconds.
     const ran = Number(readFileSync(`/proc/${pid}/schedstat`, 'latin1').split(' ')[0]);
     return { mainThreadMs: ran / 1e6, wallMs, rssMegabytes: processUsage(pid)!.rssBytes / 1e6 };
   } finally {

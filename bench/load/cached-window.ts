@@ -1,28 +1,29 @@
 /**
- * A window in which a server is to read from the page cache. Some machines take cached pages back at any moment; a server that must get them from the device takes twice
- * the processor time, and the window says nothing of a cached read. It is then run again. Only the bytes from the device decide that, never the result.
+ * Repeats a measurement that should read from the page cache but read from disk. Some machines evict cached pages at
+ * any time, and reading from disk doubles the server's CPU time. Only the bytes read from disk decide on a retry, never
+ * the result.
  */
 const TRIES_MAX = 3;
-/** Indexes and the program's own files make about a thousandth. */
+/** Indexes and program files account for about 0.1 %. */
 const DEVICE_SHARE_MAX = 0.02;
 
 export interface CachedSource {
-  /** What a window reads. */
+  /** The bytes that one measurement reads. */
   readonly bytes: number;
-  /** Brings it into the page cache. */
+  /** Loads the data into the page cache. */
   cache(): void;
-  /** What the server has read from the device so far; null where that cannot be seen. */
+  /** Returns the bytes that the server has read from disk so far, or null if that is unknown. */
   deviceBytes(): number | null;
 }
 
 export interface CachedWindow<T> {
   readonly result: T;
   readonly deviceBytes: number | null;
-  /** Windows before this one, which were thrown away. */
+  /** The number of discarded attempts. */
   readonly repeats: number;
 }
 
-/** The first window that the page cache served, or else the last: a machine may be too small to hold it all. */
+/** Returns the first attempt that was served from the page cache. If the data never fits, returns the last attempt. */
 export async function cachedWindow<T>(source: CachedSource, window: () => Promise<T>): Promise<CachedWindow<T>> {
   for (let tries = 1; ; tries++) {
     source.cache();

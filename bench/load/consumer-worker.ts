@@ -1,6 +1,6 @@
 /**
- * One consumer thread of a load: reads along and takes the time from a record's due moment (in its key) to when the application has it, or reads
- * everything that there is as fast as it comes. Every record is decoded: this is what an application gets, and the processing is nothing.
+ * A consumer thread of the load generator. It either follows the producers and records end-to-end latency, or drains a
+ * topic as fast as possible. The intended send time is in the key. Every record is decoded but not processed.
  */
 import { parentPort } from 'node:worker_threads';
 import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
@@ -11,7 +11,7 @@ import type { ConsumerReport, ConsumerTask, Start, ToWorker } from './worker-mes
 
 const port = parentPort!;
 const POLL_MS = 50;
-/** No record for this long while draining: it will not come. */
+/** A drain fails if no record arrives for this long. */
 const SILENCE_MS_MAX = 10_000;
 
 interface Run {
@@ -53,7 +53,7 @@ function open(task: ConsumerTask): Run {
     while (!stopped) take(await consumer.poll(POLL_MS), start);
   }
 
-  /** The time runs from the start, the first fetch included. */
+  /** The time includes the first fetch. */
   async function drain(start: Start, wanted: number): Promise<void> {
     let heardMs = monotonicMs();
     firstMs = heardMs;
@@ -64,7 +64,7 @@ function open(task: ConsumerTask): Run {
       firstMs = beganMs;
       if (records > before) heardMs = monotonicMs();
       else if (monotonicMs() - heardMs > SILENCE_MS_MAX)
-        throw new Error(`drained ${records} of ${wanted} records, then silence`);
+        throw new Error(`Consumed ${records} of ${wanted} records, then timed out`);
     }
   }
 

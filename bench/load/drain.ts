@@ -1,4 +1,7 @@
-/** Fetch throughput: consumers read a topic that is there from its beginning to its end. What was just written lies in the page cache; the result says so. */
+/**
+ * Measures fetch throughput by reading an existing topic from start to end. Recently written data comes from the page
+ * cache.
+ */
 
 import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';

@@ -1,6 +1,6 @@
 /**
- * The generator's own ceiling: the same workload, as fast as it goes, against a broker that keeps nothing. A figure measured near it says more
- * about the generator than about the broker.
+ * Measures the load generator's limit by running a workload against the null sink. A result close to that limit
+ * measures the generator and not the broker.
  */
 
 import type { Payload } from '../payload.ts';
@@ -8,7 +8,7 @@ import { startNullSink } from '../peers/mqlab/server-process.ts';
 import { type LoadResult, runLoad, type ServerUnderLoad } from './run-load.ts';
 import type { Workload } from './workload.ts';
 
-/** `sink`: one that runs already. */
+/** @param sink A null sink that is already running. */
 export async function generatorCeiling(
   workload: Workload,
   payload: Payload,

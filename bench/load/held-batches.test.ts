@@ -29,5 +29,5 @@ test('two regions are held: the older goes when the newer is full, and what has 
   for (let i = 0; i < 5; i++) held.append(one);
   expect(new RecordBatch(held.from(0, 1)!, 0).baseOffset).toBe(2);
   expect(held.from(3, 100_000)).toHaveLength(one.length);
-  expect(() => held.append(batch(10))).toThrow(/a batch of \d+ bytes; at most/);
+  expect(() => held.append(batch(10))).toThrow(/A batch of \d+ bytes exceeds the limit/);
 });

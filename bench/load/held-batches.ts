@@ -1,8 +1,9 @@
 /**
- * The newest record batches of a partition, in memory and with their offsets set: what the null relay gives to those who fetch.
+ * Holds a partition's newest record batches in memory, for the null relay to serve.
  *
- * Invariants: batches lie one behind the other in a region, so that an answer is a piece of it and no copy; two regions at most, the older goes when the newer is full;
- * offsets have no gaps within what is held. A batch's base offset is no part of its CRC (KIP-98), so it may be set.
+ * Invariants: batches are contiguous within a region, so a response is a slice and not a copy. There are at most two
+ * regions, and the older is reused when the newer is full. The held offsets have no gaps. The CRC does not cover the
+ * base offset (KIP-98), so it can be overwritten.
  */
 import { batchBytesAt, RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
 
@@ -27,12 +28,17 @@ export class HeldBatches {
     this.region = Buffer.allocUnsafeSlow(regionBytes);
   }
 
-  /** Copies the batches and gives them offsets; returns the first. Throws RangeError for a batch that is larger than a region. */
+  /**
+   * Copies the batches, assigns offsets and returns the first offset.
+   *
+   * @throws RangeError if a batch is larger than a region.
+   */
   append(batches: Buffer): number {
     const first = this.nextOffset;
     for (let from = 0; from < batches.length; ) {
       const bytes = batchBytesAt(batches, from);
-      if (bytes > this.regionBytes) throw new RangeError(`a batch of ${bytes} bytes; at most ${this.regionBytes}`);
+      if (bytes > this.regionBytes)
+        throw new RangeError(`A batch of ${bytes} bytes exceeds the limit of ${this.regionBytes} bytes`);
       if (this.used + bytes > this.regionBytes) this.nextRegion();
       const { region, used: at, nextOffset: baseOffset } = this;
       batches.copy(region, at, from, from + bytes);
@@ -47,8 +53,11 @@ export class HeldBatches {
   }
 
   /**
-   * Whole batches from the one with this offset on, `bytesMax` at most but at least one, all of one region; from the oldest that is held when that one has gone; null when
-   * there is none yet. The bytes are the region's own: valid until it is written over, which is at least `regionBytes` of appends later.
+   * Returns whole batches of one region, starting with the one that contains `offset`. The result has at least one
+   * batch, and otherwise at most `bytesMax` bytes. It starts at the oldest batch if `offset` was evicted, and is null
+   * if `offset` is not written yet.
+   *
+   * The result is a view of the region. It stays valid for at least `regionBytes` of further appends.
    */
   from(offset: number, bytesMax: number): Buffer | null {
     const index = this.indexOf(offset);
@@ -63,7 +72,7 @@ export class HeldBatches {
     return first.region.subarray(first.at, end);
   }
 
-  /** Of the batch that holds it; the oldest when it has gone. */
+  /** Returns the index of the batch that contains the offset, or of the oldest batch if it was evicted. */
   private indexOf(offset: number): number {
     let low = 0;
     let high = this.held.length;

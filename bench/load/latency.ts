@@ -1,10 +1,10 @@
 /**
- * Latencies in a histogram of microseconds with three significant digits (HdrHistogram): recording costs the same for any value, histograms of
- * several threads add up, and no percentile is ever an average of percentiles.
+ * Records latencies in an HdrHistogram, in microseconds with three significant digits. Recording takes constant time.
+ * Histograms of several threads are merged, so percentiles are never averaged.
  */
 import * as hdr from 'hdr-histogram-js';
 
-/** Longer ones are recorded as this long. */
+/** Longer latencies are clamped to this value. */
 const LATENCY_US_MAX = 600_000_000;
 
 export interface LatencySummary {
@@ -43,7 +43,7 @@ export class Latencies {
     return this.histogram.totalCount;
   }
 
-  /** For another thread. */
+  /** Serializes the histogram for another thread. */
   toText(): string {
     return hdr.encodeIntoCompressedBase64(this.histogram);
   }
@@ -52,7 +52,7 @@ export class Latencies {
     return new Latencies(hdr.decodeFromCompressedBase64(text, 64));
   }
 
-  /** null when nothing was recorded. */
+  /** Returns null if nothing was recorded. */
   summary(): LatencySummary | null {
     const { histogram } = this;
     if (histogram.totalCount === 0) return null;

@@ -1,8 +1,9 @@
 /**
- * The threads of a load. A thread takes one task after another and stays between them, so that its code is warm: a new thread would spend the first
- * part of each run compiling, and measure that. Threads that drive a peer are kept by driver: one client's code does not unsettle another's.
+ * The worker threads of the load generator. Threads are reused between tasks, because a new thread would spend the
+ * start of each run compiling. They are pooled per driver, so that one client does not deoptimize another's code.
  *
- * Invariant: one task at a time; a thread whose task failed, or did not end, is not used again. Idle threads keep no process alive.
+ * Invariants: a thread runs one task at a time. It is not reused if its task failed or did not finish. Idle threads do
+ * not keep the process alive.
  */
 import { Worker } from 'node:worker_threads';
 import { type RegisteredCleanup, registerCleanup } from '../cleanup/cleanups.ts';
@@ -40,7 +41,7 @@ function idleOf(kind: Kind, task: Task): Worker[] {
 
 function newWorker(kind: Kind): Worker {
   const worker = new Worker(WORKERS[kind], {
-    // Records and their callbacks live for milliseconds: room for them to die young.
+    // Records and callbacks live for milliseconds. A large young generation keeps them from being promoted.
     resourceLimits: { maxYoungGenerationSizeMb: 96 },
   });
   worker.setMaxListeners(20);
@@ -55,11 +56,11 @@ export function stopOnExit(threads: () => readonly LoadThread[]): RegisteredClea
   });
 }
 
-/** A thread from the beginning of a task to its report. What it throws rejects whatever is awaited. */
+/** One task on a thread, from start to report. An error in the thread rejects the pending promises. */
 export class LoadThread {
   readonly ready: Promise<void>;
   readonly report: Promise<Report>;
-  /** Records that a peer's consumer has so far. */
+  /** The number of records that a peer's consumer has received. */
   progress = 0;
   private readonly worker: Worker;
   private readonly idle: Worker[];
@@ -93,12 +94,12 @@ export class LoadThread {
       ready.reject(error);
       report.reject(error);
     };
-    const onExit = (): void => onError(new Error(`a ${kind} thread of the load ended early`));
+    const onExit = (): void => onError(new Error(`A ${kind} thread of the load generator exited early`));
     worker.on('message', onMessage).on('error', onError).on('exit', onExit);
     this.detach = () => worker.off('message', onMessage).off('error', onError).off('exit', onExit);
     this.ready = ready.promise;
     this.report = report.promise;
-    // Whoever waits for one of them learns of a failure there.
+    // Avoids unhandled rejections. Callers that await these promises still see the error.
     for (const each of [this.ready, this.report]) each.catch(() => {});
     worker.ref();
     worker.postMessage({ kind: 'task', task });
@@ -112,7 +113,7 @@ export class LoadThread {
     this.worker.postMessage({ kind: 'stop' });
   }
 
-  /** Lets a consumer that reads along take what is still on its way. */
+  /** Gives a following consumer time to receive the records in flight. */
   stopAfter(ms: number): void {
     setTimeout(() => this.stop(), ms);
   }

@@ -1,12 +1,13 @@
 /**
- * Memory that was touched before a window, and is set free as fast as the page cache grows in it. The system hands out first what was freed last, so servers write into
- * memory that is at hand.
+ * Pre-faults memory before a measurement, and frees it as fast as the page cache grows. The kernel reuses the most
+ * recently freed pages first, so servers write into pages that are already backed.
  *
- * Why: on a virtual machine the first touch of a page is the host's work, and is charged to whoever touches it. A guest that reports its free pages loses them again within
- * seconds, so touching them once before a run is not enough (figures: `../README.md`).
+ * On a virtual machine, the host backs a page on its first touch, and that time is charged to the process that touches
+ * it. A guest that reports free pages loses them again within seconds, so touching them once is not enough (see
+ * `docs/benchmarks.md`).
  *
- * Invariants: at most a quarter of the available memory is held, and only during `withMemoryReserve`. A window that writes more goes on in whatever memory there is.
- * Linux only; elsewhere free memory is touched once.
+ * Invariant: at most a quarter of the available memory is held, and only during `withMemoryReserve`. A measurement that
+ * writes more continues in ordinary memory. Outside Linux, free memory is only touched once.
  */
 
 import { readFileSync } from 'node:fs';
@@ -18,13 +19,13 @@ import { touchFreeMemory } from './touch-memory.ts';
 const MIB = 1024 * 1024;
 const RESERVE_BYTES_MAX = 4096 * MIB;
 export const CHUNK_BYTES = 16 * MIB;
-/** Free before it is needed: more than is written between two looks. */
+/** Freed in advance. This is more than a server writes between two polls. */
 export const AHEAD_BYTES = 64 * MIB;
 const LOOK_MS = 20;
 
-/** What a reserve needs of the system. */
+/** The operating system calls that a reserve uses. */
 export interface Memory {
-  /** A touched chunk, as the function that frees it; null where there is none. */
+  /** Allocates and touches a chunk. Returns the function that frees it, or null if the allocation failed. */
   take(): (() => void) | null;
   cachedBytes(): number;
 }
@@ -75,10 +76,10 @@ export class MemoryReserve {
   }
 }
 
-/** Memory is the machine's: one reserve, whoever measures. */
+/** All measurements in this process share one reserve. */
 let reserve: MemoryReserve | null = null;
 
-/** Around a whole run, which is told what was touched, in words for its report. */
+/** Wraps a whole run. `run` receives a description of the pre-faulted memory, for its report. */
 export async function withMemoryReserve<T>(run: (touched: string) => Promise<T>): Promise<T> {
   if (reserve !== null) return run(wordsOf(reserve));
   const memory = systemMemory();
@@ -95,13 +96,13 @@ export async function withMemoryReserve<T>(run: (touched: string) => Promise<T>)
   }
 }
 
-/** Around a window in which a server writes. Outside `withMemoryReserve` it only runs the window. */
+/** Wraps a measurement in which a server writes. Outside `withMemoryReserve`, it only runs the measurement. */
 export function withMemoryAtHand<T>(window: () => Promise<T>): Promise<T> {
   return reserve === null ? window() : reserve.during(window);
 }
 
 function wordsOf({ bytes }: MemoryReserve): string {
-  return `${gib(bytes)} before each window, set free as the page cache grows`;
+  return `${gib(bytes)} before each measurement, released as the page cache grows`;
 }
 
 function gib(bytes: number): string {
@@ -114,7 +115,7 @@ const MAP_FAILED = -1;
 const MADV_DONTFORK = 10;
 const MADV_HUGEPAGE = 14;
 
-/** Not Buffers: freeing large pages takes nothing from the window, and no collector decides when. */
+/** Uses mmap instead of Buffers. Freeing huge pages is cheap, and does not depend on the garbage collector. */
 function systemMemory(): Memory | null {
   if (!platformHas('proc')) return null;
   const mmap = libcFunction('intptr_t mmap(intptr_t at, size_t bytes, int prot, int flags, int fd, int64_t offset)');

@@ -1,11 +1,11 @@
 /**
- * One monotonic time for all threads of this machine, in milliseconds. `performance.now()` begins at another moment in each thread, so the
- * distance to the system's own monotonic clock is taken once; reading it then costs no more than `performance.now()`.
+ * A monotonic clock in milliseconds that all threads share. `performance.now()` has a different origin in each thread,
+ * so its offset from the system's monotonic clock is computed once.
  */
 const distanceMs = (() => {
   let best = Number.POSITIVE_INFINITY;
   let distance = 0;
-  // The tightest of a few readings: a thread may be interrupted between the two clocks.
+  // Use the tightest of several readings, because the thread can be preempted between the two clocks.
   for (let i = 0; i < 16; i++) {
     const before = performance.now();
     const system = Number(process.hrtime.bigint()) / 1e6;

@@ -1,10 +1,12 @@
 /**
- * A broker that keeps nothing but hands over: a produce is answered at once, a fetch out of memory; everything else goes to a real broker behind it. The time from end to
- * end through it is that of the clients, the sockets and the wake-ups alone: what a broker adds is what lies above.
+ * The null relay acknowledges produce requests immediately and serves fetches from memory. It forwards all other
+ * requests to a real broker. Its end-to-end latency is that of the clients, sockets and wakeups, so it is a lower bound
+ * for any broker.
  *
- * Not for the rate of a consumer: what is fetched goes from memory, which costs more than sendfile.
+ * Do not use it for consumer throughput, because sending from memory costs more than sendfile.
  *
- * A process of its own. Arguments: the port to listen on, which the broker behind advertises, and that broker's own port. Prints one line `ready HOST:PORT`.
+ * It runs as a separate process and prints `ready HOST:PORT`. The arguments are its port, which the backing broker must
+ * advertise, and that broker's port.
  */
 import { connect } from 'node:net';
 import { realClock } from '@mqlab/core/ports/real/clock.ts';
@@ -25,7 +27,9 @@ const REGION_BYTES = 32 * 1024 * 1024;
 const SEND_QUEUE_BYTES_MAX = 1 << 20;
 
 const [port, portBehind] = process.argv.slice(2).map(Number) as [number, number];
-/** By partition, of the topic that was written last: loads take one after the other. What still asks for an older topic finds nothing. */
+/**
+ * The batches of the most recently written topic, by partition. Loads run sequentially, so older topics are dropped.
+ */
 let heldOf = { topic: '', partitions: new Map<number, HeldBatches>() };
 /** Fetches that wait for the next produce. */
 const waiting = new Set<() => void>();
@@ -56,7 +60,7 @@ function produce(request: RequestOf<typeof Produce>): ResponseInput<typeof Produ
   return { responses };
 }
 
-/** null: there is nothing yet. */
+/** Returns null if there is no data yet. */
 function fetched(request: RequestOf<typeof Fetch>): ResponseInput<typeof Fetch> | null {
   let bytes = 0;
   const responses = request.topics.map(({ topic, topicId, partitions }) => ({
@@ -93,7 +97,7 @@ function afterProduce(msMax: number): Promise<void> {
   });
 }
 
-/** One connection to the broker behind, for one client's connection; a request at a time. */
+/** One client's connection to the backing broker, with one request in flight. */
 class Behind {
   private readonly socket = connect({ host: '127.0.0.1', port: portBehind });
   private answered: ((reply: Reply) => void) | null = null;
@@ -112,12 +116,12 @@ class Behind {
     this.socket.on('error', () => {});
     this.socket.on('close', () => {
       this.isClosed = true;
-      this.answer({ kind: 'close', reason: 'the broker behind has closed' });
+      this.answer({ kind: 'close', reason: 'the backing broker closed the connection' });
     });
   }
 
   forward(frame: Buffer): Promise<Reply> {
-    if (this.isClosed) return Promise.resolve({ kind: 'close', reason: 'the broker behind has closed' });
+    if (this.isClosed) return Promise.resolve({ kind: 'close', reason: 'the backing broker closed the connection' });
     this.socket.write(Buffer.concat([sizeOf(frame), frame]));
     return new Promise((resolve) => {
       this.answered = resolve;

@@ -1,8 +1,8 @@
 /**
- * A broker that keeps nothing: it answers every produce at once with success. What a load generator reaches against it is the generator's own
- * ceiling, which belongs beside every figure that it measured of a real broker.
+ * The null sink acknowledges every produce request immediately and stores nothing. Throughput against it is the load
+ * generator's limit.
  *
- * A process of its own. Argument: the number of partitions that each topic shall have. Prints one line `ready HOST:PORT`.
+ * It runs as a separate process and prints `ready HOST:PORT`. Its argument is the number of partitions per topic.
  */
 import { realClock } from '@mqlab/core/ports/real/clock.ts';
 import { realNetwork } from '@mqlab/core/ports/real/network.ts';
@@ -25,7 +25,7 @@ const nextOffsets = new Map<string, number>();
 let nextProducerId = 0;
 let port = 0;
 
-/** Topic names as ids: the sink knows no topic until somebody asks for it. */
+/** Accepts any topic name or id, and only counts offsets. */
 function produce(request: RequestOf<typeof Produce>): ResponseInput<typeof Produce> {
   return {
     responses: request.topicData.map((topic) => ({
@@ -69,7 +69,7 @@ function metadata(request: RequestOf<typeof Metadata>): ResponseInput<typeof Met
   };
 }
 
-/** Fetch is only advertised: clients that do not see it write the record format of before 0.11. */
+/** Fetch is advertised but not implemented. Without it, some clients fall back to the record format before 0.11. */
 const apis: readonly Api[] = [Produce, Fetch, Metadata, ApiVersions, InitProducerId] as unknown as readonly Api[];
 
 function handle(frame: Buffer): Reply {
@@ -80,8 +80,8 @@ function handle(frame: Buffer): Reply {
     return known && requestHeaderVersion(known, version);
   });
   const api = apiOf(apiKey);
-  if (api === undefined) return { kind: 'close', reason: `the null sink has no API ${apiKey}` };
-  if (api.key === Fetch.key) return { kind: 'close', reason: 'the null sink keeps nothing to fetch' };
+  if (api === undefined) return { kind: 'close', reason: `the null sink does not support API ${apiKey}` };
+  if (api.key === Fetch.key) return { kind: 'close', reason: 'the null sink does not support Fetch' };
   const request = api.request.read(reader, apiVersion);
   const answer = (body: unknown): Reply => ({
     kind: 'send',

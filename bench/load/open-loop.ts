@@ -1,23 +1,24 @@
 import { Latencies } from './latency.ts';
 
 /**
- * An open loop: record number i is due at `startMs + i / rate`, whatever became of those before it.
+ * An open loop. Record i is due at `startMs + i / rate`, regardless of earlier responses.
  *
- * Invariant (no coordinated omission): each record that was due is in the histogram exactly once, with the time from
- * its due moment, not from when it could be sent. When too many are outstanding, sending waits and the clock of those that are due runs on. What is
- * still open when patience ends goes in with the time that it had waited until then, and is counted as `unfinished`.
+ * Invariant (no coordinated omission): every due record is in the histogram exactly once, measured from its due time.
+ * If too many records are outstanding, sending pauses but their clocks keep running. Records that are incomplete at the
+ * end are recorded with their wait so far, and counted as `unfinished`.
  *
- * Pure but for `now` and `send`; whoever owns it calls `tick` again when it says so, or when a record is done.
+ * The only side effects are `now` and `send`. The owner calls `tick` after the delay that it returned, or when a record
+ * completes.
  */
 export interface OpenLoopOptions {
   readonly ratePerSecond: number;
-  /** On the scale of `now`. */
+  /** A timestamp of `now`. */
   readonly startMs: number;
-  /** Records are due in this time. */
+  /** The length of the period in which records are due. */
   readonly forMs: number;
   readonly outstandingMax: number;
   readonly now: () => number;
-  /** Hands record `index` over; whoever takes it calls `done(index, …)` once. */
+  /** Sends record `index`. The implementation must call `done(index, …)` exactly once. */
   readonly send: (index: number, dueMs: number) => void;
 }
 
@@ -25,25 +26,28 @@ export interface OpenLoopResult {
   readonly due: number;
   readonly acknowledged: number;
   readonly failed: number;
-  /** Neither by the end: their latencies are lower bounds. */
+  /** Records that were neither acknowledged nor failed by the end. Their latencies are lower bounds. */
   readonly unfinished: number;
-  /** Acknowledged while records were still due: what got through at this rate. */
+  /** Records acknowledged before the sending period ended. This gives the achieved rate. */
   readonly acknowledgedInWindow: number;
   readonly latencies: Latencies;
-  /** From due to handed over: the generator's own share. */
+  /** The load generator's delay, from the due time to the send call. */
   readonly lateness: Latencies;
 }
 
-/** Records handed over in one turn: answers must get in between. */
+/** The limit on sends per tick, so that responses are processed in between. */
 const TICK_RECORDS_MAX = 2_000;
-/** Eight bytes are kept for each record of a run. */
+/** The loop keeps eight bytes per record. */
 export const OPEN_LOOP_RECORDS_MAX = 50_000_000;
 
 export class OpenLoop {
   private readonly options: OpenLoopOptions;
   private readonly total: number;
   private readonly endMs: number;
-  /** By index, counted from the due moment; NaN while open. Histograms are made at the end: recording one costs more than sending a small record. */
+  /**
+   * Latency by record index, or NaN while outstanding. Histograms are built at the end, because recording a value costs
+   * more than sending a small record.
+   */
   private readonly doneAfterMs: Float32Array;
   private readonly sentAfterMs: Float32Array;
   private next = 0;
@@ -52,13 +56,13 @@ export class OpenLoop {
   private acknowledgedInWindow = 0;
 
   constructor(options: OpenLoopOptions) {
-    if (!(options.ratePerSecond > 0)) throw new RangeError(`rate ${options.ratePerSecond}: above 0 is wanted`);
+    if (!(options.ratePerSecond > 0)) throw new RangeError(`Expected a rate above 0, got ${options.ratePerSecond}`);
     this.options = options;
     this.endMs = options.startMs + options.forMs;
     this.total = Math.ceil((options.forMs / 1000) * options.ratePerSecond);
     if (this.total > OPEN_LOOP_RECORDS_MAX)
       throw new RangeError(
-        `${this.total} records in one open loop; at most ${OPEN_LOOP_RECORDS_MAX}: less time or more producers`,
+        `An open loop supports at most ${OPEN_LOOP_RECORDS_MAX} records, got ${this.total}. Use a shorter run or more producers.`,
       );
     this.doneAfterMs = new Float32Array(this.total).fill(Number.NaN);
     this.sentAfterMs = new Float32Array(this.total);
@@ -76,7 +80,10 @@ export class OpenLoop {
     return this.options.startMs + (index / this.options.ratePerSecond) * 1000;
   }
 
-  /** Sends what is due. Returns in how many milliseconds to call again: 0 at once, Infinity when a record must be done first (or all were sent). */
+  /**
+   * Sends the due records and returns the delay in ms until the next call. Infinity means that a record must complete
+   * first, or that all were sent.
+   */
   tick(): number {
     const { now, outstandingMax, send } = this.options;
     let budget = TICK_RECORDS_MAX;
@@ -96,7 +103,7 @@ export class OpenLoop {
   }
 
   done(index: number, ok: boolean): void {
-    if (!Number.isNaN(this.doneAfterMs[index]!)) throw new Error(`record ${index} was done twice`);
+    if (!Number.isNaN(this.doneAfterMs[index]!)) throw new Error(`Record ${index} completed twice`);
     const nowMs = this.options.now();
     const dueMs = this.dueMsOf(index);
     this.open--;
@@ -105,7 +112,7 @@ export class OpenLoop {
     else if (nowMs < this.endMs) this.acknowledgedInWindow++;
   }
 
-  /** Ends it. Records sent and not done, and those that were due and never could be sent, go in with the time waited so far. */
+  /** Ends the loop. Outstanding records and unsent due records are recorded with their wait so far. */
   finish(): OpenLoopResult {
     const nowMs = this.options.now();
     const latencies = new Latencies();

@@ -1,25 +1,24 @@
 /**
- * What earlier windows wrote and nobody reads any more leaves memory: a window begins with its own writes to pay for and with memory at hand.
+ * Controls the page cache between measurements.
  *
- * Two things make later windows of a run slower than earlier ones, whatever system is measured: what the earlier ones wrote is written back meanwhile, or holds up the
- * writer (dirty pages above a share of memory); and the page cache grows into memory that a virtual machine has not had for some time, where a page costs its first touch
- * (`memory-reserve.ts`).
+ * Two effects slow down later measurements for every system. Dirty pages of earlier ones are written back, or throttle
+ * the writer. The page cache also grows into memory that a virtual machine must fault in (`memory-reserve.ts`).
  *
- * Where there is no `sync` program, or no `posix_fadvise`, that part does not happen.
+ * A step is skipped if the `sync` program or `posix_fadvise` is not available.
  */
 import { spawn } from 'node:child_process';
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { posix } from '@mqlab/core/ports/real/posix.ts';
 
-/** Of each file, at its end: the next append would else have to read its last page back from the device. */
+/** The end of each file stays cached. Otherwise the next append would read the last page back from disk. */
 const STAYING_BYTES = 64 * 1024;
 const PAGE_BYTES = 4096;
 const READ_BYTES = 256 * 1024;
-/** Segments of Kafka's log. Other files stay: a journal that is written over again would have to be read back. */
+/** Only log segments are evicted. A journal that is overwritten would have to be read back. */
 const SEGMENT = /\.log$/;
 
-/** Everything that was written lies on the device. */
+/** Flushes all dirty pages to disk. */
 export function writeBack(): Promise<void> {
   return new Promise((resolve) => {
     const child = spawn('sync', { stdio: 'ignore' });
@@ -28,7 +27,10 @@ export function writeBack(): Promise<void> {
   });
 }
 
-/** `writeBack`, and the log segments in this folder (null: a server of another machine) are no longer in the page cache, but for their ends. */
+/**
+ * Flushes dirty pages, and evicts the log segments under `dataDir` except for their ends. `dataDir` is null for a
+ * remote server.
+ */
 export async function forgetSegments(dataDir: string | null): Promise<void> {
   await writeBack();
   const evict = posix()?.evict ?? null;
@@ -40,8 +42,9 @@ export async function forgetSegments(dataDir: string | null): Promise<void> {
 }
 
 /**
- * The log segments in this folder lie in the page cache: some machines take back within seconds what was only written. They are read twice, since the second read moves a
- * page to the system's list of active ones, which a server would be charged for.
+ * Loads the log segments under `dataDir` into the page cache. Some machines evict pages within seconds if they were
+ * only written. Each file is read twice, because the second read moves its pages to the active list, which would
+ * otherwise be charged to the server.
  */
 export function cacheSegments(dataDir: string): void {
   const buffer = Buffer.allocUnsafeSlow(READ_BYTES);
@@ -59,7 +62,7 @@ function eachSegment(dataDir: string, use: (fd: number) => void): void {
     try {
       fd = openSync(join(entry.parentPath, entry.name), 'r');
     } catch {
-      continue; // The server has removed it.
+      continue; // The server deleted the file.
     }
     try {
       use(fd);

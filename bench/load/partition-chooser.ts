@@ -1,18 +1,18 @@
-/** Which topic and partition the next record goes to: one rule for all systems, so that none is helped or hurt by its client's own. */
+/** Chooses the topic and partition of each record. All systems use this rule instead of their client's partitioner. */
 import type { PeerTopic } from '../peers/peer.ts';
 
-/** `none`: a partition until a batch's worth of values went there, as Kafka's client does for records without a key. */
+/** `none` stays on one partition until a batch is full, like Kafka's sticky partitioner. */
 export const KEYS = ['none', 'round-robin', 'random'] as const;
 export type Keys = (typeof KEYS)[number];
 
 export interface PartitionChooser {
   topic: string;
   partition: number;
-  /** Moves on, or stays: for a value of so many bytes. */
+  /** Chooses the partition for a value of this size. */
   next(bytes: number): void;
 }
 
-/** `phase`, from 0 to 1: where among the partitions it begins, so that producers do not march together. */
+/** @param phase The starting position, from 0 to 1, so that producers do not move in lockstep. */
 export function partitionChooser(
   topics: readonly PeerTopic[],
   keys: Keys,
@@ -22,7 +22,7 @@ export function partitionChooser(
   const places = topics.flatMap(({ name, partitions }) =>
     Array.from({ length: partitions }, (_, partition) => ({ name, partition })),
   );
-  if (places.length === 0) throw new RangeError('no partition to send to');
+  if (places.length === 0) throw new RangeError('Expected at least one partition to send to');
   let at = Math.floor(phase * places.length) % places.length;
   let bytesHere = 0;
   let random = 0x2545_f491;

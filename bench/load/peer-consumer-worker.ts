@@ -1,6 +1,6 @@
 /**
- * One consumer thread against any peer: takes everything of its partitions from the beginning, counts it, and where records carry their due moment takes the
- * time from then until the application has them. Opened with its task; says how far it is, and ends when told to.
+ * A consumer thread for any peer. It reads its partitions from the beginning, counts the records, and records
+ * end-to-end latency if they carry a due time. It reports its progress and stops on request.
  */
 import { parentPort } from 'node:worker_threads';
 import type { PeerConsumer, PeerDriver } from '../peers/peer.ts';
@@ -32,7 +32,7 @@ async function open(task: PeerConsumerTask): Promise<Run> {
     records++;
     bytes += value.length;
     if (!carriesTime) {
-      // The clock is read where it matters: now and then, and for the last records by the progress timer.
+      // Read the clock only every 256 records. The progress timer covers the last ones.
       if ((records & 255) === 0) lastMs = monotonicMs();
       return;
     }
@@ -42,7 +42,7 @@ async function open(task: PeerConsumerTask): Promise<Run> {
     if (dueMs >= fromMs && dueMs < untilMs) latencies.record(nowMs - dueMs);
   };
   const openConsumer = (): Promise<PeerConsumer> => driver.openConsumer({ address, assignment, onMessage });
-  // Who reads along is there before the first record; who drains is timed from its opening on.
+  // A following consumer connects before the first record. A draining consumer's time includes connecting.
   let consumer = task.mode === 'follow' ? await openConsumer() : null;
   return {
     begin: async (measureFromMs, measureUntilMs) => {
@@ -59,7 +59,7 @@ async function open(task: PeerConsumerTask): Promise<Run> {
     },
     end: async () => {
       if (timer !== null) clearInterval(timer);
-      // What comes while it closes is no longer part of it.
+      // Records that arrive while the consumer closes are not counted.
       const report = { records, bytes, elapsedMs: lastMs - beganMs, latencies: latencies.toText() };
       await consumer?.close();
       port.postMessage({ kind: 'consumed', ...report });

@@ -22,7 +22,7 @@ test('without keys a partition is kept until a batch is full; with them records 
   expect(places('none', 7)).toEqual(['a0', 'a0', 'a1', 'a1', 'b0', 'b0', 'a0']);
   expect(places('round-robin', 4)).toEqual(['a1', 'b0', 'a0', 'a1']);
   expect(new Set(places('random', 200))).toEqual(new Set(['a0', 'a1', 'b0']));
-  expect(() => partitionChooser([], 'none', 1, 0)).toThrow('no partition');
+  expect(() => partitionChooser([], 'none', 1, 0)).toThrow('at least one partition');
 });
 
 let session: Session;

@@ -1,8 +1,9 @@
 /**
- * Runs load against a peer: producers at the maximum or at a rate, consumers that read along, consumers that drain. Plain data comes out.
+ * Runs load against a peer: producers at the maximum or at a fixed rate, and consumers that follow or drain.
  *
- * Method: all threads connected before the first record is due, a warm-up that is not measured, processor time and memory of all of the server's processes taken at the
- * two ends of the window. A failed record makes no run fail: it is counted. Topics are the caller's.
+ * All threads connect before the first record is due. After the warm-up, CPU time and memory of all server processes
+ * are sampled at both ends of the measurement. Failed records are counted and do not fail the run. The caller creates
+ * and deletes the topics.
  */
 
 import type { Payload } from '../payload.ts';
@@ -15,7 +16,7 @@ import type { Keys } from './partition-chooser.ts';
 import { type ProcessUsage, usageOfAll } from './process-usage.ts';
 import type { ConsumerReport, PeerConsumerTask, PeerProducerTask, ProducerReport, Start } from './worker-messages.ts';
 
-/** Where the load goes. */
+/** The server under load. */
 export interface LoadTarget {
   readonly driver: URL;
   readonly address: string;
@@ -29,7 +30,7 @@ export interface PeerLoadSetting {
   readonly batchBytes: number;
   readonly lingerMs: number;
   readonly producers: number;
-  /** Threads that read along. */
+  /** Consumer threads that follow the producers. */
   readonly consumers: number;
   readonly outstandingBytesMax: number;
   readonly recordsPerSecond: number | 'max';
@@ -39,25 +40,25 @@ export interface PeerLoadSetting {
 }
 
 export interface PeerLoadResult {
-  /** Acknowledged in the window. */
+  /** Based on acknowledgements during the measurement. */
   readonly recordsPerSecond: number;
   readonly bytesPerSecond: number;
   readonly latency: LatencySummary | null;
   readonly lateness: LatencySummary | null;
   readonly endToEnd: LatencySummary | null;
-  /** Of the whole run. */
+  /** Includes the warm-up. */
   readonly recordsSent: number;
   readonly failed: number;
   readonly unfinished: number;
   readonly failure: string | null;
   readonly recordsConsumed: number;
-  /** Of the server in the window; null where it cannot be seen. */
+  /** Server CPU time during the measurement, or null if it is unavailable. */
   readonly cpuSecondsPerGb: number | null;
   readonly cpuUsPerRecord: number | null;
   readonly rssBytesPeak: number | null;
 }
 
-/** Threads are told of the start this long before. */
+/** Threads receive the start time this far in advance. */
 const LEAD_MS = 50;
 const SILENCE_MS_MAX = 10_000;
 const WATCH_MS = 5;
@@ -113,7 +114,7 @@ export interface PeerDrainResult {
   readonly cpuUsPerRecord: number | null;
 }
 
-/** Consumers read `wanted` records of what is there, from the beginning. The time runs from the opening of the consumers to their last record. */
+/** Reads `wanted` records from the beginning. The time runs from opening the consumers to their last record. */
 export async function drainPeer(
   target: LoadTarget,
   topics: readonly PeerTopic[],
@@ -147,7 +148,7 @@ export async function drainPeer(
   }
 }
 
-/** Until consumers that read along have so many, or patience ends: what comes late is to be in the latencies. */
+/** Waits up to `msMax` for the consumers to receive `wanted` records, so that late records count in the latencies. */
 async function received(threads: readonly LoadThread[], wanted: number, msMax: number): Promise<void> {
   const deadlineMs = monotonicMs() + msMax;
   if (threads.length === 0) return;
@@ -166,7 +167,7 @@ async function progressed(threads: readonly LoadThread[], wanted: number): Promi
     if (broken !== null) throw broken;
     if (have !== had) [had, heardMs] = [have, monotonicMs()];
     else if (monotonicMs() - heardMs > SILENCE_MS_MAX)
-      throw new Error(`drained ${have} of ${wanted} records, then silence`);
+      throw new Error(`Consumed ${have} of ${wanted} records, then timed out`);
     await new Promise((resolve) => setTimeout(resolve, WATCH_MS));
   }
 }

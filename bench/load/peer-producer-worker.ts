@@ -1,9 +1,9 @@
 /**
- * One producer thread against any peer: its driver module, imported by URL, in the loops of `producer-loops.ts`.
+ * A producer thread for any peer. It imports the peer's driver and runs the loops of `producer-loops.ts`.
  *
- * Which partition a record goes to is decided here, alike for all systems. A record that carries its due moment (8 bytes in front, a double) is a buffer of its
- * own, used again once the record is settled: new memory for each would have the collector stop this thread in the middle of a measurement. Others come from the
- * pool as they are.
+ * A record that carries its due time (a double in the first 8 bytes) needs a separate buffer. These buffers are reused,
+ * because allocations would cause GC pauses during the measurement. Other records are sent directly from the payload
+ * pool.
  */
 import { parentPort } from 'node:worker_threads';
 import { meanBytes, valuesOf } from '../payload.ts';
@@ -19,7 +19,7 @@ import {
 } from './worker-messages.ts';
 
 const port = parentPort!;
-/** A client of this project refuses more waiting sends than this. */
+/** Stays below the mqlab client's limit on pending sends. */
 const OUTSTANDING_MAX = 90_000;
 
 async function open(task: PeerProducerTask): Promise<(start: Start) => Promise<ProducerReport>> {
@@ -32,10 +32,10 @@ async function open(task: PeerProducerTask): Promise<(start: Start) => Promise<P
   const outstandingMax = Math.max(1, Math.min(OUTSTANDING_MAX, share));
   const chooser = partitionChooser(topics, task.keys, batchBytes, index / producers);
   let recordsSent = 0;
-  // Threads begin at different records, so that two do not send the same at the same time.
+  // Threads start at different records, so that they do not send identical data.
   let nextValue = Math.floor((values.length / producers) * index);
 
-  // Of settled records. Nothing settles a record of acks=0 but that it was handed over, so its memory may still be on its way.
+  // Buffers of completed records. With acks=0, a record completes on handoff, so its buffer may still be in use.
   const spare: Buffer[] = [];
   const isMemoryReused = acks !== '0';
 
@@ -56,13 +56,13 @@ async function open(task: PeerProducerTask): Promise<(start: Start) => Promise<P
   }
 
   if (carriesTime && recordBytes < DUE_TIME_BYTES)
-    throw new Error(`records of ${recordBytes} bytes have no room for the ${DUE_TIME_BYTES} of their due time`);
+    throw new Error(`Records of ${recordBytes} bytes are too small for the ${DUE_TIME_BYTES}-byte send timestamp`);
   return async (start) => {
     const { recordsPerSecond, warmupMs, measureMs, drainMsMax } = task;
     const loop = { recordsPerSecond, warmupMs, measureMs, drainMsMax, outstandingMax, recordBytes, send };
     const counts = await runLoop(loop, start);
     await producer.close();
-    // What a client puts together on the wire is its own affair: not every one has requests and batches.
+    // Request and batch counts are not reported, because not every client has them.
     return {
       kind: 'produced',
       recordsSent,

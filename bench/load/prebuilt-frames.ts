@@ -1,9 +1,9 @@
 /**
- * The cheapest client there is: one produce frame, made once and sent again and again, and fetches whose bytes are thrown away. What it costs beside the
- * broker is next to nothing, so that the broker's own cost is seen on a machine that both share.
+ * A minimal client. It sends one prebuilt produce frame repeatedly and discards fetched bytes. It uses almost no CPU
+ * time, so the broker's cost is visible on a shared machine.
  *
- * Invariant: no more than `inFlight` requests are unanswered. Not here: what an answer says (a refused batch would be no cheaper, and is seen by the fetch
- * that finds nothing).
+ * Invariant: at most `inFlight` requests are outstanding. Responses are not decoded. A rejected batch shows up later as
+ * an empty fetch.
  */
 import net from 'node:net';
 import { Produce } from '@mqlab/core/protocol/messages/00-produce.ts';
@@ -17,7 +17,7 @@ export interface PrebuiltBatch {
   readonly records: number;
 }
 
-/** The last versions that name topics. */
+/** The last versions that use topic names instead of ids. */
 const PRODUCE_VERSION = 12;
 const FETCH_VERSION = 12;
 const SEED = 20_260_105;
@@ -37,8 +37,9 @@ export function prebuiltBatch(batchBytes: number, recordBytes: number): Prebuilt
 }
 
 /**
- * Sends the batch `count` times to partition 0; resolves when the last one is answered. `together`: so many go in one write, when there is room for them; the more, the less
- * this side costs.
+ * Sends the batch `count` times to partition 0, and resolves after the last response.
+ *
+ * @param together Requests per write. More make the client cheaper.
  */
 export function produceFrames(
   port: number,
@@ -72,7 +73,7 @@ export function produceFrames(
   });
 }
 
-/** Reads `bytes` of that topic, written by `produceFrames`, from its beginning, with one fetch at a time. */
+/** Reads `bytes` from the start of a topic that `produceFrames` wrote, with one fetch in flight. */
 export function fetchFrames(port: number, topic: string, batch: PrebuiltBatch, bytes: number, bytesMax: number) {
   let read = 0;
   return talk(port, (socket) => {
@@ -86,7 +87,7 @@ export function fetchFrames(port: number, topic: string, batch: PrebuiltBatch, b
     ask();
     return (frameBytes) => {
       const batches = Math.floor(frameBytes / batch.bytes.length);
-      if (batches === 0) return socket.destroy(new Error(`nothing more to read after ${read} bytes`));
+      if (batches === 0) return socket.destroy(new Error(`A fetch returned no records after ${read} bytes`));
       read += batches * batch.bytes.length;
       if (read >= bytes) socket.destroy();
       else ask();
@@ -94,7 +95,10 @@ export function fetchFrames(port: number, topic: string, batch: PrebuiltBatch, b
   });
 }
 
-/** `begin` is called when connected, what it returns with the size of each answer; ends when the socket does. */
+/**
+ * Calls `begin` after connecting, and the function that it returns with the size of each response. Resolves when the
+ * socket closes.
+ */
 function talk(port: number, begin: (socket: net.Socket) => (frameBytes: number) => unknown): Promise<void> {
   const buffer = Buffer.allocUnsafeSlow(RECEIVE_BYTES);
   const sizeField = Buffer.alloc(SIZE_BYTES);

@@ -1,4 +1,4 @@
-/** What a process has used so far, from /proc. null where there is no /proc, or the process is gone. */
+/** Reads a process's resource usage from /proc. Results are null without /proc or after the process has exited. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
@@ -10,14 +10,15 @@ export interface ProcessUsage {
   readonly rssBytesPeak: number;
 }
 
-/** USER_HZ: what Linux counts processor time in for user space, on every architecture that Node runs on. */
+/** USER_HZ, the unit of CPU times in /proc on every architecture that Node.js supports. */
 const TICKS_PER_SECOND = 100;
 
 export function processUsage(pid: number | undefined): ProcessUsage | null {
   if (pid === undefined || !platformHas('proc')) return null;
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    // The name stands in parentheses and may hold spaces: fields are counted from behind it. utime and stime are fields 14 and 15.
+    // The command name is in parentheses and can contain spaces, so count from its end. utime and stime are fields 14
+    // and 15.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     const status = readFileSync(`/proc/${pid}/status`, 'latin1');
     const kib = (name: string): number =>
@@ -34,8 +35,9 @@ export function processUsage(pid: number | undefined): ProcessUsage | null {
 }
 
 /**
- * Processor seconds of the threads that a process has now, to the nanosecond: `cpuSeconds` counts in steps of 10 ms, too coarse for a short window. What a thread that has ended
- * took is missing, so not for a server whose threads come and go.
+ * Returns the CPU seconds of a process's live threads with nanosecond resolution. `cpuSeconds` has steps of 10 ms,
+ * which is too coarse for short measurements. Threads that have exited are not counted, so do not use this for a server
+ * with short-lived threads.
  */
 export function threadSeconds(pid: number): number {
   const missing = platformLacks('proc');
@@ -54,7 +56,7 @@ export function ownThreadSeconds(): number | null {
   return Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'latin1'), 10) / 1e9;
 }
 
-/** What these processes had to read from the device so far, since the page cache did not have it; null where that cannot be seen. */
+/** Returns the bytes that these processes have read from disk, or null if that is unavailable. */
 export function deviceBytesRead(pids: readonly number[]): number | null {
   try {
     const of = (pid: number): number =>
@@ -65,7 +67,7 @@ export function deviceBytesRead(pids: readonly number[]): number | null {
   }
 }
 
-/** The sum over the processes of one server; null when one of them cannot be seen. */
+/** Sums the usage of a server's processes. Returns null if any of them is unavailable. */
 export function usageOfAll(pids: readonly number[]): ProcessUsage | null {
   let total: ProcessUsage = { cpuSeconds: 0, rssBytes: 0, rssBytesPeak: 0 };
   if (pids.length === 0) return null;

@@ -1,24 +1,25 @@
 /**
- * The two loops of a producer thread, whatever client is behind `send`: open at a rate, or closed as fast as answers come.
+ * The open and closed loops of a producer thread, independent of the client.
  *
- * Invariants: never more than `outstandingMax` records are sent and not settled; a closed loop makes no object a record (its `settled` is one function); an open loop's
- * latencies count from the due moment.
+ * Invariants: at most `outstandingMax` records are outstanding. The closed loop allocates nothing per record. Open-loop
+ * latency counts from the due time.
  *
- * Between records that are due within less than a millisecond, for which the runtime's timers are too coarse, the open loop's thread sleeps whole, at least a fifth of
- * a millisecond and after what it sent has left; how late records were handed over is reported beside the latencies, which include it.
+ * Timers are too coarse for records that are due less than 1 ms apart. The open loop then blocks its thread for at
+ * least 0.2 ms, after pending writes have left. The resulting delay is included in the latencies and also reported
+ * separately.
  */
 import { monotonicMs } from './monotonic.ts';
 import { OpenLoop, type OpenLoopResult } from './open-loop.ts';
 import type { ProducerReport, Start } from './worker-messages.ts';
 
 export interface LoopOptions {
-  /** Of this producer alone; `max`: closed. */
+  /** The rate of this producer. `max` selects the closed loop. */
   readonly recordsPerSecond: number | 'max';
   readonly warmupMs: number;
   readonly measureMs: number;
   readonly drainMsMax: number;
   readonly outstandingMax: number;
-  /** Mean of the values. */
+  /** The mean value size. */
   readonly recordBytes: number;
   /** `dueMs` is null in a closed loop. */
   readonly send: (dueMs: number | null, settled: (error: Error | null) => void) => void;
@@ -37,14 +38,19 @@ export type LoopReport = Pick<
   | 'failure'
 >;
 
-/** Sends of the closed loop in one turn: a batch or two, as batches leave, and answers are seen, between turns. */
+/**
+ * Sends per event loop iteration in the closed loop. This is a batch or two, because I/O happens between iterations.
+ */
 const TURN_RECORDS_MAX = 1_000;
-/** The runtime's timers are no finer. */
+/** The resolution of Node.js timers. */
 const TIMER_MS_MIN = 1;
-/** What an open loop sleeps at least, so that it does not keep a processor busy with waking. */
+/** The shortest sleep of an open loop, so that wakeups do not occupy a core. */
 const NAP_MS_MIN = 0.2;
 const nap = new Int32Array(new SharedArrayBuffer(4));
-/** Part of the warm-up in which records are due; in the rest what piled up while the code was cold drains. */
+/**
+ * The share of the warm-up in which records are sent. The rest drains the backlog that built up while the code was
+ * cold.
+ */
 const WARMUP_SENDING_SHARE = 0.7;
 
 export async function runLoop(options: LoopOptions, start: Start): Promise<LoopReport> {
@@ -78,7 +84,7 @@ class FirstFailure {
   }
 }
 
-/** Sends records that are due from `startMs` on for `forMs`, and waits for them until `lastMs`. */
+/** Sends the records that are due in the `forMs` after `startMs`, and waits for them until `lastMs`. */
 async function runOpenLoop(
   { outstandingMax, send }: LoopOptions,
   ratePerSecond: number,
@@ -117,7 +123,7 @@ async function runOpenLoop(
     const napThenTurn = (waitMs: number): void => {
       if (immediate) return;
       immediate = true;
-      // Behind the client's own work of this turn, so that what was sent leaves first.
+      // Runs after the client's work in this iteration, so that pending records are written before the sleep.
       setImmediate(() => {
         Atomics.wait(nap, 0, 0, Math.max(waitMs, NAP_MS_MIN));
         setImmediate(turn);
@@ -130,7 +136,7 @@ async function runOpenLoop(
       timer = null;
       setImmediate(turn);
     };
-    // An answer makes room: whoever waits for it goes on in the same turn of the event loop.
+    // A response frees a slot, so a waiting sender continues in the same event loop iteration.
     wake = () => {
       if (loop.isDone || loop.outstanding === outstandingMax - 1) soon();
     };
@@ -146,7 +152,8 @@ async function closedLoop(options: LoopOptions, { measureFromMs, measureUntilMs 
   let acknowledged = 0;
   let failed = 0;
   let scheduled = false;
-  // Read once a turn and at the first answer after it: a look at the clock for each one would cost a tenth of what sending a small record does.
+  // Updated once per iteration and at the first response after it. Reading the clock per record would add 10 % to the
+  // cost of a small send.
   let nowMs = monotonicMs();
   await new Promise<void>((resolve) => {
     const turn = (): void => {

@@ -1,4 +1,4 @@
-/** One producer thread of a load: the project's own client, in an open loop at a rate or in a closed loop as fast as answers come (`producer-loops.ts`). */
+/** A producer thread that runs the loops of `producer-loops.ts` with the mqlab client. */
 import { parentPort } from 'node:worker_threads';
 import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
@@ -8,7 +8,7 @@ import { runLoop } from './producer-loops.ts';
 import type { ProducerReport, ProducerTask, Start, ToWorker } from './worker-messages.ts';
 
 const port = parentPort!;
-/** A client refuses more waiting sends than this. */
+/** Stays below the client's limit on pending sends. */
 const OUTSTANDING_MAX = 90_000;
 
 interface Run {
@@ -32,11 +32,11 @@ function open(task: ProducerTask): Run {
     'batch.size': workload.batchBytes,
     'buffer.memory': 64 * 1024 * 1024,
     'compression.type': workload.compression,
-    // Keys, where there are any, carry times: they are to spread like records without a key.
+    // Keys only carry timestamps, so partition these records as if they had no key.
     'partitioner.ignore.keys': true,
   });
   let recordsSent = 0;
-  // Threads begin at different records, so that two do not send the same at the same time.
+  // Threads start at different records, so that they do not send identical data.
   let nextValue = Math.floor((values.length / workload.producers) * task.index);
 
   function nextRecord(key: Buffer | null): ProducerRecord {

@@ -64,5 +64,5 @@ test('a workload is refused by the name of what is wrong', () => {
   expect(() => parseWorkload({ ...short, acks: '2' }, 'x')).toThrow('x: acks "2"; allowed: 0, 1, all');
   expect(() => parseWorkload({ ...short, colour: 1 }, 'x')).toThrow('unknown property colour');
   expect(() => parseWorkload({ ...short, recordsPerSecond: 0 }, 'x')).toThrow('or "max"');
-  expect(() => parseWorkload([], 'x')).toThrow('an object');
+  expect(() => parseWorkload([], 'x')).toThrow('a JSON object');
 });

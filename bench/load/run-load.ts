@@ -1,10 +1,9 @@
 /**
- * Runs one workload against one server and returns what happened as plain data.
+ * Runs one workload against one server.
  *
- * Method: a new topic for each run, all threads connected before the first record is due, a warm-up that is not measured, processor time and
- * memory of the server taken at the two ends of the measured window, the topic deleted afterwards. A failed record makes no run fail: it is counted.
- *
- * Left to others: what to run in which order (`interleave.ts`, the labs), and what it means.
+ * Each run uses a new topic and deletes it afterwards. All threads connect before the first record is due. After the
+ * warm-up, the server's CPU time and memory are sampled at both ends of the measurement. Failed records are counted and
+ * do not fail the run.
  */
 import { ClusterResources } from '../cleanup/cluster-resources.ts';
 import type { Payload } from '../payload.ts';
@@ -20,24 +19,24 @@ export interface ServerUnderLoad {
   /** The file of `--command-config`. */
   readonly commandConfig?: string | undefined;
   readonly topicPrefix?: string | undefined;
-  /** Its processes, where they run on this machine. */
+  /** The server's processes, if they run on this machine. */
   readonly pids?: readonly number[];
-  /** It makes topics by itself when asked for them, and keeps nothing. */
+  /** The server accepts any topic name and stores nothing. */
   readonly isSink?: boolean;
 }
 
 export interface LoadResult {
   readonly workload: Workload;
   readonly payload: string;
-  /** Acknowledged in the measured window. */
+  /** Based on acknowledgements during the measurement. */
   readonly recordsPerSecond: number;
-  /** The same in bytes of values. */
+  /** The same in payload bytes. */
   readonly bytesPerSecond: number;
-  /** null in a closed loop, whose latencies mean nothing. */
+  /** Null in a closed loop, where latency is not meaningful. */
   readonly latency: LatencySummary | null;
-  /** From due to handed over, contained in `latency`. */
+  /** The delay from the due time to the send call. It is included in `latency`. */
   readonly lateness: LatencySummary | null;
-  /** From due to received by a consumer; null without one. */
+  /** From the due time to the consumer. Null without a consumer. */
   readonly endToEnd: LatencySummary | null;
   readonly due: number;
   readonly acknowledged: number;
@@ -47,7 +46,7 @@ export interface LoadResult {
   readonly recordsPerBatch: number;
   readonly batchesRetried: number;
   readonly recordsConsumed: number;
-  /** Of the server, in the measured window, by bytes of values acknowledged in it; null where it cannot be seen. */
+  /** Server CPU time per GB of acknowledged payload during the measurement, or null if it is unavailable. */
   readonly cpuSecondsPerGb: number | null;
   readonly rssBytesPeak: number | null;
 }
@@ -56,14 +55,14 @@ export interface RunLoadOptions {
   readonly workload: Workload;
   readonly payload: Payload;
   readonly server: ServerUnderLoad;
-  /** Keeps the topic, under this name, for whoever reads it next; the caller deletes it. */
+  /** Uses this topic name and keeps the topic. The caller deletes it. */
   readonly keepTopic?: string;
   /** With `keepTopic`: records the topic, so that the caller or an interrupt can remove it. */
   readonly resources?: ClusterResources;
   readonly topicConfigs?: Readonly<Record<string, string>>;
 }
 
-/** From "all are ready" to the first record due. */
+/** The delay between all threads being ready and the first record. */
 const LEAD_MS = 20;
 
 export async function runLoad(options: RunLoadOptions): Promise<LoadResult> {

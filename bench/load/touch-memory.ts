@@ -1,6 +1,7 @@
 /**
- * Touches free memory once: on a virtual machine the first touch of a page may cost far more than all later ones, and would be charged to whoever came first. A process of its
- * own, so that all of it is free again. Argument: bytes.
+ * Touches free memory once. On a virtual machine, the first touch of a page is expensive and would be charged to the
+ * first system measured. It runs in a child process, so that the memory is free again afterwards. The argument is the
+ * number of bytes.
  */
 import { spawnSync } from 'node:child_process';
 import { freemem } from 'node:os';
@@ -10,7 +11,7 @@ const CHUNK_BYTES = 256 * 1024 * 1024;
 const PAGE_BYTES = 4096;
 const BYTES_MAX = 8 * 1024 * 1024 * 1024;
 
-/** At most half of what is free. Returns how much. */
+/** Touches at most half of the free memory, and returns the number of bytes. */
 export function touchFreeMemory(): number {
   const bytes = Math.min(BYTES_MAX, Math.floor(freemem() / 2));
   spawnSync(process.execPath, [fileURLToPath(import.meta.url), String(bytes)], { stdio: 'ignore' });

@@ -1,4 +1,4 @@
-/** What a load's threads and their owner say to each other. Times are `monotonicMs()`. */
+/** The messages between the load generator and its threads. Timestamps come from `monotonicMs()`. */
 
 import type { Payload } from '../payload.ts';
 import type { PeerTopic } from '../peers/peer.ts';
@@ -11,7 +11,7 @@ export interface ProducerTask {
   readonly topic: string;
   readonly workload: Workload;
   readonly payload: Payload;
-  /** Which of `workload.producers` this one is. */
+  /** The index of this producer, from 0. */
   readonly index: number;
   /** The key of each record holds its due time. */
   readonly carriesTime: boolean;
@@ -22,14 +22,14 @@ export interface ConsumerTask {
   readonly commandConfig?: string | undefined;
   readonly topic: string;
   readonly partitions: readonly number[];
-  /** `follow` reads along from the end; `drain` from the beginning to the end that there is. */
+  /** `follow` reads new records. `drain` reads from the beginning to the current end. */
   readonly mode: 'follow' | 'drain';
 }
 
-/** In front of a value that carries its due moment: a double, big endian. */
+/** The size of the due time at the start of a value: a big-endian double. */
 export const DUE_TIME_BYTES = 8;
 
-/** For a producer thread of any peer. */
+/** The task of a producer thread for any peer. */
 export interface PeerProducerTask {
   /** URL of the driver module. */
   readonly driver: string;
@@ -39,16 +39,16 @@ export interface PeerProducerTask {
   readonly batchBytes: number;
   readonly lingerMs: number;
   readonly keys: Keys;
-  /** Of this producer alone. */
+  /** The rate of this producer. */
   readonly recordsPerSecond: number | 'max';
-  /** Of all producers together. */
+  /** The limit over all producers. */
   readonly outstandingBytesMax: number;
   readonly warmupMs: number;
   readonly measureMs: number;
   readonly drainMsMax: number;
   readonly payload: Payload;
   readonly producers: number;
-  /** Which of `producers` this one is. */
+  /** The index of this producer, from 0. */
   readonly index: number;
   /** Values begin with their due time. */
   readonly carriesTime: boolean;
@@ -69,19 +69,19 @@ export interface Start {
   readonly measureUntilMs: number;
 }
 
-/** A thread takes one task after another: task, ready, start, report. */
+/** Each task follows the sequence task, ready, start, report. */
 export type ToWorker<Task> = { readonly kind: 'task'; readonly task: Task } | Start | { readonly kind: 'stop' };
 
 export interface ProducerReport {
   readonly kind: 'produced';
-  /** Open loop: due in the window; closed: acknowledged in it. */
+  /** Records due during the measurement in an open loop, or acknowledged during it in a closed loop. */
   readonly due: number;
   readonly acknowledged: number;
   readonly failed: number;
   readonly unfinished: number;
   readonly acknowledgedInWindow: number;
   readonly bytesInWindow: number;
-  /** Of the whole run, warm-up included. */
+  /** Includes the warm-up. */
   readonly recordsSent: number;
   readonly requestsSent: number;
   readonly batchesSent: number;
@@ -89,7 +89,7 @@ export interface ProducerReport {
   readonly batchesRetried: number;
   /** The first failure's message. */
   readonly failure: string | null;
-  /** Histograms as text; null in a closed loop. */
+  /** A serialized histogram. Null in a closed loop. */
   readonly latencies: string | null;
   readonly lateness: string | null;
 }
@@ -98,12 +98,12 @@ export interface ConsumerReport {
   readonly kind: 'consumed';
   readonly records: number;
   readonly bytes: number;
-  /** From the first record to the last; of a peer's consumer: from the start to the last. */
+  /** The time until the last record. It counts from the first record, or from the start for a peer's consumer. */
   readonly elapsedMs: number;
   readonly latencies: string;
 }
 
-/** Of a peer's consumer, now and then. */
+/** A periodic report from a peer's consumer. */
 export interface Progress {
   readonly kind: 'progress';
   readonly records: number;

@@ -1,7 +1,7 @@
 /**
- * A workload as data: what is sent, how, and for how long. Files in `workloads/` hold one each; a sweep changes single properties of one.
+ * Loads and validates the workloads in `workloads/`.
  *
- * Invariant: a parsed workload is complete and within limits; an unknown or wrong property is refused by name.
+ * Invariant: a parsed workload is complete and within limits. The error for an unknown or invalid property names it.
  */
 import { readFileSync } from 'node:fs';
 
@@ -10,26 +10,26 @@ export const COMPRESSIONS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
 export interface Workload {
   readonly name: string;
-  /** Of the value; `real`: each record as it comes. */
+  /** The size of each value. `real` keeps the size of each input record. */
   readonly recordBytes: number | 'real';
   readonly partitions: number;
-  /** A broker alone has 1. */
+  /** Must be 1 for a single broker. */
   readonly replicationFactor: number;
-  /** Threads, each with a client of its own. */
+  /** Producer threads, each with one client. */
   readonly producers: number;
-  /** Threads that read along and take the time from due to received. */
+  /** Consumer threads that follow the producers and record end-to-end latency. */
   readonly consumers: number;
   readonly acks: (typeof ACKS)[number];
   readonly compression: (typeof COMPRESSIONS)[number];
   readonly lingerMs: number;
   readonly batchBytes: number;
-  /** Of all producers together, in bytes of values; `max`: as fast as answers come. */
+  /** The total rate of all producers. `max` selects a closed loop. */
   readonly recordsPerSecond: number | 'max';
-  /** Sent and not answered, of all producers together, in bytes of values. */
+  /** The limit on unacknowledged payload bytes, over all producers. */
   readonly outstandingBytesMax: number;
   readonly warmupMs: number;
   readonly measureMs: number;
-  /** After the window: how long to wait for what is still open. */
+  /** How long to wait for outstanding records after the measurement. */
   readonly drainMsMax: number;
 }
 
@@ -44,7 +44,7 @@ type Check = { readonly allowed: string; readonly holds: (value: unknown) => boo
 
 function whole(min: number, max: number): Check {
   return {
-    allowed: `a whole number from ${min} to ${max}`,
+    allowed: `an integer from ${min} to ${max}`,
     holds: (value) => Number.isInteger(value) && (value as number) >= min && (value as number) <= max,
   };
 }
@@ -78,7 +78,7 @@ const PROPERTIES: Readonly<Record<keyof Workload, Check>> = {
 
 export function parseWorkload(value: unknown, origin: string): Workload {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new WorkloadError(`${origin}: a workload is an object`);
+    throw new WorkloadError(`${origin}: a workload must be a JSON object`);
   const given = value as Readonly<Record<string, unknown>>;
   for (const name of Object.keys(given)) {
     if (!Object.hasOwn(PROPERTIES, name))
@@ -91,7 +91,7 @@ export function parseWorkload(value: unknown, origin: string): Workload {
   return given as unknown as Workload;
 }
 
-/** One of the files in `workloads/`, by name. */
+/** Loads a built-in workload. */
 export function namedWorkload(name: string): Workload {
   const file = new URL(`./workloads/${name}.json`, import.meta.url);
   return parseWorkload(JSON.parse(readFileSync(file, 'utf8')), `workload ${name}`);

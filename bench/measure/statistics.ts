@@ -1,4 +1,7 @@
-/** Summary statistics for benchmarks and labs. Every function needs at least one sample and leaves its input unchanged. */
+/**
+ * Summary statistics for benchmarks and labs. No function changes its input. Summaries of no samples throw a
+ * RangeError.
+ */
 import type { Figure } from '@mqlab/reports/run-data.ts';
 
 /** The median and the range of some samples. */

@@ -9,8 +9,8 @@ import { microTasks } from './tasks.ts';
 import { measureTransfer, type TransferPair } from './transfer.ts';
 
 /**
- * The micro-benchmarks: one small operation at a time with tinybench, and the same fetch by sendfile and by copy. Their use is to see
- * where time goes and whether a change helped; no verdict hangs on them but that of C56.
+ * Times single operations with tinybench, and compares sendfile with copying. The results show where time goes and
+ * whether a change helped.
  */
 export interface MicroOptions {
   readonly profile: 'quick' | 'full';
@@ -44,7 +44,7 @@ export async function runMicro(options: MicroOptions): Promise<BenchRunData> {
       for (const task of bench.tasks) {
         const { result } = task;
         if (result.state !== 'completed')
-          throw new Error(`micro-benchmark ${group}/${task.name} ended ${result.state}`);
+          throw new Error(`Micro-benchmark ${group}/${task.name} did not complete: ${result.state}`);
         const perCall =
           tasks.list.find((each) => each.group === group && each.name === task.name)?.operationsPerCall ?? 1;
         const ns = (ms: number): number => (ms * 1e6) / perCall;
@@ -90,16 +90,16 @@ export async function runMicro(options: MicroOptions): Promise<BenchRunData> {
     charts: { transfer: transferChart(transfer) },
     tables: {},
     limits: [
-      'Loopback: no network card, no interrupts; the reader shares the cores with the server.',
-      'Times of single operations hold for warm code and warm caches.',
+      'The transfer uses loopback, without a network card or interrupts. The reader shares the cores with the server.',
+      'The times of single operations apply to warm code and warm CPU caches.',
     ],
     results,
   };
 }
 
-const ABOUT = `Each operation is called over and over by tinybench; the median over its samples stands in the table, with the fastest sample and the
-99th percentile as its range. The transfer sends a file that the page cache holds to a socket on loopback, by sendfile and by read and write, in interleaved pairs
-after a warm-up; the processor time is the serving process's own, user and system.`;
+const ABOUT = `tinybench calls each operation repeatedly. The table shows the median, and the range from the fastest sample to the
+99th percentile. The transfer benchmark sends a cached file to a loopback socket, with sendfile and with read and write,
+in interleaved pairs after a warm-up. CPU time is the user and system time of the sending process.`;
 
 function packageVersion(): string {
   return (JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as { version: string }).version;
@@ -127,7 +127,7 @@ function transferResults(pairs: readonly TransferPair[], version: string): Bench
       pairs.map((pair) => pair[way].bytesPerSecond),
     );
     row(
-      'processor time per GB',
+      'CPU time per GB',
       's',
       'lower',
       pairs.map((pair) => pair[way].cpuSecondsPerGb),
@@ -175,10 +175,10 @@ function transferChart(pairs: readonly TransferPair[]): BarChart {
   const ways = [cpu('sendfile'), cpu('copy')];
   return {
     type: 'bar',
-    title: 'The same file to a socket: processor time of the server',
+    title: 'Server CPU time to send a file to a socket',
     source: 'measured, loopback, page cache warm, interleaved pairs',
-    x: { name: 'way', unit: '' },
-    y: { name: 'processor time per GB', unit: 's', min: 0 },
+    x: { name: 'method', unit: '' },
+    y: { name: 'CPU time per GB', unit: 's', min: 0 },
     categories: ['sendfile', 'copy through user space'],
     series: [
       { name: 'server', values: ways.map((w) => w.median), min: ways.map((w) => w.min), max: ways.map((w) => w.max) },

@@ -17,14 +17,14 @@ export interface MicroTask {
   readonly group: string;
   readonly name: string;
   readonly run: () => void;
-  /** How many operations one call does; 1 when left out. */
+  /** The number of operations in one call. Default: 1. */
   readonly operationsPerCall?: number;
 }
 
 const RECORDS_PER_BATCH = 160;
 const VALUE_BYTES = 100;
 
-/** Text like the records of a service: it compresses, but not to nothing. */
+/** Returns text that resembles a service's records and compresses moderately. */
 function recordValue(index: number): Buffer {
   const text = `{"id":${index},"from":"${(index * 7919).toString(36)}","to":"${(index * 104_729).toString(36)}","delay":${index % 97}}`;
   return Buffer.from(text.padEnd(VALUE_BYTES, `-${(index * 31).toString(16)}`).slice(0, VALUE_BYTES));
@@ -135,7 +135,7 @@ export function microTasks(): { readonly list: readonly MicroTask[]; close(): vo
 const LOOKUP_LOG_BYTES = 64 * 1024 * 1024;
 const APPEND_SEGMENT_BYTES = 64 * 1024 * 1024;
 
-/** Appends to one log in a temporary folder, lookups in another. */
+/** Creates two logs in a temporary directory, one for appends and one for lookups. */
 function logTasks(batch: Buffer): { readonly list: readonly MicroTask[]; close(): void } {
   const directory = scratchFolder('micro');
   const ports = realPorts();
@@ -173,7 +173,7 @@ function logTasks(batch: Buffer): { readonly list: readonly MicroTask[]; close()
   let appended = 0;
   const read = (offset: number): void => {
     const result = searched.read(offset, { maxBytes: batch.length, maxOffset: end, minOneBatch: true });
-    if (result.kind === 'rejected' || result.slice === null) throw new Error('nothing read');
+    if (result.kind === 'rejected' || result.slice === null) throw new Error('The read returned no data');
   };
   return {
     list: [
@@ -207,5 +207,5 @@ function logTasks(batch: Buffer): { readonly list: readonly MicroTask[]; close()
 function walk(bytes: Buffer): void {
   let count = 0;
   for (const batch of batchesIn(bytes)) count += batch.recordCount;
-  if (count === 0) throw new Error('no batch');
+  if (count === 0) throw new Error('The buffer holds no batch');
 }

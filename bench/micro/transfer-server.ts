@@ -1,15 +1,16 @@
 /**
- * The serving side of the transfer benchmark, a process of its own: for each request byte it sends one file through the real network port,
- * by sendfile or by copy as the environment's MQLAB_SENDFILE says, and tells its parent what that cost.
+ * The server process of the transfer benchmark. For each byte that it receives, it sends one file through the real
+ * network adapter. MQLAB_SENDFILE selects sendfile or copying.
  *
- * Arguments: FILE REQUEST_SLICE_BYTES. Messages to the parent: `{ port }` once, then one `Usage` for each `usage` that it is asked for.
+ * The arguments are the file and the slice size in bytes. It sends `{ port }` to its parent once, and a `Usage` in
+ * reply to each `usage` message.
  */
 import { FileSlice } from '@mqlab/core/ports/files.ts';
 import { realFiles } from '@mqlab/core/ports/real/files.ts';
 import { realNetwork } from '@mqlab/core/ports/real/network.ts';
 
 export interface Usage {
-  /** User and system time of this process so far, microseconds. */
+  /** The user and system time of this process so far. */
   readonly cpuMicros: number;
   readonly bytesBySendfile: number;
   readonly bytesByCopy: number;

@@ -8,17 +8,17 @@ import { removeScratch, scratchFolder } from '../scratch-folder.ts';
 import type { Usage } from './transfer-server.ts';
 
 /**
- * The same bytes of a file in the page cache to a socket, by sendfile and by a copy through user space (claim C56): throughput and the
- * server's processor time per GB.
+ * Sends a cached file to a socket with sendfile and by copying through user space (claim C56). It measures throughput
+ * and the server's CPU time per GB.
  *
- * Method: two server processes side by side, asked in turn (A B, B A, …) for the whole file; the first pair warms up and is not counted; the
- * reader discards what it receives, in a process of its own. The file holds random bytes and was just written, so the page cache holds it.
+ * Two server processes send the whole file in interleaved pairs, after one warm-up pair. This process reads and
+ * discards the data. The file holds random bytes and was just written, so it is in the page cache.
  */
 export interface TransferSample {
   readonly bytesPerSecond: number;
-  /** Processor seconds of the server for each 10^9 bytes. */
+  /** The server's CPU seconds per 10^9 bytes. */
   readonly cpuSecondsPerGb: number;
-  /** The same of the reader, which copies out of the socket what it then throws away. */
+  /** The same for the reader, which copies the data from the socket and discards it. */
   readonly readerCpuSecondsPerGb: number;
   readonly bytesBySendfile: number;
   readonly bytesByCopy: number;
@@ -32,7 +32,7 @@ export interface TransferPair {
 export interface TransferOptions {
   readonly pairs: number;
   readonly fileBytes: number;
-  /** One FileSlice; what a fetch answer would hold. */
+  /** The size of one FileSlice, as in a fetch response. */
   readonly sliceBytes: number;
 }
 
@@ -60,7 +60,7 @@ export async function measureTransfer(
   }
 }
 
-/** Bytes that do not compress: a small random block is not repeated but walked through by a linear congruence. */
+/** Returns incompressible bytes from a linear congruential generator. */
 function randomBytesOf(length: number): Buffer {
   const bytes = Buffer.allocUnsafe(length);
   let state = 0x2545_f491;

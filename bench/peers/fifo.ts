@@ -1,7 +1,7 @@
-/** First in, first out, at the same cost however much waits. */
+/** A FIFO queue with amortized constant-time operations. */
 export class Fifo<T> {
   private items: T[] = [];
-  /** Of the first. */
+  /** The index of the first item. */
   private next = 0;
 
   get count(): number {
@@ -12,10 +12,10 @@ export class Fifo<T> {
     this.items.push(item);
   }
 
-  /** There must be one. */
+  /** The queue must not be empty. */
   shift(): T {
     const item = this.items[this.next++]!;
-    // What was taken is dropped once it is half of the array: each item is moved once at most, on average.
+    // Compact when half of the array is consumed, so each item is moved at most once on average.
     if (this.next * 2 >= this.items.length) {
       this.items = this.items.slice(this.next);
       this.next = 0;

@@ -1,4 +1,4 @@
-/** What drives every peer that speaks Kafka's protocol: the project's own client. The same code and the same settings for all of them. */
+/** Drives every Kafka-compatible peer with the mqlab client, using the same code and settings for all. */
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
@@ -6,7 +6,7 @@ import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { PeerDriver, PeerTopic } from './peer.ts';
 
 const POLL_MS = 100;
-/** Topics of one request: a server works them off in one go. */
+/** Topics per request. A server processes them as one operation. */
 const TOPICS_AT_ONCE = 50;
 
 async function withAdmin<T>(address: string, use: (admin: Admin) => Promise<T>): Promise<T> {
@@ -51,7 +51,7 @@ const driver: PeerDriver = {
       'batch.size': batchBytes,
       'buffer.memory': 64 * 1024 * 1024,
     });
-    // Together, so that one request asks for all of them.
+    // Concurrent calls share one metadata request.
     await Promise.all(topics.map(({ name }) => producer.partitionsFor(name)));
     return {
       send(topic, partition, value, settled) {
@@ -74,7 +74,7 @@ const driver: PeerDriver = {
     const polling = (async () => {
       while (isOpen) for (const { value } of await consumer.poll(POLL_MS)) if (value !== null) onMessage(value);
     })();
-    // Whoever closes learns of what went wrong; until then nobody looks.
+    // `close` reports the error.
     polling.catch(() => {});
     return {
       close: async () => {

@@ -1,8 +1,8 @@
-// The jars of a peer that is written in Java: a pom beside the peer names them, `installJars` copies them by Maven into the user's cache, once, and
-// `findJars` needs neither Maven nor network afterwards.
+// Manages the jars of a Java peer, which its `pom.xml` lists. `installJars` copies them into the user's cache with
+// Maven. After that, `findJars` needs neither Maven nor a network.
 //
-// Invariant: a folder of jars is whole or not there: Maven fills a folder beside it, which is renamed at the end. Its name has the pom's hash, so that
-// another version is another folder.
+// Invariant: a jar directory is complete or absent, because Maven fills a temporary directory that is then renamed. Its
+// name includes the hash of the pom, so each version has a separate directory.
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
@@ -12,21 +12,21 @@ import { fileURLToPath } from 'node:url';
 
 export type Jars = { readonly classpath: string } | { readonly missing: string };
 
-/** `pom`: `bench/peers/NAME/pom.xml`; NAME is what `bench install` is given. */
+/** @param pom `bench/peers/NAME/pom.xml`, where NAME is the argument of `bench install`. */
 export function findJars(pom: URL): Jars {
   const folder = jarFolder(pom);
   return existsSync(folder)
     ? { classpath: join(folder, '*') }
     : {
-        missing: `its jars are not on this machine (npx mqlab bench install ${basename(dirname(fileURLToPath(pom)))} fetches them by Maven)`,
+        missing: `its jars are not installed. Run: npx mqlab bench install ${basename(dirname(fileURLToPath(pom)))}`,
       };
 }
 
-/** Rejects with Maven's own words. Does nothing where the jars are. */
+/** Downloads the jars unless they are installed. Rejects with Maven's output. */
 export async function installJars(pom: URL, print: (line: string) => void): Promise<void> {
   const folder = jarFolder(pom);
   if (!existsSync(folder)) {
-    print(`resolving ${basename(folder)} by Maven`);
+    print(`Downloading ${basename(folder)} with Maven`);
     const partial = `${folder}.partial-${process.pid}`;
     mkdirSync(partial, { recursive: true });
     try {
@@ -38,10 +38,10 @@ export async function installJars(pom: URL, print: (line: string) => void): Prom
     }
   }
   const count = readdirSync(folder).filter((name) => name.endsWith('.jar')).length;
-  print(`${count} jars in ${folder}`);
+  print(`Installed ${count} jars in ${folder}`);
 }
 
-/** What `<NAME.version>` in the pom says. */
+/** Returns the value of `<NAME.version>` in the pom. */
 export function pomVersion(pom: URL, name: string): string {
   const found = new RegExp(`<${name}\\.version>(.*?)<`).exec(readFileSync(pom, 'utf8'));
   if (found === null) throw new Error(`${fileURLToPath(pom)} has no ${name}.version`);
@@ -61,7 +61,9 @@ function run(command: string, args: readonly string[]): Promise<void> {
     let said = '';
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding('utf8').on('data', (text: string) => void (said = (said + text).slice(-2000)));
-    child.once('error', (error) => reject(new Error(`${command} cannot be run: ${error.message}`)));
-    child.once('close', (code) => (code === 0 ? resolve() : reject(new Error(`${command}: exit ${code}\n${said}`))));
+    child.once('error', (error) => reject(new Error(`Cannot run ${command}: ${error.message}`)));
+    child.once('close', (code) =>
+      code === 0 ? resolve() : reject(new Error(`${command} exited with code ${code}:\n${said}`)),
+    );
   });
 }

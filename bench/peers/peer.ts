@@ -1,45 +1,46 @@
 /**
- * A queue server of whatever make, as the benchmark sees it: `Peer` finds, starts and ends it; `PeerDriver` is its client in a load thread.
+ * The interfaces of a system under test. `Peer` finds, starts and stops the server. `PeerDriver` is its client in a
+ * load thread.
  *
- * Invariants: a peer that is not on this machine says why, and how to get it; what is started has a data folder of its own and ends with its owner; settings are durable
- * ones and said in the report: no peer is configured to lose.
+ * Invariants: a peer that is not installed says how to install it. A started peer has a separate data directory and
+ * exits with its owner. Messages are persistent and acknowledged, and the report lists the settings.
  *
- * To add a peer: a folder here with its `Peer` and its driver module, and a line in `peers.ts`.
+ * To add a peer, create a directory with its `Peer` and driver module, and list it in `peers.ts`.
  */
 
 export type Found =
   | { readonly isThere: true; readonly version: string }
-  /** `why`: a sentence for the report: what is missing and which command or package brings it. */
+  /** `why` says what is missing and how to install it. */
   | { readonly isThere: false; readonly why: string };
 
 export interface PeerStart {
-  /** Empty, or what an earlier start of the same peer left there; taken away by the caller afterwards. */
+  /** Empty, or left by an earlier start of the same peer. The caller deletes it. */
   readonly dataDir: string;
-  /** Nothing is acknowledged before it is on the device. Where a system cannot be told, `Peer.settings` says what it does. */
+  /** The server must fsync before it acknowledges. If it has no such option, `Peer.settings` describes its behavior. */
   readonly flushBeforeAck: boolean;
 }
 
 export interface RunningPeer {
-  /** What its driver connects to; Kafka's dialect: the bootstrap list. */
+  /** The address for the driver. For Kafka-compatible peers, this is the bootstrap list. */
   readonly address: string;
-  /** Every process of the server: processor time and memory are their sum. */
+  /** All processes of the server. CPU time and memory are summed over them. */
   readonly pids: readonly number[];
-  /** From the start of the first process until a client could be served. */
+  /** The time from starting the first process until the server was ready. */
   readonly startMs: number;
   stop(): Promise<void>;
-  /** After `stop`, where the server counts it: how the bytes of its files went to the sockets. */
+  /** The bytes of log data sent by sendfile and by copying. Available after `stop`, if the server counts them. */
   transfer?(): { readonly bytesBySendfile: number; readonly bytesByCopy: number } | null;
 }
 
 export interface Peer {
-  /** Stable: in data and on the command line: `mqlab`, `kafka`, `rabbitmq-quorum`, `rocketmq`, … */
+  /** A stable identifier in results and on the command line, such as `kafka` or `rabbitmq-quorum`. */
   readonly name: string;
   readonly title: string;
   /** The module whose default export is the `PeerDriver` that load threads import. */
   readonly driver: URL;
-  /** It is driven by Kafka's own tools as well. */
+  /** Whether Kafka's performance tools can run against it. */
   readonly speaksKafka: boolean;
-  /** Durability and whatever else differs from the defaults, one line each, for the report. */
+  /** The durability settings and all other non-default settings, for the report. */
   readonly settings: readonly string[];
   find(): Promise<Found>;
   start(options: PeerStart): Promise<RunningPeer>;
@@ -47,7 +48,7 @@ export interface Peer {
 
 export interface PeerTopic {
   readonly name: string;
-  /** Where a system has no partitions: queues of which a producer chooses one. */
+  /** A system without partitions uses this many queues. */
   readonly partitions: number;
 }
 
@@ -55,21 +56,24 @@ export interface ProducerOptions {
   readonly address: string;
   readonly topics: readonly PeerTopic[];
   readonly acks: '0' | '1' | 'all';
-  /** Ignored where a client sends each message alone. */
+  /** Ignored by clients that do not batch. */
   readonly batchBytes: number;
   readonly lingerMs: number;
 }
 
 export interface ConsumerOptions {
   readonly address: string;
-  /** This consumer's share. */
+  /** The partitions that this consumer reads. */
   readonly assignment: readonly { readonly topic: string; readonly partition: number }[];
-  /** `value` is valid during the call only. */
+  /** `value` is valid only during the call. */
   readonly onMessage: (value: Buffer) => void;
 }
 
 export interface PeerProducer {
-  /** `settled` once: without an error when the server has confirmed. The driver never waits for room: the caller bounds what is outstanding. */
+  /**
+   * Calls `settled` once, with null after the acknowledgement. It never blocks, so the caller must limit outstanding
+   * sends.
+   */
   send(topic: string, partition: number, value: Buffer, settled: (error: Error | null) => void): void;
   close(): Promise<void>;
 }
@@ -78,12 +82,12 @@ export interface PeerConsumer {
   close(): Promise<void>;
 }
 
-/** Client of one system. Errors reject or settle; none is swallowed. */
+/** The client of one system. Every error is reported through a rejection or a `settled` callback. */
 export interface PeerDriver {
   createTopics(address: string, topics: readonly PeerTopic[]): Promise<void>;
-  /** Where a system can: what one run wrote shall not burden the next. */
+  /** Deletes the topics if the system supports it, so that one run does not slow down the next. */
   deleteTopics?(address: string, topics: readonly PeerTopic[]): Promise<void>;
   openProducer(options: ProducerOptions): Promise<PeerProducer>;
-  /** Consumes from the beginning, acknowledges as a durable consumer would. */
+  /** Consumes from the beginning, and acknowledges like a durable consumer. */
   openConsumer(options: ConsumerOptions): Promise<PeerConsumer>;
 }

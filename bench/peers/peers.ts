@@ -1,4 +1,4 @@
-/** Every peer there is, in the order of reports, and what can be installed for them. */
+/** All peers in report order, and their installers. */
 import { artemis } from './artemis/peer.ts';
 import { installKafka } from './kafka/classpath.ts';
 import { kafka } from './kafka/kafka.ts';
@@ -11,7 +11,7 @@ import { rocketmq } from './rocketmq/peer.ts';
 
 export const PEERS: readonly Peer[] = [mqlab, kafka, ...rabbitmqPeers, rocketmq, artemis, nats];
 
-/** `mqlab bench install NAME`: prints what it does, throws with the reason when it cannot. */
+/** The installers of `mqlab bench install NAME`. Each prints its progress and throws on failure. */
 export const INSTALLS: Readonly<Record<string, (print: (line: string) => void) => Promise<void>>> = {
   kafka: async (print) => installKafka(print),
   rocketmq: (print) => installJars(new URL('rocketmq/pom.xml', import.meta.url), print),

@@ -1,9 +1,10 @@
 import { Fifo } from './fifo.ts';
 
 /**
- * At most so many requests on the way; the rest waits in order. For servers that refuse, or forget, what their own clients would never have in flight.
+ * Limits the requests in flight and queues the rest in order. Some servers reject or drop more than their own clients
+ * would send.
  *
- * `start` is called once for each item; whoever it hands it to calls `done` once it is answered.
+ * `start` is called once per item. The caller must call `done` once for each response.
  */
 export class SendWindow<T> {
   private readonly limit: number;
@@ -27,7 +28,7 @@ export class SendWindow<T> {
     this.startSome();
   }
 
-  /** Not within itself: what fails at once is done at once, and there may be many. */
+  /** Not reentrant, because many items can fail synchronously and would overflow the stack. */
   private startSome(): void {
     if (this.isStarting) return;
     this.isStarting = true;

@@ -1,4 +1,7 @@
-/** `mqlab perf consume`: how fast one consumer in this process reads. The time before the first record (joining, finding) is told apart. */
+/**
+ * Implements `mqlab perf consume` with one consumer in this process. The time before the first record, such as joining
+ * the group, is reported separately.
+ */
 import { securitySettings } from '@mqlab/core/client/client-security.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
@@ -11,7 +14,7 @@ export interface ConsumePerfOptions {
   readonly records: number;
   /** Without `group.id` the consumer joins a temporary group. */
   readonly settings: Readonly<Record<string, string>>;
-  /** Without a record for so long it ends. */
+  /** The run stops if no record arrives for this long. */
   readonly timeoutMs: number;
 }
 
@@ -20,11 +23,11 @@ export interface ConsumePerfReport {
   readonly bytes: number;
   /** From the start to the last record. */
   readonly seconds: number;
-  /** Of them: until the first record. */
+  /** The part of `seconds` before the first record. */
   readonly waitedSeconds: number;
   readonly megabytesPerSecond: number;
   readonly recordsPerSecond: number;
-  /** Without the time until the first record. */
+  /** Excludes the time before the first record. */
   readonly fetchMegabytesPerSecond: number;
   readonly fetchRecordsPerSecond: number;
 }

@@ -1,7 +1,7 @@
 /**
- * `mqlab perf end-to-end`: one record at a time, from send to receipt, through one partition.
+ * Implements `mqlab perf end-to-end`. It sends one record at a time and waits until the consumer receives it.
  *
- * Invariant: what comes back is what was sent; another value is an error and not a latency.
+ * Invariant: the received value equals the sent value. Any other value is an error.
  */
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
@@ -43,9 +43,9 @@ export async function endToEndPerf(options: EndToEndOptions): Promise<LatencySum
       await producer.send({ topic, value });
       const received = await receive(consumer, beganMs + RECEIPT_MS_MAX);
       latencies.record(monotonicMs() - beganMs);
-      if (received === null) throw new Error(`record ${i} did not come back within ${RECEIPT_MS_MAX} ms`);
+      if (received === null) throw new Error(`Record ${i} was not received within ${RECEIPT_MS_MAX} ms`);
       if (!received.equals(value))
-        throw new Error(`record ${i} came back with another value: ${topic} has other writers`);
+        throw new Error(`Record ${i} was received with a different value. Another producer is writing to ${topic}.`);
     }
   } finally {
     await producer.close();

@@ -1,8 +1,8 @@
 /**
- * `mqlab perf produce`: records as fast as they go, or at a rate, by one producer in this process.
+ * Implements `mqlab perf produce` with one producer in this process.
  *
- * Invariant: at a rate a record's latency counts from the moment it was due (open loop); without one from its send. What the producer's buffer
- * does not take is waited for, and that wait is latency too.
+ * At a fixed rate, latency counts from each record's due time (open loop). Otherwise it counts from the send. Waiting
+ * for space in the producer's buffer counts as latency.
  */
 import { once } from 'node:events';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
@@ -14,12 +14,12 @@ import { randomTextPayload, recordPayload, valuesOf } from '../payload.ts';
 export interface ProducePerfOptions {
   readonly topic: string;
   readonly records: number;
-  /** Records per second; null: as fast as they go. */
+  /** Records per second, or null for no limit. */
   readonly throughput: number | null;
   readonly recordBytes: number;
-  /** Values to send in turn, in place of random text. */
+  /** Values to send in order, instead of random text. */
   readonly payload?: readonly string[];
-  /** Settings of the producer, by Kafka's names. */
+  /** Producer settings, with Kafka's names. */
   readonly settings: Readonly<Record<string, string>>;
   readonly intervalMs: number;
   readonly onInterval: (report: PerfReport) => void;
@@ -31,7 +31,7 @@ export interface PerfReport {
   readonly seconds: number;
   readonly recordsPerSecond: number;
   readonly megabytesPerSecond: number;
-  /** null: nothing was acknowledged. */
+  /** Null if no record was acknowledged. */
   readonly latency: LatencySummary | null;
 }
 
@@ -74,7 +74,7 @@ export async function producePerf(
         sent++;
         if (!producer.send({ topic, value }, (error) => settle(value.length, dueMs, error))) await producer.ready();
       }
-      // The turn's end lets answers in; at a rate it waits for the next record to be due.
+      // Yield so that responses are processed. At a fixed rate, wait until the next record is due.
       await new Promise((resolve) => (due >= records || sent < due ? setImmediate(resolve) : setTimeout(resolve, 1)));
     }
     await producer.flush();
@@ -86,7 +86,7 @@ export async function producePerf(
   return { ...whole.report(), firstError };
 }
 
-/** What came back since it began. */
+/** Counts the results since it was created. */
 class Tally {
   private readonly beganMs = monotonicMs();
   private readonly latencies = new Latencies();

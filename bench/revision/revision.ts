@@ -83,7 +83,7 @@ function git(...args: readonly string[]): { readonly ok: boolean; readonly outpu
   return { ok: status === 0, output: status === 0 ? stdout.trim() : `${error?.message ?? ''}${stderr ?? ''}`.trim() };
 }
 
-/** The commit that is meant; null when there is none. */
+/** Returns the commit hash, or null if the name is not a revision. */
 export function resolveRevision(name: string): string | null {
   const { ok, output } = git('rev-parse', '--verify', '--quiet', '--end-of-options', `${name}^{commit}`);
   return ok ? output : null;
@@ -98,7 +98,7 @@ export function checkOut(commit: string): Revision {
     git('worktree', 'remove', '--force', directory);
     rmSync(parent, { recursive: true, force: true });
   };
-  // Whoever interrupts it shall not find a worktree that is gone in the repository's list.
+  // An interrupted run must not leave a stale worktree in the repository.
   process.once('exit', remove);
   if (!ok) {
     process.off('exit', remove);
@@ -117,12 +117,12 @@ export function checkOut(commit: string): Revision {
 function linkPackages(directory: string): void {
   const from = join(ROOT, 'node_modules');
   const into = join(directory, 'node_modules');
-  if (!existsSync(from)) throw new Error('no node_modules here: npm ci first');
+  if (!existsSync(from)) throw new Error('This checkout has no node_modules. Run npm ci first.');
   mkdirSync(join(into, '@mqlab'), { recursive: true });
   for (const entry of readdirSync(from)) if (entry !== '@mqlab') symlinkSync(join(from, entry), join(into, entry));
   for (const name of WORKSPACES)
     if (existsSync(join(directory, name))) symlinkSync(join(directory, name), join(into, '@mqlab', name));
-  // What a workspace has installed for itself alone.
+  // Link the packages that are installed only for one workspace.
   for (const name of WORKSPACES) {
     const own = join(ROOT, name, 'node_modules');
     if (existsSync(own) && existsSync(join(directory, name))) symlinkSync(own, join(directory, name, 'node_modules'));

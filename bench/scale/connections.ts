@@ -1,4 +1,4 @@
-/** Many connections that are open and quiet, after each has asked and been answered once. */
+/** Opens many idle connections. Each completes one request first. */
 
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';

@@ -1,4 +1,4 @@
-/** Many partitions on one node: made, written to, and counted. */
+/** Creates many partitions on one broker, writes to them and counts their records. */
 
 import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
@@ -18,7 +18,7 @@ export function topicsFor(partitions: number): number {
   return Math.ceil(partitions / PARTITIONS_PER_TOPIC);
 }
 
-/** Those from `from` on. */
+/** Creates the topics with indexes from `from` up to `count`. */
 export async function makeTopics(bootstrap: string, count: number, from = 0): Promise<void> {
   const admin = new Admin(commandPorts(), { 'bootstrap.servers': bootstrap });
   const names = topicNames(count, from);
@@ -43,7 +43,7 @@ export async function createOwnTopics(resources: ClusterResources, count: number
   return names;
 }
 
-/** One acknowledged record more in each partition. */
+/** Writes one acknowledged record to each partition. */
 export async function writeToEach(bootstrap: string, topics: readonly string[]): Promise<void> {
   const producer = new Producer(commandPorts(), { 'bootstrap.servers': bootstrap, acks: 'all' });
   const sent: Promise<unknown>[] = [];
@@ -56,7 +56,7 @@ export async function writeToEach(bootstrap: string, topics: readonly string[]):
   await producer.close();
 }
 
-/** The records that there are, in all partitions together. */
+/** Returns the total number of records in all partitions. */
 export async function countRecords(bootstrap: string, topics: readonly string[]): Promise<number> {
   const consumer = new Consumer(commandPorts(), { 'bootstrap.servers': bootstrap });
   const partitions = topics.flatMap((topic) =>
@@ -70,7 +70,7 @@ export async function countRecords(bootstrap: string, topics: readonly string[])
   return count;
 }
 
-/** Until one record is acknowledged, by a client that begins now: metadata, a topic where there is none, and the write. */
+/** Connects a new client, fetches metadata, creates the topic if necessary, and waits for one acknowledgement. */
 export async function acknowledgeOne(bootstrap: string, topic: string): Promise<void> {
   const producer = new Producer(commandPorts(), { 'bootstrap.servers': bootstrap, acks: 'all', 'linger.ms': 0 });
   await producer.send({ topic, key: null, value: VALUE });

@@ -1,4 +1,4 @@
-/** A scale run from its options to its run data. */
+/** Implements `mqlab bench scale` and returns its run data. */
 import { readFileSync } from 'node:fs';
 import { type BenchRunData, benchRunSchema } from '@mqlab/reports/run-data.ts';
 import { thisMachine } from '../machine.ts';
@@ -13,16 +13,21 @@ export interface ScaleRunOptions {
   readonly bootstrap?: string | undefined;
   readonly commandConfig?: string | undefined;
   readonly topicPrefix?: string | undefined;
-  /** What runs there, by name. */
+  /** The name of the external cluster in the report. */
   readonly system?: string | undefined;
   readonly replay: string;
   readonly progress: (text: string) => void;
 }
 
-const ABOUT = `One node, its client on the same machine. **Starts**: from the start of the process until it says that it is ready, and until a client that connects then has
-one record acknowledged; the folder holds the partitions, each with records in it. Before each kill −9 one record more is acknowledged in every partition, and counted after the
-next start. **Idle**: after the first record, with no client. **Throughput**: as fast as answers come, batches of equal size for one partition after the other, acks=1;
-each number of topics has a node of its own, and is compared with the fewest topics of the same round. **Connections**: open and quiet beside the same load.`;
+const ABOUT = `One broker and its client run on the same machine.
+
+- **Startup** is the time from starting the process until it is ready, and until a new client has one record
+  acknowledged. Every partition holds records. Before each kill −9, one more record is acknowledged in every partition,
+  and the records are counted after the restart.
+- **Idle** values are measured after the first record, with no client connected.
+- **Throughput** is measured in a closed loop with acks=1, sending equal batches to the partitions round-robin. Each
+  topic count has a separate broker, and is compared with the smallest topic count in the same round.
+- **Connections** stay open and idle while the same load runs.`;
 
 export async function runScale(options: ScaleRunOptions): Promise<BenchRunData> {
   const startedAt = new Date();
@@ -36,7 +41,7 @@ export async function runScale(options: ScaleRunOptions): Promise<BenchRunData> 
     schema: benchRunSchema,
     kind: 'load',
     bench: isOurs ? 'scale' : `scale-${system.system}`,
-    title: isOurs ? 'Many partitions, topics and connections on one node' : `Many topics on ${system.system}`,
+    title: isOurs ? 'One broker with many partitions, topics and connections' : `Many topics on ${system.system}`,
     about: ABOUT,
     replay: options.replay,
     machine: thisMachine(),
@@ -45,20 +50,20 @@ export async function runScale(options: ScaleRunOptions): Promise<BenchRunData> 
     durationMs: Date.now() - startedAt.getTime(),
     settings: {
       profile: options.profile,
-      'partitions a topic': String(PARTITIONS_PER_TOPIC),
+      'partitions per topic': String(PARTITIONS_PER_TOPIC),
       'record bytes': String(RECORD_BYTES),
-      'records a batch': String(RECORDS_PER_BATCH),
-      'starts of each kind': String(plan.starts),
+      'records per batch': String(RECORDS_PER_BATCH),
+      'restarts per shutdown type': String(plan.starts),
       rounds: String(plan.rounds),
-      'measured window': `${plan.measureMs} ms`,
+      'measurement time': `${plan.measureMs} ms`,
       acks: '1',
     },
     figures: {},
     charts: scaleCharts(data),
     tables: {},
     limits: [
-      'Client and node share the processors: throughput is that of both together.',
-      'The page cache holds the partitions of a start; after a power failure they would be read from the device.',
+      'The client and the broker share the CPUs, so both limit the throughput.',
+      'At startup the partitions are in the page cache. After a power failure they would be read from disk.',
     ],
     results: scaleResults(data, system),
   };

@@ -1,18 +1,18 @@
-/** What the scale run does, as data. Partitions lie in topics of eight, as in claim C91's benchmark. */
+/** The sizes and durations of `bench scale`. Topics have eight partitions, as in the benchmark behind claim C91. */
 export const PARTITIONS_PER_TOPIC = 8;
 
 export interface ScalePlan {
-  /** Partitions on the node, 0 = an empty one; rising. */
+  /** Partition counts in ascending order. 0 is an empty broker. */
   readonly partitions: readonly number[];
-  /** Starts of each kind at each number of partitions. */
+  /** Restarts per shutdown type and partition count. */
   readonly starts: number;
-  /** Topics of the throughput runs; the first is what the others are compared with. */
+  /** Topic counts of the throughput runs. The first is the baseline. */
   readonly topics: readonly number[];
   /** Interleaved rounds of throughput runs. */
   readonly rounds: number;
   readonly warmupMs: number;
   readonly measureMs: number;
-  /** Before and during which an idle node is looked at. */
+  /** The wait before an idle broker is measured. `idleMs` is the length of that measurement. */
   readonly settleMs: number;
   readonly idleMs: number;
   readonly connections: number;

@@ -52,7 +52,7 @@ test('throughput kept is that of the same round; what cannot be seen has no row'
     [100, 100, 100],
     [95, 90, 100],
   ]);
-  expect(results.some(({ metric }) => metric.startsWith('processor seconds per GB, server'))).toBe(false);
+  expect(results.some(({ metric }) => metric.startsWith('CPU seconds per GB, server'))).toBe(false);
 });
 
 test('the plot continues the first two numbers of partitions as a straight line, and the report takes it all', () => {

@@ -1,4 +1,4 @@
-/** The samples of a scale run as run data: a row a figure, and plots with what linear growth would be. Pure. */
+/** Converts the samples of a scale run to results and charts. */
 
 import type { BarChart, ChartSpec, LineChart } from '@mqlab/reports/chart-spec.ts';
 import type { BenchResult } from '@mqlab/reports/run-data.ts';
@@ -16,13 +16,13 @@ interface System {
 }
 
 const START_METRICS: readonly (readonly [string, string, Of<PartitionsSample>])[] = [
-  ['start to ready, after a clean end', 'ms', ({ clean }) => clean.readyMs],
-  ['start to first acknowledged produce, after a clean end', 'ms', ({ clean }) => clean.acknowledgedMs],
+  ['start to ready, after a clean shutdown', 'ms', ({ clean }) => clean.readyMs],
+  ['start to first acknowledged produce, after a clean shutdown', 'ms', ({ clean }) => clean.acknowledgedMs],
   ['start to ready, after kill −9', 'ms', ({ afterKill }) => afterKill.readyMs],
   ['start to first acknowledged produce, after kill −9', 'ms', ({ afterKill }) => afterKill.acknowledgedMs],
   ['acknowledged records lost by the kill', 'count', ({ recordsLost }) => recordsLost],
   ['memory when idle (RSS)', 'bytes', ({ idle }) => idle?.rssBytes ?? null],
-  ['processor when idle', '%', ({ idle }) => idle?.cpuPercent ?? null],
+  ['CPU usage when idle', '%', ({ idle }) => idle?.cpuPercent ?? null],
   ['open handles', 'count', ({ idle }) => idle?.handles ?? null],
 ];
 
@@ -62,25 +62,25 @@ export function scaleResults(data: ScaleData, { system, version }: System): Benc
       samples.map((each, i) => (100 * each.bytesPerSecond) / first[i]!.bytesPerSecond),
     );
     row(
-      'processor seconds per GB, server',
+      'CPU seconds per GB, server',
       's',
       'lower',
       samples.map((each) => each.serverCpuSecondsPerGb),
     );
     row(
-      'processor seconds per GB, client',
+      'CPU seconds per GB, client',
       's',
       'lower',
       samples.map((each) => each.clientCpuSecondsPerGb),
     );
     row(
-      'batches in a request',
+      'batches per request',
       'count',
       'higher',
       samples.map((each) => each.batchesPerRequest),
     );
     row(
-      'records in a batch',
+      'records per batch',
       'count',
       'higher',
       samples.map((each) => each.recordsPerBatch),
@@ -103,7 +103,7 @@ export function scaleResults(data: ScaleData, { system, version }: System): Benc
     const row = (metric: string, unit: string, betterIs: Direction, values: (number | null)[]): void =>
       add('connections', `${connections[0]!.connections} connections`, metric, unit, betterIs, values);
     row(
-      'memory of a connection',
+      'memory per connection',
       'bytes',
       'lower',
       connections.map((each) => each.bytesPerConnection),
@@ -134,14 +134,14 @@ export function scaleCharts(data: ScaleData): Record<string, ChartSpec> {
   const charts: Record<string, ChartSpec> = {};
   if (data.starts.size > 1) {
     const [, cleanAck, , killedAck] = START_METRICS;
-    const [, , , , , memory, processor, handles] = START_METRICS;
-    charts.start = growth(data, 'Start to the first acknowledged produce', 'ms', [
-      ['after a clean end', cleanAck![2]],
-      ['after kill −9', killedAck![2]],
+    const [, , , , , memory, cpu, handles] = START_METRICS;
+    charts.start = growth(data, 'Time to the first acknowledged produce', 'ms', [
+      ['clean shutdown', cleanAck![2]],
+      ['kill −9', killedAck![2]],
     ]);
-    charts.memory = growth(data, 'Memory of an idle node', 'MB', [['RSS', scaled(memory![2], 1e-6)]]);
-    charts.handles = growth(data, 'Open handles of an idle node', '', [['handles', handles![2]]]);
-    charts.processor = growth(data, 'Processor share of an idle node', '%', [['of one processor', processor![2]]]);
+    charts.memory = growth(data, 'Memory of an idle broker', 'MB', [['RSS', scaled(memory![2], 1e-6)]]);
+    charts.handles = growth(data, 'Open handles of an idle broker', '', [['handles', handles![2]]]);
+    charts.processor = growth(data, 'CPU usage of an idle broker', '%', [['share of one core', cpu![2]]]);
   }
   if (data.throughput.size > 1) charts.throughput = keptChart(data);
   return charts;
@@ -154,7 +154,10 @@ function scaled(of: Of<PartitionsSample>, factor: number): Of<PartitionsSample> 
   };
 }
 
-/** Medians by number of partitions, and dashed the straight line through the first two: what lies below it grows less than linearly. */
+/**
+ * Plots medians by partition count. A dashed line extrapolates the first two points, so anything below it grows
+ * sublinearly.
+ */
 function growth(
   { starts }: ScaleData,
   title: string,
@@ -174,14 +177,14 @@ function growth(
     if (from === undefined || next === undefined || last === undefined || points.length < 3) continue;
     const slope = (next[1] - from[1]) / (next[0] - from[0]);
     const straight = from[1] + slope * (last[0] - from[0]);
-    series.push({ name: `${name}: the first two, straight on`, points: [from, [last[0], straight]], line: 'dashed' });
+    series.push({ name: `${name}, linear extrapolation`, points: [from, [last[0], straight]], line: 'dashed' });
   }
   return {
     type: 'line',
     title,
-    source: 'measured, one node, medians',
+    source: 'measured on one broker; medians',
     x: { name: 'partitions', unit: '', min: 0 },
-    y: { name: title.toLowerCase(), unit, min: 0 },
+    y: { name: title.replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase()), unit, min: 0 },
     series,
   };
 }
@@ -193,8 +196,8 @@ function keptChart({ throughput }: ScaleData): BarChart {
   );
   return {
     type: 'bar',
-    title: 'Throughput kept as topics become more',
-    source: `measured, ${PARTITIONS_PER_TOPIC} partitions a topic, against the fewest topics of the same round`,
+    title: 'Relative throughput by number of topics',
+    source: `measured with ${PARTITIONS_PER_TOPIC} partitions per topic, relative to the fewest topics in the same round`,
     x: { name: 'topics', unit: '' },
     y: { name: 'throughput kept', unit: '%', min: 0 },
     categories: [...throughput.keys()].map(String),

@@ -1,8 +1,10 @@
 /**
- * How a node's costs grow with its partitions, topics and connections: starts, memory, idle processor, open handles, throughput kept.
+ * Measures startup time, memory, idle CPU usage, open handles and throughput as partitions, topics and connections
+ * grow.
  *
- * Method: samples of all sizes in rounds, so that what else the machine does hits all alike; throughput of each number of topics is compared with the fewest
- * of the same round. Of a server that runs already (`bootstrap`) only the throughput is measured, while its topics grow: it cannot be had in several sizes at once.
+ * Sizes are measured in interleaved rounds. Each topic count is compared with the smallest one in the same round. On an
+ * external cluster (`bootstrap`), only throughput is measured. Topics are then added step by step, so those sizes are
+ * not interleaved.
  */
 
 import { join } from 'node:path';
@@ -21,14 +23,14 @@ import { delay, startTimed, type TimedNode } from './timed-node.ts';
 export interface ScaleData {
   /** By number of partitions. */
   readonly starts: ReadonlyMap<number, readonly PartitionsSample[]>;
-  /** By number of topics; sample i of each is of round i. */
+  /** By number of topics. Sample i is from round i. */
   readonly throughput: ReadonlyMap<number, readonly SpreadSample[]>;
   readonly connections: readonly ConnectionsSample[];
 }
 
 export interface ConnectionsSample {
   readonly connections: number;
-  /** null where there is no /proc. */
+  /** Null without /proc. */
   readonly bytesPerConnection: number | null;
   readonly without: SpreadSample;
   readonly with: SpreadSample;
@@ -37,7 +39,7 @@ export interface ConnectionsSample {
 export interface ScaleParts {
   readonly plan: ScalePlan;
   readonly parts: ReadonlySet<'starts' | 'throughput' | 'connections'>;
-  /** A server that runs already. */
+  /** The address of an external cluster. */
   readonly bootstrap?: string | undefined;
   readonly commandConfig?: string | undefined;
   readonly topicPrefix?: string | undefined;
@@ -62,13 +64,13 @@ async function measureStarts(plan: ScalePlan, progress: (text: string) => void):
   const sizes: ManyPartitions[] = [];
   try {
     for (const partitions of plan.partitions) {
-      progress(`making ${partitions} partitions`);
+      progress(`creating ${partitions} partitions`);
       sizes.push(await ManyPartitions.make(partitions));
     }
-    // The first start makes the caches of the code, and warms this process's client.
+    // The first start builds the code cache and warms up this process's client.
     await sizes[0]!.sample({ ...plan, settleMs: 0, idleMs: 0 });
     const samples = await measureRounds(sizes, { rounds: plan.starts }, (size, { label }) => {
-      progress(`starts with ${size.partitions} partitions, ${label}`);
+      progress(`startup with ${size.partitions} partitions, ${label}`);
       return size.sample(plan);
     });
     return new Map(sizes.map((size) => [size.partitions, samples.get(size)!]));
@@ -77,20 +79,20 @@ async function measureStarts(plan: ScalePlan, progress: (text: string) => void):
   }
 }
 
-/** A node for each number of topics, all running, one under load at a time. */
+/** Runs one broker per topic count, with one of them under load at a time. */
 async function measureThroughput(plan: ScalePlan, progress: (text: string) => void): Promise<ScaleData['throughput']> {
   const folder = scratchFolder('scale');
   const nodes = new Map<number, TimedNode>();
   const load = new SpreadLoad();
   try {
     for (const topics of plan.topics) {
-      progress(`making ${topics} topics`);
+      progress(`creating ${topics} topics`);
       const node = await startTimed(join(folder, String(topics)));
       nodes.set(topics, node);
       await makeTopics(node.bootstrap, topics);
     }
     return await measureRounds(plan.topics, { rounds: plan.rounds, warmupRounds: 1 }, (topics, { label }) => {
-      progress(`throughput over ${topics} topics, ${label}`);
+      progress(`throughput with ${topics} topics, ${label}`);
       return load.run(nodes.get(topics)!, topicNames(topics), plan);
     });
   } finally {
@@ -100,7 +102,7 @@ async function measureThroughput(plan: ScalePlan, progress: (text: string) => vo
   }
 }
 
-/** One server whose topics become more. */
+/** Adds topics to one cluster step by step. */
 async function measureGrowing(
   plan: ScalePlan,
   cluster: ClusterAccess,
@@ -117,7 +119,7 @@ async function measureGrowing(
       progress(`creating ${topics} topics`);
       names.push(...(await createOwnTopics(resources, topics, names.length)));
       const results = await measureRounds([topics], { rounds: plan.rounds, warmupRounds: 1 }, (_, { label }) => {
-        progress(`throughput over ${topics} topics, ${label}`);
+        progress(`throughput with ${topics} topics, ${label}`);
         return load.run(cluster, names, plan);
       });
       samples.set(topics, results.get(topics)!);
@@ -140,7 +142,7 @@ async function measureConnections(plan: ScalePlan, progress: (text: string) => v
     const topics = topicNames(1);
     await load.run(node, topics, plan);
     for (let round = 0; round < plan.rounds; round++) {
-      progress(`throughput beside ${plan.connections} connections, ${round + 1} of ${plan.rounds}`);
+      progress(`throughput with ${plan.connections} idle connections, round ${round + 1} of ${plan.rounds}`);
       const without = await load.run(node, topics, plan);
       await delay(plan.settleMs);
       const before = processUsage(node.pid);

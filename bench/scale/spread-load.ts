@@ -1,4 +1,4 @@
-/** The same load over few or many topics, by a producer thread that stays warm between runs. */
+/** Sends the same load to few or many topics, from a producer thread that stays warm between runs. */
 import { Worker } from 'node:worker_threads';
 import { writeBack } from '../load/page-cache.ts';
 import { type ProcessUsage, processUsage } from '../load/process-usage.ts';
@@ -12,7 +12,7 @@ export interface SpreadSample {
   readonly batchesPerRequest: number;
   readonly failed: number;
   readonly failure: string | null;
-  /** Of the server and of the client by GB of values; the server's null where it is no process of this machine. */
+  /** CPU seconds per GB of payload. Null if the server does not run on this machine. */
   readonly serverCpuSecondsPerGb: number | null;
   readonly clientCpuSecondsPerGb: number | null;
   readonly rssBytesPeak: number | null;

@@ -1,6 +1,6 @@
 /**
- * A producer thread that spreads its load over many partitions. It fills a batch for one partition, then for the next, so that batches are equally large
- * whatever the number of partitions: what differs is how many logs the broker writes to.
+ * A producer thread that spreads its load over many partitions. It fills a batch for one partition before it moves to
+ * the next. Batch size therefore does not depend on the partition count, and only the number of logs differs.
  */
 
 import { parentPort } from 'node:worker_threads';
@@ -14,7 +14,10 @@ import { RECORD_BYTES, RECORDS_PER_BATCH } from './spread-settings.ts';
 
 const OUTSTANDING_MAX = 16_384;
 const BATCH_BYTES = RECORDS_PER_BATCH * (RECORD_BYTES + 16) + 128;
-/** Longer than Kafka's index.interval.bytes: the third append to a partition has written an entry in its indexes, which costs most the first time. */
+/**
+ * Larger than Kafka's index.interval.bytes, so that three appends write the first index entry, which is the most
+ * expensive.
+ */
 const TOUCH = Buffer.alloc(5_000, 'touch');
 const TOUCHES = 3;
 
@@ -29,7 +32,7 @@ export interface SpreadReport {
   readonly acknowledged: number;
   readonly failed: number;
   readonly failure: string | null;
-  /** These three in the measured window; the last of this thread. */
+  /** These three cover the measurement only. The CPU time is that of this thread. */
   readonly recordsPerBatch: number;
   readonly batchesPerRequest: number;
   readonly cpuSeconds: number | null;
@@ -60,7 +63,7 @@ async function run({ bootstrap, topics, warmupMs, measureMs }: SpreadTask): Prom
   let next = 0;
   let value = 0;
   let sent = 0;
-  // Topic after topic, so that neighbours in a request are of different topics.
+  // Cycle through the topics first, so that adjacent batches in a request belong to different topics.
   const sendTo = (index: number, bytes: Buffer, settled: (error: Error | null) => void): void => {
     const topic = topics[index % topics.length]!;
     const partition = Math.floor(index / topics.length);
@@ -68,7 +71,7 @@ async function run({ bootstrap, topics, warmupMs, measureMs }: SpreadTask): Prom
     sent++;
     producer.send({ topic, partition, key: null, value: bytes }, settled);
   };
-  // What a partition costs once is behind us then: metadata, its leader, the first writes.
+  // Pay the one-time costs of each partition first: metadata, leader lookup and the first writes.
   for (let touch = 0; touch < TOUCHES; touch++) {
     await new Promise<void>((resolve) => {
       const settled = (error: Error | null): void => {

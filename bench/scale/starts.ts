@@ -1,7 +1,8 @@
 /**
- * Starts of a node with many partitions: after a clean end, and after kill −9 with a record in flight to no partition: each acknowledged one must be there.
+ * Measures the startup of a broker with many partitions, after a clean shutdown and after kill −9. No record is in
+ * flight at the kill, and every acknowledged record must survive it.
  *
- * The folder is made once and used again: its partitions hold as many records as there were kills.
+ * The data directory is reused, so each partition gains one record per kill.
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +15,7 @@ const FIRST_TOPIC = 'first';
 
 export interface StartSample {
   readonly readyMs: number;
-  /** From the start of the process. */
+  /** Counted from the start of the process. */
   readonly acknowledgedMs: number;
 }
 
@@ -22,7 +23,7 @@ export interface PartitionsSample {
   readonly clean: StartSample;
   readonly afterKill: StartSample;
   readonly idle: IdleCost | null;
-  /** Acknowledged before the kill and not there after it. */
+  /** Records that were acknowledged before the kill and are missing after it. */
   readonly recordsLost: number;
 }
 
@@ -55,7 +56,7 @@ export class ManyPartitions {
   }
 
   async sample(plan: ScalePlan): Promise<PartitionsSample> {
-    // An empty node begins without a folder each time.
+    // An empty broker starts without a data directory each time.
     if (this.partitions === 0) rmSync(this.dataDir, { recursive: true, force: true });
     const node = await startTimed(this.dataDir);
     let clean: StartSample;

@@ -1,13 +1,11 @@
-/**
- * A broker process with the time from the start of the process to `ready`, and what it costs while it runs. The data folder is the caller's.
- */
+/** Starts a broker, and measures its startup time and idle cost. The caller owns the data directory. */
 import { readdirSync } from 'node:fs';
 import { processUsage } from '../load/process-usage.ts';
 import { brokerCommand } from '../peers/mqlab/server-process.ts';
 import { type RunningServer, startServer } from '../start-server.ts';
 
 const START_MS_MAX = 120_000;
-/** A start after a clean end is measured: a node that flushes ten thousand partitions is not to be killed. */
+/** Long enough to flush 10,000 partitions. A kill would invalidate the measurement of a clean restart. */
 const STOP_MS_MAX = 600_000;
 
 export interface TimedNode extends RunningServer {
@@ -20,7 +18,7 @@ export async function startTimed(dataDir: string): Promise<TimedNode> {
   return { ...server, bootstrap: server.ready[1]! };
 }
 
-/** null where there is no /proc. */
+/** Returns null without /proc. */
 export function openHandles(pid: number): number | null {
   try {
     return readdirSync(`/proc/${pid}/fd`).length;
@@ -31,12 +29,12 @@ export function openHandles(pid: number): number | null {
 
 export interface IdleCost {
   readonly rssBytes: number;
-  /** Of one processor. */
+  /** In percent of one core. */
   readonly cpuPercent: number;
   readonly handles: number;
 }
 
-/** What the process costs while nobody asks it anything; null where there is no /proc. */
+/** Measures the process while it receives no requests. Returns null without /proc. */
 export async function idleCost(pid: number, settleMs: number, idleMs: number): Promise<IdleCost | null> {
   await delay(settleMs);
   const before = processUsage(pid);

@@ -1,8 +1,9 @@
 /**
- * What stands on the command line of `mqlab capacity`, as inputs of a plan. Numbers may be written `1e6`, `1,000,000` or `1M`, sizes `100KB` (1000 each) or `64KiB`
- * (1024 each), shares `60%`; a time needs its unit.
+ * Parses the flags of `mqlab capacity`. Numbers can be written as `1e6`, `1,000,000` or `1M`, sizes as `100KB`
+ * (decimal) or `64KiB` (binary), and shares as `60%`. Durations need a unit.
  *
- * Invariant: what comes back is within limits; anything else is a UsageError that names the flag and what is allowed.
+ * Invariant: parsed values are within limits. Anything else throws a UsageError that names the flag and the allowed
+ * values.
  */
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 
@@ -30,38 +31,40 @@ const UNITS: readonly (readonly [name: RegExp, seconds: number])[] = [
 ];
 const COMPRESSIONS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 
-/** `3d`, `72h`, `1.5d`, `3 days`, in seconds. */
+/** Parses `3d`, `72h`, `1.5d` or `3 days` into seconds. */
 export function durationSeconds(flag: string, text: string): number {
   const match = /^(\d+(?:\.\d+)?)\s*([a-z]+)$/i.exec(text.trim());
   const unit = UNITS.find(([name]) => name.test(match?.[2]?.toLowerCase() ?? ''))?.[1];
   const seconds = Number(match?.[1]) * (unit ?? Number.NaN);
   if (seconds > 0 && Number.isFinite(seconds)) return seconds;
-  throw new UsageError(`${flag} ${text}: a time above 0 with its unit is wanted: s, m, h, d or w (3d, 72h)`);
+  throw new UsageError(
+    `${flag} ${text}: expected a positive duration with a unit (s, m, h, d or w), such as 3d or 72h`,
+  );
 }
 
 interface Limits {
   readonly min: number;
   readonly max: number;
   readonly whole?: boolean;
-  /** What may stand behind the number beside k, M, G and T. */
+  /** Which suffixes are allowed. Without a unit, they are k, M, G and T. */
   readonly unit?: 'bytes' | 'share';
 }
 
 const MULTIPLES = ['', 'k', 'm', 'g', 't'];
 
-/** `1e6`, `1,000,000`, `1M`, `0.5`; of bytes also `100KB` and `64KiB`, of shares `60%`. */
+/** Parses `1e6`, `1,000,000`, `1M` or `0.5`. Sizes also accept `100KB` and `64KiB`, and shares accept `60%`. */
 export function numberWithin(flag: string, text: string, { min, max, whole = false, unit }: Limits): number {
   const match = /^([\d.,]+(?:e\+?\d+)?)\s*([a-z%]*)$/i.exec(text.trim());
   const digits = match?.[1] ?? '';
   const plain = /^\d{1,3}(,\d{3})+(\.\d+)?$/.test(digits) ? digits.replaceAll(',', '') : digits;
   const times = multipleOf(match?.[2]?.toLowerCase() ?? '', unit);
   const number = /^\d+(\.\d+)?(e\+?\d+)?$/i.test(plain) ? Number(plain) * times : Number.NaN;
-  // 1.1M is 1,100,000, whatever binary fractions make of it.
+  // Rounds away binary floating-point error, so that 1.1M is exactly 1,100,000.
   const value = times > 1 ? Number(number.toPrecision(12)) : number;
   if (value >= min && value <= max && (!whole || Number.isInteger(value))) return value;
-  const kind = whole ? 'a whole number' : 'a number';
+  const kind = whole ? 'an integer' : 'a number';
   const example = unit === 'bytes' ? ', such as 1024, 100KB or 64KiB' : unit === 'share' ? ', such as 0.6 or 60%' : '';
-  throw new UsageError(`${flag} ${text}: ${kind} from ${min} to ${max.toLocaleString('en-US')} is wanted${example}`);
+  throw new UsageError(`${flag} ${text}: expected ${kind} from ${min} to ${max.toLocaleString('en-US')}${example}`);
 }
 
 function multipleOf(suffix: string, unit: Limits['unit']): number {
@@ -84,7 +87,7 @@ const LIMITS = {
 } as const satisfies Readonly<Record<string, readonly [string, Limits]>>;
 
 export interface ParsedInputs {
-  /** Only what was given; the rest is the plan's default. */
+  /** Only the inputs that were given on the command line. */
   readonly inputs: Readonly<Record<string, number | string>>;
 }
 
@@ -108,7 +111,7 @@ export function parseCapacityFlags(flags: CapacityFlags): ParsedInputs {
   if (flags.lag !== undefined) inputs.lagSeconds = durationSeconds('--lag', flags.lag);
   if (flags.compression !== undefined) {
     if (!COMPRESSIONS.includes(flags.compression))
-      throw new UsageError(`--compression ${flags.compression}: allowed are ${COMPRESSIONS.join(', ')}`);
+      throw new UsageError(`--compression ${flags.compression}: expected one of ${COMPRESSIONS.join(', ')}`);
     inputs.compression = flags.compression;
   }
   return { inputs };

@@ -1,6 +1,6 @@
-/** A plan as text for a terminal: a line a number, its label beside it, the notes' figure in its own column, how it came to be below what does not fit. Pure. */
+/** Formats a plan for a terminal. Each line has a value, its label, the rule-of-thumb value and its source. */
 
-import { formatFigure } from '@mqlab/reports/index.ts';
+import { formatFigure, formatQuantity } from '@mqlab/reports/index.ts';
 import type { MeasuredBy } from '../catalog/capacity/measured-figures.ts';
 import type { Plan, PlanLine } from '../catalog/capacity/plan.ts';
 
@@ -8,8 +8,8 @@ const WIDTH_MIN = 72;
 const WIDTH_MAX = 140;
 const LABEL_WIDTH = 8;
 const VALUE_WIDTH = 16;
-const RULE_WIDTH = 11;
-/** Narrower than this, how a number came to be stands below it. */
+const RULE_WIDTH = 13;
+/** If the source column would be narrower than this, the source goes below the value. */
 const HOW_WIDTH_MIN = 44;
 
 export interface PrintOptions {
@@ -21,7 +21,7 @@ function plain(text: string): string {
   return text.replaceAll('\u00a0', ' ');
 }
 
-/** Words broken into lines no wider than `width`. */
+/** Wraps text into lines of at most `width` characters. */
 function wrapped(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = '';
@@ -53,10 +53,10 @@ export function planText(plan: Plan, by: MeasuredBy, options: PrintOptions): str
 
   const row = ({ words, figure, notes, missing }: PlanLine): void => {
     const label = figure === null ? 'missing' : figure.label;
-    const value = figure === null ? '–' : plain(formatFigure(figure));
+    const value = figure === null ? '–' : plain(formatQuantity(figure.value, figure.unit));
     const says = notes === undefined ? '' : plain(formatFigure(notes));
     const how = figure === null ? (missing ?? '') : (figure.source ?? '');
-    // Inputs explain themselves; which of them are defaults is said in their words.
+    // Inputs need no source. Defaults are marked in their description.
     const shownHow = label === 'given' ? '' : how;
     const shownWords = label === 'given' && how === 'default' ? `${words} (default)` : words;
     const wordLines = wrapped(shownWords, wordsWidth);
@@ -78,7 +78,7 @@ export function planText(plan: Plan, by: MeasuredBy, options: PrintOptions): str
 
   const head = (title: string): string => {
     const left = bold(title.padEnd(2 + wordsWidth + VALUE_WIDTH + 2 + LABEL_WIDTH + 2));
-    return `${left}${paint('\u001b[90m', 'the notes'.padStart(RULE_WIDTH))}`;
+    return `${left}${paint('\u001b[90m', 'rule of thumb'.padStart(RULE_WIDTH))}`;
   };
 
   for (const { title, lines } of plan.sections) {
@@ -93,11 +93,12 @@ export function planText(plan: Plan, by: MeasuredBy, options: PrintOptions): str
   const from: readonly (readonly [string, string])[] = [
     [
       'measured',
-      `on ${machine.cpu}, ${machine.cores} cores, ${gib} GiB, ${machine.kernel}, Node.js ${machine.node}, on ${by.at.slice(0, 10)} at ${by.at.slice(11, 16)} UTC, by: ${by.command}`,
+      `on ${machine.cpu}, ${machine.cores} cores, ${gib} GiB, ${machine.kernel}, Node.js ${machine.node}, on ${by.at.slice(0, 10)} at ${by.at.slice(11, 16)} UTC, with: ${by.command}`,
     ],
-    ['derived', 'from the lines above it, by the formula that stands beside it'],
-    ['borrowed', 'from whom is said; the column "the notes" is borrowed from them whole, by their formula'],
-    ['given', "by you, or this tool's default where it says so"],
+    ['recorded', 'measured earlier on another machine; used only if this one was too busy'],
+    ['derived', 'calculated from other lines with the formula shown'],
+    ['borrowed', 'taken from the source shown; the last column is a common rule of thumb, for comparison'],
+    ['given', 'your input, or the default where marked'],
   ];
   for (const [label, text] of from) {
     const [first = '', ...rest] = wrapped(text, width - 4 - LABEL_WIDTH);

@@ -45,9 +45,9 @@ test.each([
 
 test.each([
   [{ users: '-5' }, '--users -5'],
-  [{ users: 'many' }, '--users many: a whole number from 1'],
+  [{ users: 'many' }, '--users many: expected an integer from 1'],
   [{ users: '' }, '--users'],
-  [{ users: '1.5' }, 'a whole number'],
+  [{ users: '1.5' }, 'an integer'],
   [{ users: '0x10' }, '--users 0x10'],
   [{ users: 'Infinity' }, '--users'],
   [{ bytes: '0' }, '--bytes 0'],
@@ -56,8 +56,8 @@ test.each([
   [{ users: '1KB' }, '--users 1KB'],
   [{ users: '1,5' }, '--users 1,5'],
   [{ retention: '3 months' }, '--retention 3 months'],
-  [{ peakFactor: '0.5' }, '--peak-factor 0.5: a number from 1'],
-  [{ targetUtilization: '60' }, '--target-utilization 60: a number from 0.01 to 1'],
+  [{ peakFactor: '0.5' }, '--peak-factor 0.5: expected a number from 1'],
+  [{ targetUtilization: '60' }, '--target-utilization 60: expected a number from 0.01 to 1'],
   [{ retention: '3' }, 's, m, h, d or w'],
   [{ retention: '3y' }, '--retention 3y'],
   [{ retention: '0d' }, '--retention 0d'],
@@ -83,9 +83,9 @@ test.each([80, 100, 120, 200])('the plan fits in %i columns, with a label at eve
   const text = planText(planCapacity(EXAMPLE_INPUTS, by.figures), by, { columns, color: false });
   const lines = text.split('\n');
   expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(Math.min(140, columns));
-  expect(text).toContain("the load generator's own ceiling");
+  expect(text).toContain('load generator limit');
   expect(text.replaceAll(/\s+/g, ' ')).toContain('2026-01-02 at 03:04 UTC');
-  for (const words of ['machines, by throughput', 'one broker takes']) {
+  for (const words of ['machines for throughput', 'maximum produce rate per broker']) {
     expect(lines.find((line) => line.includes(words))).toMatch(/(measured|derived|borrowed|given)/);
   }
   expect(text).toContain('missing');
@@ -103,7 +103,7 @@ test('bad input ends with exit code 2 and a message', () => {
     const unknown = mqlab('--speed', '5');
     expect([unknown.status, unknown.stderr]).toEqual([2, expect.stringContaining("unknown option '--speed'")]);
     const absent = mqlab('--measured', join(folder, 'no.json'));
-    expect([absent.status, absent.stderr]).toEqual([2, expect.stringContaining('there is no such file')]);
+    expect([absent.status, absent.stderr]).toEqual([2, expect.stringContaining('no.json: no such file')]);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -10,8 +10,8 @@ import type { MeasuredBy } from '../catalog/capacity/measured-figures.ts';
 import { type CapacityFlags, parseCapacityFlags } from './capacity-inputs.ts';
 
 /**
- * `mqlab capacity`: how many machines for your load. Goes by what the lab `capacity` measured last, by a file, or measures for about ten seconds and says so.
- * Every number says whether it was measured, derived, borrowed or given.
+ * The flags of `mqlab capacity`. It plans with the last run of the capacity lab, with a results file, or with a new
+ * ten-second measurement.
  */
 interface Flags extends CapacityFlags {
   readonly measured?: string;
@@ -25,29 +25,33 @@ const LAST_RUN = join(REPORTS_OUT, 'data', 'capacity.json');
 
 export function capacityCommand(): Command {
   const capacity = new Command('capacity')
-    .description('how many machines: a plan from measured figures, beside the formula of the notes')
-    .option('--users <n>', 'users a day (default: 1e6)')
-    .option('--messages-per-user <n>', 'messages of each in a day (default: 100)')
-    .option('--bytes <n>', 'bytes of a message (default: 1024)')
-    .option('--peak-factor <x>', 'peak over the average of the day (default: 20)')
-    .option('--replicas <n>', 'copies of each partition (default: 3)')
-    .option('--cores <n>', 'cores of each machine (default: as many as the measured one has)')
-    .option('--retention <time>', 'how long messages are kept: 3d, 72h (default: 3d)')
-    .option('--target-utilization <share>', 'how busy a machine may be at the peak (default: 0.6)')
-    .option('--consumer-groups <n>', 'groups that each read everything (default: 1)')
+    .description('Estimate the machines, disk, memory and partitions that a workload needs')
+    .option('--users <n>', 'Daily active users (default: 1e6)')
+    .option('--messages-per-user <n>', 'Messages per user per day (default: 100)')
+    .option('--bytes <n>', 'Message size in bytes, such as 500, 100KB or 64KiB (default: 1024)')
+    .option('--peak-factor <x>', 'Ratio of the peak rate to the daily average (default: 20)')
+    .option('--replicas <n>', 'Replication factor (default: 3)')
+    .option('--cores <n>', 'Cores per machine (default: those of the measured machine)')
+    .option('--retention <time>', 'Retention time, such as 3d or 72h (default: 3d)')
+    .option(
+      '--target-utilization <share>',
+      'Maximum utilization of a machine at peak, such as 0.6 or 60% (default: 0.6)',
+    )
+    .option('--consumer-groups <n>', 'Number of consumer groups that each read every message (default: 1)')
     .option(
       '--consumer-ms-per-record <ms>',
-      'what one consumer takes to process a record (default: only reading counts)',
+      'Processing time per record in milliseconds (default: only the time to fetch it)',
     )
-    .option('--lag <time>', 'how far behind a reader may be and still read from memory (default: 5m)')
-    .option('--compression <type>', 'none, gzip, snappy, lz4, zstd: as stored (default: none)')
-    .option('--measured <file>', 'go by this run data of the lab capacity (default: that of its last run)')
-    .option('--measure', 'measure now, for about ten seconds')
-    .option('--input <file>', 'with --measure: records of your own, NDJSON, JSON or a table (CSV)')
-    .option('--encoding <name>', 'of a file that is neither UTF-8 nor UTF-16: windows-1252, gb18030 …')
-    .option('--json', 'the plan as one JSON object')
+    .option('--lag <time>', 'Consumer lag that the page cache must cover, such as 30s (default: 5m)')
+    .option('--compression <type>', 'Compression on disk: none, gzip, snappy, lz4 or zstd (default: none)')
+    .option('--measured <file>', 'Results file of the capacity lab to plan with (default: that of its last run)')
+    .option('--measure', 'Measure this machine now, which takes about ten seconds')
+    .option('--input <file>', 'With --measure, send records from this NDJSON, JSON or CSV file')
+    .option('--encoding <name>', 'Encoding of --input, such as windows-1252 or gb18030 (default: UTF-8 or UTF-16)')
+    .option('--json', 'Print the plan as one JSON object')
     .action(async (flags: Flags, command: Command) => {
-      if (command.args.length > 0) throw new UsageError(`${command.args[0]}: mqlab capacity takes flags only`);
+      if (command.args.length > 0)
+        throw new UsageError(`Unexpected argument ${command.args[0]}: mqlab capacity accepts only flags`);
       await run(flags);
     });
   return ruled(capacity, {
@@ -80,8 +84,7 @@ async function measuredBy(flags: Flags, recordBytes: number): Promise<MeasuredBy
   const { measuredByRun } = await import('../catalog/capacity/measured-figures.ts');
   const { readRunData } = await import('@mqlab/reports/index.ts');
   const file = flags.measured ?? LAST_RUN;
-  if (flags.measured !== undefined && !existsSync(file))
-    throw new UsageError(`--measured ${file}: there is no such file`);
+  if (flags.measured !== undefined && !existsSync(file)) throw new UsageError(`--measured ${file}: no such file`);
   if (!flags.measure && existsSync(file)) {
     try {
       const data = readRunData(file);
@@ -89,23 +92,23 @@ async function measuredBy(flags: Flags, recordBytes: number): Promise<MeasuredBy
       if (by !== null) return by;
       if (flags.measured !== undefined)
         throw new UsageError(
-          `--measured ${file}: holds no figures of the lab capacity (npx mqlab lab run capacity makes them)`,
+          `--measured ${file}: the file has no results of the capacity lab. Create them with: npx mqlab lab run capacity`,
         );
     } catch (error) {
       if (error instanceof UsageError) throw error;
       if (flags.measured !== undefined) throw new UsageError(`--measured ${file}: ${(error as Error).message}`);
-      process.stderr.write(`${file} cannot be used: ${(error as Error).message}\n`);
+      process.stderr.write(`Ignoring ${file}: ${(error as Error).message}\n`);
     }
   }
   if (!flags.measure)
     process.stderr.write(
-      'No run of the lab capacity is at hand: measuring for about ten seconds (npx mqlab lab run capacity measures more).\n',
+      'No results of the capacity lab were found, so this machine is measured for about ten seconds. For more measurements, run: npx mqlab lab run capacity\n',
     );
   (await import('@mqlab/bench/cleanup/with-cleanup.ts')).cleanUpOnSignals();
   return measureNow(flags, recordBytes);
 }
 
-/** A larger record does not fit in a request of a default client. */
+/** A larger record does not fit in a request with the default client settings. */
 const RECORD_BYTES_MAX = 900_000;
 
 async function measureNow(flags: Flags, recordBytes: number): Promise<MeasuredBy> {
@@ -126,7 +129,7 @@ async function measureNow(flags: Flags, recordBytes: number): Promise<MeasuredBy
   const taken = await measureCapacity({
     plan: shortPlan(bytes),
     records: records.map(({ value }) => value),
-    recordsName: flags.input === undefined ? 'flights of vega-datasets' : 'records of the input',
+    recordsName: flags.input === undefined ? 'flight records from vega-datasets' : 'input records',
     progress: (text) => progress.show('measuring', 0, 0, text),
   });
   progress.clear();

@@ -1,4 +1,7 @@
-/** What is left of N times one core when all N work: `mqlab bench cores`. By processor time, so that the generator, which has some of the cores, does not count. */
+/**
+ * Measures scaling with cores, like `mqlab bench cores`. It compares CPU time, so that the cores used by the load
+ * generator do not affect the result.
+ */
 import { measureCores } from '../../cores/cores.ts';
 import { CORES } from '../goals.ts';
 import { only, type Part } from '../part.ts';
@@ -8,7 +11,7 @@ const BATCH_BYTES = 16_384;
 
 export const cores: Part = {
   name: CORES,
-  about: 'one broker against a broker for each core',
+  about: 'One broker compared with one broker per core',
   async run({ systems, pairs, isQuick, recorder, failures, progress }) {
     const [mqlab] = only(systems, 'mqlab');
     const megabytes = MEGABYTES[isQuick ? 'quick' : 'full'];

@@ -1,6 +1,6 @@
 /**
- * The leader killed under load, three brokers, 1,000 partitions: how long the slowest partition of each kill took no writes, beyond the session timeout. The
- * campaign itself is `core/test/failover/run.ts`.
+ * Kills leaders under load in a three-broker cluster with 1,000 partitions. It measures how long after the session
+ * timeout the slowest partition accepts writes again. `core/test/failover/run.ts` does the work.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,13 +21,13 @@ interface Campaigns {
 
 export const failover: Part = {
   name: 'failover',
-  about: 'the leader killed under load',
+  about: 'Failover time when the leader is killed under load',
   async run({ systems, isQuick, recorder, failures, progress }) {
     const size = isQuick ? 'quick' : 'full';
     const [mqlab] = only(systems, 'mqlab');
     const directory = scratchFolder('goals');
     const out = join(directory, 'failover.json');
-    progress(`${FAILOVER}: ${MINUTES[size]} minutes of kills, ${PARTITIONS[size]} partitions`);
+    progress(`${FAILOVER}: killing leaders for ${MINUTES[size]} min, ${PARTITIONS[size]} partitions`);
     try {
       const result = await runNode(
         [
@@ -37,11 +37,12 @@ export const failover: Part = {
         ],
         CAMPAIGN_MS_MAX,
       );
-      if (!existsSync(out)) throw new Error(`no data of the campaign: ${result.stderr.trim().slice(-500)}`);
+      if (!existsSync(out)) throw new Error(`the failover run wrote no results: ${result.stderr.trim().slice(-500)}`);
       const beyond = beyondSession(readFileSync(out, 'utf8'), SESSION_MS);
       const metric = 'acknowledged again beyond the session timeout';
       for (const [kill, ms] of beyond.entries()) recorder.add('Failover', FAILOVER, metric, mqlab!, kill, ms);
-      if (result.code !== 0) failures.push(`${FAILOVER}: the campaign found a fault: ${result.stdout.slice(-500)}`);
+      if (result.code !== 0)
+        failures.push(`${FAILOVER}: the failover run found an error: ${result.stdout.slice(-500)}`);
     } catch (error) {
       failures.push(`${FAILOVER}: ${(error as Error).message}`);
     } finally {
@@ -50,7 +51,9 @@ export const failover: Part = {
   },
 };
 
-/** Of each kill the slowest partition, as milliseconds beyond the session timeout; below 0 when the controller knew before it ran out. */
+/**
+ * Returns the longest outage of each kill, minus the session timeout, in ms. It is negative if writes resumed earlier.
+ */
 export function beyondSession(text: string, sessionMs: number): number[] {
   const { campaigns } = JSON.parse(text) as Campaigns;
   return campaigns

@@ -1,4 +1,4 @@
-/** A measuring command of another room, as a process of its own whose data are read. */
+/** Runs another measurement command as a child process and collects its output. */
 
 import { spawn } from 'node:child_process';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
@@ -13,7 +13,7 @@ export function runNode(args: readonly string[], msMax: number): Promise<Process
   return new Promise((resolve, reject) => {
     const detached = platformHas('process-groups');
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'], detached });
-    // It has brokers of its own: the whole group ends with it.
+    // The command starts brokers, so kill its whole process group.
     const end = (): void => {
       if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
       process.kill(detached ? -child.pid : child.pid, 'SIGKILL');

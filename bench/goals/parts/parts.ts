@@ -1,4 +1,4 @@
-/** The parts of the goals' run, in its order: what needs a calm machine most comes first. */
+/** The parts of `bench goals`, in running order. Those that are most sensitive to earlier load come first. */
 import { measureCeilings, nullRelay, nullSink } from '../../compare/ceiling.ts';
 import { measureStartUps, measureWorkload } from '../../compare/compare.ts';
 import { measureNeutral } from '../../compare/neutral.ts';
@@ -13,7 +13,7 @@ import { simulation } from './simulation.ts';
 import { startWithPartitions } from './start-with-partitions.ts';
 import { topics } from './topics.ts';
 
-/** So many that what a consumer's JVM takes until it is warm is the smaller part. */
+/** Enough records that the warm-up of the consumer's JVM is a small part of the run. */
 const TOOL_RECORDS = { full: 2_000_000, quick: 50_000 };
 const IDLE_MS = { full: 2_000, quick: 200 };
 
@@ -41,11 +41,11 @@ function workloadPart(
 
 const tools: Part = {
   name: 'tools',
-  about: 'ProducerPerformance and ConsumerPerformance against mqlab, Kafka and a sink that keeps nothing',
+  about: 'ProducerPerformance and ConsumerPerformance against mqlab, Kafka and the null sink',
   run: async ({ systems, pairs, isQuick, progress, recorder, failures }) => {
     const missing = kafkaToolsMissing();
     if (missing !== null) {
-      failures.push(`Kafka’s own tools: ${missing}`);
+      failures.push(`Kafka’s performance tools: ${missing}`);
       return;
     }
     const records = TOOL_RECORDS[isQuick ? 'quick' : 'full'];
@@ -56,7 +56,7 @@ const tools: Part = {
 
 const startUp: Part = {
   name: 'start-up',
-  about: 'from nothing to the first acknowledged record, and memory at rest',
+  about: 'Time to the first acknowledged record, and idle memory',
   run: async (context) => {
     const { systems, isQuick } = context;
     const idleMs = IDLE_MS[isQuick ? 'quick' : 'full'];
@@ -66,7 +66,7 @@ const startUp: Part = {
 
 const ceilings: Part = {
   name: 'ceilings',
-  about: 'what the own client reaches against a sink that keeps nothing',
+  about: 'Throughput of the mqlab client against the null sink',
   run: async ({ pairs, isQuick, progress, recorder, failures }: PartContext) => {
     const asked = loadWorkload('records-100b');
     const workloads = [isQuick ? shortened(asked) : asked];
@@ -75,12 +75,13 @@ const ceilings: Part = {
 };
 
 export const parts: readonly Part[] = [
-  // First: Kafka's indexes of 8,000 partitions want memory that no other part has used. After the others it kept 3 % over 1,000 topics, by itself 92 %.
+  // Must be first, because Kafka's indexes for 8,000 partitions need free memory. With 1,000 topics, Kafka kept 3 % of
+  // its throughput after the other parts, and 92 % when this part ran alone.
   topics,
   tools,
-  workloadPart('records-100b', 'small records by the own client', ['mqlab', 'kafka'], { backlogBytes: 0 }),
-  workloadPart('steady-10k', 'latency from end to end at 10,000/s', ['mqlab', 'kafka'], {}, [nullRelay]),
-  workloadPart('flush', 'each record on the device before it is acknowledged', ['mqlab', 'kafka', FLUSH_PEER], {
+  workloadPart('records-100b', 'Small records with the mqlab client', ['mqlab', 'kafka'], { backlogBytes: 0 }),
+  workloadPart('steady-10k', 'End-to-end latency at 10,000 records per second', ['mqlab', 'kafka'], {}, [nullRelay]),
+  workloadPart('flush', 'Throughput with an fsync before each acknowledgement', ['mqlab', 'kafka', FLUSH_PEER], {
     consumers: 0,
     backlogBytes: 0,
     equalRates: [],

@@ -1,4 +1,4 @@
-/** Events a second and core of the simulated cluster: `mqlab bench sim`, as often as there are pairs. */
+/** Runs `mqlab bench sim` once per round, to measure simulator events per CPU second. */
 
 import type { System } from '../../compare/session.ts';
 import { measureRounds } from '../../measure/rounds.ts';
@@ -12,7 +12,7 @@ const SIM_MS_MAX = 180_000;
 
 export const simulation: Part = {
   name: 'simulation',
-  about: 'events a second and core of the simulated cluster',
+  about: 'Simulator events per second per core',
   async run({ systems, pairs, isQuick, recorder, failures, progress }) {
     const plans = String(PLANS[isQuick ? 'quick' : 'full']);
     const onFailure = ({ peer }: System, error: Error): unknown =>
@@ -31,6 +31,6 @@ export const simulation: Part = {
 
 export function eventsPerSecond(output: string): number {
   const { eventsPerSecond: events } = JSON.parse(output) as { readonly eventsPerSecond?: number };
-  if (typeof events !== 'number') throw new Error('bench sim --json has no eventsPerSecond');
+  if (typeof events !== 'number') throw new Error('The output of bench sim --json has no eventsPerSecond');
   return events;
 }

@@ -1,4 +1,4 @@
-/** A start over a data folder with 1,000 partitions that a clean shutdown left, until a record to one of them is acknowledged. */
+/** Measures the time to the first acknowledged record, with 1,000 partitions and after a clean shutdown. */
 
 import { Session, type System } from '../../compare/session.ts';
 import { firstAcknowledgedMs, rehearseStart } from '../../compare/start-up.ts';
@@ -8,7 +8,7 @@ import { removeScratch, scratchFolder } from '../../scratch-folder.ts';
 import { START_WITH_PARTITIONS } from '../goals.ts';
 import { only, type Part } from '../part.ts';
 
-const GROUP = 'Start and rest';
+const GROUP = 'Startup and idle';
 const TOPICS = 125;
 const PARTITIONS = 8;
 
@@ -20,13 +20,13 @@ interface Folder {
 
 export const startWithPartitions: Part = {
   name: 'start-with-partitions',
-  about: 'a start over 1,000 partitions',
+  about: 'Startup with 1,000 partitions',
   async run({ systems, pairs, recorder, failures, progress }) {
     const folders: Folder[] = [];
     const dirs: string[] = [];
     try {
       for (const system of only(systems, 'mqlab', 'kafka')) {
-        progress(`${START_WITH_PARTITIONS}: ${system.peer.name}, making the partitions`);
+        progress(`${START_WITH_PARTITIONS}: ${system.peer.name}, creating partitions`);
         const dataDir = scratchFolder(`bench-${system.peer.name}`);
         dirs.push(dataDir);
         const session = await Session.open(system, false, dataDir);

@@ -1,13 +1,17 @@
 /**
- * How much of the throughput is left when the same load goes to more topics: 64 and 1,000, of eight partitions each.
+ * Measures how much throughput is kept when the same load goes to 1,000 topics instead of 64, with eight partitions
+ * each.
  *
- * Method: one server with all topics, each partition with a few records in it; the load goes to 64 or all of them, in rounds, up and down, and what is kept is taken
- * within a round. After each window all that was written goes to the device and leaves the page cache. Two revisions of mqlab take turns, since one is judged by the other;
- * Kafka has the machine's memory to itself.
+ * One server holds all topics, and the load alternates between 64 of them and all of them. After each measurement, the
+ * segments are flushed and evicted from the page cache. Two revisions of mqlab are interleaved, because they are
+ * compared. Kafka runs alone, so that it has all memory.
  *
- * Why not a server for each number: they share the memory, and Kafka maps two index files of 10 MiB a partition, which are holes that the system's read-ahead fills its page
- * cache with (20 GB for three servers with 10,560 partitions: Kafka then wrote 6 MB/s where one server alone with 8,000 wrote 110 to 180). Why not topics that become more: after some
- * fifteen gigabytes of page cache every write slows down (memory that the virtual machine has not had yet), and that befalls the later windows alone.
+ * One server per topic count does not work. Kafka maps two sparse 10 MiB index files per partition, and read-ahead
+ * fills the page cache with them. Three servers with 10,560 partitions used 20 GB and wrote 6 MB/s, while one server
+ * with 8,000 wrote 110 to 180 MB/s.
+ *
+ * Adding topics step by step does not work either. After about 15 GB of page cache, a virtual machine faults in new
+ * memory, which would slow down only the later measurements.
  */
 
 import { Session, type System } from '../../compare/session.ts';
@@ -22,12 +26,12 @@ import { only, type Part, type PartContext } from '../part.ts';
 
 const GROUP = 'Many topics';
 const SEED = 20_260_108;
-/** With fewer in a quick run: making the topics takes longest. */
+/** A quick run uses fewer topics, because creating them takes most of the time. */
 const QUICK_COUNTS = [64, 256];
 
 export const topics: Part = {
   name: 'topics',
-  about: 'the same load over 64 and 1,000 topics',
+  about: 'The same load on 64 and 1,000 topics',
   async run(context) {
     await inTurn(context, only(context.systems, 'mqlab'));
     await inTurn(context, only(context.systems, 'kafka'));
@@ -39,7 +43,7 @@ interface Server {
   readonly topics: readonly PeerTopic[];
 }
 
-/** A system that fails is out, with its reason; the others go on. */
+/** Measures these systems in interleaved rounds. A system that fails drops out. */
 async function inTurn(context: PartContext, systems: readonly System[]): Promise<void> {
   const { pairs, progress, failures, isQuick } = context;
   const asked = loadWorkload(topicsWorkload(TOPIC_COUNTS[0]));
@@ -51,7 +55,9 @@ async function inTurn(context: PartContext, systems: readonly System[]): Promise
   try {
     for (const system of systems)
       try {
-        progress(`topics: ${system.peer.name}, making ${counts.at(-1)} × ${workload.partitions}`);
+        progress(
+          `topics: ${system.peer.name}, creating ${counts.at(-1)} topics with ${workload.partitions} partitions each`,
+        );
         const session = await Session.open(system, false);
         sessions.push(session);
         const topics = await session.newTopics(counts.at(-1)!, workload.partitions);
@@ -93,10 +99,11 @@ async function measureCounts(
   }
 }
 
-/** In bytes a second. */
+/** Returns the throughput in bytes per second. */
 async function rateOver(topics: readonly PeerTopic[], session: Session, workload: CompareWorkload): Promise<number> {
   const payload = randomTextPayload(workload.recordBytes, SEED);
   const result = await loadPeer(session.target, { ...producerSetting(workload), topics }, payload);
-  if (result.failed > 0) throw new Error(`${topics.length} topics: ${result.failed} failed: ${result.failure}`);
+  if (result.failed > 0)
+    throw new Error(`${result.failed} records failed with ${topics.length} topics: ${result.failure}`);
   return result.bytesPerSecond;
 }

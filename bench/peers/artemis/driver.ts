@@ -1,10 +1,11 @@
-// ActiveMQ Artemis over AMQP 1.0 by rhea. A partition is an anycast queue with a link of its own; all links of a producer share a session.
+// Drives ActiveMQ Artemis over AMQP 1.0 with rhea. Each partition is an anycast queue with its own link. A producer's
+// links share one session.
 import type { Connection, Delivery, EventContext, Sender, Session } from 'rhea';
 import rhea from 'rhea';
 import type { ConsumerOptions, PeerConsumer, PeerDriver, PeerProducer, PeerTopic, ProducerOptions } from '../peer.ts';
 import { Link, type Settled } from './link.ts';
 
-/** Unsettled deliveries of a session; what is beyond waits in the driver. */
+/** The limit on unsettled deliveries per session. Further messages wait in the driver. */
 const sessionDeliveryCount = 16_384;
 const creditCount = 1000;
 const closePollMs = 2;
@@ -56,13 +57,13 @@ async function openProducer({ address, topics, acks }: ProducerOptions): Promise
     sender.on('rejected', refuse('rejected'));
     sender.on('released', refuse('released'));
   }
-  // Room comes with credit for a link and with settling for the session, many times in one turn.
+  // Links that wait for link credit or session capacity. Both can arrive many times in one event loop iteration.
   const blocked = new Set<Link>();
   let isDraining = false;
   const drain = (): void => {
     isDraining = false;
     for (const link of blocked) if (link.drain()) blocked.delete(link);
-    // What is sent settled leaves the session with the end of a turn, and no event tells.
+    // Pre-settled messages leave the session at the end of the iteration, without an event.
     if (acks === '0') drainSoon();
   };
   const drainSoon = (): void => {
@@ -120,7 +121,7 @@ interface Failure {
   listener: (error: Error) => void;
 }
 
-/** `failure`: the first error of the connection, its session or a link. */
+/** `failure` holds the first error of the connection, its session or a link. */
 async function open(address: string): Promise<{ connection: Connection; session: Session; failure: Failure }> {
   const [host, port] = address.split(':') as [string, string];
   const failure: Failure = { error: null, listener: () => {} };
@@ -138,11 +139,11 @@ async function open(address: string): Promise<{ connection: Connection; session:
       reject(error);
     };
     connection.once('connection_open', () => resolve());
-    connection.on('disconnected', fail('the connection is lost'));
-    connection.on('connection_error', fail('the server ended the connection'));
-    connection.on('session_error', fail('the server ended the session'));
-    connection.on('sender_error', fail('the server ended a sending link'));
-    connection.on('receiver_error', fail('the server ended a receiving link'));
+    connection.on('disconnected', fail('the connection was lost'));
+    connection.on('connection_error', fail('the server closed the connection'));
+    connection.on('session_error', fail('the server closed the session'));
+    connection.on('sender_error', fail('the server closed a sending link'));
+    connection.on('receiver_error', fail('the server closed a receiving link'));
     connection.on('error', (error: Error) => reject(error));
   });
   const session = connection.create_session();
@@ -176,7 +177,7 @@ function opened(link: NodeJS.EventEmitter, kind: 'sender' | 'receiver'): Promise
   });
 }
 
-/** Calls an operation of the broker's management address, once for each list of arguments. */
+/** Calls a management operation once for each list of arguments. */
 async function manage(address: string, operation: string, calls: readonly (readonly unknown[])[]): Promise<void> {
   const { connection, session, failure } = await open(address);
   try {

@@ -1,6 +1,6 @@
-// A sending link and what waits for room on it: in order, since nothing overtakes what waits.
+// A sending link with a FIFO queue of messages that wait for credit.
 //
-// A message is encoded here (a durable header and one data section): rhea takes such bytes as they are.
+// Messages are encoded here as a durable header and one data section. rhea sends these bytes unchanged.
 //
 // ```text
 // header, durable     00 53 70 c0 02 01 41
@@ -23,13 +23,13 @@ export class Link {
   private last: Delivery | null = null;
   private readonly waiting = new Fifo<{ readonly value: Buffer; readonly settled: Settled }>();
 
-  /** `settling`: where a delivery is to be found until the server settles it; null for messages that are sent settled. */
+  /** @param settling Tracks deliveries until the server settles them. Null for pre-settled messages. */
   constructor(sender: Sender, settling: Map<Delivery, Settled> | null) {
     this.sender = sender;
     this.settling = settling;
   }
 
-  /** false: it waits for `drain`. */
+  /** Returns false if the message was queued until `drain`. */
   send(value: Buffer, settled: Settled): boolean {
     const isFree = this.waiting.count === 0 && this.sender.sendable();
     if (isFree) this.transfer(value, settled);
@@ -37,7 +37,7 @@ export class Link {
     return isFree;
   }
 
-  /** true: nothing waits any more. */
+  /** Returns true if the queue is empty. */
   drain(): boolean {
     while (this.waiting.count > 0 && this.sender.sendable()) {
       const { value, settled } = this.waiting.shift();
@@ -46,7 +46,7 @@ export class Link {
     return this.waiting.count === 0;
   }
 
-  /** Of what is sent settled: nothing waits in the session for credit; rhea counts such a delivery as settled from afar once it left. */
+  /** Whether all pre-settled messages have left the session. rhea marks them as remotely settled once they are sent. */
   get hasLeft(): boolean {
     return this.waiting.count === 0 && (this.last?.remote_settled ?? true);
   }

@@ -1,4 +1,5 @@
-// An ActiveMQ Artemis broker in the data folder, by the main class that its embedding brings: no accounts, no console, AMQP 1.0 alone.
+// Starts an embedded ActiveMQ Artemis broker in the data directory, with AMQP 1.0 only and no authentication or
+// console.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +17,7 @@ export function findArtemis(): Found {
   if (spawnSync('java', ['-version'], { stdio: 'ignore' }).status !== 0)
     return {
       isThere: false,
-      why: 'ActiveMQ Artemis needs Java 17 (apt-get install openjdk-17-jre-headless brings it)',
+      why: 'ActiveMQ Artemis needs Java 17. Install it with: apt-get install openjdk-17-jre-headless',
     };
   const jars = findJars(pom);
   return 'missing' in jars
@@ -52,8 +53,9 @@ export async function startArtemis({ dataDir, flushBeforeAck }: PeerStart): Prom
 }
 
 /**
- * Its defaults where nothing is said, ASYNCIO for the journal among them: without libaio it writes with NIO, and says so in its log. The journal buffer's timeout has none that
- * fits: `artemis create` measures the device for it; 0.2 ms is a sync of a good one.
+ * Mostly Artemis's defaults, including the ASYNCIO journal. Without libaio, it falls back to NIO and logs that. The
+ * journal buffer timeout has no usable default, because `artemis create` measures the disk for it. 0.2 ms is the fsync
+ * time of a fast disk.
  */
 function configuration(port: number, flushBeforeAck: boolean): string {
   return `<?xml version="1.0" encoding="UTF-8"?>

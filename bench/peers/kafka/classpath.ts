@@ -1,8 +1,8 @@
 /**
- * Apache Kafka's jars, resolved by Maven from the pom beside this file into the user's Maven repository; the class path is kept under node_modules/.cache,
- * and in the user's cache where this is the installed package.
+ * Finds and installs Apache Kafka's jars. Maven resolves `pom.xml` into the user's local repository. The class path is
+ * cached in `node_modules/.cache` in a checkout, and in the user's cache directory for the installed package.
  *
- * Invariant: `kafkaClasspath` never goes to the network; `installKafka` alone does. A class path is used only while each of its jars is there.
+ * Invariants: only `installKafka` uses the network. A cached class path is used only if all of its jars exist.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -40,34 +40,38 @@ export function kafkaClasspath(): Classpath {
 
 function find(): Classpath {
   const version = kafkaVersion();
-  if (!canRun('java', '-version')) return { missing: 'java cannot be run (Java 17 or newer is needed)' };
+  if (!canRun('java', '-version')) return { missing: 'Cannot run java. Install Java 17 or newer.' };
   const given = process.env.MQLAB_KAFKA_CLASSPATH;
   if (given !== undefined)
     return { classpath: given.startsWith('@') ? readFileSync(given.slice(1), 'utf8').trim() : given, version };
   const kept = whole(classpathFile());
   if (kept !== null) return { classpath: kept, version };
-  // The jars may be there from elsewhere: Maven finds them without the network.
+  // The jars may already be in the local repository, where Maven can resolve them offline.
   const jar = join(homedir(), '.m2/repository/org/apache/kafka/kafka_2.13', version, `kafka_2.13-${version}.jar`);
   if (existsSync(jar) && canRun('mvn', '-version')) {
     resolve(['-o']);
     const resolved = whole(classpathFile());
     if (resolved !== null) return { classpath: resolved, version };
   }
-  return { missing: `Apache Kafka ${version} is not installed: npx mqlab bench install kafka` };
+  return { missing: `Apache Kafka ${version} is not installed. Run: npx mqlab bench install kafka` };
 }
 
-/** Resolves the jars, from the network where they are not there yet. Throws with Maven's words. */
+/**
+ * Downloads any missing jars.
+ *
+ * @throws Error with Maven's output.
+ */
 export function installKafka(print: (line: string) => void): void {
   const version = kafkaVersion();
-  if (!canRun('java', '-version')) throw new Error('java cannot be run (Java 17 or newer is needed)');
-  if (!canRun('mvn', '-version')) throw new Error('mvn cannot be run (Maven 3.6 or newer is needed)');
-  print(`resolving Apache Kafka ${version} and its tools by Maven into ${join(homedir(), '.m2', 'repository')}`);
+  if (!canRun('java', '-version')) throw new Error('Cannot run java. Install Java 17 or newer.');
+  if (!canRun('mvn', '-version')) throw new Error('Cannot run mvn. Install Maven 3.6 or newer.');
+  print(`Downloading Apache Kafka ${version} and its tools with Maven into ${join(homedir(), '.m2', 'repository')}`);
   const output = resolve([]);
   found = undefined;
   const classpath = whole(classpathFile());
-  if (classpath === null) throw new Error(`Maven resolved no class path\n${output.slice(-2000)}`);
+  if (classpath === null) throw new Error(`Maven could not resolve the jars of Apache Kafka:\n${output.slice(-2000)}`);
   print(
-    `Apache Kafka ${version} is installed: ${classpath.split(delimiter).length} jars; the class path is in ${classpathFile()}`,
+    `Installed Apache Kafka ${version} (${classpath.split(delimiter).length} jars). The class path is in ${classpathFile()}`,
   );
 }
 
@@ -86,7 +90,7 @@ function canRun(command: string, flag: string): boolean {
   return spawnSync(command, [flag], { stdio: 'ignore' }).error === undefined;
 }
 
-/** The class path in `file`; null unless each of its jars is there. */
+/** Returns the class path in `file`, or null if the file or one of the jars is missing. */
 function whole(file: string): string | null {
   if (!existsSync(file)) return null;
   const classpath = readFileSync(file, 'utf8').trim();

@@ -21,12 +21,15 @@ import { configOf, createNodes, dataOf, deleteNodes, logOf, ownNodes, pidFileOf 
 import { formatStorage, nodeAddresses, nodeSettings, SMALL_JVM, STARTED, serverArgs } from './node.ts';
 
 const BROKERS_DEFAULT = 3;
-/** Before the lab's patience with a command is over. */
+/** Shorter than the labs' timeout for `--start-broker`. */
 const START_MS_MAX = 110_000;
 const STOP_MS_MAX = 60_000;
 const POLL_MS = 50;
 
-/** Sessions are shorter than Kafka's defaults, so that a leader that was killed is replaced soon; and long enough for processes that share a few cores. */
+/**
+ * The timeouts are shorter than Kafka's defaults for a quick failover, but long enough for nodes that share a few
+ * cores.
+ */
 const SETTINGS: Readonly<Record<string, string>> = {
   'broker.session.timeout.ms': '3000',
   'broker.heartbeat.interval.ms': '500',
@@ -43,7 +46,7 @@ const SETTINGS: Readonly<Record<string, string>> = {
   'auto.create.topics.enable': 'false',
 };
 
-/** null: not ours, or gone. */
+/** Returns null if the process has exited or the pid now belongs to another program. */
 function pidOf(dir: string, id: number): number | null {
   const file = pidFileOf(dir, id);
   if (!existsSync(file)) return null;
@@ -54,7 +57,7 @@ function pidOf(dir: string, id: number): number | null {
 
 function nodesIn(dir: string): readonly number[] {
   const ids = ownNodes(dir);
-  if (ids.length === 0) throw new UsageError(`${dir} holds no cluster of this program. Create one with \`up\`.`);
+  if (ids.length === 0) throw new UsageError(`${dir} holds no cluster created by this script. Create one with \`up\`.`);
   return ids;
 }
 
@@ -68,7 +71,7 @@ async function configure(dir: string, brokers: number): Promise<readonly number[
   return nodes.map(({ id }) => id);
 }
 
-/** Resolves when it says that it has started. */
+/** Resolves when the node logs that it has started. */
 async function start(dir: string, id: number): Promise<void> {
   if (pidOf(dir, id) !== null) return;
   const log = openSync(logOf(dir, id), 'w');
@@ -82,7 +85,7 @@ async function start(dir: string, id: number): Promise<void> {
   const deadline = performance.now() + START_MS_MAX;
   while (!readFileSync(logOf(dir, id), 'utf8').includes(STARTED)) {
     if (child.exitCode !== null || child.signalCode !== null || performance.now() > deadline) {
-      throw new Error(`node ${id} did not start:\n${readFileSync(logOf(dir, id), 'utf8').slice(-3000)}`);
+      throw new Error(`Node ${id} did not start:\n${readFileSync(logOf(dir, id), 'utf8').slice(-3000)}`);
     }
     await wait(POLL_MS);
   }
@@ -91,7 +94,7 @@ async function start(dir: string, id: number): Promise<void> {
 async function stop(dir: string, id: number): Promise<void> {
   const pid = pidOf(dir, id);
   if (pid === null) return;
-  // One that stands still hears nothing else.
+  // A paused process cannot handle SIGTERM.
   process.kill(pid, 'SIGCONT');
   process.kill(pid, 'SIGTERM');
   const deadline = performance.now() + STOP_MS_MAX;
@@ -108,7 +111,7 @@ function bootstrapOf(dir: string): string {
   return addresses.join(',');
 }
 
-/** Signals go by the shell: that is quicker than a program that starts first. */
+/** The printed commands send signals with `kill`, which is faster than starting this script. */
 function printCommands(dir: string): void {
   const signal = (name: string): string => `kill -${name} $(cat ${pidFileOf(dir, 0).replace('-0.', '-{id}.')})`;
   const self = fileURLToPath(import.meta.url);
@@ -119,28 +122,29 @@ function printCommands(dir: string): void {
     `--pause-broker '${signal('STOP')}'`,
     `--resume-broker '${signal('CONT')}'`,
   ];
-  for (const id of nodesIn(dir)) console.log(`node ${id}: pid ${pidOf(dir, id) ?? '(ended)'}`);
+  for (const id of nodesIn(dir)) console.log(`node ${id}: pid ${pidOf(dir, id) ?? '(exited)'}`);
   console.log(`\nnpx mqlab lab run acks \\\n  ${flags.join(' \\\n  ')}\n\n${process.execPath} ${self} down ${dir}`);
 }
 
 async function main([command, folder, argument]: readonly string[]): Promise<void> {
-  if (folder === undefined) throw new UsageError('usage: kafka-cluster.ts up DIR [BROKERS] | start DIR ID | down DIR');
+  if (folder === undefined) throw new UsageError('Usage: kafka-cluster.ts up DIR [BROKERS] | start DIR ID | down DIR');
   const missing = platformLacks('pause-signals', 'sigterm', 'posix-shell');
   if (missing !== null) throw new UsageError(`Cannot control Apache Kafka nodes: ${missing}`);
   const dir = resolve(folder);
   switch (command) {
     case 'up': {
       const brokers = Number(argument ?? BROKERS_DEFAULT);
-      if (!Number.isInteger(brokers) || brokers < 3) throw new UsageError(`${argument}: brokers, 3 or more`);
+      if (!Number.isInteger(brokers) || brokers < 3)
+        throw new UsageError(`Expected 3 or more brokers, got ${argument}`);
       const isNew = ownNodes(dir).length === 0;
       const ids = isNew ? await configure(dir, brokers) : nodesIn(dir);
-      // Together: none is ready before a majority is there.
+      // No node becomes ready without a majority, so they start together.
       await Promise.all(ids.map((id) => start(dir, id)));
       printCommands(dir);
       return;
     }
     case 'start':
-      if (!nodesIn(dir).includes(Number(argument))) throw new UsageError(`no node ${argument} in ${dir}`);
+      if (!nodesIn(dir).includes(Number(argument))) throw new UsageError(`There is no node ${argument} in ${dir}`);
       await start(dir, Number(argument));
       return;
     case 'down':
@@ -148,7 +152,7 @@ async function main([command, folder, argument]: readonly string[]): Promise<voi
       deleteNodes(dir);
       return;
     default:
-      throw new UsageError(`${command}: allowed are up, start and down`);
+      throw new UsageError(`Unknown command ${command}. Expected up, start or down.`);
   }
 }
 

@@ -1,7 +1,7 @@
 /**
- * Apache Kafka: KRaft, broker and controller in one process on loopback, storage formatted, heap and collector as kafka-server-start.sh sets them.
+ * A single Apache Kafka node for benchmarks, with the heap and GC settings of kafka-server-start.sh.
  *
- * Logging is at WARN but for the line that says that it started: less work for it than its own default.
+ * It logs at WARN, except for its startup message. That is less work than its default log level.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -11,7 +11,7 @@ import type { Peer } from '../peer.ts';
 import { kafkaClasspath } from './classpath.ts';
 import { nodeSettings, startKafkaNode } from './node.ts';
 
-/** Those of kafka-run-class.sh and kafka-server-start.sh. */
+/** The options of kafka-run-class.sh and kafka-server-start.sh. */
 const JVM = [
   '-Xms1G',
   '-Xmx1G',
@@ -23,7 +23,7 @@ const JVM = [
   '-Djava.awt.headless=true',
 ];
 
-/** Its defaults, where there are no more cores than that: it is to take all of the machine. */
+/** Kafka's defaults or one thread per core, whichever is more, so that it can use the whole machine. */
 const THREADS = {
   'num.network.threads': Math.max(3, availableParallelism()),
   'num.io.threads': Math.max(8, availableParallelism()),
@@ -35,14 +35,14 @@ export const kafka: Peer = {
   driver: new URL('../kafka-driver.ts', import.meta.url),
   speaksKafka: true,
   settings: [
-    'KRaft, broker and controller in one process, replication 1 (its internal topics as well)',
-    `JVM: ${JVM.join(' ')}, as its own start script`,
-    'the page cache holds what is acknowledged, its default; with flushBeforeAck log.flush.interval.messages=1',
-    'log.segment.delete.delay.ms=0: what a run wrote leaves the page cache when its topic goes, not a minute later',
+    'KRaft, broker and controller in one process, replication factor 1 (also for internal topics)',
+    `JVM: ${JVM.join(' ')}, as in kafka-server-start.sh`,
+    'acknowledges from the page cache (the default); flushBeforeAck sets log.flush.interval.messages=1',
+    'log.segment.delete.delay.ms=0, so a deleted topic leaves the page cache immediately',
     `${Object.entries(THREADS)
       .map(([key, value]) => `${key}=${value}`)
-      .join(', ')}: its defaults, or a thread for each core where there are more cores`,
-    'everything else as it comes',
+      .join(', ')} (the default or one thread per core, whichever is more)`,
+    'all other settings at their defaults',
   ],
   async find() {
     const at = kafkaClasspath();
@@ -52,7 +52,7 @@ export const kafka: Peer = {
     const properties = join(dataDir, 'server.properties');
     const logs = join(dataDir, 'logs');
     const isFormatted = existsSync(join(logs, 'meta.properties'));
-    // The controller's port is part of what is stored: a second start keeps it.
+    // A restart on the same data directory must keep the controller's port.
     const kept = isFormatted ? /@127\.0\.0\.1:(\d+)/.exec(readFileSync(properties, 'utf8'))?.[1] : undefined;
     const [port, free] = await freePorts(2);
     const node = { id: 1, port: port!, controllerPort: Number(kept ?? free) };

@@ -1,4 +1,4 @@
-/** Kafka's own performance tools as load generators: nobody's client but theirs. One JVM a call, with the heap of their start scripts. */
+/** Runs Kafka's performance tools as load generators. Each call starts a JVM with the heap size of their scripts. */
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ export interface ProducerPerformance {
 }
 
 export interface ConsumerPerformance {
-  /** Without the time that joining the group took. */
+  /** Excludes the time to join the group. */
   readonly recordsPerSecond: number;
   readonly bytesPerSecond: number;
 }
@@ -36,14 +36,14 @@ export function kafkaToolsMissing(): string | null {
 }
 
 /**
- * Records out of a file of some thousands, by chance: making 1 KiB of random letters for each takes the tool three tenths of its time for a record, and its rate is
- * then its own, whatever the broker (263 MB/s against a sink that keeps nothing, 375 with a file).
+ * The tool picks its records from a file with a few thousand. Generating 1 KiB of random letters takes 30 % of its time
+ * per record, and would limit the rate. Against the null sink it reached 263 MB/s that way, and 375 MB/s with a file.
  */
 export async function producerPerformance(options: {
   readonly address: string;
   readonly topic: string;
   readonly records: number;
-  /** The first of them, which no figure counts. */
+  /** The number of initial records that are not measured. */
   readonly warmupRecords: number;
   readonly recordBytes: number;
   readonly settings: Readonly<Record<string, string>>;
@@ -65,12 +65,12 @@ export async function producerPerformance(options: {
   }
 }
 
-/** The summary of the steady state, or of the whole when nothing was warm-up. */
+/** Parses the steady-state summary, or the overall summary if there was no warm-up. */
 export function parseProducerPerformance(output: string): ProducerPerformance {
   const line =
     /^\d+ (?:steady state )?records sent, ([\d.]+) records\/sec \(([\d.]+) MB\/sec\), .* (\d+) ms 50th, \d+ ms 95th, (\d+) ms 99th, (\d+) ms 99\.9th\.$/gm;
   const last = [...output.matchAll(line)].at(-1);
-  if (last === undefined) throw new Error(`ProducerPerformance said no summary: ${output.slice(-500)}`);
+  if (last === undefined) throw new Error(`ProducerPerformance printed no summary: ${output.slice(-500)}`);
   const [, records, mib, p50, p99, p999] = last.map(Number) as [number, number, number, number, number, number];
   return { recordsPerSecond: records, bytesPerSecond: mib * MIB, p50Ms: p50, p99Ms: p99, p999Ms: p999 };
 }
@@ -95,7 +95,7 @@ export function parseConsumerPerformance(output: string): ConsumerPerformance {
     .split('\n')
     .map((line) => line.split(', '))
     .findLast((line) => line.length === 10 && line.slice(2).every((field) => Number.isFinite(Number(field))));
-  if (fields === undefined) throw new Error(`ConsumerPerformance said no summary: ${output.slice(-500)}`);
+  if (fields === undefined) throw new Error(`ConsumerPerformance printed no summary: ${output.slice(-500)}`);
   return { bytesPerSecond: Number(fields[8]) * MIB, recordsPerSecond: Number(fields[9]) };
 }
 
@@ -113,10 +113,10 @@ export async function endToEndLatency(options: {
   return parseEndToEndLatency(output);
 }
 
-/** Whole milliseconds: the tool gives no finer ones. */
+/** The tool reports whole milliseconds only. */
 export function parseEndToEndLatency(output: string): EndToEndLatency {
   const found = /Percentiles: 50th = (\d+), 99th = (\d+), 99\.9th = (\d+)/.exec(output);
-  if (found === null) throw new Error(`EndToEndLatency said no percentiles: ${output.slice(-500)}`);
+  if (found === null) throw new Error(`EndToEndLatency printed no percentiles: ${output.slice(-500)}`);
   return { p50Ms: Number(found[1]), p99Ms: Number(found[2]), p999Ms: Number(found[3]) };
 }
 
@@ -142,7 +142,7 @@ function tool(name: string, args: readonly string[]): Promise<string> {
       clearTimeout(timer);
       process.off('exit', kill);
       if (code === 0) resolve(output);
-      else reject(new Error(`${name} ended with ${signal ?? code}: ${output.slice(-1000)}`));
+      else reject(new Error(`${name} exited with ${signal ?? code}: ${output.slice(-1000)}`));
     });
   });
 }

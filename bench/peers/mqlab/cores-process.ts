@@ -1,6 +1,4 @@
-/**
- * `mqlab cluster --brokers cores` as a server under load: a broker for each core of this machine, on one data folder, ended as one.
- */
+/** Starts `mqlab cluster --brokers cores`: one broker per core, with one parent process and data directory. */
 import { availableParallelism } from 'node:os';
 import { type RunningServer, startServer } from '../../start-server.ts';
 import { MQLAB_LAUNCHER } from './server-process.ts';
@@ -13,22 +11,22 @@ export interface CoreBroker {
 
 export interface CoresProcess {
   readonly bootstrap: string;
-  /** By their numbers, from 1. */
+  /** Ordered by broker id, from 1. */
   readonly brokers: readonly CoreBroker[];
-  /** Of all: the brokers', and of the process that started them. */
+  /** The brokers and their parent process. */
   readonly pids: readonly number[];
   readonly server: RunningServer;
 }
 
 const NODE_LINE = /^broker (\d+) 127\.0\.0\.1:(\d+) pid (\d+) /;
 const START_MS_MAX = 60_000;
-/** A clean end of thousands of partitions is as many flushes. */
+/** A clean shutdown flushes every partition, and there can be thousands. */
 const STOP_MS_MAX = 60_000;
 
-/** What reports say of it. */
-export const CORES_SETTING = `mqlab cluster --brokers cores: a broker for each of the ${availableParallelism()} cores, in one rack`;
+/** The description in reports. */
+export const CORES_SETTING = `mqlab cluster --brokers cores: one broker for each of the ${availableParallelism()} cores, all in one rack`;
 
-/** `settings`: by Kafka's property names, of all brokers. */
+/** @param settings Kafka properties for all brokers. */
 export async function startCores(
   dataDir: string,
   settings: Readonly<Record<string, string>> = {},

@@ -1,6 +1,6 @@
 /**
- * mqlab itself, as a user starts it: `mqlab` is a broker for each core, which is what a machine's worth of it is; `mqlabBroker` is one broker, for figures of one core, of this
- * checkout or of another one.
+ * mqlab as a peer. `mqlab` runs one broker per core and so uses the whole machine. `mqlabBroker` runs a single broker,
+ * and `mqlabPeer` does the same for any checkout.
  */
 import { readFileSync } from 'node:fs';
 import { startServer } from '../../start-server.ts';
@@ -9,9 +9,9 @@ import { CORES_SETTING, startCores } from './cores-process.ts';
 import { brokerCommand, MQLAB_LAUNCHER } from './server-process.ts';
 
 const START_MS_MAX = 60_000;
-/** A clean end of thousands of partitions is as many flushes. */
+/** A clean shutdown flushes every partition, and there can be thousands. */
 const STOP_MS_MAX = 60_000;
-/** The broker's own words at its end. */
+/** The broker logs this at shutdown. */
 const TRANSFER = /from memory, (\d+) by sendfile, (\d+) of files by copy/;
 
 export interface MqlabOptions {
@@ -20,20 +20,19 @@ export interface MqlabOptions {
   readonly version: string;
   /** Path of `core/cli/mqlab.js`. */
   readonly launcher: string;
-  /** Over those that every run sets. */
+  /** Overrides the settings that every run uses. */
   readonly settings?: Readonly<Record<string, string>>;
 }
 
-const DURABILITY =
-  'the page cache holds what is acknowledged, as with Kafka; with flushBeforeAck log.flush.interval.messages=1';
-const DELETION = 'log.segment.delete.delay.ms=0, as with Kafka';
+const DURABILITY = 'acknowledges from the page cache, like Kafka; flushBeforeAck sets log.flush.interval.messages=1';
+const DELETION = 'log.segment.delete.delay.ms=0, as for Kafka';
 
 const settingsOf = (flushBeforeAck: boolean): Record<string, string> => ({
   'log.segment.delete.delay.ms': '0',
   ...(flushBeforeAck ? { 'log.flush.interval.messages': '1' } : {}),
 });
 
-/** The sum over all brokers whose last words are among these lines. */
+/** Sums the shutdown statistics of all brokers in these log lines. */
 function transferOf(lines: readonly string[]): { bytesBySendfile: number; bytesByCopy: number } | null {
   const found = lines.flatMap((line) => TRANSFER.exec(line) ?? []);
   if (found.length === 0) return null;
@@ -49,7 +48,7 @@ export function mqlabPeer(options: MqlabOptions): Peer {
     driver: new URL('../kafka-driver.ts', import.meta.url),
     speaksKafka: true,
     settings: [
-      'broker and controller in one process, replication 1',
+      'broker and controller in one process, replication factor 1',
       DURABILITY,
       DELETION,
       ...Object.entries(options.settings ?? {}).map(([key, value]) => `${key}=${value}`),

@@ -1,6 +1,5 @@
 /**
- * A server under load in a process of its own: the broker with a data folder of its own, the null sink or the null relay. `stop` ends the process and takes the
- * folder away.
+ * Starts a broker, the null sink or the null relay as a child process. `stop` stops it and deletes its data directory.
  */
 import { fileURLToPath } from 'node:url';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
@@ -11,19 +10,22 @@ export interface ServerProcess {
   readonly bootstrap: string;
   readonly pid: number;
   readonly pids: readonly number[];
-  /** Where it keeps its data; null for one that keeps nothing. */
+  /** Null for a server that stores nothing. */
   readonly dataDir: string | null;
   stop(): Promise<void>;
 }
 
 /** `core/cli/mqlab.js` of this checkout. */
 export const MQLAB_LAUNCHER = fileURLToPath(import.meta.resolve('@mqlab/core/cli/mqlab.js'));
-/** What brokers and the null sink write to stdout; its group is HOST:PORT. */
+/** The line that brokers and the null sink print when they are ready. The group captures HOST:PORT. */
 const READY = /^ready (\S+)$/;
 const START_MS_MAX = 30_000;
 const STOP_MS_MAX = 5_000;
 
-/** `mqlab broker` on a data folder, with these settings (Kafka's property names) on a free port. The group of its ready line is HOST:PORT. */
+/**
+ * Returns the command for `mqlab broker` on a free port, with these Kafka properties. Its ready pattern captures
+ * HOST:PORT.
+ */
 export function brokerCommand(
   dataDir: string,
   settings: Readonly<Record<string, string>> = {},
@@ -34,7 +36,10 @@ export function brokerCommand(
   return { command: process.execPath, args: [launcher, 'broker', ...flags], ready: { line: READY }, hasLifeline: true };
 }
 
-/** `mqlab broker` with these settings (Kafka's property names) on a free port; `launcher`: the mqlab.js of another checkout. */
+/**
+ * Starts `mqlab broker` on a free port, with these Kafka properties. `launcher` can be the mqlab.js of another
+ * checkout.
+ */
 export async function startBroker(
   settings: Readonly<Record<string, string>> = {},
   launcher = MQLAB_LAUNCHER,
@@ -55,7 +60,7 @@ export function startNullSink(partitions: number): Promise<ServerProcess> {
   return startUnderLoad({ name: 'the null sink', command: process.execPath, args, ready: { line: READY } });
 }
 
-/** `null-relay.ts` in front of a broker. */
+/** Starts `null-relay.ts` in front of a broker. */
 export async function startNullRelay(): Promise<ServerProcess> {
   const [port, portBehind] = await freePorts(2);
   const broker = await startBroker({

@@ -1,4 +1,5 @@
-// NATS JetStream by its own client. A topic is a stream, a partition one of its subjects; a consumer is a durable one with that subject as its filter.
+// Drives NATS JetStream with its official client. Each topic is a stream, and each partition is one of its subjects.
+// Consumers are durable and filter on that subject.
 
 import type { ConsumerMessages } from '@nats-io/jetstream';
 import {
@@ -16,7 +17,7 @@ import type { ConsumerOptions, PeerConsumer, PeerDriver, PeerProducer, ProducerO
 import { SendWindow } from '../send-window.ts';
 
 const ackMsMax = 60_000;
-/** Without an answer; what the Go client allows. Newer servers refuse more than 10,000. */
+/** The limit on unacknowledged messages, as in the Go client. Newer servers reject more than 10,000. */
 const pendingMax = 4_000;
 const messagesInFlight = 1000;
 /** Declarations in flight. */
@@ -60,8 +61,9 @@ const driver: PeerDriver = {
 export default driver;
 
 /**
- * As the asynchronous publishing of NATS's Go and Java clients: one subscription takes all answers, and the last token of an answer's subject says whose it is. This client's
- * own `publish` makes a request with a timer and several promises of each message, and is what limits then.
+ * Works like asynchronous publishing in the Go and Java clients. One subscription receives all acknowledgements, and
+ * the last token of the subject identifies the message. The Node.js client's `publish` creates a timer and several
+ * promises per message, which would be the bottleneck.
  */
 async function openProducer({ address, acks }: ProducerOptions): Promise<PeerProducer> {
   const connection = await open(address);
@@ -92,7 +94,7 @@ async function openProducer({ address, acks }: ProducerOptions): Promise<PeerPro
       if (error === null) answer(Number(message.subject.slice(inbox.length + 1)), refusal(message));
     },
   });
-  // What waited for its turn meets the closed connection when this lets it go.
+  // Failing the outstanding messages releases the queued ones, which then fail on the closed connection.
   connection.closed().then((reason) => {
     const error = reason || new Error('the connection is closed');
     for (const id of unanswered.keys()) answer(id, error);
@@ -107,11 +109,14 @@ async function openProducer({ address, acks }: ProducerOptions): Promise<PeerPro
   };
 }
 
-/** A stream's answer is JSON, with `error` in it or not; nobody's answer has no body and status 503. */
+/**
+ * A stream responds with JSON, which has `error` on failure. If no stream matches, the response has status 503 and no
+ * body.
+ */
 function refusal(answer: Msg): Error | null {
-  if (answer.headers?.hasError) return new Error(`no stream took a message: ${answer.headers.status}`);
+  if (answer.headers?.hasError) return new Error(`no stream accepted the message: ${answer.headers.status}`);
   const text = answer.string();
-  return text.includes('"error"') ? new Error(`the stream refused a message: ${text}`) : null;
+  return text.includes('"error"') ? new Error(`the stream rejected a message: ${text}`) : null;
 }
 
 async function openConsumer({ address, assignment, onMessage }: ConsumerOptions): Promise<PeerConsumer> {

@@ -1,4 +1,4 @@
-// A nats-server with JetStream on loopback, its files in the data folder.
+// Starts nats-server with JetStream on loopback, with its files in the data directory.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ const stopMsMax = 20_000;
 export function findNats(): Found {
   const asked = spawnSync(command, ['--version'], { encoding: 'utf8' });
   if (asked.status !== 0)
-    return { isThere: false, why: 'nats-server is not on this machine (apt-get install nats-server brings it)' };
+    return { isThere: false, why: 'nats-server is not installed. Run: apt-get install nats-server' };
   return { isThere: true, version: /v(\d[\w.-]*)/.exec(asked.stdout)?.[1] ?? asked.stdout.trim() };
 }
 
@@ -38,7 +38,7 @@ export async function startNats({ dataDir, flushBeforeAck }: PeerStart): Promise
   return { address: `127.0.0.1:${port}`, pids: [server.pid], startMs: server.startMs, stop: server.stop };
 }
 
-/** The setting came with 2.10; an older server refuses to start with it. */
+/** The setting was added in 2.10. Older servers do not start with it. */
 function canSyncAlways(version: string): boolean {
   const [major, minor] = version.split('.').map(Number);
   return major! > 2 || (major === 2 && minor! >= 10);

@@ -1,4 +1,5 @@
-// RabbitMQ's queues and streams over AMQP 0-9-1 by amqplib. A producer has one connection and a few channels on it; a queue keeps to one channel, so that its order holds.
+// Drives RabbitMQ queues and streams over AMQP 0-9-1 with amqplib. A producer has one connection with a few channels.
+// Each queue uses a single channel, which preserves order.
 
 import type { Channel, ChannelModel, ConfirmChannel, ConsumeMessage } from 'amqplib';
 import { connect } from 'amqplib';
@@ -8,13 +9,13 @@ const channelCountMax = 4;
 const prefetchCount = 500;
 /** Declarations in flight. */
 const declareCount = 50;
-/** A node that was started again listens before each of its streams has a leader. */
+/** A restarted node accepts connections before all of its streams have a leader. */
 const notRecovered = /down or inaccessible/;
 const recoveryTryCount = 50;
 const recoveryPauseMs = 200;
 const persistent = { persistent: true, deliveryMode: 2 };
 
-/** What makes a durable queue of one kind, and a consumer that reads it from its beginning. */
+/** Creates a driver for one type of durable queue. Its consumers read from the beginning. */
 export function amqpDriver(
   queueArguments: Readonly<Record<string, string>>,
   consumerArguments: Readonly<Record<string, string>> = {},
@@ -43,7 +44,7 @@ async function openProducer({ address, topics, acks }: ProducerOptions): Promise
   const queueCount = topics.reduce((sum, { partitions }) => sum + partitions, 0);
   const channels: ConfirmChannel[] = [];
   for (let i = 0; i < Math.min(channelCountMax, queueCount); i++) {
-    // Not confirming is a channel that was never put into confirm mode: its type lacks the callback alone.
+    // Without confirms, this is a plain channel. Its type differs only in the callback.
     const channel =
       acks === '0' ? ((await connection.createChannel()) as ConfirmChannel) : await connection.createConfirmChannel();
     channel.on('error', (error) => void (failure.error ??= error));
@@ -90,7 +91,7 @@ async function openConsumer(
   let isPending = false;
   const acknowledge = (): void => {
     isPending = false;
-    // Everything up to it on this channel. After a failure there is nobody to tell.
+    // Acknowledges all messages up to this one on the channel, unless the connection has failed.
     if (last !== null && failure.error === null) channel.ack(last, true);
     last = null;
   };
@@ -99,7 +100,7 @@ async function openConsumer(
       queue,
       (message) => {
         if (message === null) {
-          failure.error ??= new Error(`the server ended the consumer of ${queue}`);
+          failure.error ??= new Error(`the server canceled the consumer of ${queue}`);
           return;
         }
         onMessage(message.content);
@@ -114,7 +115,7 @@ async function openConsumer(
   try {
     await Promise.all(assignment.map(({ topic, partition }) => consume(queueName(topic, partition))));
   } catch (error) {
-    // It may be closed already; `error` says why.
+    // The connection may already be closed, and `error` then has the reason.
     await connection.close().catch(() => {});
     throw error;
   }
@@ -128,7 +129,10 @@ async function openConsumer(
   };
 }
 
-/** A connection as the service’s own user. `failure`: the first error of the connection or a channel; everything outstanding then fails with it. */
+/**
+ * Connects as the default user. `failure` holds the first error of the connection or a channel, and all outstanding
+ * operations fail with it.
+ */
 export async function open(address: string): Promise<{ connection: ChannelModel; failure: { error: Error | null } }> {
   const connection = await connect(`amqp://guest:guest@${address}`, { noDelay: true });
   const failure: { error: Error | null } = { error: null };
@@ -152,7 +156,7 @@ async function eachQueue(
     for (let i = 0; i < queues.length; i += declareCount)
       await Promise.all(queues.slice(i, i + declareCount).map((queue) => action(channel, queue)));
   } catch (error) {
-    // What is outstanding is rejected first, without the server's reason.
+    // amqplib rejects outstanding calls before it reports the server's reason.
     await new Promise((resolve) => setImmediate(resolve));
     throw failure.error ?? error;
   }

@@ -1,4 +1,4 @@
-// Several RabbitMQ nodes on loopback that are one cluster; each can be killed and started again on its own folder.
+// A RabbitMQ cluster on loopback. Each node can be killed and restarted on its data directory.
 import { join } from 'node:path';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { type RunningServer, startServer } from '../../start-server.ts';
@@ -7,7 +7,7 @@ import { epmdCommand, nodeCommand } from './server.ts';
 export interface RabbitmqCluster {
   /** `HOST:PORT` of each node. */
   readonly addresses: readonly string[];
-  /** SIGKILL. */
+  /** Sends SIGKILL. */
   kill(node: number): Promise<void>;
   start(node: number): Promise<void>;
   stop(): Promise<void>;
@@ -28,12 +28,12 @@ export async function startRabbitmqCluster(dataDir: string, size: number): Promi
     nodes[at] = await startServer(nodeCommand({ ...node, settings }));
   };
   const stop = async (): Promise<void> => {
-    // All at once: the last one would wait for the others when it comes back, and none does.
+    // Kill them together. A clean shutdown only matters for a restart, and none follows.
     await Promise.all(nodes.map((node) => node?.kill()));
     await epmd.stop();
   };
   try {
-    // The first makes the cluster, and the others join it.
+    // The first node creates the cluster, and the others join it.
     for (const at of names.keys()) await start(at);
   } catch (error) {
     await stop();

@@ -1,11 +1,10 @@
-// RabbitMQ three times: its queue kinds differ more from each other than from other systems.
+// RabbitMQ is three peers, because its queue types behave very differently.
 import type { Peer } from '../peer.ts';
 import { findRabbitmq, startRabbitmq } from './server.ts';
 
-const confirms =
-  'publisher confirms for acks 1 and all; a partition is a queue of its own, to which the producer publishes by its name';
-const consumers = 'consumers: 500 messages in flight, acknowledged in groups once a turn of the event loop';
-const oneNode = 'one node: acks 1 and all are the same';
+const confirms = 'publisher confirms for acks 1 and all; one queue per partition, addressed by name';
+const consumers = 'consumers have 500 messages in flight and acknowledge them once per event loop iteration';
+const oneNode = 'one node, so acks 1 and all are equivalent';
 
 const classic: Peer = {
   name: 'rabbitmq-classic',
@@ -15,7 +14,7 @@ const classic: Peer = {
   settings: [
     'durable classic queues, persistent messages',
     confirms,
-    'up to RabbitMQ 3 (version 1 of classic queues) a message is confirmed after it was written and synced, many at a time; RabbitMQ 4 (version 2) does not sync before it confirms; there is no switch: the same with and without flush before ack',
+    'RabbitMQ 3 (classic queues version 1) confirms messages in groups after an fsync; RabbitMQ 4 (version 2) confirms without an fsync; flushBeforeAck has no effect',
     consumers,
     oneNode,
   ],
@@ -31,8 +30,8 @@ const quorum: Peer = {
   settings: [
     'quorum queues (one member), persistent messages',
     confirms,
-    'the write-ahead log is synced before a confirm (fdatasync, many messages at a time): the same with and without flush before ack',
-    'version 3.10 killed right after a queue was declared does not find the queue again, nor what was confirmed in it',
+    'confirms messages in groups after an fdatasync of the write-ahead log; flushBeforeAck has no effect',
+    'version 3.10 loses a queue and its confirmed messages if it is killed right after the queue was declared',
     consumers,
     oneNode,
   ],
@@ -48,8 +47,8 @@ const stream: Peer = {
   settings: [
     'streams, over AMQP 0-9-1 (the stream protocol client for Node needs RabbitMQ 3.11)',
     confirms,
-    'RabbitMQ never syncs a stream: flush before ack is not to be had, and is the same as without',
-    `${consumers}; no offset is stored: over AMQP that is left to the application`,
+    'RabbitMQ never fsyncs a stream, so flushBeforeAck has no effect',
+    `${consumers}; offsets are not stored, because AMQP leaves that to the application`,
     oneNode,
   ],
   find: async () => findRabbitmq(),

@@ -1,12 +1,13 @@
-// One RabbitMQ node on loopback: its own node name, cookie, Erlang port mapper, configuration and data folder, so that an installed service beside it is
-// neither met nor touched. A restart on the same folder is the same node on other ports.
+// Starts one RabbitMQ node on loopback. It has a separate node name, cookie, Erlang port mapper, configuration and data
+// directory, so it does not affect an installed service. A restart on the same directory is the same node on other
+// ports.
 import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { type ServerCommand, startServers } from '../../start-server.ts';
 import type { Found, RunningPeer } from '../peer.ts';
 
-/** Debian's own script behind the wrapper that changes the user; then whatever is on the path. */
+/** Prefer Debian's real script to its wrapper, which switches the user. Then search PATH. */
 const scriptDirs = ['/usr/lib/rabbitmq/bin', ...(process.env.PATH ?? '').split(delimiter)];
 const nodeName = 'mqlab@localhost';
 const startMsMax = 120_000;
@@ -15,13 +16,13 @@ const stopMsMax = 20_000;
 export function findRabbitmq(): Found {
   const server = serverScript();
   if (server === null)
-    return { isThere: false, why: 'RabbitMQ is not on this machine (apt-get install rabbitmq-server brings it)' };
-  // The scripts are links into the folder of one version.
+    return { isThere: false, why: 'RabbitMQ is not installed. Run: apt-get install rabbitmq-server' };
+  // The scripts are symbolic links into a versioned directory.
   const version = /rabbitmq_server-([\w.-]+)/.exec(server)?.[1];
-  return { isThere: true, version: version ?? 'of unknown version' };
+  return { isThere: true, version: version ?? 'unknown' };
 }
 
-/** A node's folder, names and ports. Nodes of one cluster share the port mapper and, by `homeDir`, the cookie. */
+/** Nodes of one cluster share the port mapper, and share the cookie through `homeDir`. */
 export interface RabbitmqNode {
   readonly name: string;
   readonly dataDir: string;
@@ -29,7 +30,7 @@ export interface RabbitmqNode {
   readonly port: number;
   readonly distPort: number;
   readonly epmdPort: number;
-  /** Lines of its configuration besides its listener and its log. */
+  /** Configuration lines in addition to the listener and logging. */
   readonly settings?: readonly string[];
 }
 
@@ -42,17 +43,17 @@ export async function startRabbitmq(dataDir: string): Promise<RunningPeer> {
   return { address: `127.0.0.1:${port}`, ...servers };
 }
 
-/** In the foreground; otherwise the node starts one that outlives it. */
+/** Runs the port mapper in the foreground. Otherwise the node would start one that outlives it. */
 export function epmdCommand(port: number): ServerCommand {
   const args = ['-port', `${port}`, '-address', '127.0.0.1'];
   return { ...limits, name: "RabbitMQ's port mapper", command: 'epmd', args, ready: { ports: [port] } };
 }
 
-/** Writes its configuration. */
+/** Writes the node's configuration and returns its command. */
 export function nodeCommand(node: RabbitmqNode): ServerCommand {
   const { name, dataDir, homeDir, port, distPort, epmdPort, settings = [] } = node;
   const server = serverScript();
-  if (server === null) throw new Error('RabbitMQ is not on this machine');
+  if (server === null) throw new Error('RabbitMQ is not installed');
   const at = (file: string): string => join(dataDir, file);
   const lines = [
     `listeners.tcp.1 = 127.0.0.1:${port}`,
@@ -83,7 +84,7 @@ export function nodeCommand(node: RabbitmqNode): ServerCommand {
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: '-kernel inet_dist_use_interface {127,0,0,1}',
       ERL_EPMD_PORT: `${epmdPort}`,
       ERL_EPMD_ADDRESS: '127.0.0.1',
-      // The script then becomes the node, instead of staying above it: one process, which is asked to end by SIGTERM.
+      // Makes the script exec the node, so that there is one process and it receives SIGTERM.
       detached: 'true',
     },
     ready: { ports: [port] },

@@ -1,5 +1,7 @@
-// RocketMQ over its remoting protocol, as its Java client speaks it: a partition is a queue of the topic, which the producer chooses and the consumer pulls.
-// Not through the proxy and its Node client (not tried here): by its interface each message is a gRPC call of its own, and the queue is not the caller's to choose.
+// Drives RocketMQ over its remoting protocol, like its Java client. Each partition is a queue of the topic.
+//
+// The Node.js client was not tried. Its API makes one gRPC call per message through a proxy, and does not let the
+// caller choose the queue.
 import type { ConsumerOptions, PeerConsumer, PeerDriver, PeerProducer, PeerTopic, ProducerOptions } from '../peer.ts';
 import { SendWindow } from '../send-window.ts';
 import { batched, eachBody } from './messages.ts';
@@ -9,18 +11,22 @@ import { RemotingConnection, refusal } from './remoting.ts';
 const requests = { pull: 11, updateConsumerOffset: 15, createTopic: 17, deleteTopic: 215, send: 310, sendBatch: 320 };
 const answers = { success: 0, pullNotFound: 19, pullRetryImmediately: 20, pullOffsetMoved: 21 };
 const group = 'mqlab';
-/** Its client's defaults. */
+/** The Java client's defaults. */
 const pullCount = 32;
 const pullWaitMs = 15_000;
 /**
- * Until an offset is asked for again that the broker calls moved. Nothing here is old enough to have been removed, so this consumer never moves on past what it has not read.
+ * The delay before retrying an offset that the broker reports as moved. No data is old enough to be deleted here, so
+ * the consumer never skips unread messages.
  */
 const retryMs = 10;
-/** A pull that commits what was read before it, may wait for messages, and brings its subscription along. */
+/** The pull commits the previous offset, may wait for messages, and includes its subscription. */
 const pullFlags = 1 | 2 | 4;
-/** Requests without an answer; what its Java client allows for asynchronous sends. The broker refuses what its queue of 10,000 has no room for. */
+/**
+ * The limit on outstanding requests, as for the Java client's asynchronous sends. The broker rejects requests when its
+ * queue (10,000 by default) is full.
+ */
 const pendingMax = 1024;
-/** The broker refuses larger ones. */
+/** The broker rejects larger batches. */
 const batchBytesMax = 4 * 1024 * 1024 - 64 * 1024;
 const readAndWrite = 6;
 
@@ -59,7 +65,7 @@ const driver: PeerDriver = {
 };
 export default driver;
 
-/** What waits to leave for one queue. */
+/** The messages buffered for one queue. */
 interface Batch {
   readonly topic: string;
   readonly partition: number;
@@ -68,7 +74,7 @@ interface Batch {
   bytes: number;
 }
 
-/** One that is to leave. */
+/** A batch that is ready to send. */
 type Full = Omit<Batch, 'bytes'>;
 
 class Producer implements PeerProducer {
@@ -105,7 +111,7 @@ class Producer implements PeerProducer {
     batch.bytes += value.length;
     if (batch.bytes >= bytes) return this.flush(batch);
     this.open.add(batch);
-    // Without lingering: at the end of this turn.
+    // With a linger of 0, send at the end of this event loop iteration.
     const { lingerMs } = this.options;
     this.timer ??= lingerMs > 0 ? setTimeout(() => this.flushAll(), lingerMs) : setImmediate(() => this.flushAll());
   }
@@ -151,19 +157,19 @@ class Producer implements PeerProducer {
   }
 }
 
-/** The protocol's second form of a send header, whose names are letters. */
+/** Version 2 of the send header, which has one-letter field names. */
 function sendFields(topic: string, queueId: number, isBatch: boolean) {
   return {
     a: group,
     b: topic,
     c: 'TBW102',
-    d: 4, // queues of a topic that would be created
+    d: 4, // default queue count for a new topic
     e: queueId,
     f: 0, // system flag
-    g: Date.now(), // born
+    g: Date.now(), // born timestamp
     h: 0, // flag
     i: '', // properties
-    j: 0, // consumed again
+    j: 0, // reconsume times
     k: false, // unit mode
     m: isBatch,
   };
@@ -224,7 +230,10 @@ class Consumer implements PeerConsumer {
         queue.offset += count;
         const { nextBeginOffset } = response!.fields;
         if (Number(nextBeginOffset) === queue.offset) this.pull(queue);
-        else this.failure ??= new Error(`offset ${queue.offset} of ${topic} ${queueId} became ${nextBeginOffset}`);
+        else
+          this.failure ??= new Error(
+            `the broker moved offset ${queue.offset} of ${topic} queue ${queueId} to ${nextBeginOffset}`,
+          );
       } else if (response!.code === answers.pullNotFound) this.pull(queue);
       else if (response!.code === answers.pullRetryImmediately || response!.code === answers.pullOffsetMoved) {
         setTimeout(() => this.pull(queue), retryMs);

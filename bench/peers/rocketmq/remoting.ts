@@ -1,12 +1,13 @@
-// RocketMQ's remoting protocol, of which this is the client's side of one connection: requests by `opaque`, answers in any order.
+// One client connection of RocketMQ's remoting protocol. Responses can arrive in any order, and are matched by
+// `opaque`.
 //
 // ```text
-// length (4)  of what follows
-// header (4)  one byte for its form (0: JSON), three for its length; then the header
+// length (4)  of the rest of the frame
+// header (4)  one byte for the format (0: JSON) and three for the length, then the header
 // body        the rest
 // ```
 //
-// Invariant: each request is answered once: by its response, or by the error that ended the connection.
+// Invariant: each request completes exactly once, with its response or with the error that closed the connection.
 
 import type { Socket } from 'node:net';
 import { connect } from 'node:net';
@@ -15,7 +16,7 @@ export interface Response {
   readonly code: number;
   readonly remark: string;
   readonly fields: Readonly<Record<string, string>>;
-  /** Valid during the call only. */
+  /** Valid only during the callback. */
   readonly body: Buffer;
 }
 
@@ -24,7 +25,7 @@ type Answered = (error: Error | null, response: Response | null) => void;
 
 const frameBytesMax = 64 * 1024 * 1024;
 const oneWayFlag = 2;
-/** The protocol's version that RocketMQ 5.0.0 sends; brokers answer older ones in older forms. */
+/** The protocol version of RocketMQ 5.0.0. Brokers use older response formats for older versions. */
 const version = 401;
 
 export class RemotingConnection {
@@ -55,7 +56,7 @@ export class RemotingConnection {
     });
   }
 
-  /** `answered`: null for a request that the server shall not answer. */
+  /** @param answered Null for a one-way request. */
   request(code: number, fields: Fields, body: readonly Buffer[], answered: Answered | null): void {
     if (this.error !== null) return answered?.(this.error, null);
     const opaque = ++this.opaque;
@@ -76,7 +77,7 @@ export class RemotingConnection {
     const head = Buffer.allocUnsafe(8);
     head.writeUInt32BE(4 + bytes, 0);
     head.writeUInt32BE(header.length, 4);
-    // What is sent in one turn leaves in one write.
+    // Combine the requests of one event loop iteration into one write.
     if (this.socket.writableCorked === 0) {
       this.socket.cork();
       setImmediate(() => this.socket.uncork());
@@ -86,7 +87,7 @@ export class RemotingConnection {
     for (const part of body) this.socket.write(part);
   }
 
-  /** Rejects with the server's own words unless it answers with success. */
+  /** Rejects with the server's message unless the response is a success. */
   call(code: number, fields: Fields): Promise<void> {
     return new Promise((resolve, reject) =>
       this.request(code, fields, [], (error, response) => {
@@ -111,7 +112,7 @@ export class RemotingConnection {
     let position = 0;
     while (all.length - position >= 4) {
       const length = all.readUInt32BE(position);
-      if (length > frameBytesMax) return void this.socket.destroy(new Error(`a frame of ${length} bytes`));
+      if (length > frameBytesMax) return void this.socket.destroy(new Error(`invalid frame size: ${length} bytes`));
       if (all.length - position < 4 + length) break;
       this.answer(all.subarray(position + 4, position + 4 + length));
       position += 4 + length;
@@ -128,7 +129,7 @@ export class RemotingConnection {
       remark?: string;
       extFields?: Record<string, string>;
     };
-    // The server asks too (it may tell of consumers, say); nothing here has an answer for it.
+    // Ignore requests from the server, such as notifications about consumers.
     if ((header.flag & 1) === 0) return;
     const answered = this.waiting.get(header.opaque);
     this.waiting.delete(header.opaque);
@@ -149,5 +150,5 @@ export class RemotingConnection {
 }
 
 export function refusal({ code, remark }: Response): Error {
-  return new Error(`the server answered with code ${code}: ${remark}`);
+  return new Error(`the server responded with code ${code}: ${remark}`);
 }

@@ -1,4 +1,5 @@
-// RocketMQ 5 on loopback: a name server and one master broker, two JVMs, everything they write in the data folder.
+// Starts RocketMQ 5 on loopback: a name server and one master broker in two JVMs. They write only to the data
+// directory.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +9,7 @@ import { findJars, pomVersion } from '../maven.ts';
 import type { Found, PeerStart, RunningPeer } from '../peer.ts';
 
 const pom = new URL('pom.xml', import.meta.url);
-/** What its own start scripts open for Java 17. */
+/** The packages that RocketMQ's start scripts open on Java 17. */
 const javaOpens = [
   '--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED',
   '--add-exports=java.base/sun.nio.ch=ALL-UNNAMED',
@@ -16,14 +17,14 @@ const javaOpens = [
   '--add-opens=java.base/java.lang=ALL-UNNAMED',
   '--add-opens=java.base/java.util=ALL-UNNAMED',
 ];
-/** Beside its port the broker takes the one two below for its preferred clients. */
+/** The broker also listens on its port minus 2, the VIP channel. */
 const preferredPortOffset = 2;
 const startMsMax = 120_000;
 const stopMsMax = 20_000;
 
 export function findRocketmq(): Found {
   if (spawnSync('java', ['-version'], { stdio: 'ignore' }).status !== 0)
-    return { isThere: false, why: 'RocketMQ needs Java (apt-get install openjdk-17-jre-headless brings it)' };
+    return { isThere: false, why: 'RocketMQ needs Java. Install it with: apt-get install openjdk-17-jre-headless' };
   const jars = findJars(pom);
   return 'missing' in jars
     ? { isThere: false, why: `RocketMQ: ${jars.missing}` }
@@ -95,7 +96,7 @@ export async function startRocketmq({ dataDir, flushBeforeAck }: PeerStart): Pro
   return { address: `127.0.0.1:${port}`, ...servers };
 }
 
-/** The broker's port, and one beside it: three in a row, of which it takes the lowest unasked. */
+/** Finds three consecutive free ports. The broker implicitly uses the lowest for its VIP channel. */
 async function brokerPorts(): Promise<readonly [port: number, replicationPort: number]> {
   for (;;) {
     const [low, middle, high] = (await freePorts(3)) as [number, number, number];
@@ -109,7 +110,7 @@ function properties(settings: Readonly<Record<string, string | number | boolean>
     .join('');
 }
 
-/** Warnings to one small file; its own configuration, which is not among the jars, writes some ten. */
+/** Logs warnings to one file. RocketMQ's own configuration is not in the jars, and writes about ten files. */
 function logging(dataDir: string): string {
   return `<configuration>
   <appender name="file" class="ch.qos.logback.core.FileAppender">

@@ -1,4 +1,4 @@
-/** The lab's pictures: the knee of latency against load, and what the number of brokers hangs on. */
+/** The lab's charts: latency by load, and the sensitivity of the machine count to the inputs. */
 
 import { brokersOf } from '@mqlab/bench/capacity/brokers.ts';
 import { type Figures, sizeTag } from '@mqlab/bench/capacity/figures.ts';
@@ -37,10 +37,10 @@ function kneeChart(
   const maximum = figures[`max-${tag}`]!.value / 1e6;
   return {
     type: 'line',
-    title: `Past the knee a queue grows: latency against load, records of ${size.recordBytes} B`,
+    title: `Latency by offered load, ${size.recordBytes} B records`,
     caption:
-      "From the due moment to the acknowledgement. Where the curves turn up is the knee: what lies right of it is a queue that grows. The generator's ceiling is what it reaches against a broker that keeps nothing.",
-    source: `measured, ${isExternal ? 'a cluster that was given' : 'local, one core of the broker'}, acks=all, one partition, open loop; the marks in a closed loop`,
+      "Latency counts from the intended send time to the acknowledgement. The curves turn upward at the knee, where requests begin to queue. The load generator's limit is its throughput against a server that stores nothing.",
+    source: `measured on ${isExternal ? 'an external cluster' : 'one local broker core'}; acks=all, one partition, open loop; the marks are closed-loop results`,
     x: {
       name: 'offered load',
       unit: 'MB/s',
@@ -55,13 +55,13 @@ function kneeChart(
       series('max', (latency) => latency.maxMs),
     ],
     marks: [
-      { at: maximum, label: "broker's maximum", tone: 'warn' },
-      { at: ceiling, label: "generator's ceiling", tone: 'neutral' },
+      { at: maximum, label: 'broker maximum', tone: 'warn' },
+      { at: ceiling, label: 'load generator limit', tone: 'neutral' },
     ],
   };
 }
 
-/** Evenly spread on a logarithmic axis. */
+/** Evenly spaced on a logarithmic axis. */
 const PEAK_FACTORS = Array.from({ length: 28 }, (_, i) => Number((10 ** (i / 10)).toPrecision(3)));
 const RECORD_SIZES = Array.from({ length: 24 }, (_, i) => Math.round(50 * 10 ** (i / 7)));
 
@@ -84,10 +84,10 @@ function peakChart(figures: Readonly<Figures>): LineChart {
   const flatUntil = PEAK_FACTORS.findLast(isSetByReplication) ?? 1;
   return {
     type: 'line',
-    title: `Up to a peak of ${flatUntil} times the average safety decides the machines, beyond it the load`,
-    caption: 'The dashed line is the formula of the notes, not rounded.',
-    source: 'derived from the measured throughput of one core; the other inputs as in the notes',
-    x: { name: 'peak over average', unit: '', scale: 'log' },
+    title: `Fault tolerance sets the machine count up to a peak of ${flatUntil} times the average`,
+    caption: 'The dashed line is a common rule of thumb, without rounding.',
+    source: 'derived from the measured throughput of one core; other inputs as in the example',
+    x: { name: 'peak-to-average ratio', unit: '', scale: 'log' },
     y: { name: 'machines', unit: '', scale: 'log', min: 1 },
     series: [
       ...[1, 2, 3].map((replicas) =>
@@ -99,7 +99,7 @@ function peakChart(figures: Readonly<Figures>): LineChart {
         ),
       ),
       brokersLine(
-        'notes, 2 replicas',
+        'rule of thumb, 2 replicas',
         PEAK_FACTORS,
         (peakFactor) => ({ ...EXAMPLE_INPUTS, peakFactor }),
         (inputs) => ruleOfThumb(inputs).brokers,
@@ -112,23 +112,23 @@ function peakChart(figures: Readonly<Figures>): LineChart {
 function sizeChart(figures: Readonly<Figures>): LineChart {
   return {
     type: 'line',
-    title: 'The same messages, larger: when the load decides the machines',
+    title: 'Machines needed by message size',
     caption:
-      'The number of messages stays the same. Between and beyond the measured sizes the time for a record is a straight line through them.',
-    source: 'derived from the measured throughput of one core; the other inputs as in the notes',
-    x: { name: 'record', unit: 'B', scale: 'log' },
+      'The number of messages is constant. The time per record is interpolated linearly from the measured sizes.',
+    source: 'derived from the measured throughput of one core; other inputs as in the example',
+    x: { name: 'message size', unit: 'B', scale: 'log' },
     y: { name: 'machines', unit: '', scale: 'log', min: 1 },
     series: [
       ...[0.3, 0.6, 0.9].map((targetUtilization) =>
         brokersLine(
-          `plan, busy to ${targetUtilization * 100} %`,
+          `plan, ${targetUtilization * 100} % utilization`,
           RECORD_SIZES,
           (recordBytes) => ({ ...EXAMPLE_INPUTS, recordBytes, targetUtilization }),
           (inputs) => brokersOf(inputs, figures).count,
         ),
       ),
       brokersLine(
-        'notes',
+        'rule of thumb',
         RECORD_SIZES,
         (recordBytes) => ({ ...EXAMPLE_INPUTS, recordBytes }),
         (inputs) => ruleOfThumb(inputs).brokers,

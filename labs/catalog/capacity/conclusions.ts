@@ -1,6 +1,6 @@
 /**
- * What becomes of the claims C80 to C84: decided by arithmetic on the notes' own numbers and by what was just measured. No verdict is typed: each follows from
- * the figures, and its scope says them.
+ * Computes the verdicts of claims C80 to C84 from the claims' own numbers and the measurements. Each verdict's text
+ * states the values that it is based on.
  */
 
 import { brokersOf } from '@mqlab/bench/capacity/brokers.ts';
@@ -15,7 +15,7 @@ import type { Conclusion } from '../../kit/verdict.ts';
 import { KAFKA_HEAP_BYTES } from './plan.ts';
 import { isDisturbed } from './recorded.ts';
 
-/** What the notes say comes out. */
+/** The results that the claims state. */
 export const CLAIMED = {
   recordsPerSecond: 1_150,
   bytesPerSecond: 1e6,
@@ -27,13 +27,13 @@ export const CLAIMED = {
 /** @deprecated Use CLAIMED. */
 export const NOTES_SAY = CLAIMED;
 
-/** "About": within this share. */
+/** The relative tolerance of "about". */
 const ABOUT = 0.05;
 /** Several partitions must keep at least this share of the throughput of one. */
 const PARTITIONS_RATIO_MIN = 0.25;
 
 export interface Judged extends Conclusion {
-  /** Whether what the claim needs was measured. */
+  /** Whether the verdict is based on a measurement. */
   readonly isMeasured: boolean;
   readonly basis?: Measurement['basis'];
 }
@@ -83,7 +83,7 @@ function judgeLoad(figures: Readonly<Figures>, inputs: CapacityInputs): Judged {
     verdict,
     isMeasured: false,
     basis: 'derived',
-    scope: `The average is ${formatNumber(Math.round(exact.recordsPerSecond))}/s (${percentOff(exact.recordsPerSecond, CLAIMED.recordsPerSecond)} of what is said), but ${inputs.recordBytes} B each make ${formatQuantity(exact.bytesPerSecond, 'bytes/s')} and ${formatQuantity(exact.peakBytesPerSecond, 'bytes/s')} at the peak (${percentOff(exact.peakBytesPerSecond, CLAIMED.peakBytesPerSecond)}; ${percentOff(decimal.peakBytesPerSecond, CLAIMED.peakBytesPerSecond)} with 1,000 B); a peak of ${inputs.peakFactor}× that lasted an hour would hold ${formatNumber(Number(share.toPrecision(2)))} % of the day${hour === undefined ? '' : `, where the given records' fullest hour is ${formatFigure(hour)} the mean one`}: the factor is an assumption to be measured.`,
+    scope: `The average is ${formatNumber(Math.round(exact.recordsPerSecond))} records/s (${percentOff(exact.recordsPerSecond, CLAIMED.recordsPerSecond)} from the claim). With ${inputs.recordBytes} B records, that is ${formatQuantity(exact.bytesPerSecond, 'bytes/s')} on average and ${formatQuantity(exact.peakBytesPerSecond, 'bytes/s')} at peak (${percentOff(exact.peakBytesPerSecond, CLAIMED.peakBytesPerSecond)}, or ${percentOff(decimal.peakBytesPerSecond, CLAIMED.peakBytesPerSecond)} with 1,000 B). A ${inputs.peakFactor}× peak that lasted an hour would carry ${formatNumber(Number(share.toPrecision(2)))} % of the day's traffic.${hour === undefined ? '' : ` The busiest hour of the input records is ${formatFigure(hour)} the average hour.`} The peak factor is an assumption, so measure yours.`,
   };
 }
 
@@ -95,7 +95,7 @@ function judgeBrokers(figures: Readonly<Figures>, inputs: CapacityInputs): Judge
   const isRuleRate = isAbout(plan.machine.value, RULE_BROKER_BYTES_PER_SECOND);
   const byFormula: ClaimVerdict =
     asWritten && isRuleRate ? 'confirmed' : exact.brokersBracketUp === CLAIMED.brokers ? 'conditional' : 'refuted';
-  // With the measured rate in place of 100 MB/s, the bracket rounds up to 1 only if one broker carries the whole peak.
+  // With the measured rate instead of 100 MB/s, the term rounds up to 1 only if one broker carries the whole peak.
   const rate = writeRateOf(figures) ?? plan.machine;
   const needed = exact.peakBytesPerSecond * inputs.replicas;
   return {
@@ -103,13 +103,13 @@ function judgeBrokers(figures: Readonly<Figures>, inputs: CapacityInputs): Judge
     verdict: verdictIf(reaches(figures, rate, needed), byFormula),
     isMeasured: rate.label !== 'recorded',
     basis: rate.label === 'recorded' ? 'recorded' : 'measured',
-    scope: `One broker accepted ${formatFigure(rate)}, and the replicated peak is ${formatQuantity(needed, 'bytes/s')}. As written the formula gives ${formatNumber(Number(exact.brokers.toPrecision(3)))}; with the bracket rounded up first it gives ${exact.brokersBracketUp}; with the ${formatQuantity(plan.machine.value, 'bytes/s')} that one machine like this keeps up with in place of 100 MB/s it gives ${formatNumber(Number(withMeasured.brokers.toPrecision(3)))}; throughput asks for ${plan.byThroughput.value} (and one more to lose one), three replicas on machines of their own for ${plan.bySafety.value}: the plan has ${plan.count}, and ${decider(plan.byThroughput.value + 1, plan.bySafety.value)}. Controllers come on top, which the formula leaves out.`,
+    scope: `One broker accepted ${formatFigure(rate)}, and the replicated peak is ${formatQuantity(needed, 'bytes/s')}. The formula gives ${formatNumber(Number(exact.brokers.toPrecision(3)))} as written, and ${exact.brokersBracketUp} if the term in parentheses is rounded up first. With this machine's ${formatQuantity(plan.machine.value, 'bytes/s')} instead of 100 MB/s, it gives ${formatNumber(Number(withMeasured.brokers.toPrecision(3)))}. Throughput needs ${plan.byThroughput.value} plus one spare, and three replicas on separate machines need ${plan.bySafety.value}. The plan has ${plan.count}, and ${decider(plan.byThroughput.value + 1, plan.bySafety.value)}. The formula does not count controllers.`,
   };
 }
 
 function decider(byThroughput: number, bySafety: number): string {
-  if (byThroughput === bySafety) return 'both ask for the same';
-  return byThroughput > bySafety ? 'throughput decides it' : 'safety decides it, not throughput';
+  if (byThroughput === bySafety) return 'both requirements give that number';
+  return byThroughput > bySafety ? 'throughput sets that number' : 'fault tolerance sets that number';
 }
 
 function judgeDisk(figures: Readonly<Figures>, inputs: CapacityInputs): Judged {
@@ -130,14 +130,14 @@ function judgeDisk(figures: Readonly<Figures>, inputs: CapacityInputs): Judged {
   );
   const measured =
     none === undefined
-      ? '; bytes on disk were not measured: the broker is no process of this machine'
-      : `; on disk ${formatFigure(none)} the values uncompressed${packed.map(([name, figure]) => `, ${formatFigure(figure)} with ${name.slice('disk-factor-'.length)}`).join('')} (these records)`;
+      ? 'Disk usage was not measured, because the broker does not run on this machine.'
+      : `On disk, these records use ${formatFigure(none)} their payload size without compression${packed.map(([name, figure]) => `, ${formatFigure(figure)} with ${name.slice('disk-factor-'.length)}`).join('')}.`;
   return {
     claim: 'C82',
     verdict,
     isMeasured: overhead !== null,
     basis: overhead === null ? 'derived' : 'measured',
-    scope: `The product is ${formatQuantity(decimal.diskBytes, 'bytes')} (${formatQuantity(exact.diskBytes, 'bytes')} with ${inputs.recordBytes} B): ${percentOff(decimal.diskBytes, CLAIMED.diskBytes)} of "about 1 TB"${overhead === null ? '' : `, and ${formatQuantity(diskBytes, 'bytes')} with the measured overhead per record`}${measured}; whole segments only are deleted, which the formula leaves out. Three replicas, which survive the loss of a broker, take half as much again.`,
+    scope: `The formula gives ${formatQuantity(decimal.diskBytes, 'bytes')} (${formatQuantity(exact.diskBytes, 'bytes')} with ${inputs.recordBytes} B records), which is ${percentOff(decimal.diskBytes, CLAIMED.diskBytes)} from "about 1 TB".${overhead === null ? '' : ` With the measured overhead per record, it gives ${formatQuantity(diskBytes, 'bytes')}.`} ${measured} The formula ignores that retention deletes only whole segments. Three replicas, which tolerate a broker failure, need 50 % more.`,
   };
 }
 
@@ -174,7 +174,7 @@ function judgeParallel(figures: Readonly<Figures>): Judged {
       claim: 'C84',
       verdict: 'inconclusive',
       isMeasured: false,
-      scope: 'Several partitions, or a consumer, were not measured.',
+      scope: 'Throughput with several partitions, or consumer throughput, was not measured.',
     };
   const partitions = Number(name.split('-')[1]);
   const isAdditive = ratio.value >= partitions * 0.8;
@@ -182,6 +182,6 @@ function judgeParallel(figures: Readonly<Figures>): Judged {
     claim: 'C84',
     verdict: verdictIf(reaches(figures, ratio, PARTITIONS_RATIO_MIN), isAdditive ? 'confirmed' : 'conditional'),
     isMeasured: true,
-    scope: `One partition took ${formatFigure(one)} and one consumer ${formatFigure(consumer)}; on the same machine ${partitions} partitions took ${formatFigure(ratio)} of what one took: ${isAdditive ? 'partitions add up' : 'partitions do not add up where one producer feeds them and shares the cores, so dividing gives room for consumers, and throughput needs cores'}.`,
+    scope: `One partition accepted ${formatFigure(one)}, and one consumer read ${formatFigure(consumer)}. On the same machine, ${partitions} partitions accepted ${formatFigure(ratio)} as much as one. ${isAdditive ? 'Throughput grows with the number of partitions' : 'More partitions allow more consumers, but more throughput also needs more cores and producers'}.`,
   };
 }

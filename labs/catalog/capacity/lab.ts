@@ -1,8 +1,8 @@
 /**
- * The lab `capacity`: how many machines. No counterexample is searched here: one broker is loaded until it bends, and the formula of the notes stands beside a plan
- * from what was measured.
+ * The `capacity` lab. It does not search for counterexamples. It loads a broker until latency climbs, plans a cluster
+ * from the results, and compares the plan with a common rule of thumb.
  *
- * It measures real processes: with the target `external` the cluster that is given, in any other case a broker of this machine (virtual time measures nothing).
+ * It always measures real processes: the external cluster if one is given, and local brokers otherwise.
  */
 
 import { derived, type Figures } from '@mqlab/bench/capacity/figures.ts';
@@ -23,7 +23,7 @@ import { figuresToPlanWith } from './recorded.ts';
 import { diskTable, planTable, sweepTable } from './tables.ts';
 import { MEASURED_CLAIMS } from './verdicts.ts';
 
-/** Of the quick profile, before what no verdict needs is left out. */
+/** After this time, the quick profile skips measurements that no verdict needs. */
 const QUICK_MS = 5_000;
 
 async function takeFigures(context: FigureContext): Promise<LabFigures> {
@@ -34,7 +34,7 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
   const taken = await measureCapacity({
     plan: MEASURE_PLANS[context.profile],
     records: context.input.map(({ value }) => value),
-    recordsName: 'records of the input',
+    recordsName: 'input records',
     ...(isExternal ? { bootstrap, commandConfig, topicPrefix } : {}),
     deadline: context.profile === 'quick' ? performance.now() + QUICK_MS : context.deadline,
     progress: context.progress,
@@ -45,7 +45,7 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
     measured['hour-peak-factor'] = derived(
       hour,
       'ratio',
-      "fullest hour of the day over the mean hour, by the records' own dates",
+      'busiest hour of the day / average hour, from the timestamps in the records',
     );
   const said = new Set(EXAMPLE_INPUT_NAMES.filter((name) => name !== 'replicas'));
   const plan = planCapacity(PLAN_INPUTS, measured, said, EXAMPLE_INPUTS);
@@ -66,7 +66,9 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
     verdicts,
     limits: [
       ...plan.limits,
-      ...(taken.leftOut.length === 0 ? [] : [`Left out, because the machine was slow: ${taken.leftOut.join('; ')}.`]),
+      ...(taken.leftOut.length === 0
+        ? []
+        : [`Skipped because the time limit was reached: ${taken.leftOut.join('; ')}.`]),
     ],
   };
 }
@@ -74,20 +76,24 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
 function ruleFigures(): Figures {
   const exact = ruleOfThumb(EXAMPLE_INPUTS);
   const decimal = ruleOfThumb({ ...EXAMPLE_INPUTS, recordBytes: 1000 });
-  const from = (formula: string): string => `the notes' formula, exactly: ${formula}`;
+  const from = (formula: string): string => `a common rule of thumb, without rounding: ${formula}`;
   return {
     'notes-average': derived(exact.recordsPerSecond, 'records/s', from('users × messages / 86,400')),
     'notes-average-bytes': derived(exact.bytesPerSecond, 'bytes/s', from('average × 1,024 B')),
     'notes-peak-bytes': derived(exact.peakBytesPerSecond, 'bytes/s', from('average × 20, 1,024 B')),
     'notes-peak-bytes-decimal': derived(decimal.peakBytesPerSecond, 'bytes/s', from('average × 20, 1,000 B')),
     'notes-brokers': derived(exact.brokers, 'count', from('2 × (peak × replicas / 100 MB/s) + 1')),
-    'notes-brokers-rounded': derived(exact.brokersBracketUp, 'count', from('the same, its bracket rounded up')),
-    'notes-disk': derived(exact.diskBytes, 'bytes', from('a day × 2 × 3 / 0.7, 1,024 B')),
-    'notes-disk-decimal': derived(decimal.diskBytes, 'bytes', from('a day × 2 × 3 / 0.7, 1,000 B')),
+    'notes-brokers-rounded': derived(
+      exact.brokersBracketUp,
+      'count',
+      from('the same, with the term in parentheses rounded up'),
+    ),
+    'notes-disk': derived(exact.diskBytes, 'bytes', from('payload per day × 2 × 3 / 0.7, 1,024 B')),
+    'notes-disk-decimal': derived(decimal.diskBytes, 'bytes', from('payload per day × 2 × 3 / 0.7, 1,000 B')),
     'hour-share': derived(
       (EXAMPLE_INPUTS.peakFactor / 24) * 100,
       '%',
-      'of a day in one hour, if the peak lasts an hour: peak factor / 24',
+      "share of a day's traffic in a one-hour peak: peak factor / 24",
     ),
   };
 }
@@ -98,8 +104,9 @@ function planFigures(lines: readonly { readonly name: string; readonly figure: F
 
 export const lab: Lab = {
   name: 'capacity',
-  title: 'How many machines',
-  question: 'A million users send a hundred messages a day. How many brokers, how much disk, how much memory?',
+  title: 'Capacity planning',
+  question:
+    'A million users each send a hundred messages per day. How many brokers, and how much disk and memory, do you need?',
   claims: ['C80', 'C81', 'C82', 'C83', 'C84'],
   scenarios: [],
   conclusions: [],
@@ -113,7 +120,7 @@ export const lab: Lab = {
       'linger.ms': '5 (the default)',
       'batch.size': '65536 (default 16384)',
       'buffer.memory': '67108864 (default 33554432)',
-      'compression.type': 'none (the default; varied for the bytes on disk)',
+      'compression.type': 'none (the default; varied to measure disk usage)',
       'max.poll.records': '5000 (default 500)',
       'max.partition.fetch.bytes': '4194304 (default 1048576)',
     }),
@@ -122,8 +129,8 @@ export const lab: Lab = {
     '../../../bench/capacity/brokers.ts': ['brokers'],
   }),
   limits: [
-    'One broker on one machine: replication and the loss of a broker are derived by formula, not measured.',
-    'Nothing was flushed before an acknowledgement (the default): a disk slower than the page cache shows only when memory runs out.',
-    'A short run: no write-back of hours, no compaction, no full disk. The full profile runs longer, and neither replaces a test of a day.',
+    'The lab measures one machine. The cost of replication and of a broker failure is calculated, not measured.',
+    'The broker acknowledges without an fsync (the default). A slow disk shows only after the page cache is full.',
+    'The run is too short to show sustained writeback, compaction or a full disk. Even the full profile does not replace a day-long load test.',
   ],
 };

@@ -1,4 +1,4 @@
-/** How much is measured: the lab's two profiles, and what `mqlab capacity` does when it has nothing to go by. */
+/** The measurements of the lab's two profiles and of `mqlab capacity --measure`. */
 import type { Profile } from '../../kit/lab.ts';
 import type { MeasurePlan } from './measure.ts';
 
@@ -43,7 +43,7 @@ export const MEASURE_PLANS: Readonly<Record<Profile, MeasurePlan>> = {
   },
 };
 
-/** About ten seconds: enough for a plan, for one size of record. */
+/** Measures one record size in about ten seconds, which is enough for a plan. */
 export function shortPlan(recordBytes: number): MeasurePlan {
   return {
     sizes: [{ recordBytes, pairs: 2, fractions: [0.25, 0.6] }],

@@ -1,9 +1,9 @@
 /**
- * What the capacity lab measures: how much one core takes and gives, what all cores of this machine take, how latency grows with load, what a record takes on disk, what
- * the brokers take of memory. And the load generator's own ceiling, in the same minute. There is a broker for each core: what one partition takes is one core's.
+ * The measurements of the capacity lab: produce and fetch throughput, latency by load, disk usage per record, and
+ * memory. There is one broker per core, so the throughput of one partition is that of one core.
  *
- * Method: ceiling and broker in interleaved pairs in a closed loop; then open loops at fractions of what the broker took. Plain data comes out;
- * figures, charts and verdicts are made of it elsewhere.
+ * The broker and the null sink are measured in interleaved closed-loop pairs. Open loops then run at fractions of the
+ * broker's maximum.
  */
 
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
@@ -25,21 +25,21 @@ import { watchOthers } from './others-at-work.ts';
 export interface MeasurePlan {
   readonly sizes: readonly {
     readonly recordBytes: number;
-    /** Ceiling and broker. */
+    /** Interleaved pairs of the null sink and the broker. */
     readonly pairs: number;
-    /** Of the broker's median, for the open loops. */
+    /** Open-loop rates, as fractions of the broker's median maximum. */
     readonly fractions: readonly number[];
   }[];
   readonly closed: { readonly warmupMs: number; readonly measureMs: number };
   readonly open: { readonly warmupMs: number; readonly measureMs: number };
-  /** Beside acks=all with one partition and one producer, which the pairs are. Taken while there is time. */
+  /** Variations of the base load (acks=all, one partition, one producer). They are measured until the deadline. */
   readonly sweep: readonly SweepChange[];
-  /** Partitions that are set against one, in interleaved pairs. */
+  /** A partition count that is compared with one partition, in interleaved pairs. */
   readonly manyPartitions: { readonly partitions: number; readonly pairs: number };
   readonly compressions: readonly Workload['compression'][];
   /** Consumers that drain a topic of four partitions. */
   readonly consumers: readonly number[];
-  /** With a consumer that reads along, at a quarter of the maximum. */
+  /** Whether to measure end-to-end latency, at a quarter of the maximum. */
   readonly endToEnd: boolean;
 }
 
@@ -63,25 +63,25 @@ export interface DiskMeasured {
 
 export interface CapacityMeasured {
   readonly isExternal: boolean;
-  /** Work on this machine when it began, of others too. */
+  /** The machine's load average at the start. */
   readonly loadAverage: number;
   readonly cores: number;
-  /** As many producers as cores, over partitions that all cores lead; null where it was left out, or there is one core. */
+  /** The result with one producer per core and partitions on all cores. Null if it was skipped or there is one core. */
   readonly allCores: LoadResult | null;
-  /** Processors that others used meanwhile, on average. */
+  /** The average number of cores that other programs used. */
   readonly othersBusy: number;
   readonly payload: string;
   readonly sizes: readonly SizeMeasured[];
   readonly sweep: readonly LoadResult[];
-  /** One partition, and many. */
+  /** In each pair, `a` is one partition and `b` is several. */
   readonly partitionPairs: readonly Pair<LoadResult>[];
   readonly endToEnd: LoadResult | null;
   readonly drains: readonly { readonly consumers: number; readonly result: DrainResult }[];
   readonly disk: readonly DiskMeasured[];
-  /** Of the brokers' processes together; null where they are not processes of this machine. */
+  /** The total of all broker processes. Null for an external cluster. */
   readonly rssBytesIdle: number | null;
   readonly rssBytesPeak: number | null;
-  /** Loads of the plan that were left out, for want of time. */
+  /** The measurements that were skipped because of the deadline. */
   readonly leftOut: readonly string[];
 }
 
@@ -89,28 +89,28 @@ export interface MeasureOptions {
   readonly plan: MeasurePlan;
   readonly records: readonly string[];
   readonly recordsName: string;
-  /** A cluster that runs already; a broker for each core of this machine otherwise. */
+  /** The address of an external cluster. By default, one local broker per core is started. */
   readonly bootstrap?: string;
   readonly commandConfig?: string | undefined;
   readonly topicPrefix?: string | undefined;
-  /** On performance.now()'s scale: after it, what is not needed for a verdict is left out, and named. */
+  /** A `performance.now()` timestamp. After it, measurements that no verdict needs are skipped and listed. */
   readonly deadline?: number;
   readonly progress: (text: string) => void;
 }
 
-/** Segments of the topics that are weighed: small, so that indexes reach the disk, which those of the active segment need not. */
+/** Small segments roll quickly. Only the indexes of rolled segments are sure to be on disk. */
 const WEIGHED_SEGMENT_BYTES = 1024 * 1024;
 const DISK_BYTES_PER_SECOND = 12e6;
 const DISK_MS = 500;
 const DRAIN_PARTITIONS = 4;
 const PARTITIONS_PER_CORE = 2;
-/** Threads of the generator. */
+/** The limit on load generator threads. */
 const PRODUCERS_MAX = 16;
 
 export async function measureCapacity(options: MeasureOptions): Promise<CapacityMeasured> {
   const { plan, progress, commandConfig, topicPrefix } = options;
   const loadAverage = os.loadavg()[0] ?? 0;
-  progress('starting a broker for each core');
+  progress('starting one broker per core');
   const othersBusy = watchOthers();
   const dataDir = options.bootstrap === undefined ? mkdtempSync(join(os.tmpdir(), 'mqlab-capacity-')) : null;
   const removeData = (): void => {
@@ -139,7 +139,7 @@ export async function measureCapacity(options: MeasureOptions): Promise<Capacity
       sweep.push(await runLoad({ workload: { ...base, ...change }, payload, server }));
     };
     const { partitions, pairs } = plan.manyPartitions;
-    progress(`one partition against ${partitions}`);
+    progress(`comparing 1 partition with ${partitions}`);
     const partitionPairs = await interleaved(
       pairs,
       () => runLoad({ workload: base, payload, server }),
@@ -164,9 +164,9 @@ export async function measureCapacity(options: MeasureOptions): Promise<Capacity
       allCores = await runLoad({ workload, payload, server });
     }
     let endToEnd: LoadResult | null = null;
-    for (const each of weighedLater) if (hasTimeFor(`bytes on disk with ${each}`)) await weighOne(each);
+    for (const each of weighedLater) if (hasTimeFor(`disk usage with ${each}`)) await weighOne(each);
     for (const change of plan.sweep) if (hasTimeFor(`maximum with ${wordsOf(change)}`)) await sweepOne(change);
-    if (plan.endToEnd && hasTimeFor('end to end')) endToEnd = await measureEndToEnd(options, sizes[0]!, server);
+    if (plan.endToEnd && hasTimeFor('end-to-end latency')) endToEnd = await measureEndToEnd(options, sizes[0]!, server);
     return {
       isExternal: own === null,
       loadAverage,
@@ -193,7 +193,7 @@ export async function measureCapacity(options: MeasureOptions): Promise<Capacity
 
 const WARM_UP_MS = 700;
 
-/** Broker, sink and generator compile their code: not counted. */
+/** Lets the broker, the sink and the load generator compile their hot code. */
 async function warmUp(options: MeasureOptions, server: ServerUnderLoad, sink: ServerUnderLoad): Promise<void> {
   options.progress('warming up');
   const { recordBytes } = options.plan.sizes[0]!;
@@ -225,11 +225,11 @@ async function measureSize(
   const pairs = await interleaved(
     size.pairs,
     (pair) => {
-      progress(`${recordBytes} B: the generator's ceiling, pair ${pair + 1} of ${size.pairs}`);
+      progress(`${recordBytes} B: load generator limit, round ${pair + 1} of ${size.pairs}`);
       return generatorCeiling(workload, payload, sink);
     },
     (pair) => {
-      progress(`${recordBytes} B: the broker's maximum, pair ${pair + 1} of ${size.pairs}`);
+      progress(`${recordBytes} B: broker maximum, round ${pair + 1} of ${size.pairs}`);
       return runLoad({ workload, payload, server });
     },
   );
@@ -245,7 +245,7 @@ async function measureSize(
 }
 
 function measureEndToEnd(options: MeasureOptions, size: SizeMeasured, server: ServerUnderLoad): Promise<LoadResult> {
-  options.progress('from due to received, with a consumer');
+  options.progress('end-to-end latency');
   const maximum = median(size.pairs.map((pair) => pair.b.recordsPerSecond));
   const workload = {
     ...baseOf(options.plan, size.recordBytes),
@@ -260,7 +260,7 @@ async function measureDrains(options: MeasureOptions, base: Workload, server: Se
   const { progress, plan } = options;
   const drains: { consumers: number; result: DrainResult }[] = [];
   if (plan.consumers.length === 0) return drains;
-  progress('filling a topic to be read');
+  progress('filling a topic for the consumers');
   const resources = new ClusterResources(server);
   const topic = `${resources.prefix}drain`;
   const workload = { ...base, partitions: DRAIN_PARTITIONS };
@@ -268,7 +268,7 @@ async function measureDrains(options: MeasureOptions, base: Workload, server: Se
   try {
     await runLoad({ workload, payload, server, keepTopic: topic, resources });
     for (const consumers of plan.consumers) {
-      progress(`reading with ${consumers} consumers`);
+      progress(`fetch throughput, consumers: ${consumers}`);
       drains.push({ consumers, result: await drainTopic(server, topic, consumers) });
     }
   } finally {
@@ -284,7 +284,7 @@ async function weigh(
   dataDir: string,
 ): Promise<DiskMeasured> {
   const { recordBytes } = options.plan.sizes[0]!;
-  options.progress(`bytes on disk, ${compression}`);
+  options.progress(`disk usage with ${compression}`);
   const resources = new ClusterResources(server);
   const topic = `${resources.prefix}disk`;
   const workload: Workload = {
@@ -316,7 +316,7 @@ function wordsOf(change: SweepChange): string {
     .join(', ');
 }
 
-/** Logs whole; indexes only of segments that are closed, scaled to the whole log. */
+/** Sums all segments. Index size is measured on rolled segments and scaled to the whole log. */
 function filesOf(dataDir: string, topic: string): Pick<DiskMeasured, 'logBytes' | 'indexBytes'> {
   let logBytes = 0;
   let closedLogBytes = 0;

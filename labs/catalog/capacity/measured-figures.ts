@@ -1,8 +1,8 @@
 /**
- * From what was measured to figures by name, and back from a report's figures to what a plan needs.
+ * Converts raw measurements to named metrics, and reads them back from an earlier run.
  *
- * Invariant: a figure stands here only if a run produced it; what was not measured (a broker of another machine has no processor time here) is left out, and a
- * plan says so. Throughput is in bytes of values.
+ * Invariant: a metric exists only if a run produced it. For example, an external cluster has no CPU time, and the plan
+ * reports it as missing. Throughput counts payload bytes.
  */
 
 import { type Figures, measured, sizeTag } from '@mqlab/bench/capacity/figures.ts';
@@ -13,22 +13,22 @@ import type { CapacityMeasured, SizeMeasured } from './measure.ts';
 /** @deprecated Import these from `@mqlab/bench/capacity/figures.ts`. */
 export { borrowed, derived, type Figures, given, measured, sizeTag } from '@mqlab/bench/capacity/figures.ts';
 
-/** What a plan goes by: figures, and where and when they were taken. */
+/** The measurements behind a plan, and where and when they were taken. */
 export interface MeasuredBy {
   readonly figures: Readonly<Figures>;
   readonly machine: Machine;
   /** ISO 8601. */
   readonly at: string;
-  /** What takes them again. */
+  /** The command that repeats the measurement. */
   readonly command: string;
 }
 
-/** Latency counts as kept while the 99th percentile stays below this. */
+/** A rate is sustained only if the p99 latency is at most this. */
 export const KNEE_P99_MS_MAX = 50;
-/** And while this share of what was due in the window was answered within it. */
+/** It also needs this share of the due records to be acknowledged within the measurement. */
 const KEPT_UP_SHARE = 0.97;
 
-/** The highest offered load up to which each was kept up with; undefined when not even the lowest was. */
+/** Returns the last load before the first one that was not sustained, or undefined if the lowest was not. */
 export function kneeOf(size: SizeMeasured): SizeMeasured['open'][number] | undefined {
   const beyond = size.open.findIndex(({ result }) => {
     const offered = result.workload.recordsPerSecond as number;
@@ -41,15 +41,15 @@ export function kneeOf(size: SizeMeasured): SizeMeasured['open'][number] | undef
 export function figuresOf(taken: CapacityMeasured): Figures {
   const figures: Figures = {
     'load-average': measured(taken.loadAverage, 'count', {
-      source: 'processes that wanted a processor when measuring began, of everything on this machine',
+      source: 'load average of this machine when the measurement began',
     }),
   };
   figures['others-per-core'] = measured(taken.othersBusy / taken.cores, 'ratio', {
-    source: 'processors that other programs used while this was measured, of each that there is',
+    source: 'share of the CPUs that other programs used during the measurement',
   });
   if (!taken.isExternal)
     figures.cores = measured(taken.cores, 'count', {
-      source: 'a broker for each core of this machine; what one partition takes is one core’s',
+      source: 'cores of this machine, with one broker per core; one partition uses one core',
     });
   if (taken.allCores !== null)
     figures['max-all-cores'] = measured(taken.allCores.bytesPerSecond, 'bytes/s', {
@@ -70,38 +70,38 @@ export function figuresOf(taken: CapacityMeasured): Figures {
     figures[`partitions-${partitions}-ratio`] = medianFigure(
       throughputRatios(taken.partitionPairs),
       'ratio',
-      `${partitions} partitions over one, pair by pair`,
+      `throughput with ${partitions} partitions / with one, per round`,
     );
   }
   for (const { consumers, result } of taken.drains) {
-    const source = `read from the page cache, just after writing, every record decoded, by ${consumers} of this project's consumers`;
+    const source = `mqlab consumers: ${consumers}; reads from the page cache and decodes every record`;
     figures[`fetch-${consumers}`] = measured(result.bytesPerSecond, 'bytes/s', { source });
     figures[`fetch-records-${consumers}`] = measured(result.recordsPerSecond, 'records/s', { source });
     if (result.cpuSecondsPerGb !== null)
       figures[`cpu-fetch-${consumers}`] = measured(result.cpuSecondsPerGb, 's per GB', {
-        source: 'processor time of the broker',
+        source: 'CPU time of the broker',
       });
   }
   for (const { compression, records, valueBytes, logBytes, indexBytes } of taken.disk) {
     const perRecord = (logBytes + indexBytes) / records;
     figures[`disk-per-record-${compression}`] = measured(perRecord, 'bytes', {
-      source: `files of ${records} records of ${valueBytes / records} B: batches, headers and indexes`,
+      source: `files of ${records} records of ${valueBytes / records} B, including batch headers and indexes`,
     });
     figures[`disk-factor-${compression}`] = measured(perRecord / (valueBytes / records), 'ratio', {
-      source: 'bytes on disk for each byte of value',
+      source: 'bytes on disk per byte of payload',
     });
   }
   if (taken.rssBytesIdle !== null)
     figures['rss-idle'] = measured(taken.rssBytesIdle, 'bytes', {
-      source: 'resident memory of the brokers of all cores, started and idle',
+      source: 'RSS of all brokers when idle after startup',
     });
   if (taken.rssBytesPeak !== null)
     figures['rss-peak'] = measured(taken.rssBytesPeak, 'bytes', {
-      source: 'highest resident memory of the brokers of all cores in the whole run',
+      source: 'peak RSS of all brokers during the run',
     });
   const through = taken.endToEnd?.endToEnd;
   if (taken.endToEnd !== null && through !== null && through !== undefined) {
-    const source = `from due to received by a consumer, at ${Math.round(taken.endToEnd.workload.recordsPerSecond as number)} records/s`;
+    const source = `from the intended send time to the consumer, at ${Math.round(taken.endToEnd.workload.recordsPerSecond as number)} records/s`;
     figures['end-to-end-p50'] = measured(through.p50Ms, 'ms', { source, samples: through.count });
     figures['end-to-end-p99'] = measured(through.p99Ms, 'ms', { source, samples: through.count });
   }
@@ -119,7 +119,7 @@ function sizeFigures(size: SizeMeasured): Figures {
   const tag = sizeTag(size.recordBytes);
   const how = `closed loop, ${size.recordBytes} B records, one partition, one producer, acks=all`;
   const figures: Figures = {
-    [`record-bytes-${tag}`]: { value: size.recordBytes, unit: 'B', label: 'given', source: 'of one value' },
+    [`record-bytes-${tag}`]: { value: size.recordBytes, unit: 'B', label: 'given', source: 'size of one record value' },
     [`max-${tag}`]: medianFigure(
       size.pairs.map((pair) => pair.b.bytesPerSecond),
       'bytes/s',
@@ -133,29 +133,29 @@ function sizeFigures(size: SizeMeasured): Figures {
     [`ceiling-${tag}`]: medianFigure(
       size.pairs.map((pair) => pair.a.bytesPerSecond),
       'bytes/s',
-      `${how}; a broker that keeps nothing`,
+      `${how}; the null sink`,
     ),
     [`ceiling-ratio-${tag}`]: medianFigure(
       throughputRatios(size.pairs),
       'ratio',
-      "the broker over the generator's ceiling, pair by pair",
+      'broker throughput / load generator limit, per round',
     ),
   };
   const cpu = size.pairs.flatMap((pair) => pair.b.cpuSecondsPerGb ?? []);
-  if (cpu.length > 0) figures[`cpu-produce-${tag}`] = medianFigure(cpu, 's per GB', 'processor time of the broker');
+  if (cpu.length > 0) figures[`cpu-produce-${tag}`] = medianFigure(cpu, 's per GB', 'CPU time of the broker');
   for (const { fraction, result } of size.open) {
     const { latency } = result;
     if (latency === null) continue;
     const at = `${Math.round(fraction * 100)}-${tag}`;
     const offered = result.workload.recordsPerSecond as number;
-    const source = `open loop at ${offered} records/s, from the due moment to the acknowledgement`;
+    const source = `open loop at ${offered} records/s, from the intended send time to the acknowledgement`;
     figures[`p50-at-${at}`] = measured(latency.p50Ms, 'ms', { source, samples: latency.count });
     figures[`p99-at-${at}`] = measured(latency.p99Ms, 'ms', { source, samples: latency.count });
     figures[`p999-at-${at}`] = measured(latency.p999Ms, 'ms', { source, samples: latency.count });
   }
   const knee = kneeOf(size);
   if (knee !== undefined) {
-    const source = `highest offered load of the sweep that was kept up with, its 99th percentile within ${KNEE_P99_MS_MAX} ms`;
+    const source = `highest tested load that the broker sustained with a p99 latency of at most ${KNEE_P99_MS_MAX} ms`;
     figures[`knee-${tag}`] = measured((knee.result.workload.recordsPerSecond as number) * size.recordBytes, 'bytes/s', {
       source,
     });
@@ -163,7 +163,7 @@ function sizeFigures(size: SizeMeasured): Figures {
   return figures;
 }
 
-/** From a report of an earlier run; null when that run took no such figures. */
+/** Reads the measurements of an earlier run. Returns null if it has no produce throughput. */
 export function measuredByRun(run: LabRunData): MeasuredBy | null {
   const figures = Object.fromEntries(
     Object.entries(run.figures).filter(([, figure]) => figure.label === 'measured' || figure.label === 'given'),

@@ -1,4 +1,4 @@
-/** How many processors of this machine others used while something was measured: what tells a disturbed run from one to plan with. */
+/** Measures how many cores other programs used during a measurement, to detect disturbed runs. */
 import os from 'node:os';
 import { processUsage } from '@mqlab/bench/load/process-usage.ts';
 
@@ -6,7 +6,10 @@ function busySeconds(): number {
   return os.cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / 1000;
 }
 
-/** `pids`: processes that were started for the measurement after this call, and are ours like this one. */
+/**
+ * The returned function takes the pids that were started for the measurement. Their CPU time and this process's are
+ * excluded.
+ */
 export function watchOthers(): (pids: readonly (number | undefined)[]) => number {
   const began = performance.now();
   const busyBefore = busySeconds();

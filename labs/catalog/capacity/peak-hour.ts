@@ -1,11 +1,11 @@
-/** How uneven a day of the given records is, where they carry dates: the fullest hour of the day over the mean hour. */
+/** Computes the ratio of the busiest hour of the day to the average hour, from timestamps in the records. */
 import type { InputRecord } from '../../kit/records-file/input.ts';
 
-/** Fewer dated records than this say nothing. */
+/** Fewer timestamped records give no meaningful result. */
 const RECORDS_MIN = 500;
 const DATED = /\d{4}[-/]\d{2}[-/]\d{2}[ T](\d{2}):\d{2}/;
 
-/** null where the records have no time of day. */
+/** Returns null if too few records have a time of day. */
 export function peakHourFactor(records: readonly Pick<InputRecord, 'value'>[]): number | null {
   const hours = new Array<number>(24).fill(0);
   let dated = 0;

@@ -102,7 +102,7 @@ test('a machine has a broker for each core, and takes as many times as much, les
   expect(plannedValue('partitions', { ...heavy, cores: 64 }, ofCores(2))).toBe(64);
   // A cluster elsewhere was measured whole.
   expect(plannedValue('machine', { ...PLAN_INPUTS, cores: 8 })).toBe(180e6);
-  expect(planCapacity({ ...PLAN_INPUTS, cores: 8 }, figures).limits.join(' ')).toContain('change nothing here');
+  expect(planCapacity({ ...PLAN_INPUTS, cores: 8 }, figures).limits.join(' ')).toContain('--cores has no effect');
 });
 
 test('disk, memory, partitions and consumers', () => {
@@ -128,7 +128,7 @@ test('every number of a plan says what it is and where it came from', () => {
     if (figure!.label !== 'measured') expect(figure!.source, name).toBeTruthy();
     if (notes !== undefined) expect(notes.label, name).toBe('borrowed');
   }
-  expect(lines.find(({ name }) => name === 'users')!.figure!.source).toBe('as asked');
+  expect(lines.find(({ name }) => name === 'users')!.figure!.source).toBe('specified');
   expect(lines.find(({ name }) => name === 'replicas')!.figure!.source).toBe('default');
   expect(lines.find(({ name }) => name === 'broker-write')!.figure!.label).toBe('measured');
   expect(lines.find(({ name }) => name === 'generator-ceiling')!.figure!.value).toBe(400e6);
@@ -166,9 +166,9 @@ test('a size that was not measured is derived by a line through two that were; n
 
 test('figures that cannot be true are called so', () => {
   const limits = (more: Figures) => planCapacity(EXAMPLE_INPUTS, { ...figures, ...more }).limits.join(' ');
-  expect(limits({})).not.toMatch(/quiet machine|near the generator|disturbed/);
-  expect(limits({ 'ceiling-ratio-1k': measured(1.3, 'ratio') })).toContain('Measure again on a quiet machine');
-  expect(limits({ 'ceiling-ratio-1k': measured(0.9, 'ratio') })).toContain("near the generator's own ceiling");
+  expect(limits({})).not.toMatch(/idle machine|close to the load generator|disturbed/);
+  expect(limits({ 'ceiling-ratio-1k': measured(1.3, 'ratio') })).toContain('Measure again on an idle machine');
+  expect(limits({ 'ceiling-ratio-1k': measured(0.9, 'ratio') })).toContain("close to the load generator's limit");
   expect(limits({ 'p99-at-25-1k': measured(300, 'ms'), 'p99-at-90-1k': measured(20, 'ms') })).toContain('disturbed');
 });
 
@@ -177,7 +177,7 @@ test('a plan made on a busy machine goes by a recorded run, and says so', () => 
   expect(plannedValue('brokers', PLAN_INPUTS, slow)).toBe(3);
   expect(plannedValue('knee', PLAN_INPUTS, slow)).toBe(RECORDED_FIGURES['knee-1k']!.value);
   const { limits, sections } = planCapacity(PLAN_INPUTS, slow);
-  expect(limits.join(' ')).toContain('Other programs used 60 % of this machine');
+  expect(limits.join(' ')).toContain('Other programs used 60 % of the CPUs');
   expect(sections.flatMap(({ lines }) => lines).find(({ name }) => name === 'knee')!.figure).toMatchObject({
     label: 'recorded',
     source: expect.stringContaining('recorded on'),
@@ -196,7 +196,7 @@ test('claims are judged by numbers: other numbers, another verdict', () => {
   expect(of('C80', figures, { ...EXAMPLE_INPUTS, recordBytes: 864 }).verdict).toBe('confirmed');
   expect(of('C80', figures, { ...EXAMPLE_INPUTS, users: 5e6 }).verdict).toBe('refuted');
   expect(of('C81').verdict).toBe('conditional');
-  expect(of('C81').scope).toContain('As written the formula gives 1.95');
+  expect(of('C81').scope).toContain('The formula gives 1.95 as written');
   expect(of('C82').verdict).toBe('conditional');
   expect(of('C83').verdict).toBe('conditional');
   expect(of('C83', { ...figures, 'rss-peak': measured(12e9, 'bytes') }).verdict).toBe('confirmed');

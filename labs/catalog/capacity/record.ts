@@ -15,7 +15,7 @@ export const recorder: LabRecorder<Figures> = {
     const taken = await measureCapacity({
       plan: { ...quick, sizes: quick.sizes.map((size) => ({ ...size, pairs: 5, fractions: [0.25, 0.5, 0.75, 0.9] })) },
       records: (await readInput()).map(({ value }) => value),
-      recordsName: 'records of the input',
+      recordsName: 'input records',
       deadline: Number.POSITIVE_INFINITY,
       progress,
     });

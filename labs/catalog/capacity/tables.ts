@@ -1,4 +1,4 @@
-/** The lab's tables: the plan for the notes' inputs beside the notes, every load that was run, and bytes on disk. */
+/** The lab's tables: the plan for the example, all measurements, and disk usage. */
 
 import type { LoadResult } from '@mqlab/bench/load/run-load.ts';
 import { formatFigure } from '@mqlab/reports/format.ts';
@@ -8,13 +8,13 @@ import type { Plan } from './plan.ts';
 
 export function planTable(plan: Plan): Table {
   return {
-    title: 'The plan for the example of the notes, beside the notes',
+    title: 'The plan for the example, compared with a common rule of thumb',
     columns: [
-      { name: 'What' },
+      { name: 'Quantity' },
       { name: 'Plan', align: 'right' },
       { name: 'Label' },
-      { name: 'Notes', align: 'right' },
-      { name: 'How' },
+      { name: 'Rule of thumb', align: 'right' },
+      { name: 'Source' },
     ],
     rows: plan.sections.flatMap(({ title, lines }) =>
       lines.map(({ words, figure, notes, missing }): TableCell[] => [
@@ -25,7 +25,7 @@ export function planTable(plan: Plan): Table {
         figure === null ? (missing ?? '') : (figure.source ?? ''),
       ]),
     ),
-    note: "The notes' own figures are borrowed from them, whatever stands in the column Label.",
+    note: 'The label describes the value in the Plan column. All rule-of-thumb values are borrowed.',
   };
 }
 
@@ -52,7 +52,7 @@ function loadRow(result: LoadResult, kind: string): TableCell[] {
 
 export function sweepTable(taken: CapacityMeasured): Table {
   const rows = taken.sizes.flatMap(({ pairs, open }) => [
-    ...pairs.map((pair) => loadRow(pair.a, 'ceiling (null sink)')),
+    ...pairs.map((pair) => loadRow(pair.a, 'null sink')),
     ...pairs.map((pair) => loadRow(pair.b, 'maximum')),
     ...open.map(({ fraction, result }) => loadRow(result, `open loop, ${Math.round(fraction * 100)} %`)),
   ]);
@@ -60,7 +60,7 @@ export function sweepTable(taken: CapacityMeasured): Table {
   rows.push(...taken.sweep.map((result) => loadRow(result, 'maximum')));
   if (taken.endToEnd !== null) rows.push(loadRow(taken.endToEnd, 'open loop with a consumer'));
   return withoutConstants(['Producers', 'Replicas'], {
-    title: 'Every load of this run',
+    title: 'All measurements of this run',
     columns: [
       { name: 'Load' },
       { name: 'Record', unit: 'B', align: 'right' },
@@ -68,21 +68,21 @@ export function sweepTable(taken: CapacityMeasured): Table {
       { name: 'Partitions', align: 'right' },
       { name: 'Producers', align: 'right' },
       { name: 'Replicas', align: 'right' },
-      { name: 'Through', unit: 'records/s', align: 'right' },
-      { name: 'Through', unit: 'MB/s', align: 'right' },
+      { name: 'Throughput', unit: 'records/s', align: 'right' },
+      { name: 'Throughput', unit: 'MB/s', align: 'right' },
       { name: 'p50', unit: 'ms', align: 'right' },
       { name: 'p99', unit: 'ms', align: 'right' },
       { name: 'p99.9', unit: 'ms', align: 'right' },
       { name: 'Max', unit: 'ms', align: 'right' },
-      { name: 'Lost or late', align: 'right' },
-      { name: 'Broker', unit: 's per GB', align: 'right' },
+      { name: 'Failed or late', align: 'right' },
+      { name: 'Broker CPU', unit: 's per GB', align: 'right' },
     ],
     rows,
-    note: 'Latencies are of open loops only: in a closed loop they would say how patient the generator is. With acks=0 "through" is what was handed to the socket. One producer and one replica where no column says otherwise.',
+    note: 'Latency is shown only for open loops, because a closed loop hides queueing delay. With acks=0, throughput counts records written to the socket. Runs use one producer and one replica unless a column says otherwise.',
   });
 }
 
-/** Leaves out those of these columns that hold 1 in every row. */
+/** Removes each named column that is 1 in every row. */
 function withoutConstants(names: readonly string[], table: Table): Table {
   const keeps = table.columns.map(({ name }, at) => !names.includes(name) || table.rows.some((row) => row[at] !== 1));
   const kept = <T>(cells: readonly T[]): T[] => cells.filter((_, at) => keeps[at]);
@@ -91,13 +91,13 @@ function withoutConstants(names: readonly string[], table: Table): Table {
 
 export function diskTable(taken: CapacityMeasured): Table {
   return {
-    title: 'What a record takes on disk',
+    title: 'Disk usage per record',
     columns: [
       { name: 'Compression' },
       { name: 'Records', align: 'right' },
-      { name: 'Values', unit: 'B a record', align: 'right' },
-      { name: 'Segments', unit: 'B a record', align: 'right' },
-      { name: 'Indexes', unit: 'B a record', align: 'right' },
+      { name: 'Payload', unit: 'B per record', align: 'right' },
+      { name: 'Segments', unit: 'B per record', align: 'right' },
+      { name: 'Indexes', unit: 'B per record', align: 'right' },
       { name: 'Factor', align: 'right' },
     ],
     rows: taken.disk.map(({ compression, records, valueBytes, logBytes, indexBytes }) => [
@@ -108,6 +108,6 @@ export function diskTable(taken: CapacityMeasured): Table {
       Number((indexBytes / records).toPrecision(2)),
       Number(((logBytes + indexBytes) / valueBytes).toPrecision(3)),
     ]),
-    note: `Values: ${taken.payload}. Compression works on whole batches, so it hangs on what the records have in common.`,
+    note: `Payload: ${taken.payload}. Whole batches are compressed, so the ratio depends on how similar the records are.`,
   };
 }
