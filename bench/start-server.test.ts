@@ -20,7 +20,7 @@ afterAll(async () => {
   for (const pid of leftOver) if (isAlive(pid)) process.kill(pid, 'SIGKILL');
 });
 
-/** A node process with this program. */
+/** Runs this program in a Node.js process. */
 function nodeCommand(program: string, ready: ReadyCondition, limits: Partial<ServerCommand> = {}): ServerCommand {
   return {
     name: 'the tiny server',

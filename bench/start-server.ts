@@ -12,7 +12,7 @@ import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { LIFELINE, requestShutdown } from '@mqlab/core/local-cluster/lifeline.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
-import { endWithThisProcess } from './end-with-this-process.ts';
+import { killOnExit } from './kill-on-exit.ts';
 
 export interface ServerCommand {
   /** The name in error messages. */
@@ -76,7 +76,7 @@ export async function startServer(server: ServerCommand): Promise<RunningServer>
     cwd: server.cwd,
   });
   if (!usesLifeline) child.stdin.destroy();
-  endWithThisProcess(child);
+  killOnExit(child);
   const output = new Output([child.stdout, child.stderr]);
   const closed = new Promise((resolve) => child.once('close', resolve));
   const ended = new Promise<string>((resolve) => {

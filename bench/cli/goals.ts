@@ -48,7 +48,7 @@ async function goals(flags: GoalsFlags, writeReports: ReportWriter): Promise<voi
   if (flags.against !== undefined) needSources('bench goals --against');
   const against = flags.against === undefined ? undefined : await commitOf(flags.against);
   const { runGoals } = await import('../goals/run-goals.ts');
-  const { goalWords, lostWords } = await import('../goals/report.ts');
+  const { formatGoal, formatLostGoals } = await import('../goals/report.ts');
   const progress = new Progress();
   const quick = flags.quick === true;
   const partFlags = flags.part.map((name) => ` --part ${name}`).join('');
@@ -68,7 +68,7 @@ async function goals(flags: GoalsFlags, writeReports: ReportWriter): Promise<voi
   });
   progress.clear();
   for (const line of lines) {
-    const { what, workload, goal, ours, ratios } = goalWords(line);
+    const { what, workload, goal, ours, ratios } = formatGoal(line);
     if (flags.json) {
       const { unit, value, reached } = line;
       console.log(
@@ -86,7 +86,7 @@ async function goals(flags: GoalsFlags, writeReports: ReportWriter): Promise<voi
     } else if (line.reached !== 'not measured' || flags.part.length === 0)
       console.log(`${line.reached.padEnd(13)} ${what}: ${ours}${ratios === '–' ? '' : `, ${ratios}`}  [${goal}]`);
   }
-  const lost = lostWords(lines);
+  const lost = formatLostGoals(lines);
   if (lost !== null && !flags.json) console.log(lost);
   for (const failure of failures) process.stderr.write(`${failure}\n`);
   await writeReports(flags.out, { runs: [data] });

@@ -6,7 +6,7 @@ import { kafkaToolsMissing } from '../peers/kafka/tools.ts';
 import type { Peer } from '../peers/peer.ts';
 import { measureCeilings, nullSink } from './ceiling.ts';
 import { measureComparison } from './compare.ts';
-import { measureNeutral, toolSettings } from './neutral.ts';
+import { measureWithTools, toolSettings } from './performance-tools.ts';
 import { Recorder } from './recorder.ts';
 import { compareRunData } from './report.ts';
 import { findSystems, type Skipped } from './session.ts';
@@ -52,7 +52,7 @@ async function compare(options: RunCompareOptions, touched: string): Promise<Ben
     } else {
       const records = NEUTRAL_RECORDS[size];
       const setting = { pairs, records, recordBytes: 1024, endToEndRecords: END_TO_END_RECORDS[size] };
-      await measureNeutral({ systems: [nullSink, ...systems], ...setting, progress }, recorder, failures);
+      await measureWithTools({ systems: [nullSink, ...systems], ...setting, progress }, recorder, failures);
     }
     await measureCeilings({ workloads, pairs: Math.min(pairs, 3), progress }, recorder, failures);
   }

@@ -9,7 +9,7 @@ const of = (system: string, values: readonly number[]): Sample[] =>
   values.map((value, pair) => ({ ...base, system, version: '1', pair, value }));
 
 test('the ratio is taken pair by pair, not between medians', () => {
-  // Medians 20 and 10; pair by pair 1, 4, 2.
+  // The medians are 20 and 10. The per-round ratios are 1, 4 and 2.
   const samples = [...of('mqlab', [10, 40, 20]), ...of('kafka', [10, 10, 10])];
   const [mqlab, kafka] = figuresOf(samples);
   expect(mqlab).toMatchObject({ system: 'mqlab', median: 20, min: 10, max: 40, pairs: 3, ratioToKafka: 2 });

@@ -2,7 +2,7 @@
 import { randomFillSync } from 'node:crypto';
 import type { LoadTarget } from '../load/peer-load.ts';
 import type { Peer, PeerDriver, PeerTopic, RunningPeer } from '../peers/peer.ts';
-import { keepScratch, removeScratch, scratchFolder } from '../scratch-folder.ts';
+import { keepScratch, removeScratch, scratchDirectory } from '../scratch-directory.ts';
 
 /** A peer that is installed on this machine. */
 export interface System {
@@ -56,7 +56,7 @@ export class Session {
 
   /** @param givenDir A data directory that the caller reuses across sessions. */
   static async open(system: System, flushBeforeAck: boolean, givenDir?: string): Promise<Session> {
-    const dataDir = givenDir ?? scratchFolder(`bench-${system.peer.name}`);
+    const dataDir = givenDir ?? scratchDirectory(`bench-${system.peer.name}`);
     const { default: driver } = (await import(system.peer.driver.href)) as { default: PeerDriver };
     try {
       const running = await system.peer.start({ dataDir, flushBeforeAck });
@@ -134,3 +134,6 @@ export class Session {
     }
   }
 }
+
+/** @deprecated Use keepScratch(scratchDirectory(name)). */
+export const newDataDir = (name: string): string => keepScratch(scratchDirectory(`bench-${name}`));

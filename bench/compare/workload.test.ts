@@ -6,7 +6,7 @@ import { loadWorkload, parseCompareWorkload, shortened, workloadNames } from './
 
 const base = loadWorkload('records-1k');
 
-test('every workload of the room is complete, and named as its file', () => {
+test('every built-in workload is valid and named like its file', () => {
   expect(workloadNames()).toContain('steady-10k');
   for (const name of workloadNames()) expect(loadWorkload(name).name).toBe(name);
 });

@@ -11,7 +11,8 @@ import { extname } from 'node:path';
 import { decodeText } from '@mqlab/core/cli/kit/text-file.ts';
 import { KEYS, type Keys } from '../load/partition-chooser.ts';
 import type { PeerLoadSetting } from '../load/peer-load.ts';
-import { ACKS, WorkloadError } from '../load/workload.ts';
+import { ACKS } from '../load/workload.ts';
+import { among, type Check, checkProperties, integer, integerOr, WorkloadError } from '../load/workload-checks.ts';
 
 export interface CompareWorkload {
   /** Lowercase letters, digits and hyphens. */
@@ -55,30 +56,6 @@ export interface CompareWorkload {
   readonly drainMsMax: number;
 }
 
-interface Check {
-  readonly allowed: string;
-  readonly holds: (value: unknown) => boolean;
-}
-
-function whole(min: number, max: number): Check {
-  return {
-    allowed: `an integer from ${min} to ${max}`,
-    holds: (value) => Number.isInteger(value) && (value as number) >= min && (value as number) <= max,
-  };
-}
-
-function among(values: readonly string[]): Check {
-  return {
-    allowed: values.map((value) => JSON.stringify(value)).join(', '),
-    holds: (value) => values.includes(value as string),
-  };
-}
-
-function wholeOrMax(min: number, max: number): Check {
-  const number = whole(min, max);
-  return { allowed: `${number.allowed}, or "max"`, holds: (value) => value === 'max' || number.holds(value) };
-}
-
 function listOf(each: Check, countMax: number): Check {
   return {
     allowed: `a list of at most ${countMax} items, each ${each.allowed}`,
@@ -94,46 +71,33 @@ const PROPERTIES: Readonly<Record<keyof CompareWorkload, Check>> = {
     holds: (value) => typeof value === 'string' && /^[a-z][a-z0-9-]*$/.test(value),
   },
   about: { allowed: 'a non-empty string', holds: (value) => typeof value === 'string' && value !== '' },
-  topics: whole(1, 10_000),
-  partitions: whole(1, 10_000),
-  replicationFactor: whole(1, 1),
-  recordBytes: whole(8, 1_000_000),
+  topics: integer(1, 10_000),
+  partitions: integer(1, 10_000),
+  replicationFactor: integer(1, 1),
+  recordBytes: integer(8, 1_000_000),
   keys: among(KEYS),
   acks: among(ACKS),
   flushBeforeAck: { allowed: 'true, false', holds: (value) => typeof value === 'boolean' },
-  batchBytes: whole(1, 1_000_000),
-  lingerMs: whole(0, 10_000),
-  producers: whole(1, 64),
-  consumers: whole(0, 64),
-  outstandingBytesMax: whole(1, 1_000_000_000),
-  recordsPerSecond: wholeOrMax(1, RATE_MAX),
-  loadPercents: listOf(whole(1, 100), 10),
-  equalRates: listOf(whole(1, RATE_MAX), 10),
-  backlogBytes: whole(0, 100_000_000_000),
-  systemWarmupMs: whole(0, 600_000),
-  warmupMs: whole(0, 600_000),
-  measureMs: whole(1, 3_600_000),
-  drainMsMax: whole(0, 600_000),
+  batchBytes: integer(1, 1_000_000),
+  lingerMs: integer(0, 10_000),
+  producers: integer(1, 64),
+  consumers: integer(0, 64),
+  outstandingBytesMax: integer(1, 1_000_000_000),
+  recordsPerSecond: integerOr('max', 1, RATE_MAX),
+  loadPercents: listOf(integer(1, 100), 10),
+  equalRates: listOf(integer(1, RATE_MAX), 10),
+  backlogBytes: integer(0, 100_000_000_000),
+  systemWarmupMs: integer(0, 600_000),
+  warmupMs: integer(0, 600_000),
+  measureMs: integer(1, 3_600_000),
+  drainMsMax: integer(0, 600_000),
 };
 
 /** The limit on partitions over all topics. */
 const PARTITIONS_MAX = 20_000;
 
 export function parseCompareWorkload(value: unknown, origin: string): CompareWorkload {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new WorkloadError(`${origin}: a workload must be a JSON object`);
-  const given = value as Readonly<Record<string, unknown>>;
-  const known = Object.keys(PROPERTIES);
-  for (const name of Object.keys(given))
-    if (!known.includes(name))
-      throw new WorkloadError(`${origin}: unknown property ${name}; known: ${known.join(', ')}`);
-  for (const [name, check] of Object.entries(PROPERTIES)) {
-    if (!Object.hasOwn(given, name))
-      throw new WorkloadError(`${origin}: ${name} is missing; allowed: ${check.allowed}`);
-    if (!check.holds(given[name]))
-      throw new WorkloadError(`${origin}: ${name} ${JSON.stringify(given[name])}; allowed: ${check.allowed}`);
-  }
-  const workload = given as unknown as CompareWorkload;
+  const workload = checkProperties<CompareWorkload>(value, PROPERTIES, origin);
   const all = workload.topics * workload.partitions;
   if (all > PARTITIONS_MAX)
     throw new WorkloadError(`${origin}: topics × partitions is ${all}; allowed: at most ${PARTITIONS_MAX}`);

@@ -9,7 +9,8 @@ const costs = (broker: number, generator: number) => ({
 test('by the model all cores take what the generator leaves them', () => {
   expect(speedupByModel(8, costs(2, 0))).toBe(8);
   expect(speedupByModel(2, costs(2, 0.5))).toBeCloseTo(1.6);
-  // A generator that costs as much as the broker takes half of the machine, and has a core of its own beside a single broker.
+  // A generator that costs as much as the broker uses half of the machine. With a single broker, it has a separate
+  // core.
   expect(speedupByModel(2, costs(1, 1))).toBe(1);
   expect(speedupByModel(1, costs(2, 1))).toBe(1);
 });

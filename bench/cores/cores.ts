@@ -16,12 +16,12 @@ import { Worker } from 'node:worker_threads';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { withMemoryAtHand } from '../load/memory-reserve.ts';
+import { withPrefaultedMemory } from '../load/memory-reserve.ts';
 import { usageOfAll } from '../load/process-usage.ts';
 import { compared, interleaved, type Pair } from '../measure/rounds.ts';
 import { type Spread, spreadOf } from '../measure/statistics.ts';
 import { type CoreBroker, type CoresProcess, startCores } from '../peers/mqlab/cores-process.ts';
-import { removeScratch, scratchFolder } from '../scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
 import type { FramesReport, FramesTask } from './frames-worker.ts';
 
 export interface CoresOptions {
@@ -63,14 +63,14 @@ const RECORD_BYTES = 1024;
 export async function measureCores(options: CoresOptions): Promise<CoresMeasured> {
   const missing = platformLacks('proc');
   if (missing !== null) throw new Error(`Cannot compare the CPU time of brokers: ${missing}`);
-  const dataDir = scratchFolder('cores');
+  const dataDir = scratchDirectory('cores');
   options.progress('starting one broker per core');
   const cores = await startCores(join(dataDir, 'data'), { 'log.segment.delete.delay.ms': '0' });
   try {
     const { brokers } = cores;
     const run = async (on: readonly CoreBroker[], text: string): Promise<Run> => {
       options.progress(text);
-      return withMemoryAtHand(() => produce(cores, on, options));
+      return withPrefaultedMemory(() => produce(cores, on, options));
     };
     await run(brokers, 'warming up');
     const pairs = await interleaved(

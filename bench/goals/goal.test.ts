@@ -6,7 +6,7 @@ import { type Goal, judge } from './goal.ts';
 import { GOALS } from './goals.ts';
 import { beyondSession } from './parts/failover.ts';
 import { eventsPerSecond } from './parts/simulation.ts';
-import { goalsRunData, goalWords, lostWords } from './report.ts';
+import { formatGoal, formatLostGoals, goalsRunData } from './report.ts';
 
 const goal: Goal = {
   what: 'start',
@@ -48,13 +48,13 @@ test('a goal is lost only where the other revision reaches it in the same rounds
     beside([300], []),
   ];
   expect(lost.against).toEqual({ system: 'abc1234', reached: 'reached', isLost: true });
-  expect(lostWords([lost, won])).toBe(
+  expect(formatLostGoals([lost, won])).toBe(
     'Goals measured for both revisions: 2. This revision reaches 1, and abc1234 reaches 1. Lost: start.',
   );
-  expect(lostWords([won, slowMachine, alone])).toMatch(
+  expect(formatLostGoals([won, slowMachine, alone])).toMatch(
     /: 2\. This revision reaches 1, and abc1234 reaches 0\. Lost: none/,
   );
-  expect(lostWords([alone, judge(goal, of('mqlab', [1]))])).toBeNull();
+  expect(formatLostGoals([alone, judge(goal, of('mqlab', [1]))])).toBeNull();
 });
 
 test('a ratio to another peer than Kafka', () => {
@@ -65,7 +65,7 @@ test('a ratio to another peer than Kafka', () => {
   };
   const line = judge(flush, [...of('mqlab', [40, 50]), ...of('rabbitmq-quorum', [10, 10]), ...of('kafka', [20, 20])]);
   expect(line.reached).toBe('reached');
-  expect(goalWords(line).ratios).toBe('4.50 (4.00 to 5.00) × rabbitmq-quorum; 2.25 (2.00 to 2.50) × kafka');
+  expect(formatGoal(line).ratios).toBe('4.50 (4.00 to 5.00) × rabbitmq-quorum; 2.25 (2.00 to 2.50) × kafka');
 });
 
 test('each row of the goals says what it demands, and the run data of a table without samples are whole', () => {
@@ -91,7 +91,7 @@ test('each row of the goals says what it demands, and the run data of a table wi
   expect(page.match(/Not reached: .*/g)).toEqual([expect.stringMatching(/start\. See there\.md for the profile/)]);
 });
 
-test('what other rooms measure is read from their data', () => {
+test('parses the output of the failover and simulator runs', () => {
   const campaigns = { campaigns: [{ kills: [{ gapsMs: [3200, 3900] }, { gapsMs: [] }, { gapsMs: [2900] }] }] };
   expect(beyondSession(JSON.stringify(campaigns), 3000)).toEqual([900, -100]);
   expect(eventsPerSecond('{"eventsPerSecond": 12.5}')).toBe(12.5);

@@ -1,5 +1,5 @@
 /** The performance goals. `parts/` collects their samples. */
-import { NEUTRAL, NEUTRAL_LARGE_BATCHES } from '../compare/neutral.ts';
+import { NEUTRAL, NEUTRAL_LARGE_BATCHES } from '../compare/performance-tools.ts';
 import { START_UP } from '../compare/start-up.ts';
 import type { Demand, Goal } from './goal.ts';
 

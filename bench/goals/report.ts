@@ -31,7 +31,7 @@ export function goalsRunData(report: GoalsReport): BenchRunData {
   const settings: Record<string, string> = { rounds: String(report.pairs), ...report.settings };
   for (const { peer } of systems) settings[`system ${peer.name}`] = peer.settings.join('; ');
   const chart = ratioChart(lines);
-  const lost = lostWords(lines);
+  const lost = formatLostGoals(lines);
   return {
     schema: benchRunSchema,
     kind: 'compare',
@@ -84,7 +84,7 @@ function goalTable(lines: readonly GoalLine[]): Table {
       { name: 'workload' },
     ],
     rows: lines.map((line): TableCell[] => {
-      const { what, workload, goal, ours, others, ratios } = goalWords(line);
+      const { what, workload, goal, ours, others, ratios } = formatGoal(line);
       const verdicts = line.against === undefined ? [line.reached] : [line.reached, line.against.reached];
       return [what, ...verdicts.map((text) => ({ text, tone: TONES[text] })), goal, ours, ratios, others, workload];
     }),
@@ -92,7 +92,7 @@ function goalTable(lines: readonly GoalLine[]): Table {
 }
 
 /** Summarizes the comparison with the other revision. Returns null if no goal was measured for both. */
-export function lostWords(lines: readonly GoalLine[]): string | null {
+export function formatLostGoals(lines: readonly GoalLine[]): string | null {
   const both = lines.filter(
     ({ reached, against }) => against !== undefined && ![reached, against.reached].includes('not measured'),
   );
@@ -113,7 +113,7 @@ export interface GoalWords {
 }
 
 /** Formats one row of the table. */
-export function goalWords({ goal, unit, value, peers, ratios, demands }: GoalLine): GoalWords {
+export function formatGoal({ goal, unit, value, peers, ratios, demands }: GoalLine): GoalWords {
   const quantity = (spread: Spread): string => withRange(spread, (each) => formatQuantity(each, unit));
   return {
     what: goal.what,
@@ -160,3 +160,9 @@ function ratioChart(lines: readonly GoalLine[]): BarChart | null {
     ],
   };
 }
+
+/** @deprecated Use formatGoal. */
+export const goalWords = formatGoal;
+
+/** @deprecated Use formatLostGoals. */
+export const lostWords = formatLostGoals;

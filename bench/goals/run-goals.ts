@@ -1,7 +1,7 @@
 /** Implements `mqlab bench goals`: runs the parts and evaluates the goals. */
 
 import type { BenchRunData } from '@mqlab/reports/run-data.ts';
-import { toolSettings } from '../compare/neutral.ts';
+import { toolSettings } from '../compare/performance-tools.ts';
 import { Recorder } from '../compare/recorder.ts';
 import { findSystems, type Skipped, type System } from '../compare/session.ts';
 import { withMemoryReserve } from '../load/memory-reserve.ts';

@@ -11,7 +11,7 @@ import { Session, type System } from '../compare/session.ts';
 import { firstAcknowledgedMs } from '../compare/start-up.ts';
 import { processUsage } from '../load/process-usage.ts';
 import type { PeerTopic } from '../peers/peer.ts';
-import { scratchFolder } from '../scratch-folder.ts';
+import { scratchDirectory } from '../scratch-directory.ts';
 import { printComparison } from './print-comparison.ts';
 
 const { values: flags } = parseArgs({
@@ -33,7 +33,7 @@ interface Place {
 
 async function placeOf(system: System): Promise<Place> {
   if (topicCount === 0) return { system, folder: null, topic: null };
-  const folder = scratchFolder(`bench-${system.peer.name}`);
+  const folder = scratchDirectory(`bench-${system.peer.name}`);
   const session = await Session.open(system, false, folder);
   const topics = await session.newTopics(topicCount, PARTITIONS_PER_TOPIC);
   await session.close(true);

@@ -14,7 +14,7 @@ test('batches get offsets without a gap, and an answer is whole batches within i
   expect(held.append(Buffer.concat([batch(2), batch(3)]))).toBe(0);
   expect(held.append(batch(1))).toBe(5);
   expect(held.nextOffset).toBe(6);
-  // One at least, however few bytes are asked for.
+  // At least one batch is returned, however small the limit.
   expect(held.from(3, 1)).toHaveLength(batch(3).length);
   const all = held.from(0, 100_000)!;
   expect(all).toHaveLength(batch(2).length + batch(3).length + batch(1).length);

@@ -97,7 +97,7 @@ export async function withMemoryReserve<T>(run: (touched: string) => Promise<T>)
 }
 
 /** Wraps a measurement in which a server writes. Outside `withMemoryReserve`, it only runs the measurement. */
-export function withMemoryAtHand<T>(window: () => Promise<T>): Promise<T> {
+export function withPrefaultedMemory<T>(window: () => Promise<T>): Promise<T> {
   return reserve === null ? window() : reserve.during(window);
 }
 
@@ -134,3 +134,6 @@ function systemMemory(): Memory | null {
     cachedBytes: () => Number(/^Cached:\s+(\d+)/m.exec(readFileSync('/proc/meminfo', 'latin1'))?.[1] ?? 0) * 1024,
   };
 }
+
+/** @deprecated Use withPrefaultedMemory. */
+export const withMemoryAtHand = withPrefaultedMemory;

@@ -2,9 +2,7 @@ import { fc, test as propertyTest } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
 import { OpenLoop, type OpenLoopResult } from './open-loop.ts';
 
-/**
- * A sink in virtual time: answers a record `serviceMs` after it came, except that nothing is answered while it stalls. Time moves in steps of 1 ms.
- */
+/** A sink in simulated time, in steps of 1 ms. It acknowledges each record after `serviceMs`, except during a stall. */
 interface Sink {
   readonly serviceMs: number;
   readonly stallFromMs: number;
@@ -43,13 +41,13 @@ function drive(sink: Sink, setting: Setting): { result: OpenLoopResult; mostOpen
 
 test('a stall is in the latency of every record that was due meanwhile, sent or not: no coordinated omission', () => {
   const sink = { serviceMs: 1, stallFromMs: 500, stallUntilMs: 1_500 };
-  // Room for ten: a generator that only timed what it could send would report ten slow records of two thousand.
+  // Only ten can be outstanding. Timing from the actual send would report ten slow records out of two thousand.
   const { result, mostOpen } = drive(sink, { ratePerSecond: 1_000, forMs: 2_000, outstandingMax: 10, untilMs: 60_000 });
   expect(mostOpen).toBe(10);
   expect(result.due).toBe(2_000);
   expect(result.latencies.count).toBe(2_000);
   const latency = result.latencies.summary()!;
-  // A thousand records were due in the second of the stall, evenly: the median of all is where the quick ones end, and p99 near its whole length.
+  // Half of the records were due during the one-second stall, so the p99 is close to its whole length.
   expect(latency.p99Ms).toBeGreaterThan(900);
   expect(latency.maxMs).toBeGreaterThan(990);
   expect(latency.p50Ms).toBeGreaterThan(1);

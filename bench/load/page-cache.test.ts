@@ -4,16 +4,16 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statfsSyn
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
-import { cacheSegments, forgetSegments } from './page-cache.ts';
+import { cacheSegments, evictSegments } from './page-cache.ts';
 
 const KIB = 1024;
-/** EXT4_SUPER_MAGIC, as statfs says it. */
+/** EXT4_SUPER_MAGIC from statfs. */
 const EXT4 = 0xef53;
-/** Not in the folder for temporary files, which may lie in memory. */
+/** Avoids the temporary directory, which may be a tmpfs. */
 const folder = mkdtempSync(join(fileURLToPath(new URL('../../node_modules/', import.meta.url)), '.page-cache-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Of the file, in the page cache; null where no program says so. */
+/** Returns the file's bytes in the page cache, or null if no tool reports them. */
 function residentBytes(path: string): number | null {
   const { status, stdout } = spawnSync('fincore', ['--bytes', '--noheadings', '--output', 'RES', path], {
     encoding: 'utf8',
@@ -27,12 +27,12 @@ test('segments leave the page cache but for their ends and come back, other file
   const [segment, index] = ['0.log', '0.index'].map((name) => join(folder, 't-0', name)) as [string, string];
   for (const path of [segment, index])
     for (let at = 0; at < bytes.length; at += 16 * KIB) appendFileSync(path, bytes.subarray(at, at + 16 * KIB));
-  await forgetSegments(folder);
+  await evictSegments(folder);
   const resident = [residentBytes(segment), residentBytes(index)];
   cacheSegments(folder);
   const cached = residentBytes(segment);
   expect(readFileSync(segment).equals(bytes)).toBe(true);
-  await expect(forgetSegments(null)).resolves.toBeUndefined();
+  await expect(evictSegments(null)).resolves.toBeUndefined();
   if (resident[0] === null) context.skip('no fincore program says what is in the page cache');
   if (statfsSync(folder).type !== EXT4) context.skip('only on ext4 is it known how much of a file goes');
   expect(resident[0]).toBeLessThan(200 * KIB);

@@ -31,7 +31,7 @@ export function writeBack(): Promise<void> {
  * Flushes dirty pages, and evicts the log segments under `dataDir` except for their ends. `dataDir` is null for a
  * remote server.
  */
-export async function forgetSegments(dataDir: string | null): Promise<void> {
+export async function evictSegments(dataDir: string | null): Promise<void> {
   await writeBack();
   const evict = posix()?.evict ?? null;
   if (evict === null || dataDir === null) return;
@@ -71,3 +71,6 @@ function eachSegment(dataDir: string, use: (fd: number) => void): void {
     }
   }
 }
+
+/** @deprecated Use evictSegments. */
+export const forgetSegments = evictSegments;

@@ -10,7 +10,7 @@ import type { Payload } from '../payload.ts';
 import type { PeerTopic } from '../peers/peer.ts';
 import { Latencies, type LatencySummary } from './latency.ts';
 import { LoadThread } from './load-thread.ts';
-import { withMemoryAtHand } from './memory-reserve.ts';
+import { withPrefaultedMemory } from './memory-reserve.ts';
 import { monotonicMs } from './monotonic.ts';
 import type { Keys } from './partition-chooser.ts';
 import { type ProcessUsage, usageOfAll } from './process-usage.ts';
@@ -64,7 +64,7 @@ const SILENCE_MS_MAX = 10_000;
 const WATCH_MS = 5;
 
 export function loadPeer(target: LoadTarget, setting: PeerLoadSetting, payload: Payload): Promise<PeerLoadResult> {
-  return withMemoryAtHand(() => load(target, setting, payload));
+  return withPrefaultedMemory(() => load(target, setting, payload));
 }
 
 async function load(target: LoadTarget, setting: PeerLoadSetting, payload: Payload): Promise<PeerLoadResult> {

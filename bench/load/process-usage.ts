@@ -57,7 +57,7 @@ export function ownThreadSeconds(): number | null {
 }
 
 /** Returns the bytes that these processes have read from disk, or null if that is unavailable. */
-export function deviceBytesRead(pids: readonly number[]): number | null {
+export function diskBytesRead(pids: readonly number[]): number | null {
   try {
     const of = (pid: number): number =>
       Number(/^read_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'latin1'))![1]);
@@ -82,3 +82,6 @@ export function usageOfAll(pids: readonly number[]): ProcessUsage | null {
   }
   return total;
 }
+
+/** @deprecated Use diskBytesRead. */
+export const deviceBytesRead = diskBytesRead;

@@ -38,7 +38,7 @@ test('a closed loop has a throughput and no latency', async () => {
   expect(result.latency).toBeNull();
 });
 
-test('processor time and memory of a process of this machine', () => {
+test('CPU time and memory of a process of this machine', () => {
   const usage = processUsage(sink.pid);
   if (process.platform === 'linux') expect(usage!.rssBytesPeak).toBeGreaterThan(1e6);
   expect(processUsage(undefined)).toBeNull();
@@ -61,7 +61,7 @@ test('payloads: exact sizes, no value like another, the same for a seed', () => 
 });
 
 test('a workload is refused by the name of what is wrong', () => {
-  expect(() => parseWorkload({ ...short, acks: '2' }, 'x')).toThrow('x: acks "2"; allowed: 0, 1, all');
+  expect(() => parseWorkload({ ...short, acks: '2' }, 'x')).toThrow('x: acks "2"; allowed: "0", "1", "all"');
   expect(() => parseWorkload({ ...short, colour: 1 }, 'x')).toThrow('unknown property colour');
   expect(() => parseWorkload({ ...short, recordsPerSecond: 0 }, 'x')).toThrow('or "max"');
   expect(() => parseWorkload([], 'x')).toThrow('a JSON object');

@@ -10,7 +10,7 @@ import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import { batchesIn, CODECS, RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
 import { RecordBatchBuilder } from '@mqlab/core/protocol/record-batch-builder.ts';
 import { crc32c } from '@node-rs/crc32';
-import { removeScratch, scratchFolder } from '../scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
 
 /** One operation that is timed. */
 export interface MicroTask {
@@ -137,7 +137,7 @@ const APPEND_SEGMENT_BYTES = 64 * 1024 * 1024;
 
 /** Creates two logs in a temporary directory, one for appends and one for lookups. */
 function logTasks(batch: Buffer): { readonly list: readonly MicroTask[]; close(): void } {
-  const directory = scratchFolder('micro');
+  const directory = scratchDirectory('micro');
   const ports = realPorts();
   const open = (name: string): Log =>
     new Log({

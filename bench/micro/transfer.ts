@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { measureRounds } from '../measure/rounds.ts';
-import { removeScratch, scratchFolder } from '../scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
 import type { Usage } from './transfer-server.ts';
 
 /**
@@ -18,8 +18,6 @@ export interface TransferSample {
   readonly bytesPerSecond: number;
   /** The server's CPU seconds per 10^9 bytes. */
   readonly cpuSecondsPerGb: number;
-  /** The same for the reader, which copies the data from the socket and discards it. */
-  readonly readerCpuSecondsPerGb: number;
   readonly bytesBySendfile: number;
   readonly bytesByCopy: number;
 }
@@ -40,7 +38,7 @@ export async function measureTransfer(
   options: TransferOptions,
   progress: (text: string) => void,
 ): Promise<TransferPair[]> {
-  const folder = scratchFolder('transfer');
+  const folder = scratchDirectory('transfer');
   const path = join(folder, 'random.bytes');
   writeFileSync(path, randomBytesOf(options.fileBytes));
   const servers: TransferServer[] = [];
@@ -116,7 +114,6 @@ class TransferServer {
     const before = await this.usage();
     this.received = 0;
     this.wanted = fileBytes;
-    const readerBefore = process.cpuUsage();
     const startedAt = performance.now();
     const done = new Promise<void>((resolve) => {
       this.whenReceived = resolve;
@@ -124,12 +121,10 @@ class TransferServer {
     this.socket.write(Buffer.of(1));
     await done;
     const seconds = (performance.now() - startedAt) / 1000;
-    const { user, system } = process.cpuUsage(readerBefore);
     const after = await this.usage();
     return {
       bytesPerSecond: fileBytes / seconds,
       cpuSecondsPerGb: (after.cpuMicros - before.cpuMicros) / 1e6 / (fileBytes / 1e9),
-      readerCpuSecondsPerGb: (user + system) / 1e6 / (fileBytes / 1e9),
       bytesBySendfile: after.bytesBySendfile - before.bytesBySendfile,
       bytesByCopy: after.bytesByCopy - before.bytesByCopy,
     };

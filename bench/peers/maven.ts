@@ -14,9 +14,9 @@ export type Jars = { readonly classpath: string } | { readonly missing: string }
 
 /** @param pom `bench/peers/NAME/pom.xml`, where NAME is the argument of `bench install`. */
 export function findJars(pom: URL): Jars {
-  const folder = jarFolder(pom);
-  return existsSync(folder)
-    ? { classpath: join(folder, '*') }
+  const directory = jarDirectory(pom);
+  return existsSync(directory)
+    ? { classpath: join(directory, '*') }
     : {
         missing: `its jars are not installed. Run: npx mqlab bench install ${basename(dirname(fileURLToPath(pom)))}`,
       };
@@ -24,21 +24,21 @@ export function findJars(pom: URL): Jars {
 
 /** Downloads the jars unless they are installed. Rejects with Maven's output. */
 export async function installJars(pom: URL, print: (line: string) => void): Promise<void> {
-  const folder = jarFolder(pom);
-  if (!existsSync(folder)) {
-    print(`Downloading ${basename(folder)} with Maven`);
-    const partial = `${folder}.partial-${process.pid}`;
+  const directory = jarDirectory(pom);
+  if (!existsSync(directory)) {
+    print(`Downloading ${basename(directory)} with Maven`);
+    const partial = `${directory}.partial-${process.pid}`;
     mkdirSync(partial, { recursive: true });
     try {
       const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${partial}`, '-DincludeScope=runtime'];
       await run('mvn', ['-q', '-B', '-f', fileURLToPath(pom), ...goal]);
-      renameSync(partial, folder);
+      renameSync(partial, directory);
     } finally {
       rmSync(partial, { recursive: true, force: true });
     }
   }
-  const count = readdirSync(folder).filter((name) => name.endsWith('.jar')).length;
-  print(`Installed ${count} jars in ${folder}`);
+  const count = readdirSync(directory).filter((name) => name.endsWith('.jar')).length;
+  print(`Installed ${count} jars in ${directory}`);
 }
 
 /** Returns the value of `<NAME.version>` in the pom. */
@@ -48,7 +48,7 @@ export function pomVersion(pom: URL, name: string): string {
   return found[1]!;
 }
 
-function jarFolder(pom: URL): string {
+function jarDirectory(pom: URL): string {
   const text = readFileSync(pom, 'utf8');
   const hash = createHash('sha256').update(text).digest('hex').slice(0, 16);
   const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache');
@@ -58,12 +58,12 @@ function jarFolder(pom: URL): string {
 function run(command: string, args: readonly string[]): Promise<void> {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
-    let said = '';
+    let output = '';
     for (const stream of [child.stdout, child.stderr])
-      stream.setEncoding('utf8').on('data', (text: string) => void (said = (said + text).slice(-2000)));
+      stream.setEncoding('utf8').on('data', (text: string) => void (output = (output + text).slice(-2000)));
     child.once('error', (error) => reject(new Error(`Cannot run ${command}: ${error.message}`)));
     child.once('close', (code) =>
-      code === 0 ? resolve() : reject(new Error(`${command} exited with code ${code}:\n${said}`)),
+      code === 0 ? resolve() : reject(new Error(`${command} exited with code ${code}:\n${output}`)),
     );
   });
 }

@@ -1,5 +1,7 @@
-// What every peer and its driver must do, with the real server: nothing lost, nothing twice, order kept in a partition (where the system does), and what was confirmed survives a killed server.
-// Servers take seconds to start: these tests run when MQLAB_PEERS=1 asks for them; MQLAB_PEERS=NAME,NAME asks for some.
+// The contract of every peer and driver, against the real server: no loss, no duplicates, order within a partition
+// where the system promises it, and durability after a kill.
+//
+// Servers take seconds to start, so these tests need MQLAB_PEERS=1, or MQLAB_PEERS=NAME,NAME for some peers.
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,13 +12,13 @@ import { PEERS } from './peers.ts';
 const asked = process.env.MQLAB_PEERS ?? '';
 const names = asked === '1' ? PEERS.map(({ name }) => name) : asked.split(',');
 const consumeMsMax = 30_000;
-/** Nothing more is expected; what comes within this time comes twice. */
+/** How long to wait for duplicates after the last expected message. */
 const quietMs = 200;
-/** These store what is on the way together in any order. */
+/** These systems can store concurrent requests in any order. */
 const unordered: ReadonlySet<string> = new Set(['rocketmq']);
 /**
- * How old topics are at least when the server is killed. RabbitMQ 3.10 answers the declaration of a quorum queue before it wrote down where the queue's log is: killed at once,
- * it comes back with a queue that cannot be consumed, whatever was confirmed.
+ * The minimum age of topics when the server is killed. RabbitMQ 3.10 confirms the declaration of a quorum queue before
+ * it records where the queue's log is. After an immediate kill, that queue cannot be consumed.
  */
 const topicAgeMs = 4_000;
 
@@ -104,7 +106,7 @@ async function produce(
   });
   const confirmed = Array.from({ length: count }, (_, i) => {
     const partition = i % topic.partitions;
-    // The longest are beyond what one byte of length says.
+    // The longest values need more than one length byte.
     const text = `${topic.name} ${partition} ${from + i} ${'x'.repeat((i % 10) * 100)}`;
     sent[partition]!.push(text);
     return new Promise<void>((resolve, reject) =>
@@ -116,7 +118,7 @@ async function produce(
   return sent;
 }
 
-/** Two consumers, each with its share, until `count` messages came. */
+/** Reads `count` messages with two consumers that split the partitions. */
 async function consume(driver: PeerDriver, server: RunningPeer, topic: PeerTopic, count: number): Promise<Values> {
   const got: string[][] = Array.from({ length: topic.partitions }, () => []);
   let left = count;

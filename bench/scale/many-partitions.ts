@@ -19,7 +19,7 @@ export function topicsFor(partitions: number): number {
 }
 
 /** Creates the topics with indexes from `from` up to `count`. */
-export async function makeTopics(bootstrap: string, count: number, from = 0): Promise<void> {
+export async function createTopics(bootstrap: string, count: number, from = 0): Promise<void> {
   const admin = new Admin(commandPorts(), { 'bootstrap.servers': bootstrap });
   const names = topicNames(count, from);
   for (let at = 0; at < names.length; at += TOPICS_AT_ONCE) {
@@ -76,3 +76,6 @@ export async function acknowledgeOne(bootstrap: string, topic: string): Promise<
   await producer.send({ topic, key: null, value: VALUE });
   await producer.close();
 }
+
+/** @deprecated Use createTopics. */
+export const makeTopics = createTopics;

@@ -12,9 +12,9 @@ import { registerCleanup } from '../cleanup/cleanups.ts';
 import { type ClusterAccess, ClusterResources } from '../cleanup/cluster-resources.ts';
 import { processUsage } from '../load/process-usage.ts';
 import { measureRounds } from '../measure/rounds.ts';
-import { removeScratch, scratchFolder } from '../scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
 import { QuietConnections } from './connections.ts';
-import { createOwnTopics, makeTopics, topicNames } from './many-partitions.ts';
+import { createOwnTopics, createTopics, topicNames } from './many-partitions.ts';
 import type { ScalePlan } from './scale-plan.ts';
 import { SpreadLoad, type SpreadSample } from './spread-load.ts';
 import { ManyPartitions, type PartitionsSample } from './starts.ts';
@@ -81,7 +81,7 @@ async function measureStarts(plan: ScalePlan, progress: (text: string) => void):
 
 /** Runs one broker per topic count, with one of them under load at a time. */
 async function measureThroughput(plan: ScalePlan, progress: (text: string) => void): Promise<ScaleData['throughput']> {
-  const folder = scratchFolder('scale');
+  const folder = scratchDirectory('scale');
   const nodes = new Map<number, TimedNode>();
   const load = new SpreadLoad();
   try {
@@ -89,7 +89,7 @@ async function measureThroughput(plan: ScalePlan, progress: (text: string) => vo
       progress(`creating ${topics} topics`);
       const node = await startTimed(join(folder, String(topics)));
       nodes.set(topics, node);
-      await makeTopics(node.bootstrap, topics);
+      await createTopics(node.bootstrap, topics);
     }
     return await measureRounds(plan.topics, { rounds: plan.rounds, warmupRounds: 1 }, (topics, { label }) => {
       progress(`throughput with ${topics} topics, ${label}`);
@@ -132,13 +132,13 @@ async function measureGrowing(
 }
 
 async function measureConnections(plan: ScalePlan, progress: (text: string) => void): Promise<ConnectionsSample[]> {
-  const folder = scratchFolder('scale');
+  const folder = scratchDirectory('scale');
   const load = new SpreadLoad();
   const quiet = new QuietConnections();
   const samples: ConnectionsSample[] = [];
   const node = await startTimed(join(folder, 'data'));
   try {
-    await makeTopics(node.bootstrap, 1);
+    await createTopics(node.bootstrap, 1);
     const topics = topicNames(1);
     await load.run(node, topics, plan);
     for (let round = 0; round < plan.rounds; round++) {

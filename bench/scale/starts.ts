@@ -6,8 +6,8 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeScratch, scratchFolder } from '../scratch-folder.ts';
-import { acknowledgeOne, countRecords, makeTopics, topicNames, topicsFor, writeToEach } from './many-partitions.ts';
+import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
+import { acknowledgeOne, countRecords, createTopics, topicNames, topicsFor, writeToEach } from './many-partitions.ts';
 import { PARTITIONS_PER_TOPIC, type ScalePlan } from './scale-plan.ts';
 import { type IdleCost, idleCost, startTimed, type TimedNode } from './timed-node.ts';
 
@@ -36,14 +36,14 @@ export class ManyPartitions {
   private constructor(partitions: number) {
     this.partitions = partitions;
     this.topics = topicNames(topicsFor(partitions));
-    this.folder = scratchFolder('scale');
+    this.folder = scratchDirectory('scale');
   }
 
   static async make(partitions: number): Promise<ManyPartitions> {
     const made = new ManyPartitions(partitions);
     const node = await startTimed(made.dataDir);
     try {
-      await makeTopics(node.bootstrap, made.topics.length);
+      await createTopics(node.bootstrap, made.topics.length);
       await made.write(node);
     } finally {
       await node.stop();

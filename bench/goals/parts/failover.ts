@@ -5,10 +5,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { removeScratch, scratchFolder } from '../../scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
 import { FAILOVER } from '../goals.ts';
 import { only, type Part } from '../part.ts';
-import { runNode } from './own-process.ts';
+import { runNode } from './run-node.ts';
 
 const SESSION_MS = 3_000;
 const MINUTES = { full: 1, quick: 0.1 };
@@ -25,7 +25,7 @@ export const failover: Part = {
   async run({ systems, isQuick, recorder, failures, progress }) {
     const size = isQuick ? 'quick' : 'full';
     const [mqlab] = only(systems, 'mqlab');
-    const directory = scratchFolder('goals');
+    const directory = scratchDirectory('goals');
     const out = join(directory, 'failover.json');
     progress(`${FAILOVER}: killing leaders for ${MINUTES[size]} min, ${PARTITIONS[size]} partitions`);
     try {

@@ -1,7 +1,7 @@
 /** The parts of `bench goals`, in running order. Those that are most sensitive to earlier load come first. */
 import { measureCeilings, nullRelay, nullSink } from '../../compare/ceiling.ts';
 import { measureStartUps, measureWorkload } from '../../compare/compare.ts';
-import { measureNeutral } from '../../compare/neutral.ts';
+import { measureWithTools } from '../../compare/performance-tools.ts';
 import type { System } from '../../compare/session.ts';
 import { type CompareWorkload, loadWorkload, shortened } from '../../compare/workload.ts';
 import { kafkaToolsMissing } from '../../peers/kafka/tools.ts';
@@ -50,7 +50,7 @@ const tools: Part = {
     }
     const records = TOOL_RECORDS[isQuick ? 'quick' : 'full'];
     const setting = { pairs, records, recordBytes: 1024, endToEndRecords: 0, progress };
-    await measureNeutral({ systems: [nullSink, ...only(systems, 'mqlab', 'kafka')], ...setting }, recorder, failures);
+    await measureWithTools({ systems: [nullSink, ...only(systems, 'mqlab', 'kafka')], ...setting }, recorder, failures);
   },
 };
 

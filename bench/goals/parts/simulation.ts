@@ -5,7 +5,7 @@ import { measureRounds } from '../../measure/rounds.ts';
 import { MQLAB_LAUNCHER } from '../../peers/mqlab/server-process.ts';
 import { SIMULATION } from '../goals.ts';
 import { only, type Part } from '../part.ts';
-import { runNode } from './own-process.ts';
+import { runNode } from './run-node.ts';
 
 const PLANS = { full: 100, quick: 5 };
 const SIM_MS_MAX = 180_000;

@@ -4,7 +4,7 @@ import { Session, type System } from '../../compare/session.ts';
 import { firstAcknowledgedMs, rehearseStart } from '../../compare/start-up.ts';
 import { measureRounds } from '../../measure/rounds.ts';
 import type { PeerTopic } from '../../peers/peer.ts';
-import { removeScratch, scratchFolder } from '../../scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
 import { START_WITH_PARTITIONS } from '../goals.ts';
 import { only, type Part } from '../part.ts';
 
@@ -27,7 +27,7 @@ export const startWithPartitions: Part = {
     try {
       for (const system of only(systems, 'mqlab', 'kafka')) {
         progress(`${START_WITH_PARTITIONS}: ${system.peer.name}, creating partitions`);
-        const dataDir = scratchFolder(`bench-${system.peer.name}`);
+        const dataDir = scratchDirectory(`bench-${system.peer.name}`);
         dirs.push(dataDir);
         const session = await Session.open(system, false, dataDir);
         try {

@@ -16,7 +16,7 @@
 
 import { Session, type System } from '../../compare/session.ts';
 import { type CompareWorkload, loadWorkload, producerSetting, shortened } from '../../compare/workload.ts';
-import { forgetSegments } from '../../load/page-cache.ts';
+import { evictSegments } from '../../load/page-cache.ts';
 import { loadPeer } from '../../load/peer-load.ts';
 import { inRound, measureRounds, type Round } from '../../measure/rounds.ts';
 import { randomTextPayload } from '../../payload.ts';
@@ -88,7 +88,7 @@ async function measureCounts(
   for (const count of inRound(counts, pair)) {
     progress(`topics: ${system.peer.name}, ${count}, ${label}`);
     rates.set(count, await rateOver(topics.slice(0, count), session, workload));
-    await forgetSegments(session.dataDir);
+    await evictSegments(session.dataDir);
   }
   if (isWarmup) return;
   for (const [count, rate] of rates) {

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { randomTextPayload, valuesOf } from '../../payload.ts';
-import { removeScratch, scratchFolder } from '../../scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
 import { kafkaClasspath } from './classpath.ts';
 
 export interface ProducerPerformance {
@@ -49,7 +49,7 @@ export async function producerPerformance(options: {
   readonly settings: Readonly<Record<string, string>>;
 }): Promise<ProducerPerformance> {
   const { address, topic, records, warmupRecords, recordBytes, settings } = options;
-  const folder = scratchFolder('payload');
+  const folder = scratchDirectory('payload');
   try {
     const file = join(folder, 'records.txt');
     writeFileSync(file, valuesOf(randomTextPayload(recordBytes, PAYLOAD_SEED)).join('\n'));

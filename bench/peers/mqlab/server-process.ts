@@ -3,7 +3,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
-import { removeScratch, scratchFolder } from '../../scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
 import { type ServerCommand, startServer } from '../../start-server.ts';
 
 export interface ServerProcess {
@@ -44,7 +44,7 @@ export async function startBroker(
   settings: Readonly<Record<string, string>> = {},
   launcher = MQLAB_LAUNCHER,
 ): Promise<ServerProcess> {
-  const dataDir = scratchFolder('load');
+  const dataDir = scratchDirectory('load');
   const remove = (): void => removeScratch(dataDir);
   try {
     const server = await startUnderLoad({ name: 'mqlab', ...brokerCommand(dataDir, settings, launcher) });

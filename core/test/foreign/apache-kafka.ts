@@ -2,7 +2,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { type KafkaSettings, nodeSettings, startKafkaNode } from '@mqlab/bench/peers/kafka/node.ts';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { freePorts } from '../../local-cluster/free-ports.ts';
 
 export interface ApacheKafka {
@@ -23,7 +23,7 @@ export async function startApacheKafka(
   template?: string,
   ports?: { readonly port: number; readonly controllerPort: number },
 ): Promise<ApacheKafka> {
-  const dir = scratchFolder('kafka');
+  const dir = scratchDirectory('kafka');
   const dataDir = join(dir, 'data');
   if (template !== undefined) cpSync(template, dataDir, { recursive: true });
   const [port, controllerPort] = ports === undefined ? await freePorts(2) : [ports.port, ports.controllerPort];

@@ -20,7 +20,7 @@ import { median } from '@mqlab/bench/measure/statistics.ts';
 import { recordPayload } from '@mqlab/bench/payload.ts';
 import { type CoresProcess, startCores } from '@mqlab/bench/peers/mqlab/cores-process.ts';
 import { startNullSink } from '@mqlab/bench/peers/mqlab/server-process.ts';
-import { watchOthers } from './others-at-work.ts';
+import { watchBackgroundLoad } from './background-load.ts';
 
 export interface MeasurePlan {
   readonly sizes: readonly {
@@ -111,7 +111,7 @@ export async function measureCapacity(options: MeasureOptions): Promise<Capacity
   const { plan, progress, commandConfig, topicPrefix } = options;
   const loadAverage = os.loadavg()[0] ?? 0;
   progress('starting one broker per core');
-  const othersBusy = watchOthers();
+  const othersBusy = watchBackgroundLoad();
   const dataDir = options.bootstrap === undefined ? mkdtempSync(join(os.tmpdir(), 'mqlab-capacity-')) : null;
   const removeData = (): void => {
     if (dataDir !== null) rmSync(dataDir, { recursive: true, force: true });

@@ -11,7 +11,7 @@ import { peakHourFactor } from './peak-hour.ts';
 import { planCapacity } from './plan.ts';
 import { RECORDED_FIGURES } from './recorded.ts';
 
-/** Invented figures of a broker that takes 200,000 records/s of 1 KiB and 1,000,000 of 100 B. */
+/** Invented results for a broker that accepts 200,000 records/s of 1 KiB and 1,000,000 of 100 B. */
 const figures: Figures = {
   'record-bytes-1k': { value: 1024, unit: 'bytes', label: 'given' },
   'max-records-1k': measured(200_000, 'records/s'),
@@ -40,14 +40,14 @@ function plannedValue(name: string, inputs = EXAMPLE_INPUTS, from: Figures = fig
   return found!.figure!.value;
 }
 
-test('the formula of the notes, exactly: 1.8 brokers at 20 MB/s, 3 only with the bracket rounded up', () => {
+test('the rule of thumb: 1.8 brokers at 20 MB/s, 3 only with the bracket rounded up', () => {
   const exact = ruleOfThumb({ ...EXAMPLE_INPUTS, recordBytes: 1000 });
   expect(exact.recordsPerSecond).toBeCloseTo(1157.407, 3);
   expect(exact.bytesPerSecond).toBeCloseTo(1_157_407, 0);
   expect(exact.peakBytesPerSecond).toBeCloseTo(23_148_148, 0);
   expect(exact.diskBytes).toBeCloseTo(857.142857e9, -6);
   expect(exact.brokersBracketUp).toBe(3);
-  // With the 20 MB/s that the notes round to.
+  // With the usual rounding to 20 MB/s.
   const rounded = ruleOfThumb({ ...EXAMPLE_INPUTS, recordBytes: 864 });
   expect(rounded.peakBytesPerSecond).toBeCloseTo(20e6, 0);
   expect(rounded.brokers).toBeCloseTo(1.8, 6);
@@ -58,9 +58,9 @@ test('a broker is planned with what it keeps up with, not with its maximum', () 
   expect(plannedValue('broker-planned')).toBe(108e6);
   const slow = { ...figures, 'knee-1k': measured(50e6, 'bytes/s') };
   expect(plannedValue('broker-planned', PLAN_INPUTS, slow)).toBe(30e6);
-  // Peak 23.7 MB/s × 3 / 50 + 23.7 × 3 / 500 = 1.56 at their knee; at 60 % that is 3, and one more to lose one.
+  // Peak 23.7 MB/s × 3 / 50 + 23.7 × 3 / 500 = 1.56 fully loaded machines. At 60 % that is 3, plus one spare.
   expect(plannedValue('brokers', PLAN_INPUTS, slow)).toBe(4);
-  // Another size: its maximum by the line, and the share of it that the nearest size kept up with.
+  // For another size, the interpolated maximum times the share sustained at the nearest size.
   const share = 180 / 204.8;
   expect(plannedValue('knee', { ...PLAN_INPUTS, recordBytes: 100 })).toBeCloseTo(100e6 * share, -2);
   const { 'knee-1k': _knee, ...without } = figures;
@@ -82,7 +82,7 @@ test('the plan is for Kafka: three replicas, controllers apart, heap and page ca
 test('brokers: throughput and safety are kept apart', () => {
   expect(plannedValue('brokers-by-throughput')).toBe(1);
   expect(plannedValue('brokers')).toBe(3);
-  // Twenty times the peak: 474 MB/s × 2 / 180 + 474 × 2 / 500 = 5.27 + 1.9 … busy; / 0.6 → 12; one more to lose one.
+  // Twenty times the peak: 474 MB/s × 2 / 180 + 474 × 2 / 500 = 5.27 + 1.9. At 60 % that is 12, plus one spare.
   const heavy = { ...EXAMPLE_INPUTS, peakFactor: 400 };
   const peak = (1e8 * 1024 * 400) / DAY_SECONDS;
   const busy = (peak * 2) / 180e6 + (peak * 2) / 500e6;
@@ -95,12 +95,12 @@ test('a machine has a broker for each core, and takes as many times as much, les
   const ofCores = (cores: number, from: Figures = figures) => ({ ...from, cores: measured(cores, 'count') });
   expect(plannedValue('machine', PLAN_INPUTS, ofCores(1))).toBe(180e6);
   expect(plannedValue('machine', PLAN_INPUTS, ofCores(8))).toBeCloseTo(180e6 * 7.2, 0);
-  // 948 MB/s at the peak: 948 / 180 + 948 / 500 = 7.2 cores at their knee. One machine of eight, busy to 60 %, is not enough.
+  // 948 MB/s at peak: 948 / 180 + 948 / 500 = 7.2 fully loaded cores. One eight-core machine at 60 % is not enough.
   const heavy = { ...PLAN_INPUTS, replicas: 1, peakFactor: 800 };
   const machines = (cores: number) => plannedValue('brokers', { ...heavy, cores }, ofCores(2));
   expect([machines(1), machines(8), machines(64)]).toEqual([12, 2, 1]);
   expect(plannedValue('partitions', { ...heavy, cores: 64 }, ofCores(2))).toBe(64);
-  // A cluster elsewhere was measured whole.
+  // An external cluster is measured as whole machines.
   expect(plannedValue('machine', { ...PLAN_INPUTS, cores: 8 })).toBe(180e6);
   expect(planCapacity({ ...PLAN_INPUTS, cores: 8 }, figures).limits.join(' ')).toContain('--cores has no effect');
 });
@@ -112,7 +112,7 @@ test('disk, memory, partitions and consumers', () => {
   expect(plannedValue('kept', { ...EXAMPLE_INPUTS, compression: 'zstd' })).toBeCloseTo(102.4e9 * 0.2 * 2 * 3, -3);
   expect(plannedValue('page-cache')).toBeCloseTo(((23_703_703.7 * 2) / 3) * 300, -3);
   expect(plannedValue('consumers')).toBe(1);
-  // 23,148/s at the peak, 10 ms each: 100/s a consumer, busy to 60 %.
+  // 23,148 records/s at peak. At 10 ms each, a consumer handles 100 per second, and is planned at 60 %.
   const slow = { ...EXAMPLE_INPUTS, consumerMsPerRecord: 10 };
   expect(plannedValue('consumers', slow)).toBe(Math.ceil(23_148.148 / 60));
   expect(plannedValue('partitions', slow)).toBe(386);
@@ -184,7 +184,7 @@ test('a plan made on a busy machine goes by a recorded run, and says so', () => 
   });
   const quiet = { ...slow, 'others-per-core': measured(0.05, 'ratio') };
   expect(plannedValue('knee', PLAN_INPUTS, quiet)).toBe(5e6);
-  // A cluster elsewhere: what it did stands, with the warning.
+  // An external cluster keeps its own results, with the warning.
   const { 'rss-peak': _peak, ...elsewhere } = slow;
   expect(plannedValue('knee', PLAN_INPUTS, elsewhere)).toBe(5e6);
 });

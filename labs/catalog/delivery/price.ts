@@ -9,7 +9,7 @@
 import { join } from 'node:path';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import { QUICK_TRANSACTIONS } from '../../kit/application/group-settings.ts';
@@ -45,7 +45,7 @@ export async function measurePrice(context: FigureContext): Promise<{
   readonly price: readonly PriceRow[];
 }> {
   const target = await context.open('local', QUICK_TRANSACTIONS);
-  const folder = scratchFolder('delivery');
+  const folder = scratchDirectory('delivery');
   try {
     const driver = openDriver('mqlab', target.app('price').ports, target.bootstrap);
     const admin = await driver.admin();

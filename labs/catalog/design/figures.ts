@@ -8,7 +8,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import type { Files } from '@mqlab/core/ports/files.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
@@ -56,7 +56,7 @@ export async function designFigures({ profile, input }: FigureContext): Promise<
 }
 
 async function rateOf({ open, elect }: Design, input: FigureContext['input']): Promise<number> {
-  const folder = scratchFolder('design');
+  const folder = scratchDirectory('design');
   try {
     const names = elect === undefined ? ['queue'] : ['queue-1', 'queue-2', 'queue-3'];
     const queues = new Map<string, Queue>();

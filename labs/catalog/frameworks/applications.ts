@@ -8,7 +8,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 
 export const FRAMEWORKS = {
   spring: 'Spring Boot',
@@ -40,7 +40,7 @@ interface Report {
 
 export async function runApplications(frameworks: readonly Framework[]): Promise<readonly Shown[]> {
   if (!existsSync(RUNNER) || !existsSync(join(TOP, FOLDER))) return [];
-  const folder = scratchFolder('frameworks');
+  const folder = scratchDirectory('frameworks');
   try {
     const report = join(folder, 'report.json');
     const folders = frameworks.map((name) => `${FOLDER}/${name}`);

@@ -4,7 +4,7 @@ import { kafkaClasspath } from '@mqlab/bench/peers/kafka/classpath.ts';
 import { startKafkaCluster } from '@mqlab/bench/peers/kafka/cluster.ts';
 import { startRabbitmqCluster } from '@mqlab/bench/peers/rabbitmq/cluster.ts';
 import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { clientVersion } from '../../kit/drivers/versions.ts';
 import { openTarget } from '../../kit/targets/open-target.ts';
@@ -85,7 +85,7 @@ async function judged(cluster: Closing): Promise<Outage> {
 }
 
 async function inFolder<T>(use: (dataDir: string) => Promise<T>): Promise<T> {
-  const dataDir = scratchFolder('high-availability');
+  const dataDir = scratchDirectory('high-availability');
   try {
     return await use(dataDir);
   } finally {

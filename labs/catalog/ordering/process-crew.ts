@@ -10,7 +10,7 @@ import { once } from 'node:events';
 import { closeSync, openSync, readSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { requestShutdown } from '@mqlab/core/local-cluster/lifeline.ts';
 import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import type { Answer } from '../../kit/drivers/driver.ts';
@@ -88,7 +88,7 @@ export class ProcessCrew implements Crew {
   }
 
   constructor(plan: OrderingPlan, setup: Setup, context: RunContext, observer: Observer, events: CrewEvents) {
-    this.#folder = scratchFolder('ordering');
+    this.#folder = scratchDirectory('ordering');
     this.#plan = plan;
     this.#setup = setup;
     this.#context = context;
@@ -133,7 +133,8 @@ export class ProcessCrew implements Crew {
     const member: Member = {
       child,
       exited: once(child, 'exit').then(([code]) => {
-        if (typeof code === 'number' && code !== 0) this.#failure ??= new Error(`${name} exited with code ${code}\n${log}`);
+        if (typeof code === 'number' && code !== 0)
+          this.#failure ??= new Error(`${name} exited with code ${code}\n${log}`);
       }),
       tail: new Tail(path),
       journal: new RecordingJournal(name, recorder, this.#observer, this.#events),

@@ -6,7 +6,7 @@
 
 import { open } from '@mqlab/bench/peers/rabbitmq/amqp-driver.ts';
 import { startRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { MESSAGES } from './simulate.ts';
 
 export const RABBIT_WAYS = ['queue', 'fanout', 'stream'] as const;
@@ -26,7 +26,7 @@ const READERS = [0, 1, 2] as const;
 type Connection = Awaited<ReturnType<typeof open>>['connection'];
 
 export async function showRabbitmq(): Promise<Readonly<Record<RabbitWay, RabbitShown>>> {
-  const dataDir = scratchFolder('two-models');
+  const dataDir = scratchDirectory('two-models');
   const server = await startRabbitmq(dataDir);
   try {
     const { connection } = await open(server.address);

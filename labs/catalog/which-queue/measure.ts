@@ -12,7 +12,7 @@ import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { median } from '@mqlab/bench/measure/statistics.ts';
 import type { Peer } from '@mqlab/bench/peers/peer.ts';
 import { PEERS } from '@mqlab/bench/peers/peers.ts';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import type { Profile } from '../../kit/lab.ts';
 import { within } from './bound.ts';
 import { measureCrash } from './crash.ts';
@@ -69,8 +69,7 @@ const PLANS: Readonly<Record<Profile, Plan>> = {
     ownOnly: false,
   },
 };
-const QUICK_ONLY =
-  'the quick profile measures only mqlab, and --profile full measures every installed system';
+const QUICK_ONLY = 'the quick profile measures only mqlab, and --profile full measures every installed system';
 /** Of each part of a system but the topics, which have bounds of their own. */
 const PART_MS_MAX = 120_000;
 const OUT_BEFORE = 'the system failed earlier';
@@ -193,7 +192,7 @@ class SystemRun {
   }
 
   async crash(): Promise<void> {
-    const dataDir = scratchFolder(`bench-${this.system.peer.name}`);
+    const dataDir = scratchDirectory(`bench-${this.system.peer.name}`);
     try {
       this.crashed = await measureCrash({
         peer: this.system.peer,

@@ -11,7 +11,7 @@
  */
 
 import { Session, type System } from '@mqlab/bench/compare/session.ts';
-import { forgetSegments } from '@mqlab/bench/load/page-cache.ts';
+import { evictSegments } from '@mqlab/bench/load/page-cache.ts';
 import type { PeerLoadResult } from '@mqlab/bench/load/peer-load.ts';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import type { PeerTopic } from '@mqlab/bench/peers/peer.ts';
@@ -162,7 +162,7 @@ export async function openPlace(system: System, plan: TopicsPlan): Promise<Place
       await loadTopics(session, topics, 'max', { warmupMs: 0, measureMs: plan.warmupMs });
     },
     window: async (count) => {
-      if (plan.forgets) await forgetSegments(session.dataDir);
+      if (plan.forgets) await evictSegments(session.dataDir);
       return loadTopics(session, topics.slice(0, count), 'max', plan.window);
     },
     close: () => {

@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { openSqlite } from './sqlite-file.ts';
 
 test('a new file is empty, and no commit makes its log longer', () => {
-  const folder = scratchFolder('sqlite');
+  const folder = scratchDirectory('sqlite');
   const database = openSqlite(join(folder, 'new.db'), 'NORMAL');
   onTestFinished(() => {
     database.close();

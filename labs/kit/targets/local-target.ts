@@ -7,7 +7,7 @@
  */
 
 import { join } from 'node:path';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { newId } from '@mqlab/core/controller/controller.ts';
 import { type ClusterNode, formatLogDir } from '@mqlab/core/local-cluster/cluster-layout.ts';
 import type { Clock } from '@mqlab/core/ports/clock.ts';
@@ -42,7 +42,7 @@ const CANNOT: readonly Ability[] = ['power-cut', 'pause-app', 'clock-skew'];
 export async function openLocalTarget(settings: TargetSettings): Promise<Target> {
   const ports = realPorts();
   const shape = { brokers: settings.brokers ?? 1, controllers: settings.controllers ?? 0 };
-  const data = scratchFolder('lab');
+  const data = scratchDirectory('lab');
   const network = await LocalNetwork.open(shape, newId(ports.random));
   const { layout } = network;
   const isSole = layout.nodes.length === 1;

@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { WasmDatabase } from './sqlite.ts';
 
 test('the WebAssembly SQLite uses a write-ahead log, and get() leaves no statement running', () => {
-  const directory = scratchFolder('sqlite');
+  const directory = scratchDirectory('sqlite');
   const database = new WasmDatabase(join(directory, 'test.db'));
   onTestFinished(() => {
     database.close();

@@ -9,7 +9,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { endWithThisProcess } from '@mqlab/bench/end-with-this-process.ts';
+import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
 import { watchCommits } from '../../../kit/application/commit-watch.ts';
 import { CLIENT_NAMES, type ClientName } from '../../../kit/drivers/driver.ts';
 import type { Target } from '../../../kit/targets/target.ts';
@@ -57,7 +57,7 @@ export async function measureFirstCommits(target: Target): Promise<FirstCommits>
   const pipe = async (): Promise<void> => {
     const topic = topicOf('kcat');
     const child = spawn('kcat', kcatArguments(target.bootstrap, topic, topic), { stdio: ['ignore', 'pipe', 'ignore'] });
-    endWithThisProcess(child);
+    killOnExit(child);
     createInterface({ input: child.stdout! }).on('line', () => {
       if (!got.has(topic)) got.set(topic, performance.now());
     });

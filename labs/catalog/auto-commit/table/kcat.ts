@@ -6,7 +6,7 @@
 
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { endWithThisProcess } from '@mqlab/bench/end-with-this-process.ts';
+import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
 import type { Crew, Post } from './crew.ts';
 
 export const KCAT = {
@@ -27,7 +27,7 @@ export function startKcat(bootstrap: string, post: Post, workMs: number): Crew {
   const child = spawn('kcat', kcatArguments(bootstrap, topic, group), {
     stdio: ['ignore', 'pipe', 'ignore'],
   });
-  endWithThisProcess(child);
+  killOnExit(child);
   const queue: number[] = [];
   let isGoing = false;
   let isGone = false;

@@ -11,7 +11,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { endWithThisProcess } from '@mqlab/bench/end-with-this-process.ts';
+import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { flightsOf } from '../../../kit/application/flights.ts';
 import { type AdminDriver, CLIENT_NAMES, type ClientName, type ProducerDriver } from '../../../kit/drivers/driver.ts';
@@ -138,7 +138,7 @@ function startCrew(bootstrap: string, client: ClientName, strike: Strike, all: R
   const child = spawn(process.execPath, ['--no-warnings', main, JSON.stringify(settings)], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
-  endWithThisProcess(child);
+  killOnExit(child);
   createInterface({ input: child.stdout! }).on('line', (line) => {
     // What a killed process had written is in the pipe still: it happened.
     const told = JSON.parse(line) as Told;

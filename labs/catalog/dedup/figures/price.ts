@@ -9,7 +9,7 @@
 import { join } from 'node:path';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import { flightsOf } from '../../../kit/application/flights.ts';
@@ -55,7 +55,7 @@ export async function measurePrice(
   options: Readonly<Record<string, string>>,
   roundMs: number,
 ): Promise<Price> {
-  const folder = scratchFolder('dedup');
+  const folder = scratchDirectory('dedup');
   const benches: Bench[] = [];
   let name = '';
   try {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import type { ClientDriver } from '../../../kit/drivers/driver.ts';
 import { openDriver } from '../../../kit/drivers/open-driver.ts';
@@ -28,7 +28,7 @@ export async function measurePrice(
   target: Target,
   { input, profile }: FigureContext,
 ): Promise<{ readonly figures: Record<string, Figure>; readonly price: readonly PriceRow[] }> {
-  const folder = scratchFolder('expiry');
+  const folder = scratchDirectory('expiry');
   const driver = openDriver('mqlab', target.app('price').ports, target.bootstrap);
   const admin = await driver.admin();
   const database = new DatabaseSync(join(folder, 'source.db'));

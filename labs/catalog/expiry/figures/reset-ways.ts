@@ -6,7 +6,7 @@
 
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { endWithThisProcess } from '@mqlab/bench/end-with-this-process.ts';
+import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
@@ -128,7 +128,7 @@ function kcat(reset: 'earliest' | 'error' | null): ResetWay {
       const child = spawn('kcat', ['-b', bootstrap, ...settings, '-u', '-f', '%o\n', '-G', group, topic], {
         stdio: ['ignore', 'pipe', 'pipe'],
       });
-      endWithThisProcess(child);
+      killOnExit(child);
       const { promise, resolve } = Promise.withResolvers<FirstSeen>();
       let last = '';
       createInterface({ input: child.stdout }).on('line', (line) => {

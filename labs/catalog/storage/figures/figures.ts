@@ -2,7 +2,7 @@
 
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeScratch, scratchFolder } from '@mqlab/bench/scratch-folder.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured } from '../../../kit/figures.ts';
@@ -18,7 +18,7 @@ import { measureTransfers } from './transfer.ts';
 const MEMORY_FILE_SYSTEMS = [0x0102_1994, 0x8584_58f6];
 
 export async function storageFigures({ progress, input, profile }: FigureContext): Promise<LabFigures> {
-  const folder = scratchFolder('storage');
+  const folder = scratchDirectory('storage');
   try {
     progress('lookups with and without an index');
     const lookups = measureLookups(folder, input);

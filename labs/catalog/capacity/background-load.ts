@@ -10,7 +10,7 @@ function busySeconds(): number {
  * The returned function takes the pids that were started for the measurement. Their CPU time and this process's are
  * excluded.
  */
-export function watchOthers(): (pids: readonly (number | undefined)[]) => number {
+export function watchBackgroundLoad(): (pids: readonly (number | undefined)[]) => number {
   const began = performance.now();
   const busyBefore = busySeconds();
   const ownBefore = process.cpuUsage();
@@ -20,3 +20,6 @@ export function watchOthers(): (pids: readonly (number | undefined)[]) => number
     return Math.max(0, busySeconds() - busyBefore - ours) / ((performance.now() - began) / 1000);
   };
 }
+
+/** @deprecated Use watchBackgroundLoad. */
+export const watchOthers = watchBackgroundLoad;

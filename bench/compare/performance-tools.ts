@@ -10,10 +10,10 @@
  */
 
 import { cachedWindow } from '../load/cached-window.ts';
-import { withMemoryAtHand } from '../load/memory-reserve.ts';
+import { withPrefaultedMemory } from '../load/memory-reserve.ts';
 import { cacheSegments, writeBack } from '../load/page-cache.ts';
 import { cpuPer } from '../load/peer-load.ts';
-import { deviceBytesRead, usageOfAll } from '../load/process-usage.ts';
+import { diskBytesRead, usageOfAll } from '../load/process-usage.ts';
 import { measureRounds } from '../measure/rounds.ts';
 import { consumerPerformance, endToEndLatency, producerPerformance } from '../peers/kafka/tools.ts';
 import type { Recorder } from './recorder.ts';
@@ -57,7 +57,7 @@ export function toolSettings(): Record<string, string> {
   );
 }
 
-export async function measureNeutral(options: NeutralOptions, recorder: Recorder, failures: string[]): Promise<void> {
+export async function measureWithTools(options: NeutralOptions, recorder: Recorder, failures: string[]): Promise<void> {
   const sessions = new Map<System, Session>();
   try {
     for (const system of options.systems.filter(({ peer }) => peer.speaksKafka))
@@ -122,7 +122,7 @@ async function produceAndDrain(
   await withTopic(session, async (topic) => {
     const warmupRecords = Math.round(records * WARMUP_SHARE);
     const setting = { address, topic, records, warmupRecords, recordBytes, settings };
-    const [produced, produceCpu] = await withMemoryAtHand(() => measured(() => producerPerformance(setting)));
+    const [produced, produceCpu] = await withPrefaultedMemory(() => measured(() => producerPerformance(setting)));
     add('produce throughput', produced.bytesPerSecond);
     add('produce rate', produced.recordsPerSecond);
     add('produce CPU time per GB', produceCpu.cpuSecondsPerGb);
@@ -136,7 +136,7 @@ async function produceAndDrain(
       {
         bytes: records * recordBytes,
         cache: () => cacheSegments(session.dataDir),
-        deviceBytes: () => deviceBytesRead(pids),
+        deviceBytes: () => diskBytesRead(pids),
       },
       () => measured(() => consumerPerformance({ address, topic, records })),
     );
@@ -169,3 +169,6 @@ async function withTopic(session: Session, use: (topic: string) => Promise<void>
     await session.dropTopics(topics);
   }
 }
+
+/** @deprecated Use measureWithTools. */
+export const measureNeutral = measureWithTools;

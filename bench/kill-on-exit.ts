@@ -13,28 +13,28 @@ import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 const SHELL_PROGRAM = 'while read -r pids; do living=$pids; done; [ -z "$living" ] || kill -9 $living';
 
 const living = new Set<ChildProcess>();
-let toldBy: Socket | null = null;
+let watchdog: Socket | null = null;
 
 function killAll(): void {
   for (const child of living) child.kill('SIGKILL');
 }
 
-export function endWithThisProcess(child: ChildProcess): void {
+export function killOnExit(child: ChildProcess): void {
   if (child.pid === undefined) return;
   // Before the other listeners, so that servers are killed before their directories are deleted.
   if (!process.listeners('exit').includes(killAll)) process.prependListener('exit', killAll);
   living.add(child);
-  tell();
+  updateWatchdog();
   child.once('exit', () => {
     living.delete(child);
-    tell();
+    updateWatchdog();
   });
 }
 
-function tell(): void {
+function updateWatchdog(): void {
   if (!platformHas('posix-shell')) return;
-  toldBy ??= startShell();
-  toldBy.write(`${[...living].map(({ pid }) => pid).join(' ')}\n`);
+  watchdog ??= startShell();
+  watchdog.write(`${[...living].map(({ pid }) => pid).join(' ')}\n`);
 }
 
 function startShell(): Socket {
@@ -48,3 +48,6 @@ function startShell(): Socket {
   input.unref();
   return input;
 }
+
+/** @deprecated Use killOnExit. */
+export const endWithThisProcess = killOnExit;

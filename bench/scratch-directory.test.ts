@@ -5,8 +5,8 @@ import { expect, test } from 'vitest';
 test('a run that ends early takes its folders along', () => {
   const program = `
     import { writeFileSync } from 'node:fs';
-    import { scratchFolder } from ${JSON.stringify(new URL('scratch-folder.ts', import.meta.url))};
-    for (const folder of [scratchFolder('first'), scratchFolder('second')]) {
+    import { scratchDirectory } from ${JSON.stringify(new URL('scratch-folder.ts', import.meta.url))};
+    for (const folder of [scratchDirectory('first'), scratchDirectory('second')]) {
       writeFileSync(folder + '/data', 'bytes');
       console.log(folder);
     }
