@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { startUserCluster, type UserCluster } from '../kit/testing/user-cluster.ts';
+import { startUserCluster, type UserCluster } from '../kit/test/user-cluster.ts';
 import { outputFile } from './output-file.ts';
 
 const LAUNCHER = fileURLToPath(import.meta.resolve('@mqlab/core/cli/mqlab.js'));

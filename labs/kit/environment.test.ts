@@ -3,9 +3,9 @@ import { runBatch } from './engine/campaign-worker.ts';
 import { runScenario } from './engine/run-scenario.ts';
 import { environmentOf } from './environment.ts';
 import type { Scenario } from './lab.ts';
-import { lab } from './testing/toy-lab.ts';
+import { lab } from './test/toy-lab.ts';
 
-const module = new URL('./testing/toy-lab.ts', import.meta.url).href;
+const module = new URL('./test/toy-lab.ts', import.meta.url).href;
 /** The target reads the file first: that it is told of it says that the name came through. */
 const commandConfig = '/there/is/no.properties';
 const bootstrap = '127.0.0.1:1';

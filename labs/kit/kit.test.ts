@@ -10,7 +10,7 @@ import { Recorder } from './history/history.ts';
 import { canonicalJson, historyHash, historyText, parseHistory } from './history/history-text.ts';
 import { readInput } from './records-file/input.ts';
 import { loadLab } from './registry.ts';
-import { lab as toy } from './testing/toy-lab.ts';
+import { lab as toy } from './test/toy-lab.ts';
 import { concludeClaim, decide, exitCodeOf, verdictLine } from './verdict.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'mqlab-kit-'));

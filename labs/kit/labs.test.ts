@@ -12,7 +12,7 @@ import { runReplay } from './engine/run-replay.ts';
 import type { Lab, Scenario, Variant } from './lab.ts';
 import { nameInput } from './records-file/input.ts';
 import { labNames, loadLab } from './registry.ts';
-import { findBroken, input, planNumber, simulate, violationsIn } from './testing/simulated-plans.ts';
+import { findBroken, input, planNumber, simulate, violationsIn } from './test/simulated-plans.ts';
 import { coverageOf, decide } from './verdict.ts';
 
 /** What so many plans do not break is too rare to be shown. */

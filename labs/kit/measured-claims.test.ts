@@ -8,7 +8,7 @@ import type { Lab } from './lab.ts';
 import type { MeasuredClaim } from './measured-claim.ts';
 import { atLeast, atMost } from './noise.ts';
 import { labNames, loadLab } from './registry.ts';
-import { type Change, VALUES } from './testing/flipped-values.ts';
+import { type Change, VALUES } from './test/flipped-values.ts';
 import { concludeRows, exitCodeOf, verdictLine } from './verdict.ts';
 
 type Claim = MeasuredClaim<never>;

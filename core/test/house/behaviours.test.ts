@@ -1,13 +1,12 @@
-// The list of wire behaviours (`../behaviours/README.md`) and the tests that name them hold each other: no line without a test, no test of a behaviour that
-// is not listed. A title begins with the ids: `W12 what is shown`; unit tests beside the code count as those over the wire do. Every bug that other brokers
-// had has its test, too.
+// Every behavior listed in `../behaviours/README.md` has a test, and every tested behavior is listed. A test title starts
+// with the ids of its behaviors, such as `W12`. Each known bug of other brokers also has a test.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 
 const core = fileURLToPath(new URL('../..', import.meta.url));
-const ROOMS = ['broker', 'groups', 'transactions', 'test/behaviours', 'test/bad-input', 'test/foreign'];
+const DIRECTORIES = ['broker', 'groups', 'transactions', 'test/behaviours', 'test/bad-input', 'test/foreign'];
 
 const BUGS: readonly [bug: string, title: RegExp][] = [
   ['no auto-create', /^W9 auto-create/],
@@ -26,10 +25,10 @@ const BUGS: readonly [bug: string, title: RegExp][] = [
 
 function titles(): string[] {
   const found: string[] = [];
-  for (const room of ROOMS) {
-    for (const name of readdirSync(join(core, room), { recursive: true, encoding: 'utf8' })) {
+  for (const directory of DIRECTORIES) {
+    for (const name of readdirSync(join(core, directory), { recursive: true, encoding: 'utf8' })) {
       if (!name.endsWith('.test.ts')) continue;
-      const source = readFileSync(join(core, room, name), 'utf8');
+      const source = readFileSync(join(core, directory, name), 'utf8');
       for (const [, title] of source.matchAll(/['"`](W\d+ [^\n]*?)['"`],? *[(\n{a]/g)) found.push(title!);
     }
   }

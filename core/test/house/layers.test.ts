@@ -1,11 +1,10 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { addressesOf, importsOf, isTest, type SourceFile, sourceFiles, targetOf } from './source-files.ts';
+import { addressesOf, importsOf, isTest, ROOT, type SourceFile, sourceFiles, targetOf } from './source-files.ts';
 
-/**
- * The floors of the house: who may know whom. Dependencies run down only, so a room can be read, tested and changed with nothing
- * but the rooms below it.
- */
-const ROOMS: Readonly<Record<string, readonly string[]>> = {
+/** The modules of core, each with the modules that it may import. */
+const MODULES: Readonly<Record<string, readonly string[]>> = {
   ports: [],
   protocol: [],
   config: [],
@@ -35,6 +34,7 @@ const ROOMS: Readonly<Record<string, readonly string[]>> = {
   client: ['ports', 'protocol', 'security', 'rpc'],
   'local-cluster': ['ports', 'security', 'broker'],
   'sim-cluster': ['ports', 'protocol', 'rpc', 'log', 'controller', 'broker', 'client', 'local-cluster'],
+  'sim-replicas': ['ports', 'protocol', 'rpc', 'log', 'controller', 'replica', 'broker'],
   testing: ['ports', 'controller', 'broker', 'client', 'local-cluster'],
   cli: [
     'ports',
@@ -54,10 +54,10 @@ const ROOMS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** The same within `broker/`, of the rooms on its ground. */
-const ROOMS_OF_BROKER: Readonly<Record<string, readonly string[]>> = { config: [], quotas: ['config'] };
+/** The same for the lowest modules within `broker/`. */
+const BROKER_MODULES: Readonly<Record<string, readonly string[]>> = { config: [], quotas: ['config'] };
 
-/** Packages: labs → bench → core; labs, bench → reports. That holds for what is imported, now or later, and for what is started or read by its address. */
+/** The workspaces that each workspace may import, start or read by URL. */
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   core: ['core'],
   reports: ['reports'],
@@ -65,65 +65,78 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   labs: ['labs', 'bench', 'core', 'reports'],
 };
 
-function breaches(file: SourceFile): string[] {
-  const [pack, room] = file.path.split('/') as [string, string];
+function violations(file: SourceFile): string[] {
+  const [pack, module] = file.path.split('/') as [string, string];
   const found: string[] = [];
   if (isTest(file.path)) return found;
   const targetsOf = (specifiers: readonly string[]) => specifiers.flatMap((each) => targetOf(file, each) ?? []);
   const imported = targetsOf(importsOf(file));
   for (const target of [...imported, ...targetsOf(addressesOf(file))]) {
     const targetPack = target.split('/')[0]!;
-    // What lies beside the packages, as the top manifest, belongs to nobody.
+    // Files outside the workspaces, such as the root manifest, are unrestricted.
     if (targetPack in PACKAGES && !PACKAGES[pack]!.includes(targetPack)) {
-      found.push(`${file.path} names ${target}: ${pack}/ may know ${PACKAGES[pack]!.join(', ')}`);
+      found.push(`${file.path} names ${target}: ${pack}/ may use ${PACKAGES[pack]!.join(', ')}`);
     }
   }
   for (const target of imported) {
-    const [targetPack, targetRoom] = target.split('/') as [string, string];
-    if (pack !== 'core' || targetPack !== 'core' || room === targetRoom) continue;
-    const allowed = ROOMS[room];
-    if (allowed !== undefined && !allowed.includes(targetRoom)) {
-      found.push(`${file.path} imports ${target}: core/${room} may know ${allowed.join(', ') || 'nothing'}`);
+    if (isTest(target)) found.push(`${file.path} imports ${target}: product code may not import tests`);
+    const [own, other] = [file.path, target].map((path) => /^labs\/catalog\/([^/]+)\//.exec(path)?.[1]);
+    if (own !== undefined && other !== undefined && own !== other) {
+      found.push(`${file.path} imports ${target}: a lab may not import another lab`);
+    }
+    const [targetPack, targetModule] = target.split('/') as [string, string];
+    if (pack !== 'core' || targetPack !== 'core' || module === targetModule) continue;
+    const allowed = MODULES[module];
+    if (allowed !== undefined && !allowed.includes(targetModule)) {
+      found.push(`${file.path} imports ${target}: core/${module} may use ${allowed.join(', ') || 'nothing'}`);
     }
   }
   return found;
 }
 
-test('dependencies run down only', () => {
-  expect(sourceFiles().flatMap(breaches)).toEqual([]);
+test('dependencies follow the layers', () => {
+  expect(sourceFiles().flatMap(violations)).toEqual([]);
 });
 
-test('in the broker, settings and quotas know nothing that is built on them', () => {
+test('config and quotas import no higher module of the broker', () => {
   const found = sourceFiles()
     .filter(({ path }) => path.startsWith('core/broker/') && !isTest(path))
     .flatMap((file) => {
-      const room = file.path.split('/')[2]!;
-      const allowed = ROOMS_OF_BROKER[room];
+      const module = file.path.split('/')[2]!;
+      const allowed = BROKER_MODULES[module];
       if (allowed === undefined) return [];
       return importsOf(file).flatMap((specifier) => {
-        const [pack, part, targetRoom] = targetOf(file, specifier)?.split('/') ?? [];
-        const isFar = pack === 'core' && part === 'broker' && targetRoom !== room && !allowed.includes(targetRoom!);
+        const [pack, part, targetModule] = targetOf(file, specifier)?.split('/') ?? [];
+        const isFar =
+          pack === 'core' && part === 'broker' && targetModule !== module && !allowed.includes(targetModule!);
         return isFar ? [`${file.path} imports ${specifier}`] : [];
       });
     });
   expect(found).toEqual([]);
 });
 
-test('the check itself sees a breach', () => {
+test('the check detects a violation', () => {
   const bad = {
     path: 'core/protocol/x.ts',
     text: "import { Log } from '../log/log.ts';\nimport type { A } from '../ports/clock.ts';",
   };
-  expect(breaches(bad)).toHaveLength(2);
-  expect(breaches({ path: 'reports/x.ts', text: "export { a } from '@mqlab/core/ports/clock.ts';" })).toHaveLength(1);
-  expect(breaches({ path: 'core/cli/x.ts', text: "await import('@mqlab/labs/kit/registry.ts');" })).toHaveLength(1);
-  expect(breaches({ path: 'bench/x.ts', text: "new URL('../labs/cli/main.ts', import.meta.url)" })).toHaveLength(1);
+  expect(violations(bad)).toHaveLength(2);
+  expect(violations({ path: 'labs/kit/x.ts', text: "import { a } from './test/a.ts';" })).toHaveLength(1);
+  expect(violations({ path: 'labs/catalog/a/x.ts', text: "import { b } from '../b/run.ts';" })).toHaveLength(1);
+  expect(violations({ path: 'reports/x.ts', text: "export { a } from '@mqlab/core/ports/clock.ts';" })).toHaveLength(1);
+  expect(violations({ path: 'core/cli/x.ts', text: "await import('@mqlab/labs/kit/registry.ts');" })).toHaveLength(1);
+  expect(violations({ path: 'bench/x.ts', text: "new URL('../labs/cli/main.ts', import.meta.url)" })).toHaveLength(1);
   expect(
-    breaches({ path: 'core/client/x.ts', text: "const { b } = await import('../broker/broker.ts');" }),
+    violations({ path: 'core/client/x.ts', text: "const { b } = await import('../broker/broker.ts');" }),
   ).toHaveLength(1);
 });
 
-test('every room of core is on the map', () => {
-  const rooms = new Set(sourceFiles().flatMap(({ path }) => /^core\/([^/]+)\//.exec(path)?.[1] ?? []));
-  for (const room of rooms) expect([...Object.keys(ROOMS), 'test']).toContain(room);
+test('every module of core is listed', () => {
+  const modules = new Set(sourceFiles().flatMap(({ path }) => /^core\/([^/]+)\//.exec(path)?.[1] ?? []));
+  for (const module of modules) expect([...Object.keys(MODULES), 'test']).toContain(module);
+});
+
+test('the catalog contains only labs', () => {
+  const catalog = join(ROOT, 'labs/catalog');
+  expect(readdirSync(catalog).filter((name) => !existsSync(join(catalog, name, 'lab.ts')))).toEqual([]);
 });

@@ -1,10 +1,7 @@
 import { expect, test } from 'vitest';
 import { isTest, type SourceFile, sourceFiles } from './source-files.ts';
 
-/**
- * Nobody outside the real adapters reaches the wall clock, randomness, timers, files or sockets: what does would escape the simulator's
- * seed. Applies to core below the command line, and to everything that a lab runs in the simulator.
- */
+/** Core must use its ports for time, randomness, files and sockets. Anything else would escape the simulator's seed. */
 const FORBIDDEN: readonly (readonly [RegExp, string])[] = [
   [/\bDate\.now\(|\bnew Date\(\s*\)/, 'the wall clock'],
   [/\bperformance\.now\(|\bprocess\.hrtime\b/, 'the monotonic clock'],
@@ -17,7 +14,7 @@ const FORBIDDEN: readonly (readonly [RegExp, string])[] = [
   [/from\s*['"]koffi['"]/, 'the system'],
 ];
 
-/** Where the system is met: the real adapters, the simulator's own loop, nodes as processes, the command line, and brokers for tests. */
+/** The code that may use the operating system directly. */
 const ALLOWED = [
   /^core\/ports\/real\//,
   /^core\/cli\//,
@@ -27,7 +24,7 @@ const ALLOWED = [
   /^core\/ports\/browser\/globals\.ts$/,
 ];
 
-/** A node module that computes and meets nothing outside. */
+/** Hashing has no side effects. */
 const HARMLESS =
   /import\s*(?:type\s*)?\{\s*(?:createHash|hash|type Hash)(?:\s*,\s*(?:createHash|hash|type Hash))*\s*\}\s*from\s*['"]node:crypto['"]/g;
 
@@ -41,14 +38,14 @@ function leaks(file: SourceFile): string[] {
   );
 }
 
-test('core meets the system only through its ports', () => {
+test('core uses the system only through its ports', () => {
   const files = sourceFiles().filter(
     ({ path }) => path.startsWith('core/') && !isTest(path) && !ALLOWED.some((each) => each.test(path)),
   );
   expect(files.flatMap(leaks)).toEqual([]);
 });
 
-test('the check itself sees a leak, and no comment', () => {
+test('the check detects a leak and ignores comments', () => {
   expect(leaks({ path: 'core/log/x.ts', text: 'const now = Date.now();' })).toHaveLength(1);
   expect(leaks({ path: 'core/log/x.ts', text: "import { openSync } from 'node:fs';" })).toHaveLength(1);
   expect(leaks({ path: 'core/log/x.ts', text: '// not Date.now()\n/* nor Math.random() */ const a = 1;' })).toEqual([]);

@@ -3,7 +3,7 @@ import { sleep } from '@mqlab/core/ports/clock.ts';
 import { expect, test } from 'vitest';
 import type { ConsumerDriver } from '../../kit/drivers/driver.ts';
 import { openTarget } from '../../kit/targets/open-target.ts';
-import { input, SEED, violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { input, SEED, violationsIn } from '../../kit/test/simulated-plans.ts';
 import { makeTopic, openWriter, SAFE, TOPIC } from './app/writer.ts';
 import { BROKER_SETTINGS, BROKERS, CONTROLLERS, LAG_MS } from './cluster.ts';
 import { observeAnswers } from './figures/answers.ts';

@@ -196,7 +196,8 @@ async function sendLast({ target, recorder, client }: RunContext, setups: readon
     const data = { type: 'send', topic, key: 'last', value: `last of ${topic}` } as const;
     const call = recorder.invoke('p2', data);
     const answer = await producer.send({ topic, key: data.key, value: data.value, partition: 0 });
-    if (answer.outcome !== 'ok') throw new Error(`The last send failed with ${answer.error} after all faults were healed`);
+    if (answer.outcome !== 'ok')
+      throw new Error(`The last send failed with ${answer.error} after all faults were healed`);
     const { partition, offset } = answer;
     recorder.ok(call, { ...data, partition, ...(offset === undefined ? {} : { offset }) });
   }

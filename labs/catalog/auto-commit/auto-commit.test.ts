@@ -1,6 +1,6 @@
 /** What holds breaks when the code that it cures stands in its place. */
 import { expect, test } from 'vitest';
-import { violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { violationsIn } from '../../kit/test/simulated-plans.ts';
 import { APPLICATIONS, type ApplicationName, PARTS, scenarioFrom } from './scenarios.ts';
 
 const withoutFix: readonly [keyof typeof PARTS, ApplicationName, string][] = [

@@ -37,8 +37,7 @@ const CLIENTS: readonly ClientSettings[] = [
 export const lab: Lab = {
   name: 'auto-commit',
   title: 'Is auto-commit safe?',
-  question:
-    'Your consumer uses auto-commit. What is lost or duplicated when it stops in mid-batch?',
+  question: 'Your consumer uses auto-commit. What is lost or duplicated when it stops in mid-batch?',
   claims: ['C61', 'C62', 'C67'],
   scenarios: SCENARIOS,
   conclusions: [

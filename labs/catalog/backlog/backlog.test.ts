@@ -1,7 +1,7 @@
 /** Each part of the cure is needed, and records that never meet prove nothing. */
 import { expect, test } from 'vitest';
 import type { Scenario } from '../../kit/lab.ts';
-import { simulate, violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { simulate, violationsIn } from '../../kit/test/simulated-plans.ts';
 import { cutBackAtOnce } from './app/cut-back.ts';
 import { dispatchHastily } from './app/hasty-dispatcher.ts';
 import { dispatchRoundRobin } from './app/round-robin-dispatcher.ts';

@@ -210,7 +210,8 @@ function reportDrains(drains: Drains, kind: 'sim' | 'local', recordMs: number, a
   charts[`${kind}-drain`] = {
     type: 'line',
     title: isVirtual ? 'Three hours behind: backlog over time' : 'The same with real processes',
-    caption: 'Solid lines are measured. Dashed lines are predicted: drain time = backlog / (consume rate − produce rate).',
+    caption:
+      'Solid lines are measured. Dashed lines are predicted: drain time = backlog / (consume rate − produce rate).',
     source,
     x: { name: 'time since the consumers restarted', unit },
     y: { name: 'backlog', unit: 'records', min: 0 },

@@ -4,7 +4,7 @@ import { applyChecks } from '../../kit/checkers/check.ts';
 import { Recorder } from '../../kit/history/history.ts';
 import { historyHash } from '../../kit/history/history-text.ts';
 import type { Scenario } from '../../kit/lab.ts';
-import { violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { violationsIn } from '../../kit/test/simulated-plans.ts';
 import { lastWriter } from './checks.ts';
 import type { DedupPlan } from './plan.ts';
 import { momentOf, noProgress } from './progress.ts';

@@ -75,7 +75,9 @@ export function describePlan({ records, faults }: DedupPlan): readonly PlanOpera
     ...faults.map((fault) => {
       const { kind, app, durationMs = 0 } = fault;
       const text =
-        kind === 'redeliver' ? `p1 resends the record that ${app} is processing` : `it ${WORDS[kind] ?? kind} ${durationMs} ms`;
+        kind === 'redeliver'
+          ? `p1 resends the record that ${app} is processing`
+          : `it ${WORDS[kind] ?? kind} ${durationMs} ms`;
       return describeStrike(fault, text);
     }),
   ];

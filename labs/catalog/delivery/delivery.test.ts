@@ -1,6 +1,6 @@
 /** What a guarantee promises breaks when its code is another's. */
 import { expect, test } from 'vitest';
-import { violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { violationsIn } from '../../kit/test/simulated-plans.ts';
 import {
   AT_LEAST_ONCE,
   AT_MOST_ONCE,

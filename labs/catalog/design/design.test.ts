@@ -1,7 +1,7 @@
 /** An answer that never comes is no success: without a vote for machines that are set up nobody leads. */
 import { expect, test } from 'vitest';
 import type { Scenario } from '../../kit/lab.ts';
-import { violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { violationsIn } from '../../kit/test/simulated-plans.ts';
 import type { DesignPlan } from './plan.ts';
 import { runDesign } from './run.ts';
 import { DESIGNS, SCENARIOS } from './scenarios.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Recorder } from '../../kit/history/history.ts';
 import { storyOf, timelineOf } from '../../kit/story/story.ts';
 import { openTarget } from '../../kit/targets/open-target.ts';
-import { findBroken, input, SEED, violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { findBroken, input, SEED, violationsIn } from '../../kit/test/simulated-plans.ts';
 import { complete, IN_OUTBOX, readTwice } from './checks.ts';
 import { drawSequences } from './figures/sequence.ts';
 import { GOALS, IS_BACK, LEADS } from './run.ts';

@@ -1,6 +1,6 @@
 /** Each decision taken out of the sound application turns its verdict; several producers at once are let go on. */
 import { expect, test } from 'vitest';
-import { planNumber, simulate, violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { planNumber, simulate, violationsIn } from '../../kit/test/simulated-plans.ts';
 import { sourceOf } from './run.ts';
 import { BY_PARTITION, LATE_END_2, OPERATOR, type Parts, scenarioOf, TIMEOUT, TRANSACTION } from './scenarios.ts';
 import type { EosSetup } from './setup.ts';

@@ -29,7 +29,8 @@ const CLIENTS: readonly ClientSettings[] = [
   usedClient('kafkajs', {
     ...COMMON,
     protocol: 'EndTxn v1: one epoch for all transactions of a producer',
-    'offsets in the transaction': 'with the group id only (consumerGroupId), so use one transactional.id per partition for fencing',
+    'offsets in the transaction':
+      'with the group id only (consumerGroupId), so use one transactional.id per partition for fencing',
     'in flight': 'maxInFlightRequests: 1, idempotent: true',
   }),
   usedClient('platformatic', {
@@ -43,16 +44,14 @@ const CLIENTS: readonly ClientSettings[] = [
 export const lab: Lab = {
   name: 'eos',
   title: 'Exactly-once consume-transform-produce',
-  question:
-    'How do you consume, transform and produce exactly once, and what fails if one part is missing?',
+  question: 'How do you consume, transform and produce exactly once, and what fails if one part is missing?',
   claims: ['C33', 'C34'],
   scenarios: SCENARIOS,
   conclusions: [
     {
       claim: 'C33',
       verdict: 'confirmed',
-      scope:
-        'a restarted processor has a new producer id, so with idempotence alone its results are written twice',
+      scope: 'a restarted processor has a new producer id, so with idempotence alone its results are written twice',
     },
     {
       claim: 'C34',

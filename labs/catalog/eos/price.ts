@@ -170,7 +170,11 @@ function priceOf(cells: readonly Cell[]): Price {
       'price-p99': bars('p99', 'Latency by transaction size', 'ms'),
     },
     price: SIZES.flatMap((size) => [
-      { metric: `throughput, ${size} per transaction`, before: `rate.plain.${size}`, after: `rate.transaction.${size}` },
+      {
+        metric: `throughput, ${size} per transaction`,
+        before: `rate.plain.${size}`,
+        after: `rate.transaction.${size}`,
+      },
       { metric: `p99, ${size} per transaction`, before: `p99.plain.${size}`, after: `p99.transaction.${size}` },
     ]),
   };

@@ -110,12 +110,18 @@ export async function stableOffset(context: FigureContext): Promise<{
   return {
     figures: {
       'stable.stalled': measured(stalledMs, 'ms', source),
-      'stable.timeout': { value: TIMEOUT_MS, unit: 'ms', label: 'given', source: 'a setting of the lab for this chart' },
+      'stable.timeout': {
+        value: TIMEOUT_MS,
+        unit: 'ms',
+        label: 'given',
+        source: 'a setting of the lab for this chart',
+      },
       'stable.hidden': {
         value: hidden,
         unit: 'count',
         label: 'measured',
-        source: 'largest gap between the last stable offset and the high watermark in that run, including control records',
+        source:
+          'largest gap between the last stable offset and the high watermark in that run, including control records',
       },
     },
     charts: {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { applyChecks } from '../../kit/checkers/check.ts';
 import { commit, effect, finalRead, handwritten, polled, record, sent } from '../../kit/checkers/valid-history.ts';
 import type { History, Recorder } from '../../kit/history/history.ts';
-import { simulate, violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { simulate, violationsIn } from '../../kit/test/simulated-plans.ts';
 import { consumeAndTell } from './app/handle-gap.ts';
 import { announced, refilled } from './checks.ts';
 import type { ExpiryPlan } from './plan.ts';

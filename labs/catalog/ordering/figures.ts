@@ -234,7 +234,10 @@ function throughputCharts(
 ): Record<string, BarChart | LineChart> {
   const bars = (kind: WorkKind, spreads: readonly KeySpread[]): BarChart => ({
     type: 'bar',
-    title: kind === 'wait' ? 'Throughput by number of queues, I/O-bound work' : 'Throughput by number of queues, CPU-bound work',
+    title:
+      kind === 'wait'
+        ? 'Throughput by number of queues, I/O-bound work'
+        : 'Throughput by number of queues, CPU-bound work',
     caption:
       kind === 'wait'
         ? 'More queues help until one queue holds most of the records.'

@@ -28,7 +28,8 @@ const CLIENTS: readonly ClientSettings[] = [
   usedClient('mqlab', {
     ...COMMON,
     'back-pressure': 'pause and resume, while polling continues',
-    'before a partition is revoked': 'onPartitionsRevoked is awaited: drop queued records, wait for the workers, commit the watermark',
+    'before a partition is revoked':
+      'onPartitionsRevoked is awaited: drop queued records, wait for the workers, commit the watermark',
     commit: 'commitSync with offsets',
   }),
   usedClient('kafkajs', {
@@ -41,7 +42,8 @@ const CLIENTS: readonly ClientSettings[] = [
   usedClient('platformatic', {
     ...COMMON,
     'back-pressure': 'the stream is not read',
-    'before a partition is revoked': 'consumer:group:rebalance is only an event, and the client does not wait for the application',
+    'before a partition is revoked':
+      'consumer:group:rebalance is only an event, and the client does not wait for the application',
     commit: 'consumer.commit with offsets, autocommit off',
   }),
 ];

@@ -1,7 +1,7 @@
 /** Each part of the cure is needed, records that take as long as each other prove nothing, and plans name real records. */
 import { expect, test } from 'vitest';
 import { planOf } from '../../kit/engine/search.ts';
-import { input, simulate, violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { input, simulate, violationsIn } from '../../kit/test/simulated-plans.ts';
 import type { Setup } from './app/setup.ts';
 import { commitWatermark, fencedEffects, keyedQueues, scenarioFrom, threadPool } from './lab.ts';
 import { outgoingOf, planArbitrary } from './plan.ts';

@@ -44,8 +44,7 @@ export const repeatsOnly: Check = oneCheck('EFFECT-DUPLICATE', (index, findings)
       if (known.effects.length <= known.count) continue;
       findings.add(
         { operations: known.effects.slice(-2), values: [data.value] },
-        () =>
-          `${data.value} was processed ${known.effects.length} times, but needed only ${known.count} deliveries.`,
+        () => `${data.value} was processed ${known.effects.length} times, but needed only ${known.count} deliveries.`,
       );
     }
   }

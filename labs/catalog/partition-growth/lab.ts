@@ -13,8 +13,7 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 export const lab: Lab = {
   name: 'partition-growth',
   title: 'Adding partitions moves keys',
-  question:
-    'What happens to per-key order when you add partitions, and how do you add them safely?',
+  question: 'What happens to per-key order when you add partitions, and how do you add them safely?',
   claims: ['C12', 'C13', 'C63'],
   scenarios: SCENARIOS,
   conclusions: [

@@ -1,7 +1,7 @@
 /** A cure breaks when it is taken out, and a topic that does not grow proves nothing; hashes as clients have them. */
 import { expect, test } from 'vitest';
 import type { FigureContext, Scenario } from '../../kit/lab.ts';
-import { input, simulate, violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { input, simulate, violationsIn } from '../../kit/test/simulated-plans.ts';
 import { growAtOnce } from './app/grow.ts';
 import { javaHash, librdkafkaHash, unsignedHash } from './app/hashes.ts';
 import { growthOfKeys } from './figures/keys.ts';

@@ -100,7 +100,10 @@ async function followOne(target: SimTarget): Promise<readonly Stage[]> {
     { 'bootstrap.servers': target.bootstrap, 'linger.ms': 5 },
     {
       interceptors: [
-        { onSend: (record) => through('interceptor', record), onAcknowledgement: () => note('interceptor onAcknowledgement') },
+        {
+          onSend: (record) => through('interceptor', record),
+          onAcknowledgement: () => note('interceptor onAcknowledgement'),
+        },
       ],
       valueSerializer: (topic, value) => through('serializer', stringSerializer(topic, value)),
       partitioner: () => through('partitioner', 0),

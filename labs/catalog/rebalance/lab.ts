@@ -28,7 +28,8 @@ const CLIENTS: readonly ClientSettings[] = [
   }),
   usedClient('platformatic', {
     sessionTimeout: SESSION,
-    'before partitions are revoked': 'consumer:group:rebalance is only an event, and the client does not wait for the application',
+    'before partitions are revoked':
+      'consumer:group:rebalance is only an event, and the client does not wait for the application',
     groupProtocol: 'classic in the scenarios; consumer (KIP-848) in the measurements',
   }),
 ];

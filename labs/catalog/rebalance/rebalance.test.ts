@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { applyChecks } from '../../kit/checkers/check.ts';
 import { Recorder } from '../../kit/history/history.ts';
-import { planNumber, violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { planNumber, violationsIn } from '../../kit/test/simulated-plans.ts';
 import { ownerOfCommits } from './checks.ts';
 import { changeOf, longestGap, OwnershipLog } from './figures/ownership.ts';
 import { ASSIGNORS } from './plan.ts';

@@ -71,8 +71,7 @@ const LATE_ON_REAL_PROCESSES = {
 export const PARTS = {
   'by-hand': {
     id: 'by-hand',
-    title:
-      'manual assignment with offsets in a group without members; a supervisor replaces the paused consumer',
+    title: 'manual assignment with offsets in a group without members; a supervisor replaces the paused consumer',
     claims: ['C65'],
     variant: 'before',
     settings: 'by-hand',
@@ -121,8 +120,7 @@ export const PARTS = {
   },
   'commit-on-revoke': {
     id: 'commit-on-revoke',
-    title:
-      'background work that finishes and commits before revocation; members join, leave, pause and crash',
+    title: 'background work that finishes and commits before revocation; members join, leave, pause and crash',
     claims: ['C65'],
     variant: 'after',
     settings: 'commit-on-revoke',

@@ -33,8 +33,7 @@ export const lastValue: Check = oneCheck('KEY-ORDER', (index, findings) => {
           values: [value, send.data.value],
           places: [{ topic, partition, offset }],
         },
-        () =>
-          `${send.data.value} was the last value sent for key ${key}, but the log ends with ${value}.`,
+        () => `${send.data.value} was the last value sent for key ${key}, but the log ends with ${value}.`,
       );
     }
   }

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { FigureContext } from '../../kit/lab.ts';
 import { openTarget } from '../../kit/targets/open-target.ts';
-import { input, SEED, simulate, violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { input, SEED, simulate, violationsIn } from '../../kit/test/simulated-plans.ts';
 import { offsetPictures } from './figures/offsets.ts';
 import { retryTable } from './figures/retries.ts';
 import type { ReorderPlan } from './plan.ts';

@@ -64,7 +64,8 @@ export const lastValues: Check = oneCheck('LOST-WRITE', (index, findings) => {
     if (found === expected) continue;
     findings.add(
       { operations: [send.start, send.end!, read.operation], values: [value] },
-      () => `The last write of ${key} was ${value}, but a consumer that reads from the beginning ends with ${found ?? 'nothing'}.`,
+      () =>
+        `The last write of ${key} was ${value}, but a consumer that reads from the beginning ends with ${found ?? 'nothing'}.`,
     );
   }
 });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { applyChecks, type Check } from '../../kit/checkers/check.ts';
 import { handwritten, record } from '../../kit/checkers/valid-history.ts';
 import type { History, SeenRecord } from '../../kit/history/history.ts';
-import { simulate, violationsIn } from '../../kit/testing/simulated-plans.ts';
+import { simulate, violationsIn } from '../../kit/test/simulated-plans.ts';
 import { changesOf, tableOf } from './app/readers.ts';
 import { DELETED, everyChange, goneAfter, keptFor, lastValues } from './checks.ts';
 import type { StoragePlan } from './plan.ts';

@@ -30,7 +30,8 @@ export const lab: Lab = {
     {
       claim: 'C07',
       verdict: 'confirmed',
-      scope: 'group.id alone decides. Two services with one id each miss messages, and two instances with different ids process them twice',
+      scope:
+        'group.id alone decides. Two services with one id each miss messages, and two instances with different ids process them twice',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,

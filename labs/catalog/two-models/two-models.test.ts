@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { applyChecks } from '../../kit/checkers/check.ts';
 import { Recorder } from '../../kit/history/history.ts';
-import { simulate } from '../../kit/testing/simulated-plans.ts';
+import { simulate } from '../../kit/test/simulated-plans.ts';
 import { onceEach } from './checks.ts';
 import { SCENARIOS } from './scenarios.ts';
 

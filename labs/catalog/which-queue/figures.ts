@@ -55,7 +55,12 @@ function recordedFigures(): Record<string, Figure> {
         ],
         ...(latency === null
           ? []
-          : [[`recorded-p50-${name}`, recorded(latency.p50Ms, 'ms', `from the intended send to the acknowledgement, ${what}`)]]),
+          : [
+              [
+                `recorded-p50-${name}`,
+                recorded(latency.p50Ms, 'ms', `from the intended send to the acknowledgement, ${what}`),
+              ],
+            ]),
         ...keptOfFewest(system).map((kept) => [
           `recorded-kept-${name}-${kept.to}`,
           recorded(kept.share.median * 100, '%', `total throughput with ${kept.to} topics relative to 64, ${what}`, {

@@ -175,7 +175,8 @@ function latencyChart(taken: WhichQueueMeasured): BarChart {
     type: 'bar',
     horizontal: true,
     title: 'Acknowledgement latency',
-    caption: 'All systems run at the same rate, far below their maximum. The differences come from waiting for an fsync or for a batch.',
+    caption:
+      'All systems run at the same rate, far below their maximum. The differences come from waiting for an fsync or for a batch.',
     source: `${SOURCE}; open loop at ${LATENCY_RATE} records/s`,
     x: { name: 'system', unit: '' },
     y: { name: 'latency', unit: 'ms', min: 0 },

@@ -19,7 +19,8 @@ export const lab: Lab = {
     {
       claim: 'C01',
       verdict: 'confirmed',
-      scope: 'a service that was down and one that is added later both process every order, without a change to the shop',
+      scope:
+        'a service that was down and one that is added later both process every order, without a change to the shop',
     },
     {
       claim: 'C04',

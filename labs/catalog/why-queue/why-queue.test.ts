@@ -1,6 +1,6 @@
 /** A peak does what the notes say. */
 import { expect, test } from 'vitest';
-import { SEED } from '../../kit/testing/simulated-plans.ts';
+import { SEED } from '../../kit/test/simulated-plans.ts';
 import { simulateShop } from './simulate.ts';
 
 test('a queue answers at once, loses no request of a peak, and drains in the time that the arithmetic says', async () => {

@@ -2,7 +2,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { LabRunner } from './lab-runner.ts';
 import { runLabs } from './run-lab.ts';
 
-const module = new URL('../testing/toy-lab.ts', import.meta.url).href;
+const module = new URL('../test/toy-lab.ts', import.meta.url).href;
 const options = { profile: 'quick', targets: ['sim'], runs: 20, workers: 1, module } as const;
 
 afterEach(() => vi.restoreAllMocks());

@@ -41,7 +41,9 @@ test.each(OLDER)(
     if (run.historyHash.startsWith(hash)) expect(otherHistory).toBeUndefined();
     else {
       expect(otherHistory).toMatchObject({ release: '0.1.0+b5f3c82', history: hash.slice(0, 12) });
-      expect(otherHistory!.text).toMatch(/Release 0\.1\.0\+b5f3c82 created .* a different history\. .*git checkout b5f3c82/);
+      expect(otherHistory!.text).toMatch(
+        /Release 0\.1\.0\+b5f3c82 created .* a different history\. .*git checkout b5f3c82/,
+      );
     }
   },
 );
@@ -57,7 +59,9 @@ test('a token says which release made it and what came of it; a replay compares'
   const other = { release: '0.2.0+0123abc', history: '0123456789ab' };
   const { rows, otherHistory } = await runReplay(lab, replayToken({ ...replay, ...other }));
   expect(otherHistory).toMatchObject(other);
-  expect(otherHistory!.text).toContain(`Release 0.2.0+0123abc created this token. This release, ${thisRelease()}, produces a different history`);
+  expect(otherHistory!.text).toContain(
+    `Release 0.2.0+0123abc created this token. This release, ${thisRelease()}, produces a different history`,
+  );
   expect(JSON.parse(verdictLine({ ...rows[0]!, otherHistory }))).toMatchObject({ lab, otherHistory: other });
 });
 

@@ -5,7 +5,7 @@ import { historyText, parseHistory } from '../history/history-text.ts';
 import { nameInput } from '../records-file/input.ts';
 import { scenarioOf } from '../registry.ts';
 import { storyOf, timelineOf } from '../story/story.ts';
-import { lab } from '../testing/toy-lab.ts';
+import { lab } from '../test/toy-lab.ts';
 import { exitCodeOf } from '../verdict.ts';
 import { CampaignPool, type CampaignTask, runCampaign } from './campaign.ts';
 import { parseReplayToken } from './replay-token.ts';
@@ -14,7 +14,7 @@ import { runPlan } from './run-plan.ts';
 import { runScenario, type ScenarioSettings } from './run-scenario.ts';
 import { planOf, searchCounterexample, seedOf, shrink } from './search.ts';
 
-const module = new URL('../testing/toy-lab.ts', import.meta.url).href;
+const module = new URL('../test/toy-lab.ts', import.meta.url).href;
 const input = [{ key: 'k', value: '{}' }];
 
 function settings(more: Partial<ScenarioSettings> = {}): ScenarioSettings {

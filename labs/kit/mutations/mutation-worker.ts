@@ -78,7 +78,7 @@ async function campaign(task: CampaignTask): Promise<Plans> {
 }
 
 async function replicas(): Promise<Plans> {
-  const { brokenInvariant } = await import('@mqlab/core/test/replication/replication-plan.ts');
+  const { brokenInvariant } = await import('@mqlab/core/sim-replicas/replication-plan.ts');
   const seedOf = (index: number): number => 1 + Math.floor(index / 2);
   return {
     seedOf,

@@ -65,7 +65,7 @@ export async function runMutations(
 
 function taskOf({ lab, id }: MutationScenario, options: MutationOptions): CampaignTask {
   return {
-    module: lab === 'mutation' ? new URL('../testing/mutation-lab.ts', import.meta.url).href : labModule(lab),
+    module: lab === 'mutation' ? new URL('./mutation-lab.ts', import.meta.url).href : labModule(lab),
     scenario: id,
     target: 'sim',
     client: 'mqlab',

@@ -7,7 +7,7 @@ import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { Redis } from 'ioredis';
 import pg from 'pg';
 import { afterAll, describe, expect, test } from 'vitest';
-import { type PostgresServer, startPostgres, whyNoPostgres } from '../../kit/testing/postgres-server.ts';
+import { type PostgresServer, startPostgres, whyNoPostgres } from '../test/postgres-server.ts';
 import { EmbeddedDatabase } from './embedded-database.ts';
 import { EmbeddedRedis } from './embedded-redis.ts';
 import { openPostgres } from './postgres.ts';

@@ -4,7 +4,7 @@ import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { CLIENT_NAMES } from '../drivers/driver.ts';
-import { startUserCluster, USER_TRANSACTION, type UserCluster } from '../testing/user-cluster.ts';
+import { startUserCluster, USER_TRANSACTION, type UserCluster } from '../test/user-cluster.ts';
 import { openExternalTarget } from './external-target.ts';
 
 let cluster: UserCluster;

@@ -65,7 +65,11 @@ test('the program answers by the question’s number, and says what went wrong',
   ]);
   expect(answers).toMatchObject([
     { id: 1, kind: 'failed', why: expect.stringContaining('Invalid replay token') },
-    { id: 2, kind: 'failed', why: expect.stringContaining('Lab dedup has no scenario "no such". Available scenarios: insert,') },
+    {
+      id: 2,
+      kind: 'failed',
+      why: expect.stringContaining('Lab dedup has no scenario "no such". Available scenarios: insert,'),
+    },
     { id: 3, kind: 'replay', historyHash: expect.stringMatching(/^[0-9a-f]{64}$/) },
   ]);
 });

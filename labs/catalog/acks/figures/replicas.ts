@@ -105,16 +105,8 @@ function replicasOf(played: Played, seeds: number): Replicas {
       }),
     },
     figures: {
-      'replicas.lost.1': figure(
-        lostOf(played, MIN_1),
-        'count',
-        'acknowledged records lost with min.insync.replicas=1',
-      ),
-      'replicas.lost.2': figure(
-        lostOf(played, MIN_2),
-        'count',
-        'acknowledged records lost with min.insync.replicas=2',
-      ),
+      'replicas.lost.1': figure(lostOf(played, MIN_1), 'count', 'acknowledged records lost with min.insync.replicas=1'),
+      'replicas.lost.2': figure(lostOf(played, MIN_2), 'count', 'acknowledged records lost with min.insync.replicas=2'),
       'replicas.waited.1': figure(waitedOf(MIN_1), 'ms', 'longest send with min.insync.replicas=1'),
       'replicas.waited.2': figure(waitedOf(MIN_2), 'ms', 'longest send with min.insync.replicas=2'),
     },

@@ -99,9 +99,7 @@ function figuresOf(
     tables: { 'first-commit': firstCommitTable(first), 'truth-words': truthTable(rows) },
     price: PRICE_ROWS,
     limits: [
-      ...(kcatVersion() === null
-        ? ['kcat is not installed, so the truth table has no librdkafka row.']
-        : []),
+      ...(kcatVersion() === null ? ['kcat is not installed, so the truth table has no librdkafka row.'] : []),
       ...(platformHas('sigterm') ? [] : [`The truth table has no librdkafka row: ${platformLacks('sigterm')}.`]),
       'Each cell of the truth table is one run. It shows what can happen, not how often. The scenarios search over many crash points.',
       'The truth table does not start the next consumer. The records that it would reprocess are derived from the committed offset.',

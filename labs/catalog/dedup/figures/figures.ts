@@ -50,7 +50,8 @@ export async function dedupFigures(context: FigureContext): Promise<LabFigures> 
         unit: 'ms',
         label: 'measured',
         samples: delays.length,
-        source: 'simulated time from writing the id to the next poll; the consumer restarts at once and waits for its old session to expire',
+        source:
+          'simulated time from writing the id to the next poll; the consumer restarts at once and waits for its old session to expire',
       },
       'session.sim': {
         value: SESSION_MS.sim,

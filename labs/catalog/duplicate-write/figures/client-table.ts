@@ -54,7 +54,9 @@ export async function askClients(context: FigureContext): Promise<readonly Clien
     // Only the own client's link to the user's cluster can lose an answer.
     const clients = CLIENT_NAMES.filter((client) => kind === 'local' || client === 'mqlab');
     const rows = clients.map((client) => askClient(target, client, clientTitle(client), QUESTIONS));
-    const older = askClient(target, 'mqlab', `${clientTitle('mqlab')} with the defaults of Kafka before 3.0`, ['default']);
+    const older = askClient(target, 'mqlab', `${clientTitle('mqlab')} with the defaults of Kafka before 3.0`, [
+      'default',
+    ]);
     return await Promise.all([...rows, older]);
   } finally {
     await target.close();

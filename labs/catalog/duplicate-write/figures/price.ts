@@ -102,7 +102,12 @@ function priceOf(rates: Results<Kind, number>, p99s: Results<Kind, number>): Pri
   for (const kind of KINDS) {
     for (const [metric, unit, samples, more] of [
       ['rate', 'records/s', rates.get(kind)!, `bursts of ${WAVE} records`],
-      ['p99', 'ms', p99s.get(kind)!, `one record every ${DUE_GAP_MS} ms, measured from the intended send time, linger.ms=5`],
+      [
+        'p99',
+        'ms',
+        p99s.get(kind)!,
+        `one record every ${DUE_GAP_MS} ms, measured from the intended send time, linger.ms=5`,
+      ],
     ] as const) {
       figures[`${metric}.${kind}`] = medianFigure(samples, unit, `${source}; ${more}`);
     }

@@ -67,9 +67,24 @@ export async function measurePause(context: FigureContext): Promise<{
   const unitMs = WORK_UNIT_MS.sim;
   const growthMs = atOnce[0]![1];
   const predicted = measured.map(([waiting]): [number, number] => [waiting, waiting * unitMs + growthMs]);
-  figures['pause.work'] = { value: unitMs, unit: 'ms', label: 'given', source: 'processing time per record in the chart' };
-  figures['pause.real-backlog'] = { value: REAL_BACKLOG, unit: 'count', label: 'given', source: 'records in the backlog' };
-  figures['pause.real-work'] = { value: WORK_UNIT_MS.local, unit: 'ms', label: 'given', source: 'processing time per record' };
+  figures['pause.work'] = {
+    value: unitMs,
+    unit: 'ms',
+    label: 'given',
+    source: 'processing time per record in the chart',
+  };
+  figures['pause.real-backlog'] = {
+    value: REAL_BACKLOG,
+    unit: 'count',
+    label: 'given',
+    source: 'records in the backlog',
+  };
+  figures['pause.real-work'] = {
+    value: WORK_UNIT_MS.local,
+    unit: 'ms',
+    label: 'given',
+    source: 'processing time per record',
+  };
   const target = await context.open('local', QUICK_GROUPS);
   try {
     const names = Object.keys(WAYS) as (keyof typeof WAYS)[];

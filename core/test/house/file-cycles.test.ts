@@ -1,15 +1,11 @@
 import { expect, test } from 'vitest';
 import { importsOf, isTest, sourceFiles, targetOf } from './source-files.ts';
 
-/**
- * Files import each other in no circle, types included: each can be read after those that it names. What two files both speak of is in a third one.
- *
- * Two machines are one thing each, cut into files by what happens in them: the simulated world, and Raft's state.
- */
+/** Files have no import cycles, including type imports. The simulated world and the Raft state machine are exempt. */
 const WHOLE = [/^core\/ports\/sim\//, /^core\/quorum\/raft/];
 
-/** The first circle that is met, as a path that ends where it begins; null: there is none. */
-function circleIn(imports: ReadonlyMap<string, readonly string[]>): string[] | null {
+/** The first cycle, as a path that ends where it starts, or null. */
+function cycleIn(imports: ReadonlyMap<string, readonly string[]>): string[] | null {
   const done = new Set<string>();
   const path: string[] = [];
   const walk = (file: string): string[] | null => {
@@ -32,7 +28,7 @@ function circleIn(imports: ReadonlyMap<string, readonly string[]>): string[] | n
   return null;
 }
 
-test('files import each other in no circle', () => {
+test('files have no import cycle', () => {
   const files = sourceFiles().filter(({ path }) => !isTest(path));
   const imports = new Map(
     files.map((file) => {
@@ -41,10 +37,10 @@ test('files import each other in no circle', () => {
       return [file.path, targets.filter((target) => !isWithin(target))] as const;
     }),
   );
-  expect(circleIn(imports)).toBeNull();
+  expect(cycleIn(imports)).toBeNull();
 });
 
-test('the check itself sees a circle', () => {
+test('the check detects a cycle', () => {
   const imports = { a: ['b', 'c'], b: [], c: ['d'], d: ['c'] };
-  expect(circleIn(new Map(Object.entries(imports)))).toEqual(['c', 'd', 'c']);
+  expect(cycleIn(new Map(Object.entries(imports)))).toEqual(['c', 'd', 'c']);
 });

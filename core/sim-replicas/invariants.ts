@@ -1,27 +1,27 @@
-import type { Log } from '../../log/log.ts';
-import { recordsOf } from '../../protocol/record.ts';
-import { batchesIn } from '../../protocol/record-batch.ts';
-import type { Partition } from '../../replica/partition.ts';
+import type { Log } from '../log/log.ts';
+import { recordsOf } from '../protocol/record.ts';
+import { batchesIn } from '../protocol/record-batch.ts';
+import type { Partition } from '../replica/partition.ts';
 import type { TestBroker } from './test-broker.ts';
 import type { TestController } from './test-controller.ts';
 
 /**
- * What must hold after every event of a simulation of replication. Named, so that a failing plan says which.
+ * The invariants that are checked after every event of the replica simulation.
  *
- * - oneHistoryPerEpoch: two logs that have a record at the same offset in the same epoch have the same record: one leader appended in that epoch.
- * - committedIsEverywhere: below any watermark that was ever told, all logs that told one agree, record by record.
- * - watermarkNeverFalls: not within one life of a broker.
- * - committedIsNotTruncated: no log is cut below its own watermark within one life.
- * - inSyncHasCommitted: every replica that the controller counts as in sync has everything that was committed.
- * - logIsReadable: every log can be read to its end, and no batch is damaged.
- * - ackedIsCommitted: what a producer was told to be stored is below a watermark, where it was told, and on min.insync.replicas logs.
+ * - oneHistoryPerEpoch: two logs with a record at the same offset and epoch have the same record.
+ * - committedIsEverywhere: all logs agree below any high watermark that was ever reported.
+ * - watermarkNeverFalls: the high watermark does not decrease within one incarnation of a broker.
+ * - committedIsNotTruncated: no log is truncated below its own high watermark within one incarnation.
+ * - inSyncHasCommitted: every replica in the controller's ISR has all committed records.
+ * - logIsReadable: every log can be read to its end without a corrupt batch.
+ * - ackedIsCommitted: an acknowledged record is below a high watermark, at its offset, and in min.insync.replicas logs.
  */
 export interface StoredRecord {
   readonly id: string;
   readonly epoch: number;
 }
 
-/** What broke one, by its name. */
+/** A violated invariant. */
 export class InvariantError extends Error {
   readonly invariant: string;
 
@@ -39,14 +39,14 @@ interface Seen {
   truncationCount: number;
 }
 
-/** Of one partition, over all brokers and lives. */
+/** The state of one partition across all brokers and incarnations. */
 interface History {
-  /** What was committed, by offset; holes below the log starts of who told. */
+  /** The committed records by offset. There are gaps below the log start offsets. */
   readonly committed: Map<number, StoredRecord>;
   committedEnd: number;
   /** By epoch and offset. */
   readonly written: Map<string, string>;
-  /** How far each broker's log reached when it was last seen, also after it died. */
+  /** The last observed log end offset of each broker, kept after a crash. */
   readonly ends: Map<number, number>;
 }
 
@@ -54,7 +54,7 @@ export class Invariants {
   private readonly controller: TestController;
   private readonly histories: readonly History[];
   private readonly seen = new Map<string, Seen>();
-  /** Brokers whose power failed since the controller last heard of them: what they have is not known. */
+  /** Brokers that lost power and have not registered again. Their logs are unknown. */
   private readonly unknown = new Set<number>();
   private readonly minInSync: number;
   checks = 0;
@@ -74,7 +74,7 @@ export class Invariants {
     return this.histories[partition]!.committedEnd;
   }
 
-  /** After an event; cheap where nothing moved. */
+  /** Call after every event. It is cheap if nothing changed. */
   check(brokers: Iterable<TestBroker>): void {
     let hasAdvanced = false;
     for (const broker of brokers) {
@@ -144,7 +144,7 @@ export class Invariants {
     return hasAdvanced || isCut;
   }
 
-  /** After a watermark rose, a log was cut, or the controller changed the in-sync replicas. */
+  /** Call after a high watermark advanced, a log was truncated or the ISR changed. */
   checkInSync(): void {
     for (const { partition, inSyncReplicas } of this.controller.partitions) {
       const { ends, committedEnd } = this.histories[partition]!;
@@ -159,7 +159,7 @@ export class Invariants {
     }
   }
 
-  /** The broker's power failed: what its log holds shows when it is back. */
+  /** The contents of the broker's log are unknown until it restarts. */
   powerFailed(nodeId: number): void {
     this.unknown.add(nodeId);
   }

@@ -7,11 +7,11 @@ import { buildBatch } from '../../protocol/record-batch-builder.ts';
 import type { Api, Fields, RequestInput, ResponseOf } from '../../protocol/schema.ts';
 import type { Partition } from '../../replica/partition.ts';
 import { NodeLinks } from '../../rpc/node-links.ts';
-import { NODES, ReplicaCluster } from './replica-cluster.ts';
-import type { TestBroker } from './test-broker.ts';
-import { type TestController, TOPIC_ID } from './test-controller.ts';
+import { NODES, ReplicaCluster } from '../replica-cluster.ts';
+import type { TestBroker } from '../test-broker.ts';
+import { type TestController, TOPIC_ID } from '../test-controller.ts';
 
-/** Three brokers as far as replication needs them, a topic and a client, for tests that say themselves what happens. Whole brokers: `core/sim-cluster`. */
+/** Three partial brokers, a topic and a client, for scripted tests. For whole brokers, use `core/sim-cluster`. */
 export interface Brokers {
   readonly world: SimWorld;
   readonly controller: TestController;
@@ -23,12 +23,12 @@ export interface Brokers {
     body: RequestInput<Api<Req, Res>>,
     versionMax?: number,
   ): Promise<ResponseOf<Api<Req, Res>>>;
-  /** Appends one record a value; the error code. */
+  /** Appends one record per value, and returns the error code. */
   produce(nodeId: number, values: readonly string[], acks?: number, partition?: number): Promise<number>;
   fetch(nodeId: number, options: FetchWish): Promise<FetchAnswer>;
   until(holds: () => boolean, what: string): Promise<void>;
   wait(ms: number): Promise<void>;
-  /** kill −9; the controller hears of it at once. */
+  /** Kills the broker. The controller notices immediately. */
   crash(nodeId: number): void;
   restart(nodeId: number): Promise<void>;
 }

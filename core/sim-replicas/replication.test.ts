@@ -13,7 +13,7 @@ async function run(options: PlanOptions): Promise<void> {
     const { acked } = await runPlan(options);
     expect(acked).toBeGreaterThan(20);
   } catch (error) {
-    const again = `MQLAB_SEED=${options.seed} npx vitest run --config .vitest.config.ts core/test/replication`;
+    const again = `MQLAB_SEED=${options.seed} npx vitest run --config .vitest.config.ts core/sim-replicas`;
     throw new Error(`plan ${options.kind}, seed ${options.seed}; again with ${again}`, { cause: error });
   }
 }

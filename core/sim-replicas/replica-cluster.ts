@@ -1,7 +1,7 @@
-import { DEFAULT_LOG_CONFIG, type LogConfig } from '../../log/log-config.ts';
-import { LogDirectoryError } from '../../log/log-directory.ts';
-import { FilesError } from '../../ports/files.ts';
-import type { SimWorld } from '../../ports/sim/world.ts';
+import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log/log-config.ts';
+import { LogDirectoryError } from '../log/log-directory.ts';
+import { FilesError } from '../ports/files.ts';
+import type { SimWorld } from '../ports/sim/world.ts';
 import { InvariantError, Invariants } from './invariants.ts';
 import { TestBroker } from './test-broker.ts';
 import { TestController } from './test-controller.ts';
@@ -9,26 +9,28 @@ import { TestController } from './test-controller.ts';
 export const NODES = [1, 2, 3];
 
 export interface ReplicaClusterOptions {
-  /** Of the partitions of topic `t`, when it is made. */
+  /** The replica assignments of topic `t`. */
   readonly assignments: readonly (readonly number[])[];
   readonly config: Partial<LogConfig>;
-  /** A broker whose disk fails ends, and is started again until its disk is whole; else it goes on with what there is. */
+  /**
+   * If true, a broker with a failed disk exits and is restarted until the disk is repaired. Otherwise it keeps running.
+   */
   readonly endsWithDisk: boolean;
 }
 
 /**
- * Three brokers as far as replication needs them, and the controller of the test.
+ * Three partial brokers and a stub controller.
  *
- * Invariant: who lets time pass calls `check` after every event; the first invariant that breaks ends the run.
+ * Invariant: the code that advances time calls `check` after every event. The first violation ends the run.
  */
 export class ReplicaCluster {
   readonly world: SimWorld;
   readonly controller: TestController;
   readonly invariants: Invariants;
   readonly brokers = new Map<number, TestBroker>();
-  /** What was done to it, and when. */
+  /** The injected faults, with their times. */
   readonly faults: string[] = [];
-  /** How to mend them. */
+  /** The repair function of each failed disk. */
   readonly brokenDisks = new Map<number, () => void>();
   private readonly logConfig: LogConfig;
   private readonly endsWithDisk: boolean;
@@ -43,13 +45,13 @@ export class ReplicaCluster {
     this.controller.onChange = () => this.guard(() => this.invariants.checkInSync());
   }
 
-  /** Throws what has broken. */
+  /** Throws the first violation. */
   check(): void {
     this.guard(() => this.look());
     if (this.violation !== null) throw this.violation;
   }
 
-  /** What `action` throws ends the run, in whoever's name it happens. */
+  /** An exception in `action` ends the run, whichever process it runs in. */
   guard(action: () => void): void {
     try {
       action();
@@ -58,7 +60,7 @@ export class ReplicaCluster {
     }
   }
 
-  /** Runs until it holds, or for so long when nobody says what must. */
+  /** Runs until `holds` is true. A timeout is an error unless `what` is null. */
   async until(holds: () => boolean, withinMs: number, what: string | null): Promise<void> {
     const untilTimeMs = this.world.timeMs + withinMs;
     let isReached = false;
@@ -74,7 +76,7 @@ export class ReplicaCluster {
       throw new InvariantError('liveness', `not within ${withinMs} ms: ${what}\n${this.describe()}`);
   }
 
-  /** Who looks from outside reads logs, and has handles of its own. */
+  /** Inspects the logs with separate file descriptors. */
   look(): void {
     const limited = [...this.alive()].map(({ process }) => ({ process, handlesMax: process.handlesMax }));
     for (const { process } of limited) process.handlesMax = null;
@@ -104,7 +106,7 @@ export class ReplicaCluster {
     });
   }
 
-  /** The broker says so with its next heartbeat, and ends; who is in charge starts it again, until its disk is whole. */
+  /** The broker reports the failure in its next heartbeat and exits. It is restarted until its disk is repaired. */
   private diskFailed(nodeId: number, reason: string): void {
     const process = this.world.process(`b${nodeId}`);
     this.guard(() => {

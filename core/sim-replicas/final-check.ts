@@ -1,11 +1,11 @@
-import type { LeaderEpochEntry } from '../../log/leader-epochs.ts';
+import type { LeaderEpochEntry } from '../log/leader-epochs.ts';
 import { InvariantError, recordsIn } from './invariants.ts';
 import type { AckedRecord } from './plan-producer.ts';
 import { NODES, type ReplicaCluster } from './replica-cluster.ts';
 
 /**
- * What must hold when all is healed and quiet: every replica has the same records (replicasAreEqual) and epochs (epochsAgree), each record is there once (noDuplicates), and every
- * acknowledged one where it was said to be (ackedIsKept).
+ * Checks the healed cluster: all replicas have the same records (replicasAreEqual) and epochs (epochsAgree), no record
+ * is duplicated (noDuplicates), and every acknowledged record is at its offset (ackedIsKept).
  */
 export function checkFinally({ controller, brokers }: ReplicaCluster, acked: readonly AckedRecord[]): void {
   for (const { partition, leader } of controller.partitions) {
@@ -22,7 +22,7 @@ export function checkFinally({ controller, brokers }: ReplicaCluster, acked: rea
           );
         }
       }
-      // A power cut can bring back an older log start, not the epochs that went with the records.
+      // A power loss can restore an older log start offset, but not the epochs that were deleted with the records.
       const from = Math.max(
         ...[log, of(leader)].flatMap((each) => [each.logStartOffset, each.epochs.entries[0]?.startOffset ?? 0]),
       );
@@ -47,7 +47,7 @@ export function checkFinally({ controller, brokers }: ReplicaCluster, acked: rea
   }
 }
 
-/** An epoch in which nobody wrote is known to its leader only, and logs may begin at different offsets. */
+/** Only the leader knows an epoch without writes, and logs may start at different offsets. */
 function epochsBetween(entries: readonly LeaderEpochEntry[], from: number, end: number): string {
   const within = entries.filter(
     ({ startOffset }, i) => startOffset < end && (entries[i + 1]?.startOffset ?? end) > from,

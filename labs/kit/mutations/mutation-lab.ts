@@ -105,6 +105,6 @@ export const lab: Lab = {
     }),
   ],
   conclusions: [{ claim: 'C32', verdict: 'confirmed', scope: 'for a mutation' }],
-  text: { en: new URL('./toy.en.md', import.meta.url) },
+  text: {},
   limits: [],
 };

@@ -1,4 +1,4 @@
-import { SimWorld } from '../../ports/sim/world.ts';
+import { SimWorld } from '../ports/sim/world.ts';
 import { checkFinally } from './final-check.ts';
 import { InvariantError } from './invariants.ts';
 import { FAULTS_MS, PlanFaults, type PlanKind } from './plan-faults.ts';
@@ -6,9 +6,10 @@ import { PlanProducer } from './plan-producer.ts';
 import { NODES, ReplicaCluster } from './replica-cluster.ts';
 
 /**
- * A plan: three brokers, partitions that each of them holds, producers with acks=all, and faults drawn from the seed. A phase of faults with the
- * invariants looked at after every event; then everything is healed, and within a bounded time every partition has a leader that can write, and all replicas are in sync
- * and equal, epochs included. Brokers die, are cut off, stand still, have a full or broken disk or no file handles for a while.
+ * Runs one plan with three brokers, acks=all producers and faults derived from the seed.
+ *
+ * The invariants are checked after every event. After the faults are healed, every partition must have a writable
+ * leader and identical in-sync replicas within a time limit.
  */
 export interface PlanOptions {
   readonly seed: number;
@@ -66,7 +67,7 @@ export async function runPlan({ seed, kind }: PlanOptions): Promise<PlanResult> 
   };
 }
 
-/** The name of the invariant that the plan breaks; null when it holds. */
+/** Returns the name of the violated invariant, or null. */
 export async function brokenInvariant(options: PlanOptions): Promise<string | null> {
   try {
     await runPlan(options);
@@ -83,7 +84,7 @@ function hasConverged({ controller, brokers, world }: ReplicaCluster): boolean {
     const held = image.replicas.map((id) => brokers.get(id)?.replicas.partition('t', image.partition));
     const leader = held[image.replicas.indexOf(image.leader)];
     if (leader === undefined || !leader.isLeader || leader.leaderEpoch !== image.leaderEpoch) return false;
-    // A leader that cannot write is none.
+    // A leader with an offline log does not count.
     if (held.some((each) => each?.log.offline !== null)) return false;
     for (const each of held) {
       if (each === undefined || each.leaderEpoch !== image.leaderEpoch) return false;

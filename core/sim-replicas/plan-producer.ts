@@ -1,9 +1,9 @@
-import type { Ports } from '../../ports/ports.ts';
-import type { SimRandom } from '../../ports/sim/random.ts';
-import { ErrorCode } from '../../protocol/errors.ts';
-import { Produce } from '../../protocol/messages/00-produce.ts';
-import { buildBatch } from '../../protocol/record-batch-builder.ts';
-import { NodeLinks } from '../../rpc/node-links.ts';
+import type { Ports } from '../ports/ports.ts';
+import type { SimRandom } from '../ports/sim/random.ts';
+import { ErrorCode } from '../protocol/errors.ts';
+import { Produce } from '../protocol/messages/00-produce.ts';
+import { buildBatch } from '../protocol/record-batch-builder.ts';
+import { NodeLinks } from '../rpc/node-links.ts';
 import { InvariantError } from './invariants.ts';
 import type { ReplicaCluster } from './replica-cluster.ts';
 import { TOPIC_ID } from './test-controller.ts';
@@ -14,10 +14,10 @@ export interface AckedRecord {
   readonly id: string;
 }
 
-/** An idempotent producer of one partition: one batch at a time, each repeated until it is stored. */
+/** An idempotent producer for one partition. It sends one batch at a time and retries it until it is stored. */
 export class PlanProducer {
   readonly acked: AckedRecord[] = [];
-  /** The batch under way is the last one. */
+  /** The batch in flight is the last one. */
   isEnding = false;
   isStopped = false;
   private readonly cluster: ReplicaCluster;
@@ -81,7 +81,7 @@ export class PlanProducer {
             return null;
           }
         } catch {
-          // Whoever lost the connection asks again.
+          // Retry after a lost connection.
         }
       }
       await pause(ports, 5 + this.random.integer(30));

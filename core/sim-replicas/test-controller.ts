@@ -1,37 +1,38 @@
-import { ClusterImage, type PartitionImage } from '../../controller/image.ts';
+import { ClusterImage, type PartitionImage } from '../controller/image.ts';
 import {
   decodeMetadataRecord,
   encodeMetadataRecord,
   type MetadataRecord,
   type NewMetadataRecord,
-} from '../../controller/records/metadata-record.ts';
-import type { SimProcess } from '../../ports/sim/process.ts';
-import type { SimRandom } from '../../ports/sim/random.ts';
-import type { SimWorld } from '../../ports/sim/world.ts';
-import { ErrorCode } from '../../protocol/errors.ts';
-import type { InSyncReplicaAnswer, InSyncReplicaChange } from '../../replica/leadership.ts';
+} from '../controller/records/metadata-record.ts';
+import type { SimProcess } from '../ports/sim/process.ts';
+import type { SimRandom } from '../ports/sim/random.ts';
+import type { SimWorld } from '../ports/sim/world.ts';
+import { ErrorCode } from '../protocol/errors.ts';
+import type { InSyncReplicaAnswer, InSyncReplicaChange } from '../replica/leadership.ts';
 
 /**
- * A controller for simulations of replication: one place that never fails, reached and heard after delays, or not at all while a broker is cut off from
- * it. It decides as Kafka's does: leaders from the in-sync replicas that live, changes of the in-sync replicas by epochs, brokers by their sessions.
+ * A stub controller that never fails. Messages to and from it have random delays, and are lost while a broker is
+ * isolated.
  *
- * Every broker hears every record, in order; how late is drawn for each.
+ * Like Kafka's controller, it elects leaders from the live ISR, checks epochs on ISR changes and tracks broker
+ * sessions. Every broker receives every record in order.
  */
 export const TOPIC = 't';
 export const TOPIC_ID = 'dGhlLXRvcGljLWlkLTAwMA';
 const UNCHANGED = -2;
 const NOBODY = -1;
 
-/** A broker as the controller meets it. */
+/** A broker as the controller sees it. */
 export interface Subscriber {
   readonly process: SimProcess;
-  /** The records that come next; `position` counts batches. */
+  /** Delivers the next records. */
   deliver(records: readonly MetadataRecord[]): void;
 }
 
 interface Member {
   readonly nodeId: number;
-  /** Of the broker: a later life has not registered yet. */
+  /** The registered incarnation of the broker. */
   readonly life: SimProcess['life'] | null;
   epoch: number;
   subscriber: Subscriber | null;
@@ -41,7 +42,7 @@ interface Member {
 
 export class TestController {
   readonly image = new ClusterImage();
-  /** Told after every change. */
+  /** Called after every change. */
   onChange: () => void = () => {};
   private readonly world: SimWorld;
   private readonly random: SimRandom;
@@ -83,7 +84,7 @@ export class TestController {
     return this.members.get(nodeId)?.epoch ?? -1;
   }
 
-  /** A new life of a broker: what its former self led or was in sync with ends, and from now on it hears the records. Returns the broker epoch. */
+  /** Registers a new incarnation, which removes the old one from leadership and ISRs. Returns the broker epoch. */
   register(nodeId: number, subscriber: Subscriber): number {
     this.fence(nodeId);
     const epoch = ++this.epochCount;
@@ -121,7 +122,7 @@ export class TestController {
     this.emit(electable.map((each) => changeOf(each, { leader: nodeId })));
   }
 
-  /** The broker's session ended: it leaves the in-sync replicas, unless it is the last one, and others lead. */
+  /** Removes the broker from leadership and from each ISR, unless it is the last member. */
   fence(nodeId: number): void {
     const broker = this.image.brokers.get(nodeId);
     if (broker === undefined || broker.isFenced) return;
@@ -150,7 +151,7 @@ export class TestController {
     return !this.isLive(nodeId);
   }
 
-  /** Gives the partition to another replica in sync, as a preferred election does. */
+  /** Moves leadership to another in-sync replica, like a preferred election. */
   moveLeader(partitionId: number): void {
     const partition = this.partitions[partitionId]!;
     const others = partition.inSyncReplicas.filter((each) => each !== partition.leader && this.isLive(each));
@@ -158,7 +159,7 @@ export class TestController {
     this.emit([changeOf(partition, { leader: others[this.random.integer(others.length)]! })]);
   }
 
-  /** One step of a reassignment: the replicas, and those of them that are to come or to go. */
+  /** One step of a reassignment: the replicas, and those being added or removed. */
   reassign(
     partitionId: number,
     replicas: readonly number[],
@@ -197,7 +198,7 @@ export class TestController {
     };
   }
 
-  /** The broker's request, carried there and back; rejects when it or its answer is lost. */
+  /** Sends an AlterPartition request. Rejects if the request or its response is lost. */
   ask(nodeId: number, brokerEpoch: number, change: InSyncReplicaChange): Promise<InSyncReplicaAnswer> {
     return new Promise((resolve, reject) => {
       const { process } = this.members.get(nodeId)!.subscriber!;
@@ -216,7 +217,7 @@ export class TestController {
     });
   }
 
-  /** The broker neither hears nor is heard, and its session ends after a while. */
+  /** Isolates the broker. Its session expires after a while. */
   cut(nodeId: number): void {
     this.cutOff.add(nodeId);
   }
@@ -255,7 +256,7 @@ export class TestController {
     return this.batches.length;
   }
 
-  /** Mostly short, now and then long. */
+  /** Usually short, and occasionally long. */
   private delayMs(): number {
     return this.random.integer(12) === 0 ? 20 + this.random.integer(200) : 0.2 + this.random.float() * 5;
   }

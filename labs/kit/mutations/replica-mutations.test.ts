@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest';
-import { loadMutation, mutationNames } from '../../../labs/kit/mutations/mutation.ts';
-import { runMutations } from '../../../labs/kit/mutations/run-mutations.ts';
+import { loadMutation, mutationNames } from './mutation.ts';
+import { runMutations } from './run-mutations.ts';
 
-/** Whether the invariants of this simulation see what is wrong: the planted faults that name a plan of it, each in a thread of its own. */
 const PLANS_MAX = 800;
 
-test('planted faults are seen', async () => {
+test('the replica simulation catches every mutation that names one of its plans', async () => {
   const all = await Promise.all(mutationNames().map(loadMutation));
   const mutations = all.filter(({ planOfReplicas }) => planOfReplicas !== undefined);
   const results = await runMutations(mutations, { inReplicas: true, workers: 2, plansMax: PLANS_MAX });

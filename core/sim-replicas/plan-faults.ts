@@ -1,20 +1,25 @@
-import type { SimRandom } from '../../ports/sim/random.ts';
-import type { SimWorld } from '../../ports/sim/world.ts';
+import type { SimRandom } from '../ports/sim/random.ts';
+import type { SimWorld } from '../ports/sim/world.ts';
 import { NODES, type ReplicaCluster } from './replica-cluster.ts';
 import type { TestController } from './test-controller.ts';
 
 /**
- * `crash`: processes die and links are cut, machines live: nothing that was acknowledged may be lost.
- * `flushed`: machines lose their power too, and every record is flushed before it counts (flush.messages=1): the same.
- * `power`: nothing is flushed in time, and a machine loses its power only while others are in sync, which the controller hears of before anything else
- * happens to them: the same.
+ * No kind of plan may lose an acknowledged record.
+ *
+ * - `crash`: processes crash and links are cut.
+ * - `flushed`: machines also lose power, and every record is fsynced (flush.messages=1).
+ * - `power`: nothing is fsynced in time. A machine loses power only while others are in the ISR, and the controller
+ *   learns of it first.
  */
 export type PlanKind = 'crash' | 'flushed' | 'power';
 
-/** How long faults happen. */
+/** The duration of the fault phase. */
 export const FAULTS_MS = 2000;
 
-/** The faults of a plan, drawn from its seed: brokers die, are cut off, stand still, lead no more, have a full or broken disk or no file handles for a while. */
+/**
+ * The faults of a plan, derived from its seed: crashes, isolation, pauses, leader changes, full or failed disks, and
+ * file descriptor exhaustion.
+ */
 export class PlanFaults {
   isHealing = false;
   private readonly cluster: ReplicaCluster;
@@ -103,12 +108,12 @@ export class PlanFaults {
     this.cluster.note(`delete records of ${partition}`);
     broker.process.spawn(() => {
       broker.replicas.partition('t', partition)?.deleteRecords(-1);
-      // What lies below the log start goes with its segments, so that who is far behind finds nothing.
+      // Deletes the segments below the log start offset, so that a lagging follower finds a gap.
       if (this.random.integer(2) === 0) broker.logManager.applyRetention();
     });
   }
 
-  /** Full or broken, for a while. */
+  /** Makes the disk full or failed for a while. */
   private failDisk(nodeId: number, durationMs: number): void {
     if (this.cluster.brokenDisks.has(nodeId)) return;
     const code = (['ENOSPC', 'EIO'] as const)[this.random.integer(2)]!;
@@ -123,7 +128,7 @@ export class PlanFaults {
     if (this.cluster.brokenDisks.get(nodeId) === mend) this.cluster.brokenDisks.delete(nodeId);
   }
 
-  /** Connections and other files have taken all handles but a few, or all. */
+  /** Leaves the broker few or no file descriptors. */
   private takeHandles(nodeId: number, durationMs: number): void {
     const process = this.world.process(`b${nodeId}`);
     const left = this.random.integer(2) === 0 ? 0 : this.random.integer(12);
@@ -148,7 +153,7 @@ export class PlanFaults {
     const process = this.world.process(`b${nodeId}`);
     if (!process.alive || !this.cluster.brokers.has(nodeId)) return;
     if (this.kind === 'power') {
-      // The last one in sync must not lose what it did not flush: nobody else would have it.
+      // The last replica in the ISR must not lose unflushed data, because no other replica has it.
       const isLast = this.controller.partitions.some(
         ({ inSyncReplicas }) => inSyncReplicas.length === 1 && inSyncReplicas[0] === nodeId,
       );
@@ -162,7 +167,7 @@ export class PlanFaults {
     this.cluster.restartAfter(nodeId, durationMs);
   }
 
-  /** The controller hears nothing of the broker for a while, and fences it. */
+  /** The broker's heartbeats stop for a while, and the controller fences it. */
   private endSession(nodeId: number, afterMs: number): void {
     const epoch = this.controller.epochOf(nodeId);
     const process = this.world.process(`b${nodeId}`);
@@ -204,7 +209,7 @@ export class PlanFaults {
         this.cluster.start(nodeId);
       }
       this.reconnect(nodeId);
-      // A session that ended while its broker lived: its next heartbeat.
+      // The next heartbeat of a live broker whose session has expired.
       this.world.after(1000, () => this.reconnect(nodeId));
     }
   }

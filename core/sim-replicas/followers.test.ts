@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { ErrorCode } from '../../protocol/errors.ts';
-import { ListOffsets } from '../../protocol/messages/02-list-offsets.ts';
-import { DeleteRecords } from '../../protocol/messages/21-delete-records.ts';
+import { ErrorCode } from '../protocol/errors.ts';
+import { ListOffsets } from '../protocol/messages/02-list-offsets.ts';
+import { DeleteRecords } from '../protocol/messages/21-delete-records.ts';
 import { recordsIn } from './invariants.ts';
-import { type Brokers, withBrokers } from './with-brokers.ts';
+import { type Brokers, withBrokers } from './test/with-brokers.ts';
 
 /** Followers over the wire: what they copy, what they serve, and what their leader waits for. */
 const THREE = [[1, 2, 3]];

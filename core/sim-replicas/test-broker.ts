@@ -1,38 +1,38 @@
-import { Settings } from '../../broker/config/settings.ts';
-import { brokerConfig } from '../../broker/config/testing.ts';
-import { Dispatch } from '../../broker/dispatch/dispatch.ts';
-import type { Handler } from '../../broker/dispatch/handler.ts';
-import { FetchSessions } from '../../broker/fetch/fetch-sessions.ts';
-import { produceHandler } from '../../broker/handlers/00-produce.ts';
-import { fetchHandler } from '../../broker/handlers/01-fetch.ts';
-import { listOffsetsHandler } from '../../broker/handlers/02-list-offsets.ts';
-import { apiVersionsHandler } from '../../broker/handlers/18-api-versions.ts';
-import { deleteRecordsHandler } from '../../broker/handlers/21-delete-records.ts';
-import { offsetForLeaderEpochHandler } from '../../broker/handlers/23-offset-for-leader-epoch.ts';
-import { Quotas } from '../../broker/quotas/quotas.ts';
-import { ReplicationThrottle } from '../../broker/quotas/replication-throttle.ts';
-import { Purgatory } from '../../broker/requests/purgatory.ts';
-import type { BrokerServices } from '../../broker/services.ts';
-import { ClientInformation } from '../../broker/telemetry/client-information.ts';
-import { newBrokerMetrics } from '../../broker/telemetry/metrics.ts';
-import { ClusterImage } from '../../controller/image.ts';
-import type { MetadataRecord } from '../../controller/records/metadata-record.ts';
-import type { LogConfig } from '../../log/log-config.ts';
-import { LogManager } from '../../log/log-manager.ts';
-import { isPassing } from '../../ports/files.ts';
-import type { Ports } from '../../ports/ports.ts';
-import type { SimProcess } from '../../ports/sim/process.ts';
-import { DEFAULT_FETCHER_SETTINGS, type FetcherSettings } from '../../replica/fetch-request.ts';
-import { ReplicaFetchers } from '../../replica/replica-fetchers.ts';
-import { ReplicaManager } from '../../replica/replica-manager.ts';
-import { RACK_AWARE_SELECTOR } from '../../replica/replica-selector.ts';
-import { NodeLinks } from '../../rpc/node-links.ts';
-import { ServerConnection } from '../../rpc/server-connection.ts';
+import { Settings } from '../broker/config/settings.ts';
+import { brokerConfig } from '../broker/config/testing.ts';
+import { Dispatch } from '../broker/dispatch/dispatch.ts';
+import type { Handler } from '../broker/dispatch/handler.ts';
+import { FetchSessions } from '../broker/fetch/fetch-sessions.ts';
+import { produceHandler } from '../broker/handlers/00-produce.ts';
+import { fetchHandler } from '../broker/handlers/01-fetch.ts';
+import { listOffsetsHandler } from '../broker/handlers/02-list-offsets.ts';
+import { apiVersionsHandler } from '../broker/handlers/18-api-versions.ts';
+import { deleteRecordsHandler } from '../broker/handlers/21-delete-records.ts';
+import { offsetForLeaderEpochHandler } from '../broker/handlers/23-offset-for-leader-epoch.ts';
+import { Quotas } from '../broker/quotas/quotas.ts';
+import { ReplicationThrottle } from '../broker/quotas/replication-throttle.ts';
+import { Purgatory } from '../broker/requests/purgatory.ts';
+import type { BrokerServices } from '../broker/services.ts';
+import { ClientInformation } from '../broker/telemetry/client-information.ts';
+import { newBrokerMetrics } from '../broker/telemetry/metrics.ts';
+import { ClusterImage } from '../controller/image.ts';
+import type { MetadataRecord } from '../controller/records/metadata-record.ts';
+import type { LogConfig } from '../log/log-config.ts';
+import { LogManager } from '../log/log-manager.ts';
+import { isPassing } from '../ports/files.ts';
+import type { Ports } from '../ports/ports.ts';
+import type { SimProcess } from '../ports/sim/process.ts';
+import { DEFAULT_FETCHER_SETTINGS, type FetcherSettings } from '../replica/fetch-request.ts';
+import { ReplicaFetchers } from '../replica/replica-fetchers.ts';
+import { ReplicaManager } from '../replica/replica-manager.ts';
+import { RACK_AWARE_SELECTOR } from '../replica/replica-selector.ts';
+import { NodeLinks } from '../rpc/node-links.ts';
+import { ServerConnection } from '../rpc/server-connection.ts';
 import { type Subscriber, type TestController, TOPIC, TOPIC_ID } from './test-controller.ts';
 
 /**
- * One life of a broker, as far as replication needs one: real logs, partitions, fetchers, sessions, purgatory and handlers over the simulated ports; the
- * metadata comes from the test's controller. Whose disk fails tells who started it, and should end.
+ * One incarnation of a partial broker. It has real logs, partitions, fetchers, sessions, purgatory and handlers, and
+ * gets its metadata from the stub controller. A disk failure is reported to the owner, which should stop the broker.
  */
 const HANDLERS: readonly Handler[] = [
   produceHandler,
@@ -182,12 +182,12 @@ export class TestBroker implements Subscriber {
   deliver(records: readonly MetadataRecord[]): void {
     for (const record of records) this.image.replay(record);
     this.batches++;
-    // As Kafka: nothing is held before what was decided before this life is known whole.
+    // As in Kafka, no partition is hosted until the earlier metadata is complete.
     if (this.batches < this.caughtUpAt) return;
     this.hold();
   }
 
-  /** As `MetadataApplier`: again in a moment where there is no file handle. */
+  /** Like `MetadataApplier`, retries shortly if no file descriptor is available. */
   private hold(): void {
     const replicas = this.image.topics.get(TOPIC)?.partitions.map((each) => ({ ...each, directoryId: '' }));
     try {
@@ -204,7 +204,7 @@ export class TestBroker implements Subscriber {
     return this.epoch;
   }
 
-  /** The broker's heartbeats come through again. */
+  /** The broker's heartbeats reach the controller again. */
   rejoin(): void {
     this.controller.unfence(this.nodeId, this.epoch);
   }
