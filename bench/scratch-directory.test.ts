@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, rmdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 
-test('a run that ends early takes its folders along', () => {
+test('a run that exits early deletes its directories', () => {
   const program = `
     import { writeFileSync } from 'node:fs';
-    import { scratchDirectory } from ${JSON.stringify(new URL('scratch-folder.ts', import.meta.url))};
+    import { scratchDirectory } from ${JSON.stringify(new URL('scratch-directory.ts', import.meta.url))};
     for (const folder of [scratchDirectory('first'), scratchDirectory('second')]) {
       writeFileSync(folder + '/data', 'bytes');
       console.log(folder);
