@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { collect } from '@mqlab/core/cli/kit/client-options.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { oneOf, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
 import { Command } from 'commander';
 import { withJsonName } from './json-names.ts';
+import { repeatable } from './repeatable.ts';
 import type { ReportWriter } from './report-writer.ts';
 
 /** The flags of `mqlab bench compare`. */
@@ -26,13 +26,8 @@ const WORKLOADS = ['records-1k'];
 export function benchCompareCommand(writeReports: ReportWriter): Command {
   return new Command('compare')
     .description('Compare throughput, latency, CPU time, memory and startup time of several systems')
-    .option('--workload <name|file>', 'Built-in workload or JSON file; repeatable (default: records-1k)', collect, [])
-    .option(
-      '--system <name>',
-      'System to measure, such as mqlab or kafka; repeatable (default: all installed systems)',
-      collect,
-      [],
-    )
+    .addOption(repeatable('--workload <name|file>', 'Built-in workload or JSON file', WORKLOADS.join(', ')))
+    .addOption(repeatable('--system <name>', 'System to measure, such as mqlab or kafka', 'all installed systems'))
     .option('--pairs <n>', `Number of measured rounds (default: ${PAIRS}, or ${PAIRS_QUICK} with --quick)`)
     .option('--quick', 'Use short runs, for a smoke test only')
     .option('--no-tools', 'Skip Kafka’s performance tools and the null sink')

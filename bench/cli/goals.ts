@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { needSources } from '@mqlab/core/cli/kit/checkout.ts';
-import { collect } from '@mqlab/core/cli/kit/client-options.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { oneOf, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
 import { Command } from 'commander';
 import { commitOf } from './against.ts';
 import { jsonName } from './json-names.ts';
+import { repeatable } from './repeatable.ts';
 import type { ReportWriter } from './report-writer.ts';
 
 /** The flags of `mqlab bench goals`. A goal that is not reached does not change the exit code. */
@@ -23,12 +23,7 @@ export function benchGoalsCommand(writeReports: ReportWriter): Command {
   return new Command('goals')
     .description('Measure mqlab against its performance goals (takes up to an hour)')
     .option('--pairs <n>', 'Number of measured rounds', '5')
-    .option(
-      '--part <name>',
-      'Part to run, such as tools, topics or start-up; repeatable (default: all parts)',
-      collect,
-      [],
-    )
+    .addOption(repeatable('--part <name>', 'Part to run, such as tools, topics or start-up', 'all parts'))
     .option(
       '--against <revision>',
       'Also measure this branch, tag or commit, and report the goals that were lost since',

@@ -45,6 +45,8 @@ test('a small comparison from end to end: figures, who was skipped, who failed',
     'drain throughput',
     'end to end p99 at 200/s',
     'rate reached at 200/s',
+    // Parsed from the broker's shutdown message.
+    'bytes by sendfile',
   ])
     expect(metrics).toContain(metric);
   for (const { median } of data.results) expect(median).toBeGreaterThanOrEqual(0);
