@@ -13,7 +13,8 @@ export interface BrokerCalls {
 
 /** For a single broker. */
 export const NO_OTHER_BROKERS: BrokerCalls = {
-  send: (brokerId) => Promise.reject(new RpcError('connect-failed', 'not-sent', `there is no broker ${brokerId}`)),
+  send: (brokerId) =>
+    Promise.reject(new RpcError('connect-failed', 'not-sent', `broker ${brokerId} is not registered`)),
 };
 
 /**

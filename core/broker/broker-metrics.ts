@@ -22,16 +22,20 @@ export function brokerMetrics({ metrics, node, broker }: MetricsSource): Metric[
   return [
     ...(broker === null ? [] : [...topicCounts(broker), ...replicaGauges(broker), ...logGauges(broker)]),
     ...controllerGauges(node),
-    counter('kafka_network_requestmetrics_requests_total', 'Requests by API.', requests),
+    counter('kafka_network_requestmetrics_requests_total', 'Number of requests, by API.', requests),
     gauge(
       'mqlab_event_loop_busy_ratio',
-      'Share of the last ten seconds in which this broker had work; at 1 it can take no more.',
+      'Fraction of the last ten seconds in which the event loop was busy. At 1 the broker is saturated.',
       metrics.eventLoopBusy,
     ),
-    gauge('mqlab_connections', 'Connections that are open.', metrics.connectionsAccepted - metrics.connectionsClosed),
-    counter('mqlab_connections_total', 'Connections since the start.', metrics.connectionsAccepted),
-    counter('mqlab_requests_refused_total', 'Frames that were no request.', metrics.requestsRefused),
-    counter('mqlab_logins_failed_total', 'Logins and TLS handshakes that failed.', metrics.loginsFailed),
+    gauge('mqlab_connections', 'Number of open connections.', metrics.connectionsAccepted - metrics.connectionsClosed),
+    counter('mqlab_connections_total', 'Number of connections accepted since startup.', metrics.connectionsAccepted),
+    counter('mqlab_requests_refused_total', 'Number of frames rejected as invalid requests.', metrics.requestsRefused),
+    counter(
+      'mqlab_logins_failed_total',
+      'Number of failed SASL authentications and TLS handshakes.',
+      metrics.loginsFailed,
+    ),
   ];
 }
 
@@ -43,9 +47,9 @@ function topicCounts({ metrics, image }: BrokerServices): Metric[] {
   const named = (name: string, help: string, all: number, count: keyof TopicMetrics): Metric =>
     counter(`kafka_server_brokertopicmetrics_${name}_total`, help, [[{}, all], ...each(count)]);
   return [
-    named('messagesin', 'Records that clients have written.', metrics.recordsProduced, 'records'),
-    named('bytesin', 'Bytes that clients have written.', metrics.bytesProduced, 'bytesProduced'),
-    named('bytesout', 'Bytes that clients have read.', metrics.bytesFetched, 'bytesFetched'),
+    named('messagesin', 'Number of records produced by clients.', metrics.recordsProduced, 'records'),
+    named('bytesin', 'Bytes produced by clients.', metrics.bytesProduced, 'bytesProduced'),
+    named('bytesout', 'Bytes fetched by clients.', metrics.bytesFetched, 'bytesFetched'),
   ];
 }
 
@@ -53,15 +57,19 @@ function replicaGauges({ replicas }: BrokerServices): Metric[] {
   const named = (name: string, help: string, value: number): Metric =>
     gauge(`kafka_server_replicamanager_${name}`, help, value);
   return [
-    named('partitioncount', 'Partitions of which this broker has a replica.', replicas.all().length),
-    named('leadercount', 'Partitions that it leads.', replicas.leaderCount),
-    named('underreplicatedpartitions', 'Of these, not all replicas in sync.', replicas.underReplicatedCount),
+    named('partitioncount', 'Number of partitions with a replica on this broker.', replicas.all().length),
+    named('leadercount', 'Number of partitions that this broker leads.', replicas.leaderCount),
+    named(
+      'underreplicatedpartitions',
+      'Number of led partitions whose ISR is smaller than the replica set.',
+      replicas.underReplicatedCount,
+    ),
     named(
       'underminisrpartitioncount',
-      'Of these, fewer in sync than min.insync.replicas.',
+      'Number of led partitions whose ISR is smaller than min.insync.replicas.',
       replicas.underMinInSyncCount,
     ),
-    named('offlinereplicacount', 'Replicas whose log dir has failed.', replicas.offlineCount),
+    named('offlinereplicacount', 'Number of replicas in an offline log directory.', replicas.offlineCount),
   ];
 }
 
@@ -73,10 +81,10 @@ function logGauges({ replicas }: BrokerServices): Metric[] {
     return gauge(`kafka_log_log_${name}`, help, values);
   };
   return [
-    named('size', 'Bytes of a replica.', ({ log }) => log.size),
-    named('logstartoffset', 'Of its first record.', ({ log }) => log.logStartOffset),
-    named('logendoffset', 'Behind its last record.', ({ log }) => log.logEndOffset),
-    named('numlogsegments', 'Files with records.', ({ log }) => log.segments.length),
+    named('size', 'Size of the log in bytes.', ({ log }) => log.size),
+    named('logstartoffset', 'Offset of the first record in the log.', ({ log }) => log.logStartOffset),
+    named('logendoffset', 'Offset of the next record to be appended.', ({ log }) => log.logEndOffset),
+    named('numlogsegments', 'Number of segments in the log.', ({ log }) => log.segments.length),
   ];
 }
 
@@ -84,19 +92,23 @@ function logGauges({ replicas }: BrokerServices): Metric[] {
 function controllerGauges({ image, controller }: NodeServices): Metric[] {
   const named = (name: string, help: string, value: number): Metric =>
     gauge(`kafka_controller_kafkacontroller_${name}`, help, value);
-  const active = named('activecontrollercount', '1: this node is the active controller.', Number(controller.isActive));
+  const active = named(
+    'activecontrollercount',
+    '1 if this node is the active controller, otherwise 0.',
+    Number(controller.isActive),
+  );
   if (!controller.isActive) return [active];
   const partitions = [...image.topics.values()].flatMap((topic) => topic.partitions);
   const live = image.liveBrokers().length;
   return [
     active,
-    named('activebrokercount', 'Brokers in service.', live),
-    named('fencedbrokercount', 'Brokers out of service.', image.brokers.size - live),
+    named('activebrokercount', 'Number of unfenced brokers.', live),
+    named('fencedbrokercount', 'Number of fenced brokers.', image.brokers.size - live),
     named('globaltopiccount', 'Topics.', image.topics.size),
     named('globalpartitioncount', 'Partitions.', partitions.length),
     named(
       'offlinepartitionscount',
-      'Partitions without a leader.',
+      'Number of partitions without a leader.',
       partitions.filter(({ leader }) => leader < 0).length,
     ),
   ];

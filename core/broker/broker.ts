@@ -109,13 +109,13 @@ export class Broker {
   /** The first listener's address for clients; on a node that is only a controller, for other nodes. */
   get address(): Address {
     const first = this.endPoints[0] ?? this.controllerEndPoints[0];
-    if (first === undefined) throw new Error('the broker is not started');
+    if (first === undefined) throw new Error('the broker has not been started');
     return { host: first.host, port: first.port };
   }
 
   private metadataFailed(error: unknown): void {
     const cause = error instanceof Error ? error.message : String(error);
-    if (this.isAlone) this.onLog(`the metadata cannot be changed before the next start: ${cause}`);
+    if (this.isAlone) this.onLog(`the metadata is read-only until the next restart: ${cause}`);
     else this.shutDownBecauseOf(cause);
   }
 
@@ -126,7 +126,7 @@ export class Broker {
     const { directories } = logManager;
     if (directories.some((each) => each.offline === null)) return;
     this.shutDownBecauseOf(
-      `no log dir is left: ${directories.map(({ path, offline }) => `${path}: ${offline}`).join('; ')}`,
+      `all log directories are offline: ${directories.map(({ path, offline }) => `${path}: ${offline}`).join('; ')}`,
     );
   }
 
@@ -137,13 +137,13 @@ export class Broker {
   private shutDownBecauseOf(cause: string): void {
     if (this.isStarting) return this.failStart(new Error(cause));
     if (this.state === 'stopped') return;
-    this.onLog(`this node cannot go on: ${cause}`);
+    this.onLog(`fatal error on this node: ${cause}`);
     void this.shutdown().finally(() => this.onEnded());
   }
 
   /** Rejects with LogDirectoryError (folder in use, of another node, or damaged), NetworkError (port taken), RegistrationError, or an error of the disk. */
   async start(): Promise<Address> {
-    if (this.state !== 'new') throw new Error('a broker is started once');
+    if (this.state !== 'new') throw new Error('a broker can only be started once');
     this.state = 'started';
     this.isStarting = true;
     try {
@@ -196,7 +196,7 @@ export class Broker {
       if (this.state === 'stopped' || wanted.some((each) => each.name === name)) continue;
       this.openListeners.delete(name);
       await this.sockets.close(name);
-      this.onLog(`the listener ${name} is closed`);
+      this.onLog(`listener ${name} stopped`);
     }
     for (const endPoint of wanted) {
       const { name } = endPoint;
@@ -204,10 +204,10 @@ export class Broker {
       this.openListeners.add(name);
       try {
         const { host, port } = await this.listenForClients(endPoint);
-        this.onLog(`the listener ${name} is open at ${addressText({ host, port })}`);
+        this.onLog(`listener ${name} started on ${addressText({ host, port })}`);
       } catch (error) {
         // To retry, the operator removes the listener and adds it again.
-        this.onLog(`the listener ${name} could not be opened: ${(error as Error).message}`);
+        this.onLog(`failed to start listener ${name}: ${(error as Error).message}`);
       }
     }
   }
@@ -346,7 +346,7 @@ export class Broker {
       });
     });
     if (problem !== undefined) {
-      throw new RegistrationError(`broker ${config.nodeId} of cluster ${clusterId} was not registered: ${problem}`);
+      throw new RegistrationError(`broker ${config.nodeId} of cluster ${clusterId} failed to register: ${problem}`);
     }
     await confirmClusterId(dirs);
     const brokerEpoch = await lifecycle.register();
@@ -408,7 +408,9 @@ export class Broker {
     let isMetadataClean = true;
     const notClean = (error: unknown): void => {
       isMetadataClean = false;
-      this.onLog(`the next start looks through the metadata log: ${error instanceof Error ? error.message : error}`);
+      this.onLog(
+        `failed to close the metadata log cleanly; it will be recovered on the next start: ${error instanceof Error ? error.message : error}`,
+      );
     };
     await this.node?.close().catch(notClean);
     await this.logManager?.close(this.lifecycle?.brokerEpoch, isMetadataClean);

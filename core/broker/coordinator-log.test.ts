@@ -135,5 +135,5 @@ test('a shard that cannot be loaded is none, and its partition alone', () => {
   };
   shards.elected(3, 0, openLog, () => ({ load, close: () => {} }));
   expect(shards.find(3)).toBe(ErrorCode.NOT_COORDINATOR);
-  expect(problems).toEqual(['the coordinator of partition 3 cannot be loaded: Error: what is this?']);
+  expect(problems).toEqual(['failed to load coordinator partition 3: Error: what is this?']);
 });

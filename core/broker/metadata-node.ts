@@ -225,7 +225,7 @@ export class MetadataNode {
   /** A voter reports that this node's log dir belongs to another cluster. */
   private isStranger(voter: number): void {
     const { clusterId } = this.services;
-    const text = `INCONSISTENT_CLUSTER_ID: controller ${voter} belongs to another cluster than ${clusterId}; cluster.id in meta.properties of log.dirs must be the controller's. Format an empty directory with: mqlab storage format --cluster-id ID --config FILE`;
+    const text = `INCONSISTENT_CLUSTER_ID: controller ${voter} does not belong to cluster ${clusterId}; cluster.id in meta.properties of log.dirs must match the controller's. Format an empty directory with: mqlab storage format --cluster-id ID --config FILE`;
     if (!this.isTold) this.onProblem(text);
     this.isTold = true;
     this.controllerKnown(text);
@@ -273,7 +273,7 @@ export class MetadataNode {
   /** Sends a request frame to this node's controller and returns the response frame. */
   private async handleHere(frame: Buffer, caller: Caller = SELF): Promise<Buffer> {
     const reply = await this.dispatch.handle(frame, caller, OWN_LISTENER);
-    if (reply.kind !== 'send') throw new Error(`the controller did not answer: ${reply.kind}`);
+    if (reply.kind !== 'send') throw new Error(`the controller did not respond: ${reply.kind}`);
     return frameOf(reply.parts);
   }
 

@@ -10,18 +10,15 @@ export type { BrokerConfigDefinition } from './broker-config-definition.ts';
 
 // biome-ignore format: a table, one setting a line
 export const BROKER_CONFIGS: readonly BrokerConfigDefinition[] = [
-  { name: 'log.local.retention.ms', type: 'long', defaultValue: '-2', min: -2, isDynamic: true },
-  { name: 'log.local.retention.bytes', type: 'long', defaultValue: '-2', min: -2, isDynamic: true },
   { name: 'broker.id', type: 'int', defaultValue: '-1' },
   { name: 'authorizer.class.name', type: 'string', defaultValue: '', oneOf: ['', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'] },
-  { name: 'super.users', type: 'string', defaultValue: '', pattern: { test: /^(\s*([^:;]+:[^;]*)?\s*(;|$))*$/, words: 'TYPE:NAME, parted by ;, as in User:alice;User:bob' }, isHidden: true, isOfPlugin: true },
+  { name: 'super.users', type: 'string', defaultValue: '', pattern: { test: /^(\s*([^:;]+:[^;]*)?\s*(;|$))*$/, words: 'TYPE:NAME entries separated by semicolons, for example User:alice;User:bob' }, isHidden: true, isOfPlugin: true },
   { name: 'allow.everyone.if.no.acl.found', type: 'boolean', defaultValue: 'false', isHidden: true, isOfPlugin: true },
   { name: 'message.max.bytes', type: 'int', defaultValue: '1048588', min: 0, isDynamic: true },
   { name: 'broker.rack', type: 'string', defaultValue: null },
   { name: 'delete.topic.enable', type: 'boolean', defaultValue: 'true' },
   { name: 'compression.type', type: 'string', defaultValue: 'producer', oneOf: ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'], isDynamic: true },
   { name: 'compression.gzip.level', type: 'int', defaultValue: '-1', min: -1, max: 9, noneOf: [0], isDynamic: true },
-  { name: 'compression.lz4.level', type: 'int', defaultValue: '9', min: 1, max: 17, isDynamic: true },
   { name: 'compression.zstd.level', type: 'int', defaultValue: '3', min: -131072, max: 22, isDynamic: true },
   { name: 'max.incremental.fetch.session.cache.slots', type: 'int', defaultValue: '1000', min: 0 },
   { name: 'fetch.max.bytes', type: 'int', defaultValue: '57671680', min: 1024 },
@@ -188,6 +185,8 @@ export const BROKER_CONFIGS: readonly BrokerConfigDefinition[] = [
   { name: 'controller.quorum.retry.backoff.ms', type: 'int', defaultValue: '20', min: 0 },
   { name: 'controller.quorum.fetch.snapshot.max.bytes', type: 'int', defaultValue: '1048576', min: 1 },
   { name: 'controller.quorum.fetch.max.bytes', type: 'int', defaultValue: '1048576', min: 1 },
+  { name: 'request.timeout.ms', type: 'int', defaultValue: '30000' },
+  { name: 'share.coordinator.write.timeout.ms', type: 'int', defaultValue: '5000', min: 1 },
   { name: 'offsets.commit.timeout.ms', type: 'int', defaultValue: '5000', min: 1 },
   { name: 'controlled.shutdown.enable', type: 'boolean', defaultValue: 'true' },
   { name: 'security.inter.broker.protocol', type: 'string', defaultValue: 'PLAINTEXT', oneOf: ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] },

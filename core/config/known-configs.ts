@@ -6,6 +6,8 @@ import type { BrokerConfigDefinition } from './broker-configs.ts';
  */
 // biome-ignore format: a table, one setting a line
 export const KNOWN_KAFKA_CONFIGS: readonly BrokerConfigDefinition[] = [
+  { name: 'log.local.retention.ms', type: 'long', defaultValue: '-2', min: -2, isDynamic: true },
+  { name: 'log.local.retention.bytes', type: 'long', defaultValue: '-2', min: -2, isDynamic: true },
   { name: 'remote.log.storage.system.enable', type: 'boolean', defaultValue: 'false' },
   { name: 'remote.log.storage.manager.impl.prefix', type: 'string', defaultValue: 'rsm.config.' },
   { name: 'remote.log.metadata.manager.impl.prefix', type: 'string', defaultValue: 'rlmm.config.' },
@@ -35,10 +37,10 @@ export const KNOWN_KAFKA_CONFIGS: readonly BrokerConfigDefinition[] = [
   { name: 'remote.log.manager.fetch.quota.window.size.seconds', type: 'int', defaultValue: '1', min: 1 },
   { name: 'remote.fetch.max.wait.ms', type: 'int', defaultValue: '500', min: 1, isDynamic: true },
   { name: 'remote.list.offsets.request.timeout.ms', type: 'long', defaultValue: '30000', min: 1, isDynamic: true },
+  { name: 'compression.lz4.level', type: 'int', defaultValue: '9', min: 1, max: 17, isDynamic: true },
   { name: 'num.io.threads', type: 'int', defaultValue: '8', min: 1, isDynamic: true },
   { name: 'num.replica.alter.log.dirs.threads', type: 'int', defaultValue: null },
   { name: 'background.threads', type: 'int', defaultValue: '10', min: 1, isDynamic: true },
-  { name: 'request.timeout.ms', type: 'int', defaultValue: '30000' },
   { name: 'socket.connection.setup.timeout.ms', type: 'long', defaultValue: '10000' },
   { name: 'socket.connection.setup.timeout.max.ms', type: 'long', defaultValue: '30000' },
   { name: 'early.start.listeners', type: 'list', defaultValue: null },
@@ -92,7 +94,6 @@ export const KNOWN_KAFKA_CONFIGS: readonly BrokerConfigDefinition[] = [
   { name: 'share.coordinator.load.buffer.size', type: 'int', defaultValue: '5242880', min: 1 },
   { name: 'share.coordinator.state.topic.compression.codec', type: 'int', defaultValue: '0' },
   { name: 'share.coordinator.append.linger.ms', type: 'int', defaultValue: '-1', min: -1 },
-  { name: 'share.coordinator.write.timeout.ms', type: 'int', defaultValue: '5000', min: 1 },
   { name: 'share.coordinator.cached.buffer.max.bytes', type: 'int', defaultValue: '1048588', min: 524288, isDynamic: true },
   { name: 'transaction.state.log.load.buffer.size', type: 'int', defaultValue: '5242880', min: 1 },
   { name: 'transaction.two.phase.commit.enable', type: 'boolean', defaultValue: 'false' },

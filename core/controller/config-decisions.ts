@@ -65,7 +65,7 @@ export function alterConfigs(
   const response = resources.map((resource) => {
     const outcome =
       counts.get(keyOf(resource))! > 1
-        ? refused(ErrorCode.INVALID_REQUEST, 'Each resource may be named once.')
+        ? refused(ErrorCode.INVALID_REQUEST, 'Duplicate resource.')
         : alterResource(image, resource, rules, mode, records);
     return { ...outcome, resourceType: resource.resourceType, resourceName: resource.resourceName };
   });
@@ -130,7 +130,7 @@ export function changedConfigs(
   definitionOf: (name: string) => ConfigDefinition | undefined,
 ): ReadonlyMap<string, string> | Outcome {
   const names = changes.map((change) => change.name);
-  if (new Set(names).size !== names.length) return refused(ErrorCode.INVALID_REQUEST, 'A config is named twice.');
+  if (new Set(names).size !== names.length) return refused(ErrorCode.INVALID_REQUEST, 'Duplicate config key.');
   const after = new Map(mode === 'replace' ? [] : before);
   for (const change of changes) {
     const definition = definitionOf(change.name);
@@ -187,7 +187,7 @@ function missingResource(image: ClusterImage, resourceType: ResourceType, resour
   const id = Number(resourceName);
   return Number.isInteger(id) && image.brokers.has(id)
     ? null
-    : refused(ErrorCode.INVALID_REQUEST, `'${resourceName}' is the id of no broker.`);
+    : refused(ErrorCode.INVALID_REQUEST, `'${resourceName}' is not a valid broker id.`);
 }
 
 /** Changes `configs`, or says why not. `mayBeUnknown`: a broker's plugins have settings that nobody here knows. */
@@ -214,7 +214,7 @@ function applyChange(
     return refused(ErrorCode.INVALID_REQUEST, `Unknown config operation ${operation}.`);
   }
   if (definition?.type !== 'list' || CLIENT_METRICS_CONFIGS.has(name)) {
-    return refused(ErrorCode.INVALID_CONFIG, `Can't APPEND to or SUBTRACT from ${name}: it is no list.`);
+    return refused(ErrorCode.INVALID_CONFIG, `Can't APPEND to or SUBTRACT from ${name}: it is not a list.`);
   }
   const current = listOf(configs.get(name) ?? definition.defaultValue ?? '');
   const given = listOf(value);

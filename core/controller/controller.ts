@@ -405,12 +405,12 @@ export class Controller {
     try {
       await this.queue.commit(decide);
     } catch (error) {
-      if (!(error instanceof NotControllerError)) this.onProblem(`a task of the controller failed: ${String(error)}`);
+      if (!(error instanceof NotControllerError)) this.onProblem(`a controller task failed: ${String(error)}`);
     }
   }
 
   private renewSessions(): void {
-    this.onProblem('the controller stood still: every broker gets a new session');
+    this.onProblem('the controller was paused: renewing all broker sessions');
     this.heartbeats.renewAll(this.clock.monotonic());
   }
 
@@ -419,7 +419,7 @@ export class Controller {
     return this.byItself(() => {
       const brokerId = this.heartbeats.silentBroker(this.image, this.clock.monotonic());
       if (brokerId === null) return { records: [], response: undefined };
-      this.onProblem(`broker ${brokerId} is fenced: its session is over`);
+      this.onProblem(`fencing broker ${brokerId}: its session expired`);
       return { ...fenceBroker(this.image, this.uncleanAllowed, brokerId), isPartial: true };
     });
   }

@@ -148,7 +148,7 @@ export class ClusterImage implements ImageContent {
       case 'partitionChange': {
         const { partitions } = this.topic(record.topicId);
         const before = partitions[record.partitionId];
-        if (before === undefined) throw new Error(`a change of the unknown partition ${record.partitionId}`);
+        if (before === undefined) throw new Error(`PartitionChangeRecord for unknown partition ${record.partitionId}`);
         partitions[record.partitionId] = changedPartitionImage(before, record);
         return;
       }
@@ -237,13 +237,13 @@ export class ClusterImage implements ImageContent {
 
   private broker(brokerId: number): BrokerRegistration {
     const broker = this.brokersById.get(brokerId);
-    if (broker === undefined) throw new Error(`a change of the unknown broker ${brokerId}`);
+    if (broker === undefined) throw new Error(`metadata record for unknown broker ${brokerId}`);
     return broker;
   }
 
   private topic(topicId: string): MutableTopic {
     const topic = this.topicsById.get(topicId);
-    if (topic === undefined) throw new Error(`a record of the unknown topic ${topicId}`);
+    if (topic === undefined) throw new Error(`metadata record for unknown topic ${topicId}`);
     return topic;
   }
 }

@@ -50,7 +50,7 @@ export function alterClientQuotas(
     const entity = canonical(given);
     const key = entityKey(entityOf(entity));
     const outcome = outcomes.has(key)
-      ? invalid('The entity is named twice in one request; the second is ignored.')
+      ? invalid('Duplicate entity in the request; the second entry is ignored.')
       : alterEntity(quotas, entity, ops, records);
     outcomes.set(key, { ...outcome, entity });
   }
@@ -65,7 +65,7 @@ function alterEntity(
 ): Outcome {
   const keys = ops.map((op) => op.key);
   const twice = keys.find((key, i) => keys.indexOf(key) !== i);
-  if (twice !== undefined) return invalid(`Duplicate quota key ${twice}; the entity's quotas are left as they are.`);
+  if (twice !== undefined) return invalid(`Duplicate quota key ${twice}; the entity's quotas were not changed.`);
   const problem = entityProblem(parts);
   if (problem !== null) return invalid(problem);
   const entity = entityOf(parts);
@@ -93,7 +93,7 @@ function entityProblem(parts: readonly EntityPart[]): string | null {
     if (entityName === '') return `Empty ${entityType} not supported`;
   }
   if (!types.has(IP_ENTITY)) return null;
-  if (types.size > 1) return 'An ip entity does not go together with user or client-id.';
+  if (types.size > 1) return 'An ip entity cannot be combined with user or client-id.';
   const ip = parts[0]!.entityName;
   return ip === null || isHost(ip) ? null : `${ip} is not a valid IP or resolvable host.`;
 }
@@ -159,8 +159,7 @@ export function matchingQuotas(
     if (problem !== null) return problem;
     types.add(filter.entityType);
   }
-  if (types.has(IP_ENTITY) && types.size > 1)
-    return invalid('An ip filter does not go together with user or client-id.');
+  if (types.has(IP_ENTITY) && types.size > 1) return invalid('An ip filter cannot be combined with user or client-id.');
   return [...quotas.entities()].filter(
     ({ entity }) =>
       (!isStrict || entity.size === filters.length) &&
@@ -178,10 +177,10 @@ function filterProblem({ entityType, matchType, match }: QuotaFilter, types: Rea
   if (!isEntityType(entityType)) return refused(ErrorCode.UNSUPPORTED_VERSION, `Unsupported entity type ${entityType}`);
   switch (matchType) {
     case QUOTA_MATCH.EXACT:
-      return match === null ? invalid('An exact match needs a name.') : null;
+      return match === null ? invalid('An exact match requires a name.') : null;
     case QUOTA_MATCH.DEFAULT:
     case QUOTA_MATCH.ANY:
-      return match === null ? null : invalid('Only an exact match takes a name.');
+      return match === null ? null : invalid('A name is only allowed with an exact match.');
     default:
       return invalid(`Unknown match type ${matchType}`);
   }

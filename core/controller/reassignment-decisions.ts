@@ -43,7 +43,7 @@ export function reassignPartitions(
       if (before === undefined) {
         return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find partition ${name}:${partition}.`);
       }
-      if (changed.has(before)) return refused(ErrorCode.INVALID_REQUEST, 'The partition is named twice.');
+      if (changed.has(before)) return refused(ErrorCode.INVALID_REQUEST, 'Duplicate partition.');
       const target =
         replicas === null
           ? cancelled(image, before, allowed(name), `${name}:${partition}`)

@@ -100,7 +100,7 @@ export function describeScramCredentials(
     const found = credentials.of(user);
     const isTwice = asked.indexOf(user) !== asked.lastIndexOf(user);
     const outcome = isTwice
-      ? refused(ErrorCode.DUPLICATE_RESOURCE, `Each user may be described once in a request, not so ${user}`)
+      ? refused(ErrorCode.DUPLICATE_RESOURCE, `Duplicate user in the request: ${user}`)
       : found.size === 0
         ? refused(ErrorCode.RESOURCE_NOT_FOUND, `Attempt to describe a user credential that does not exist: ${user}`)
         : ACCEPTED;

@@ -154,7 +154,7 @@ test('C44 C46 a silent broker is fenced when its session is over, and others lea
     [2, 6, [2, 3]],
     [2, 5, [2, 3]],
   ]);
-  expect(problems).toEqual(['broker 1 is fenced: its session is over']);
+  expect(problems).toEqual(['fencing broker 1: its session expired']);
   controller.deactivate();
   await world.run({ untilTimeMs: 60_000 });
   expect(image.brokers.get(2)!.isFenced).toBe(false);
@@ -169,7 +169,7 @@ test('a controller that stood still gives everybody a new session', async () => 
   world.after(61_000, () => process.resume());
   await world.run({ untilTimeMs: 69_000 });
   expect(batches).toEqual([]);
-  expect(problems).toEqual(['the controller stood still: every broker gets a new session']);
+  expect(problems).toEqual(['the controller was paused: renewing all broker sessions']);
   await world.run({ untilTimeMs: 72_000 });
   expect([1, 2].map((id) => image.brokers.get(id)!.isFenced)).toEqual([true, true]);
   expect(leadership(image, 't')).toEqual([[NO_LEADER, 7, [2]]]);

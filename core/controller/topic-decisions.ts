@@ -134,7 +134,10 @@ function planTopic(
     return refused(ErrorCode.INVALID_PARTITIONS, 'Number of partitions was set to an invalid non-positive value.');
   }
   if (partitionCount > PARTITIONS_PER_REQUEST_MAX) {
-    return refused(ErrorCode.INVALID_PARTITIONS, `At most ${PARTITIONS_PER_REQUEST_MAX} partitions at a time.`);
+    return refused(
+      ErrorCode.INVALID_PARTITIONS,
+      `At most ${PARTITIONS_PER_REQUEST_MAX} partitions can be created per request.`,
+    );
   }
   const placed = placeReplicas(image, partitionCount, replicationFactor, draws);
   return 'errorCode' in placed ? placed : { replicas: placed, configs };
@@ -297,7 +300,7 @@ export function deleteTopics(
           };
     }
     if (taken.has(topic.topicId)) {
-      return { ...refused(ErrorCode.INVALID_REQUEST, 'The topic is named twice.'), name, topicId };
+      return { ...refused(ErrorCode.INVALID_REQUEST, 'Duplicate topic in the request.'), name, topicId };
     }
     const throttled = mutations(topic.partitions.length);
     if (throttled !== null) return { ...throttled, name, topicId };
@@ -358,7 +361,10 @@ function growTopic(
   }
   const added = wanted.count - before;
   if (added > PARTITIONS_PER_REQUEST_MAX) {
-    return refused(ErrorCode.INVALID_PARTITIONS, `At most ${PARTITIONS_PER_REQUEST_MAX} partitions at a time.`);
+    return refused(
+      ErrorCode.INVALID_PARTITIONS,
+      `At most ${PARTITIONS_PER_REQUEST_MAX} partitions can be created per request.`,
+    );
   }
   const replicationFactor = topic.partitions[0]!.replicas.length;
   let replicas: readonly (readonly number[])[];

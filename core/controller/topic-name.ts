@@ -28,6 +28,6 @@ export function topicNameProblem(name: string): string | null {
   if (!LEGAL_NAME.test(name)) {
     return `Topic name is invalid: '${name}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'`;
   }
-  if (name === CLUSTER_METADATA_TOPIC) return `Topic name is invalid: '${name}' is the cluster's own log`;
+  if (name === CLUSTER_METADATA_TOPIC) return `Topic name is invalid: '${name}' is reserved for the metadata log`;
   return null;
 }

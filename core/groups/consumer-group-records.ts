@@ -140,7 +140,7 @@ export function encodeConsumerGroupRecord(record: ConsumerGroupRecord): Coordina
       return encoded(type, groupKey, value && ((w) => GroupValue.write(w, 0, value)));
     }
     case 'partitionMetadata':
-      if (record.isPresent) throw new Error('partition metadata of consumer groups is only removed');
+      if (record.isPresent) throw new Error('consumer group partition metadata can only be written as a tombstone');
       return encoded(type, groupKey, null);
     case 'memberMetadata': {
       const { memberId, value } = record;

@@ -121,7 +121,7 @@ export class ConsumerGroups {
     }
     const errorCode = await append.answer;
     if (errorCode === ErrorCode.NONE) return outcome.answer;
-    return { errorCode, errorMessage: 'The change of the group could not be stored.' };
+    return { errorCode, errorMessage: 'Failed to write the group update.' };
   }
 
   private environment(groupId: string): ConsumerGroupEnvironment {

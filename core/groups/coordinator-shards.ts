@@ -46,7 +46,7 @@ export class CoordinatorShards<S extends Shard> {
       } catch (error) {
         shard.close();
         log.close();
-        this.onProblem(`the coordinator of partition ${partition} cannot be loaded: ${String(error)}`);
+        this.onProblem(`failed to load coordinator partition ${partition}: ${String(error)}`);
       }
     });
   }

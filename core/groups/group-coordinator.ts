@@ -267,7 +267,7 @@ export class GroupCoordinator {
       else if (!shard.isFreeForConsumers(groupId)) errorCode = shard.upgrade(groupId);
     }
     if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.GROUP_ID_NOT_FOUND) {
-      return { errorCode, errorMessage: 'The change of the group could not be stored.' };
+      return { errorCode, errorMessage: 'Failed to write the group update.' };
     }
     if (errorCode !== ErrorCode.NONE) {
       const isOther = shard.kindOf(groupId) !== null;

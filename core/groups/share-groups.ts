@@ -116,7 +116,7 @@ export class ShareGroups {
     }
     const errorCode = await append.answer;
     if (errorCode === ErrorCode.NONE) return outcome.answer;
-    return { errorCode, errorMessage: 'The change of the group could not be stored.' };
+    return { errorCode, errorMessage: 'Failed to write the group update.' };
   }
 
   /** The answer to a heartbeat does not wait for it: a later one finds the partitions. */

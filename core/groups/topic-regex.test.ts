@@ -45,14 +45,19 @@ test.each([
   '[b-a]',
   '\\p{Foo}',
   '(?x:a)',
-])('%s is refused', (regex) => {
+])('%s is rejected', (regex) => {
   expect(compileTopicRegex(regex).problem).not.toBeNull();
 });
 
-test('an expression that makes backtracking explode takes no time, one that grows is refused', () => {
+test('an expression that makes backtracking explode takes no time, one that grows is rejected', () => {
   expect(matches('(a+)+$', `${'a'.repeat(248)}!`)).toBe(false);
   expect(matches('(a|a|aa)*b', 'a'.repeat(249))).toBe(false);
   expect(compileTopicRegex('((a{1000}){1000}){1000}').problem).toBe('expression too large');
+  expect(compileTopicRegex('a{1000}'.repeat(1400)).problem).toBe('expression too large');
+  expect(compileTopicRegex('(a|bc){0,1000}'.repeat(6)).problem).toBe('expression too large');
+  expect(compileTopicRegex('a'.repeat(10_001)).problem).toBe('expression too large');
+  expect(compileTopicRegex(`(?i)${'[b-\\x{10ffff}]'.repeat(400)}`).problem).toBe('expression too large');
+  expect(matches('[a-z(]{1,249}\\.\\x{61}{1,249}\\Q{999}\\E', 'x.a{999}')).toBe(true);
   expect(compileTopicRegex('('.repeat(5000)).problem).not.toBeNull();
 });
 
@@ -67,12 +72,12 @@ const regexes = fc.letrec<{ node: string }>((tie) => ({
 })).node;
 
 property.prop([regexes, fc.string({ unit: fc.constantFrom('a', 'b', '-'), maxLength: 8 })])(
-  "it says what JavaScript's engine says",
+  "agrees with JavaScript's RegExp",
   (regex, name) => {
     expect(matches(regex, name)).toBe(new RegExp(`^(?:${regex})$`).test(name));
   },
 );
 
-property.prop([fc.string()])('any text compiles or is refused', (text) => {
+property.prop([fc.string()])('any text compiles or is rejected', (text) => {
   compileTopicRegex(text);
 });

@@ -42,7 +42,7 @@ export function validateBatch(
   try {
     return validate(records, origin, config, nowMs);
   } catch (error) {
-    if (error instanceof WireError) return invalid(`The batch's records cannot be read: ${error.message}.`);
+    if (error instanceof WireError) return invalid(`Cannot decode the records of the batch: ${error.message}.`);
     throw error;
   }
 }
@@ -71,7 +71,7 @@ function validate(records: Buffer, origin: AppendOrigin, config: LogConfig, nowM
   if (batch.bytes > config.segmentBytes) {
     return rejected(
       ErrorCode.RECORD_LIST_TOO_LARGE,
-      `The batch has ${batch.bytes} bytes, more than a segment's ${config.segmentBytes}.`,
+      `The batch is ${batch.bytes} bytes, which exceeds segment.bytes (${config.segmentBytes}).`,
     );
   }
   return { kind: 'valid', batch, logAppendTimeMs };
@@ -84,40 +84,43 @@ function invalid(message: string, recordErrors?: readonly RecordError[]): Reject
 function tooLarge(bytes: number, bytesMax: number): Rejected {
   return rejected(
     ErrorCode.MESSAGE_TOO_LARGE,
-    `The batch has ${bytes} bytes, more than max.message.bytes ${bytesMax}.`,
+    `The batch is ${bytes} bytes, which exceeds max.message.bytes (${bytesMax}).`,
   );
 }
 
 /** Exactly one whole batch of magic 2. */
 function checkFraming(records: Buffer): Rejected | null {
   if (records.length < LOG_OVERHEAD_BYTES + 5) {
-    return invalid(`Exactly one record batch is expected; ${records.length} bytes hold none.`);
+    return invalid(`Exactly one record batch is expected; ${records.length} bytes are too few for a batch.`);
   }
   const bytes = batchBytesAt(records, 0);
   const magic = new RecordBatch(records).magic;
-  if (magic !== MAGIC_V2) return invalid(`The batch has magic ${magic}; only ${MAGIC_V2} is written.`);
+  if (magic !== MAGIC_V2) return invalid(`The batch has magic ${magic}; only magic ${MAGIC_V2} is supported.`);
   if (bytes < BATCH_HEADER_BYTES || bytes > records.length) {
-    return invalid(`Exactly one record batch is expected; the first says ${bytes} bytes where ${records.length} came.`);
+    return invalid(
+      `Exactly one record batch is expected; the first declares ${bytes} bytes, but ${records.length} were received.`,
+    );
   }
-  if (bytes < records.length) return invalid('Exactly one record batch is expected; there is more behind the first.');
+  if (bytes < records.length) return invalid('Exactly one record batch is expected; found more data after the first.');
   return null;
 }
 
 function checkHeader(batch: RecordBatch, bytes: number, origin: AppendOrigin, config: LogConfig): Rejected | null {
   if (bytes > config.maxMessageBytes) return tooLarge(bytes, config.maxMessageBytes);
   if (!batch.isCrcValid) {
-    return rejected(ErrorCode.CORRUPT_MESSAGE, `The batch's CRC ${batch.crc} does not fit its bytes.`);
+    return rejected(ErrorCode.CORRUPT_MESSAGE, `The batch's CRC ${batch.crc} does not match its contents.`);
   }
   const count = batch.recordCount;
   if (batch.lastOffsetDelta < 0 || count <= 0 || count !== batch.lastOffsetDelta + 1) {
-    return invalid(`${count} records do not fit a last offset delta of ${batch.lastOffsetDelta}.`);
+    return invalid(`The record count ${count} does not match the last offset delta ${batch.lastOffsetDelta}.`);
   }
-  if (batch.compression === undefined) return invalid(`The batch's attributes ${batch.attributes} name no codec.`);
+  if (batch.compression === undefined)
+    return invalid(`The batch's attributes ${batch.attributes} specify an unknown compression type.`);
   if (origin === 'client') {
     if (batch.baseOffset !== 0) return invalid(`The base offset should be 0, not ${batch.baseOffset}.`);
     if (batch.isControl) return invalid('Clients may not write control records.');
     if (batch.hasProducerId && batch.baseSequence < 0) {
-      return invalid(`The producer id comes with the sequence ${batch.baseSequence}.`);
+      return invalid(`The batch has a producer id but an invalid base sequence ${batch.baseSequence}.`);
     }
   }
   return null;
@@ -151,7 +154,7 @@ function checkRecords(batch: RecordBatch, config: LogConfig, nowMs: number): Rej
     return rejected(ErrorCode.INVALID_TIMESTAMP, message, recordErrors);
   }
   const message =
-    recordErrors.length > 0 ? 'One or more records have no key.' : `The batch's records: ${verdict.message}.`;
+    recordErrors.length > 0 ? 'One or more records have no key.' : `Invalid records in the batch: ${verdict.message}.`;
   return rejected(ErrorCode.INVALID_RECORD, message, recordErrors);
 }
 

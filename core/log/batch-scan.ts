@@ -32,14 +32,15 @@ export function scanHeaders(
   while (limit - at >= BATCH_HEADER_BYTES) {
     if (at + BATCH_HEADER_BYTES > chunkEnd) {
       const read = file.readInto(buffer.subarray(0, Math.min(HEADER_CHUNK_BYTES, limit - at)), at);
-      if (read < BATCH_HEADER_BYTES) throw new Error(`${file.path}: ${read} bytes at ${at}, where a batch should be`);
+      if (read < BATCH_HEADER_BYTES)
+        throw new Error(`${file.path}: expected a batch header at position ${at}, read only ${read} bytes`);
       chunkStart = at;
       chunkEnd = at + read;
     }
     const batch = new RecordBatch(buffer, at - chunkStart);
     const bytes = batch.bytes;
     if (bytes < BATCH_HEADER_BYTES || batch.magic !== MAGIC_V2) {
-      throw new Error(`${file.path}: no batch at ${at}`);
+      throw new Error(`${file.path}: no batch at position ${at}`);
     }
     if (!visit(batch, at, bytes)) return;
     at += bytes;
@@ -71,7 +72,7 @@ export function isBatchStart(file: BatchSource, position: number, offsetMax: num
 export function readBatch(file: BatchSource, position: number, bytes: number): RecordBatch {
   const buffer = Buffer.allocUnsafe(bytes);
   const read = file.readInto(buffer, position);
-  if (read < bytes) throw new Error(`${file.path}: ${read} of ${bytes} bytes at ${position}`);
+  if (read < bytes) throw new Error(`${file.path}: expected ${bytes} bytes at position ${position}, read ${read}`);
   return new RecordBatch(buffer);
 }
 
@@ -120,16 +121,17 @@ function scanInto(
     return at + bytes <= chunkEnd;
   };
   while (at < size) {
-    if (!fill(BATCH_HEADER_BYTES)) return { validBytes: at, problem: `${size - at} bytes are less than a header` };
+    if (!fill(BATCH_HEADER_BYTES)) return { validBytes: at, problem: `incomplete batch header of ${size - at} bytes` };
     const bytes = batchBytesAt(buffer, at - chunkStart);
-    if (bytes < BATCH_HEADER_BYTES) return { validBytes: at, problem: `a batch of ${bytes} bytes` };
-    if (bytes > size - at) return { validBytes: at, problem: `a batch of ${bytes} bytes where ${size - at} are left` };
-    if (!fill(bytes)) return { validBytes: at, problem: 'the file is shorter than its length says' };
+    if (bytes < BATCH_HEADER_BYTES) return { validBytes: at, problem: `invalid batch size ${bytes}` };
+    if (bytes > size - at)
+      return { validBytes: at, problem: `incomplete batch: expected ${bytes} bytes, found ${size - at}` };
+    if (!fill(bytes)) return { validBytes: at, problem: 'the file is shorter than its reported size' };
     const batch = new RecordBatch(buffer, at - chunkStart);
-    if (batch.magic !== MAGIC_V2) return { validBytes: at, problem: `a batch of magic ${batch.magic}` };
-    if (!batch.isCrcValid) return { validBytes: at, problem: 'a batch whose CRC does not fit' };
+    if (batch.magic !== MAGIC_V2) return { validBytes: at, problem: `unsupported magic ${batch.magic}` };
+    if (!batch.isCrcValid) return { validBytes: at, problem: 'CRC mismatch' };
     if (batch.baseOffset < nextOffset || batch.lastOffsetDelta < 0) {
-      return { validBytes: at, problem: `base offset ${batch.baseOffset} where ${nextOffset} or more should be` };
+      return { validBytes: at, problem: `base offset ${batch.baseOffset}, expected at least ${nextOffset}` };
     }
     visit(batch, at, bytes);
     nextOffset = batch.nextOffset;

@@ -30,11 +30,11 @@ export function followerBatches(records: Buffer, leaderEpochMax: number): Follow
   try {
     for (const batch of batchesIn(records)) {
       if (batch.magic !== MAGIC_V2 || !batch.isCrcValid || batch.lastOffsetDelta < 0) {
-        return rejected(ErrorCode.CORRUPT_MESSAGE, `The batch at offset ${batch.baseOffset} does not fit its CRC.`);
+        return rejected(ErrorCode.CORRUPT_MESSAGE, `The batch at offset ${batch.baseOffset} has a CRC mismatch.`);
       }
       if (batch.partitionLeaderEpoch > leaderEpochMax) break;
       if (batch.baseOffset < nextOffset) {
-        const message = `The batch at offset ${batch.baseOffset} lies below ${nextOffset}, where the one before it ends.`;
+        const message = `The batch at offset ${batch.baseOffset} overlaps the previous batch; expected at least offset ${nextOffset}.`;
         return rejected(ErrorCode.CORRUPT_MESSAGE, message);
       }
       if (firstOffset < 0) {

@@ -44,7 +44,7 @@ export class LogCheckpoints {
         else if (kind === 'logStarts') await directory.writeLogStarts(logs);
         else await directory.writeHighWatermarks(logs);
       } catch (error) {
-        onProblem(`${directory.path}: checkpoint of ${kind}: ${String(error)}`);
+        onProblem(`${directory.path}: failed to write the ${kind} checkpoint: ${String(error)}`);
       }
     }
   }

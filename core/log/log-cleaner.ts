@@ -148,13 +148,11 @@ export class LogCleaner {
     } catch (error) {
       if (log.offline !== null) return false; // It said so itself.
       if (error instanceof FilesError) {
-        onProblem(`${log.directory}: could not be compacted now: ${error.message}`);
+        onProblem(`${log.directory}: compaction failed and will be retried: ${error.message}`);
         return false;
       }
       this.uncleanable.add(log);
-      onProblem(
-        `${log.directory}: could not be compacted, and is left as it is until the next start: ${String(error)}`,
-      );
+      onProblem(`${log.directory}: compaction failed; the log is uncleanable until the next restart: ${String(error)}`);
       return true;
     }
   }
@@ -207,7 +205,7 @@ export class LogCleaner {
     try {
       await directory.writeCleanedOffsets(entries);
     } catch (error) {
-      this.options.onProblem(`${directory.path}: checkpoint of cleaned offsets: ${String(error)}`);
+      this.options.onProblem(`${directory.path}: failed to write the cleaner checkpoint: ${String(error)}`);
     }
   }
 

@@ -143,7 +143,7 @@ class Model {
   check(): void {
     const { sim } = this;
     // A swap that recovery had to finish comes without its indexes.
-    expect(sim.problems.filter((message) => !message.endsWith('the indexes are rebuilt'))).toEqual([]);
+    expect(sim.problems.filter((message) => !message.endsWith('rebuilding the indexes'))).toEqual([]);
     expect(sim.log.offline).toBeNull();
     expect(sim.log.logEndOffset).toBe(this.endOffset);
     const unstable = [...this.open.values()].map((each) => each.firstOffset);

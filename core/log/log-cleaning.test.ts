@@ -313,7 +313,7 @@ test('what cannot be read is left as it is, and said', async () => {
   await sim.clean();
   expect(sim.log.size).toBe(size);
   expect(sim.problems).toHaveLength(1);
-  expect(sim.problems[0]).toContain('could not be compacted');
+  expect(sim.problems[0]).toContain('compaction failed');
   expect(sim.fileNames().filter((name) => /cleaned|swap/.test(name))).toEqual([]);
 });
 

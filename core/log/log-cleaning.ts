@@ -120,7 +120,7 @@ function readBatches(file: File, position: number, limit: number): Buffer {
   let buffer = readExactly(file, position, Math.min(CHUNK_BYTES, limit - position));
   const firstBytes = buffer.length < BATCH_HEADER_BYTES ? BATCH_HEADER_BYTES : batchBytesAt(buffer, 0);
   if (firstBytes < BATCH_HEADER_BYTES || firstBytes > limit - position) {
-    throw new Error(`${file.path}: no batch at ${position}`);
+    throw new Error(`${file.path}: no batch at position ${position}`);
   }
   if (firstBytes > buffer.length) buffer = readExactly(file, position, firstBytes);
   let end = 0;
@@ -131,7 +131,7 @@ function readBatches(file: File, position: number, limit: number): Buffer {
 function readExactly(file: File, position: number, bytes: number): Buffer {
   const buffer = Buffer.allocUnsafe(bytes);
   const read = file.readInto(buffer, position);
-  if (read < bytes) throw new Error(`${file.path}: ${read} of ${bytes} bytes at ${position}`);
+  if (read < bytes) throw new Error(`${file.path}: expected ${bytes} bytes at position ${position}, read ${read}`);
   return buffer;
 }
 

@@ -165,7 +165,7 @@ export function checkTopicConfigs(
     return `conflict topic config setting min.compaction.lag.ms (${min}) > max.compaction.lag.ms (${max})`;
   }
   if (configs.get('remote.storage.enable')?.trim().toLowerCase() === 'true') {
-    return 'Invalid value true for configuration remote.storage.enable: this broker has no tiered storage';
+    return 'Invalid value true for configuration remote.storage.enable: tiered storage is not supported';
   }
   return null;
 }

@@ -101,7 +101,7 @@ export class LogDirectory {
     const lock = files.lock(joinPath(path, '.lock'));
     if (lock === null) {
       throw new LogDirectoryError(
-        `${path} is in use by another broker: its .lock is held. Stop it, or set another log.dirs.`,
+        `${path} is in use by another broker, which holds its .lock file. Stop that broker, or change log.dirs.`,
       );
     }
     try {
@@ -221,6 +221,6 @@ function line(log: Log, offset: number): { topic: string; partition: number; off
 function checkOwner(path: string, key: string, found: string | number, wanted: string | number): void {
   if (found === wanted) return;
   throw new LogDirectoryError(
-    `${path} belongs to ${key} ${found}, and this broker has ${key} ${wanted}. Set another log.dirs, or the ${key} of the folder.`,
+    `${path} belongs to ${key} ${found}, but this broker has ${key} ${wanted}. Change log.dirs, or set ${key} to match the directory.`,
   );
 }

@@ -56,7 +56,7 @@ export async function openLogDirs(options: LogDirsOptions): Promise<LogDirs> {
       } catch (error) {
         if (!(error instanceof FilesError) || path === metadataPath || logDirs.length === 1) throw error;
         failed.push({ path, absolutePath: files.absolutePath(path), reason: error.message });
-        onProblem(`${path}: the log dir is offline: ${error.message}`);
+        onProblem(`${path}: the log directory is offline: ${error.message}`);
       }
     }
     metadata ??= await open(metadataPath);

@@ -1,14 +1,5 @@
 import { FilesError } from '../ports/files.ts';
-import type { ClosedLogs } from './clean-end.ts';
-import { type ClosedLog, closedLog, closedSizes, isAsClosed } from './closed-log.ts';
-import {
-  deletedFolderName,
-  folderName,
-  joinPath,
-  parseFolderName,
-  parseFutureFolderName,
-  type TopicPartition,
-} from './file-names.ts';
+import { deletedFolderName, folderName, joinPath, type TopicPartition } from './file-names.ts';
 import { FolderFlushes } from './folder-flushes.ts';
 import { Log } from './log.ts';
 import { LogCheckpoints } from './log-checkpoints.ts';
@@ -16,25 +7,19 @@ import { DEFAULT_CLEANER_SETTINGS, LogCleaner } from './log-cleaner.ts';
 import type { LogConfig } from './log-config.ts';
 import { type LogDirectory, LogDirectoryError } from './log-directory.ts';
 import { type FailedLogDir, type LogDirs, openLogDirs } from './log-dirs.ts';
+import { closedLogsIn, flushRepaired, type LogState, loadLogs, startupProblem } from './log-loader.ts';
 import { DEFAULT_INTERVALS, type LogManagerIntervals, type LogManagerOptions } from './log-manager-options.ts';
 import { LogMoves, type MoveRequest } from './log-moves.ts';
-import type { LogOptions } from './log-options.ts';
 import { lostDirectory, NO_DIRECTORY, placesForNew } from './log-placement.ts';
 import { type ManagedLog, ManagedLogs } from './managed-logs.ts';
 import { RepeatingTimers } from './repeating-timers.ts';
 import { SegmentHandles, segmentHandlesMax } from './segment-handles.ts';
-import { isForeignDirectory, markStray } from './stray-directories.ts';
+import { markStray } from './stray-directories.ts';
 import { TopicIds } from './topic-ids.ts';
 import { roomFor } from './turns.ts';
 
 /** Logs whose flushes wait for the device together. */
 const CLOSES_AT_ONCE_MAX = 32;
-
-/** What the log dir knows of a log before it is opened. */
-type LogState = Omit<
-  LogOptions,
-  'files' | 'clock' | 'random' | 'directory' | 'config' | 'onProblem' | keyof TopicPartition
->;
 
 /** A log as DescribeLogDirs tells of it. */
 export interface DescribedLog {
@@ -106,9 +91,9 @@ export class LogManager {
     }
     const manager = new LogManager(options, dirs);
     await roomFor(options.files);
-    await flushAll(dirs.directories.flatMap((directory) => manager.loadAll(directory)));
+    await flushRepaired(dirs.directories.flatMap((directory) => manager.load(directory)));
     manager.isOpen = true;
-    const broken = manager.whyUseless();
+    const broken = startupProblem(dirs, [...manager.logs()], manager.isOnlyOne && options.failsWhole === true);
     if (broken !== null) {
       await manager.close();
       throw new LogDirectoryError(broken);
@@ -117,64 +102,18 @@ export class LogManager {
     return manager;
   }
 
-  /** Returns the logs that recovery changed. */
-  private loadAll(directory: LogDirectory): Log[] {
-    const { files, onProblem } = this.options;
-    const repaired: Log[] = [];
-    const checkpoints = directory.readCheckpoints();
-    const { closedLogs } = directory;
-    directory.closedLogs = new Map();
-    for (const folder of directory.folders()) {
-      const future = parseFutureFolderName(folder);
-      if (future !== null) {
-        this.moves.found(folderName(future.topic, future.partition), directory, folder);
-        continue;
-      }
-      const found = parseFolderName(folder);
-      // The metadata log is the quorum's: it is opened by its own owner.
-      if (found === null || found.topic === '__cluster_metadata') continue;
-      const path = joinPath(directory.path, folder);
-      const logStartOffset = checkpoints.logStarts.get(folder) ?? 0;
-      const known = closedLogs.get(folder);
-      const isKnown = known !== undefined && logStartOffset <= known.endOffset && isAsClosed(files, path, known);
-      const closed = isKnown ? known : undefined;
-      const topicId = closed?.topicId ?? this.topicIds.read(path);
-      if (topicId === null && closed === undefined && isForeignDirectory(files, path)) {
-        onProblem(`${path} is named like a partition but holds no log; it is ignored`);
-        continue;
-      }
-      const recoveryPoint = checkpoints.recoveryPoints.get(folder) ?? 0;
-      const log = this.openLog(directory, folder, found, this.options.configOf(found.topic), {
-        isClean: directory.wasClean,
-        recoveryPoint,
-        highWatermark: checkpoints.highWatermarks.get(folder) ?? 0,
-        logStartOffset,
-        closed,
-        segmentsAtShutdown: known?.segments,
-        isOnlyReplica: this.options.isOnlyReplica?.(found) ?? false,
-      });
-      // Rebuilt indexes hold the recovery point back until they are flushed.
-      if (log.wasCut || log.recoveryPoint < recoveryPoint) repaired.push(log);
-      this.loaded(folder, { log, directory, topicId });
-    }
+  /** Opens the logs in one log directory. Returns those that recovery changed. */
+  private load(directory: LogDirectory): Log[] {
+    const repaired = loadLogs(directory, {
+      options: this.options,
+      managed: this.managed,
+      moves: this.moves,
+      topicIds: this.topicIds,
+      open: (name, found, state) => this.openLog(directory, name, found, this.options.configOf(found.topic), state),
+      remove: (name, duplicate) => this.removeFolder(duplicate.directory as LogDirectory, name, duplicate.log),
+    });
     this.spreadFailure(directory);
     return repaired;
-  }
-
-  /** Two folders of one partition: a move was interrupted after the change of places. The one that holds more is the partition; the other goes. */
-  private loaded(folder: string, found: ManagedLog): void {
-    const other = this.managed.get(folder);
-    if (other === undefined) {
-      this.managed.set(folder, found);
-      return;
-    }
-    // What cannot be read may hold more.
-    const isNewer = found.log.offline !== null || found.log.logEndOffset > other.log.logEndOffset;
-    const [kept, gone] = other.log.offline === null && isNewer ? [found, other] : [other, found];
-    this.options.onProblem(`${gone.log.directory}: ${kept.log.directory} is the same partition; this one goes`);
-    this.managed.set(folder, kept);
-    gone.log.closeFiles();
-    this.removeFolder(gone.directory as LogDirectory, folder, gone.log);
   }
 
   private openLog(
@@ -209,22 +148,6 @@ export class LogManager {
     return log;
   }
 
-  /** Why there is nothing to start with: every log dir is offline, or no log in the only one can be opened. */
-  private whyUseless(): string | null {
-    const { directories, failedDirectories, options } = this;
-    if (this.isOnlyOne && options.failsWhole === true) {
-      const logs = [...this.logs()];
-      const isBroken = logs.length > 0 && logs.every((log) => log.offline !== null);
-      return isBroken ? `${directories[0]!.path}: no log in it can be opened: ${logs[0]!.offline}` : null;
-    }
-    if (directories.some((each) => each.offline === null)) return null;
-    const failed = [
-      ...directories.map(({ path, offline }) => `${path}: ${offline}`),
-      ...failedDirectories.map(({ path, reason }) => `${path}: ${reason}`),
-    ];
-    return `no log dir can be used: ${failed.join('; ')}`;
-  }
-
   private get isOnlyOne(): boolean {
     return this.directories.length + this.failedDirectories.length === 1;
   }
@@ -234,7 +157,7 @@ export class LogManager {
     // At the start a log that cannot be read is offline by itself: who leads it is somebody else's matter by then, or nobody's.
     if (this.isOnlyOne && !(this.options.failsWhole === true && this.isOpen)) return;
     directory.fail(reason);
-    this.options.onProblem(`${directory.path}: the log dir is offline: ${reason}`);
+    this.options.onProblem(`${directory.path}: the log directory is offline: ${reason}`);
     this.spreadFailure(directory);
     this.options.onDirectoryFailed?.(directory);
   }
@@ -295,7 +218,7 @@ export class LogManager {
     const empty = { isClean: true, recoveryPoint: 0, highWatermark: 0, logStartOffset: 0 };
     const lost = lostDirectory(assignedId, this.directories, this.failedDirectories);
     if (lost !== null) {
-      const offlineReason = `its log dir ${lost.path} is offline`;
+      const offlineReason = `its log directory ${lost.path} is offline`;
       const log = this.openLog(lost, folder, { topic, partition }, config, { ...empty, offlineReason });
       this.managed.set(folder, { log, directory: lost, topicId });
       return log;
@@ -359,14 +282,14 @@ export class LogManager {
     try {
       files.rename(joinPath(directory.path, folder), waiting);
     } catch (error) {
-      onProblem(`${folder} could not be renamed for its removal: ${String(error)}`);
+      onProblem(`failed to rename ${folder} for deletion: ${String(error)}`);
       return;
     }
     this.timers.after(this.intervals.fileDeleteDelayMs(), () => {
       try {
         files.remove(waiting);
       } catch (error) {
-        onProblem(`${waiting} could not be removed: ${String(error)}`);
+        onProblem(`failed to delete ${waiting}: ${String(error)}`);
       }
     });
   }
@@ -506,27 +429,14 @@ export class LogManager {
       try {
         await directory.close(!failed.has(directory), () => ({
           brokerEpoch,
-          logs: this.closedLogsIn(directory),
+          logs: closedLogsIn(this.options.files, this.managed, directory),
         }));
       } catch (error) {
-        this.options.onProblem(`${directory.path}: the next start looks at every log: ${String(error)}`);
+        this.options.onProblem(
+          `${directory.path}: failed to record a clean shutdown; its logs will be recovered on the next start: ${String(error)}`,
+        );
       }
     }
     this.leaveShortage();
   }
-
-  private closedLogsIn(directory: LogDirectory): ClosedLogs {
-    const logs = new Map<string, ClosedLog>();
-    for (const { log, directory: of, topicId } of this.managed.values()) {
-      if (of !== directory || log.segments.length === 0) continue;
-      const closed = closedLog(this.options.files, log, topicId) ?? closedSizes(log, topicId);
-      logs.set(folderName(log.topic, log.partition), closed);
-    }
-    return logs;
-  }
-}
-
-/** Makes the changes of recovery durable before the first append. A log whose flush fails takes itself offline. */
-async function flushAll(logs: readonly Log[]): Promise<void> {
-  await Promise.all(logs.filter((log) => log.offline === null).map((log) => log.flush().catch(() => {})));
 }

@@ -126,7 +126,7 @@ export class LogMove {
   }
 
   private fail(reason: string): Step {
-    this.options.onProblem(`${this.current.directory}: the move to ${this.target.path} was given up: ${reason}`);
+    this.options.onProblem(`${this.current.directory}: the move to ${this.target.path} was aborted: ${reason}`);
     return 'failed';
   }
 }

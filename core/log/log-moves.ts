@@ -98,7 +98,7 @@ export class LogMoves {
     run()
       .catch((error: unknown) => {
         if (!this.isClosed && this.running.get(folder) === move) {
-          onProblem(`${current.directory}: the move to ${target.path} was given up: ${String(error)}`);
+          onProblem(`${current.directory}: the move to ${target.path} was aborted: ${String(error)}`);
         }
       })
       .finally(() => {

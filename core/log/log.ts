@@ -187,7 +187,7 @@ export class Log {
     if (bytes > 0) {
       if (firstOffset < this.endOffset) {
         if (this.startOffset !== this.endOffset || found.firstLastOffset < this.endOffset) {
-          const message = `The batch at offset ${firstOffset} lies below the log's end ${this.endOffset}.`;
+          const message = `The batch at offset ${firstOffset} is below the log end offset ${this.endOffset}.`;
           return rejected(ErrorCode.UNKNOWN_SERVER_ERROR, message);
         }
         this.truncateFully(firstOffset);
@@ -505,7 +505,7 @@ export class Log {
   private storageError(): Rejected {
     const reason =
       this.offlineReason === null
-        ? 'The process is short of file handles'
+        ? 'The process has run out of file descriptors'
         : `The log is offline: ${this.offlineReason}`;
     return rejected(ErrorCode.KAFKA_STORAGE_ERROR, `${reason}.`);
   }

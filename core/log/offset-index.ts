@@ -65,10 +65,10 @@ export class OffsetIndex {
   /** What a sound index of a segment with `logBytes` looks like; null, or what is wrong. */
   check(logBytes: number): string | null {
     const fileBytes = this.entries.foundBytes ?? 0;
-    if (fileBytes % ENTRY_BYTES !== 0) return `${fileBytes} bytes are no multiple of ${ENTRY_BYTES}`;
+    if (fileBytes % ENTRY_BYTES !== 0) return `size ${fileBytes} is not a multiple of ${ENTRY_BYTES}`;
     if (this.entries.count === 0) return null;
-    if (this.lastOffset < this.baseOffset) return `its last offset ${this.lastOffset} is below the base`;
-    if (this.lastPosition >= logBytes) return `its last position ${this.lastPosition} is behind the segment's end`;
+    if (this.lastOffset < this.baseOffset) return `its last offset ${this.lastOffset} is below the base offset`;
+    if (this.lastPosition >= logBytes) return `its last position ${this.lastPosition} is past the end of the segment`;
     return null;
   }
 }

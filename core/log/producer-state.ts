@@ -72,7 +72,7 @@ export class ProducerState {
       const sequence = batch.baseSequence;
       if (epoch !== entry.producerEpoch) {
         if (sequence !== 0 && entry.producerEpoch !== NO_PRODUCER_EPOCH) {
-          return outOfOrder(batch, `a new epoch begins with sequence 0, not ${sequence}`);
+          return outOfOrder(batch, `a new epoch must start at sequence 0, not ${sequence}`);
         }
       } else if (!isInSequence(entry.lastSequence, sequence)) {
         return outOfOrder(batch, `sequence ${sequence} does not follow ${entry.lastSequence}`);
@@ -81,7 +81,7 @@ export class ProducerState {
     if (entry.currentTxnFirstOffset !== null && !batch.isTransactional) {
       return rejected(
         ErrorCode.INVALID_TXN_STATE,
-        `Producer ${producerId} wrote outside its transaction, which is open since offset ${entry.currentTxnFirstOffset}.`,
+        `Producer ${producerId} sent a non-transactional batch while its transaction, started at offset ${entry.currentTxnFirstOffset}, is open.`,
       );
     }
     return null;
@@ -96,10 +96,10 @@ export class ProducerState {
     if (verification === undefined || !batch.isTransactional) return null;
     const sequence = batch.baseSequence;
     if (verification.raisesEpoch && sequence !== 0 && (entry === undefined || entry.batches.length === 0)) {
-      return outOfOrder(batch, `its first batch begins with sequence 0, not ${sequence}`);
+      return outOfOrder(batch, `its first batch must start at sequence 0, not ${sequence}`);
     }
     if (sequence > verification.lowestSequence) {
-      return outOfOrder(batch, `sequence ${sequence} comes before ${verification.lowestSequence}`);
+      return outOfOrder(batch, `sequence ${sequence} is lower than ${verification.lowestSequence}`);
     }
     return null;
   }

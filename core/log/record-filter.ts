@@ -40,7 +40,7 @@ export function filterBatch(batch: RecordBatch, options: FilterOptions): Buffer 
   for (let index = 0; index < recordCount; index++) {
     const length = reader.varint();
     const end = reader.position + length;
-    if (length < 0 || end > data.length) throw new WireError(`a record of ${length} bytes`);
+    if (length < 0 || end > data.length) throw new WireError(`invalid record size ${length}`);
     reader.skip(1);
     const timestampDelta = reader.varlong();
     const offsetDelta = reader.varint();
@@ -48,7 +48,8 @@ export function filterBatch(batch: RecordBatch, options: FilterOptions): Buffer 
     const keyBytes = reader.varint();
     const key = keyBytes < 0 ? null : reader.view(keyBytes);
     const hasValue = reader.varint() >= 0;
-    if (end < reader.position) throw new WireError(`a record that ends at ${end}, its value at ${reader.position}`);
+    if (end < reader.position)
+      throw new WireError(`the record ends at ${end}, but its value starts at ${reader.position}`);
     reader.skip(end - reader.position);
     if (!options.retain(key, baseOffset + offsetDelta, hasValue)) continue;
     if (!hasValue) hasTombstone = true;
@@ -58,7 +59,7 @@ export function filterBatch(batch: RecordBatch, options: FilterOptions): Buffer 
   const setsHorizon = !batch.hasDeleteHorizon && (hasTombstone || options.needsHorizon);
   if (kept.length === recordCount && !setsHorizon) return batch.view;
   // What is written gets a new checksum: damage must not get one with it.
-  if (!batch.isCrcValid) throw new WireError(`the batch at offset ${baseOffset} does not fit its CRC`);
+  if (!batch.isCrcValid) throw new WireError(`the batch at offset ${baseOffset} has a CRC mismatch`);
   const hasDeleteHorizon = setsHorizon || batch.hasDeleteHorizon;
   const base = setsHorizon ? options.deleteHorizonMs : batch.hasDeleteHorizon ? baseTimestamp : kept[0]!.timestamp;
   return rewrite(batch, data, kept, base, hasDeleteHorizon);

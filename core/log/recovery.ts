@@ -114,7 +114,7 @@ function recoverSegments(
         logEndOffset = nextBase ?? segment.loadTail();
         continue;
       }
-      onProblem(`${name}: ${problem}; the indexes are rebuilt`);
+      onProblem(`${name}: ${problem}; rebuilding the indexes`);
     }
     // The epoch checkpoint may be older than the batches. A compacted segment no longer has a batch of every epoch.
     if (isUnflushed && !isCompacted(config)) options.epochs.truncateFromEnd(base);

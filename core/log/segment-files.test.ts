@@ -51,7 +51,7 @@ test('a file that cannot be removed is told, and keeps none of the others', asyn
     kind === 'remove' && path.endsWith('1.log.deleted') ? { error: 'EIO' } : undefined;
   await world.run({ untilTimeMs: world.timeMs + 10 });
   expect(names()).toEqual(['1.log.deleted']);
-  expect(problems).toEqual([expect.stringMatching(/^a deleted segment could not be removed: .*EIO/)]);
+  expect(problems).toEqual([expect.stringMatching(/^failed to remove a deleted segment: .*EIO/)]);
 });
 
 test('a segment for the cleaner takes nothing over from an earlier pass, and is no segment of the log', () => {

@@ -66,7 +66,7 @@ export class SegmentFiles {
         try {
           segment.remove();
         } catch (error) {
-          this.onProblem(`a deleted segment could not be removed: ${String(error)}`);
+          this.onProblem(`failed to remove a deleted segment: ${String(error)}`);
         }
       }
     });

@@ -27,7 +27,7 @@ export function markStray(
   { topic, partition, directory }: TopicPartition & { readonly directory: string },
 ): string {
   const stray = joinPath(parentOf(directory), strayFolderName(topic, partition, random.uuid().toString('hex')));
-  const problem = `${directory} belongs to no topic of the cluster`;
+  const problem = `${directory} does not belong to any topic in the cluster`;
   try {
     files.rename(directory, stray);
     return `${problem}; it was renamed to ${stray}. Delete it if the topic was deleted.`;

@@ -78,9 +78,9 @@ export class TimeIndex {
   /** null, or what is wrong. */
   check(): string | null {
     const fileBytes = this.entries.foundBytes ?? 0;
-    if (fileBytes % ENTRY_BYTES !== 0) return `${fileBytes} bytes are no multiple of ${ENTRY_BYTES}`;
+    if (fileBytes % ENTRY_BYTES !== 0) return `size ${fileBytes} is not a multiple of ${ENTRY_BYTES}`;
     if (this.entries.count === 0) return null;
-    if (this.last().offset < this.baseOffset) return `its last offset ${this.last().offset} is below the base`;
+    if (this.last().offset < this.baseOffset) return `its last offset ${this.last().offset} is below the base offset`;
     if (this.last().timestamp < this.entryAt(0).timestamp) return 'its last timestamp is below its first';
     return null;
   }

@@ -53,8 +53,8 @@ export function encodeControlKey(type: ControlType): Buffer {
 
 /** The type's number; one that this version does not know is returned as it is. Throws WireError. */
 export function decodeControlType(key: Buffer | null): number {
-  if (key === null || key.length < 4) throw new WireError('a control record without a key');
-  if (key.readInt16BE(0) < 0) throw new WireError(`a control record of version ${key.readInt16BE(0)}`);
+  if (key === null || key.length < 4) throw new WireError('control record has no key');
+  if (key.readInt16BE(0) < 0) throw new WireError(`invalid control record version ${key.readInt16BE(0)}`);
   return key.readInt16BE(2);
 }
 
@@ -86,12 +86,12 @@ export function buildControlBatch(
 /** The marker in a control batch, or undefined when its record is of another type. Throws WireError. */
 export function endTxnMarkerOf(batch: RecordBatch): EndTxnMarker | undefined {
   const record = recordsOf(batch).next().value;
-  if (!batch.isControl || !record) throw new WireError('no control record');
+  if (!batch.isControl || !record) throw new WireError('not a control record');
   const type = decodeControlType(record.key);
   if (type !== ControlType.ABORT && type !== ControlType.COMMIT) return undefined;
-  if (record.value === null) throw new WireError('a transaction marker without a value');
+  if (record.value === null) throw new WireError('transaction marker has no value');
   const reader = new Reader(record.value);
-  if (reader.int16() < END_TXN_VERSION) throw new WireError('a transaction marker of a negative version');
+  if (reader.int16() < END_TXN_VERSION) throw new WireError('transaction marker has a negative version');
   return { type, coordinatorEpoch: reader.int32() };
 }
 
@@ -140,8 +140,8 @@ export type LeaderChangeInput = MessageInput<typeof LeaderChange>;
 export function decodeControlValue<
   M extends { readonly versionMax: number; decode(version: number, buffer: Buffer): unknown },
 >(type: M, value: Buffer | null): ReturnType<M['decode']> {
-  if (value === null || value.length < 2) throw new WireError('a control record without a value');
+  if (value === null || value.length < 2) throw new WireError('control record has no value');
   const version = value.readInt16BE(0);
-  if (version < 0) throw new WireError(`a control record of version ${version}`);
+  if (version < 0) throw new WireError(`invalid control record version ${version}`);
   return type.decode(Math.min(version, type.versionMax), value) as ReturnType<M['decode']>;
 }

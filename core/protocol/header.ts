@@ -79,7 +79,7 @@ function skipTags(reader: Reader): void {
   let previous = -1;
   for (let i = 0; i < count; i++) {
     const tag = reader.unsignedVarint();
-    if (tag <= previous) throw new WireError(`tag ${tag} after tag ${previous}`);
+    if (tag <= previous) throw new WireError(`tag ${tag} is out of order after tag ${previous}`);
     previous = tag;
     reader.skip(reader.unsignedVarint());
   }

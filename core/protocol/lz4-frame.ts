@@ -32,28 +32,29 @@ export function decompressLz4(bytes: Buffer, bytesMax: number): Buffer {
 }
 
 function checkFrame(bytes: Buffer, bytesMax: number): void {
-  if (bytes.length < 7 || bytes.readUInt32LE(0) !== MAGIC) throw new WireError('lz4: no frame');
+  if (bytes.length < 7 || bytes.readUInt32LE(0) !== MAGIC) throw new WireError('lz4: invalid frame header');
   const flags = bytes[4]!;
-  if (flags >> 6 !== 1) throw new WireError(`lz4: frame version ${flags >> 6}`);
+  if (flags >> 6 !== 1) throw new WireError(`lz4: unsupported frame version ${flags >> 6}`);
   const checksumBytes = flags & 0x10 ? 4 : 0;
   const trailerBytes = flags & 0x04 ? 4 : 0;
   const sizeCode = (bytes[5]! >> 4) & 7;
-  if (sizeCode < 4) throw new WireError(`lz4: block size ${sizeCode}`);
+  if (sizeCode < 4) throw new WireError(`lz4: invalid block size code ${sizeCode}`);
   const blockBytesMax = 1 << (8 + 2 * sizeCode);
   let at = 7 + (flags & 0x08 ? 8 : 0) + (flags & 0x01 ? 4 : 0);
   let contentBytesMax = 0;
   for (;;) {
-    if (bytes.length - at < 4) throw new WireError('lz4: a frame without an end');
+    if (bytes.length - at < 4) throw new WireError('lz4: frame has no end mark');
     const word = bytes.readUInt32LE(at);
     at += 4;
     if (word === 0) break;
     const length = word & 0x7fff_ffff;
     if (length > blockBytesMax || length + checksumBytes > bytes.length - at)
-      throw new WireError(`lz4: a block of ${length} bytes`);
+      throw new WireError(`lz4: invalid block size ${length}`);
     const isPlain = word >>> 31 === 1;
     contentBytesMax += isPlain ? length : Math.min(blockBytesMax, length * EXPANSION_MAX);
     if (contentBytesMax - blockBytesMax > bytesMax) throw new WireError(`lz4: more than ${bytesMax} bytes`);
     at += length + checksumBytes;
   }
-  if (bytes.length - at !== trailerBytes) throw new WireError(`lz4: ${bytes.length - at} bytes behind the end`);
+  if (bytes.length - at !== trailerBytes)
+    throw new WireError(`lz4: ${bytes.length - at} unexpected bytes after the end mark`);
 }

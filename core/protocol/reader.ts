@@ -36,12 +36,12 @@ export class Reader {
   }
 
   private shortOf(bytes: number): WireError {
-    return new WireError(`${bytes} bytes wanted at ${this.position}, ${this.remaining} left`);
+    return new WireError(`expected ${bytes} bytes at position ${this.position}, got ${this.remaining}`);
   }
 
   /** For a field that was just read and may not be null. */
   refuseNull(): never {
-    throw new WireError(`null where none is allowed before ${this.position}`);
+    throw new WireError(`null in a non-nullable field before position ${this.position}`);
   }
 
   skip(bytes: number): void {
@@ -88,7 +88,7 @@ export class Reader {
   }
 
   private varintByte(at: number): number {
-    if (at >= this.limit) throw new WireError(`a varint cut off at ${at}`);
+    if (at >= this.limit) throw new WireError(`truncated varint at position ${at}`);
     return this.buffer[at]!;
   }
 
@@ -201,9 +201,10 @@ export class Reader {
 
   private checkCount(count: number, elementBytesMin: number): number {
     if (count < -1 || count * Math.max(1, elementBytesMin) > this.remaining) {
-      throw new WireError(`an array of ${count} elements in ${this.remaining} bytes`);
+      throw new WireError(`an array of ${count} elements does not fit in ${this.remaining} bytes`);
     }
-    if (count > this.elementsLeft) throw new WireError(`an array of ${count} elements, too many for one request`);
+    if (count > this.elementsLeft)
+      throw new WireError(`an array of ${count} elements exceeds the limit for one request`);
     if (count > 0) this.elementsLeft -= count;
     return count;
   }

@@ -103,7 +103,8 @@ export class RecordBatchBuilder {
     headers: readonly HeaderInput[] = NO_HEADERS,
   ): void {
     const offsetDelta = offset - this.baseOffset;
-    if (offsetDelta <= this.lastOffsetDelta) throw new RangeError(`offset ${offset} is not behind the last one`);
+    if (offsetDelta <= this.lastOffsetDelta)
+      throw new RangeError(`offset ${offset} is not greater than the previous offset`);
     this.write(offsetDelta, timestamp, key, value, headers);
   }
 
@@ -180,7 +181,9 @@ export class RecordBatchBuilder {
   build(lastOffsetDelta = this.lastOffsetDelta): Buffer {
     if (this.isBuilt) throw new Error('the batch is sealed');
     if (lastOffsetDelta < 0 || lastOffsetDelta < this.lastOffsetDelta) {
-      throw new RangeError(`a batch that ends at ${lastOffsetDelta}, its last record at ${this.lastOffsetDelta}`);
+      throw new RangeError(
+        `last offset delta ${lastOffsetDelta} is below that of the last record, ${this.lastOffsetDelta}`,
+      );
     }
     this.isBuilt = true;
     const { options } = this;

@@ -264,7 +264,7 @@ export function* batchesIn(buffer: Buffer, position = 0, limit = buffer.length):
   let at = position;
   while (limit - at >= BATCH_HEADER_BYTES) {
     const bytes = batchBytesAt(buffer, at);
-    if (bytes < BATCH_HEADER_BYTES) throw new WireError(`a batch of ${bytes} bytes at ${at}`);
+    if (bytes < BATCH_HEADER_BYTES) throw new WireError(`invalid batch size ${bytes} at position ${at}`);
     if (bytes > limit - at) return;
     yield new RecordBatch(buffer, at);
     at += bytes;

@@ -40,7 +40,7 @@ export class RecordCursor {
   timestampDelta = 0;
 
   constructor(data: Buffer, recordCount: number) {
-    if (recordCount < 0) throw new WireError(`${recordCount} records`);
+    if (recordCount < 0) throw new WireError(`invalid record count ${recordCount}`);
     this.reader = new Reader(data);
     this.recordCount = recordCount;
   }
@@ -48,7 +48,7 @@ export class RecordCursor {
   next(): boolean {
     const reader = this.reader;
     if (this.done === this.recordCount) {
-      if (reader.remaining > 0) throw new WireError(`${reader.remaining} bytes behind the last record`);
+      if (reader.remaining > 0) throw new WireError(`${reader.remaining} unexpected bytes after the last record`);
       return false;
     }
     this.done += 1;
@@ -95,7 +95,7 @@ export class RecordCursor {
     const reader = this.reader;
     const length = reader.varint();
     const end = reader.position + length;
-    if (length < 0 || length > reader.remaining) throw new WireError(`a record of ${length} bytes`);
+    if (length < 0 || length > reader.remaining) throw new WireError(`invalid record size ${length}`);
     reader.skip(1);
     this.timestampDelta = reader.varlong();
     this.offsetDelta = reader.varint();
@@ -108,14 +108,14 @@ export class RecordCursor {
     this.headerCount = reader.varint();
     this.headerPosition = reader.position;
     if (this.headerCount !== 0) this.skipHeaders(end);
-    if (reader.position !== end) throw new WireError(`a record that ends at ${reader.position} instead of ${end}`);
+    if (reader.position !== end) throw new WireError(`the record ends at ${reader.position} instead of ${end}`);
   }
 
   private skipHeaders(end: number): void {
     const reader = this.reader;
     // each header takes at least its two lengths
     if (this.headerCount < 0 || this.headerCount * 2 > end - reader.position) {
-      throw new WireError(`${this.headerCount} headers in ${end - reader.position} bytes`);
+      throw new WireError(`${this.headerCount} headers do not fit in ${end - reader.position} bytes`);
     }
     for (let i = 0; i < this.headerCount; i++) {
       reader.skip(reader.varint());
@@ -173,6 +173,6 @@ function shortVarint(buffer: Buffer, at: number): number {
 
 function nullableLength(reader: Reader): number {
   const length = reader.varint();
-  if (length < -1) throw new WireError(`a length of ${length} before ${reader.position}`);
+  if (length < -1) throw new WireError(`invalid length ${length} before position ${reader.position}`);
   return length;
 }

@@ -45,7 +45,7 @@ export function validateRecords(batch: RecordBatch, rules: RecordRules = {}): Re
   if (recordCount < 1 || recordCount !== batch.lastOffsetDelta + 1) {
     return invalid(
       ErrorCode.INVALID_RECORD,
-      `${recordCount} records, and the last offset delta is ${batch.lastOffsetDelta}`,
+      `the record count ${recordCount} does not match the last offset delta ${batch.lastOffsetDelta}`,
     );
   }
   try {
@@ -79,7 +79,7 @@ function walk(batch: RecordBatch, cursor: RecordCursor, decompressedBytes: numbe
     if ((isOutside || isKeyMissing) && errors.length < RECORD_ERRORS_MAX) {
       isTimeFault ||= isOutside;
       const fault = isKeyMissing
-        ? 'a compacted topic takes no record without a key'
+        ? 'a compacted topic does not accept records without a key'
         : `timestamp ${timestamp} is out of bounds`;
       errors.push({ batchIndex: index, batchIndexErrorMessage: fault });
     }

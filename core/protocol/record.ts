@@ -23,17 +23,18 @@ export const DECOMPRESSED_BYTES_MAX = 256 * 1024 * 1024;
 export function recordDataOf(batch: RecordBatch, bytesMax = DECOMPRESSED_BYTES_MAX): Buffer {
   checkFrame(batch);
   const compression = batch.compression;
-  if (compression === undefined) throw new WireError(`compression type ${batch.attributes & 7}`);
+  if (compression === undefined) throw new WireError(`unknown compression type ${batch.attributes & 7}`);
   const stored = batch.recordBytes;
   return stored.length === 0 ? stored : decompress(compression, stored, bytesMax);
 }
 
 function checkFrame(batch: RecordBatch): void {
   const left = batch.buffer.length - batch.position;
-  if (left < BATCH_HEADER_BYTES) throw new WireError(`a batch in ${left} bytes`);
+  if (left < BATCH_HEADER_BYTES) throw new WireError(`incomplete batch header of ${left} bytes`);
   const bytes = batchBytesAt(batch.buffer, batch.position);
-  if (bytes < BATCH_HEADER_BYTES || bytes > left) throw new WireError(`a batch of ${bytes} bytes in ${left}`);
-  if (batch.magic !== MAGIC_V2) throw new WireError(`a batch of format ${batch.magic}`);
+  if (bytes < BATCH_HEADER_BYTES || bytes > left)
+    throw new WireError(`invalid batch size ${bytes} with ${left} bytes remaining`);
+  if (batch.magic !== MAGIC_V2) throw new WireError(`unsupported magic ${batch.magic}`);
 }
 
 /**
@@ -48,7 +49,9 @@ export function* recordsOf(batch: RecordBatch, bytesMax = DECOMPRESSED_BYTES_MAX
   while (cursor.next()) {
     const { offsetDelta } = cursor;
     if (offsetDelta <= previous || offsetDelta > lastOffsetDelta) {
-      throw new WireError(`offset delta ${offsetDelta} after ${previous}, the last being ${lastOffsetDelta}`);
+      throw new WireError(
+        `invalid offset delta ${offsetDelta} after ${previous}; the last offset delta is ${lastOffsetDelta}`,
+      );
     }
     previous = offsetDelta;
     yield {

@@ -208,7 +208,8 @@ function recordsCodec(nullable: boolean, flexible: boolean): Codec<Buffer | null
     },
     read(r) {
       const value = flexible ? r.compactNullableBytes() : r.nullableBytes();
-      if (value === null && !nullable) throw new WireError(`null records before ${r.position}`);
+      if (value === null && !nullable)
+        throw new WireError(`null in a non-nullable records field before position ${r.position}`);
       return value;
     },
   };
@@ -331,7 +332,7 @@ export class Message<S extends Fields> {
     let codec = this.codecs[version];
     if (codec === undefined) {
       if (version < this.versionMin || version > this.versionMax) {
-        throw new RangeError(`${this.name} has versions ${this.versionMin}–${this.versionMax}, not ${version}`);
+        throw new RangeError(`${this.name} supports versions ${this.versionMin}–${this.versionMax}, not ${version}`);
       }
       codec = structCodec(this.fields, version, this.isFlexible(version));
       this.codecs[version] = codec;

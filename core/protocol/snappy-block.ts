@@ -43,10 +43,10 @@ export function decompressSnappy(bytes: Buffer, bytesMax: number): Buffer {
   let total = 0;
   let at = HEADER_BYTES;
   while (at < bytes.length) {
-    if (bytes.length - at < 4) throw new WireError('snappy: cut off in front of a block');
+    if (bytes.length - at < 4) throw new WireError('snappy: truncated block header');
     const length = bytes.readInt32BE(at);
     at += 4;
-    if (length < 1 || length > bytes.length - at) throw new WireError(`snappy: a block of ${length} bytes`);
+    if (length < 1 || length > bytes.length - at) throw new WireError(`snappy: invalid block size ${length}`);
     const part = decompressBlock(bytes.subarray(at, at + length), bytesMax - total);
     parts.push(part);
     total += part.length;
@@ -58,7 +58,8 @@ export function decompressSnappy(bytes: Buffer, bytesMax: number): Buffer {
 function decompressBlock(block: Buffer, bytesMax: number): Buffer {
   const length = declaredBytes(block);
   if (length > bytesMax) throw new WireError(`snappy: ${length} bytes, at most ${bytesMax} allowed`);
-  if (length > block.length * EXPANSION_MAX) throw new WireError(`snappy: ${length} bytes declared by ${block.length}`);
+  if (length > block.length * EXPANSION_MAX)
+    throw new WireError(`snappy: a block of ${block.length} bytes cannot expand to ${length}`);
   return snappy().uncompressSync(block, { asBuffer: true }) as Buffer;
 }
 
@@ -69,5 +70,5 @@ function declaredBytes(block: Buffer): number {
     value += (byte & 0x7f) * 2 ** (7 * i);
     if (byte < 0x80) return value;
   }
-  throw new WireError('snappy: no length in front of a block');
+  throw new WireError('snappy: block has no valid length');
 }

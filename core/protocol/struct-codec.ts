@@ -152,7 +152,7 @@ export function arrayCodec(item: Codec<unknown>, nullable: boolean, flexible: bo
 }
 
 function refuseNull(reader: Reader): never {
-  throw new WireError(`a null array where none is allowed before ${reader.position}`);
+  throw new WireError(`null in a non-nullable array before position ${reader.position}`);
 }
 
 function isDefault(value: unknown, fallback: unknown): boolean {
@@ -171,7 +171,7 @@ function readTags(r: Reader, count: number, tagged: ReadonlyMap<number, Tagged>,
   let previous = -1;
   for (let i = 0; i < count; i++) {
     const tag = r.unsignedVarint();
-    if (tag <= previous) throw new WireError(`tag ${tag} after tag ${previous}`);
+    if (tag <= previous) throw new WireError(`tag ${tag} is out of order after tag ${previous}`);
     previous = tag;
     const length = r.unsignedVarint();
     const field = tagged.get(tag);

@@ -15,5 +15,5 @@ test('as the runtime has it, whatever came before', () => {
     if (bytes.compare(back, 2, 18, 4, 20) !== 0) expect(back.subarray(2, 18)).toEqual(bytes.subarray(4, 20));
   }
   expect(readUuid(Buffer.alloc(16), 0)).toBe('A'.repeat(22));
-  expect(() => writeUuid(bytes, 'short', 0)).toThrow('"short" is no id');
+  expect(() => writeUuid(bytes, 'short', 0)).toThrow('"short" is not a valid id');
 });

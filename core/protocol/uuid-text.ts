@@ -43,7 +43,7 @@ export function writeUuid(buffer: Buffer, value: string, position: number): void
     return;
   }
   const bytes = buffer.write(value, position, 16, 'base64url');
-  if (bytes !== 16) throw new RangeError(`"${value}" is no id: 22 characters of base64url`);
+  if (bytes !== 16) throw new RangeError(`"${value}" is not a valid id: expected 22 base64url characters`);
   if (written.size >= SLOTS) written.clear();
   written.set(
     value,

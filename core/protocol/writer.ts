@@ -148,7 +148,7 @@ export class Writer {
   nullableString(value: string | null): void {
     if (value === null) return this.int16(-1);
     const bytes = bytesOf(value);
-    if (bytes > 0x7fff) throw new RangeError(`a string of ${bytes} bytes; at most 32767`);
+    if (bytes > 0x7fff) throw new RangeError(`a string of ${bytes} bytes exceeds the limit of 32767`);
     this.int16(bytes);
     this.text(value, bytes);
   }

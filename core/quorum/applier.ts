@@ -57,7 +57,7 @@ export class Applier {
       const bytes = this.log.read(this.appliedOffset, undefined, offset);
       if (bytes.length === 0) {
         throw new Error(
-          `${this.log.directory} has nothing at ${this.appliedOffset}, below the high watermark ${offset}`,
+          `${this.log.directory} has no record at offset ${this.appliedOffset}, below the high watermark ${offset}`,
         );
       }
       for (const batch of batchesIn(bytes)) {

@@ -31,14 +31,14 @@ export class ElectionStateFile {
     try {
       content = JSON.parse(text);
     } catch {
-      throw this.unsound('it is no JSON');
+      throw this.unsound('it is not valid JSON');
     }
-    if (typeof content !== 'object' || content === null) throw this.unsound('it is no JSON object');
+    if (typeof content !== 'object' || content === null) throw this.unsound('it is not a JSON object');
     const fields = content as Record<string, unknown>;
     if (fields.data_version !== 0) throw this.unsound(`data_version is ${String(fields.data_version)}, not 0`);
     const { clusterId } = fields;
     if (typeof clusterId === 'string' && clusterId !== '' && clusterId !== this.clusterId) {
-      throw this.unsound(`it belongs to cluster ${clusterId}, and this is ${this.clusterId}`);
+      throw this.unsound(`it belongs to cluster ${clusterId}, not ${this.clusterId}`);
     }
     const integer = (name: string, least: number): number => {
       const value = fields[name];
@@ -56,7 +56,7 @@ export class ElectionStateFile {
     const ids = voters.map((voter: unknown) => Number((voter as { voterId?: unknown } | null)?.voterId));
     ids.sort((a, b) => a - b);
     if (ids.length > 0 && ids.join() !== this.voterIds.join()) {
-      throw this.unsound(`its voters are ${ids.join(', ')}, and those of the settings ${this.voterIds.join(', ')}`);
+      throw this.unsound(`its voters are ${ids.join(', ')}, but the configured voters are ${this.voterIds.join(', ')}`);
     }
   }
 

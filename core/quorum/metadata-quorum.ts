@@ -219,9 +219,9 @@ export class MetadataQuorum {
    * node does not lead, or no longer does before that: the outcome is unknown then.
    */
   append(values: readonly Buffer[]): Promise<{ readonly lastOffset: number }> {
-    if (values.length === 0) return Promise.reject(new Error('an append without records'));
+    if (values.length === 0) return Promise.reject(new Error('an append requires at least one record'));
     if (this.pending.count >= APPENDS_MAX) {
-      return Promise.reject(new Error(`${this.pending.count} appends wait for the metadata quorum`));
+      return Promise.reject(new Error(`too many pending appends to the metadata log: ${this.pending.count}`));
     }
     const nowMs = this.options.clock.now();
     const builder = new RecordBatchBuilder({});
@@ -229,7 +229,7 @@ export class MetadataQuorum {
     const batch = builder.build();
     if (batch.length > BATCH_BYTES_MAX) {
       return Promise.reject(
-        new Error(`${batch.length} bytes in one batch of metadata, of which ${BATCH_BYTES_MAX} are allowed`),
+        new Error(`a metadata batch of ${batch.length} bytes exceeds the limit of ${BATCH_BYTES_MAX}`),
       );
     }
     return new Promise((resolve, reject) => {
@@ -238,7 +238,7 @@ export class MetadataQuorum {
       this.driver.run(() => {
         if (this.raft.role.kind !== 'leader') {
           this.unwritten.delete(reject);
-          return reject(new NotLeaderError('this node does not lead the metadata quorum'));
+          return reject(new NotLeaderError('this node is not the leader of the metadata quorum'));
         }
         const lastOffset = this.log.append(batch, this.raft.epoch);
         this.unwritten.delete(reject);
@@ -366,7 +366,7 @@ export class MetadataQuorum {
   private execute(effect: Effect): void {
     switch (effect.kind) {
       case 'persist':
-        throw new Error('the driver persists');
+        throw new Error('persist effects must be handled by the driver');
       case 'send':
         return this.send(effect.id, effect.to, effect.request);
       case 'response': {
@@ -461,7 +461,7 @@ export class MetadataQuorum {
   private appendFetched(records: Buffer): void {
     const refused = this.log.appendFetched(records, this.raft.epoch);
     if (refused === null) return this.flush();
-    this.options.onProblem(`${this.log.directory}: what the leader sent is refused: ${refused}`);
+    this.options.onProblem(`${this.log.directory}: rejected records from the leader: ${refused}`);
     this.driver.post({ kind: 'flushed', isRefused: true });
   }
 

@@ -60,7 +60,8 @@ export class PendingAppends {
   leadershipEnded(): void {
     const lost = this.appends;
     this.appends = [];
-    for (const { reject } of lost) reject(new NotLeaderError('this node no longer leads the metadata quorum'));
+    for (const { reject } of lost)
+      reject(new NotLeaderError('this node is no longer the leader of the metadata quorum'));
   }
 
   closed(reason: string): void {

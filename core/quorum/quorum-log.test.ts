@@ -97,9 +97,9 @@ test('what was fetched is refused when it does not go on where the log ends, or 
     buildBatch({ baseOffset, partitionLeaderEpoch, records: [{ value: 'x' }] });
   expect(log.appendFetched(fetched(2, 2), 3)).toMatch(/at offset 2, where 1 should be/);
   expect(log.appendFetched(fetched(0, 2), 3)).toMatch(/at offset 0, where 1 should be/);
-  expect(log.appendFetched(fetched(1, 1), 3)).toMatch(/epoch 1 behind one of 2/);
+  expect(log.appendFetched(fetched(1, 1), 3)).toMatch(/epoch 1 after epoch 2/);
   expect(log.appendFetched(fetched(1, 4), 3)).toMatch(/epoch 4 .* from the leader of epoch 3/);
-  expect(log.appendFetched(fetched(1, 3).subarray(0, 40), 3)).toBe('no whole batch');
+  expect(log.appendFetched(fetched(1, 3).subarray(0, 40), 3)).toBe('no complete batch');
   const damaged = fetched(1, 3);
   damaged[damaged.length - 1]! ^= 1;
   expect(log.appendFetched(damaged, 3)).toMatch(/CRC/);
@@ -159,7 +159,7 @@ describe('with snapshots', () => {
     const process = new SimWorld({ seed: 8 }).process('n');
     open(process, [id]);
     expect(() => open(restarted(process), [])).toThrow(
-      /__cluster_metadata-0 cannot be used: the log begins at 40, and there is no snapshot/,
+      /__cluster_metadata-0 cannot be used: the log starts at offset 40, but there is no snapshot/,
     );
     expect(() => open(restarted(process), [{ offset: 30, epoch: 4 }])).toThrow(/the newest snapshot ends at 30/);
   });

@@ -89,7 +89,7 @@ export class QuorumLog implements RaftLog {
     if (log.logStartOffset > 0 && (latestSnapshot === null || latestSnapshot.offset < log.logStartOffset)) {
       const held =
         latestSnapshot === null ? 'there is no snapshot' : `the newest snapshot ends at ${latestSnapshot.offset}`;
-      throw new Error(`${this.directory} cannot be used: the log begins at ${log.logStartOffset}, and ${held}`);
+      throw new Error(`${this.directory} cannot be used: the log starts at offset ${log.logStartOffset}, but ${held}`);
     }
     // Epochs before the first entry are unknown.
     const first = log.epochs.entries[0];
@@ -153,7 +153,7 @@ export class QuorumLog implements RaftLog {
   /** Appends one batch of the leader, and returns the offset of its last record. */
   append(batch: Buffer, epoch: number): number {
     const result = this.log.append(batch, epoch, 'raftLeader');
-    if (result.kind === 'rejected') throw new Error(`${this.directory} refused a batch: ${result.message}`);
+    if (result.kind === 'rejected') throw new Error(`${this.directory} rejected a batch: ${result.message}`);
     return result.lastOffset;
   }
 
@@ -174,15 +174,15 @@ export class QuorumLog implements RaftLog {
     let next = this.endOffset;
     let lastEpoch = this.lastEpoch;
     for (const batch of batchesIn(records)) {
-      if (batch.baseOffset !== next) return `a batch at offset ${batch.baseOffset}, where ${next} should be`;
+      if (batch.baseOffset !== next) return `batch at offset ${batch.baseOffset}, expected ${next}`;
       const batchEpoch = batch.partitionLeaderEpoch;
       if (batchEpoch < lastEpoch || batchEpoch > epoch) {
-        return `a batch of epoch ${batchEpoch} behind one of ${lastEpoch}, from the leader of epoch ${epoch}`;
+        return `batch of epoch ${batchEpoch} after epoch ${lastEpoch}, from the leader of epoch ${epoch}`;
       }
       next = batch.nextOffset;
       lastEpoch = batchEpoch;
     }
-    return next === this.endOffset ? 'no whole batch' : null;
+    return next === this.endOffset ? 'no complete batch' : null;
   }
 
   /** Flushes everything that is in the log now. Rejects when the disk fails. */
@@ -201,7 +201,9 @@ export class QuorumLog implements RaftLog {
 
   truncateTo(offset: number): void {
     if (offset < this.log.highWatermark) {
-      throw new Error(`${this.directory}: a cut to ${offset}, below the high watermark ${this.log.highWatermark}`);
+      throw new Error(
+        `${this.directory}: cannot truncate to ${offset}, below the high watermark ${this.log.highWatermark}`,
+      );
     }
     this.log.truncateTo(offset);
   }
@@ -225,7 +227,8 @@ export class QuorumLog implements RaftLog {
     if (read.slice === null) return Buffer.alloc(0);
     const bytes = Buffer.allocUnsafe(read.slice.length);
     const length = read.slice.file.readInto(bytes, read.slice.position);
-    if (length < bytes.length) throw new Error(`${read.slice.file.path}: ${length} of ${bytes.length} bytes`);
+    if (length < bytes.length)
+      throw new Error(`${read.slice.file.path}: expected ${bytes.length} bytes, read ${length}`);
     return bytes;
   }
 

@@ -52,7 +52,8 @@ export class RaftDriver {
 
   private push(job: Job): void {
     if (this.isStopped) return;
-    if (this.jobs.length >= JOBS_MAX) throw new Error(`${this.jobs.length} events wait for the quorum's log`);
+    if (this.jobs.length >= JOBS_MAX)
+      throw new Error(`too many events are waiting for the metadata log: ${this.jobs.length}`);
     this.jobs.push(job);
     if (!this.isBusy) void this.drain();
   }

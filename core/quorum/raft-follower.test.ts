@@ -36,7 +36,7 @@ describe('a follower', () => {
     expect(node.raft.highWatermark).toBe(3);
     const diverging = { epoch: 1, offset: 2 };
     expect(() => node.response(openFetch(node), 2, fetched({ epoch: 2, diverging }))).toThrow(
-      /cut to 2, below what is committed, 3/,
+      /truncating to 2 would remove committed records \(high watermark 3\)/,
     );
   });
 

@@ -124,14 +124,18 @@ function handleFetchResponse(raft: Raft, from: number, response: FetchResponse):
     const offset = truncationOffset(log, response.diverging);
     if (offset < raft.highWatermark) {
       const { epoch, offset: end } = response.diverging;
-      const claim = `node ${from} says that epoch ${epoch} ends at ${end}`;
-      throw new Error(`${claim}: the log would be cut to ${offset}, below what is committed, ${raft.highWatermark}`);
+      const claim = `node ${from} reports that epoch ${epoch} ends at ${end}`;
+      throw new Error(
+        `${claim}: truncating to ${offset} would remove committed records (high watermark ${raft.highWatermark})`,
+      );
     }
     raft.emit({ kind: 'truncate', offset });
   } else if (response.snapshotId !== null) {
     if (response.snapshotId.offset <= raft.highWatermark) {
       // This node has all of it, and another fetch would get the same response.
-      throw new Error(`node ${from} offers a snapshot that ends at ${response.snapshotId.offset}, which is known here`);
+      throw new Error(
+        `node ${from} offers a snapshot that ends at ${response.snapshotId.offset}, which this node already has`,
+      );
     }
     role.snapshot = { id: response.snapshotId, position: 0, isInstalling: false };
   } else {

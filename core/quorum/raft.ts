@@ -115,7 +115,8 @@ export class Raft {
     this.handle(event);
     let polls = 0;
     for (let before = null as Role | null; before !== this.role; ) {
-      if (++polls > POLLS_MAX) throw new Error(`no end of transitions, now ${this.role.kind} in epoch ${this.epoch}`);
+      if (++polls > POLLS_MAX)
+        throw new Error(`state transitions do not settle; now ${this.role.kind} in epoch ${this.epoch}`);
       before = this.role;
       poll(this);
     }
@@ -211,7 +212,7 @@ export class Raft {
   }
 
   private raiseEpoch(epoch: number): void {
-    if (epoch < this.epoch) throw new Error(`epoch ${epoch} after ${this.epoch}`);
+    if (epoch < this.epoch) throw new Error(`cannot go back from epoch ${this.epoch} to ${epoch}`);
     if (epoch > this.epoch) this.votedId = -1;
     this.epoch = epoch;
   }
@@ -266,7 +267,8 @@ export class Raft {
   }
 
   becomeFollower(leaderId: number, epoch: number): void {
-    if (leaderId === this.self) throw new Error(`node ${leaderId} is said to lead epoch ${epoch}, and does not`);
+    if (leaderId === this.self)
+      throw new Error(`node ${leaderId} is reported as the leader of epoch ${epoch}, but is not`);
     const { leader } = this;
     if (epoch === this.epoch && leader.leaderId >= 0 && leader.leaderId !== leaderId) {
       throw new Error(`nodes ${leader.leaderId} and ${leaderId} both lead epoch ${epoch}`);

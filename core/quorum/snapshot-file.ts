@@ -109,9 +109,9 @@ export function readSnapshot(files: Files, path: string, visitor: SnapshotVisito
   const file = files.open(path, 'read');
   let state = 'begin' as 'begin' | 'records' | 'end';
   const visit = (batch: RecordBatch): void => {
-    if (state === 'end') throw new Error(`${path} is no sound snapshot: there is more behind the footer`);
+    if (state === 'end') throw new Error(`${path} is not a valid snapshot: it has data after the footer`);
     if (!batch.isControl) {
-      if (state === 'begin') throw new Error(`${path} is no sound snapshot: it begins without a header`);
+      if (state === 'begin') throw new Error(`${path} is not a valid snapshot: it has no header`);
       // The view is over a buffer that is used again.
       visitor.values([...recordsOf(batch)].flatMap(({ value }) => (value === null ? [] : [Buffer.from(value)])));
       return;
@@ -126,9 +126,9 @@ export function readSnapshot(files: Files, path: string, visitor: SnapshotVisito
   };
   try {
     const { problem } = scanBatches(file, 0, 0, visit);
-    if (problem !== null) throw new Error(`${path} is no sound snapshot: ${problem}`);
+    if (problem !== null) throw new Error(`${path} is not a valid snapshot: ${problem}`);
   } finally {
     file.close();
   }
-  if (state !== 'end') throw new Error(`${path} is no sound snapshot: it has no footer`);
+  if (state !== 'end') throw new Error(`${path} is not a valid snapshot: it has no footer`);
 }

@@ -86,7 +86,7 @@ test('what came is not taken when it is cut short, damaged, or no longer wanted'
     expect(files.list(FOLDER)).toEqual([]);
   }
   expect(problems).toHaveLength(4);
-  expect(problems[0]).toMatch(/1234-0000000005\.checkpoint\.part is no sound snapshot/);
+  expect(problems[0]).toMatch(/1234-0000000005\.checkpoint\.part is not a valid snapshot/);
 });
 
 test('a snapshot that was damaged later names itself', async () => {
@@ -95,7 +95,7 @@ test('a snapshot that was damaged later names itself', async () => {
   const snapshots = new Snapshots(process.ports.files, FOLDER);
   await world.settle(snapshots.create(id, 99, values.slice(0, 100)));
   process.disk.corrupt(NAME, 400, Buffer.from([0xff, 0xff]));
-  expect(() => read(snapshots)).toThrow(/00000000000000001234-0000000005\.checkpoint is no sound snapshot: .*CRC/);
+  expect(() => read(snapshots)).toThrow(/00000000000000001234-0000000005\.checkpoint is not a valid snapshot: .*CRC/);
 });
 
 test('a power cut leaves a whole snapshot or none', async () => {
@@ -122,6 +122,6 @@ test('the newest one stays', async () => {
   snapshots.removeOldest();
   snapshots.removeOldest();
   expect(snapshots.latest).toEqual({ offset: 30, epoch: 1 });
-  expect(() => snapshots.removeOldest()).toThrow('the newest snapshot is not removed');
+  expect(() => snapshots.removeOldest()).toThrow('the latest snapshot cannot be deleted');
   expect(files.list(FOLDER)).toHaveLength(1);
 });

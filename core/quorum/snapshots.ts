@@ -108,7 +108,7 @@ export class Snapshots {
     if (position === 0) this.beginDownload(id);
     const { download } = this;
     if (download === null || download.file.size !== position) {
-      throw new Error(`a piece of a snapshot at ${position}, where ${download?.file.size ?? 0} should be`);
+      throw new Error(`snapshot chunk at position ${position}, expected ${download?.file.size ?? 0}`);
     }
     download.file.append([bytes]);
   }
@@ -140,7 +140,7 @@ export class Snapshots {
       readSnapshot(this.files, download.path, { header: () => {}, values: () => {} });
     } catch (error) {
       if (error instanceof FilesError) throw error;
-      onProblem(`a snapshot that was fetched is left out: ${String(error)}`);
+      onProblem(`discarding a fetched snapshot: ${String(error)}`);
       this.endDownload();
       return false;
     }
@@ -166,7 +166,7 @@ export class Snapshots {
 
   /** Removes the oldest one; the newest stays. */
   removeOldest(): void {
-    if (this.entries.length < 2) throw new Error('the newest snapshot is not removed');
+    if (this.entries.length < 2) throw new Error('the latest snapshot cannot be deleted');
     const { id } = this.entries.shift()!;
     this.files.remove(this.path(id));
   }

@@ -129,7 +129,7 @@ test('the state file is what Kafka writes for static voters', async () => {
 });
 
 test.each([
-  ['{"leaderId":', /quorum-state cannot be used: it is no JSON/],
+  ['{"leaderId":', /quorum-state cannot be used: it is not valid JSON/],
   ['[]', /data_version is undefined/],
   ['{"data_version":1,"leaderEpoch":3}', /data_version is 1, not 0/],
   ['{"data_version":0,"leaderId":7,"leaderEpoch":-3,"votedId":-1,"currentVoters":[]}', /leaderEpoch is -3/],
@@ -137,7 +137,7 @@ test.each([
   ['{"data_version":0,"leaderId":7,"leaderEpoch":3,"votedId":-1}', /no currentVoters/],
   [
     '{"data_version":0,"leaderId":7,"leaderEpoch":3,"votedId":-1,"currentVoters":[{"voterId":1},{"voterId":2}]}',
-    /its voters are 1, 2, and those of the settings 7/,
+    /its voters are 1, 2, but the configured voters are 7/,
   ],
 ])('a state file %s is refused with its name and the cause', async (text, message) => {
   const world = new SimWorld({ seed: 6 });

@@ -15,10 +15,10 @@ export class VoterSet {
   private readonly byId: ReadonlyMap<number, Voter>;
 
   constructor(voters: readonly Voter[]) {
-    if (voters.length === 0) throw new Error('a quorum without voters');
+    if (voters.length === 0) throw new Error('a quorum requires at least one voter');
     this.ids = voters.map(({ nodeId }) => nodeId).sort((a, b) => a - b);
     this.byId = new Map(voters.map((voter) => [voter.nodeId, voter]));
-    if (this.byId.size !== voters.length) throw new Error(`voters with the same id: ${this.ids.join(', ')}`);
+    if (this.byId.size !== voters.length) throw new Error(`duplicate voter ids: ${this.ids.join(', ')}`);
     this.majority = Math.floor(voters.length / 2) + 1;
   }
 

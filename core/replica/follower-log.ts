@@ -67,7 +67,7 @@ export function truncate(partition: Partition, offset: number): string | null {
   log.truncateTo(offset);
   if (log.highWatermark >= highWatermark) return null;
   partition.followed();
-  return `cut back to ${log.logEndOffset}, below its high watermark ${highWatermark}: its leader lacks records that were committed`;
+  return `truncated to ${log.logEndOffset}, below its high watermark ${highWatermark}: the leader is missing committed records`;
 }
 
 /** The leader's log starts after this one's end: this log is emptied and starts there too. */

@@ -40,7 +40,7 @@ export class InSyncReplicas {
   }
 
   private ask(change: PendingChange): PendingChange {
-    if (this.change !== null) throw new Error('a change of the in-sync replicas is under way');
+    if (this.change !== null) throw new Error('an ISR change is already in flight');
     this.change = change;
     return change;
   }

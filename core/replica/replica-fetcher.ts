@@ -179,7 +179,8 @@ export class ReplicaFetcher {
       const response = await this.send(Fetch, fetchRequest(request, nodeId, this.options.brokerEpoch(), settings));
       if (this.isClosed) return;
       const isSession = this.session.answered(response.errorCode, response.sessionId);
-      if (!isSession && !isOfSession(response.errorCode)) throw new Error(`the answer has error ${response.errorCode}`);
+      if (!isSession && !isOfSession(response.errorCode))
+        throw new Error(`the response has error code ${response.errorCode}`);
       this.isBroken = false;
       const outOfRange: Followed[] = [];
       for (const { topicId, partitions } of response.responses) {
@@ -258,7 +259,7 @@ export class ReplicaFetcher {
         }
         return;
       case 'corrupt':
-        this.tell(one, `what its leader sent is damaged: ${taken.message}`);
+        this.tell(one, `the leader sent corrupt records: ${taken.message}`);
         this.delay(one);
         return;
       case 'short':
@@ -343,7 +344,7 @@ export class ReplicaFetcher {
 
   private stop(one: Followed, reason: string): void {
     one.stoppedBy = reason;
-    this.tell(one, `it is not followed any more: ${reason}`);
+    this.tell(one, `stopped fetching: ${reason}`);
   }
 
   private tell({ partition }: Followed, message: string | null): void {

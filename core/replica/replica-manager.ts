@@ -216,7 +216,7 @@ function aloneContext(nodeId: number): ReplicaContext {
     nodeId,
     brokerEpoch: () => -1,
     brokers: { liveEpochOf: () => null, isEligible: () => false },
-    changer: { change: () => Promise.reject(new Error('a broker alone has no replicas to let in or out')) },
+    changer: { change: () => Promise.reject(new Error('a standalone broker cannot change an ISR')) },
     lagTimeMaxMs: () => 0,
     nowMs: () => 0,
     after: () => {},

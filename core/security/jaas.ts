@@ -26,7 +26,7 @@ const TOKEN = new RegExp(`\\s*(?:${COMMENT.source}|${QUOTED.source}|([=;])|${WOR
 const EXPECTED = 'MODULE required name="value" …;';
 
 export function parseJaas(text: string): ParsedJaas {
-  const refuse = (problem: string): ParsedJaas => ({ ok: false, problem: `${problem}; expected is ${EXPECTED}` });
+  const refuse = (problem: string): ParsedJaas => ({ ok: false, problem: `${problem}; expected ${EXPECTED}` });
   const tokens = tokensOf(text);
   if (tokens === null) return refuse('a quotation mark is not closed on its line');
   const [module, flag] = tokens;

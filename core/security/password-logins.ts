@@ -55,12 +55,10 @@ export function scramLogin(
         const fields = scramFields(serverFirst);
         const [whole, salt, iterations] = [fields.get('r') ?? '', fields.get('s') ?? '', Number(fields.get('i'))];
         if (!whole.startsWith(nonce) || whole.length === nonce.length || salt === '') {
-          throw new SaslError('the server does not answer as SCRAM has it');
+          throw new SaslError('the server sent an invalid SCRAM message');
         }
         if (!(iterations >= SCRAM_ITERATIONS_MIN && iterations <= ITERATIONS_MAX)) {
-          throw new SaslError(
-            `the server asks for ${iterations} iterations; at least ${SCRAM_ITERATIONS_MIN} are safe`,
-          );
+          throw new SaslError(`the server requested ${iterations} iterations; the minimum is ${SCRAM_ITERATIONS_MIN}`);
         }
         const finalBare = `c=${Buffer.from(HEADER).toString('base64')},r=${whole}`;
         const message = authMessage(bare, serverFirst, finalBare);
@@ -76,9 +74,9 @@ export function scramLogin(
           const text = challenge.toString();
           if (signature === null) return prove(text);
           const fields = scramFields(text);
-          if (fields.has('e')) throw new SaslError(`the server refuses: ${fields.get('e')}`);
+          if (fields.has('e')) throw new SaslError(`the server rejected the authentication: ${fields.get('e')}`);
           if (!isSameSecret(signature, Buffer.from(fields.get('v') ?? '', 'base64'))) {
-            throw new SaslError('the server does not know the password that it asks for');
+            throw new SaslError('the server signature is invalid: the server does not have this credential');
           }
           return null;
         },

@@ -63,9 +63,11 @@ export function tlsProblem(text: SettingsLookup): string | null {
     ['ssl.truststore.certificates', 'ssl.truststore.location'],
   ] as const) {
     if (given(text(inline)) !== null && given(text(location)) !== null) {
-      return `${inline} and ${location} say the same: one of them is allowed`;
+      return `${inline} and ${location} cannot both be set`;
     }
   }
   const [key, chain] = ['ssl.keystore.key', 'ssl.keystore.certificate.chain'].map((name) => given(text(name)));
-  return (key === null) === (chain === null) ? null : 'ssl.keystore.key and ssl.keystore.certificate.chain go together';
+  return (key === null) === (chain === null)
+    ? null
+    : 'ssl.keystore.key and ssl.keystore.certificate.chain must be set together';
 }

@@ -44,6 +44,6 @@ export function accessTokenOf(answer: string): string {
   } catch {
     throw new SaslError('the token endpoint did not respond with JSON');
   }
-  if (typeof token !== 'string' || token === '') throw new SaslError('the token endpoint gave no access_token');
+  if (typeof token !== 'string' || token === '') throw new SaslError('the token endpoint returned no access_token');
   return token;
 }

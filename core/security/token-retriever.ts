@@ -77,7 +77,10 @@ function grantOf(text: SettingsLookup, option: SettingsLookup, ports: LoginPorts
   const [file, keyFile] = [text(`${ASSERTION}file`), text(`${ASSERTION}private.key.file`)];
   if (isJwtBearer || (file ?? keyFile ?? text(`${ASSERTION}claim.iss`)) !== null) {
     if (file === null && keyFile === null) {
-      return { setting: `${ASSERTION}private.key.file`, problem: `an assertion needs it, or ${ASSERTION}file` };
+      return {
+        setting: `${ASSERTION}private.key.file`,
+        problem: `it is required for an assertion, unless ${ASSERTION}file is set`,
+      };
     }
     return async () => {
       const assertion = file === null ? await signAssertion(text, ports) : readSecret(ports, `${ASSERTION}file`, file);

@@ -73,7 +73,7 @@ export class HeldSharePartition {
     const { groupId, topicId, partition, leaderEpoch, persister } = this.parts;
     const read = (await persister.readState(groupId, [{ topicId, partition, leaderEpoch }]))[0];
     if (this.state.kind !== 'loading') return;
-    if (read === undefined) throw new Error('the persister answers for each partition');
+    if (read === undefined) throw new Error('the persister returned no result for the partition');
     const problem = toldOf(read);
     if (problem.errorCode !== ErrorCode.NONE) return this.closeWith(problem);
     this.state = { kind: 'active', machine: this.machineOf(read), stateEpoch: read.stateEpoch };
@@ -139,7 +139,7 @@ export class HeldSharePartition {
     const { startOffset, deliveryCompleteCount } = machine;
     const change = { topicId, partition, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches };
     const answer = (await persister.writeState(groupId, [change]))[0];
-    if (answer === undefined) throw new Error('the persister answers for each partition');
+    if (answer === undefined) throw new Error('the persister returned no result for the partition');
     const outcome = toldOf(answer);
     if (isFencing(outcome.errorCode)) this.closeWith(outcome);
     return outcome;

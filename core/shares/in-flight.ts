@@ -98,7 +98,7 @@ export class InFlight {
   push(run: Run): void {
     const last = this.list.at(-1);
     if (last !== undefined && last.lastOffset >= run.firstOffset) {
-      throw new Error(`a run from ${run.firstOffset} on where ${last.lastOffset} is in flight already`);
+      throw new Error(`a range starting at ${run.firstOffset} overlaps in-flight offset ${last.lastOffset}`);
     }
     this.list.push(run);
   }
@@ -176,6 +176,6 @@ function areOne(a: Run, b: Run): boolean {
 /** What of a run is stored. */
 export function stateBatchOf(run: Run): StateBatch {
   const { firstOffset, lastOffset, state, deliveryCount } = run;
-  if (state === 'acquired') throw new Error('that a record is acquired is not stored');
+  if (state === 'acquired') throw new Error('the acquired state cannot be persisted');
   return { firstOffset, lastOffset, deliveryState: STORED[state], deliveryCount };
 }

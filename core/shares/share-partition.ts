@@ -174,7 +174,7 @@ export class SharePartition {
     if (firstOffset > last.lastOffset || lastOffset > last.lastOffset) {
       return {
         errorCode: ErrorCode.INVALID_REQUEST,
-        errorMessage: 'The offsets of the request are past those in flight.',
+        errorMessage: 'The offsets of the request are past the last in-flight offset.',
       };
     }
     return null;
@@ -184,7 +184,7 @@ export class SharePartition {
     for (let i = this.inFlight.indexFrom(firstOffset); i < this.runs.length; i++) {
       const run = this.runs[i]!;
       if (run.firstOffset > lastOffset) break;
-      if (run.transition !== null) return invalidState('The delivery of the record is being ended already.');
+      if (run.transition !== null) return invalidState('A state transition is already in progress for the record.');
       if (run.state !== 'acquired') return invalidState('The record is not acquired.');
       if (run.memberId !== memberId) return invalidState('The record is acquired by another member.');
     }
@@ -216,7 +216,7 @@ export class SharePartition {
         this.begin(firstOffset, lastOffset, () => 'archived', transition);
         return null;
       default:
-        return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: `There is no acknowledge type ${type}.` };
+        return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: `Unknown acknowledge type ${type}.` };
     }
   }
 

@@ -173,7 +173,7 @@ test('a partition whose disk fails is not followed any more; the others are', ()
     await brokers.until(() => brokers.partition(2, 0).log.offline !== null, 'the log is offline');
     for (let i = 0; i < 3; i++) expect(await brokers.produce(1, ['b'], -1, 1)).toBe(0);
     expect(brokers.partition(2, 1).log.logEndOffset).toBe(3);
-    expect(brokers.broker(2).problems.join()).toMatch(/t-0: it is not followed any more/);
+    expect(brokers.broker(2).problems.join()).toMatch(/t-0: stopped fetching/);
     // It lags, and leaves.
     await brokers.until(() => !brokers.partition(1, 0).inSyncReplicas.includes(2), 'the broken replica left');
   }));

@@ -96,7 +96,7 @@ function decodeValue(transactionalId: string, value: Buffer): Transaction {
   const reader = new Reader(value);
   const decoded = TransactionLogValue.read(reader, reader.int16());
   const state = TRANSACTION_STATES[decoded.transactionStatus];
-  if (state === undefined) throw new WireError(`a transaction of the unknown state ${decoded.transactionStatus}`);
+  if (state === undefined) throw new WireError(`unknown transaction state ${decoded.transactionStatus}`);
   return {
     transactionalId,
     producerId: decoded.producerId,

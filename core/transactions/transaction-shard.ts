@@ -138,7 +138,8 @@ export class TransactionShard implements Shard {
     }
     while (!this.closed) {
       const decision = decide(transactionalId, prepared, { type: 'complete' }, this.context());
-      if (decision.kind !== 'store') throw new Error(`completing ${transactionalId} was decided as ${decision.kind}`);
+      if (decision.kind !== 'store')
+        throw new Error(`unexpected decision ${decision.kind} while completing ${transactionalId}`);
       if (this.store(transactionalId, decision.next).refused === ErrorCode.NONE) return;
       await sleep(clock, RETRY_BACKOFF_MS);
     }

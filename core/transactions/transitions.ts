@@ -179,7 +179,7 @@ function init(
     }
     case 'Dead':
     case 'PrepareEpochFence':
-      throw new Error(`${transaction.transactionalId} is stored as ${transaction.state}`);
+      throw new Error(`${transaction.transactionalId} has the unexpected stored state ${transaction.state}`);
   }
 }
 

@@ -43,17 +43,18 @@ export function alterationProblem(name: string, value: string, isForAll: boolean
   const definition = brokerConfigDefinition(name);
   const ofListener = OF_LISTENER.exec(name)?.[1];
   if (definition !== undefined) {
-    if (definition.isDynamic !== true) return `Cannot update ${name} while the broker runs`;
+    if (definition.isDynamic !== true) return `Cannot update ${name} dynamically`;
     if (definition.isPerListener === true) {
-      return `Cannot update ${name} for all listeners: listener.name.NAME.${name} is that of one`;
+      return `Cannot update ${name} for all listeners: use listener.name.NAME.${name}`;
     }
-    if (isForAll && definition.isPerBroker === true) return `Cannot update ${name} for all brokers: name one`;
+    if (isForAll && definition.isPerBroker === true)
+      return `Cannot update ${name} as a cluster-wide default: specify a broker id`;
     const known = CLASSES.get(name);
     if (known !== undefined && value !== '' && value !== known) {
-      return `Invalid value ${value} for configuration ${name}: there is no such class here`;
+      return `Invalid value ${value} for configuration ${name}: mqlab cannot load Java classes`;
     }
   } else if (ofListener !== undefined && isForAll && !OF_LISTENERS_EVERYWHERE.has(ofListener)) {
-    return `Cannot update ${name} for all brokers: name one`;
+    return `Cannot update ${name} as a cluster-wide default: specify a broker id`;
   }
   const typed = definition ?? listenerLimit(name) ?? brokerConfigDefinition(ofListener ?? '');
   // Only the broker can resolve a placeholder. It checks the result.
@@ -76,7 +77,7 @@ export function alteredBrokerProblem(
   for (const name of POOL_SIZES) {
     const [current, wanted] = [before.number(name), after.number(name)];
     if (wanted >= Math.floor(current / 2) && wanted <= current * 2) continue;
-    return `${name} can be changed by a factor of two at most, from ${current} to ${wanted} is too far`;
+    return `Cannot update ${name} from ${current} to ${wanted}: the value can at most be halved or doubled`;
   }
   // The listeners of its start are in its registration.
   const { endPoints, advertised } = settings.atStart;
@@ -84,7 +85,7 @@ export function alteredBrokerProblem(
     ({ name }) =>
       (advertised.size === 0 || advertised.has(name)) && !after.endPoints.some((each) => each.name === name),
   );
-  return gone === undefined ? null : `listeners must keep ${gone.name}: clients are told of it (advertised.listeners)`;
+  return gone === undefined ? null : `Cannot remove ${gone.name} from listeners: it is in advertised.listeners`;
 }
 
 /** The controller's rules for AlterConfigs of brokers, and the broker settings that bound those of groups. */

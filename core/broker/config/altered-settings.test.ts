@@ -33,7 +33,9 @@ test('a listener is opened and closed while the broker runs; what clients are to
     expect((await alter(client, 'listeners', both)).errorCode).toBe(ErrorCode.NONE);
     await cluster.wait(50);
     const extra = await connect();
-    expect((await alter(client, 'listeners', 'EXTRA://broker:9094')).errorMessage).toContain('must keep PLAINTEXT');
+    expect((await alter(client, 'listeners', 'EXTRA://broker:9094')).errorMessage).toContain(
+      'Cannot remove PLAINTEXT from listeners',
+    );
     expect((await alter(client, 'listeners', 'PLAINTEXT://broker:9092')).errorCode).toBe(ErrorCode.NONE);
     await cluster.wait(50);
     expect([extra.isClosed, client.isClosed]).toEqual([true, false]);
@@ -93,12 +95,12 @@ test('altered settings are looked at among each other, and among those of the st
   await withBroker({}, async (cluster) => {
     const client = await cluster.connect();
     for (const [name, value, why, of] of [
-      ['node.id', '2', 'while the broker runs'],
+      ['node.id', '2', 'dynamically'],
       ['ssl.keystore.location', '/x', 'listener.name.NAME.ssl.keystore.location'],
       ['log.cleaner.dedupe.buffer.size', '1048576', 'more than 1 MiB'],
       ['max.connections.per.ip', '0', 'max.connections.per.ip.overrides'],
       ['listeners', 'PLAINTEXT://broker:9092', 'name one', ''],
-      ['metric.reporters', 'org.example.None', 'no such class'],
+      ['metric.reporters', 'org.example.None', 'cannot load Java classes'],
     ] as const) {
       const { errorCode, errorMessage } = await alter(client, name, value, of ?? '1');
       expect([errorCode, errorMessage]).toEqual([ErrorCode.INVALID_REQUEST, expect.stringContaining(why)]);

@@ -40,23 +40,23 @@ test.each([
   [{ listeners: 'SASL_PLAINTEXT://:9093' }, 'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER'],
   [
     { listeners: 'A://:9093', 'listener.security.protocol.map': 'A:TLS' },
-    'only PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL',
+    'expected one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL',
   ],
   [{ listeners: 'INSIDE://:9093' }, 'listener.security.protocol.map'],
-  [{ listeners: 'CONTROLLER://:9093' }, 'no listener for clients'],
+  [{ listeners: 'CONTROLLER://:9093' }, 'at least one client listener is required'],
   [{ listeners: 'PLAINTEXT://:70000' }, 'NAME://HOST:PORT'],
-  [{ 'advertised.listeners': 'OUTSIDE://example:9092' }, 'no listener is called OUTSIDE'],
-  [{ 'process.roles': 'controller' }, 'it must name the voters'],
+  [{ 'advertised.listeners': 'OUTSIDE://example:9092' }, 'OUTSIDE is not in listeners'],
+  [{ 'process.roles': 'controller' }, 'it is required when process.roles='],
   [{ 'process.roles': 'butler' }, 'broker, controller'],
   [{ 'authorizer.class.name': 'org.example.Guard' }, 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'],
   [{ 'super.users': 'alice' }, 'TYPE:NAME'],
-  [{ 'group.coordinator.rebalance.protocols': 'consumer' }, 'must name classic'],
+  [{ 'group.coordinator.rebalance.protocols': 'consumer' }, 'must include classic'],
   [{ 'node.id': '1', 'broker.id': '2' }, 'it must be the same as node.id (1)'],
-  [{ listeners: 'PLAINTEXT://0.0.0.0:9092' }, 'advertised.listeners must say where PLAINTEXT is reached'],
+  [{ listeners: 'PLAINTEXT://0.0.0.0:9092' }, 'Set advertised.listeners for PLAINTEXT'],
   [{ 'log.retention.ms': '9223372036854775808' }, 'Invalid value 9223372036854775808'],
   [{ 'replica.fetch.wait.max.ms': '30001' }, 'it must be at most replica.socket.timeout.ms (30000)'],
   [{ 'replica.lag.time.max.ms': '400' }, 'it must be at most replica.lag.time.max.ms (400)'],
-  [{ 'max.connections.per.ip': '0' }, 'only beside max.connections.per.ip.overrides'],
+  [{ 'max.connections.per.ip': '0' }, 'only allowed if max.connections.per.ip.overrides is set'],
   [{ 'listener.name.plaintext.max.connections': '0' }, 'at least 1'],
   [{ 'connections.max.idle.ms': '100' }, 'it must be less than connections.max.idle.ms'],
   [{ 'queued.max.request.bytes': '1000' }, 'it must be at least socket.request.max.bytes'],
@@ -82,18 +82,20 @@ test('a file of an earlier Kafka starts the broker, and says what is ignored', (
   });
   expect(parsed.ok && parsed.config.nodeId).toBe(0);
   expect(parsed.ok && parsed.warnings).toEqual([
-    'zookeeper.connect is ignored: Kafka 4 has no such setting',
-    'zookeeper.connection.timeout.ms is ignored: Kafka 4 has no such setting',
-    'inter.broker.protocol.version is ignored: Kafka 4 has no such setting',
-    'log.message.format.version is ignored: Kafka 4 has no such setting',
-    'port is ignored: Kafka 4 has no such setting; see listeners',
+    'zookeeper.connect is ignored: it was removed in Kafka 4',
+    'zookeeper.connection.timeout.ms is ignored: it was removed in Kafka 4',
+    'inter.broker.protocol.version is ignored: it was removed in Kafka 4',
+    'log.message.format.version is ignored: it was removed in Kafka 4',
+    'port is ignored: it was removed in Kafka 4; see listeners',
   ]);
 });
 
 test('one port may be that of an IPv4 and of an IPv6 address, and of no two others', () => {
   const map = { 'listener.security.protocol.map': 'A:PLAINTEXT,B:PLAINTEXT' };
   expect(errorsOf({ ...map, listeners: 'A://127.0.0.1:9092,B://[::1]:9092' })).toBe('');
-  expect(errorsOf({ ...map, listeners: 'A://127.0.0.1:9092,B://127.0.0.2:9092' })).toContain('A has that port too');
+  expect(errorsOf({ ...map, listeners: 'A://127.0.0.1:9092,B://127.0.0.2:9092' })).toContain(
+    'the port is already used by A',
+  );
 });
 
 test('every error is named, not only the first', () => {
@@ -122,7 +124,7 @@ test("a server.properties of Kafka's works; what has no effect here is named", (
   expect(parsed.config.nodeId).toBe(3);
   expect(parsed.config.logDirs).toEqual(['/tmp/a', '/tmp/b']);
   expect(parsed.config.endPoints.map((each) => each.name)).toEqual(['PLAINTEXT']);
-  expect(parsed.warnings).toEqual(['num.io.threads has no effect here']);
+  expect(parsed.warnings).toEqual(['num.io.threads is accepted but has no effect']);
   expect(votersOf(parsed.config)).toEqual([{ nodeId: 3, host: 'localhost', port: 9093 }]);
   expect(controllerEndPointsOf(parsed.config).map((each) => each.name)).toEqual(['CONTROLLER']);
 });
@@ -166,17 +168,23 @@ test('roles, voters and listeners fit together, or it is said what does not', ()
     listeners: 'PLAINTEXT://a:9092,CONTROLLER://a:9093',
   };
   expect(errorsOf(cluster)).toBe('');
-  expect(errorsOf({ ...cluster, 'node.id': '4' })).toContain('this node, 4, is a controller and must be in it');
-  expect(errorsOf({ ...cluster, 'process.roles': 'broker' })).toContain('is no controller and must not be in it');
-  expect(errorsOf({ ...cluster, 'process.roles': 'broker', 'node.id': '4' })).toContain("CONTROLLER is a controller's");
+  expect(errorsOf({ ...cluster, 'node.id': '4' })).toContain('node 4 has the controller role and must be a voter');
+  expect(errorsOf({ ...cluster, 'process.roles': 'broker' })).toContain(
+    'does not have the controller role and must not be a voter',
+  );
+  expect(errorsOf({ ...cluster, 'process.roles': 'broker', 'node.id': '4' })).toContain(
+    'CONTROLLER is a controller listener',
+  );
   const broker = { ...cluster, 'process.roles': 'broker', 'node.id': '4', listeners: 'PLAINTEXT://d:9092' };
   expect(errorsOf(broker)).toBe('');
-  expect(errorsOf({ ...broker, 'controller.quorum.voters': '' })).toContain('it must name the voters');
+  expect(errorsOf({ ...broker, 'controller.quorum.voters': '' })).toContain('it is required when process.roles=');
   expect(errorsOf({ ...cluster, 'process.roles': 'controller', listeners: 'CONTROLLER://a:9093' })).toBe('');
   expect(errorsOf({ ...cluster, listeners: 'PLAINTEXT://a:9092' })).toContain('a controller needs one of CONTROLLER');
-  expect(errorsOf({ ...cluster, 'controller.quorum.voters': '1@a:9093,2@b' })).toContain('ID@HOST:PORT is expected');
-  expect(errorsOf({ ...cluster, 'controller.quorum.voters': '1@a:1,1@b:2' })).toContain('a node id is named twice');
-  expect(errorsOf({ ...broker, 'inter.broker.listener.name': 'NONE' })).toContain('no listener is called so');
+  expect(errorsOf({ ...cluster, 'controller.quorum.voters': '1@a:9093,2@b' })).toContain('expected ID@HOST:PORT');
+  expect(errorsOf({ ...cluster, 'controller.quorum.voters': '1@a:1,1@b:2' })).toContain('duplicate node id');
+  expect(errorsOf({ ...broker, 'inter.broker.listener.name': 'NONE' })).toContain(
+    'inter.broker.listener.name: expected one of',
+  );
 });
 
 test('brokers reach each other at the named listener, at one of the named protocol, or at the first', () => {
@@ -203,6 +211,6 @@ test('brokers reach each other at the named listener, at one of the named protoc
     /sasl.mechanism.inter.broker.protocol.*Kerberos \(GSSAPI\) is not supported/,
   );
   expect(chosen({ ...quorum, ...controller, 'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-512' })).toMatch(
-    /listener.name.b.scram-sha-512.sasl.jaas.config, by which this node logs in at other brokers/,
+    /listener.name.b.scram-sha-512.sasl.jaas.config, which this node uses to authenticate to other brokers/,
   );
 });

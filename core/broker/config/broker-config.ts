@@ -123,11 +123,12 @@ function checkSetting(name: string, text: string, errors: string[], warnings: st
     }
     const prefixed = prefixedSecuritySetting(name);
     if (prefixed !== null) {
-      if (KNOWN.has(prefixed.base) || prefixed.mechanism === 'gssapi') warnings.push(`${name} has no effect here`);
+      if (KNOWN.has(prefixed.base) || prefixed.mechanism === 'gssapi')
+        warnings.push(`${name} is accepted but has no effect`);
       return;
     }
     if (OPEN_PREFIXES.some((prefix) => name.startsWith(prefix))) {
-      warnings.push(`${name} has no effect here`);
+      warnings.push(`${name} is accepted but has no effect`);
       return;
     }
     const dropped = droppedWarning(name);
@@ -144,5 +145,6 @@ function checkSetting(name: string, text: string, errors: string[], warnings: st
     errors.push(parsed.message);
     return;
   }
-  if (KNOWN.has(name) && text.trim() !== (definition.defaultValue ?? '')) warnings.push(`${name} has no effect here`);
+  if (KNOWN.has(name) && text.trim() !== (definition.defaultValue ?? ''))
+    warnings.push(`${name} is accepted but has no effect`);
 }

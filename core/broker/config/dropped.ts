@@ -35,5 +35,5 @@ export function droppedWarning(name: string): string | null {
   const isDropped = DROPPED.has(name) || DROPPED_PREFIXES.some((prefix) => name.startsWith(prefix));
   if (!isDropped) return null;
   const successor = DROPPED.get(name);
-  return `${name} is ignored: Kafka 4 has no such setting${successor ? `; see ${successor}` : ''}`;
+  return `${name} is ignored: it was removed in Kafka 4${successor ? `; see ${successor}` : ''}`;
 }

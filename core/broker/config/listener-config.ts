@@ -15,12 +15,14 @@ const META_ADDRESS = '0.0.0.0';
 export function parseListeners(config: ConfigValues, errors: string[], warnings: string[]): ParsedListeners {
   const endPoints = endPointsOf(config, errors);
   if (endPoints.length === 0 && config.isBroker && errors.length === 0) {
-    errors.push(`Invalid value ${config.text('listeners')} for configuration listeners: no listener for clients`);
+    errors.push(
+      `Invalid value ${config.text('listeners')} for configuration listeners: at least one client listener is required`,
+    );
   }
   const interBroker = config.text('inter.broker.listener.name')?.toUpperCase();
   if (config.isBroker && interBroker !== undefined && !endPoints.some((each) => each.name === interBroker)) {
     errors.push(
-      `Invalid value ${interBroker} for configuration inter.broker.listener.name: no listener is called so; there are ${endPoints.map((each) => each.name).join(', ')}`,
+      `Invalid value ${interBroker} for configuration inter.broker.listener.name: expected one of ${endPoints.map((each) => each.name).join(', ')}`,
     );
   }
   const advertised = advertisedOf(config, endPoints, errors);
@@ -28,11 +30,11 @@ export function parseListeners(config: ConfigValues, errors: string[], warnings:
     if (advertised.has(name)) continue;
     if (host === META_ADDRESS) {
       errors.push(
-        `Invalid value ${config.text('listeners')} for configuration listeners: ${META_ADDRESS} is no address for clients; advertised.listeners must say where ${name} is reached, as in ${name}://localhost:9092`,
+        `Invalid value ${config.text('listeners')} for configuration listeners: clients cannot connect to ${META_ADDRESS}. Set advertised.listeners for ${name}, for example ${name}://localhost:9092`,
       );
     } else if (isWildcard(host)) {
       warnings.push(
-        `listeners ${name} is on every interface and advertised.listeners is not set: clients are told localhost`,
+        `listener ${name} binds to all interfaces and advertised.listeners is not set: advertising localhost`,
       );
     }
   }
@@ -50,12 +52,12 @@ function endPointsOf(config: ConfigValues, errors: string[]): EndPoint[] {
   for (const text of config.list('listeners')) {
     const endPoint = parseEndPoint(text);
     if (endPoint === null) {
-      refuse(text, 'NAME://HOST:PORT is expected');
+      refuse(text, 'expected NAME://HOST:PORT');
       continue;
     }
     const samePort = ports.get(endPoint.port) ?? [];
     if (endPoint.port !== 0 && samePort.some((each) => isSameStack(each, endPoint))) {
-      refuse(text, `${samePort[0]!.name} has that port too`);
+      refuse(text, `the port is already used by ${samePort[0]!.name}`);
     }
     ports.set(endPoint.port, [...samePort, endPoint]);
     if (controllerNames.has(endPoint.name)) continue;
@@ -63,8 +65,9 @@ function endPointsOf(config: ConfigValues, errors: string[]): EndPoint[] {
     if (!protocols.has(endPoint.name)) refuse(text, `${endPoint.name} is not in listener.security.protocol.map`);
     else if (protocol === null) {
       const named = protocols.get(endPoint.name);
-      refuse(text, `there is no security protocol ${named}, only ${SECURITY_PROTOCOLS.join(', ')}`);
-    } else if (endPoints.some((each) => each.name === endPoint.name)) refuse(text, `${endPoint.name} is named twice`);
+      refuse(text, `unknown security protocol ${named}; expected one of ${SECURITY_PROTOCOLS.join(', ')}`);
+    } else if (endPoints.some((each) => each.name === endPoint.name))
+      refuse(text, `duplicate listener name ${endPoint.name}`);
     else endPoints.push(endPoint);
   }
   return endPoints;
@@ -82,12 +85,10 @@ function advertisedOf(config: ConfigValues, endPoints: readonly EndPoint[], erro
   for (const text of config.list('advertised.listeners')) {
     const endPoint = parseEndPoint(text);
     if (endPoint === null || isWildcard(endPoint.host)) {
-      errors.push(`Invalid value ${text} for configuration advertised.listeners: NAME://HOST:PORT is expected`);
+      errors.push(`Invalid value ${text} for configuration advertised.listeners: expected NAME://HOST:PORT`);
     } else if (endPoints.some((each) => each.name === endPoint.name)) advertised.set(endPoint.name, endPoint);
     else if (!controllerNames.has(endPoint.name)) {
-      errors.push(
-        `Invalid value ${text} for configuration advertised.listeners: no listener is called ${endPoint.name}`,
-      );
+      errors.push(`Invalid value ${text} for configuration advertised.listeners: ${endPoint.name} is not in listeners`);
     }
   }
   return advertised;

@@ -37,7 +37,7 @@ export function checkNodeSecurity(config: NodeConfig, errors: string[]): void {
     if (parsed.ok) continue;
     const name = parsed.setting === 'sasl.mechanism' ? (to === 'brokers' ? OF_BROKERS : OF_CONTROLLERS) : null;
     errors.push(
-      `Invalid value for configuration ${name ?? jaasName(listener, mechanism)}, by which this node logs in at other ${to}: ${parsed.problem}`,
+      `Invalid value for configuration ${name ?? jaasName(listener, mechanism)}, which this node uses to authenticate to other ${to}: ${parsed.problem}`,
     );
   }
 }

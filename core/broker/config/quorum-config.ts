@@ -53,34 +53,32 @@ export function checkQuorum(config: ConfigValues, errors: string[]): void {
   const named = config.list(VOTERS);
   for (const each of named) {
     if (parseVoter(each) === null) {
-      errors.push(`Invalid value ${each} for configuration ${VOTERS}: ID@HOST:PORT is expected`);
+      errors.push(`Invalid value ${each} for configuration ${VOTERS}: expected ID@HOST:PORT`);
     }
   }
   const voters = votersOf(config);
   const ids = voters.map((each) => each.nodeId);
   if (new Set(ids).size < ids.length) {
-    errors.push(`Invalid value ${text} for configuration ${VOTERS}: a node id is named twice`);
+    errors.push(`Invalid value ${text} for configuration ${VOTERS}: duplicate node id`);
   }
   const { isBroker, isController, nodeId } = config;
   const roles = config.text('process.roles');
   if (!isBroker && !isController) {
-    errors.push(`Invalid value ${roles} for configuration process.roles: it must name broker, controller or both`);
+    errors.push(`Invalid value ${roles} for configuration process.roles: expected broker, controller or both`);
   }
   if (voters.length === 0) {
     if (isBroker && isController) return;
-    errors.push(
-      `Invalid value '${text}' for configuration ${VOTERS}: with process.roles=${roles} it must name the voters`,
-    );
+    errors.push(`Invalid value '${text}' for configuration ${VOTERS}: it is required when process.roles=${roles}`);
     return;
   }
   if (isController && !ids.includes(nodeId)) {
     errors.push(
-      `Invalid value ${text} for configuration ${VOTERS}: this node, ${nodeId}, is a controller and must be in it`,
+      `Invalid value ${text} for configuration ${VOTERS}: node ${nodeId} has the controller role and must be a voter`,
     );
   }
   if (!isController && ids.includes(nodeId)) {
     errors.push(
-      `Invalid value ${text} for configuration ${VOTERS}: this node, ${nodeId}, is no controller and must not be in it`,
+      `Invalid value ${text} for configuration ${VOTERS}: node ${nodeId} does not have the controller role and must not be a voter`,
     );
   }
   const own = controllerEndPointsOf(config);
@@ -92,7 +90,7 @@ export function checkQuorum(config: ConfigValues, errors: string[]): void {
   }
   if (!isController && own.length > 0) {
     errors.push(
-      `Invalid value ${config.text('listeners')} for configuration listeners: ${own[0]!.name} is a controller's, and process.roles=${roles}`,
+      `Invalid value ${config.text('listeners')} for configuration listeners: ${own[0]!.name} is a controller listener, but process.roles=${roles}`,
     );
   }
 }

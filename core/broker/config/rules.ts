@@ -18,7 +18,8 @@ export function checkRules(config: NodeConfig, errors: string[], warnings: strin
   checkNodeSecurity(config, errors);
   checkGroupLimits(config, errors);
   checkRebalanceProtocols(config, errors);
-  if (config.logDirs.length === 0) errors.push("Invalid value '' for configuration log.dirs: at least one folder");
+  if (config.logDirs.length === 0)
+    errors.push("Invalid value '' for configuration log.dirs: at least one directory is required");
   checkAuthorizer(config, warnings);
   checkRetentionTime(config, errors);
   for (const [name, text] of config.given) {
@@ -58,7 +59,7 @@ function checkRetentionTime(config: ConfigValues, errors: string[]): void {
 function checkRebalanceProtocols(config: ConfigValues, errors: string[]): void {
   const name = 'group.coordinator.rebalance.protocols';
   if (config.list(name).includes('classic')) return;
-  errors.push(`Invalid value ${config.text(name)} for configuration ${name}: it must name classic`);
+  errors.push(`Invalid value ${config.text(name)} for configuration ${name}: it must include classic`);
 }
 
 /** Kafka's rules between the settings of groups. */
@@ -84,7 +85,7 @@ function checkBetween(config: ConfigValues, prefix: string, name: string, errors
   const [value, min, max] = ['', 'min.', 'max.'].map((part) => config.number(`${prefix}${part}${name}`));
   if (value! >= min! && value! <= max!) return;
   errors.push(
-    `Invalid value ${value} for configuration ${prefix}${name}: it must lie between ${prefix}min.${name} (${min}) and ${prefix}max.${name} (${max})`,
+    `Invalid value ${value} for configuration ${prefix}${name}: it must be between ${prefix}min.${name} (${min}) and ${prefix}max.${name} (${max})`,
   );
 }
 
@@ -112,7 +113,7 @@ function checkReplicaTimes(config: ConfigValues, errors: string[], warnings: str
 function checkConnections(config: ConfigValues, errors: string[]): void {
   const [perIp, overrides] = ['max.connections.per.ip', 'max.connections.per.ip.overrides'];
   if (config.number(perIp!) === 0 && (config.text(overrides!) ?? '') === '') {
-    errors.push(`Invalid value 0 for configuration ${perIp}: it may be 0 only beside ${overrides}`);
+    errors.push(`Invalid value 0 for configuration ${perIp}: 0 is only allowed if ${overrides} is set`);
   }
   const [idle, delay] = ['connections.max.idle.ms', 'connection.failed.authentication.delay.ms'];
   if (config.number(idle!) >= 0 && config.number(delay!) >= config.number(idle!)) {
@@ -149,6 +150,6 @@ function checkCordonedDirs(config: ConfigValues, errors: string[]): void {
   const unknown = cordoned.filter((each) => !config.logDirs.includes(each));
   if (unknown.length === 0) return;
   errors.push(
-    `Invalid value ${config.text(name)} for configuration ${name}: ${unknown.join(', ')} must be in log.dirs (${config.logDirs.join(', ')}); '${EVERY_DIR}' alone names all`,
+    `Invalid value ${config.text(name)} for configuration ${name}: ${unknown.join(', ')} must be in log.dirs (${config.logDirs.join(', ')}); use '${EVERY_DIR}' alone for all directories`,
   );
 }

@@ -66,7 +66,8 @@ test.each(SETTINGS)('broker: %s=%s is %s', (name, value, outcome) => {
   if (outcome === 'rejected') {
     expect(errorsOf({ [name]: value })).toContain(name);
     expect(errorsOf({ [prefixed]: value })).toContain(name);
-  } else if (outcome === 'unused') expect(parsed).toMatchObject({ warnings: [`${name} has no effect here`] });
+  } else if (outcome === 'unused')
+    expect(parsed).toMatchObject({ warnings: [`${name} is accepted but has no effect`] });
   else expect(parsed).toMatchObject({ ok: true, warnings: [] });
   if (outcome === 'cluster') expect(errorsOf({ [prefixed]: value })).toContain('cannot be set per listener');
   if (outcome !== 'applies') return;

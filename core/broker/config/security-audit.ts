@@ -85,7 +85,8 @@ export function checkProtocols(config: ConfigValues, errors: string[], warnings:
     const named = config.text('inter.broker.listener.name')?.toUpperCase();
     const candidates = named === undefined ? listeners.filter((each) => !controllerNamesOf(config).has(each)) : [named];
     if (!candidates.some((each) => protocolOf(config, each) === config.text(setting))) {
-      const why = named === undefined ? 'no listener has that protocol' : `the listener ${named} has another protocol`;
+      const why =
+        named === undefined ? 'no listener uses that protocol' : `the listener ${named} uses a different protocol`;
       errors.push(`Invalid value ${config.text(setting)} for configuration ${setting}: ${why}`);
     }
   }

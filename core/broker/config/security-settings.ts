@@ -104,10 +104,10 @@ export function checkSecurity(config: ConfigValues, errors: string[]): void {
 function checkTls(config: ConfigValues, listener: string, errors: string[]): void {
   const lookup = listenerLookup(config, listener);
   const problem = tlsProblem(lookup);
-  if (problem !== null) errors.push(`The listener ${listener}: ${problem}`);
+  if (problem !== null) errors.push(`Listener ${listener}: ${problem}`);
   if ((lookup('ssl.keystore.location') ?? lookup('ssl.keystore.key') ?? '') === '') {
     errors.push(
-      `The listener ${listener} speaks TLS and needs ssl.keystore.location, or ssl.keystore.key and …certificate.chain`,
+      `Listener ${listener} uses TLS and requires ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain`,
     );
   }
   const rules = lookup('ssl.principal.mapping.rules') ?? '';
@@ -143,7 +143,7 @@ function checkMechanism(config: ConfigValues, listener: string, mechanism: Mecha
       errors.push(`Invalid value for configuration ${text === undefined ? JAAS : name}: ${problem}`);
   } else if (mechanism === 'PLAIN') {
     errors.push(
-      `The listener ${listener} offers PLAIN and needs ${name}=org.apache.kafka.common.security.plain.PlainLoginModule required user_NAME="password";`,
+      `Listener ${listener} enables PLAIN and requires ${name}=org.apache.kafka.common.security.plain.PlainLoginModule required user_NAME="password";`,
     );
   }
   const handler = config.given.get(`${prefix}${HANDLER}`)?.trim();
@@ -159,7 +159,7 @@ function checkMechanism(config: ConfigValues, listener: string, mechanism: Mecha
   }
   if (endpointProblem(lookup(JWKS_ENDPOINT) ?? '') !== null) {
     errors.push(
-      `The listener ${listener} offers OAUTHBEARER and needs ${JWKS_ENDPOINT} (http, https or file), or ${prefix}${HANDLER}=${UNSECURED_VALIDATOR} for unsecured tokens`,
+      `Listener ${listener} enables OAUTHBEARER and requires ${JWKS_ENDPOINT} (http, https or file), or ${prefix}${HANDLER}=${UNSECURED_VALIDATOR} for unsecured tokens`,
     );
   }
   const option = [...(parsed.ok ? parsed.config.options.keys() : [])].find((each) =>

@@ -128,7 +128,7 @@ export class Settings {
   }
 
   private report(errors: readonly string[]): void {
-    const message = `a dynamic setting is not applied: ${errors.join('; ')}`;
+    const message = `a dynamic setting was not applied: ${errors.join('; ')}`;
     if (errors.length > 0 && message !== this.lastReported) this.options.onLog?.((this.lastReported = message));
   }
 

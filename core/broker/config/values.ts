@@ -40,7 +40,7 @@ export class ConfigValues {
   /** The value as text; null: neither given nor a default. */
   text(name: string): string | null {
     const definition = brokerConfigDefinition(name);
-    if (definition === undefined) throw new Error(`no setting is called ${name}`);
+    if (definition === undefined) throw new Error(`unknown setting ${name}`);
     return this.given.get(name)?.trim() ?? definition.defaultValue;
   }
 

@@ -98,10 +98,10 @@ export class BrokerLifecycle {
           ? ` within ${registrationTimeoutMs} ms (initial.broker.registration.timeout.ms)`
           : '';
         throw new RegistrationError(
-          `broker ${nodeId} of cluster ${clusterId} was not registered${wait}: ${problem.text}`,
+          `broker ${nodeId} of cluster ${clusterId} failed to register${wait}: ${problem.text}`,
         );
       }
-      if (problem.text !== told) onLog(`the registration waits: ${problem.text}`);
+      if (problem.text !== told) onLog(`retrying registration: ${problem.text}`);
       told = problem.text;
       await sleep(clock, gateway.isActiveHere ? RETRY_MS / 10 : RETRY_MS);
     }
@@ -153,7 +153,7 @@ export class BrokerLifecycle {
     let isOver = false;
     const timer = this.parts.clock.setTimer(SHUTDOWN_MS_MAX, () => {
       isOver = true;
-      this.parts.onLog('the controller did not let this broker go in time');
+      this.parts.onLog('controlled shutdown timed out');
       this.notify();
     });
     await this.until(() => this.mayEnd || isOver || this.unansweredMs > SHUTDOWN_UNANSWERED_MS_MAX);
@@ -216,8 +216,8 @@ export class BrokerLifecycle {
     this.fenced = isFenced;
     if (this.wantsShutDown) return;
     // The first unfencing is not logged.
-    if (isFenced) this.parts.onLog('the controller has fenced this broker: it leads nothing');
-    else if (this.wasFenced) this.parts.onLog('this broker is not fenced any more');
+    if (isFenced) this.parts.onLog('the controller has fenced this broker: it leads no partitions');
+    else if (this.wasFenced) this.parts.onLog('the controller has unfenced this broker');
     this.wasFenced = isFenced;
   }
 
@@ -254,9 +254,9 @@ const FINAL: ReadonlySet<number> = new Set([
 function wordsOf(errorCode: number, nodeId: number): string | null {
   switch (errorCode) {
     case ErrorCode.INCONSISTENT_CLUSTER_ID:
-      return "the controller belongs to another cluster; cluster.id in meta.properties of log.dirs must be the controller's";
+      return "the controller belongs to another cluster; cluster.id in meta.properties of log.dirs must match the controller's";
     case ErrorCode.DUPLICATE_BROKER_REGISTRATION:
-      return `another broker with node.id ${nodeId} is alive, or was until a moment ago (broker.session.timeout.ms)`;
+      return `another broker is registered with node.id ${nodeId} and its session has not expired (broker.session.timeout.ms)`;
     case ErrorCode.NOT_CONTROLLER:
       return 'no active controller';
     default:

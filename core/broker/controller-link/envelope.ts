@@ -24,7 +24,7 @@ export function principalBytes({ type, name, isByToken }: KafkaPrincipal): Buffe
 export function readPrincipal(bytes: Buffer): KafkaPrincipal {
   const reader = new Reader(bytes);
   const version = reader.int16();
-  if (version !== PRINCIPAL_VERSION) throw new WireError(`version ${version} of a principal is not known`);
+  if (version !== PRINCIPAL_VERSION) throw new WireError(`unknown principal version ${version}`);
   return {
     type: reader.compactNullableString() ?? '',
     name: reader.compactNullableString() ?? '',
@@ -47,7 +47,7 @@ export function hostBytes(host: string): Buffer {
 /** A response frame as one buffer, without its size. Those of controllers have no file slices. */
 export function frameOf(parts: readonly Part[]): Buffer {
   const bytes = parts.map((part) => {
-    if (part instanceof FileSlice) throw new Error('an answer within this process holds a slice of a file');
+    if (part instanceof FileSlice) throw new Error('an in-process response cannot contain a file slice');
     return part;
   });
   return Buffer.concat(bytes).subarray(SIZE_BYTES);

@@ -117,7 +117,7 @@ export class MetadataApplier {
     } catch (error) {
       if (!(error instanceof FilesError)) throw error;
       if (error.isPassing) return this.applyLater(topic.name);
-      this.onProblem(`the topic ${topic.name} cannot be held: ${error.message}`);
+      this.onProblem(`cannot host topic ${topic.name}: ${error.message}`);
     }
   }
 
@@ -194,7 +194,7 @@ export class MetadataApplier {
     this.sharePartitions.topicDeleted(topicId);
     void this.shares.topicDeleted(topicId);
     this.groups.topicDeleted(name, topicId).catch((error: unknown) => {
-      this.onProblem(`the offsets committed for ${name} could not be removed: ${String(error)}`);
+      this.onProblem(`failed to delete the committed offsets of ${name}: ${String(error)}`);
     });
   }
 

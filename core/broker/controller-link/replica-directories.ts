@@ -64,7 +64,7 @@ export class ReplicaDirectories {
       },
       (error: unknown) => {
         this.isAssigning = false;
-        this.onProblem(`log dirs could not be assigned: ${String(error)}`);
+        this.onProblem(`failed to assign replicas to log directories: ${String(error)}`);
       },
     );
   }

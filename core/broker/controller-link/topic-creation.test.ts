@@ -68,7 +68,7 @@ test('why an internal topic cannot be made is told once', async () => {
   const { creation, controller, told } = open(VOTERS);
   controller.refusal = 'replication factor 3, and 1 broker is registered';
   for (let i = 0; i < 3; i++) expect(await creation.ensureOffsetsTopic()).toBe(false);
-  expect(told).toEqual([`the topic __consumer_offsets cannot be made: ${controller.refusal}`]);
+  expect(told).toEqual([`failed to create topic __consumer_offsets: ${controller.refusal}`]);
   controller.refusal = null;
   expect(await creation.ensureOffsetsTopic()).toBe(true);
 });

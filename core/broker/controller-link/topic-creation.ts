@@ -90,7 +90,7 @@ export class TopicCreation {
     const problem = isMade ? '' : (created.errorMessage ?? errorOf(created.errorCode).message);
     if (problem === (this.told.get(name) ?? '')) return;
     this.told.set(name, problem);
-    if (problem !== '') this.onProblem(`the topic ${name} cannot be made: ${problem}`);
+    if (problem !== '') this.onProblem(`failed to create topic ${name}: ${problem}`);
   }
 
   /** True: __consumer_offsets exists. */

@@ -40,7 +40,7 @@ export class ClusterTopicCreator implements TopicCreator {
   ): Promise<readonly CreatedTopic[]> {
     const late = this.parts
       .until(() => false, PATIENCE_MS)
-      .then(() => Promise.reject(new Error(`the controller has not answered within ${PATIENCE_MS} ms`)));
+      .then(() => Promise.reject(new Error(`the controller did not respond within ${PATIENCE_MS} ms`)));
     return Promise.race([this.create(topics, defaults, options), late]);
   }
 

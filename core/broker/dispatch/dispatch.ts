@@ -53,7 +53,7 @@ export class Dispatch<Services extends NodeServices> {
     const { api } = handler;
     if (apiVersion < api.request.versionMin || apiVersion > api.request.versionMax) {
       if (apiKey === ApiVersions.key) return { kind: 'send', parts: unsupportedApiVersions(correlationId) };
-      return this.refuse(`${api.name} has no version ${apiVersion}`);
+      return this.refuse(`unsupported version ${apiVersion} of ${api.name}`);
     }
     reader.elementsLeft = ELEMENTS_MAX;
     const request = api.request.read(reader, apiVersion);

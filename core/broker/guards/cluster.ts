@@ -73,7 +73,7 @@ export const CLUSTER_GUARDS: readonly Guard[] = [
         return { ...answer, clusterAuthorizedOperations: isSeen ? access.operationsOn('CLUSTER', CLUSTER_NAME) : 0 };
       });
     },
-    'only to be told the authorized operations',
+    'only to get the authorized operations',
   ),
 
   guardOf(
@@ -87,7 +87,7 @@ export const CLUSTER_GUARDS: readonly Guard[] = [
         results: [...results, ...refused.map(refusedResource)],
       }));
     },
-    'on what is described',
+    'on the described resource',
   ),
 
   ...[AlterConfigs, IncrementalAlterConfigs].map((api) =>
@@ -102,7 +102,7 @@ export const CLUSTER_GUARDS: readonly Guard[] = [
           responses: [...responses, ...refused.map(refusedResource)],
         }));
       },
-      'on what is altered',
+      'on the altered resource',
     ),
   ),
 ];

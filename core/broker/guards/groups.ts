@@ -137,7 +137,7 @@ export const GROUP_GUARDS: readonly Guard[] = [
         ],
       }));
     },
-    'for what is looked for; CLUSTER_ACTION for share coordinators',
+    'depends on the key type; CLUSTER_ACTION for share coordinators',
   ),
 
   guardOf(DescribeGroups, ['DESCRIBE GROUP'], (access, request, next) => {
@@ -161,7 +161,7 @@ export const GROUP_GUARDS: readonly Guard[] = [
         groups: groups.filter(({ groupId }) => access.may('DESCRIBE GROUP', groupId, false)),
       }));
     },
-    'either; other groups are left out',
+    'either one; other groups are omitted',
   ),
 
   guardOf(DeleteGroups, ['DELETE GROUP'], (access, request, next) => {

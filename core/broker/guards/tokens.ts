@@ -33,8 +33,8 @@ export const TOKEN_GUARDS: readonly Guard[] = [
     'for another user',
   ),
 
-  openGuardOf(RenewDelegationToken, 'a token says who renews it'),
-  openGuardOf(ExpireDelegationToken, 'a token says who renews it'),
+  openGuardOf(RenewDelegationToken, 'only the owner or a renewer of the token'),
+  openGuardOf(ExpireDelegationToken, 'only the owner or a renewer of the token'),
 
   guardOf(
     DescribeDelegationToken,
@@ -55,7 +55,7 @@ export const TOKEN_GUARDS: readonly Guard[] = [
           );
         }),
       })),
-    'either, for tokens of others',
+    'either one, for tokens of other users',
   ),
 ];
 

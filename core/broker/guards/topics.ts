@@ -50,7 +50,7 @@ export const TOPIC_GUARDS: readonly Guard[] = [
         };
       });
     },
-    'CREATE where topics make themselves',
+    'CREATE only to auto-create topics',
   ),
 
   guardOf(DescribeTopicPartitions, ['DESCRIBE TOPIC'], (access, request, next, _call, { image }) => {
@@ -91,7 +91,7 @@ export const TOPIC_GUARDS: readonly Guard[] = [
         ],
       }));
     },
-    'CREATE on either; DESCRIBE_CONFIGS to be told the settings',
+    'CREATE on either one; DESCRIBE_CONFIGS to get the configs',
   ),
 
   guardOf(
@@ -128,7 +128,7 @@ export const TOPIC_GUARDS: readonly Guard[] = [
         responses: [...responses, ...refused.map((each) => ({ ...each, ...TOPIC_REFUSED }))],
       }));
     },
-    'DELETE on either; DESCRIBE to be told that a topic does not exist',
+    'DELETE on either one; DESCRIBE to learn that a topic does not exist',
   ),
 
   guardOf(CreatePartitions, ['ALTER TOPIC'], (access, request, next) => {

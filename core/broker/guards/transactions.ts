@@ -30,7 +30,7 @@ export const TRANSACTION_GUARDS: readonly Guard[] = [
       }
       return refusal(InitProducerId, request, call, ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
     },
-    'without a transactional id IDEMPOTENT_WRITE, or WRITE on any topic',
+    'without a transactional id: IDEMPOTENT_WRITE, or WRITE on any topic',
   ),
 
   guardOf(
@@ -63,7 +63,7 @@ export const TRANSACTION_GUARDS: readonly Guard[] = [
         })),
       };
     },
-    'CLUSTER_ACTION alone for brokers (v4+)',
+    'only CLUSTER_ACTION for brokers (v4+)',
   ),
 
   guardOf(AddOffsetsToTxn, ['WRITE TRANSACTIONAL_ID', 'READ GROUP'], (access, request, next, call) => {
@@ -130,6 +130,6 @@ export const TRANSACTION_GUARDS: readonly Guard[] = [
           access.may('DESCRIBE TRANSACTIONAL_ID', transactionalId, false),
         ),
       })),
-    'others are left out',
+    'other transactions are omitted',
   ),
 ];

@@ -137,7 +137,7 @@ function appendOne(
   if (records.length >= BATCH_HEADER_BYTES) {
     const batch = new RecordBatch(records);
     if (batch.compression === 'zstd' && call.apiVersion < ZSTD_SINCE) {
-      return failure(index, ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, 'zstd needs Produce v7.');
+      return failure(index, ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, 'zstd requires Produce v7 or later.');
     }
     if (batch.isTransactional) {
       const refused = checkWrite(topic, index);

@@ -43,10 +43,11 @@ export const findCoordinatorHandler = handlerOf(FindCoordinator, async (broker, 
 
 async function find(broker: BrokerServices, call: RequestCall, keyType: number, key: string): Promise<Coordinator> {
   const kind = kindOf(broker, keyType, key);
-  if (kind === null) return none(ErrorCode.INVALID_REQUEST, 'There is no coordinator of this type.');
-  if (keyType === TRANSACTION && key === '') return none(ErrorCode.INVALID_REQUEST, 'A transactional id is not empty.');
+  if (kind === null) return none(ErrorCode.INVALID_REQUEST, 'Unknown coordinator type.');
+  if (keyType === TRANSACTION && key === '')
+    return none(ErrorCode.INVALID_REQUEST, 'The transactional id must not be empty.');
   if (keyType === SHARE && (call.apiVersion < SHARE_SINCE || !SHARE_KEY.test(key))) {
-    return none(ErrorCode.INVALID_REQUEST, 'The key of a share partition is groupId:topicId:partition.');
+    return none(ErrorCode.INVALID_REQUEST, 'A share partition key must have the form groupId:topicId:partition.');
   }
   const exists = await kind.ensure();
   const partition = broker.image.topics.get(kind.topic)?.partitions[kind.partition()];

@@ -14,6 +14,6 @@ export const brokerRegistrationHandler = nodeHandlerOf(BrokerRegistration, async
     logDirs,
     previousBrokerEpoch,
   });
-  if (errorCode !== 0) node.onLog(`broker ${brokerId} is not registered: ${errorMessage}`);
+  if (errorCode !== 0) node.onLog(`rejected the registration of broker ${brokerId}: ${errorMessage}`);
   return { errorCode, brokerEpoch };
 });

@@ -24,7 +24,7 @@ export async function alteredStoreProblem(
     const previous = before.endPoints.some((each) => each.name === name) ? storesOf(before, name) : null;
     if (wanted === null || JSON.stringify(wanted) === JSON.stringify(previous)) continue;
     const problem = await tlsProblem(wanted, previous ?? undefined);
-    if (problem !== null) return `The listener ${name}: ${problem}`;
+    if (problem !== null) return `Listener ${name}: ${problem}`;
   }
   return null;
 }

@@ -76,16 +76,16 @@ export class ConnectionQuota {
       [this.of(listener).pace, listenerLimits(limits, listener).creationRateMax] as const,
     ];
     const waitMs = Math.max(...paces.map(([pace, rateMax]) => this.waitMsFor(pace, rateMax, nowMs)));
-    if (waitMs > WAIT_MS_MAX) return refuse('too many connections wait to be accepted');
+    if (waitMs > WAIT_MS_MAX) return refuse('too many connections are waiting to be accepted');
     const throttleMs = this.throttleMsFor(ip, nowMs);
     if (throttleMs > 0) {
       // Refused connections do not count towards the rate.
       for (const [{ window }, rateMax] of paces) if (rateMax < RATE_UNLIMITED) window.record(-1, nowMs);
-      return refuse('connection_creation_rate is exceeded', throttleMs);
+      return refuse('connection_creation_rate exceeded', throttleMs);
     }
     const count = this.counts.get(ip) ?? 0;
     const perIpMax = limits.perIpOverrides.get(ip) ?? limits.connectionsPerIpMax;
-    if (count >= perIpMax) return refuse(`${count} connections of this address are open`);
+    if (count >= perIpMax) return refuse(`this address already has ${count} open connections`);
     this.counts.set(ip, count + 1);
     this.of(listener).count++;
     this.total++;
@@ -94,7 +94,7 @@ export class ConnectionQuota {
 
   closed(ip: string, listener = ''): void {
     const count = this.counts.get(ip) ?? 0;
-    if (count <= 0) throw new Error(`a connection of ${ip} is closed that was not admitted`);
+    if (count <= 0) throw new Error(`closed a connection from ${ip} that was never admitted`);
     if (count === 1) this.counts.delete(ip);
     else this.counts.set(ip, count - 1);
     this.of(listener).count--;

@@ -56,7 +56,7 @@ const THROTTLED = 'throttled';
 const REFUSED = 'refused';
 /** With more waiting connections than this at a listener, further ones are closed. */
 const WAITING_MAX = 1000;
-const STOPPING = 'the broker stops';
+const STOPPING = 'the broker is shutting down';
 /** How long clients have to read their last responses when the broker stops. */
 const SHUTDOWN_SEND_MS_MAX = 2000;
 
@@ -128,13 +128,17 @@ export class SocketServer {
     const { role, waiting } = binding;
     if (this.isStopped || waiting.length >= WAITING_MAX) {
       if (!this.isStopped)
-        onLog(`${ipText(connection.remote.host)}: refused, ${waiting.length} connections wait for a place`);
+        onLog(
+          `${ipText(connection.remote.host)}: rejected, ${waiting.length} connections are already waiting for a slot`,
+        );
       connection.destroy();
       return;
     }
     const accept = role.security.accept(connection, role.handle);
     if (accept === null) {
-      onLog(`${ipText(connection.remote.host)}: refused, ssl.principal.mapping.rules have no name for its certificate`);
+      onLog(
+        `${ipText(connection.remote.host)}: rejected, no rule in ssl.principal.mapping.rules matches its certificate`,
+      );
       connection.destroy();
       return;
     }
@@ -183,7 +187,7 @@ export class SocketServer {
       this.closeExcess();
       return;
     }
-    onLog(`${entry.ip}: refused, ${admission.reason}`);
+    onLog(`${entry.ip}: rejected, ${admission.reason}`);
     entry.state = 'refused';
     if (admission.waitMs === 0 || this.throttledConnections >= THROTTLED_CONNECTIONS_MAX) {
       server.close(REFUSED);
@@ -220,7 +224,7 @@ export class SocketServer {
           if (idlest === null || server.idleMs > idlest.idleMs) idlest = server;
         }
         if (idlest === null) break;
-        idlest.close('more connections than max.connections');
+        idlest.close('max.connections exceeded');
       }
     }
   }

@@ -13,7 +13,7 @@ export function unknownCodeIn(rules: readonly Readonly<Record<keyof typeof KNOWN
   const isUnknown = rules.some((rule) =>
     (Object.keys(KNOWN) as (keyof typeof KNOWN)[]).some((field) => !KNOWN[field].has(rule[field])),
   );
-  return isUnknown ? 'access rules with unknown codes' : null;
+  return isUnknown ? 'the ACL request contains unknown enum values' : null;
 }
 
 /** Without an authorizer nothing is denied, and no rules are kept. */

@@ -35,7 +35,7 @@ function told(rules: AccessRules, onProblem: (message: string) => void): (denial
     if (need === 'CLUSTER_ACTION CLUSTER') {
       if (nodes.has(principal) || nodes.size >= TOLD_MAX) return;
       nodes.add(principal);
-      const advice = `if that is a node of this cluster, super.users must name ${principal}`;
+      const advice = `if it is a node of this cluster, add ${principal} to super.users`;
       return onProblem(`${principal} from ${host} is denied CLUSTER_ACTION: ${advice}`);
     }
     if (revision !== rules.revision) {
@@ -43,9 +43,9 @@ function told(rules: AccessRules, onProblem: (message: string) => void): (denial
       count = 0;
     }
     if (++count > TOLD_MAX) return;
-    const why = isByRule ? 'a rule denies it' : 'no rule allows it';
-    const last = count === TOLD_MAX ? '; further denials are not told until the rules change' : '';
-    onProblem(`${principal} from ${host} may not ${need} ${name}: ${why}${last}`);
+    const why = isByRule ? 'an ACL denies it' : 'no ACL allows it';
+    const last = count === TOLD_MAX ? '; further denials are not logged until the ACLs change' : '';
+    onProblem(`${principal} from ${host} is denied ${need} ${name}: ${why}${last}`);
   };
 }
 

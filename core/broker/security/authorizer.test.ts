@@ -186,14 +186,14 @@ test('a denial says why, and many do not fill the log', () => {
   const made = authorizerOf(parsed.config, rules, { isLoaded: () => true, onProblem: (line) => told.push(line) })!;
   for (const name of ['a', 'b']) made.may(alice, 'READ TOPIC', name);
   expect(told).toEqual([
-    'User:alice from 10.0.0.1 may not READ TOPIC a: no rule allows it',
-    'User:alice from 10.0.0.1 may not READ TOPIC b: a rule denies it',
+    'User:alice from 10.0.0.1 is denied READ TOPIC a: no ACL allows it',
+    'User:alice from 10.0.0.1 is denied READ TOPIC b: an ACL denies it',
   ]);
   made.may(alice, 'READ GROUP', 'x\n\u001b[2J');
   expect(told.at(-1)).toContain('READ GROUP "x\\n\\u001b[2J": no rule');
   for (let i = 0; i < 200; i++) made.may(alice, 'READ TOPIC', `t${i}`);
   expect(told).toHaveLength(100);
-  expect(told.at(-1)).toContain('further denials are not told until the rules change');
+  expect(told.at(-1)).toContain('further denials are not logged until the ACLs change');
   rules.add('2', { ...rule, patternType, resourceName: 'c' });
   made.may(alice, 'READ TOPIC', 'a');
   expect(told).toHaveLength(101);
@@ -214,6 +214,6 @@ test('a node that super.users does not name is told of, since nothing else would
   expect(made.may(requester('node'), 'CLUSTER_ACTION CLUSTER', 'kafka-cluster')).toBe(true);
   for (let i = 0; i < 2; i++) expect(made.may(alice, 'CLUSTER_ACTION CLUSTER', 'kafka-cluster')).toBe(false);
   expect(told).toEqual([
-    'User:alice from 10.0.0.1 is denied CLUSTER_ACTION: if that is a node of this cluster, super.users must name User:alice',
+    'User:alice from 10.0.0.1 is denied CLUSTER_ACTION: if it is a node of this cluster, add User:alice to super.users',
   ]);
 });

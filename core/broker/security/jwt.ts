@@ -86,7 +86,7 @@ export function checkClaims({ claims, signed }: Token, rules: TokenRules, nowMs:
   }
   const claim = claims[rules.subjectClaim];
   const subject = typeof claim === 'string' ? claim.trim() : '';
-  if (subject === '') throw new TokenError(`it has no claim ${rules.subjectClaim}`);
+  if (subject === '') throw new TokenError(`it has no ${rules.subjectClaim} claim`);
   const expiresMs = (claims.exp as number) * 1000;
   const scope = claims[rules.scopeClaim ?? 'scope'];
   const scopes = (Array.isArray(scope) ? scope : typeof scope === 'string' ? [scope] : []).map((each) =>
@@ -94,13 +94,13 @@ export function checkClaims({ claims, signed }: Token, rules: TokenRules, nowMs:
   );
   if (unsecured === undefined) {
     if (audiences.length === 0 && (claims.aud ?? null) !== null) {
-      throw new TokenError('it names an audience, and sasl.oauthbearer.expected.audience is not set');
+      throw new TokenError('it has an audience, but sasl.oauthbearer.expected.audience is not set');
     }
     if (scopes.includes('') || new Set(scopes).size < scopes.length)
       throw new TokenError('a scope is empty or repeated');
   } else {
     const issuedMs = Number(claims.iat ?? 0) * 1000;
-    if (issuedMs > nowMs + clockSkewMs || issuedMs >= expiresMs) throw new TokenError('its claim iat is too late');
+    if (issuedMs > nowMs + clockSkewMs || issuedMs >= expiresMs) throw new TokenError('its iat claim is too late');
     const missing = unsecured.requiredScopes.find((each) => !scopes.includes(each));
     if (missing !== undefined) throw new TokenError(`it lacks the required scope ${missing}`, 'insufficient_scope');
   }
@@ -110,10 +110,10 @@ export function checkClaims({ claims, signed }: Token, rules: TokenRules, nowMs:
 type ClaimFailure = Error & { readonly claim?: string; readonly reason?: string };
 
 function claimProblem({ claim, reason, message }: ClaimFailure): string {
-  if (claim === 'aud') return 'it is for another audience than sasl.oauthbearer.expected.audience';
-  if (claim === 'iss') return 'it is from another issuer than sasl.oauthbearer.expected.issuer';
-  if (reason === 'missing') return `it has no claim ${claim}`;
-  if (reason === 'invalid') return `its claim ${claim} is not a number`;
+  if (claim === 'aud') return 'its audience does not match sasl.oauthbearer.expected.audience';
+  if (claim === 'iss') return 'its issuer does not match sasl.oauthbearer.expected.issuer';
+  if (reason === 'missing') return `it has no ${claim} claim`;
+  if (reason === 'invalid') return `its ${claim} claim is not a number`;
   return claim === 'exp' ? 'it has expired' : claim === 'nbf' ? 'it is not valid yet' : message;
 }
 
@@ -151,5 +151,5 @@ export async function checkSignature({ signed, signature }: Token, keys: KeySet)
       // The key does not fit the token's header, or did not sign it.
     }
   }
-  throw new TokenError('no key of the JWKS endpoint signed it');
+  throw new TokenError('its signature matches no key from the JWKS endpoint');
 }

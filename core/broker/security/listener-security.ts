@@ -96,9 +96,9 @@ export class ListenerSecurity {
       ...tlsSourceOf(() => tlsLookup(this.config, this.listener)),
       onRefused: (remote, reason) => {
         this.parts.metrics.loginsFailed++;
-        onLog(`${remote}: refused at ${this.listener}: ${reason}`);
+        onLog(`${remote}: rejected by listener ${this.listener}: ${reason}`);
       },
-      onProblem: (message) => onLog(`the listener ${this.listener}: ${message}`),
+      onProblem: (message) => onLog(`listener ${this.listener}: ${message}`),
     });
   }
 

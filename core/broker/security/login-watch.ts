@@ -21,7 +21,7 @@ export class LoginWatch {
   add(connection: ServerConnection, isReady: () => boolean): void {
     const [oldest] = this.waiting.keys();
     if (oldest !== undefined && this.waiting.size >= LOGINS_MAX)
-      oldest.close(`${LOGINS_MAX} others have not logged in`);
+      oldest.close(`${LOGINS_MAX} newer connections are waiting to authenticate`);
     this.arm(connection, isReady);
     connection.whenClosed(() => this.end(connection));
   }
@@ -34,7 +34,7 @@ export class LoginWatch {
 
   private arm(connection: ServerConnection, isReady: () => boolean): void {
     const timer = this.clock.setTimer(LOGIN_MS_MAX, () => {
-      if (isReady()) connection.close(`no login within ${LOGIN_MS_MAX} ms`);
+      if (isReady()) connection.close(`not authenticated within ${LOGIN_MS_MAX} ms`);
       else this.arm(connection, isReady);
     });
     this.waiting.set(connection, timer);

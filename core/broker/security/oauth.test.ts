@@ -160,13 +160,13 @@ const rules = {
 };
 
 test.each([
-  ['another audience', { aud: 'others' }, 'another audience'],
-  ['no audience', { aud: undefined }, 'another audience'],
-  ['another issuer', { iss: 'the cellar' }, 'another issuer'],
-  ['nobody', { sub: undefined }, 'no claim sub'],
+  ['another audience', { aud: 'others' }, 'audience does not match'],
+  ['no audience', { aud: undefined }, 'audience does not match'],
+  ['another issuer', { iss: 'the cellar' }, 'issuer does not match'],
+  ['nobody', { sub: undefined }, 'no sub claim'],
   ['a time that is over', { exp: 10 }, 'expired'],
-  ['no issue time', { iat: undefined }, 'no claim iat'],
-  ['no end', { exp: undefined }, 'no claim exp'],
+  ['no issue time', { iat: undefined }, 'no iat claim'],
+  ['no end', { exp: undefined }, 'no exp claim'],
   ['a time to come', { nbf: nowS() + 600 }, 'not valid yet'],
   ['times that are none', { exp: '2099' }, 'is not a number'],
 ])('a token for %s is refused', (_, wrong, why) => {

@@ -16,7 +16,7 @@ export function plainServer(jaas: () => JaasConfig | null): SaslServer {
       const expected = jaas()?.options.get(`user_${name}`);
       const isRight = isSameSecret(Buffer.from(expected ?? ''), Buffer.from(password)) && expected !== undefined;
       if (!isRight) {
-        const cause = `${expected === undefined ? 'no user' : 'the wrong password of'} ${shownName(name)}`;
+        const cause = `${expected === undefined ? 'unknown user' : 'wrong password for'} ${shownName(name)}`;
         return { kind: 'refused', told: REFUSED, cause };
       }
       if (authorizationId !== '' && authorizationId !== name)

@@ -73,7 +73,7 @@ export class SaslSession {
       const isKept = session.endsAtMs === Number.POSITIVE_INFINITY || this.clock.monotonic() < session.endsAtMs;
       if (frame.readInt16BE(0) !== SaslHandshake.key) {
         if (isKept || frame.readInt16BE(0) === ApiVersions.key) return this.serve(frame, connection);
-        return close(`the session of ${session.principal.name} is over: its client does not log in again`);
+        return close(`the session of ${session.principal.name} expired without re-authentication`);
       }
     }
     if (exchange?.isBare === true) return this.step(exchange, Buffer.from(frame), connection, bareReply);
@@ -86,14 +86,17 @@ export class SaslSession {
     const api: AnyApi | undefined = [SaslHandshake, SaslAuthenticate].find((each) => each.key === key);
     const isDue = api === SaslHandshake ? this.exchange === null : this.exchange !== null;
     if (api === undefined || !isDue) {
-      return close(`request ${key} before a login: security.protocol of the client must be SASL_PLAINTEXT or SASL_SSL`);
+      return close(
+        `request with API key ${key} before authentication: set security.protocol on the client to SASL_PLAINTEXT or SASL_SSL`,
+      );
     }
     const reader = new Reader(frame);
     const { apiVersion, correlationId, clientId } = readRequestHeader(reader, (_, version) =>
       requestHeaderVersion(api, version),
     );
     const { versionMin, versionMax } = api.request;
-    if (apiVersion < versionMin || apiVersion > versionMax) return close(`${api.name} has no version ${apiVersion}`);
+    if (apiVersion < versionMin || apiVersion > versionMax)
+      return close(`unsupported version ${apiVersion} of ${api.name}`);
     const body = api.request.read(reader, apiVersion) as { mechanism: string; authBytes: Uint8Array };
     this.rules.onRequest(key, apiVersion, clientId, connection, body);
     if (api === SaslHandshake) return this.shakeHands(body.mechanism, apiVersion, correlationId);
@@ -108,11 +111,11 @@ export class SaslSession {
     const errorCode = isOffered ? ErrorCode.NONE : ErrorCode.UNSUPPORTED_SASL_MECHANISM;
     const parts = encodeResponse(SaslHandshake, apiVersion, correlationId, { errorCode, mechanisms: [...mechanisms] });
     if (!isOffered) {
-      const cause = `the mechanism ${JSON.stringify(mechanism.slice(0, 40))} is not offered, only ${mechanisms.join(', ')}`;
+      const cause = `mechanism ${JSON.stringify(mechanism.slice(0, 40))} is not enabled; enabled mechanisms: ${mechanisms.join(', ')}`;
       return this.refused(parts, cause);
     }
     if (this.session !== null && this.session.mechanism !== mechanism) {
-      return close(`${mechanism} for a session that began with ${this.session.mechanism}`);
+      return close(`cannot re-authenticate with ${mechanism}: the session uses ${this.session.mechanism}`);
     }
     this.exchange = { mechanism, server: this.rules.serverOf(mechanism), isBare: apiVersion === 0 };
     return { kind: 'send', parts };
@@ -166,7 +169,7 @@ export class SaslSession {
   private refused(parts: readonly Part[], cause: string): Promise<Reply> {
     this.rules.onFailed();
     return new Promise((resolve) => {
-      const reply: Reply = { kind: 'close', reason: `login failed: ${cause}`, parts };
+      const reply: Reply = { kind: 'close', reason: `authentication failed: ${cause}`, parts };
       this.clock.setTimer(this.rules.failureDelayMs(), () => resolve(reply));
     });
   }

@@ -89,11 +89,11 @@ test('every mechanism lets the right ones in and tells the others what Kafka tel
     ).toMatchObject({ kind: AUTHENTICATION_FAILED, message: expect.stringContaining('invalid_token') });
     const told = logged.join('\n');
     for (const cause of [
-      'PLAIN: the wrong password of "alice"',
-      'PLAIN: no user "carol"',
-      'SCRAM-SHA-512: the wrong password of "sc,ram=1"',
+      'PLAIN: wrong password for "alice"',
+      'PLAIN: unknown user "carol"',
+      'SCRAM-SHA-512: wrong password for "sc,ram=1"',
       'SCRAM-SHA-256: "nobody" has no credential',
-      'OAUTHBEARER: the token is not taken: it has expired',
+      'OAUTHBEARER: invalid token: it has expired',
     ]) {
       expect(told).toContain(cause);
     }
@@ -105,7 +105,7 @@ test('who does not log in learns nothing: no login, another mechanism, plain tex
   await withBroker({ ...SASL, 'sasl.enabled.mechanisms': 'PLAIN' }, async ({ ports, logged }) => {
     const noLogin = { 'bootstrap.servers': 'broker:9092', 'default.api.timeout.ms': '500' };
     expect(await topicsSeenBy(ports, noLogin)).toMatchObject({ kind: expect.stringMatching(/TIMEOUT|DISCONNECTED/) });
-    expect(logged.join('\n')).toContain('before a login: security.protocol of the client must be SASL_PLAINTEXT');
+    expect(logged.join('\n')).toContain('before authentication: set security.protocol on the client to SASL_PLAINTEXT');
     const other = loginAs('SCRAM-SHA-256', 'scram.ScramLoginModule', 'username="alice" password="a"');
     expect(await topicsSeenBy(ports, other)).toMatchObject({
       kind: AUTHENTICATION_FAILED,
@@ -175,7 +175,7 @@ test('who never logs in is let go after half a minute, and a thousand of them ke
     expect(closed).toBe(6);
     await wait(31_000);
     expect(closed).toBe(1005);
-    expect(logged.filter((line) => line.includes('no login within')).length).toBe(999);
+    expect(logged.filter((line) => line.includes('not authenticated within')).length).toBe(999);
   });
 });
 

@@ -46,20 +46,20 @@ export function scramServer(mechanism: ScramMechanism, users: ScramUsers): SaslS
     readonly credential: ScramCredential | null;
     readonly token: TokenCredential | null;
   } | null = null;
-  const malformed: SaslStep = { kind: 'refused', cause: 'a message that is not SCRAM' };
+  const malformed: SaslStep = { kind: 'refused', cause: 'malformed SCRAM message' };
 
   const begin = (text: string): SaslStep => {
     const match = CLIENT_FIRST.exec(text);
     if (match === null) return malformed;
     const [, binding, authorizationId, bare] = match;
-    if (binding!.startsWith('p=')) return { kind: 'refused', cause: 'channel binding, which Kafka does not have' };
+    if (binding!.startsWith('p=')) return { kind: 'refused', cause: 'channel binding is not supported' };
     const fields = scramFields(bare!);
     const name = nameOfScram(fields.get('n') ?? '');
     const clientNonce = fields.get('r') ?? '';
     if (name === null || name === '' || clientNonce === '' || fields.has('m')) return malformed;
     if (authorizationId !== undefined && nameOfScram(authorizationId) !== name) {
       const told = 'Authentication failed: Client requested an authorization id that is different from username';
-      return { kind: 'refused', told, cause: 'another authorization id than the name' };
+      return { kind: 'refused', told, cause: 'the authorization id differs from the username' };
     }
     const isToken = fields.get('tokenauth')?.toLowerCase() === 'true';
     const token = isToken ? users.tokenOf(name, mechanism) : null;
@@ -92,7 +92,7 @@ export function scramServer(mechanism: ScramMechanism, users: ScramUsers): SaslS
       const isRight =
         proof.length === signature.length &&
         isSameSecret(hashed(mechanism, xored(proof, signature)), credential.storedKey);
-      if (!isRight) return { kind: 'refused', cause: `the wrong password of ${shownName(name)}` };
+      if (!isRight) return { kind: 'refused', cause: `wrong password for ${shownName(name)}` };
       const verifier = hmacOf(mechanism, credential.serverKey, signed).toString('base64');
       const bytes = Buffer.from(`v=${verifier}`);
       if (token === null) return { kind: 'done', bytes, name };

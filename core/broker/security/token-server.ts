@@ -23,17 +23,17 @@ export function tokenServer(validate: ValidateToken): SaslServer {
       const [header = '', ...pairs] = message.toString().split(SEPARATOR);
       const match = HEADER.exec(header);
       const token = pairs.flatMap((pair) => BEARER.exec(pair)?.[1] ?? [])[0];
-      if (match === null || token === undefined) return { kind: 'refused', cause: 'a message that is not OAUTHBEARER' };
+      if (match === null || token === undefined) return { kind: 'refused', cause: 'malformed OAUTHBEARER message' };
       try {
         const { subject, expiresMs } = await validate(token);
         const [, authorizationId] = match;
         if (authorizationId !== undefined && authorizationId !== '' && authorizationId !== subject) {
-          return { kind: 'refused', told: OTHER_ID, cause: `another authorization id than ${shownName(subject)}` };
+          return { kind: 'refused', told: OTHER_ID, cause: `the authorization id differs from ${shownName(subject)}` };
         }
         return { kind: 'done', bytes: Buffer.alloc(0), name: subject, validUntilMs: expiresMs };
       } catch (error) {
         const told = JSON.stringify({ status: error instanceof TokenError ? error.status : 'invalid_token' });
-        refusal = { kind: 'refused', told, cause: `the token is not taken: ${(error as Error).message}` };
+        refusal = { kind: 'refused', told, cause: `invalid token: ${(error as Error).message}` };
         return { kind: 'continue', bytes: Buffer.from(told) };
       }
     },

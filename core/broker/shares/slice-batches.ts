@@ -61,7 +61,8 @@ export class SliceBatches implements Iterable<LogBatch> {
     const held = this.seen.filter((each) => each.lastOffset >= firstOffset && each.baseOffset <= lastOffset);
     const first = held[0];
     const last = held.at(-1);
-    if (first === undefined || last === undefined) throw new Error(`nobody walked to ${firstOffset}–${lastOffset}`);
+    if (first === undefined || last === undefined)
+      throw new Error(`no batch was scanned for offsets ${firstOffset}–${lastOffset}`);
     const { file, position } = this.slice;
     return new FileSlice(file, position + first.position, last.position + last.bytes - first.position);
   }

@@ -29,7 +29,7 @@ test('a loop at its limit says so once, whatever it does then', async () => {
   const atLimit = Array.from({ length: 500 }, () => [0.99, 1] as const);
   const { lines, metrics } = await linesOf([[0, 1], [0.5, 1], ...atLimit]);
   expect(lines).toHaveLength(1);
-  expect(lines[0]).toContain('busy for 99 % of the last 10 s: this broker is at the limit of its core');
+  expect(lines[0]).toContain('busy for 99 % of the last 10 s: this broker is saturating its CPU core');
   expect(metrics.eventLoopBusy).toBeCloseTo(0.99);
 });
 
@@ -37,7 +37,7 @@ test('one that comes and goes is told every ten minutes at most; one without a p
   const comesAndGoes = Array.from({ length: 120 }, (_, at) => [at % 2 === 0 ? 0.97 : 0.1, 0.5] as const);
   const { lines } = await linesOf([[0, 1], ...comesAndGoes]);
   expect(lines).toHaveLength(2);
-  expect(lines[0]).toContain('had a processor for 50 % of that: other work on this machine');
+  expect(lines[0]).toContain('had CPU time for only 50 % of that: other processes on this machine');
 });
 
 test('a busy loop with room says nothing', async () => {

@@ -52,6 +52,6 @@ function wordsOf(busy: number, ran: number): string {
   const percent = (share: number): string => `${Math.round(share * 100)} %`;
   const found = `the event loop was busy for ${percent(Math.min(1, busy))} of the last ${WINDOW_MS / 1000} s`;
   if (ran < RAN_MIN)
-    return `${found}, and had a processor for ${percent(ran)} of that: other work on this machine limits this broker`;
-  return `${found}: this broker is at the limit of its core. A broker for each core: mqlab cluster --brokers cores; partitions go to other brokers by mqlab reassign`;
+    return `${found}, but had CPU time for only ${percent(ran)} of that: other processes on this machine are limiting this broker`;
+  return `${found}: this broker is saturating its CPU core. Run one broker per core (mqlab cluster --brokers cores) and spread the partitions with mqlab reassign`;
 }

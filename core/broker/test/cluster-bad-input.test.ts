@@ -39,7 +39,7 @@ function join(
 test('a broker of another cluster is refused by name', async () => {
   await withCluster(3, CLUSTER, async (cluster) => {
     expect(await join(cluster, 'stranger', 7, 'AnotherClusterAltogethA')).toMatch(
-      /broker 7 of cluster AnotherClusterAltogethA was not registered: INCONSISTENT_CLUSTER_ID/,
+      /broker 7 of cluster AnotherClusterAltogethA failed to register: INCONSISTENT_CLUSTER_ID/,
     );
   });
 });
@@ -48,7 +48,7 @@ test("a second broker under a live broker's id is refused, and the first goes on
   await withCluster(3, CLUSTER, async (cluster) => {
     expect(await join(cluster, 'first', 4)).toBe(STARTED);
     expect(await join(cluster, 'second', 4)).toMatch(
-      /broker 4 .* was not registered within 4000 ms.*DUPLICATE_BROKER_REGISTRATION: another broker with node.id 4 is alive/,
+      /broker 4 .* failed to register within 4000 ms.*DUPLICATE_BROKER_REGISTRATION: another broker is registered with node.id 4/,
     );
     expect(cluster.world.process('first').alive).toBe(true);
   });

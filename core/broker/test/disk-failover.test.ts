@@ -65,7 +65,7 @@ test.each(CASES.flatMap((each) => [true, false].map((isController) => ({ ...each
       }
       await cluster.wait(5_000);
       expect(cluster.node(hit).process.alive, cluster.lastLines()).toBe(!ends);
-      if (ends) expect(cluster.logged.join('\n')).toMatch(new RegExp(`${hit}: this node cannot go on: .*${code}`));
+      if (ends) expect(cluster.logged.join('\n')).toMatch(new RegExp(`${hit}: fatal error on this node: .*${code}`));
       disk.intercept = null;
       if (!ends) await cluster.stop(hit);
       await cluster.start(hit);
@@ -91,7 +91,9 @@ test.each([1, 3])(
       await producer.send({ topic: 't', value: 'a' });
       cluster.fillDisk(1);
       await cluster.stop(1);
-      expect(cluster.lastLines()).toMatch(/1: the next start looks through the metadata log: .*ENOSPC/);
+      expect(cluster.lastLines()).toMatch(
+        /1: failed to close the metadata log cleanly; it will be recovered on the next start: .*ENOSPC/,
+      );
       cluster.freeDisk(1);
       await cluster.start(1);
       await producer.send({ topic: 't', value: 'b' });

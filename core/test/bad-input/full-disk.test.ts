@@ -66,7 +66,7 @@ test('one of three brokers has a full disk: others lead, it ends and says why, a
   for (let i = 0; i < 10; i++) tookMs.push(await sendAll());
   expect(Math.max(...tookMs)).toBeLessThan(TAKEN_MS_MAX);
   expect(await ended).toBe('exit code 1');
-  expect(lines.join('\n')).toMatch(/this node cannot go on: .*ENOSPC, the disk is full/);
+  expect(lines.join('\n')).toMatch(/fatal error on this node: .*ENOSPC, the disk is full/);
   console.log(`records were taken after ${Math.round(Math.max(...tookMs))} ms at most`);
   small.free();
   await nodes[0]!.start();

@@ -127,7 +127,7 @@ describe('the wire', { timeout: 60_000 }, () => {
     // Metadata v1 for 600,000 topics: 1.8 MB that would be some hundred in objects.
     const topics = Buffer.alloc(600_000 * 3, Buffer.from([0, 1, 0x61]));
     await closes('topics', (other) => other.write(framed(headerBytes(3, 1), size(600_000), topics)), refusalMsMax);
-    await eventually('why', () => /600000 elements, too many/.test(broker.stderr()));
+    await eventually('why', () => /600000 elements exceeds the limit/.test(broker.stderr()));
   });
 
   test('garbage, an HTTP request, and a TLS hello to a plaintext port', async () => {

@@ -37,7 +37,7 @@ test('gaps are told apart by whether the active controller died too', () => {
 test('when others were elected is read from the logs', () => {
   const log = [
     { atMs: 10, nodeId: 2, text: 'controller 2 is active in epoch 3' },
-    { atMs: 2900, nodeId: 2, text: 'broker 1 is fenced: its session is over' },
+    { atMs: 2900, nodeId: 2, text: 'fencing broker 1: its session expired' },
   ];
   expect(electedMs(log, 1)).toBe(2900);
   expect(electedMs(log, 3)).toBeNull();

@@ -24,7 +24,7 @@ export interface LogLine {
   readonly text: string;
 }
 
-const ELECTED = /^broker (\d+) is fenced: its session is over/;
+const ELECTED = /^fencing broker (\d+): its session expired/;
 
 export function electedMs(log: readonly LogLine[], victim: number): number | null {
   return log.find(({ text }) => Number(ELECTED.exec(text)?.[1] ?? -1) === victim)?.atMs ?? null;

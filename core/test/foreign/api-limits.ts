@@ -1,23 +1,23 @@
-// What an API does not do here, and why: the one column of core/APIS.md that nothing can generate.
+// The Notes column of core/docs/apis.md: the limits of each API, which cannot be derived from the code.
 
-const byBrokers = 'for brokers and the share coordinator; clients may ask, too';
+const INTERNAL = 'Used between brokers.';
+const NO_TELEMETRY = 'Not advertised, as in Kafka without a metrics plugin. Pushed metrics are discarded.';
 
 export const LIMITS: Readonly<Record<string, string>> = {
-  Fetch: 'no remote storage',
-  ListOffsets: 'no remote storage: −5 and −6 find nothing',
-  ApiVersions: 'metadata.version stays at 25: the records of the metadata log are Kafka 4.0’s',
-  UpdateFeatures: 'metadata.version stays at 25',
-  WriteTxnMarkers: 'for brokers',
-  AddPartitionsToTxn: '4 and 5 are for brokers',
-  SaslHandshake: 'no GSSAPI (Kerberos)',
-  DescribeQuorum: 'static voters (kraft.version 0)',
-  UnregisterBroker: 'a broker that runs is back after its next start',
-  GetTelemetrySubscriptions:
-    'no receiver of metrics, so not offered by ApiVersions, as in Kafka; what is pushed is thrown away',
-  PushTelemetry: 'no receiver of metrics, so not offered by ApiVersions, as in Kafka; what is pushed is thrown away',
-  InitializeShareGroupState: byBrokers,
-  ReadShareGroupState: byBrokers,
-  WriteShareGroupState: byBrokers,
-  DeleteShareGroupState: byBrokers,
-  ReadShareGroupStateSummary: byBrokers,
+  Fetch: 'No tiered storage.',
+  ListOffsets: 'No tiered storage: the timestamps −5 and −6 return no offset.',
+  ApiVersions: '`metadata.version` is 25 (Kafka 4.0).',
+  UpdateFeatures: '`metadata.version` stays at 25.',
+  WriteTxnMarkers: 'Used between brokers, and to abort a hanging transaction.',
+  AddPartitionsToTxn: 'Versions 4 and 5 are used between brokers.',
+  SaslHandshake: 'No GSSAPI (Kerberos).',
+  DescribeQuorum: 'Static voters only (`kraft.version` 0).',
+  UnregisterBroker: 'A running broker registers again when it restarts.',
+  GetTelemetrySubscriptions: NO_TELEMETRY,
+  PushTelemetry: NO_TELEMETRY,
+  InitializeShareGroupState: INTERNAL,
+  ReadShareGroupState: INTERNAL,
+  WriteShareGroupState: INTERNAL,
+  DeleteShareGroupState: INTERNAL,
+  ReadShareGroupStateSummary: INTERNAL,
 };

@@ -1,6 +1,6 @@
-// `npm run api-table`: runs every foreign suite by itself, and the differential run, with a broker that notes who asks what; keeps what the suites that
-// passed have shown in proof.json, and renders core/APIS.md. Suites that are skipped here (no Java, no kcat, no Go…) keep their rows from elsewhere.
-//   --render     only renders;  names of suites (parts of them) run only those.
+// `npm run api-table`: runs each third-party client suite and the differential test, records in proof.json the API
+// versions that the passing suites used, and renders core/docs/apis.md. A skipped suite keeps its previous entry.
+//   --render     Only render the page. Other arguments select suites by a part of their name.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,7 +22,7 @@ const differential = 'differential';
 /** kafkajs does not name itself on the wire. */
 const kafkajsId = /kafkajs/;
 
-/** Clients by the name that they give on the wire. Others, our own among them, prove nothing. */
+/** Display names by client software name. Other clients, including mqlab's own, are not listed. */
 const names: Readonly<Record<string, string>> = {
   'apache-kafka-java': 'Java client',
   kgo: 'franz-go',
@@ -58,7 +58,7 @@ writeFileSync(
   }),
 );
 
-/** What a suite has shown; undefined where it failed or nothing of it ran here. */
+/** Returns the API versions that a suite used, or undefined if it failed or was skipped. */
 function run(name: string): SuiteProof | undefined {
   const dir = mkdtempSync(join(tmpdir(), 'mqlab-proof-'));
   const tally = join(dir, 'tally.jsonl');
@@ -83,7 +83,7 @@ function run(name: string): SuiteProof | undefined {
     }
     const lines = readFileSync(tally, 'utf8').trimEnd().split('\n');
     const shown = collect(lines.map((line) => JSON.parse(line) as TallyEntry));
-    process.stdout.write(`${name}: ${Object.keys(shown).join(', ') || 'nobody'}\n`);
+    process.stdout.write(`${name}: ${Object.keys(shown).join(', ') || 'no third-party client'}\n`);
     return Object.keys(shown).length === 0 ? undefined : shown;
   } finally {
     rmSync(dir, { recursive: true, force: true });

@@ -1,4 +1,4 @@
-// The committed table of APIs is what the registry and the committed proof render, and nothing that clients can ask is without a foreign client.
+// The committed API page is current, and a third-party client has used every version of every API.
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
@@ -20,7 +20,7 @@ test('core/APIS.md is up to date: `npm run api-table`, or `npm run api-table -- 
   );
 });
 
-test('every API that is served has been asked by a foreign client, at each of its versions', () => {
+test('a third-party client has used every version of every served API', () => {
   const missing = served.flatMap(({ key, name, request }) => {
     const proven = new Set([...provenBy(proof, key).values()].flat());
     const versions = Array.from(

@@ -196,7 +196,7 @@ describe.skipIf(!owned && skipped('security', 'the broker is not ours'))('secure
 
   test('the log says who was refused and why, and never a password', () => {
     const log = broker.stderr();
-    expect(log).toContain('login failed: PLAIN: the wrong password of "alice"');
+    expect(log).toContain('authentication failed: PLAIN: wrong password for "alice"');
     expect(log).not.toContain(PASSWORD.slice(0, 8));
   });
 });

@@ -34,7 +34,7 @@ const GROWTH_BYTES_MAX = 256 * 1024 * 1024;
 const RUNS_PER_LOOK = 500;
 /** Ends of connections that are as they should be. */
 const RIGHT_ENDS =
-  /closed: (WireError|FrameSizeError|unknown API key|\w+ has no version|idle for|produce with acks=0|access rules with unknown codes)/;
+  /closed: (WireError|FrameSizeError|unknown API key|unsupported version|idle for|produce with acks=0|the ACL request contains unknown enum values)/;
 
 const { values: options } = parseArgs({
   options: {
