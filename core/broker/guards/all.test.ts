@@ -1,4 +1,4 @@
-// Every API, asked by somebody without rights, and again with exactly those that the table in core/APIS.md names for it.
+// Every API, asked by somebody without rights, and again with exactly those that the table in core/docs/apis.md names for it.
 import { expect, test } from 'vitest';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { CreateTopics } from '../../protocol/messages/19-create-topics.ts';

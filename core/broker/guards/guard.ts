@@ -16,7 +16,7 @@ import type { NodeServices } from '../services.ts';
  */
 export interface Guard {
   readonly api: Handler['api'];
-  /** For the table in core/APIS.md. */
+  /** For the table in core/docs/apis.md. */
   readonly needs: readonly Need[];
   /** What the list does not say. */
   readonly note: string;

@@ -17,7 +17,7 @@ import { keysOf, type Proof, renderTable, type SuiteProof } from './api-table.ts
 const here = fileURLToPath(new URL('.', import.meta.url));
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const proofFile = join(here, 'proof.json');
-const tableFile = join(root, 'core/APIS.md');
+const tableFile = join(root, 'core/docs/apis.md');
 const differential = 'differential';
 /** kafkajs does not name itself on the wire. */
 const kafkajsId = /kafkajs/;

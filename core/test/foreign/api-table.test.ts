@@ -11,8 +11,8 @@ const read = (path: string) => readFileSync(fileURLToPath(new URL(path, import.m
 const proof = JSON.parse(read('proof.json')) as Proof;
 const served = HANDLERS.map(({ api }) => api);
 
-test('core/APIS.md is up to date: `npm run api-table`, or `npm run api-table -- --render` where only the registry changed', () => {
-  expect(read('../../APIS.md')).toBe(
+test('core/docs/apis.md is up to date: `npm run api-table`, or `npm run api-table -- --render` where only the registry changed', () => {
+  expect(read('../../docs/apis.md')).toBe(
     renderTable(ALL_APIS, keysOf(HANDLERS), keysOf(CONTROLLER_HANDLERS), proof, {
       atBrokers: GUARDS,
       atControllers: CONTROLLER_GUARDS,

@@ -4,8 +4,7 @@
 import { brokerConfigDefinition } from '../../config/broker-config-lookup.ts';
 import { GROUP_CONFIGS } from '../../controller/group-config.ts';
 import { checkTopicConfigs, TOPIC_CONFIGS } from '../../log/log-config.ts';
-import { compress } from '../../protocol/compression.ts';
-import type { CompressionType } from '../../protocol/record-batch.ts';
+import { type CompressionType, compress } from '../../protocol/compression.ts';
 import { unsupportedValue } from '../../security/setting-support.ts';
 import { isTest, sourceFiles } from '../house/source-files.ts';
 
