@@ -9,8 +9,9 @@ import { readSnapshot, writeSnapshotPart } from '../quorum/snapshot-file.ts';
 import { FINALIZED_FEATURES, isSupported } from './features.ts';
 
 /**
- * `bootstrap.checkpoint` in metadata.log.dir, as Kafka's `storage format` writes it: records with which a new cluster begins. The first active controller appends them,
- * so each controller needs the same file. It holds the feature levels, and the SCRAM credentials that nodes need for their first connections.
+ * Reads and writes `bootstrap.checkpoint` in metadata.log.dir, in the format of `kafka-storage format`. It holds the
+ * initial records of a new cluster: feature levels, and the SCRAM credentials that nodes need for their first
+ * connections. The first active controller appends them, so every controller needs the same file.
  */
 const NAME = 'bootstrap.checkpoint';
 const FIRST = { offset: 0, epoch: 0 };
@@ -31,7 +32,10 @@ export async function writeBootstrapFile(
   await files.flushDirectory(directory);
 }
 
-/** The credentials, and the supported feature levels that differ from the defaults. Throws if the file is corrupt. */
+/**
+ * Returns the credentials, and the supported feature levels that differ from the defaults. Throws if the file is
+ * corrupt.
+ */
 export function readBootstrapFile(files: Files, directory: string): NewMetadataRecord[] {
   const path = joinPath(directory, NAME);
   if (!files.exists(path)) return [];

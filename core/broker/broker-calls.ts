@@ -1,7 +1,7 @@
 import type { Api, Fields, RequestInput, ResponseOf } from '../protocol/schema.ts';
 import { RpcError } from '../rpc/rpc-error.ts';
 
-/** Requests to other brokers of the cluster: `NodeLinks.send` with the addresses of brokers. Rejects with RpcError. */
+/** Sends requests to other brokers by broker id. Rejects with RpcError. */
 export interface BrokerCalls {
   send<Req extends Fields, Res extends Fields>(
     brokerId: number,
@@ -11,7 +11,7 @@ export interface BrokerCalls {
   ): Promise<ResponseOf<Api<Req, Res>>>;
 }
 
-/** For a single broker. */
+/** Used by a standalone broker. */
 export const NO_OTHER_BROKERS: BrokerCalls = {
   send: (brokerId) =>
     Promise.reject(new RpcError('connect-failed', 'not-sent', `broker ${brokerId} is not registered`)),
@@ -43,7 +43,7 @@ export class BrokerBatches<I> {
     this.waitingMax = parts.waitingMax;
   }
 
-  /** False: the queue is full. */
+  /** Returns false if the queue is full. */
   add(brokerId: number, item: I): boolean {
     const waiting = this.waiting.get(brokerId) ?? [];
     if (waiting.length >= this.waitingMax) return false;

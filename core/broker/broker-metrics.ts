@@ -4,14 +4,15 @@ import type { BrokerMetrics, TopicMetrics } from './telemetry/metrics.ts';
 import type { Metric, MetricLabels } from './telemetry/prometheus-text.ts';
 
 /**
- * What a node counts and holds, by the names that Prometheus' JMX exporter gives Kafka's own metrics with its example rules, so that dashboards made for Kafka work. What Kafka has not begins with `mqlab_`.
+ * The metrics of a node. Names follow the example rules of the Prometheus JMX exporter, so Kafka dashboards work.
+ * Metrics that Kafka does not have start with `mqlab_`.
  *
- * Invariant: asking counts nothing and changes nothing, but that topics which are gone are forgotten.
+ * Invariant: collecting has no side effects, except that it drops the counters of deleted topics.
  */
 export interface MetricsSource {
   readonly metrics: BrokerMetrics;
   readonly node: NodeServices;
-  /** Null: the node is a controller only. */
+  /** Null on a controller-only node. */
   readonly broker: BrokerServices | null;
 }
 
@@ -39,7 +40,7 @@ export function brokerMetrics({ metrics, node, broker }: MetricsSource): Metric[
   ];
 }
 
-/** Of all topics together without a label, as in Kafka, and of each. */
+/** Counters per topic, plus an unlabeled total as in Kafka. */
 function topicCounts({ metrics, image }: BrokerServices): Metric[] {
   for (const topic of metrics.topics.keys()) if (!image.topics.has(topic)) metrics.topics.delete(topic);
   const each = (count: keyof TopicMetrics): Value[] =>
@@ -88,7 +89,7 @@ function logGauges({ replicas }: BrokerServices): Metric[] {
   ];
 }
 
-/** The active controller tells of the cluster; the others say that they are not active. */
+/** Only the active controller reports cluster-wide metrics. Other nodes report that they are not active. */
 function controllerGauges({ image, controller }: NodeServices): Metric[] {
   const named = (name: string, help: string, value: number): Metric =>
     gauge(`kafka_controller_kafkacontroller_${name}`, help, value);

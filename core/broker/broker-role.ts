@@ -50,9 +50,9 @@ import { TransactionVerifier } from './transactions/transaction-verifier.ts';
 const PRODUCER_IDS_MS_MAX = 5_000;
 
 /**
- * The broker role of a node: logs and replicas, coordinators, parked requests, and handlers for clients' requests.
+ * The broker role of a node: logs, replicas, coordinators, the purgatory, and the handlers of client requests.
  *
- * Invariant: after `apply` it matches the metadata image; after `close` nothing of it runs.
+ * Invariant: after `apply` it matches the metadata image. After `close` nothing in it runs.
  */
 export interface BrokerRoleParts {
   readonly ports: Ports;
@@ -234,7 +234,10 @@ export class BrokerRole {
     );
   }
 
-  /** Deletes the logs of partitions that were reassigned while this broker was down, and sets aside those of unknown topics. */
+  /**
+   * Deletes the logs of partitions that were reassigned while this broker was down. Marks logs of unknown topics as
+   * stray.
+   */
   removeStrayLogs(onLog: (message: string) => void): void {
     const { image, nodeId } = this.services;
     for (const log of [...this.logManager.logs()]) {
@@ -259,7 +262,7 @@ export class BrokerRole {
     this.fetchers.resize();
   }
 
-  /** The same array until a partition is added or removed. */
+  /** Returns the same array until a partition is added or removed. */
   views(): readonly LogView[] {
     const partitions = this.replicas.all();
     if (this.viewed?.partitions !== partitions) this.viewed = { partitions, views: partitions.map(logView) };

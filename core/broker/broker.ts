@@ -27,22 +27,26 @@ import { type BrokerMetrics, newBrokerMetrics } from './telemetry/metrics.ts';
 import { prometheusText } from './telemetry/prometheus-text.ts';
 
 /**
- * A node of the cluster in one process, with the roles in process.roles: creates its parts, starts them in order and stops them in reverse.
+ * A cluster node with the roles in process.roles. It creates its components, starts them in order and stops them in
+ * reverse.
  *
- * Invariant: `start` resolves when clients can connect; for a broker that means it is unfenced and every partition is recovered. Once `shutdown` has resolved
- * nothing runs any more, and the log directories are marked as cleanly shut down. All I/O goes through the ports, so the same code runs in the simulator.
+ * Invariant: `start` resolves when clients can connect. For a broker, this means that it is unfenced and every
+ * partition is recovered. After `shutdown` resolves, nothing runs and the log directories are marked as cleanly shut
+ * down. All I/O goes through the ports, so the same code runs in the simulator.
  *
- * A node that can no longer write its metadata, or has no working log dir left, shuts down so that others take over. A single node keeps running with what still
- * works.
+ * A node that cannot write its metadata log, or has no online log directory, shuts down so that other nodes take over.
+ * A standalone broker keeps serving the partitions that still work.
  */
 export interface BrokerOptions {
   readonly ports: Ports;
   readonly config: BrokerConfig;
-  /** Messages for the operator: recovery, failed disks, refused connections. */
+  /** Receives log messages, for example about recovery, failed disks and rejected connections. */
   readonly onLog?: (message: string) => void;
-  /** The metadata log failed. Default: a node of a cluster shuts down. During the start, `start` rejects with the cause too. */
+  /**
+   * Called when the metadata log fails. By default, a cluster node shuts down. During startup, `start` also rejects.
+   */
   readonly onFatal?: (error: unknown) => void;
-  /** The node has shut down by itself, by the default of `onFatal`: the process can exit. */
+  /** Called after the default `onFatal` has shut the node down. The process can then exit. */
   readonly onEnded?: () => void;
 }
 
@@ -62,18 +66,18 @@ export class Broker {
   private role: BrokerRole | null = null;
   private lifecycle: BrokerLifecycle | null = null;
   private logManager: LogManager | null = null;
-  /** For a node that is only a controller. */
+  /** Set on a controller-only node. */
   private metadataDirectory: LogDirectory | null = null;
   private state: 'new' | 'started' | 'stopped' = 'new';
   private isStarting = false;
   private failStart: (error: unknown) => void = () => {};
-  /** Rejects when the start has failed for good. */
+  /** Rejects when startup has failed permanently. */
   private readonly startFailed = new Promise<never>((_, reject) => {
     this.failStart = reject;
   });
   private readonly view: NodeView;
   private quota: ConnectionQuota | null = null;
-  /** For clients, by name. */
+  /** The names of the open client listeners. */
   private readonly openListeners: Set<string>;
   private listenersChange: Promise<void> = Promise.resolve();
   private readonly whenControllerReady = new Gate();
@@ -106,7 +110,7 @@ export class Broker {
     });
   }
 
-  /** The first listener's address for clients; on a node that is only a controller, for other nodes. */
+  /** The address of the first client listener, or of the controller listener on a controller-only node. */
   get address(): Address {
     const first = this.endPoints[0] ?? this.controllerEndPoints[0];
     if (first === undefined) throw new Error('the broker has not been started');
@@ -141,13 +145,16 @@ export class Broker {
     void this.shutdown().finally(() => this.onEnded());
   }
 
-  /** Rejects with LogDirectoryError (folder in use, of another node, or damaged), NetworkError (port taken), RegistrationError, or an error of the disk. */
+  /**
+   * Rejects with LogDirectoryError (directory locked, corrupt or owned by another node), NetworkError (port in use),
+   * RegistrationError, or a disk error.
+   */
   async start(): Promise<Address> {
     if (this.state !== 'new') throw new Error('a broker can only be started once');
     this.state = 'started';
     this.isStarting = true;
     try {
-      // Before recovery, so that a port that is taken is reported at once.
+      // Bind before recovery, so that a port conflict is reported immediately.
       await this.listen();
       if (this.config.isBroker) await this.startBroker();
       else await this.startController();
@@ -162,7 +169,7 @@ export class Broker {
     return this.address;
   }
 
-  /** Runs in order with dynamic listener changes. Controller listeners open earlier, for the quorum. */
+  /** Serialized with dynamic listener changes. Controller listeners open earlier, for the quorum. */
   private openClientListeners(): Promise<void> {
     const opened = this.listenersChange.then(() => this.sockets.openDeferred());
     this.listenersChange = opened.catch(() => {});
@@ -182,7 +189,7 @@ export class Broker {
     });
   }
 
-  /** Applies altered settings that are not looked up when they are needed. */
+  /** Applies the dynamic settings that need an action. All others are read at each use. */
   private applySettings(): void {
     const current = this.settings.current();
     this.logManager?.cordon(current.list('cordoned.log.dirs'));
@@ -190,7 +197,7 @@ export class Broker {
     this.sockets.limitsChanged();
   }
 
-  /** Compares listeners by name: as in Kafka, one that is kept has its old address until the next start. */
+  /** Compares listeners by name. As in Kafka, an existing listener keeps its address until the next restart. */
   private async changeListeners(wanted: readonly EndPoint[]): Promise<void> {
     for (const name of this.openListeners) {
       if (this.state === 'stopped' || wanted.some((each) => each.name === name)) continue;
@@ -225,7 +232,7 @@ export class Broker {
   private async listen(): Promise<void> {
     for (const endPoint of this.config.endPoints) this.endPoints.push(await this.listenForClients(endPoint));
     if (!this.config.isController) return;
-    // Connections of other nodes to a controller do not count towards the limits of clients.
+    // Connections to a controller listener do not count toward the client connection limits.
     const quotaOfControllers = this.connectionQuota();
     for (const endPoint of controllerEndPointsOf(this.config)) {
       this.controllerEndPoints.push(
@@ -311,7 +318,9 @@ export class Broker {
     await Promise.race([becomeUnfenced(), this.startFailed]);
   }
 
-  /** Registers, and catches up with the metadata to this registration: opening the logs needs it. */
+  /**
+   * Registers the broker and waits until the metadata includes the registration. The logs cannot be opened before that.
+   */
   private async enterCluster(dirs: LogDirs, clusterId: string): Promise<void> {
     const { clock, random } = this.ports;
     const { config } = this;
@@ -384,7 +393,7 @@ export class Broker {
     return node;
   }
 
-  /** An unformatted node of a quorum derives an id from the voters, which is wrong if the others were formatted. */
+  /** An unformatted quorum node derives the id from the voters. That id is wrong if the other nodes were formatted. */
   private async clusterId(): Promise<{ readonly clusterId: string; readonly isClusterIdProvisional: boolean }> {
     const { files, random } = this.ports;
     const { metadataLogDir, logDirs } = this.config;
@@ -393,7 +402,7 @@ export class Broker {
     return { clusterId: known ?? derived ?? newId(random), isClusterIdProvisional: derived !== null };
   }
 
-  /** Moves leadership to other brokers, completes parked requests, closes connections and logs. Idempotent. */
+  /** Moves leadership to other brokers, completes parked requests, and closes connections and logs. Idempotent. */
   async shutdown(): Promise<void> {
     if (this.state === 'stopped') return;
     const wasReady = this.whenBrokerReady.isOpen;
@@ -417,7 +426,7 @@ export class Broker {
     await this.metadataDirectory?.close(isMetadataClean).catch(notClean);
   }
 
-  /** The metrics, for Prometheus. */
+  /** Returns the metrics in the Prometheus text format. */
   prometheusMetrics(): string {
     const { node, role, metrics } = this;
     if (node === null) return '';
@@ -429,7 +438,7 @@ export class Broker {
     return this.view;
   }
 
-  /** Another node could take over. */
+  /** Whether another node could take over. */
   private hasOthers(): boolean {
     return this.image.liveBrokers().some((each) => each.brokerId !== this.config.nodeId);
   }
@@ -460,7 +469,7 @@ class BrokerView implements NodeView {
 
 /** A latch: closed until it is opened once. */
 class Gate {
-  /** Null once it is open. */
+  /** Null once the gate is open. */
   wait: Promise<void> | null;
   private resolve: () => void = () => {};
 

@@ -1,11 +1,11 @@
 import type { Address } from '../ports/network.ts';
 import type { KafkaPrincipal } from '../rpc/principal.ts';
 
-/** Who sent the request: a connection, or this node itself. */
+/** The sender of a request: a connection, or this node itself. */
 export interface Caller {
   readonly remote: Address;
   readonly local: Address;
   readonly principal: KafkaPrincipal;
-  /** Returns how to stop listening. */
+  /** Returns a function that removes the listener. */
   whenClosed(listener: () => void): () => void;
 }

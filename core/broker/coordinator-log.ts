@@ -15,13 +15,13 @@ import { RecordBatchBuilder } from '../protocol/record-batch-builder.ts';
 import type { Partition } from '../replica/partition.ts';
 
 const READ_BYTES = 1024 * 1024;
-/** Pending appends of one partition. */
+/** The most pending appends per partition. */
 const WAITING_MAX = 10_000;
 
 interface Waiting {
   /** The high watermark at which it is committed. */
   readonly endOffset: number;
-  /** Monotonic ms; afterwards the caller gets a timeout. */
+  /** The deadline, in monotonic milliseconds. */
   readonly dueMs: number;
   isLate: boolean;
   readonly settle: (errorCode: number) => void;
@@ -114,7 +114,7 @@ export class PartitionCoordinatorLog implements CoordinatorLog {
     });
   }
 
-  /** The partition changed. */
+  /** Called when the partition's state changes. */
   private look(): void {
     if (this.problem !== ErrorCode.NONE) return this.close();
     const { highWatermark } = this.partition;
@@ -156,7 +156,7 @@ function promiseOf<T>(): { readonly promise: Promise<T>; readonly resolve: (valu
   return { promise, resolve };
 }
 
-/** The coordinator's error for its clients: they must not mistake an error of the internal partition for one of their own partitions. */
+/** Maps a log error to a coordinator error, so that clients do not mistake it for an error of their own partitions. */
 function coordinatorError(errorCode: number): number {
   switch (errorCode) {
     case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:

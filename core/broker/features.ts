@@ -2,17 +2,14 @@ import { ELR_FEATURE } from '../controller/eligible-leaders.ts';
 import type { FeatureRange } from '../controller/registration.ts';
 
 /**
- * The cluster's features (KIP-584). Clients change their behaviour on finalized ones, so only what works is in here.
+ * The supported features (KIP-584). Clients change their behavior based on finalized levels, so only implemented
+ * features are listed.
  *
- * transaction.version 2 is KIP-890: ending a transaction raises the epoch, and partitions enter a transaction by being written.
- *
- * group.version 1 is KIP-848, the consumer group protocol.
- *
- * share.version 1 is KIP-932, share groups.
- *
- * eligible.leader.replicas.version 1 is KIP-966. As in Kafka 4.1 and later, new clusters have it enabled.
- *
- * metadata.version 25 is Kafka 4.0: the level that the records in `controller/records/` are written at.
+ * - transaction.version 2 (KIP-890): ending a transaction bumps the epoch, and a write adds its partition implicitly.
+ * - group.version 1 (KIP-848): the consumer group protocol.
+ * - share.version 1 (KIP-932): share groups.
+ * - eligible.leader.replicas.version 1 (KIP-966): enabled in new clusters, as in Kafka 4.1 and later.
+ * - metadata.version 25 (Kafka 4.0): the level at which the records in `controller/records/` are written.
  */
 export interface SupportedFeature {
   readonly name: string;
@@ -48,7 +45,7 @@ export function isSupported(feature: string, level: number): boolean {
   );
 }
 
-/** As brokers register them. */
+/** The ranges that a broker sends in its registration. */
 export function supportedRanges(): FeatureRange[] {
   return SUPPORTED_FEATURES.map(({ name, minVersion, maxVersion }) => ({
     name,
@@ -58,8 +55,8 @@ export function supportedRanges(): FeatureRange[] {
 }
 
 /**
- * The same of a node that is alone: it takes its folder as it is. Levels that a newer Kafka has finalized there bind nobody else, and what they allow is
- * simply not done.
+ * The ranges of a standalone broker, widened to include the levels already finalized in its data directory. A newer
+ * Kafka may have finalized them. No other node depends on them, and the features they enable are not used.
  */
 export function rangesFor(finalized: ReadonlyMap<string, number>): FeatureRange[] {
   const ranges = new Map(supportedRanges().map((each) => [each.name, each]));

@@ -40,10 +40,11 @@ import { ClientInformation } from './telemetry/client-information.ts';
 import type { BrokerMetrics } from './telemetry/metrics.ts';
 
 /**
- * What every node has, whatever its roles: a member of the metadata quorum, the image of the committed metadata, a controller that is active while this node
- * leads the quorum, and the connection to the active one.
+ * The components of every node, whatever its roles: the quorum member, the metadata image, the controller (active while
+ * this node leads the quorum), and the gateway to the active controller.
  *
- * Invariant: the image holds exactly the records below `quorum.lastAppliedOffset`; listeners are notified when a change is complete.
+ * Invariant: the image holds exactly the records below `quorum.lastAppliedOffset`. Listeners are notified after a
+ * change is complete.
  */
 export interface MetadataNodeParts {
   readonly ports: Ports;
@@ -52,12 +53,12 @@ export interface MetadataNodeParts {
   readonly image: ClusterImage;
   readonly metrics: BrokerMetrics;
   readonly clusterId: string;
-  /** The log dir with the metadata log was shut down cleanly. */
+  /** The id of the directory that holds the metadata log. */
   readonly directoryId: string;
   readonly logDir: string;
   readonly isClean: boolean;
   readonly onProblem: (message: string) => void;
-  /** Where controllers are reached, as far as this node knows of itself. */
+  /** This node's own controller endpoints. */
   readonly endPoints: () => readonly EndPoint[];
   /** The metadata can no longer be stored or applied: this node must shut down. */
   readonly onFatal: (error: unknown) => void;
@@ -66,7 +67,7 @@ export interface MetadataNodeParts {
 const LOOPBACK = { host: '127.0.0.1', port: 0 };
 /** The caller of requests from this node to its own controller. */
 const SELF: Caller = { remote: LOOPBACK, local: LOOPBACK, principal: THIS_NODE, whenClosed: () => () => {} };
-/** As Kafka has it. */
+/** The fixed id that Kafka uses. */
 const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
 const OWN_LISTENER = 'CONTROLLER';
 
@@ -83,14 +84,14 @@ export class MetadataNode {
   private readonly links: NodeLinks;
   private readonly onProblem: (message: string) => void;
   private readonly isAlone: boolean;
-  /** Its own log, as it has it now. */
+  /** A live view of the local metadata log. */
   readonly view: LogView;
   private isTold = false;
   private wasLoaded = false;
   private asked = 0;
   private readonly listeners = new Set<() => void>();
   private controllerKnown: (problem?: string) => void = () => {};
-  /** Resolves when an active controller is known for the first time, or with a problem that will keep this node from finding one. */
+  /** Resolves when an active controller is first known, or with the error that prevents this node from finding one. */
   readonly whenControllerKnown = new Promise<string | undefined>((resolve) => {
     this.controllerKnown = resolve;
   });
@@ -213,7 +214,7 @@ export class MetadataNode {
     this.quorum.start();
   }
 
-  /** After its log has failed this node no longer learns who leads, and asks the voters in turn. */
+  /** After its log fails, this node no longer learns the leader, so it tries the voters in turn. */
   private leaderToAsk(): LeaderAndEpoch {
     const { leader, isEnded } = this.quorum;
     if (!isEnded) return leader;
@@ -222,7 +223,7 @@ export class MetadataNode {
     return { ...leader, leaderId: others[this.asked++ % others.length]!.nodeId };
   }
 
-  /** A voter reports that this node's log dir belongs to another cluster. */
+  /** Called when a voter reports that this node's cluster id differs from its own. */
   private isStranger(voter: number): void {
     const { clusterId } = this.services;
     const text = `INCONSISTENT_CLUSTER_ID: controller ${voter} does not belong to cluster ${clusterId}; cluster.id in meta.properties of log.dirs must match the controller's. Format an empty directory with: mqlab storage format --cluster-id ID --config FILE`;
@@ -231,7 +232,7 @@ export class MetadataNode {
     this.controllerKnown(text);
   }
 
-  /** The image has everything that was committed when this node joined. */
+  /** Whether the image has all records that were committed when this node joined. */
   private get isLoaded(): boolean {
     const { highWatermark, lastAppliedOffset } = this.quorum;
     this.wasLoaded ||= highWatermark > 0 && lastAppliedOffset >= highWatermark;
@@ -260,7 +261,7 @@ export class MetadataNode {
     this.listeners.add(listener);
   }
 
-  /** Rejects where the metadata log could not be closed cleanly; nothing goes on all the same. */
+  /** Rejects if the metadata log could not be closed cleanly. The node is stopped either way. */
   async close(): Promise<void> {
     this.controller.deactivate();
     try {
@@ -314,11 +315,11 @@ export class MetadataNode {
     this.controller.activate(lastLeader && { nodeId: lastLeader.leaderId, heardMs: lastLeader.heardMs });
     this.controllerKnown();
     const others = (): NewMetadataRecord[] => this.formattedWith();
-    this.controller.bootstrap(FINALIZED_FEATURES, others).catch(() => {}); // No longer the leader: the next controller does it.
+    this.controller.bootstrap(FINALIZED_FEATURES, others).catch(() => {}); // If this node has lost leadership, the next controller bootstraps the cluster.
   }
 }
 
-/** Here this node counts as leader from its election on, before it has applied everything. */
+/** Reports this node as leader from its election on, even before it has applied the whole log. */
 class MetadataLogHolder implements LogHolder {
   readonly log: Log;
   readonly topicId = METADATA_TOPIC_ID;
@@ -345,7 +346,7 @@ class MetadataLogHolder implements LogHolder {
 }
 
 function controllerSettingsOf(config: BrokerConfig, isAlone: boolean): ControllerSettings {
-  // A single node has no other brokers to watch, and needs no heartbeat records.
+  // A standalone broker has no other brokers to monitor and needs no no-op records.
   if (isAlone) return IDLE_CONTROLLER;
   const never = Number.POSITIVE_INFINITY;
   const idleMs = config.number('metadata.max.idle.interval.ms');

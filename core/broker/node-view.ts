@@ -2,10 +2,10 @@ import type { Log } from '../log/log.ts';
 import { RecordBatch } from '../protocol/record-batch.ts';
 
 /**
- * The logs of a node, for checkers of a cluster's invariants: those of its partitions and of the metadata.
+ * Read-only views of a node's partition logs and metadata log, for cluster invariant checkers.
  *
- * Invariant: a view changes nothing and shows the current state, not that of its creation. A batch is identified by its header: the CRC covers the records, base
- * offset and leader epoch are compared beside it.
+ * Invariant: a view has no side effects and always shows the current state. A batch is identified by its CRC, base
+ * offset and leader epoch.
  */
 export interface BatchMark {
   readonly baseOffset: number;
@@ -21,16 +21,18 @@ export interface LogView {
   /** This node considers itself the leader. */
   readonly isLeader: boolean;
   readonly leaderEpoch: number;
-  /** Its log dir has failed, and no client can read it here. */
+  /** The log's directory has failed, so clients cannot read it on this node. */
   readonly isOffline: boolean;
-  /** Its cleaner rewrites batches. */
+  /** The log is compacted, so its batches may be rewritten. */
   readonly isCompacted: boolean;
   readonly logStartOffset: number;
   readonly highWatermark: number;
   readonly logEndOffset: number;
   /** The ISR known to this node; absent for the metadata log. */
   readonly inSyncReplicas?: readonly number[] | undefined;
-  /** Whole batches, from the one with offset `from`, that end below `until`; empty when the log cannot be read. */
+  /**
+   * The batches from the one that contains `from` up to those that end below `until`. Empty if the log cannot be read.
+   */
   batches(from: number, until: number): Iterable<BatchMark>;
   /** The same batches as stored bytes. */
   stored(from: number, until: number): Iterable<RecordBatch>;
@@ -79,7 +81,7 @@ export interface LogHolder {
   readonly topicId: string;
   readonly isLeader: boolean;
   readonly leaderEpoch: number;
-  /** For the metadata log, whose high watermark the quorum has. */
+  /** The metadata log's high watermark is tracked by the quorum, not by the log. */
   readonly highWatermark: number;
   readonly inSyncReplicas?: readonly number[];
 }

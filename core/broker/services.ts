@@ -33,7 +33,7 @@ import type { LocalMarkers } from './transactions/local-markers.ts';
 import type { ProducerIds } from './transactions/producer-ids.ts';
 import type { TransactionVerifier } from './transactions/transaction-verifier.ts';
 
-/** What handlers may use on every node, whatever its roles. Created by `Broker`. */
+/** The services available to handlers on every node. Created by `Broker`. */
 export interface NodeServices {
   readonly nodeId: number;
   readonly clusterId: string;
@@ -50,12 +50,12 @@ export interface NodeServices {
   readonly controllers: () => readonly (EndPoint & { readonly nodeId: number })[];
   /** Handles a request from an Envelope with this node's controller. */
   readonly handleForwarded: (frame: Buffer, from: Caller) => Promise<Reply>;
-  /** null: everybody may do everything (authorizer.class.name is empty). */
+  /** Null if authorizer.class.name is empty, which allows everything. */
   readonly authorizer: Authorizer | null;
   readonly quotas: Quotas;
   readonly clientInformation: ClientInformation;
   readonly metrics: BrokerMetrics;
-  /** Checks key and trust stores; null: TLS is not available here. */
+  /** Validates keystores and truststores. Null if TLS is not available. */
   readonly tlsProblem: ((settings: TlsSettings, previous?: TlsSettings) => Promise<string | null>) | null;
   /** Messages for the operator. */
   readonly onLog: (message: string) => void;
@@ -63,7 +63,7 @@ export interface NodeServices {
   readonly apis: readonly AnyApi[];
 }
 
-/** What handlers may use on a broker. */
+/** The services available to handlers on a broker. */
 export interface BrokerServices extends NodeServices {
   readonly replicas: ReplicaManager;
   readonly logManager: LogManager;

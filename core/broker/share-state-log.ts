@@ -3,7 +3,10 @@ import type { Partition } from '../replica/partition.ts';
 import type { ShareStateLog } from '../shares/share-shard.ts';
 import { PartitionCoordinatorLog } from './coordinator-log.ts';
 
-/** A partition of `__share_group_state` as the log of its share coordinator, which also moves the log's start. */
+/**
+ * A partition of `__share_group_state` as the share coordinator's log. The coordinator can also advance its start
+ * offset.
+ */
 export function shareStateLog(partition: Partition, clock: Clock, timeoutMs: number): ShareStateLog {
   const log = new PartitionCoordinatorLog(partition, clock, timeoutMs);
   return {

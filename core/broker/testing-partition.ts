@@ -5,16 +5,16 @@ import type { Ports } from '../ports/ports.ts';
 import { ErrorCode } from '../protocol/errors.ts';
 import type { Partition } from '../replica/partition.ts';
 
-/** For tests: a partition over a log of its own whose commits and leadership the test moves. */
+/** A test partition with its own log. The test controls its commits and leadership. */
 export class ControlledPartition {
   readonly topic: string;
   readonly partition: number;
   readonly log: Log;
   leaderEpoch = 0;
   isLeader = true;
-  /** Commits at once. */
+  /** Commit each append immediately. */
   isAuto = true;
-  /** What appends are refused with. */
+  /** The error with which appends are rejected. */
   refusal: number = ErrorCode.NONE;
   private readonly listeners = new Set<() => void>();
 
@@ -37,7 +37,7 @@ export class ControlledPartition {
     });
   }
 
-  /** As the rooms of the broker see it. */
+  /** This object, typed as a `Partition`. */
   get it(): Partition {
     return this as unknown as Partition;
   }
@@ -67,14 +67,14 @@ export class ControlledPartition {
     if (this.log.updateHighWatermark(offset)) this.notify();
   }
 
-  /** Another broker leads it. */
+  /** Moves leadership to another broker. */
   lose(): void {
     this.leaderEpoch++;
     this.isLeader = false;
     this.notify();
   }
 
-  /** This broker leads it, in a new epoch. */
+  /** Makes this broker the leader in a new epoch. */
   lead(): void {
     this.leaderEpoch++;
     this.isLeader = true;

@@ -1,19 +1,22 @@
 import type { ConfigDefinition } from './config-definition.ts';
 
-/** The definition of a setting of the broker. */
+/** The definition of a broker setting. */
 export interface BrokerConfigDefinition extends ConfigDefinition {
-  /** May be changed while the broker runs, by AlterConfigs. */
+  /** Can be updated at run time with AlterConfigs. */
   readonly isDynamic?: boolean;
-  /** Dynamic, but not for all brokers at once. */
+  /** Dynamic, but only per broker and not as a cluster-wide default. */
   readonly isPerBroker?: boolean;
-  /** Dynamic only as a listener's own: `listener.name.NAME.…`. */
+  /** Dynamic only with a listener prefix: `listener.name.NAME.…`. */
   readonly isPerListener?: boolean;
-  /** Kafka's default, where `defaultValue` differs so that this broker starts without a file. DescribeConfigs then reports ours as given at the start. */
+  /**
+   * Kafka's default, if `defaultValue` differs so that the broker starts without a config file. DescribeConfigs then
+   * reports mqlab's default as a static value.
+   */
   readonly kafkaDefault?: string | null;
-  /** It can be altered but not given at the start. Kafka reports no default for it. */
+  /** Meant to be set only dynamically. Kafka reports no default for it. */
   readonly isAlteredOnly?: boolean;
-  /** In Kafka it belongs to a plug-in: DescribeConfigs knows no type and treats it as a secret. */
+  /** In Kafka it belongs to a plugin, so DescribeConfigs reports no type and treats it as sensitive. */
   readonly isOfPlugin?: boolean;
-  /** DescribeConfigs lists it only if it was set: internal settings, and those that can only be altered. */
+  /** DescribeConfigs lists it only if it is set. Used for internal and dynamic-only settings. */
   readonly isHidden?: boolean;
 }

@@ -17,7 +17,7 @@ export function brokerConfigDefinition(name: string): BrokerConfigDefinition | u
 
 export type NumberOf = (name: string) => number;
 
-/** The default of a numeric setting, for rooms that are used without a broker, as in tests. */
+/** The default of a numeric setting, for modules that run without a broker, as in tests. */
 export const defaultNumber: NumberOf = (name) => {
   const definition = brokerConfigDefinition(name);
   const parsed = definition?.defaultValue == null ? null : parseConfig(definition, definition.defaultValue);

@@ -2,9 +2,8 @@ import type { BrokerConfigDefinition } from './broker-config-definition.ts';
 import { SECURITY_CONFIGS } from './security-configs.ts';
 
 /**
- * The settings that have an effect here, with Kafka's names, types, defaults and ranges. Some defaults differ from Kafka's, so that `mqlab broker` starts without a
- * file: node.id, process.roles, log.dir, a listener on the loopback address.
- * Kafka's settings without an effect here are in `known-configs.ts`.
+ * The broker settings that mqlab implements, with Kafka's names, types, defaults and ranges. A few defaults differ
+ * (`kafkaDefault`), so that `mqlab broker` starts without a config file. Ignored settings are in `known-configs.ts`.
  */
 export type { BrokerConfigDefinition } from './broker-config-definition.ts';
 

@@ -8,7 +8,7 @@ export type ConfigType = 'boolean' | 'int' | 'short' | 'long' | 'double' | 'stri
 export interface ConfigDefinition {
   readonly name: string;
   readonly type: ConfigType;
-  /** As text; null: none. */
+  /** The default as text, or null if there is none. */
   readonly defaultValue: string | null;
   readonly min?: number;
   readonly max?: number;
@@ -33,7 +33,7 @@ const BOUNDS: Readonly<Partial<Record<ConfigType, readonly [number, number]>>> =
   double: [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY],
 };
 
-/** Kafka's numbers for types in DescribeConfigs. */
+/** Kafka's config type codes, used in DescribeConfigs. */
 export const CONFIG_TYPE_CODES: Readonly<Record<ConfigType, number>> = {
   boolean: 1,
   string: 2,
@@ -119,7 +119,7 @@ export function allowedValues(definition: ConfigDefinition): string {
   return max === undefined ? `${kind}${but}` : `${kind}, at most ${max}${but}`;
 }
 
-/** The closest known name to a misspelt one; null: none is similar. */
+/** The known name that is closest to a misspelled one, or null if none is similar. */
 export function nearestName(name: string, names: Iterable<string>): string | null {
   let best: string | null = null;
   let bestDistance = Math.max(2, Math.floor(name.length / 4)) + 1;

@@ -1,8 +1,9 @@
 import type { BrokerConfigDefinition } from './broker-configs.ts';
 
 /**
- * Settings of Kafka 4.3 that have no effect here. They are accepted, so that a server.properties for Kafka works, with a warning for values other than the default.
- * Some can be altered at run time, within Kafka's limits, because tools do so: thread pools, and settings of TLS, SASL and tiered storage.
+ * Kafka 4.3 settings that have no effect in mqlab. They are accepted so that a Kafka server.properties works, and a
+ * non-default value logs a warning. Those that are dynamic in Kafka can be updated here too, so that tools keep
+ * working.
  */
 // biome-ignore format: a table, one setting a line
 export const KNOWN_KAFKA_CONFIGS: readonly BrokerConfigDefinition[] = [

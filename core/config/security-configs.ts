@@ -1,6 +1,9 @@
 import type { BrokerConfigDefinition } from './broker-config-definition.ts';
 
-/** The TLS and SASL settings that have an effect here. Each can be given for a single listener, `listener.name.NAME.…`, or for a mechanism on it, `listener.name.NAME.MECHANISM.…`. */
+/**
+ * The TLS and SASL settings. Most can also be set per listener (`listener.name.NAME.…`) or per mechanism
+ * (`listener.name.NAME.MECHANISM.…`).
+ */
 // biome-ignore format: a table, one setting a line
 export const SECURITY_CONFIGS: readonly BrokerConfigDefinition[] = [
   { name: 'sasl.mechanism.controller.protocol', type: 'string', defaultValue: 'GSSAPI' },

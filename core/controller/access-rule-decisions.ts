@@ -11,10 +11,10 @@ import type { AccessRule, AccessRules } from './access-rules.ts';
 import { ACCEPTED, CHANGES_PER_BATCH_MAX, type Decision, type Outcome, refused } from './decision.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
-/** Decisions about access rules, pure (KIP-140). A rule that is there already is taken, and not written again. */
+/** Pure decisions about ACLs (KIP-140). Creating an ACL that already exists succeeds without writing a record. */
 export interface AccessRuleFilter {
   readonly resourceType: number;
-  /** null: of any name. */
+  /** Null matches any name. */
   readonly resourceName: string | null;
   readonly patternType: number;
   readonly principal: string | null;
@@ -65,7 +65,7 @@ function problemOf({ resourceType, resourceName, patternType, principal, ...rule
   return `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the principal name)`;
 }
 
-/** One that two filters match is told for both, and removed once. */
+/** An ACL that matches two filters is reported for both and deleted once. */
 export function deleteAccessRules(
   rules: AccessRules,
   filters: readonly AccessRuleFilter[],
@@ -99,7 +99,10 @@ export function matches(filter: AccessRuleFilter, rule: AccessRule): boolean {
   );
 }
 
-/** MATCH finds what holds for a resource of that name; the other types find the patterns themselves. */
+/**
+ * MATCH finds the ACLs that apply to a resource with that name. The other pattern types compare the patterns
+ * themselves.
+ */
 function matchesName({ patternType, resourceName: name }: AccessRuleFilter, rule: AccessRule): boolean {
   const isMatch = patternType === PatternType.MATCH;
   if (!isMatch && patternType !== PatternType.ANY && patternType !== rule.patternType) return false;

@@ -1,16 +1,16 @@
 import { PatternType, WILDCARD } from '../protocol/acl-codes.ts';
 
 /**
- * The cluster's access rules (ACLs) as the metadata log says they are, by id, and by the resources that they are about.
+ * The cluster's ACLs, indexed by id and by resource. `broker/security/authorizer.ts` evaluates them.
  *
- * Invariant: `add`, `remove` and `reset` alone change them, and each raises `revision`: a decision that was made at another one is not worth anything any more.
- * Who may do what is decided in `broker/security/authorizer.ts`.
+ * Invariant: only `add`, `remove` and `reset` change them. Each increments `revision`, which invalidates cached
+ * authorization decisions.
  */
 export interface AccessRule {
   readonly resourceType: number;
   readonly resourceName: string;
   readonly patternType: number;
-  /** `User:alice`; `User:*` is everybody. */
+  /** For example `User:alice`. `User:*` matches all users. */
   readonly principal: string;
   readonly host: string;
   readonly operation: number;
@@ -23,7 +23,7 @@ export class AccessRules {
   private readonly rules = new Map<string, AccessRule>();
   /** By type, pattern type and name. */
   private readonly byPattern = new Map<string, AccessRule[]>();
-  /** Lengths of the prefixes that rules have, with how many there are of each: a name is looked up once for each length. */
+  /** The number of prefixed ACLs per prefix length. A name is looked up once per length. */
   private readonly prefixLengths = new Map<number, number>();
   private changes = 0;
 
@@ -68,7 +68,7 @@ export class AccessRules {
     this.prefixLengths.clear();
   }
 
-  /** Those about a resource: by its name, by a prefix of it, and by the wildcard. */
+  /** The ACLs that apply to a resource: literal, prefixed and wildcard. */
   *about(resourceType: number, name: string): Iterable<AccessRule> {
     yield* this.alike(resourceType, PatternType.LITERAL, name);
     if (name !== WILDCARD) yield* this.alike(resourceType, PatternType.LITERAL, WILDCARD);

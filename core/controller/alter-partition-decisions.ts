@@ -7,14 +7,14 @@ import { changedPartitionImage, type PartitionImage, RECOVERED, RECOVERING } fro
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
 /**
- * AlterPartition: a leader says which replicas are in sync now (KIP-497, KIP-841, KIP-903). Pure.
+ * Pure decisions for AlterPartition, with which a leader changes the ISR (KIP-497, KIP-841, KIP-903).
  *
- * Invariant: only the leader of the present leader epoch, who knows the partition's present epoch, changes it; nobody comes in sync who is fenced, about to
- * stop, or in another life than the one that the leader saw catch up.
+ * Invariant: only the current leader, with the current leader epoch and partition epoch, can change the ISR. A replica
+ * cannot join if its broker is fenced, is in controlled shutdown, or has restarted since the leader saw it catch up.
  */
 export interface InSyncReplica {
   readonly brokerId: number;
-  /** −1: the leader did not say (v2). */
+  /** −1 if the request has none (v2). */
   readonly brokerEpoch: number;
 }
 
@@ -32,7 +32,7 @@ export interface PartitionsToAlter {
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly PartitionAlteration[] }[];
 }
 
-/** As AlterPartition answers; after an error all but the number are left at nothing. */
+/** A partition of the AlterPartition response. After an error, only the index and error code are set. */
 export interface AlteredPartition {
   readonly partitionIndex: number;
   readonly errorCode: number;
@@ -65,7 +65,7 @@ export function alterPartitions(
       if (topic === undefined) return refusal(wanted.partitionIndex, ErrorCode.UNKNOWN_TOPIC_ID);
       const before = topic.partitions[wanted.partitionIndex];
       if (before === undefined) return refusal(wanted.partitionIndex, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-      // A partition that comes twice: of the second the leader could not know the epochs.
+      // A duplicate partition is rejected: its second entry cannot have the current epochs.
       const errorCode = altered.has(before)
         ? ErrorCode.INVALID_UPDATE_VERSION
         : problemOf(image, brokerId, before, wanted);
@@ -79,7 +79,7 @@ export function alterPartitions(
       if (record === null) return stateOf(before);
       records.push(record);
       const after = changedPartitionImage(before, record);
-      // The reassignment is complete, and the leader is none of those that stay: it is to look for its successor.
+      // The reassignment completed and removed the old leader, which must refresh its metadata.
       if (after.leader !== brokerId) return refusal(wanted.partitionIndex, ErrorCode.NEW_LEADER_ELECTED);
       return stateOf(after);
     });
@@ -89,7 +89,7 @@ export function alterPartitions(
 }
 
 function problemOf(image: ClusterImage, brokerId: number, before: PartitionImage, wanted: PartitionAlteration): number {
-  // The leader has seen more than this controller: there must be another one.
+  // The leader has a newer epoch than this controller, so this controller must be stale.
   if (wanted.leaderEpoch > before.leaderEpoch || wanted.partitionEpoch > before.partitionEpoch) {
     return ErrorCode.NOT_CONTROLLER;
   }

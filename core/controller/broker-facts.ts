@@ -7,16 +7,16 @@ import { type PartitionImage, UNASSIGNED_DIRECTORY } from './partition-image.ts'
 import type { BrokerRegistration } from './registration.ts';
 
 /**
- * What the image says of brokers that elections ask for, and what becomes of partitions when one of them changes. Pure.
+ * The broker state that elections depend on, and the partition changes that follow when a broker changes. Pure.
  *
- * Invariant: a broker that cannot lead is in no ISR. Without ELR it stays where it is the last member.
+ * Invariant: a broker that cannot lead is in no ISR. Without ELR, it stays in an ISR of which it is the last member.
  */
 
-/** One broker as it will be once the decision that is being made holds. */
+/** The state of one broker after the pending decision is applied. */
 export interface ChangedBroker {
   readonly brokerId: number;
   readonly isActive: boolean;
-  /** Log dirs that it cannot use; left out: as its registration says. */
+  /** Identifies its unusable log directories. Defaults to what its registration implies. */
   readonly isLost?: (directoryId: string) => boolean;
   /** It registers after an unclean shutdown, and may have lost records that were not flushed. */
   readonly isUnclean?: boolean;
@@ -39,23 +39,23 @@ function lostTo(image: ClusterImage, changed: ChangedBroker): (directoryId: stri
   return changed.isLost ?? ((directoryId) => isLostIn(image.brokers.get(changed.brokerId), directoryId));
 }
 
-/** The broker has log dirs, and this is none of them. */
+/** Whether the broker has registered log directories and this is not one of them. */
 function isLostIn(broker: BrokerRegistration | undefined, directoryId: string): boolean {
   if (broker === undefined || broker.logDirs.length === 0 || directoryId === ZERO_UUID) return false;
   return !broker.logDirs.includes(directoryId);
 }
 
-/** A broker with several log dirs chooses by itself, and says so afterwards. */
+/** A broker with several log directories chooses one itself and reports it later. */
 export function defaultDirectory(broker: BrokerRegistration | undefined): string {
   return broker?.logDirs.length === 1 ? broker.logDirs[0]! : UNASSIGNED_DIRECTORY;
 }
 
-/** Whether a topic's partitions may be led by a replica that was not in sync, when there is no other. */
+/** Whether a topic allows unclean leader election. */
 export type UncleanAllowed = (topic: string) => boolean;
 
 const UNCLEAN = 'unclean.leader.election.enable';
 
-/** The topic's own setting, or the brokers'. */
+/** Reads the topic's setting, or else the broker default. */
 export function uncleanAllowed(image: ClusterImage, rules: BrokerConfigRules): UncleanAllowed {
   return (topic) => {
     const own = image.configsOf(TOPIC_RESOURCE, topic).get(UNCLEAN) ?? rules.valueOf(UNCLEAN);
@@ -68,8 +68,9 @@ export function electionFor(allowed: UncleanAllowed, topic: string): Election {
 }
 
 /**
- * What its change means for partitions: it leaves the in-sync replicas where it cannot lead, others lead what it led, and what has no leader is led by it
- * where it is sure to have every committed record. At most `limit` records; when there are as many, more may be to come.
+ * The partition changes that follow from a broker's change. It leaves the ISRs where it cannot lead, its partitions get
+ * new leaders, and it leads offline partitions for which it has every committed record. Returns at most `limit`
+ * records. If it returns that many, more may remain.
  */
 export function leaderUpdates(
   image: ClusterImage,
@@ -104,7 +105,7 @@ function isAffected({ leader, inSyncReplicas }: PartitionImage, brokerId: number
   return canLead ? leader === NO_LEADER : inSyncReplicas.includes(brokerId);
 }
 
-/** Whether it leads a partition. */
+/** Whether the broker leads any partition. */
 export function leadsAny(image: ClusterImage, brokerId: number): boolean {
   for (const { partitions } of image.topics.values()) {
     if (partitions.some(({ leader }) => leader === brokerId)) return true;

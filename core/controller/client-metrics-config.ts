@@ -1,6 +1,6 @@
 import { type ConfigDefinition, parseConfig } from '../config/config-definition.ts';
 
-/** The settings of a client metrics subscription (KIP-714): which metrics, how often, of which clients. */
+/** The config of a client metrics subscription (KIP-714): metrics, push interval and client match patterns. */
 export const CLIENT_METRICS_DEFAULTS = { intervalMs: 300_000 };
 const INTERVAL_MS_MIN = 100;
 const INTERVAL_MS_MAX = 3_600_000;
@@ -25,12 +25,12 @@ const CLIENT_ATTRIBUTES: ReadonlySet<string> = new Set([
 ]);
 
 export interface ConfigProblem {
-  /** The value itself cannot be read, or the request makes no sense: Kafka tells the two apart. */
+  /** Kafka distinguishes an unparsable value from an invalid request. */
   readonly kind: 'config' | 'request';
   readonly message: string;
 }
 
-/** null, or why a subscription cannot have these settings. `isExpression`: whether the broker can match clients by that. */
+/** Validates a subscription's config and returns the error or null. `isExpression` validates a regular expression. */
 export function checkClientMetricsConfigs(
   configs: ReadonlyMap<string, string>,
   isExpression: (text: string) => boolean,
@@ -62,18 +62,18 @@ export function checkClientMetricsConfigs(
 
 export interface ClientPattern {
   readonly attribute: string;
-  /** Has to match the whole of the client's attribute. */
+  /** Must match the whole attribute. */
   readonly expression: string;
 }
 
 export interface Subscription {
   readonly metrics: readonly string[];
   readonly intervalMs: number;
-  /** All have to match; of two for one attribute the last counts. */
+  /** All must match. If an attribute has two, the last one applies. */
   readonly patterns: readonly ClientPattern[];
 }
 
-/** Of settings that were checked. */
+/** Parses a validated config. */
 export function subscriptionOf(configs: ReadonlyMap<string, string>): Subscription {
   const value = (name: string) => {
     const definition = CLIENT_METRICS_CONFIGS.get(name)!;

@@ -1,17 +1,17 @@
 /**
- * The clients' quotas as the metadata log says they are: by entity (user, client-id, both, or ip; null = the default of that type) and key.
+ * The client quotas in the metadata, by entity (user, client-id, both, or ip) and key.
  *
- * Invariant: `replay` alone changes it; an entity without a quota is not in it. `revision` rises with every change, so that whoever derives something from
- * the quotas (the broker's limits) knows when it is stale.
+ * Invariant: only `replay` changes them, and an entity without quotas is absent. `revision` increases with every
+ * change, so that derived state can detect that it is stale.
  */
 export const USER_ENTITY = 'user';
 export const CLIENT_ID_ENTITY = 'client-id';
 export const IP_ENTITY = 'ip';
 
-/** The one name that an ip entity may have instead of an address. */
+/** The only host name that is allowed for an ip entity. */
 export const LOCALHOST = 'localhost';
 
-/** Entity type → name; null = the default of all of that type. */
+/** Entity type → name. A null name is the default entity of that type. */
 export type QuotaEntity = ReadonlyMap<string, string | null>;
 
 export interface EntityQuotas {
@@ -62,7 +62,7 @@ export class ClientQuotas {
   }
 }
 
-/** The same for equal entities, whatever the order of their types. */
+/** A key that does not depend on the order of the entity's types. */
 export function entityKey(entity: QuotaEntity): string {
   return JSON.stringify([...entity].sort(([a], [b]) => (a < b ? -1 : 1)));
 }

@@ -17,13 +17,14 @@ import type { NewMetadataRecord } from './records/metadata-record.ts';
 import { topicNameProblem } from './topic-name.ts';
 
 /**
- * Decisions about the settings of topics, brokers and groups, pure. Legacy AlterConfigs replaces all settings of a resource; IncrementalAlterConfigs changes single ones.
+ * Pure decisions about topic, broker and group configs. AlterConfigs replaces all configs of a resource, and
+ * IncrementalAlterConfigs changes individual ones.
  */
 export const CONFIG_OPERATION = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const;
 
 export interface ConfigChange {
   readonly name: string;
-  /** One of CONFIG_OPERATION, as it came from the wire. */
+  /** A CONFIG_OPERATION value. Not yet validated. */
   readonly operation: number;
   readonly value: string | null;
 }
@@ -34,16 +35,16 @@ export interface ResourceChange {
   readonly changes: readonly ConfigChange[];
 }
 
-/** The settings of brokers that may change while they run; the broker's room knows them. */
+/** The rules for dynamic broker configs. `broker/config` provides them. */
 export interface BrokerConfigRules {
   definition(name: string): ConfigDefinition | undefined;
-  /** null, or why a running broker's setting cannot be given this value; `isForAll`: of all brokers at once. */
+  /** Returns why the setting cannot be updated to this value, or null. `isForAll` means the cluster-wide default. */
   alterationProblem(name: string, value: string, isForAll: boolean): string | null;
-  /** What holds for a setting now. */
+  /** The effective value of a broker setting. */
   valueOf(name: string): string;
-  /** What topics without a value of their own take from brokers. */
+  /** The broker defaults that topics inherit. */
   readonly inheritedByTopics: BrokerSetting;
-  /** Whether clients can be matched by it. */
+  /** Whether the text is a valid client match pattern. */
   isExpression(text: string): boolean;
 }
 
@@ -91,7 +92,7 @@ function alterResource(
   if (resourceType === BROKER_RESOURCE) {
     for (const { name } of resource.changes) {
       const value = after.get(name);
-      // Of brokers, what cannot be set now and what is no value are one error, as in Kafka.
+      // As in Kafka, a read-only broker setting and an invalid value return the same error code.
       const problem = value === undefined ? null : rules.alterationProblem(name, value, resourceName === '');
       if (problem !== null) return refused(ErrorCode.INVALID_REQUEST, problem);
     }
@@ -122,7 +123,7 @@ function alterResource(
   return ACCEPTED;
 }
 
-/** All settings of the resource as they would be, or why they cannot be changed so. */
+/** Returns the resource's configs after the change, or the error. */
 export function changedConfigs(
   before: ReadonlyMap<string, string>,
   { resourceType, changes }: ResourceChange,
@@ -183,14 +184,14 @@ function missingResource(image: ClusterImage, resourceType: ResourceType, resour
   if (resourceType === CLIENT_METRICS_RESOURCE) {
     return resourceName === '' ? refused(ErrorCode.INVALID_REQUEST, "Subscription name can't be empty") : null;
   }
-  if (resourceName === '') return null; // the default of all brokers
+  if (resourceName === '') return null; // The cluster-wide default.
   const id = Number(resourceName);
   return Number.isInteger(id) && image.brokers.has(id)
     ? null
     : refused(ErrorCode.INVALID_REQUEST, `'${resourceName}' is not a valid broker id.`);
 }
 
-/** Changes `configs`, or says why not. `mayBeUnknown`: a broker's plugins have settings that nobody here knows. */
+/** Applies the change to `configs`, or returns the error. `mayBeUnknown` allows the unknown names of broker plugins. */
 function applyChange(
   configs: Map<string, string>,
   change: ConfigChange,

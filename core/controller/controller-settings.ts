@@ -1,20 +1,20 @@
 import { defaultNumber } from '../config/broker-config-lookup.ts';
 
-/** What the controller does by itself while it is active, and how often. */
+/** The intervals of the active controller's periodic tasks. */
 export interface ControllerSettings {
-  /** broker.session.timeout.ms; Infinity: nobody is fenced for being silent. */
+  /** broker.session.timeout.ms. Infinity disables fencing on timeout. */
   readonly brokerSessionTimeoutMs: number;
   /** leader.imbalance.check.interval.seconds; Infinity without auto.leader.rebalance.enable. */
   readonly leaderImbalanceCheckIntervalMs: number;
   /** leader.imbalance.per.broker.percentage. */
   readonly leaderImbalancePercentageMax: number;
-  /** unclean.leader.election.interval.ms; Infinity: only when a setting allows it anew. */
+  /** unclean.leader.election.interval.ms. With Infinity, unclean elections run only after a config change. */
   readonly uncleanLeaderElectionIntervalMs: number;
-  /** metadata.max.idle.interval.ms: a NoOp record when nothing else was written for that long; Infinity: none, as for a node that has no others to tell. */
+  /** metadata.max.idle.interval.ms: the idle time after which a NoOpRecord is written. Infinity disables it. */
   readonly metadataMaxIdleIntervalMs: number;
 }
 
-/** Nothing by itself: a node that is alone has nobody to watch. */
+/** Disables all periodic tasks. A standalone broker has no other brokers to monitor. */
 export const IDLE_CONTROLLER: ControllerSettings = {
   brokerSessionTimeoutMs: Number.POSITIVE_INFINITY,
   leaderImbalanceCheckIntervalMs: Number.POSITIVE_INFINITY,

@@ -2,26 +2,26 @@ import type { Clock, Timer } from '../ports/clock.ts';
 import type { ControllerSettings } from './controller-settings.ts';
 
 /**
- * When the active controller acts by itself: it looks for silent brokers, for leaders that are not the preferred ones, for partitions that an unclean election may
- * help, and writes NoOp records while nothing else is written.
+ * Schedules the active controller's periodic tasks: session expiry, preferred leader balancing, unclean elections and
+ * no-op records.
  *
- * Invariant: no timer outlives `stop`; a task is due again only once its last run is over.
+ * Invariant: no timer outlives `stop`. A task is rescheduled only after its previous run has finished.
  */
 export interface TaskActions {
-  /** When the next session will be over, on the monotonic clock. */
+  /** When the next session expires, on the monotonic clock. */
   nextExpiryMs(): number;
-  /** Nobody was heard because this controller stood still: all begin anew. */
+  /** Restarts all sessions, because this controller was paused and could not receive heartbeats. */
   renewSessions(): void;
-  /** Never rejects, like the others. */
+  /** Like the other actions, this never rejects. */
   fenceSilentBrokers(): Promise<void>;
   balanceLeaders(): Promise<void>;
   electUncleanLeaders(): Promise<void>;
   writeNoOp(): Promise<void>;
 }
 
-/** Sessions are looked at that many times in the time that one lasts, so that a pause of the controller shows. */
+/** Sessions are checked this many times per session timeout, so that a pause of the controller is detected. */
 const CHECKS_PER_SESSION = 4;
-/** Between two looks, also when the one before could not fence whom it found. */
+/** The least time between checks, even if the previous one failed to fence a broker. */
 const CHECK_INTERVAL_MS_MIN = 10;
 
 export class ControllerTasks {
@@ -29,7 +29,7 @@ export class ControllerTasks {
   private readonly settings: ControllerSettings;
   private readonly actions: TaskActions;
   private readonly timers = new Set<Timer>();
-  /** Rises with every start and stop, so that a task of a former term does not go on. */
+  /** Incremented on every start and stop, so that tasks of an earlier term end. */
   private term = 0;
   private lastAppendMs = 0;
 
@@ -79,7 +79,7 @@ export class ControllerTasks {
     this.after(delayMs, async () => {
       if (this.clock.monotonic() >= this.lastAppendMs + idleMs) {
         await this.actions.writeNoOp();
-        // Also when it could not be written: the next try is not at once.
+        // Also after a failed write, so that the retry is not immediate.
         this.appended();
       }
       return () => this.watchIdleness();
@@ -94,7 +94,7 @@ export class ControllerTasks {
     });
   }
 
-  /** `run` gives what comes after it, unless the controller is not active any more. */
+  /** Runs `run` after the delay, and then the continuation that it returns if the controller is still active. */
   private after(delayMs: number, run: () => Promise<() => void>): void {
     const { term } = this;
     const timer = this.clock.setTimer(delayMs, () => {

@@ -80,12 +80,13 @@ export type { MetadataLogWriter } from './decision-queue.ts';
 export { NotControllerError } from './decision-queue.ts';
 
 /**
- * The controller of this node: while it is active (its node leads the metadata quorum) it asks the pure decisions, has the records they give committed and
- * replayed into the image, and answers then. It also knows who was heard of, and acts when somebody was not.
+ * This node's controller, which is active while the node leads the metadata quorum. It runs a pure decision, waits
+ * until its records are committed and replayed into the image, and then responds. It also tracks broker sessions.
  *
- * Invariant: decisions are made one after another, each on an image that has all records of the one before. When the node is not the leader, or stops being it
- * before the records are committed, what nodes ask is answered with NOT_CONTROLLER, and what clients ask rejects with NotControllerError: whoever sent that asks the
- * new controller.
+ * Invariant: decisions are serialized, and each sees the records of the previous one.
+ *
+ * If the node is not the leader, or loses leadership before the commit, requests from nodes get NOT_CONTROLLER and
+ * client requests reject with NotControllerError. The sender then retries with the new controller.
  */
 export interface ControllerOptions {
   readonly image: ClusterImage;
@@ -93,15 +94,15 @@ export interface ControllerOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly rules: BrokerConfigRules;
-  /** null: brokers of any cluster may register; there is one, and it is this node. */
+  /** Null skips the cluster id check. Used when the only broker is this node. */
   readonly clusterId: string | null;
   readonly settings: ControllerSettings;
-  /** This node is the cluster: there is no other broker. */
+  /** This node is a standalone broker. */
   readonly isAlone?: boolean;
   readonly onProblem?: (message: string) => void;
 }
 
-/** Kafka's size of the blocks in which producer ids are handed to brokers. */
+/** Kafka's block size for producer ids. */
 const PRODUCER_ID_BLOCK = 1000;
 const PRODUCER_ID_MAX = Number.MAX_SAFE_INTEGER;
 
@@ -153,14 +154,14 @@ export class Controller {
     return this.queue.isActive;
   }
 
-  /** The node leads the quorum, and the image has everything that was committed before. `former`: whom it followed before that. */
+  /** Called when the node leads the quorum and has replayed all committed records. `former` is the previous leader. */
   activate(former: FormerController | null = null): void {
     this.queue.open();
     this.heartbeats.activate(this.image, this.clock.monotonic(), former);
     this.tasks.start();
   }
 
-  /** What waits is refused. */
+  /** Pending requests are rejected. */
   deactivate(): void {
     this.queue.close();
     this.tasks.stop();
@@ -183,7 +184,10 @@ export class Controller {
     });
   }
 
-  /** The broker's new life, fenced at first; what the last one led is led by others, or by nobody until this one is unfenced. */
+  /**
+   * Registers a new broker incarnation, which starts fenced. Its old partitions get other leaders, or stay offline
+   * until it is unfenced.
+   */
   registerBroker(broker: BrokerToRegister): Promise<RegisteredBroker> {
     const { brokerId } = broker;
     const registered = this.queue.commit(
@@ -203,10 +207,10 @@ export class Controller {
     return orNotController(registered, (outcome) => ({ ...outcome, brokerEpoch: -1 }));
   }
 
-  /** The broker is alive; it wants to serve, to be fenced, or to stop, and learns what it is now. */
+  /** Renews a broker's session, applies the state that it requests, and returns its resulting state. */
   heartbeat(request: Heartbeat): Promise<HeartbeatAnswer> {
     const { brokerId, brokerEpoch } = request;
-    // At once: it is no silence of the broker's when decisions have to wait.
+    // Renew immediately, so that a backlog of decisions does not expire the session.
     if (this.isActive && this.image.brokers.get(brokerId)?.brokerEpoch === brokerEpoch) {
       this.heartbeats.heard(brokerId, brokerEpoch, this.clock.monotonic());
     }
@@ -228,7 +232,8 @@ export class Controller {
     this.heartbeats.applied(brokerId, currentMetadataOffset);
     if (answer.shouldShutDown) this.heartbeats.forget(brokerId);
     if (answer.isFenced || this.image.brokers.get(brokerId)?.isInControlledShutdown !== true) return;
-    // Every active broker has to know where the leaderships went; of those that a former controller moved, this one knows only that they are in the log.
+    // All active brokers must learn the new leaders first. For moves by a previous controller, only the log end is a
+    // safe bound.
     const isKnown = this.heartbeats.shutdownOffset(brokerId) !== null;
     if (lastOffset === null && isKnown) return;
     this.heartbeats.setShutdownOffset(brokerId, lastOffset ?? this.log.logEndOffset - 1);
@@ -249,7 +254,7 @@ export class Controller {
     );
   }
 
-  /** A leader says who is in sync. */
+  /** Handles AlterPartition. */
   alterPartitions(request: PartitionsToAlter): Promise<AlteredPartitions> {
     return orNotController(
       this.commit(() => alterPartitions(this.image, this.uncleanAllowed, request)),
@@ -283,7 +288,7 @@ export class Controller {
     );
   }
 
-  /** The broker chose log dirs for its replicas, or moved them: as AssignReplicasToDirs says it. */
+  /** Handles AssignReplicasToDirs. */
   assignReplicasToDirs(request: DirectoriesToAssign): Promise<AssignedDirectories> {
     return orNotController(
       this.commit(() => assignReplicasToDirs(this.image, this.uncleanAllowed, request)),
@@ -291,12 +296,12 @@ export class Controller {
     );
   }
 
-  /** The same for a broker of this node. */
+  /** Assigns directories for the broker on this node. */
   async assignDirectories(brokerId: number, placements: readonly ReplicaPlacement[]): Promise<void> {
     await this.commit(() => assignDirectories(this.image, this.uncleanAllowed, brokerId, placements));
   }
 
-  /** A log dir of the broker failed. */
+  /** Called when a log directory of the broker has failed. */
   directoryFailed(brokerId: number, directoryId: string): Promise<void> {
     return this.commit(() => failDirectory(this.image, this.uncleanAllowed, brokerId, directoryId));
   }
@@ -332,7 +337,7 @@ export class Controller {
       () => alterConfigs(this.image, resources, this.rules, mode),
       options.validateOnly,
     );
-    // A topic that had nobody to lead it may have somebody now.
+    // The change may have enabled unclean election for an offline partition.
     if (!options.validateOnly) await this.byItself(() => electUncleanLeaders(this.image, this.uncleanAllowed));
     return altered;
   }
@@ -372,7 +377,7 @@ export class Controller {
     return this.commit(() => deleteAccessRules(this.image.accessRules, filters));
   }
 
-  /** Producer ids that no other broker gets. Without an epoch the broker is of this node. */
+  /** Allocates a block of producer ids. The epoch is omitted for the broker on this node. */
   allocateProducerIds(
     brokerId: number,
     brokerEpoch?: number,
@@ -400,7 +405,7 @@ export class Controller {
     return this.queue.commit(decide, { validateOnly });
   }
 
-  /** Nobody waits for it; when this node is not the controller any more, another one does it. */
+  /** Runs a background decision. If this node is no longer the controller, the next one makes it. */
   private async byItself(decide: () => Decision<unknown>): Promise<void> {
     try {
       await this.queue.commit(decide);
@@ -414,7 +419,7 @@ export class Controller {
     this.heartbeats.renewAll(this.clock.monotonic());
   }
 
-  /** One after another, so that each finds what became of the one before. */
+  /** Fences one broker at a time, so that each decision sees the previous one. */
   private fenceSilentBrokers(): Promise<void> {
     return this.byItself(() => {
       const brokerId = this.heartbeats.silentBroker(this.image, this.clock.monotonic());
@@ -425,7 +430,7 @@ export class Controller {
   }
 }
 
-/** What a node asked is answered with the error of a controller that is none. */
+/** Converts NotControllerError into a NOT_CONTROLLER response. */
 async function orNotController<Response>(
   decided: Promise<Response>,
   refusal: (outcome: Outcome) => Response,
@@ -438,7 +443,7 @@ async function orNotController<Response>(
   }
 }
 
-/** A new random id. Kafka keeps ids that begin with '-' away: command lines would take them for options. */
+/** A random id. Like Kafka, avoids ids that start with '-', which command lines would parse as options. */
 export function newId(random: Random): string {
   for (;;) {
     const id = random.uuid().toString('base64url');

@@ -3,19 +3,23 @@ import type { Decision } from './decision.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
 /**
- * One decision after another: made on an image that has all records of the ones before, answered once its own are committed and replayed.
+ * Serializes decisions. Each sees the records of all earlier ones, and is acknowledged once its own records are
+ * committed and replayed.
  *
- * Invariant: a decision is made only in the term in which it was asked for, and a term ends when its log does. What was asked in a term that is over, or could not
- * be committed, is refused as by a node that is not the controller: of records that were on their way nobody knows whether they will be committed.
+ * Invariant: a decision runs only in the term in which it was submitted. A decision from an earlier term, or one whose
+ * append failed, is rejected with NotControllerError. Its records may still be committed.
  */
 export interface MetadataLogWriter {
-  /** Resolves once the records, one batch, are committed and replayed into the image. Rejects when this node is the leader of the log no more. */
+  /**
+   * Appends the records as one batch. Resolves once they are committed and replayed. Rejects if this node loses
+   * leadership.
+   */
   append(records: readonly NewMetadataRecord[]): Promise<{ readonly lastOffset: number }>;
   /** The offset of the next record. */
   readonly logEndOffset: number;
 }
 
-/** Ask the active controller; whether what was asked for was done is not known. */
+/** Retry with the active controller. The operation may or may not have been applied. */
 export class NotControllerError extends Error {
   override readonly name = 'NotControllerError';
   readonly errorCode: number = ErrorCode.NOT_CONTROLLER;
@@ -25,26 +29,26 @@ export class NotControllerError extends Error {
   }
 }
 
-/** More decisions wait than a controller that gets on with its work would ever have: it does not. */
+/** A longer queue means that the controller is not making progress. */
 export const PENDING_DECISIONS_MAX = 10_000;
 
 export interface CommitOptions<Response> {
-  /** Only the answer is wanted. */
+  /** Compute the response without writing the records. */
   readonly validateOnly?: boolean;
-  /** Called before the next decision is made. `lastOffset` is the last record's; null when there was none. */
+  /** Called before the next decision runs. `lastOffset` is that of the last record, or null if there were none. */
   readonly whenCommitted?: (response: Response, lastOffset: number | null) => void;
 }
 
 export class DecisionQueue {
   private readonly log: MetadataLogWriter;
   private readonly onAppend: () => void;
-  /** The decision before the next one. */
+  /** The most recently queued decision. */
   private last: Promise<unknown> = Promise.resolve();
   private term = 0;
   private isOpen = false;
   private pending = 0;
 
-  /** `onAppend` is told of every batch that was committed. */
+  /** `onAppend` is called for every committed batch. */
   constructor(log: MetadataLogWriter, onAppend: () => void) {
     this.log = log;
     this.onAppend = onAppend;
@@ -54,7 +58,7 @@ export class DecisionQueue {
     return this.isOpen;
   }
 
-  /** A new term. */
+  /** Starts a new term. */
   open(): void {
     this.term++;
     this.isOpen = true;
@@ -65,7 +69,7 @@ export class DecisionQueue {
     this.isOpen = false;
   }
 
-  /** Rejects with NotControllerError. `decide` is called again, with true, after a decision that was partial. */
+  /** Rejects with NotControllerError. After a partial decision, `decide` is called again with true. */
   commit<Response>(
     decide: (isContinued: boolean) => Decision<Response>,
     options: CommitOptions<Response> = {},

@@ -1,23 +1,23 @@
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
-/** What a pure decision gives: the records that make it true, and the answer that leaves once they are committed. */
+/** The result of a pure decision: the records to append, and the response to send once they are committed. */
 export interface Decision<Response> {
   readonly records: readonly NewMetadataRecord[];
   readonly response: Response;
-  /** There was more to do than one batch may hold: the records are committed, and the decision is made again before any other. */
+  /** The work exceeds one batch. These records are committed, and the decision then runs again before any other. */
   readonly isPartial?: true;
 }
 
-/** How many changes of partitions a batch of records may hold. */
+/** The most partition changes in one batch. */
 export const CHANGES_PER_BATCH_MAX = 10_000;
 
-/** A refusal, or success with code 0 and no message. */
+/** An error, or success with code 0 and no message. */
 export interface Outcome {
   readonly errorCode: number;
   readonly errorMessage: string | null;
 }
 
-/** Asked before partitions are made or deleted, with their number: null, or why not (controller_mutation_rate). */
+/** Checks controller_mutation_rate before partitions are created or deleted. Returns the error or null. */
 export type MutationGate = (partitions: number) => Outcome | null;
 
 export const UNLIMITED_MUTATIONS: MutationGate = () => null;

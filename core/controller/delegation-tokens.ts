@@ -5,14 +5,15 @@ import type { Decision } from './decision.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
 /**
- * Delegation tokens (KIP-48): with one, somebody acts in its owner's name for a while. As the metadata log has them, and what may be decided about them, pure.
+ * Delegation tokens (KIP-48) and the pure decisions about them. A token lets its holder act as the owner for a limited
+ * time.
  *
- * Invariant: `replay` and `remove` alone change them. Whoever has the proof of a token (`hmac`) has the token: it is made of the id and delegation.token.secret.key, and kept nowhere.
- * Those that have run out go with the next decision.
+ * Invariant: only `replay` and `remove` change the tokens. The secret (`hmac`) is derived from the token id and
+ * delegation.token.secret.key, and is never stored. Expired tokens are deleted with the next decision.
  */
 export interface DelegationToken {
   readonly tokenId: string;
-  /** `User:name`, like the others. */
+  /** All principals have the form `User:name`. */
   readonly owner: string;
   readonly requester: string;
   readonly renewers: readonly string[];
@@ -22,7 +23,7 @@ export interface DelegationToken {
 }
 
 export interface TokenSettings {
-  /** delegation.token.secret.key; null: there are no tokens. */
+  /** delegation.token.secret.key. Null disables tokens. */
   readonly secretKey: string | null;
   readonly lifetimeMsMax: number;
   readonly expiryTimeMs: number;
@@ -64,7 +65,7 @@ export interface TokenWish {
   readonly owner: string;
   readonly requester: string;
   readonly renewers: readonly string[];
-  /** 0 or less: as long as may be. */
+  /** 0 or less requests the maximum. */
   readonly lifetimeMs: number;
 }
 
@@ -91,7 +92,7 @@ export function createToken(
   return kept(tokens, token, nowMs);
 }
 
-/** Puts off its end. */
+/** Extends the token's expiry time. */
 export function renewToken(
   tokens: DelegationTokens,
   settings: TokenSettings,
@@ -106,12 +107,12 @@ export function renewToken(
 
 export interface TokenChange {
   readonly proof: Uint8Array;
-  /** Its owner or one of its renewers. */
+  /** Must be the owner or a renewer. */
   readonly requester: string;
   readonly periodMs: number;
 }
 
-/** Sets its end; a period below 0 takes it back at once, and the token of the answer is null. */
+/** Sets the expiry time. A negative period deletes the token, and the response then has none. */
 export function expireToken(
   tokens: DelegationTokens,
   settings: TokenSettings,
@@ -132,7 +133,7 @@ export function expireToken(
 
 const shorter = (most: number, wanted: number): number => (wanted > 0 ? Math.min(most, wanted) : most);
 
-/** The token, or the error's code. */
+/** Returns the token or an error code. */
 function foundToken(
   tokens: DelegationTokens,
   { secretKey }: TokenSettings,

@@ -7,7 +7,7 @@ import { changePartition } from './partition-change.ts';
 import { LOST_DIRECTORY } from './partition-image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
-/** Decisions about log dirs (KIP-858): in which one a broker keeps its replica, and what becomes of those in one that failed. Pure. */
+/** Pure decisions about log directories (KIP-858): replica assignments and directory failures. */
 export interface ReplicaPlacement {
   readonly topicId: string;
   readonly partition: number;
@@ -15,8 +15,8 @@ export interface ReplicaPlacement {
 }
 
 /**
- * The broker chose log dirs, or moved partitions between them; an error for each. In a log dir that it cannot use it leads nothing, and where nobody leads it may
- * now.
+ * Records the log directories that a broker chose, with a result per replica. A replica in an unusable directory loses
+ * leadership. One in a usable directory may become leader of an offline partition.
  */
 export function assignDirectories(
   image: ClusterImage,
@@ -33,7 +33,7 @@ export function assignDirectories(
     const before = topic.partitions[partition];
     if (before === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (!before.replicas.includes(brokerId)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
-    // A replica lies in one log dir: the first that is named.
+    // If a replica is listed twice, the first entry applies.
     if (placed.has(before) || directoryIdOf(before, brokerId) === directoryId) return 0;
     placed.add(before);
     const isLost = broker !== undefined && broker.logDirs.length > 0 && !broker.logDirs.includes(directoryId);
@@ -73,7 +73,7 @@ export interface AssignedDirectories {
   }[];
 }
 
-/** AssignReplicasToDirs. */
+/** Handles AssignReplicasToDirs. */
 export function assignReplicasToDirs(
   image: ClusterImage,
   allowed: UncleanAllowed,
@@ -99,7 +99,7 @@ export function assignReplicasToDirs(
   return { records, response: { errorCode: 0, directories: answer } };
 }
 
-/** A log dir of the broker failed while it was running. */
+/** Handles a log directory that failed while the broker was running. */
 export function failDirectory(
   image: ClusterImage,
   allowed: UncleanAllowed,

@@ -6,9 +6,9 @@ import { changePartition } from './partition-change.ts';
 import type { PartitionImage } from './partition-image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
-/** Elections that somebody asked for, or that are due from time to time. Pure. Those that a broker's coming and going needs are in `broker-facts.ts`. */
+/** Requested and periodic leader elections. Pure. Elections caused by broker changes are in `broker-facts.ts`. */
 
-/** ElectLeaders: the first replica of a partition, or any live one even when it is not in sync (KIP-460). */
+/** Elects the preferred replica, or any live replica even if it is not in the ISR (KIP-460). */
 export type ElectionType = 'preferred' | 'unclean';
 
 export interface TopicPartitions {
@@ -21,7 +21,7 @@ export interface ElectedTopic {
   readonly partitions: readonly (Outcome & { readonly partition: number })[];
 }
 
-/** null: all partitions, of which only those are answered for that needed an election. */
+/** Null means all partitions. The response then omits those that needed no election. */
 export function electLeaders(
   image: ClusterImage,
   type: ElectionType,
@@ -72,7 +72,10 @@ function failed(errorCode: number): Outcome {
   return refused(errorCode, errorOf(errorCode).message);
 }
 
-/** Partitions without a leader whose topic allows an unclean election: the first replica that is alive leads, and what it does not have is lost. */
+/**
+ * Elects the first live replica of each offline partition whose topic allows unclean election. Records that it lacks
+ * are lost.
+ */
 export function electUncleanLeaders(image: ClusterImage, allowed: UncleanAllowed): Decision<undefined> {
   const records: NewMetadataRecord[] = [];
   const facts = factsOf(image);
@@ -89,8 +92,8 @@ export function electUncleanLeaders(image: ClusterImage, allowed: UncleanAllowed
 }
 
 /**
- * auto.leader.rebalance.enable: of each broker of whose preferred partitions more than `percentageMax` % are led by others, the ones that it can lead go back
- * to it.
+ * Implements auto.leader.rebalance.enable. If other brokers lead more than `percentageMax` percent of a broker's
+ * preferred partitions, leadership moves back to it where possible.
  */
 export function balanceLeaders(image: ClusterImage, percentageMax: number): Decision<undefined> {
   const records: NewMetadataRecord[] = [];

@@ -5,9 +5,9 @@ import type { ClusterImage } from './image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
 /**
- * Which feature levels the cluster uses (KIP-584, KIP-778, KIP-1022). All updates of a request are made, or none. Pure.
+ * Pure decisions about feature levels (KIP-584, KIP-778, KIP-1022). The updates of a request are atomic.
  *
- * A safe downgrade is one that loses nothing; here every level below the present one is, so an unsafe one is no more than that.
+ * No supported downgrade loses metadata, so safe and unsafe downgrades behave the same.
  */
 export interface SupportedFeature {
   readonly name: string;
@@ -18,7 +18,7 @@ export interface SupportedFeature {
 export interface FeatureUpdate {
   readonly feature: string;
   readonly level: number;
-  /** As on the wire: 1 upgrade, 2 safe downgrade, 3 unsafe downgrade; anything else is refused. */
+  /** 1 is upgrade, 2 safe downgrade, 3 unsafe downgrade. Other values are rejected. */
   readonly upgradeType: number;
 }
 
@@ -63,7 +63,7 @@ export function featureRecords(
   return records;
 }
 
-/** Every broker and controller has to support it; those that named no features are not asked. */
+/** Every broker and controller must support the level. Nodes that registered no features are skipped. */
 function unsupportedBy(image: ClusterImage, feature: string, level: number): string | null {
   if (level === 0) return null;
   const nodes = [

@@ -2,28 +2,28 @@ import { brokerConfigDefinition } from '../config/broker-config-lookup.ts';
 import { type ConfigDefinition, parseConfig } from '../config/config-definition.ts';
 
 /**
- * The settings of a group (KIP-848, KIP-932, KIP-1071): what they are, which setting of the broker stands in for one that is not set, and between which
- * settings of the broker it has to lie.
+ * The definitions of group configs (KIP-848, KIP-932, KIP-1071), with the broker settings that provide their defaults
+ * and bounds.
  *
- * Invariant: a value in the cluster's image was checked here before its record was written. The broker's bounds may have changed since: whoever reads a
- * value brings it back between them.
+ * Invariant: values in the metadata image were validated here before they were written. The broker's bounds may have
+ * changed since, so readers clamp the values.
  */
 export interface GroupConfigDefinition extends ConfigDefinition {
   readonly defaultValue: string;
   readonly brokerSynonym: string | null;
-  /** Names of the broker's settings. */
+  /** The names of the broker settings that bound the value. */
   readonly lowest: string | null;
   readonly highest: string | null;
 }
 
-/** As the broker's setting of the same name has it. */
+/** Defines a config from the broker setting `group.NAME`. */
 function inherited(name: string): GroupConfigDefinition {
   const brokerSynonym = `group.${name}`;
   const { type, defaultValue, min } = brokerConfigDefinition(brokerSynonym)!;
   return { name, type, defaultValue: defaultValue!, min, brokerSynonym, lowest: null, highest: null };
 }
 
-/** The same, and between two other settings of the broker. */
+/** Like `inherited`, with the bounds from the broker's `min` and `max` settings. */
 function bounded(name: string): GroupConfigDefinition {
   const [kind, ...rest] = name.split('.') as [string, ...string[]];
   const bound = (which: string): string => `group.${kind}.${which}.${rest.join('.')}`;
@@ -60,7 +60,7 @@ export const GROUP_CONFIGS: ReadonlyMap<string, GroupConfigDefinition> = new Map
 export const AUTO_OFFSET_RESET = 'share.auto.offset.reset';
 const BY_DURATION = 'by_duration:';
 
-/** Why these settings of one group cannot stand together; null: they can. `brokerValue` tells what the broker has for a setting of its own. */
+/** Validates a group's configs together, and returns the error or null. `brokerValue` looks up a broker setting. */
 export function checkGroupConfigs(
   configs: ReadonlyMap<string, string>,
   brokerValue: (name: string) => string,
@@ -91,7 +91,7 @@ export function checkGroupConfigs(
   return null;
 }
 
-/** A number of the group that lies between the bounds that the broker has now. */
+/** Clamps a group's value to the broker's current bounds. */
 export function boundedGroupValue(
   definition: GroupConfigDefinition,
   value: number,
@@ -102,7 +102,7 @@ export function boundedGroupValue(
   return highest === null ? atLeast : Math.min(atLeast, Number(brokerValue(highest)));
 }
 
-/** `earliest`, `latest`, how many ms back to begin, or null: the text means none of them. */
+/** Returns `earliest`, `latest`, a duration in milliseconds, or null if the text is invalid. */
 export function autoOffsetResetOf(text: string): 'earliest' | 'latest' | number | null {
   const value = text.trim();
   if (value === 'earliest' || value === 'latest') return value;
@@ -111,7 +111,7 @@ export function autoOffsetResetOf(text: string): 'earliest' | 'latest' | number 
 
 const DURATION = /^\+?P(?:(\d+)D)?(?:T(?=\d)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)(?:[.,](\d{0,9}))?S)?)?$/i;
 
-/** An ISO 8601 duration of days and less, not negative: `P2DT3H4M5.5S`. */
+/** Parses a non-negative ISO 8601 duration whose largest unit is days, such as `P2DT3H4M5.5S`. */
 function durationMsOf(text: string): number | null {
   const found = DURATION.exec(text);
   if (found === null || found.slice(1).every((part) => part === undefined)) return null;

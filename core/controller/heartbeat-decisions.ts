@@ -7,15 +7,17 @@ import type { NewMetadataRecord } from './records/metadata-record.ts';
 import { type BrokerRegistration, ENTER_CONTROLLED_SHUTDOWN, FENCE, UNFENCE } from './registration.ts';
 
 /**
- * What becomes of a broker that sends a heartbeat, and of one that sends none (KIP-631, KIP-841). Pure.
+ * The broker state machine that heartbeats and session expiry drive (KIP-631, KIP-841). Pure.
  *
- *     fenced ──wants to serve, has applied its registration──▶ unfenced ──wants to stop──▶ in controlled shutdown
- *        ▲                                                        │                               │
- *        └───────silent, or wants to be fenced───────────────────┘      leads nothing any more ▼  and all know it
- *        └──────────────────────────────────────────────────────────────────────── shut down
+ * | from | to | when |
+ * |---|---|---|
+ * | fenced | unfenced | the broker requests it and has applied its own registration |
+ * | unfenced | fenced | its session expires, or it requests fencing |
+ * | unfenced | controlled shutdown | it requests shutdown |
+ * | controlled shutdown | shut down (fenced) | it leads nothing, and all active brokers know the new leaders |
  *
- * Invariant: a fenced broker leads nothing, and is in sync only where nobody else is. One that is told to stop leads nothing, and every active broker knows who
- * does instead.
+ * Invariant: a fenced broker leads nothing, and is in an ISR only as its last member. A broker may shut down only when
+ * it leads nothing and every active broker knows the new leaders.
  */
 export interface Heartbeat {
   readonly brokerId: number;
@@ -24,7 +26,7 @@ export interface Heartbeat {
   readonly currentMetadataOffset: number;
   readonly wantFence: boolean;
   readonly wantShutDown: boolean;
-  /** Log dirs of its own that failed. */
+  /** The broker's failed log directories. */
   readonly offlineLogDirs: readonly string[];
 }
 
@@ -35,13 +37,13 @@ export interface HeartbeatAnswer {
   readonly shouldShutDown: boolean;
 }
 
-/** What the decision needs to know beside the image. */
+/** The inputs of the decision that are not in the image. */
 export interface HeartbeatContext {
-  /** Every active broker has applied that much of the metadata. */
+  /** The lowest metadata offset that all active brokers have applied. */
   readonly lowestActiveOffset: number;
-  /** The broker may stop once every active one has applied this; null: not known. */
+  /** The broker may shut down once all active brokers have applied this offset. Null if unknown. */
   readonly shutdownOffset: number | null;
-  /** The first batch of this decision is committed, more is to do. */
+  /** This call continues a partial decision. */
   readonly isContinued: boolean;
 }
 
@@ -78,12 +80,14 @@ export function heartbeat(
     { brokerId: broker.brokerId, isActive: next === 'unfenced', isLost: lostTo(broker, lost) },
     CHANGES_PER_BATCH_MAX,
   );
-  // A record without log dirs says nothing about them: the last one stays in the registration until the broker's next life.
+  // An empty directory list in the record means "no change", so the last directory stays registered until the broker
+  // restarts.
   const registration = registrationChange(broker, next, lost.length < broker.logDirs.length ? lost : []);
   const records = registration === null ? changes : [registration, ...changes];
-  // A broker that is to stop hears that it may at a later heartbeat, and gets on with one batch at each.
+  // Controlled shutdown proceeds by one batch per heartbeat, and a later heartbeat grants it.
   if (changes.length < CHANGES_PER_BATCH_MAX || next === 'controlled shutdown') return { records, response };
-  // A leader is not fenced: a broker is unfenced before it leads, and leads nothing before it is fenced.
+  // A leader is never fenced: a broker is unfenced before it gains leadership, and loses leadership before it is
+  // fenced.
   return { records: next === 'unfenced' ? records : changes, response, isPartial: true };
 }
 
@@ -106,7 +110,7 @@ function nextState(
   switch (stateOf(broker)) {
     case 'fenced':
       if (wantShutDown) return 'shut down';
-      // A life that began to stop does not serve again.
+      // An incarnation that has started to shut down is never unfenced again.
       if (wantFence || broker.isInControlledShutdown) return 'fenced';
       return currentMetadataOffset >= broker.brokerEpoch ? 'unfenced' : 'fenced';
     case 'unfenced':
@@ -137,7 +141,7 @@ function registrationChange(
   };
 }
 
-/** Its session is over: others lead what it led. */
+/** Fences a broker whose session has expired, and moves its leadership. */
 export function fenceBroker(image: ClusterImage, allowed: UncleanAllowed, brokerId: number): Decision<undefined> {
   const broker = image.brokers.get(brokerId);
   if (broker === undefined || broker.isFenced) return { records: [], response: undefined };

@@ -1,20 +1,26 @@
 import type { ClusterImage } from './image.ts';
 
 /**
- * When the active controller last heard of each broker, and how far that broker is with the metadata: soft state, in no log (KIP-631). A controller that becomes
- * active knows nothing of it, and gives every broker a whole session; but for the controller before it, if that is a broker too: its silence is known, as
- * this node followed it, and began before the election that it brought about. (Kafka gives that one a whole session as well.)
+ * Broker sessions: when the active controller last heard from each broker, and its metadata offset. This is soft state
+ * and is not in the log (KIP-631).
  *
- * Invariant: who was heard of within a session is not silent. A broker counts as another one's rival (`hasSession`) only when it was really heard of in this
- * controller's term, so that a node that restarts with its own controller is not locked out by its former self.
+ * A new controller gives every broker a full session. The exception is a broker on the previous controller's node. This
+ * node followed it, so it knows when that node went silent. Kafka gives that broker a full session too.
+ *
+ * Invariant: a broker that was heard from within the session timeout is not fenced. A session blocks a new registration
+ * (`hasSession`) only if the broker was heard from in this controller's term. Otherwise a restarting combined node
+ * would be locked out by its previous incarnation.
  */
 export interface FormerController {
   readonly nodeId: number;
-  /** By this node, on the monotonic clock. */
+  /** When this node last heard from it, on the monotonic clock. */
   readonly heardMs: number;
 }
 
-/** What of a session is left to the former controller at least: it may live and only have to find the new one. */
+/**
+ * The least fraction of a session that the previous controller's broker gets. It may be alive and looking for the new
+ * controller.
+ */
 const FORMER_SHARE_MIN = 1 / 3;
 
 interface Session {
@@ -22,9 +28,9 @@ interface Session {
   /** On the monotonic clock. */
   lastContactMs: number;
   wasHeard: boolean;
-  /** The last offset of the metadata that it has applied; −1: not told yet. */
+  /** The last metadata offset that the broker has applied, or −1 if unknown. */
   metadataOffset: number;
-  /** The broker may stop once every active one has applied this offset; null: it does not want to, or nobody knows. */
+  /** The broker may shut down once all active brokers have applied this offset. Null if not requested or unknown. */
   shutdownOffset: number | null;
 }
 
@@ -48,7 +54,7 @@ export class Heartbeats {
     }
   }
 
-  /** A registration or a heartbeat came in, of the life that the image knows. */
+  /** Records a registration or heartbeat of the registered incarnation. */
   heard(brokerId: number, brokerEpoch: number, nowMs: number): void {
     const known = this.sessions.get(brokerId);
     const session = known?.brokerEpoch === brokerEpoch ? known : newSession(brokerEpoch, nowMs);
@@ -62,7 +68,7 @@ export class Heartbeats {
     if (session !== undefined) session.metadataOffset = metadataOffset;
   }
 
-  /** The broker stopped, or left: another life of it may begin at once. */
+  /** Ends the session, so that a new incarnation can register immediately. */
   forget(brokerId: number): void {
     this.sessions.delete(brokerId);
   }
@@ -72,12 +78,12 @@ export class Heartbeats {
     return session?.wasHeard === true && nowMs < session.lastContactMs + this.sessionTimeoutMs;
   }
 
-  /** Nobody could have been heard: this controller itself stood still. */
+  /** Renews all sessions after this controller was paused. */
   renewAll(nowMs: number): void {
     for (const session of this.sessions.values()) session.lastContactMs = nowMs;
   }
 
-  /** The first of the brokers that are not fenced, by id, whose session is over; null when there is none. */
+  /** The lowest id of an unfenced broker whose session has expired, or null. */
   silentBroker(image: ClusterImage, nowMs: number): number | null {
     for (const { brokerId } of image.liveBrokers()) {
       const session = this.sessionOf(image, brokerId, nowMs);
@@ -86,7 +92,7 @@ export class Heartbeats {
     return null;
   }
 
-  /** When the next session of a broker that is not fenced will be over, on the monotonic clock. */
+  /** When the next session of an unfenced broker expires, on the monotonic clock. */
   nextExpiryMs(image: ClusterImage, nowMs: number): number {
     let next = Number.POSITIVE_INFINITY;
     for (const { brokerId } of image.liveBrokers()) {
@@ -104,7 +110,7 @@ export class Heartbeats {
     if (session !== undefined) session.shutdownOffset = offset;
   }
 
-  /** How far every active broker is with the metadata. */
+  /** The lowest metadata offset that all active brokers have applied. */
   lowestActiveOffset(image: ClusterImage): number {
     let lowest = Number.POSITIVE_INFINITY;
     for (const { brokerId } of image.liveBrokers()) {
@@ -114,7 +120,7 @@ export class Heartbeats {
     return lowest;
   }
 
-  /** A broker that the image knows and that has no session gets a whole one. */
+  /** A registered broker without a session gets a full one. */
   private sessionOf(image: ClusterImage, brokerId: number, nowMs: number): Session {
     const known = this.sessions.get(brokerId);
     if (known !== undefined) return known;

@@ -12,20 +12,20 @@ export interface TopicImage {
   readonly partitions: readonly PartitionImage[];
 }
 
-/** What the image of the cluster's metadata (`image.ts`) holds, for those who read it whole. */
+/** A read-only view of the whole metadata image (`image.ts`). */
 export interface ImageContent {
   readonly brokers: ReadonlyMap<number, BrokerRegistration>;
   readonly controllers: ReadonlyMap<number, ControllerRegistration>;
   /** By name. */
   readonly topics: ReadonlyMap<string, TopicImage>;
   readonly features: ReadonlyMap<string, number>;
-  /** The first producer id that nobody was given. */
+  /** The first unallocated producer id. */
   readonly nextProducerId: number;
   readonly clientQuotas: ClientQuotas;
   readonly scramCredentials: ScramCredentials;
   readonly accessRules: AccessRules;
   readonly delegationTokens: DelegationTokens;
-  /** Every resource that has a setting of its own, with these. */
+  /** Every resource that has config overrides, with those overrides. */
   allConfigs(): Iterable<{
     readonly resourceType: number;
     readonly resourceName: string;

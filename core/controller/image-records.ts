@@ -3,9 +3,10 @@ import type { PartitionImage } from './partition-image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
 /**
- * The records that rebuild an image: what a snapshot of the metadata log is made of.
+ * Converts an image to the records of a metadata snapshot.
  *
- * Invariant: replayed into an empty image they give an equal one, everything in the same order; metadata.version comes first, as in every metadata log.
+ * Invariant: replaying them into an empty image gives an equal image, in the same order. metadata.version comes first,
+ * as in every metadata log.
  */
 const METADATA_VERSION_FEATURE = 'metadata.version';
 

@@ -15,11 +15,11 @@ import {
 import { ScramCredentials } from './scram-credentials.ts';
 
 /**
- * The cluster's metadata as the log of records says it is: brokers, controllers, topics, partitions, configs, features, producer ids, quotas, SCRAM
- * credentials, access rules.
+ * The metadata image: brokers, controllers, topics, partitions, configs, features, producer ids, quotas, SCRAM
+ * credentials and ACLs.
  *
- * Invariant: `replay` alone changes it, and depends on nothing but the image and the record, so that every node that replayed the same
- * records has the same image. Everybody else reads.
+ * Invariant: only `replay` changes it, and the result depends only on the image and the record. All nodes that replay
+ * the same records therefore have the same image.
  */
 export type { TopicImage } from './image-content.ts';
 export type { PartitionImage } from './partition-image.ts';
@@ -77,29 +77,29 @@ export class ClusterImage implements ImageContent {
     return this.topicsById.get(topicId);
   }
 
-  /** It is alive and not about to stop: it may be made a leader, and may come in sync. */
+  /** Whether the broker is unfenced and not in controlled shutdown, so that it can become leader or join an ISR. */
   isActive(brokerId: number): boolean {
     const broker = this.brokersById.get(brokerId);
     return broker !== undefined && !broker.isFenced && !broker.isInControlledShutdown;
   }
 
-  /** Brokers that are not fenced, by id, ascending. */
+  /** The unfenced brokers in ascending order of id. */
   liveBrokers(): BrokerRegistration[] {
     return [...this.brokersById.values()].filter((broker) => !broker.isFenced).sort((a, b) => a.brokerId - b.brokerId);
   }
 
-  /** The settings that were given to a resource; those of broker '' hold for all brokers. */
+  /** The config overrides of a resource. The broker name '' holds the cluster-wide defaults. */
   configsOf(resourceType: ResourceType, resourceName: string): ReadonlyMap<string, string> {
     if (this.configs.size === 0) return NO_CONFIGS;
     return this.configs.get(configKey(resourceType, resourceName)) ?? NO_CONFIGS;
   }
 
-  /** Rises when any setting may have changed. */
+  /** Increases when any config may have changed. */
   get configRevision(): number {
     return this.configChanges;
   }
 
-  /** Rises when a client metrics subscription changes. */
+  /** Increases when a client metrics subscription changes. */
   get clientMetricsRevision(): number {
     return this.metricsChanges;
   }
@@ -111,7 +111,7 @@ export class ClusterImage implements ImageContent {
     }
   }
 
-  /** Names of the resources of a type that have a setting of their own. */
+  /** The names of the resources of a type that have config overrides. */
   configuredNames(resourceType: ResourceType): string[] {
     const prefix = configKey(resourceType, '');
     return [...this.configs.keys()].filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length));
@@ -172,7 +172,7 @@ export class ClusterImage implements ImageContent {
       case 'removeTopic': {
         const topic = this.topic(record.topicId);
         this.topicsById.delete(record.topicId);
-        // A topic of the same name may have been made since; its id tells them apart.
+        // The name may have been reused by a topic with a different id.
         if (this.topicsByName.get(topic.name) === topic) this.topicsByName.delete(topic.name);
         this.configChanges++;
         this.configs.delete(configKey(TOPIC_RESOURCE, topic.name));
@@ -213,7 +213,7 @@ export class ClusterImage implements ImageContent {
     }
   }
 
-  /** Forgets everything, as before the first record. */
+  /** Clears the image. */
   reset(): void {
     this.brokersById.clear();
     this.controllersById.clear();
@@ -230,7 +230,7 @@ export class ClusterImage implements ImageContent {
     this.delegationTokens.reset();
   }
 
-  /** A snapshot: replayed into an empty image these give an equal one. */
+  /** The records of a snapshot. Replaying them into an empty image gives an equal image. */
   toRecords(): Iterable<NewMetadataRecord> {
     return imageRecords(this);
   }

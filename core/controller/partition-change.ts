@@ -15,7 +15,7 @@ export interface PartitionTarget {
   readonly replicas?: readonly number[];
   readonly addingReplicas?: readonly number[];
   readonly removingReplicas?: readonly number[];
-  /** Log dirs of single replicas. */
+  /** New log directories, by broker id. */
   readonly directories?: ReadonlyMap<number, string>;
   readonly leaderRecoveryState?: number;
   readonly election?: Election;
@@ -34,11 +34,11 @@ export interface PartitionTarget {
  */
 export type Election = 'online' | 'preferred' | 'unclean';
 
-/** What the partition has to know of brokers. */
+/** The broker state that a partition change depends on. */
 export interface BrokerFacts {
-  /** Alive, not about to stop, and able to use the log dir (the zero id: not chosen yet). */
+  /** Whether the broker is active and can use the log directory. The zero id means not yet assigned. */
   mayLead(brokerId: number, directoryId: string): boolean;
-  /** Where a new replica lies: the broker's only log dir, or not chosen yet. */
+  /** The directory of a new replica: the broker's only log directory, or unassigned. */
   defaultDirectory(brokerId: number): string;
   /** The topic's min.insync.replicas if ELR is enabled, otherwise null. */
   elrThreshold?(topicId: string): number | null;
@@ -46,7 +46,7 @@ export interface BrokerFacts {
 
 export type PartitionChange = Extract<NewMetadataRecord, { kind: 'partitionChange' }>;
 
-/** null: all is as it is wanted. */
+/** Returns null if the partition already matches the target. */
 export function changePartition(
   facts: BrokerFacts,
   topicId: string,
@@ -69,7 +69,7 @@ export function changePartition(
   const canCommit = leader !== NO_LEADER && isr.length >= Math.min(minInSync ?? 0, replicas.length);
   const eligible = isNewHistory || canCommit ? [] : candidates.eligible.filter((id) => id !== leader);
   const lastKnownElr = leader === NO_LEADER ? candidates.lastKnown : [];
-  // Who is not a replica any more has to learn that, and with it the leader's epoch that others have from then on.
+  // Removing a replica bumps the leader epoch, so that the removed replica notices and stops fetching.
   const lostReplica = before.replicas.some((id) => !replicas.includes(id));
   const change = {
     ...(leader !== before.leader || lostReplica ? { leader } : {}),
@@ -93,7 +93,7 @@ interface Assignment {
   readonly isr: readonly number[];
 }
 
-/** A reassignment is complete when every replica that is to stay is in sync: those that are to go are gone with it. */
+/** A reassignment completes when all target replicas are in the ISR. The removing replicas are then dropped. */
 function completed(assignment: Assignment): Assignment {
   const { replicas, adding, removing, isr } = assignment;
   if (adding.length === 0 && removing.length === 0) return assignment;
@@ -109,7 +109,7 @@ function directoryOf(facts: BrokerFacts, before: PartitionImage, target: Partiti
   return at < 0 ? facts.defaultDirectory(brokerId) : (before.directories[at] ?? UNASSIGNED_DIRECTORY);
 }
 
-/** The replicas that an election chooses from, the best first. */
+/** The candidates of an election, in order of preference. */
 interface Candidates {
   readonly isr: readonly number[];
   readonly eligible: readonly number[];

@@ -2,10 +2,10 @@ import { ZERO_UUID } from '../protocol/writer.ts';
 import type { MetadataRecord, NewMetadataRecord } from './records/metadata-record.ts';
 
 /**
- * A partition as the metadata log says it is, and what a record makes of it.
+ * The state of a partition in the metadata, and how records change it.
  *
- * Invariant: the leader, when there is one, is in sync; who is in sync is a replica; the leader epoch rises with every leader that is named, be it the same,
- * the partition epoch with every change.
+ * Invariant: the leader, if any, is in the ISR, and the ISR is a subset of the replicas. The leader epoch increases
+ * whenever a record sets the leader, even to the same broker. The partition epoch increases with every change.
  */
 export interface PartitionImage {
   readonly partition: number;
@@ -15,14 +15,14 @@ export interface PartitionImage {
   readonly eligibleLeaderReplicas: readonly number[];
   /** While there is no leader: the replicas to elect once ISR and ELR are empty. Normally the last leader. */
   readonly lastKnownElr: readonly number[];
-  /** −1 = none. */
+  /** −1 if there is no leader. */
   readonly leader: number;
-  /** RECOVERED, or RECOVERING: the leader came by an unclean election and did not yet say that it is done with it. */
+  /** RECOVERED, or RECOVERING after an unclean election until the leader reports that it has recovered. */
   readonly leaderRecoveryState: number;
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
   readonly directories: readonly string[];
-  /** Of a reassignment under way: those that are to come, and those that are to go. */
+  /** The replicas that an ongoing reassignment adds and removes. */
   readonly addingReplicas: readonly number[];
   readonly removingReplicas: readonly number[];
 }
@@ -33,13 +33,13 @@ export const RECOVERED = 0;
 export const RECOVERING = 1;
 const RECOVERY_STATE_UNCHANGED = -1;
 
-/** A log dir that the broker is still to choose (KIP-858). The zero id says the same, of partitions older than that. */
+/** The directory id of a replica that the broker has not placed yet (KIP-858). Older partitions use the zero id. */
 export const UNASSIGNED_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAQ';
 
 /** Assigned by a broker to a replica whose log it no longer has (KIP-858). */
 export const LOST_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAg';
 
-/** The log dir of a broker's replica; the zero id when the broker has not chosen one. */
+/** The log directory of a broker's replica, or the zero id if it has none yet. */
 export function directoryIdOf({ replicas, directories }: PartitionImage, brokerId: number): string {
   const directoryId = directories[replicas.indexOf(brokerId)] ?? ZERO_UUID;
   return directoryId === UNASSIGNED_DIRECTORY ? ZERO_UUID : directoryId;
@@ -65,7 +65,7 @@ export function newPartitionImage(record: PartitionRecord): PartitionImage {
   };
 }
 
-/** What the record leaves out stays. */
+/** Fields that the record omits are unchanged. */
 export function changedPartitionImage(before: PartitionImage, record: PartitionChange): PartitionImage {
   const { leader = LEADER_UNCHANGED, leaderRecoveryState = RECOVERY_STATE_UNCHANGED } = record;
   const isNewLeader = leader !== LEADER_UNCHANGED;

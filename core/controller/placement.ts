@@ -3,19 +3,21 @@ import { type Outcome, refused } from './decision.ts';
 import type { ClusterImage } from './image.ts';
 
 /**
- * Which brokers get the replicas of new partitions: Kafka's striped placement. Each partition begins one rack further than the last, its replicas go round the
- * racks, and in a rack round its brokers; who is fenced is taken when nobody else is left. After as many partitions as there are live brokers everything is
- * shuffled, so that the same brokers do not always follow the same leader, and a broker's failure spreads over the others.
+ * Places the replicas of new partitions, like Kafka's StripedReplicaPlacer.
  *
- * Invariant: the replicas of a partition are on different brokers, the first of them is live; racks come before evenness, and where racks are alike, leaders are
- * spread evenly over live brokers.
+ * Each partition starts one rack further than the previous one. Its replicas go round-robin over the racks, and within
+ * a rack over its brokers. Fenced brokers are used last. The order is reshuffled after as many partitions as there are
+ * live brokers, so that the load of a failed broker spreads over all others.
+ *
+ * Invariant: a partition's replicas are on different brokers, and the first is live. Rack diversity takes precedence
+ * over balance. With equally sized racks, leaders are spread evenly over the live brokers.
  */
 export interface PlacementDraws {
   /** 0 ≤ x < bound */
   integer(bound: number): number;
 }
 
-/** Replicas by partition, or why there can be none. */
+/** Returns the replicas of each partition, or the error. */
 export function placeReplicas(
   image: ClusterImage,
   partitionCount: number,
@@ -44,7 +46,7 @@ function factorProblem(replicationFactor: number, { liveCount, usableCount }: Ra
   );
 }
 
-/** Brokers that are taken in turn, each round beginning one further than the last. */
+/** A round-robin list of brokers. Each round starts one position further. */
 class Ring {
   private readonly brokers: number[];
   private offset: number;
@@ -56,7 +58,7 @@ class Ring {
     this.offset = brokers.length === 0 ? 0 : draws.integer(brokers.length);
   }
 
-  /** undefined: all were taken in this round. */
+  /** Returns undefined when the round is exhausted. */
   next(round: number): number | undefined {
     if (this.brokers.length === 0) return undefined;
     if (this.round !== round) {
@@ -80,7 +82,7 @@ interface Rack {
 
 class Racks {
   readonly liveCount: number;
-  /** Live or fenced; who is about to stop gets nothing. */
+  /** The number of live or fenced brokers. Brokers in controlled shutdown get no replicas. */
   readonly usableCount: number;
   private readonly racks: Rack[];
   private readonly draws: PlacementDraws;
@@ -105,7 +107,7 @@ class Racks {
     this.offset = this.racks.length === 0 ? 0 : draws.integer(this.racks.length);
   }
 
-  /** There are enough brokers for it. */
+  /** Requires at least `replicationFactor` usable brokers. */
   place(replicationFactor: number): number[] {
     if (this.sinceShuffle === this.liveCount && this.liveCount > 1) this.shuffle();
     const count = this.racks.length;
@@ -117,7 +119,7 @@ class Racks {
       leader = this.racks[leaderRack]!.live.next(this.round);
     }
     const replicas = [leader];
-    // The leader's rack has given one already: in the first turn it is passed over.
+    // The leader's rack already has a replica, so skip it in the first round.
     let isFirstTurn = true;
     for (let rack = start; replicas.length < replicationFactor; rack = (rack + 1) % count) {
       if (isFirstTurn && rack === leaderRack) {

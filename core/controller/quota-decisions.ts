@@ -12,7 +12,7 @@ import {
 import { ACCEPTED, type Decision, type Outcome, refused } from './decision.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
-/** Decisions about clients' quotas, pure (KIP-546): which exist, which values they take, which entities a filter means. */
+/** Pure decisions about client quotas (KIP-546): validating changes and matching filters. */
 interface EntityPart {
   readonly entityType: string;
   readonly entityName: string | null;
@@ -27,7 +27,7 @@ export interface AlteredQuotas extends Outcome {
   readonly entity: readonly EntityPart[];
 }
 
-/** Keys and their types, as Kafka has them: a whole number must be one, and fit. */
+/** The ranges of Kafka's quota value types. An integer quota must be whole and within its range. */
 const INT_MAX = 2 ** 31 - 1;
 const LONG_MAX = 2 ** 63;
 const CLIENT_KEYS: ReadonlyMap<string, 'long' | 'double'> = new Map([
@@ -39,7 +39,7 @@ const CLIENT_KEYS: ReadonlyMap<string, 'long' | 'double'> = new Map([
 const IP_KEYS: ReadonlyMap<string, 'int'> = new Map([['connection_creation_rate', 'int']]);
 const FRACTION_MAX = 1e-6;
 
-/** Each entity is altered whole or not at all. */
+/** Each entity is altered atomically. */
 export function alterClientQuotas(
   quotas: ClientQuotas,
   alterations: readonly QuotaAlteration[],
@@ -109,7 +109,10 @@ function quotaProblem(isIp: boolean, key: string, value: number): string | null 
   return Math.abs(value % 1) > FRACTION_MAX ? `${key} cannot be a fractional value.` : null;
 }
 
-/** An address. Names are refused, but for the one that always means this machine: a decision asks no name service, and a quota that meets nobody would be a lie. */
+/**
+ * Accepts an IP address or `localhost`. A pure decision cannot use DNS, and a quota for any other name would never
+ * match.
+ */
 function isHost(text: string): boolean {
   if (/^\d+(\.\d+)*$/.test(text)) {
     const numbers = text.split('.').map(Number);
@@ -123,7 +126,7 @@ function isEntityType(type: string): boolean {
   return type === USER_ENTITY || type === CLIENT_ID_ENTITY || type === IP_ENTITY;
 }
 
-/** One part for each type, the last one given; in one order, so that equal entities look equal. */
+/** Keeps the last part of each type, in a fixed order, so that equal entities compare equal. */
 function canonical(parts: readonly EntityPart[]): readonly EntityPart[] {
   return [...entityOf(parts)]
     .map(([entityType, entityName]) => ({ entityType, entityName }))
@@ -142,12 +145,12 @@ export const QUOTA_MATCH = { EXACT: 0, DEFAULT: 1, ANY: 2 } as const;
 
 export interface QuotaFilter {
   readonly entityType: string;
-  /** One of QUOTA_MATCH, as it came from the wire. */
+  /** A QUOTA_MATCH value. Not yet validated. */
   readonly matchType: number;
   readonly match: string | null;
 }
 
-/** The entities that have every type of the filter, by the name asked for; strict ones have no other type. */
+/** The entities that match every component of the filter. A strict filter excludes entities with other types. */
 export function matchingQuotas(
   quotas: ClientQuotas,
   filters: readonly QuotaFilter[],

@@ -8,15 +8,15 @@ import type { NewMetadataRecord } from './records/metadata-record.ts';
 import { assignmentProblem } from './topic-decisions.ts';
 
 /**
- * Reassignment: which brokers are to hold a partition's replicas (KIP-455, KIP-860). Pure.
+ * Pure decisions about partition reassignment (KIP-455, KIP-860).
  *
- * The partition has both the old and the new replicas until all that are to stay are in sync (AlterPartition says so); where they are already, the change is whole
- * at once.
+ * A partition has both its old and new replicas until all target replicas are in the ISR. If they already are, the
+ * reassignment completes immediately.
  */
 export interface PartitionToReassign {
   readonly name: string;
   readonly partition: number;
-  /** null = cancel the reassignment that is under way. */
+  /** Null cancels the ongoing reassignment. */
   readonly replicas: readonly number[] | null;
 }
 
@@ -49,7 +49,7 @@ export function reassignPartitions(
           ? cancelled(image, before, allowed(name), `${name}:${partition}`)
           : reassigned(image, before, replicas, allowReplicationFactorChange);
       if ('errorCode' in target) return target;
-      // A reassignment that is cancelled may need an election; one that begins keeps its leader.
+      // Cancelling a reassignment may require an election. Starting one keeps the leader.
       const election = replicas === null ? electionFor(allowed, name) : 'online';
       const record = changePartition(factsOf(image), topic.topicId, before, { ...target, election });
       if (record === null) return ACCEPTED;
@@ -62,7 +62,7 @@ export function reassignPartitions(
   return { records, response };
 }
 
-/** Back to the replicas from before. Where none of them is in sync, the first leads without the records that only the others have, if that is allowed. */
+/** Reverts to the original replicas. If none of them is in the ISR, this requires an unclean election. */
 function cancelled(
   image: ClusterImage,
   before: PartitionImage,
@@ -95,7 +95,7 @@ function reassigned(
 ): PartitionTarget | Outcome {
   const problem = assignmentProblem(target, image.brokers);
   if (problem !== null) return problem;
-  // What is being added to now was not there before the reassignment under way.
+  // Exclude the replicas that an ongoing reassignment is adding.
   const original = before.replicas.filter((id) => !before.addingReplicas.includes(id));
   if (!allowReplicationFactorChange && original.length !== target.length) {
     return refused(

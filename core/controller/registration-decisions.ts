@@ -8,15 +8,18 @@ import type { NewMetadataRecord } from './records/metadata-record.ts';
 import type { BrokerRegistration, FeatureRange } from './registration.ts';
 
 /**
- * Brokers and controllers that enter the cluster, and brokers that leave it for good (KIP-631, KIP-919). Pure.
+ * Pure decisions about registering brokers and controllers, and unregistering brokers (KIP-631, KIP-919).
  *
- * Invariant: a new life of a broker begins fenced and leads nothing: what the last one led it leads again in a new leader epoch, once it is unfenced, since
- * its log may have lost its end meanwhile, and who read that end must be able to tell (KIP-320). Only a broker that is alone goes on leading, and only after a clean end: nobody
- * else could lead, its logs have lost nothing, and it answers no client before it is ready. Two records for each of its partitions would be half of its start.
+ * Invariant: a new broker incarnation starts fenced and leads nothing. It regains leadership only in a new leader
+ * epoch, because its log may have lost its tail and consumers must be able to detect that (KIP-320).
+ *
+ * The exception is a standalone broker after a clean shutdown, which keeps its leadership. No other broker could lead,
+ * its logs are intact, and it serves no client before it is ready. Writing two records per partition would take half of
+ * its startup time.
  */
 export interface BrokerToRegister {
   readonly brokerId: number;
-  /** null: not asked for, the broker is this node. */
+  /** Null skips the check, for the broker on this node. */
   readonly clusterId?: string | null;
   readonly incarnationId: string;
   readonly endPoints: readonly {
@@ -25,14 +28,17 @@ export interface BrokerToRegister {
     readonly port: number;
     readonly securityProtocol?: number;
   }[];
-  /** What it supports; left out: all that is finalized. */
+  /** The supported features. If omitted, all finalized levels are assumed. */
   readonly features?: readonly FeatureRange[];
   readonly rack: string | null;
-  /** The ids of its log dirs that it can use. */
+  /** The ids of its online log directories. */
   readonly logDirs: readonly string[];
-  /** false: it can use all of its log dirs, so that what lies in another one is gone, and is to be made anew. Left out: nobody knows. */
+  /**
+   * False means that all its directories are online, so replicas assigned to any other directory are gone and must be
+   * recreated. Omitted if unknown.
+   */
   readonly hasOfflineLogDirs?: boolean;
-  /** Of its last life, when that ended cleanly in all of its log dirs (KIP-966); −1 or left out: nobody knows. */
+  /** The previous incarnation's epoch if it shut down cleanly in all directories (KIP-966). Otherwise −1 or omitted. */
   readonly previousBrokerEpoch?: number;
 }
 
@@ -40,22 +46,22 @@ export interface RegisteredBroker extends Outcome {
   readonly brokerEpoch: number;
 }
 
-/** What the decision needs to know beside the image. */
+/** The inputs of the decision that are not in the image. */
 export interface RegistrationContext {
   readonly clusterId: string | null;
-  /** The epoch of a new life: the offset of its record. */
+  /** The epoch of a new incarnation, which is the offset of its registration record. */
   readonly nextEpoch: number;
-  /** The broker that is registered was heard of a moment ago. */
+  /** The currently registered incarnation has a live session. */
   readonly hasSession: boolean;
-  /** There is no other broker, and will be none. */
+  /** This is a standalone broker. */
   readonly isAlone?: boolean;
 }
 
 const PLAINTEXT_PROTOCOL = 0;
 const METADATA_VERSION_FEATURE = 'metadata.version';
-/** What is supported by who names no range of metadata.version. */
+/** The metadata.version assumed for a broker that reports no range. */
 const METADATA_VERSION_MIN = 1;
-/** Ids below are Kafka's marks for log dirs that are not known. */
+/** Kafka reserves lower ids for special values such as unassigned and lost. */
 const RESERVED_DIRECTORIES = 100;
 
 export function registerBroker(
@@ -121,7 +127,7 @@ function goesOn(
   return isAlone && last?.isFenced === false && wasCleanShutdown(last, broker);
 }
 
-/** Where a replica lay in a log dir that is not there any more, its broker is to choose again. */
+/** Marks replicas as unassigned if their log directory no longer exists. */
 function forgottenDirectories(
   image: ClusterImage,
   { brokerId, logDirs }: BrokerToRegister,
@@ -184,7 +190,7 @@ function isReserved(directoryId: string): boolean {
   return bytes.subarray(0, bytes.length - 1).every((byte) => byte === 0) && bytes.at(-1)! < RESERVED_DIRECTORIES;
 }
 
-/** Every finalized level has to be within what the broker supports. */
+/** The broker must support every finalized level. */
 function featuresProblem(
   finalized: ReadonlyMap<string, number>,
   supported: readonly FeatureRange[] | null,
@@ -208,7 +214,7 @@ function invalid(errorMessage: string): Outcome {
   return refused(ErrorCode.INVALID_REGISTRATION, errorMessage);
 }
 
-/** A broker leaves the cluster for good: it leads nothing any more, and is in sync nowhere but where nobody else is. */
+/** Removes a broker from the cluster. It loses leadership, and leaves every ISR of which it is not the last member. */
 export function unregisterBroker(image: ClusterImage, allowed: UncleanAllowed, brokerId: number): Decision<Outcome> {
   const broker = image.brokers.get(brokerId);
   if (broker === undefined) {

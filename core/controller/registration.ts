@@ -1,9 +1,10 @@
 import type { MetadataRecord } from './records/metadata-record.ts';
 
 /**
- * Brokers and controllers as the metadata log says they registered (KIP-631, KIP-919).
+ * Broker and controller registrations in the metadata (KIP-631, KIP-919).
  *
- * Invariant: a broker is fenced from its registration on until the controller says otherwise; its epoch names one life of it, and no other broker's.
+ * Invariant: a broker is fenced from its registration until the controller unfences it. A broker epoch identifies one
+ * incarnation of one broker.
  */
 export interface EndPointRegistration {
   readonly name: string;
@@ -25,9 +26,9 @@ export interface BrokerRegistration {
   readonly endPoints: readonly EndPointRegistration[];
   readonly features: readonly FeatureRange[];
   readonly rack: string | null;
-  /** It leads nothing, and clients are not told of it. */
+  /** A fenced broker leads nothing and is not listed in Metadata responses. */
   readonly isFenced: boolean;
-  /** It is about to stop: it goes on leading what nobody has taken over yet, and is given nothing new. */
+  /** The broker keeps the partitions that have not moved yet, and gets no new ones. */
   readonly isInControlledShutdown: boolean;
   readonly logDirs: readonly string[];
 }
@@ -41,7 +42,7 @@ export interface ControllerRegistration {
 
 type RecordOf<Kind> = Extract<MetadataRecord, { kind: Kind }>;
 
-/** In a record: the broker is fenced, or is not any more. */
+/** The values of the `fenced` field in a registration change record. */
 export const FENCE = 1;
 export const UNFENCE = -1;
 export const ENTER_CONTROLLED_SHUTDOWN = 1;

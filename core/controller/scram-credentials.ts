@@ -1,9 +1,9 @@
 import type { ScramCredential } from '../security/scram.ts';
 
 /**
- * Users' SCRAM credentials as the metadata log says they are, by user and mechanism (Kafka's number for it).
+ * The SCRAM credentials in the metadata, by user and mechanism id.
  *
- * Invariant: `replay` and `remove` alone change it.
+ * Invariant: only `replay` and `remove` change them.
  */
 const NONE: ReadonlyMap<number, ScramCredential> = new Map();
 
@@ -23,7 +23,7 @@ export class ScramCredentials {
     this.byUser.clear();
   }
 
-  /** The record's bytes are views of a buffer that others use again: they are copied. */
+  /** Copies the record's bytes, because they are views of a reused buffer. */
   replay(record: ScramCredential & { readonly name: string; readonly mechanism: number }): void {
     const credentials = this.byUser.get(record.name) ?? new Map<number, ScramCredential>();
     credentials.set(record.mechanism, {

@@ -4,7 +4,7 @@ import { ACCEPTED, type Decision, type Outcome, refused } from './decision.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 import type { ScramCredentials } from './scram-credentials.ts';
 
-/** Decisions about users' SCRAM credentials, pure (KIP-554). A user is altered once in a request, or not at all. */
+/** Pure decisions about SCRAM credentials (KIP-554). A request may alter each user only once. */
 
 export interface ScramDeletion {
   readonly name: string;
@@ -74,7 +74,7 @@ function nameProblem(name: string, mechanism: number): Outcome | null {
     : refused(ErrorCode.UNSUPPORTED_SASL_MECHANISM, 'Unknown SCRAM mechanism');
 }
 
-/** The salted password is forgotten. */
+/** The salted password is not stored. */
 function credentialRecord({ name, mechanism, salt, saltedPassword, iterations }: ScramUpsertion): NewMetadataRecord {
   const digest = SCRAM.find(({ type }) => type === mechanism)!;
   return {
@@ -90,7 +90,7 @@ export interface DescribedUser extends Outcome {
   readonly credentialInfos: readonly { readonly mechanism: number; readonly iterations: number }[];
 }
 
-/** `users` null or empty: all of them. */
+/** A null or empty `users` means all users. */
 export function describeScramCredentials(
   credentials: ScramCredentials,
   users: readonly string[] | null,

@@ -12,7 +12,10 @@ import { registerBroker, registerController, unregisterBroker } from './registra
 import { idOf, replay, rulesWith } from './testing.ts';
 import { createPartitions, createTopics, deleteTopics } from './topic-decisions.ts';
 
-/** For property tests: whatever may happen to a cluster of five brokers with two log dirs each and three topics, in any order. */
+/**
+ * For property tests: the events that can happen in a cluster with five brokers, two log directories each, and three
+ * topics.
+ */
 export type ClusterEvent =
   | { readonly kind: 'register'; readonly broker: number; readonly isNewLife: boolean; readonly lostDirectories: 0 | 1 }
   | { readonly kind: 'heartbeat'; readonly broker: number; readonly wants: Wants; readonly isCaughtUp: boolean }
@@ -99,7 +102,7 @@ export const CLUSTER_EVENT: fc.Arbitrary<ClusterEvent> = fc.oneof(
 const directoriesOf = (brokerId: number) => [idOf(100 + brokerId), idOf(200 + brokerId)];
 const BALANCE_PERCENTAGE = 10;
 
-/** A cluster in which events happen one after another, each decided on what came of those before. */
+/** A cluster that applies events in sequence. */
 export class EventfulCluster {
   readonly image = new ClusterImage();
   readonly allowed: UncleanAllowed;
@@ -190,7 +193,7 @@ export class EventfulCluster {
     }
   }
 
-  /** Of all partitions, which there are few of, the one at that place. */
+  /** The partition at that index among all partitions. */
   partitionAt(place: number): { readonly name: string; readonly topicId: string; readonly partition: number } | null {
     const all = [...this.image.topics.values()].flatMap(({ name, topicId, partitions }) =>
       partitions.map(({ partition }) => ({ name, topicId, partition })),

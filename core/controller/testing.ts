@@ -7,7 +7,7 @@ import {
   type NewMetadataRecord,
 } from './records/metadata-record.ts';
 
-/** For tests: images of clusters, and records that go through bytes as they do in the log. */
+/** Test helpers that build cluster images. Records are encoded and decoded as they are in the log. */
 export function idOf(n: number): string {
   return Buffer.from(String(n).padStart(16, '0')).toString('base64url');
 }
@@ -24,7 +24,7 @@ export interface BrokerShape {
   readonly brokerEpoch?: number;
 }
 
-/** Its epoch is 100 and its id, its only log dir `idOf(100 + brokerId)`. */
+/** Its epoch is 100 + its id, and its only log directory is `idOf(100 + brokerId)`. */
 export function addBroker(image: ClusterImage, brokerId: number, shape: BrokerShape = {}): void {
   replay(image, [
     {
@@ -42,7 +42,7 @@ export function addBroker(image: ClusterImage, brokerId: number, shape: BrokerSh
   ]);
 }
 
-/** Brokers 1, 2, … that serve. */
+/** A cluster of unfenced brokers with ids from 1. */
 export function cluster(brokers: number): ClusterImage {
   const image = new ClusterImage();
   for (let brokerId = 1; brokerId <= brokers; brokerId++) addBroker(image, brokerId);
@@ -61,7 +61,7 @@ export interface PartitionShape {
   readonly lastKnownElr?: readonly number[];
 }
 
-/** A topic with these partitions, each in leader epoch 5 and partition epoch 7; its id. */
+/** Adds a topic whose partitions have leader epoch 5 and partition epoch 7. Returns its id. */
 export function addTopic(image: ClusterImage, name: string, partitions: readonly PartitionShape[]): string {
   const topicId = idOf(10_000 + image.topics.size);
   replay(image, [
@@ -88,7 +88,7 @@ export function addTopic(image: ClusterImage, name: string, partitions: readonly
   return topicId;
 }
 
-/** [leader, leader epoch, in-sync replicas] of each partition. */
+/** [leader, leader epoch, ISR] of each partition. */
 export function leadership(image: ClusterImage, name: string): [number, number, readonly number[]][] {
   return image.topics.get(name)!.partitions.map((each) => [each.leader, each.leaderEpoch, each.inSyncReplicas]);
 }
@@ -96,7 +96,7 @@ export function leadership(image: ClusterImage, name: string): [number, number, 
 export const NEVER = () => false;
 export const ALWAYS = () => true;
 
-/** No setting of brokers but these. */
+/** Rules with only these broker settings. */
 export function rulesWith(settings: Readonly<Record<string, string>> = {}): BrokerConfigRules {
   return {
     definition: () => undefined,

@@ -9,11 +9,12 @@ import type { NewMetadataRecord } from './records/metadata-record.ts';
 import { topicNameProblem } from './topic-name.ts';
 
 /**
- * Decisions about topics, pure: `(image, request, draws) → records and answer`. Who may ask, and how the answer looks on the wire, is the broker's business.
+ * Pure decisions about topics: `(image, request, draws) → records and response`. Authorization and wire formats are
+ * handled in `broker/`.
  */
 export interface TopicToCreate {
   readonly name: string;
-  /** −1 = the default, or by `assignments`. */
+  /** −1 uses the default, or `assignments`. */
   readonly partitionCount: number;
   readonly replicationFactor: number;
   /** Replicas by partition, or empty. */
@@ -24,7 +25,7 @@ export interface TopicToCreate {
 export interface TopicDefaults {
   readonly partitionCount: number;
   readonly replicationFactor: number;
-  /** What stands in for settings that a topic does not have. */
+  /** The broker defaults that the topic inherits. */
   readonly inherited?: BrokerSetting;
 }
 
@@ -36,7 +37,7 @@ export interface CreatedTopic extends Outcome {
   readonly configs: ReadonlyMap<string, string>;
 }
 
-/** What only chance can give, drawn by the shell. */
+/** The source of random values, which the caller provides to keep decisions pure. */
 export interface Draws {
   topicId(): string;
   /** 0 ≤ x < bound */
@@ -57,7 +58,7 @@ export function createTopics(
   for (const { name } of topics) names.set(name, (names.get(name) ?? 0) + 1);
   const accepted = new Set<string>();
   let partitions = 0;
-  // A name that comes twice is answered once.
+  // A duplicate name gets a single result.
   const response = [...new Map(topics.map((each) => [each.name, each])).values()].map((topic) => {
     const plan = planTopic(image, topic, defaults, draws, names.get(topic.name)! > 1, accepted);
     if ('errorCode' in plan) return failedTopic(topic.name, plan);
@@ -143,7 +144,7 @@ function planTopic(
   return 'errorCode' in placed ? placed : { replicas: placed, configs };
 }
 
-/** Replicas by partition, or why the assignment cannot be. */
+/** Validates a manual assignment. Returns the replicas of each partition, or the error. */
 function byHand(image: ClusterImage, topic: TopicToCreate): number[][] | Outcome {
   if (topic.partitionCount !== -1 || topic.replicationFactor !== -1) {
     return refused(
@@ -178,7 +179,7 @@ function byHand(image: ClusterImage, topic: TopicToCreate): number[][] | Outcome
   return replicas;
 }
 
-/** Brokers that are fenced may be named: they will hold the partition once they are back. */
+/** Fenced brokers are allowed. They create the replica when they return. */
 export function assignmentProblem(brokerIds: readonly number[], brokers: ReadonlyMap<number, unknown>): Outcome | null {
   if (brokerIds.length === 0) {
     return refused(
@@ -256,7 +257,7 @@ function failedTopic(name: string, outcome: Outcome): CreatedTopic {
 }
 
 export interface TopicToDelete {
-  /** null = by id. */
+  /** Null if the topic is identified by id. */
   readonly name: string | null;
   readonly topicId: string;
 }
@@ -278,7 +279,7 @@ export function deleteTopics(
   const told = new Set<string>();
   const once = topics.filter(({ name }) => name === null || (!told.has(name) && told.add(name)));
   const response = once.map(({ name, topicId }): DeletedTopic => {
-    // Told once, and left alone.
+    // A duplicate is reported once and not deleted.
     if (name !== null && named.get(name)! > 1) {
       return { ...refused(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.'), name, topicId };
     }

@@ -1,4 +1,4 @@
-/** What names a topic may have, and which topics are the brokers' own. */
+/** Topic name validation, and the names of the internal topics. */
 const NAME_LENGTH_MAX = 249;
 const LEGAL_NAME = /^[a-zA-Z0-9._-]+$/;
 
@@ -13,12 +13,12 @@ const INTERNAL_TOPICS: ReadonlySet<string> = new Set([
   SHARE_GROUP_STATE_TOPIC,
 ]);
 
-/** Ordinary clients do not write them, and Metadata marks them. */
+/** Clients cannot produce to internal topics, and Metadata flags them. */
 export function isInternalTopic(name: string): boolean {
   return INTERNAL_TOPICS.has(name);
 }
 
-/** null, or why no topic can be called so. */
+/** Returns why the name is invalid, or null. */
 export function topicNameProblem(name: string): string | null {
   if (name === '') return 'Topic name is invalid: the empty string is not allowed';
   if (name === '.' || name === '..') return `Topic name is invalid: '${name}' is not allowed`;

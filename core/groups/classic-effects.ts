@@ -1,13 +1,13 @@
 import type { JoinResult, SyncResult } from './classic-group.ts';
 
 /**
- * What an event does to a classic group besides changing it: answers, and what is to be stored. `group-shard.ts` carries it out.
+ * The side effects of a classic group transition: responses to send and state to store. `group-shard.ts` executes them.
  *
- * The order in which answers leave: `replies` at once, except that what a `store` decides waits for its commit and comes back by `done`.
+ * `replies` are sent immediately. Responses that depend on `store` are produced by `done` after the commit.
  */
 export interface Effects {
   readonly replies: (() => void)[];
-  /** The group's metadata is to be stored as it is now, with these assignments; then `done` is called with NONE or an error. */
+  /** Store the group's current metadata with these assignments, then call `done` with NONE or an error. */
   store: {
     readonly assignments: ReadonlyMap<string, Buffer> | null;
     readonly done: (errorCode: number, now: Now) => Effects;
@@ -15,9 +15,9 @@ export interface Effects {
 }
 
 export interface Now {
-  /** Monotonic, ms: deadlines. */
+  /** Monotonic time in ms, for deadlines. */
   readonly mono: number;
-  /** Wall clock, ms: what is stored. */
+  /** Wall-clock time in ms, for stored timestamps. */
   readonly wall: number;
 }
 

@@ -4,15 +4,18 @@ import { WireError } from '../protocol/wire-error.ts';
 import type { StoredGroup } from './records.ts';
 
 /**
- * A classic consumer group: its members, its state, and the questions that can be asked of it. How it moves from state to state
- * is in `classic-rebalance.ts`; what it committed is in `offset-store.ts`.
+ * The state of a classic consumer group. Transitions are in `classic-rebalance.ts`, and offsets in `offset-store.ts`.
  *
- *     Empty ── join ──► PreparingRebalance ── all joined, or time is up ──► CompletingRebalance ── leader's assignment stored ──► Stable
- *       ▲                   ▲      │ nobody left                                  │ join, leave, time-out                         │
- *       └───────────────────┼──────┘ ◄─────────────────────────────────────────── ┴ ─────────── join, leave, session time-out ────┘
+ * | from | to | when |
+ * |---|---|---|
+ * | Empty | PreparingRebalance | a member joins |
+ * | PreparingRebalance | CompletingRebalance | all members have joined, or the rebalance times out |
+ * | PreparingRebalance | Empty | no member is left |
+ * | CompletingRebalance | Stable | the leader's assignment is stored |
+ * | CompletingRebalance, Stable | PreparingRebalance | a member joins, leaves or times out |
  *
- * Invariant: a member has at most one parked join and one parked sync; the leader is a member; a static member's instance id names one member.
- * Times are monotonic milliseconds given by the caller, but for `stateTimestampMs`, which is wall time since it is stored.
+ * Invariants: a member has at most one parked join and one parked sync. The leader is a member. An instance id maps to
+ * one member. Times are monotonic milliseconds, except for `stateTimestampMs`, which is stored.
  */
 export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
 
@@ -38,7 +41,7 @@ export interface SyncResult {
   readonly assignment: Buffer;
 }
 
-/** A request that waits: who calls it answers it, once. */
+/** The callback of a parked request. It must be called exactly once. */
 export type Reply<T> = (result: T) => void;
 
 export interface GroupProtocol {
@@ -57,9 +60,9 @@ export interface Member {
   assignment: Buffer;
   awaitingJoin: Reply<JoinResult> | null;
   awaitingSync: Reply<SyncResult> | null;
-  /** When the member is taken for dead, unless it is heard from or its join is parked. */
+  /** When the member's session expires, unless it sends a heartbeat or has a parked join. */
   sessionDeadline: number;
-  /** Joined without knowing its id: it cannot send heartbeats, so its parked join is bounded by the deadline above. */
+  /** The member joined without an id and cannot send heartbeats, so `sessionDeadline` bounds its parked join. */
   isNew: boolean;
 }
 
@@ -69,21 +72,21 @@ export class ClassicGroup {
   readonly groupId: string;
   state: GroupState = 'Empty';
   previousState: GroupState = 'Empty';
-  /** Wall clock ms at which the state was entered; retention of offsets counts from it. */
+  /** When the group entered its state, in wall-clock ms. Offset retention is measured from it. */
   stateTimestampMs: number;
   protocolType: string | null = null;
   protocolName: string | null = null;
   generationId = 0;
   leaderId: string | null = null;
   readonly members = new Map<string, Member>();
-  /** Ids handed out with MEMBER_ID_REQUIRED that have not come back, and until when they may. */
+  /** Ids returned with MEMBER_ID_REQUIRED whose members have not rejoined yet, with their deadlines. */
   readonly pendingMembers = new Map<string, number>();
   readonly staticMembers = new Map<string, string>();
   /** Members of this generation that have not sent SyncGroup yet. */
   readonly pendingSync = new Set<string>();
   /** When the join phase ends even if members are missing; null outside of it. */
   joinDeadline: number | null = null;
-  /** Set while the first rebalance of an empty group is being delayed so that more members can join it. */
+  /** Set while the first rebalance of an empty group is delayed to wait for more members. */
   initialDelay: { delayMs: number; remainingMs: number; newMemberAdded: boolean } | null = null;
   /** When members that have not synced are removed. */
   syncDeadline: number | null = null;
@@ -149,7 +152,7 @@ export class ClassicGroup {
     if (this.isLeader(old)) this.leaderId = memberId;
   }
 
-  /** NONE, or why this member may not speak: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID. */
+  /** Returns NONE, UNKNOWN_MEMBER_ID or FENCED_INSTANCE_ID. */
   validateMember(memberId: string, groupInstanceId: string | null): number {
     if (groupInstanceId !== null) {
       const current = this.staticMembers.get(groupInstanceId);
@@ -159,7 +162,7 @@ export class ClassicGroup {
     return this.members.has(memberId) ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID;
   }
 
-  /** Whether a member with these protocols could be in the group: same type, and one protocol that everybody has. */
+  /** Whether a member could join: it must have the group's protocol type, and a protocol that all members support. */
   supportsProtocols(protocolType: string, protocols: readonly GroupProtocol[]): boolean {
     if (protocolType === '' || protocols.length === 0) return false;
     if (this.members.size === 0) return true;
@@ -177,7 +180,10 @@ export class ClassicGroup {
     return common ?? new Set();
   }
 
-  /** Each member votes for the first of its protocols that all have; most votes win, the earlier voted for wins a tie. */
+  /**
+   * Each member votes for its most preferred protocol among those that all support. A tie goes to the one voted for
+   * first.
+   */
   selectProtocol(): string {
     const common = this.commonProtocols();
     const votes = new Map<string, number>();
@@ -197,7 +203,7 @@ export class ClassicGroup {
     return member.protocols.find((protocol) => protocol.name === protocolName)?.metadata ?? Buffer.alloc(0);
   }
 
-  /** What only the leader is told. */
+  /** The member list for the leader's JoinGroup response. */
   memberList(): JoinResult['members'] {
     return [...this.members.values()].map((member) => ({
       memberId: member.memberId,
@@ -206,7 +212,7 @@ export class ClassicGroup {
     }));
   }
 
-  /** Topics that the members of a `consumer` group subscribe to; null when they cannot be told. */
+  /** The topics that the members of a `consumer` group subscribe to, or null if unknown. */
   subscribedTopics(): Set<string> | null {
     if (this.protocolType !== 'consumer') return null;
     const topics = new Set<string>();
@@ -225,7 +231,7 @@ export class ClassicGroup {
     return topics;
   }
 
-  /** The group as stored, with `assignments` for the members (by member id; missing: empty). */
+  /** The stored form of the group. A member that is missing in `assignments` gets an empty assignment. */
   stored(assignments: ReadonlyMap<string, Buffer> | null = null): StoredGroup {
     return {
       protocolType: this.protocolType ?? '',
@@ -246,7 +252,7 @@ export class ClassicGroup {
     };
   }
 
-  /** A group as it was last stored; its members get a whole session to be heard from. */
+  /** Restores a stored group. Every member gets a full session timeout. */
   static restore(groupId: string, stored: StoredGroup, now: number, wallNow: number): ClassicGroup {
     const group = new ClassicGroup(groupId, stored.stateTimestampMs === -1 ? wallNow : stored.stateTimestampMs);
     group.protocolType = stored.protocolType === '' ? null : stored.protocolType;

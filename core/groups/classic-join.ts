@@ -5,9 +5,10 @@ import { completeJoinIfAllJoined, joinAnswer, prepareRebalance, rebalanceOrCompl
 import type { TopicSight } from './topic-partitions.ts';
 
 /**
- * JoinGroup: new members, members that rejoin, and static members that return with a new id. It ends in a rebalance, in the answer of the present
- * generation, or in a refusal; the rebalance itself is in `classic-rebalance.ts`.
- * Source: KIP-345 (static members), KIP-394 (member id required), KIP-814 (static leader skips the assignment).
+ * Handles JoinGroup for new members, rejoining members and restarted static members. A join starts a rebalance
+ * (`classic-rebalance.ts`), returns the current generation, or is rejected.
+ *
+ * See KIP-345 (static members), KIP-394 (member id required) and KIP-814 (a static leader skips the assignment).
  */
 const NO_BYTES = Buffer.alloc(0);
 
@@ -22,16 +23,19 @@ export interface JoinEvent {
   readonly protocols: readonly GroupProtocol[];
   /** v4+: a dynamic member first gets its id and joins with it (KIP-394). */
   readonly requireKnownMemberId: boolean;
-  /** v9+: a static leader that came back may be told not to assign anew. */
+  /** v9+: a returning static leader can be told to skip the assignment. */
   readonly supportsSkipAssignment: boolean;
   /** The id to use when the member has none. */
   readonly newMemberId: string;
-  /** For a group of the consumer protocol. */
+  /** Used if the group is a consumer group (KIP-848). */
   readonly maySee?: TopicSight;
   readonly reply: Reply<JoinResult>;
 }
 
-/** A join that is parked without a known member id is given up after this: a client that retries blindly would pile up dead members. */
+/**
+ * A parked join without a member id expires after this. Otherwise a client that keeps retrying would accumulate dead
+ * members.
+ */
 const NEW_MEMBER_JOIN_TIMEOUT_MS = 5 * 60_000;
 
 export function join(group: ClassicGroup, event: JoinEvent, limits: RebalanceLimits, now: Now): Effects {
@@ -72,7 +76,7 @@ function acceptsMember(group: ClassicGroup, memberId: string, sizeMax: number): 
     case 'Dead':
       return true;
     case 'PreparingRebalance': {
-      // Counted by who waits, not by who is known: so the last to rejoin are turned away when the limit was lowered.
+      // Count the members that have rejoined, so that the last ones are rejected after the limit was lowered.
       if (group.members.get(memberId)?.awaitingJoin) return true;
       let awaiting = 0;
       for (const member of group.members.values()) if (member.awaitingJoin) awaiting++;
@@ -136,12 +140,13 @@ function rejoin(
       updateMember(member, event, out);
       return rebalanceOrCompleteJoin(group, limits, now, out);
     case 'CompletingRebalance':
-      // The same metadata again: the answer to the first join may have been lost, so it is given again.
+      // Unchanged metadata: the first response may have been lost, so repeat it.
       if (same) return answerCurrent(group, member, group.isLeader(member.memberId), event.reply, out);
       updateMember(member, event, out);
       return rebalanceOrCompleteJoin(group, limits, now, out);
     case 'Stable':
-      // A leader that joins again wants to assign again (topics may have changed); a follower only if its metadata changed.
+      // A rejoining leader always triggers a rebalance, because topics may have changed. A follower does so only if its
+      // metadata changed.
       if (same && !group.isLeader(member.memberId)) return answerCurrent(group, member, false, event.reply, out);
       updateMember(member, event, out);
       return rebalanceOrCompleteJoin(group, limits, now, out);

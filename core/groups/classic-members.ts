@@ -6,10 +6,10 @@ import { encodeAssignment, parseSubscription } from './consumer-protocol.ts';
 import { NO_PARTITIONS, partitionsOf, type TopicSight } from './topic-partitions.ts';
 
 /**
- * Members of a consumer group that speak the classic protocol, while a group moves from one protocol to the other (KIP-848). Pure.
+ * Supports classic protocol members in a consumer group during an online migration (KIP-848). Pure.
  *
- * To such a member the coordinator is the leader: its generation is its member epoch, a join is a step of reconciliation, a sync fetches what was assigned,
- * and a heartbeat that says REBALANCE_IN_PROGRESS asks for the next join.
+ * The coordinator acts as the group leader. The member's generation is its member epoch, JoinGroup is a reconciliation
+ * step, and SyncGroup returns the assignment. A heartbeat returns REBALANCE_IN_PROGRESS to trigger the next join.
  */
 export interface ClassicJoin {
   readonly memberId: string;
@@ -94,7 +94,7 @@ function sharesProtocol(group: ConsumerGroup, event: ClassicJoin, memberId: stri
   );
 }
 
-/** The classic member who speaks, or why it may not. */
+/** Returns the classic member that sent the request, or an error code. */
 export function classicMember(
   group: ConsumerGroup,
   memberId: string,
@@ -110,7 +110,10 @@ export function classicMember(
   return { errorCode: ErrorCode.NONE, member: knownMember };
 }
 
-/** Whether the member is to join again: there is a newer epoch, it has to give something up, or what it waits for is free. */
+/**
+ * Whether the member must rejoin: there is a newer epoch, it must revoke partitions, or a pending partition was
+ * released.
+ */
 export function hasToRejoin(group: ConsumerGroup, member: ConsumerMember): boolean {
   if (member.memberEpoch < group.groupEpoch || member.state === 'UnrevokedPartitions') return true;
   if (member.state !== 'UnreleasedPartitions') return false;
@@ -121,7 +124,7 @@ export function hasToRejoin(group: ConsumerGroup, member: ConsumerMember): boole
   return true;
 }
 
-/** What SyncGroup answers to the member. */
+/** The assignment for the member's SyncGroup response. */
 export function classicAssignment(member: ConsumerMember, topics: ConsumerGroupEnvironment['topics']): Buffer {
   const metadata = member.classic?.protocols[0]?.metadata ?? null;
   return encodeAssignment(member.assigned, topics, metadata === null ? 0 : (parseSubscription(metadata)?.version ?? 0));

@@ -3,12 +3,12 @@ import { type Effects, effects, failedJoin, failedSync, type Now, type Rebalance
 import type { ClassicGroup, JoinResult, Member, Reply, SyncResult } from './classic-group.ts';
 
 /**
- * How a classic group moves: rebalance, sync, heartbeat, leave, and the passing of time (joining: `classic-join.ts`). Each function takes the group, the event and the time,
- * changes the group, and says in `Effects` what is to be answered and stored; it does no I/O and knows no clock.
+ * The transitions of a classic group: rebalance, sync, heartbeat, leave and timeouts. Joins are in `classic-join.ts`.
  *
- * The order in which answers leave: `replies` at once, except that what a `store` decides waits for its commit and comes back by `done`.
- * Source: KIP-62 (background heartbeats), KIP-134 (initial delay), KIP-345 (static members), KIP-394 (member id required),
- * KIP-559, KIP-814 (static leader skips the assignment).
+ * Each function takes the group, the event and the time, mutates the group, and returns `Effects`. It does no I/O and
+ * reads no clock.
+ *
+ * See KIP-62 (background heartbeats), KIP-134 (initial delay), KIP-345 (static members), KIP-394, KIP-559 and KIP-814.
  */
 export interface SyncEvent {
   readonly memberId: string;
@@ -43,7 +43,7 @@ export function rebalanceOrCompleteJoin(group: ClassicGroup, limits: RebalanceLi
   return group.canRebalance() ? prepareRebalance(group, limits, now, out) : completeJoinIfAllJoined(group, now, out);
 }
 
-/** The group came here from elsewhere: its members are to join anew. */
+/** Makes all members rejoin. Used after a downgrade from the consumer protocol. */
 export function startRebalance(group: ClassicGroup, limits: RebalanceLimits, now: Now): Effects {
   return prepareRebalance(group, limits, now, effects());
 }
@@ -151,7 +151,7 @@ export function sync(group: ClassicGroup, event: SyncEvent, limits: RebalanceLim
         assignments: event.assignments,
         done: (errorCode, later) => {
           const after = effects();
-          // Somebody may have joined or left while the record was on its way.
+          // A member may have joined or left while the record was being committed.
           if (group.state !== 'CompletingRebalance' || group.generationId !== generationId) return after;
           if (errorCode !== ErrorCode.NONE) {
             answerAllSyncs(group, errorCode, later, after);
@@ -206,7 +206,7 @@ export function heartbeat(
   return group.state === 'PreparingRebalance' ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
 }
 
-/** The member was heard from. */
+/** Renews the member's session. */
 export function touch(group: ClassicGroup, memberId: string, now: Now): void {
   const member = group.members.get(memberId);
   if (member !== undefined) member.sessionDeadline = now.mono + member.sessionTimeoutMs;
@@ -250,12 +250,12 @@ function afterRemoval(group: ClassicGroup, limits: RebalanceLimits, now: Now, ou
   else completeJoinIfAllJoined(group, now, out);
 }
 
-/** Whose join or sync is parked is alive, unless it joined without an id and may be long gone. */
+/** A member with a parked join or sync counts as alive, unless it joined without an id. */
 function isParked(member: Member): boolean {
   return (member.awaitingJoin !== null && !member.isNew) || member.awaitingSync !== null;
 }
 
-/** When the next deadline of the group is, or null. */
+/** The group's next deadline, or null. */
 export function nextDeadline(group: ClassicGroup): number | null {
   let next = Number.POSITIVE_INFINITY;
   if (group.joinDeadline !== null) next = Math.min(next, group.joinDeadline);
@@ -267,7 +267,7 @@ export function nextDeadline(group: ClassicGroup): number | null {
   return next === Number.POSITIVE_INFINITY ? null : next;
 }
 
-/** Everything that is due happens. A rebalance that a time-out starts can only make later deadlines. */
+/** Handles all expired deadlines. A rebalance that this starts only sets later deadlines. */
 export function tick(group: ClassicGroup, limits: RebalanceLimits, now: Now): Effects {
   const out = effects();
   let removed = false;

@@ -2,7 +2,7 @@ import { ErrorCode } from '../protocol/errors.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { listed, NO_PARTITIONS, type TopicsView } from './topic-partitions.ts';
 
-/** What ConsumerGroupDescribe tells of a group. */
+/** A group as described by ConsumerGroupDescribe. */
 export interface ConsumerGroupDescription {
   /** NONE, or NOT_COORDINATOR, INVALID_GROUP_ID, GROUP_ID_NOT_FOUND. */
   readonly errorCode: number;
@@ -32,7 +32,7 @@ export interface DescribedMember {
   readonly subscribedTopicRegex: string;
   readonly assignment: readonly DescribedPartitions[];
   readonly targetAssignment: readonly DescribedPartitions[];
-  /** Whether the member speaks the classic protocol. */
+  /** Whether the member uses the classic protocol. */
   readonly isClassic: boolean;
 }
 
@@ -54,7 +54,7 @@ export function failedDescription(
 }
 
 export function describe(group: ConsumerGroup, topics: TopicsView, defaultAssignor: string): ConsumerGroupDescription {
-  // Topics that are gone have no name to tell.
+  // Deleted topics are omitted, because they have no name.
   const named = (partitions: Parameters<typeof listed>[0]): DescribedPartitions[] =>
     listed(partitions).flatMap((each) => {
       const topicName = topics.nameOf(each.topicId);

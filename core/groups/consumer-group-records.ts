@@ -7,12 +7,15 @@ import type { CoordinatorRecord } from './records.ts';
 import { type AssignedPartitions, listed, type TopicPartitions, topicPartitionsOf } from './topic-partitions.ts';
 
 /**
- * The records of consumer groups in `__consumer_offsets`, in Kafka's format (types 3 to 8 and 16). A null value is a tombstone.
+ * The consumer group records in `__consumer_offsets`, in Kafka's format. A null value is a tombstone.
  *
- *     3  group epoch and hash of the subscribed topics      6  epoch of the target assignment
- *     4  what the hash has replaced: read, never written    7  target of a member
- *     5  a member's metadata                                8  what a member has, and its epoch
- *                                                           16 topics that a regular expression stands for
+ *      3  group epoch and metadata hash
+ *      4  partition metadata (replaced by the hash; only read and deleted)
+ *      5  member metadata
+ *      6  target assignment epoch
+ *      7  a member's target assignment
+ *      8  a member's current assignment and epoch
+ *     16  the topics that a regular expression resolves to
  */
 export type { ClassicMemberMetadata, MemberMetadata } from './consumer-member.ts';
 
@@ -189,7 +192,7 @@ export function encodeConsumerGroupRecord(record: ConsumerGroupRecord): Coordina
   }
 }
 
-/** Null: a record of another kind. Throws WireError on bytes that are no such record. */
+/** Returns null for other record types. Throws WireError if the record is malformed. */
 export function decodeConsumerGroupRecord(key: Buffer, value: Buffer | null): ConsumerGroupRecord | null {
   const k = new BytesReader(key);
   const type = k.int16();
@@ -242,14 +245,14 @@ function currentAssignment(reader: Reader, version: number): CurrentAssignment {
     new Map(
       list.map(({ topicId, partitions, assignmentEpochs }) => [
         topicId,
-        // Before Kafka 4.3 without epochs: whatever the member may commit, it may commit.
+        // Records from before Kafka 4.3 have no assignment epochs, so use the member epoch.
         new Map(partitions.map((partition, i) => [partition, assignmentEpochs?.[i] ?? read.memberEpoch])),
       ]),
     );
   return {
     memberEpoch: read.memberEpoch,
     previousMemberEpoch: read.previousMemberEpoch,
-    // A state that a later Kafka added: as if it had to start over with its next target.
+    // A state from a later Kafka version makes the member reconcile again.
     state: STATES[read.state] ?? 'UnreleasedPartitions',
     assigned: partitions(read.assignedPartitions),
     pendingRevocation: partitions(read.partitionsPendingRevocation),

@@ -3,21 +3,23 @@ import type { ConsumerMember, MemberMetadata, ResolvedRegex } from './consumer-m
 import { type AssignedPartitions, NO_PARTITIONS, type TopicPartitions } from './topic-partitions.ts';
 
 /**
- * A group of the consumer protocol (KIP-848): its members, what each should have (target assignment) and what each has (current assignment).
+ * A consumer group (KIP-848): its members, their target assignment and their current assignment.
  *
  *     group epoch ──── a new target is computed ───► assignment epoch ──── each member reconciles ───► member epoch
  *     (subscriptions or topics changed)
  *
- * Invariant: only `replay` changes a group; a member object never changes; a partition has at most one owner, and what a member is still to revoke is its own.
- * How a group moves is in `consumer-heartbeat.ts`; deadlines are kept by the shell in `consumer-groups.ts`, since they are not stored.
+ * Invariants: only `replay` changes a group, and member objects are immutable. A partition has at most one owner, and a
+ * member owns a partition until it has revoked it.
+ *
+ * Transitions are in `consumer-heartbeat.ts`. Deadlines are not stored, and are kept in `consumer-groups.ts`.
  */
 export type { ConsumerMember, MemberState, ResolvedRegex } from './consumer-member.ts';
 
-/** Of a static member that left for a while; also what it sends for it. */
+/** The epoch with which a static member leaves temporarily. */
 export const LEFT_FOR_A_WHILE_EPOCH = -2;
 export const LEAVE_EPOCH = -1;
 export const JOIN_EPOCH = 0;
-/** Of a group that nobody has joined yet: its first member raises it to 2, as with Kafka. */
+/** The epoch of a new, empty group. As in Kafka, the first member bumps it to 2. */
 const FIRST_EPOCH = 1;
 
 export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';
@@ -49,12 +51,12 @@ export function newMember(memberId: string): ConsumerMember {
 export class ConsumerGroup {
   readonly groupId: string;
   groupEpoch = FIRST_EPOCH;
-  /** Over the subscribed topics, their ids and partition counts: when it changes, so does the group epoch. */
+  /** A hash of the subscribed topics' ids and partition counts. A change bumps the group epoch. */
   metadataHash = 0n;
   assignmentEpoch = 0;
-  /** Wall clock, ms, of the last target; 0: none yet. */
+  /** When the last target was computed, in wall-clock ms, or 0. */
   assignmentTimestampMs = 0;
-  /** A log of before Kafka 4.1 has a record of type 4, which goes with the group. */
+  /** Logs from before Kafka 4.1 have a type 4 record, which must be deleted with the group. */
   hasPartitionMetadata = false;
   readonly members = new Map<string, ConsumerMember>();
   readonly targets = new Map<string, TopicPartitions>();
@@ -91,7 +93,7 @@ export class ConsumerGroup {
     return 'Stable';
   }
 
-  /** Who has the partition, be it to give up; undefined: it is free. */
+  /** The partition's owner, even if it is revoking the partition. Undefined if there is none. */
   ownerOf(topicId: string, partition: number): string | undefined {
     return this.owners.get(topicId)?.get(partition);
   }
@@ -107,7 +109,7 @@ export class ConsumerGroup {
     return topics;
   }
 
-  /** Of all members. */
+  /** The union of all members' subscriptions. */
   subscribedTopics(): Set<string> {
     const topics = new Set<string>();
     for (const member of this.members.values()) for (const topic of this.topicsOf(member)) topics.add(topic);
@@ -119,7 +121,7 @@ export class ConsumerGroup {
     return false;
   }
 
-  /** The assignor that most members ask for; null when none asks. */
+  /** The assignor that most members request, or null if none does. */
   preferredAssignor(): string | null {
     const votes = new Map<string, number>();
     let winner: string | null = null;
@@ -212,7 +214,10 @@ export class ConsumerGroup {
   }
 }
 
-/** A group while one event is decided: records that are emitted are seen at once by what follows, and the group itself stays as it is. */
+/**
+ * A working copy of a group while one event is handled. Emitted records apply to the copy immediately, and the group
+ * itself is unchanged.
+ */
 export class GroupDraft {
   group: ConsumerGroup;
   readonly records: ConsumerGroupRecord[] = [];

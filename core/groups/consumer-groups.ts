@@ -30,28 +30,31 @@ import type { CoordinatorRecord } from './records.ts';
 import { metadataHashOf } from './target-assignment.ts';
 import type { TopicsView } from './topic-partitions.ts';
 
-/** What the consumer groups of a shard stand on. */
+/** The dependencies of a shard's consumer groups. */
 export interface ConsumerGroupsParts {
   readonly clock: Clock;
   limitsOf(groupId: string): ConsumerGroupLimits;
   readonly topics: TopicsView;
   append(records: readonly CoordinatorRecord[]): Append;
-  /** Members are about to go. If only classic ones stay the group may become a classic one instead; null: it goes on as it is. */
+  /**
+   * Called before members are removed. If only classic members remain, it may downgrade the group. Returns null if it
+   * does not.
+   */
   downgrade(group: ConsumerGroup, leaving: readonly string[]): Append | null;
 }
 
 interface Deadlines {
-  /** By member: when it is taken for dead unless it is heard from. */
+  /** The session deadline of each member. */
   readonly sessions: Map<string, number>;
-  /** By member: until when it has to give up partitions, and the epoch that it is to leave. */
+  /** Each member's revocation deadline, and the epoch in which the revocation started. */
   readonly revocations: Map<string, { readonly at: number; readonly memberEpoch: number }>;
-  /** By classic member: until when it has to join again, or to sync. */
+  /** Each classic member's deadline to rejoin or sync. */
   readonly classicSteps: Map<string, number>;
 }
 
 /**
- * The consumer groups of one partition of `__consumer_offsets`: carries out what the pure functions of `consumer-heartbeat.ts` say. How they are stored and answered is
- * in `kept-groups.ts`.
+ * The consumer groups of one `__consumer_offsets` partition. It executes the decisions of `consumer-heartbeat.ts`, and
+ * stores them through `group-store.ts`.
  */
 export class ConsumerGroups {
   private readonly parts: ConsumerGroupsParts;
@@ -73,7 +76,7 @@ export class ConsumerGroups {
     return this.kept.all;
   }
 
-  /** While the log is read. */
+  /** Applies a record during loading. */
   restore(record: ConsumerGroupRecord): void {
     const { groupId } = record;
     if (record.type === 'consumerGroup' && record.value === null) {
@@ -89,7 +92,7 @@ export class ConsumerGroups {
     group.replay(record);
   }
 
-  /** After the log was read: members get a whole session to be heard from. */
+  /** Called after loading. Every member gets a full session timeout. */
   restored(): void {
     for (const group of this.groups.values()) this.startDeadlines(group);
   }
@@ -142,7 +145,10 @@ export class ConsumerGroups {
     return append;
   }
 
-  /** NONE and the records that remove the group, or why its members keep it from being removed. Nothing changes before `removed` is called. */
+  /**
+   * Returns NONE and the tombstones that delete the group, or an error if it has members. Nothing changes until
+   * `removed` is called.
+   */
   toRelease(groupId: string): { readonly errorCode: number; readonly records: readonly CoordinatorRecord[] } {
     const group = this.groups.get(groupId);
     if (group === undefined) return { errorCode: ErrorCode.NONE, records: [] };
@@ -150,12 +156,12 @@ export class ConsumerGroups {
     return { errorCode: ErrorCode.NONE, records: this.recordsToRemove(group) };
   }
 
-  /** What removes the group from the log. */
+  /** The tombstones that delete the group. */
   recordsToRemove(group: ConsumerGroup): readonly CoordinatorRecord[] {
     return deleteRecordsOf(group).map(encodeConsumerGroupRecord);
   }
 
-  /** The log has taken the records that remove it. */
+  /** Called once the tombstones are appended. */
   removed(groupId: string): void {
     this.kept.forget(groupId);
     this.deadlines.delete(groupId);
@@ -222,7 +228,7 @@ export class ConsumerGroups {
     return append;
   }
 
-  /** A member of the classic protocol joins the group, or joins again. */
+  /** Handles JoinGroup from a classic protocol member. */
   async joinAsClassic(groupId: string, event: ClassicJoin): Promise<ClassicJoinOutcome> {
     const group = this.groups.get(groupId)!;
     const env = this.environment(groupId);
@@ -254,7 +260,7 @@ export class ConsumerGroups {
     if (isOther || (protocolType !== null && protocolType !== 'consumer')) {
       return failedSync(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     }
-    // One that is to give up partitions learns from its assignment which ones.
+    // A member that is revoking partitions needs this assignment to learn which ones.
     if (group.groupEpoch > member.memberEpoch && member.state !== 'UnrevokedPartitions') {
       this.awaitStep(group, member.memberId, false);
       this.kept.arm(group.groupId);
@@ -286,7 +292,7 @@ export class ConsumerGroups {
     return isRebalancing ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
   }
 
-  /** One error code for each leaving member, once it is stored that they left. */
+  /** Resolves with an error code per leaving member, once the change is committed. */
   async leaveAsClassic(
     groupId: string,
     leaving: readonly LeavingMember[],
@@ -295,7 +301,7 @@ export class ConsumerGroups {
     const gone = new Set<string>();
     const memberErrorCodes = leaving.map(({ memberId, groupInstanceId }) => {
       const member = groupInstanceId === null ? group.members.get(memberId) : group.staticMember(groupInstanceId);
-      // Members of the other protocol leave by their own heartbeat.
+      // Consumer protocol members leave with a heartbeat.
       if (member === undefined || member.classic === null) return ErrorCode.UNKNOWN_MEMBER_ID;
       if (memberId !== '' && member.memberId !== memberId) return ErrorCode.FENCED_INSTANCE_ID;
       gone.add(member.memberId);
@@ -305,7 +311,7 @@ export class ConsumerGroups {
     return { errorCode, memberErrorCodes };
   }
 
-  /** Members whose time is up are removed. */
+  /** Removes the members whose deadlines have expired. */
   private tick(groupId: string): number {
     const group = this.groups.get(groupId)!;
     const now = this.parts.clock.monotonic();

@@ -22,15 +22,18 @@ import {
 } from './topic-partitions.ts';
 import { compileTopicRegex } from './topic-regex.ts';
 
-/** Which way groups may change their protocol while they have members. */
+/** The directions in which a non-empty group may change its protocol. */
 export type MigrationPolicy = 'disabled' | 'upgrade' | 'downgrade' | 'bidirectional';
 
 /**
- * How a consumer group moves (KIP-848): a member's heartbeat, its leaving, and what happens to one that is not heard from. Pure: each function takes the group and the
- * event, and says which records are to be stored and what is answered; the group changes when they are replayed.
+ * The transitions of a consumer group (KIP-848): heartbeat, leave and session expiry. Each function is pure and returns
+ * the records to store and the response. The group changes when the records are replayed.
  *
- * A heartbeat does, in this order: 1. the member's metadata; 2. if subscriptions or topics changed, the group's epoch; 3. if that is ahead of the
- * target's, a new target, but not more often than the assignment interval (KIP-1263); 4. one step of this member towards the target.
+ * A heartbeat does the following:
+ * 1. It updates the member's metadata.
+ * 2. It bumps the group epoch if subscriptions or topics changed.
+ * 3. It computes a new target if the group epoch is ahead, at most once per assignment interval (KIP-1263).
+ * 4. It reconciles this member one step toward the target.
  */
 export interface ConsumerGroupLimits {
   /** group.consumer.session.timeout.ms */
@@ -50,30 +53,30 @@ export interface ConsumerGroupLimits {
 export interface ConsumerHeartbeat {
   readonly memberId: string;
   readonly memberEpoch: number;
-  /** Null, here and below: as before. */
+  /** In this and the following fields, null means unchanged. */
   readonly instanceId: string | null;
   readonly rackId: string | null;
-  /** −1: as before. */
+  /** −1 means unchanged. */
   readonly rebalanceTimeoutMs: number;
   readonly clientId: string;
   readonly clientHost: string;
   readonly subscribedTopicNames: readonly string[] | null;
-  /** Empty: none. */
+  /** An empty string means no pattern. */
   readonly subscribedTopicRegex: string | null;
   readonly serverAssignor: string | null;
   readonly owned: TopicPartitions | null;
-  /** v1+: members make their own ids (KIP-1082). */
+  /** v1+: members generate their own ids (KIP-1082). */
   readonly requiresMemberId: boolean;
-  /** Expressions find no other topics. */
+  /** Restricts the topics that regular expressions can match. */
   readonly maySee?: TopicSight;
 }
 
 export interface ConsumerGroupEnvironment {
   readonly limits: ConsumerGroupLimits;
   readonly topics: TopicsView;
-  /** Of the topics. */
+  /** The version of the topic metadata. */
   readonly metadataVersion: number;
-  /** The topics may have changed since the group last looked at them. */
+  /** The topic metadata may have changed since the group last checked it. */
   readonly isMetadataStale: boolean;
   readonly wallNowMs: number;
 }
@@ -88,7 +91,7 @@ export interface HeartbeatAnswer {
   readonly memberId: string;
   readonly memberEpoch: number;
   readonly heartbeatIntervalMs: number;
-  /** Null: as before. */
+  /** Null means unchanged. */
   readonly assignment: TopicPartitions | null;
 }
 
@@ -103,7 +106,7 @@ export function refuse(
   return { kind: 'refused', refusal: { errorCode, errorMessage } };
 }
 
-/** What can be said of a request without looking at its group; null: nothing is wrong. */
+/** Validates a request without its group. Returns the error or null. */
 export function validateHeartbeat(groupId: string, request: ConsumerHeartbeat, limits: ConsumerGroupLimits) {
   const invalid = (text: string) => refuse(ErrorCode.INVALID_REQUEST, text);
   const { memberEpoch } = request;
@@ -168,7 +171,7 @@ export function heartbeat(
     }
   }
   const after = progress(draft, { before, metadata, isNew, owned: request.owned, maySee: request.maySee }, env);
-  // A full request comes with a join and after an error: its sender does not know what it has.
+  // A member sends a full request when it joins and after an error, and then needs its whole assignment.
   const isFull =
     request.memberEpoch === JOIN_EPOCH ||
     (request.rebalanceTimeoutMs !== -1 &&
@@ -188,8 +191,8 @@ export function heartbeat(
 }
 
 /**
- * What a member's word leads to, whichever protocol it comes by: its metadata, perhaps a new epoch and target of the group, and its own next step.
- * Returns the member after it.
+ * The steps that both protocols share: updates the member's metadata, the group epoch and the target, and reconciles
+ * the member. Returns the updated member.
  */
 export function progress(
   draft: GroupDraft,
@@ -277,7 +280,8 @@ export function unknownMember(group: ConsumerGroup, memberId: string) {
 
 function checkEpoch(member: ConsumerMember, { memberEpoch, owned }: ConsumerHeartbeat) {
   if (memberEpoch === JOIN_EPOCH || memberEpoch === member.memberEpoch) return null;
-  // The answer that raised the epoch may have been lost: then the member has no more than it was given.
+  // The response that bumped the epoch may have been lost. That is safe if the member owns only partitions assigned to
+  // it.
   const isRetry = memberEpoch < member.memberEpoch && memberEpoch === member.previousMemberEpoch;
   if (isRetry && owned !== null && isSubset(owned, member.assigned)) return null;
   const relation = memberEpoch > member.memberEpoch ? 'greater' : 'smaller';
@@ -310,7 +314,7 @@ function updated(member: ConsumerMember, request: ConsumerHeartbeat): MemberMeta
     rackId: request.rackId ?? member.rackId,
     clientId: request.clientId,
     clientHost: request.clientHost,
-    // In order, so that the same subscription is seen to be the same.
+    // Sorted, so that equal subscriptions compare equal.
     subscribedTopicNames:
       request.subscribedTopicNames === null
         ? member.subscribedTopicNames
@@ -378,8 +382,8 @@ function dropUnusedRegex(draft: GroupDraft, regex: string): void {
 }
 
 /**
- * Looks up what the regular expressions stand for now; true when that changed for one of them. As in Kafka the group shares what an expression stands for, and who
- * gave the word says which topics that may be.
+ * Resolves the group's regular expressions, and returns true if a result changed. As in Kafka, the result is shared by
+ * the group, and is filtered by the permissions of the member that sent this heartbeat.
  */
 function resolveRegexes(
   draft: GroupDraft,
@@ -409,7 +413,7 @@ function bumpEpochIfNeeded(draft: GroupDraft, { topics }: ConsumerGroupEnvironme
   draft.emit({ type: 'consumerGroup', groupId: group.groupId, value: { epoch: group.groupEpoch + 1, metadataHash } });
 }
 
-/** A member that leaves: epoch −1 for good, −2 for a while as a static one. */
+/** Handles a leave: epoch −1 is permanent, and −2 is a static member's temporary leave. */
 export function leaveGroup(
   group: ConsumerGroup,
   request: ConsumerHeartbeat,
@@ -431,7 +435,7 @@ export function leaveGroup(
   return { kind: 'accepted', answer, records: [currentAssignmentOf(groupId, away)] };
 }
 
-/** They left, or were not heard from: the group goes on without them. */
+/** Removes members that left or timed out. */
 export function removeMembers(
   group: ConsumerGroup,
   memberIds: readonly string[],
@@ -447,7 +451,7 @@ export function removeMembers(
   return draft.records;
 }
 
-/** Everything that is stored of the group is removed. */
+/** The tombstones for all of the group's records. */
 export function deleteRecordsOf(group: ConsumerGroup): readonly ConsumerGroupRecord[] {
   const { groupId } = group;
   const draft = new GroupDraft(group);

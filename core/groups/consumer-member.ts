@@ -1,6 +1,6 @@
 import type { AssignedPartitions } from './topic-partitions.ts';
 
-/** A member of a consumer group (KIP-848), as the group's records tell of it. Such an object never changes: a record makes a new one. */
+/** A member of a consumer group (KIP-848). It is immutable, and each record creates a new object. */
 export type MemberState = 'Stable' | 'UnrevokedPartitions' | 'UnreleasedPartitions';
 
 export interface ClassicMemberMetadata {
@@ -14,11 +14,11 @@ export interface MemberMetadata {
   readonly clientId: string;
   readonly clientHost: string;
   readonly subscribedTopicNames: readonly string[];
-  /** Empty: none. */
+  /** An empty string means no pattern. */
   readonly subscribedTopicRegex: string;
   readonly rebalanceTimeoutMs: number;
   readonly serverAssignor: string | null;
-  /** Of a member that speaks the classic protocol; null for one of this protocol. */
+  /** Set only if the member uses the classic protocol. */
   readonly classic: ClassicMemberMetadata | null;
 }
 
@@ -31,10 +31,10 @@ export interface ConsumerMember extends MemberMetadata {
   readonly pendingRevocation: AssignedPartitions;
 }
 
-/** The topics that a regular expression of a subscription stands for. */
+/** The topics that a subscribed regular expression matches. */
 export interface ResolvedRegex {
   readonly topics: ReadonlySet<string>;
-  /** Of the metadata that it was resolved against. */
+  /** The metadata version against which it was resolved. */
   readonly version: number;
   readonly timestampMs: number;
 }

@@ -9,13 +9,13 @@ const NO_EPOCH = -1;
 export interface Committer {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
-  /** Its epoch; −1 of one that is no member. */
+  /** The member epoch, or −1 for a client that is not a member. */
   readonly generationId: number;
 }
 
 /**
- * NONE, or why a commit to a consumer group is refused. The member's epoch must be the newest; an older one is good enough for partitions that the member
- * has had ever since, so that a commit does not fail because a heartbeat overtook it (KIP-1251).
+ * Validates an offset commit, and returns NONE or an error. An older member epoch is accepted for partitions that the
+ * member has owned since then, so that a commit does not fail when a heartbeat overtakes it (KIP-1251).
  */
 export function validateConsumerCommit(
   group: ConsumerGroup,
@@ -40,7 +40,10 @@ export function validateConsumerCommit(
   return ErrorCode.NONE;
 }
 
-/** The same inside a transaction: a producer that names no member is believed, and knows ILLEGAL_GENERATION only. */
+/**
+ * Validates a transactional commit. A producer that sends no member id is accepted. Epoch errors become
+ * ILLEGAL_GENERATION.
+ */
 export function validateConsumerTransactionalCommit(
   group: ConsumerGroup,
   committer: Committer,
@@ -53,7 +56,9 @@ export function validateConsumerTransactionalCommit(
   return errorCode === ErrorCode.STALE_MEMBER_EPOCH ? ErrorCode.ILLEGAL_GENERATION : errorCode;
 }
 
-/** NONE, or why a member is not told its offsets. Null and −1: whoever asks is no member. */
+/**
+ * Validates an offset fetch, and returns NONE or an error. A null id with epoch −1 is a client that is not a member.
+ */
 export function validateConsumerFetch(group: ConsumerGroup, memberId: string | null, memberEpoch: number): number {
   if (memberId === null && memberEpoch < 0) return ErrorCode.NONE;
   const member = group.members.get(memberId ?? '');

@@ -5,8 +5,8 @@ import { Writer } from '../protocol/writer.ts';
 import { listed, type TopicPartitions, type TopicsView, topicPartitionsOf } from './topic-partitions.ts';
 
 /**
- * What members of the classic protocol send each other as opaque bytes, in the form that Kafka's consumers share (protocol type `consumer`): subscription and assignment,
- * each behind its version. The coordinator reads and writes it only where such members meet the consumer group protocol.
+ * The embedded `consumer` protocol: the versioned subscription and assignment that classic members exchange as opaque
+ * bytes. The coordinator needs it only for groups that migrate between the two protocols.
  */
 const VERSION_MAX = 3;
 
@@ -61,7 +61,7 @@ function read<T>(metadata: Buffer, decode: (reader: Reader, version: number) => 
   }
 }
 
-/** Null: these bytes are no subscription. */
+/** Returns null if the bytes are not a valid subscription. */
 export function parseSubscription(metadata: Buffer): ConsumerSubscription | null {
   return read(metadata, (reader, version) => {
     const { topics, rackId, ownedPartitions } = Subscription.read(reader, version);
@@ -69,7 +69,7 @@ export function parseSubscription(metadata: Buffer): ConsumerSubscription | null
   });
 }
 
-/** Null: these bytes are no assignment. Topics that are gone are left out. */
+/** Returns null if the bytes are not a valid assignment. Deleted topics are omitted. */
 export function parseAssignment(assignment: Buffer, topics: TopicsView): TopicPartitions | null {
   if (assignment.length === 0) return new Map();
   return read(assignment, (reader, version) => idsOf(Assignment.read(reader, version).assignedPartitions, topics));

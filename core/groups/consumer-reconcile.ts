@@ -8,23 +8,23 @@ import {
 } from './topic-partitions.ts';
 
 /**
- * One step of a member from what it has to what it should have (KIP-848, "reconciliation").
+ * Reconciliation moves a member one step from its current assignment toward its target (KIP-848).
  *
- *     Stable ── newer target: must give up partitions ──► UnrevokedPartitions ── member no longer names them as its own ──┐
- *       ▲  │                                                                                                             │
- *       │  └── newer target: nothing to give up ──► assigned what is free ◄─────────────────────────────────────────────┘
- *       │                                              │ some still have another owner
- *       └────────── all were released ──────── UnreleasedPartitions
+ * | state | meaning | left when |
+ * |---|---|---|
+ * | Stable | The member has its target. | there is a newer target |
+ * | UnrevokedPartitions | It must revoke partitions. | its heartbeat no longer lists them |
+ * | UnreleasedPartitions | Some of its target still has another owner. | all are released |
  *
- * Invariant: a partition is given only while nobody has it, and a member that is asked to give up partitions is not given any. The member's epoch rises to
- * the target's only when it has given up everything that the target takes from it.
+ * Invariants: a partition is assigned only while it has no owner. A member that is revoking gets no new partitions. A
+ * member's epoch advances to the target's only after it has revoked everything that the target removes.
  */
 export function reconcile(
   group: ConsumerGroup,
   member: ConsumerMember,
-  /** What the member says that it has; null: as in its last request. */
+  /** The partitions that the member reports as owned. Null means unchanged. */
   owned: TopicPartitions | null,
-  /** Its subscription is another one since its last heartbeat. */
+  /** The subscription has changed since the member's last heartbeat. */
   hasSubscriptionChanged: boolean,
   /** Ids of the topics that the member subscribes to. */
   subscribedTopicIds: ReadonlySet<string>,
@@ -81,7 +81,7 @@ function next(
   let isWaiting = false;
   for (const [topicId, partition] of partitionsOf(target)) {
     if (hasPartition(member.assigned, topicId, partition)) continue;
-    // Also what this member itself was still to give up: it is free from its next heartbeat on.
+    // This includes partitions that the member itself was revoking. They become free at its next heartbeat.
     if (group.ownerOf(topicId, partition) === undefined) put(assigned, topicId, partition, group.assignmentEpoch);
     else isWaiting = true;
   }
@@ -94,7 +94,7 @@ function next(
   };
 }
 
-/** The member's epoch moves; the one before it is kept, for an answer that gets lost. */
+/** Advances the member epoch, and keeps the previous one in case the response is lost. */
 function epochs(
   member: ConsumerMember,
   memberEpoch: number,
@@ -102,7 +102,7 @@ function epochs(
   return { memberEpoch, previousMemberEpoch: member.memberEpoch };
 }
 
-/** Topics that the member no longer subscribes to are taken from it at once, before there is a new target. */
+/** Unsubscribed topics are revoked immediately, without waiting for a new target. */
 function withoutUnsubscribed(
   member: ConsumerMember,
   owned: TopicPartitions | null,

@@ -2,15 +2,15 @@ import { ErrorCode } from '../protocol/errors.ts';
 import type { CoordinatorRecord } from './records.ts';
 
 /**
- * A partition of an internal topic as its coordinator sees it, for as long as this broker leads it in one leader epoch.
+ * A coordinator's view of an internal topic partition, valid for one leader epoch.
  *
  * Invariants:
- * - An append is refused at once, and then nothing happened; or it is taken, and then it fails only together with the leadership: whoever decided on
- *   it may go on deciding, because when it is lost everything decided after it is lost too, and the coordinator with it.
- * - What was appended in one leader epoch is never acknowledged in another one.
+ * - An append is either rejected immediately with no effect, or accepted. An accepted append fails only if leadership
+ *   is lost, and then so do all later ones. The coordinator can therefore build on uncommitted state.
+ * - An append from one leader epoch is never acknowledged in another.
  */
 export interface CoordinatorLog extends LedLog {
-  /** Appends the records as one batch. Without records it waits for what was appended before. */
+  /** Appends the records as one batch. With no records, it waits for the earlier appends. */
   append(records: readonly CoordinatorRecord[], transaction?: TransactionalProducer): Append;
   /** The committed records, oldest first. `producerId` is null for those outside a transaction. */
   readAll(
@@ -19,28 +19,34 @@ export interface CoordinatorLog extends LedLog {
   ): void;
 }
 
-/** What the logs of all coordinators have. */
+/** The methods that all coordinator logs share. */
 export interface LedLog {
   /** NONE as long as this broker leads the partition in the epoch that the log was opened in, else NOT_COORDINATOR. */
   readonly problem: number;
-  /** Calls back once everything is committed that stood in the log when it was opened; at once where that is so. Not after the end of the leadership. */
+  /**
+   * Calls back once everything that was in the log when it was opened is committed, possibly immediately. Never calls
+   * back after leadership is lost.
+   */
   whenCommitted(then: () => void): void;
-  /** Nothing is appended any more; whoever waits is told NOT_COORDINATOR. */
+  /** Rejects further appends, and fails pending ones with NOT_COORDINATOR. */
   close(): void;
 }
 
-/** In whose transaction records are written. */
+/** The producer in whose transaction the records are written. */
 export interface TransactionalProducer {
   readonly producerId: number;
   readonly producerEpoch: number;
 }
 
 export interface Append {
-  /** NONE: it was taken. Otherwise a Kafka error code, and nothing happened; both promises have it too. */
+  /** NONE if the append was accepted. Otherwise an error code, with which both promises also resolve. */
   readonly refused: number;
   /** NONE once the records are committed, or NOT_COORDINATOR when the leadership ended first. Resolves in the order of the appends. Never rejects. */
   readonly committed: Promise<number>;
-  /** The same for whoever waits; COORDINATOR_NOT_AVAILABLE when it takes too long, which says nothing about the records. Never before `committed`'s NONE. */
+  /**
+   * Like `committed`, but resolves with COORDINATOR_NOT_AVAILABLE on timeout, when the outcome is unknown. Never
+   * resolves with NONE before `committed`.
+   */
   readonly answer: Promise<number>;
 }
 

@@ -2,16 +2,15 @@ import { ErrorCode } from '../protocol/errors.ts';
 import type { LedLog } from './coordinator-log.ts';
 
 /**
- * The partitions of an internal topic that this broker coordinates: each has a shard from the election of this broker until its end, a new one for each
- * leader epoch.
+ * The internal topic partitions that this broker coordinates. Each gets a new shard for every leader epoch.
  *
- * Invariants: a shard is loaded from a log that is committed to its end, so it never tells what a later leader may not know; after `resigned`, and as soon
- * as its log says that the leadership is over, nobody gets at it.
+ * Invariants: a shard loads only after its log is fully committed, so it never exposes state that a later leader could
+ * lack. It is unreachable after `resigned`, or once its log reports lost leadership.
  */
 export interface Shard {
   /** Builds the state from the log. */
   load(): void;
-  /** Nothing that it still does has an effect; who is parked is told NOT_COORDINATOR. */
+  /** Cancels all pending work. Parked requests get NOT_COORDINATOR. */
   close(): void;
 }
 
@@ -29,7 +28,7 @@ export class CoordinatorShards<S extends Shard> {
     this.onProblem = onProblem;
   }
 
-  /** This broker leads the partition. Once more in the same epoch, or in an older one, changes nothing. */
+  /** Called when this broker becomes leader of the partition. Ignored for the same or an older epoch. */
   elected<L extends LedLog>(partition: number, leaderEpoch: number, openLog: () => L, make: (log: L) => S): void {
     const before = this.held.get(partition);
     if (before !== undefined && before.leaderEpoch >= leaderEpoch) return;
@@ -66,7 +65,7 @@ export class CoordinatorShards<S extends Shard> {
     return held.shard ?? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
   }
 
-  /** Those that are loaded, by partition. */
+  /** The loaded shards in partition order. */
   loaded(): S[] {
     const found: S[] = [];
     for (const { shard, log } of this.held.values()) {

@@ -1,4 +1,4 @@
-/** What can be set for one group (resource type GROUP of the config APIs), as the coordinators read it: the group's own value, or the broker's. */
+/** The effective config of one group: its overrides, or else the broker's values. */
 export interface GroupConfig {
   readonly consumerSessionTimeoutMs: number;
   readonly consumerHeartbeatIntervalMs: number;
@@ -7,11 +7,11 @@ export interface GroupConfig {
   readonly shareHeartbeatIntervalMs: number;
   readonly shareAssignmentIntervalMs: number;
   readonly shareRecordLockDurationMs: number;
-  /** How often a record is delivered before it is archived. */
+  /** The number of deliveries after which a record is archived. */
   readonly shareDeliveryCountLimit: number;
-  /** Records in flight of one share partition. */
+  /** The most in-flight records per share partition. */
   readonly sharePartitionMaxRecordLocks: number;
-  /** Where a share partition without a start offset begins. */
+  /** Where a share partition without a start offset starts. */
   readonly shareAutoOffsetReset: ShareAutoOffsetReset;
   readonly shareIsolationLevel: 'read_uncommitted' | 'read_committed';
   readonly shareRenewAcknowledgeEnable: boolean;
@@ -20,8 +20,8 @@ export interface GroupConfig {
 export type ShareAutoOffsetReset =
   | { readonly kind: 'earliest' }
   | { readonly kind: 'latest' }
-  /** At the first record that is not older. */
+  /** Start at the first record that is at most this old. */
   | { readonly kind: 'byDuration'; readonly durationMs: number };
 
-/** Of the group as it is set now. */
+/** Returns a group's current config. */
 export type GroupConfigLookup = (groupId: string) => GroupConfig;

@@ -26,14 +26,14 @@ import type { ShareStateKeeper } from './share-state-keeper.ts';
 import type { TopicsView } from './topic-partitions.ts';
 
 /**
- * The group coordinator of one broker: finds the shard of a group, checks what holds for every group, and asks the pure functions.
- * The handlers of `broker/` translate between the versions of the wire and these calls.
+ * A broker's group coordinator. It finds a group's shard, applies the common validation, and calls the pure transition
+ * functions. The handlers in `broker/` adapt the API versions to these calls.
  *
- * A group lives in partition `hash(group id) mod partitions` of `__consumer_offsets`, with Java's string hash, as Kafka places it.
- * Bytes that are handed in are copied where they are kept: the caller's frame may be reused.
+ * As in Kafka, a group is stored in partition `hash(group id) mod partitions` of `__consumer_offsets`, using Java's
+ * string hash. Retained bytes are copied, because the caller's frame may be reused.
  */
 export interface GroupCoordinatorConfig extends RebalanceLimits {
-  /** How many partitions `__consumer_offsets` has, or is to have (offsets.topic.num.partitions). */
+  /** The actual partition count of `__consumer_offsets`, or offsets.topic.num.partitions before it exists. */
   readonly offsetsPartitions: () => number;
   /** offset.metadata.max.bytes */
   readonly offsetMetadataLengthMax: number;
@@ -41,7 +41,7 @@ export interface GroupCoordinatorConfig extends RebalanceLimits {
   readonly offsetsRetentionMs: number;
   /** offsets.retention.check.interval.ms */
   readonly offsetsRetentionCheckIntervalMs: number;
-  /** Of the groups of the consumer protocol; times are those of groups that set none of their own. */
+  /** The limits of consumer groups (KIP-848). The times are defaults that group configs can override. */
   readonly consumer: ConsumerGroupLimits;
   readonly share: ShareGroupLimits;
 }
@@ -76,7 +76,7 @@ export interface GroupListing {
   readonly type: GroupKind;
 }
 
-/** By Java's String.hashCode, without its sign as Kafka's Utils.abs takes it away: −2^31, which has no counterpart, becomes 0. */
+/** Uses Java's String.hashCode and Kafka's Utils.abs, which maps −2^31 to 0. */
 export function groupPartition(groupId: string, partitions: number): number {
   let hash = 0;
   for (let i = 0; i < groupId.length; i++) hash = (Math.imul(hash, 31) + groupId.charCodeAt(i)) | 0;
@@ -103,7 +103,7 @@ export class GroupCoordinator {
     readonly config: GroupCoordinatorConfig;
     readonly topics: TopicsView;
     readonly configOf: GroupConfigLookup;
-    /** Who keeps the states of share partitions. */
+    /** The store of share partition state. */
     readonly shareStates: ShareStateKeeper;
     readonly onProblem?: (message: string) => void;
   }) {
@@ -121,7 +121,7 @@ export class GroupCoordinator {
     this.armExpiry();
   }
 
-  /** This broker leads the partition: its groups are loaded, and served from then on. Once more in the same epoch changes nothing. */
+  /** Called when this broker becomes leader of the partition. Loads its groups. Ignored for the same epoch. */
   elected(partition: number, leaderEpoch: number, openLog: () => CoordinatorLog): void {
     const { config, clock, topics, configOf, shareStates } = this;
     const { consumer, share } = config;
@@ -133,7 +133,7 @@ export class GroupCoordinator {
     );
   }
 
-  /** It does not lead it any more: whoever is parked is told NOT_COORDINATOR. */
+  /** Called when this broker loses leadership. Parked requests get NOT_COORDINATOR. */
   resigned(partition: number): void {
     this.shards.resigned(partition);
   }
@@ -148,7 +148,7 @@ export class GroupCoordinator {
     return groupPartition(groupId, this.config.offsetsPartitions());
   }
 
-  /** NOT_COORDINATOR, or COORDINATOR_LOAD_IN_PROGRESS, where there is none. */
+  /** Returns the shard, NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS. */
   private shardOf(groupId: string): GroupShard | number {
     return this.shards.find(this.partitionOf(groupId));
   }
@@ -227,7 +227,7 @@ export class GroupCoordinator {
   heartbeat(groupId: string, member: MemberIdentity): number {
     if (groupId === '') return ErrorCode.INVALID_GROUP_ID;
     const shard = this.shardOf(groupId);
-    // As in Kafka: while the group is loaded its members are believed, so that they do not leave it.
+    // As in Kafka, heartbeats succeed while the group is loading, so that members do not leave it.
     if (shard === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) return ErrorCode.NONE;
     if (typeof shard === 'number') return shard;
     if (shard.consumers.groups.has(groupId)) return shard.consumers.heartbeatAsClassic(groupId, member);
@@ -251,7 +251,7 @@ export class GroupCoordinator {
     return { errorCode: ErrorCode.NONE, memberErrorCodes: errorCodes };
   }
 
-  /** A member of the consumer protocol joins, is there, or leaves (KIP-848). */
+  /** Handles a join, heartbeat or leave in the consumer protocol (KIP-848). */
   consumerGroupHeartbeat(
     groupId: string,
     request: ConsumerHeartbeat,
@@ -289,7 +289,7 @@ export class GroupCoordinator {
     return failedDescription(groupId, ErrorCode.GROUP_ID_NOT_FOUND, errorMessage);
   }
 
-  /** Topics came, went or grew: consumer groups look at theirs with the next heartbeat. */
+  /** Called when topics are created, deleted or expanded. Groups refresh their metadata at the next heartbeat. */
   metadataChanged(): void {
     for (const { consumers, shares } of this.shards.loaded()) {
       consumers.metadataChanged();
@@ -297,10 +297,10 @@ export class GroupCoordinator {
     }
   }
 
-  /** A transaction marker stands in the partition of `__consumer_offsets`. */
+  /** Applies a transaction marker that was written to a `__consumer_offsets` partition. */
   endTransaction(partition: number, producerId: number, isCommit: boolean): void {
     const shard = this.shards.find(partition);
-    // One that is loading finds the marker in its log.
+    // A loading shard reads the marker from its log.
     if (typeof shard !== 'number') shard.endTransaction(producerId, isCommit);
   }
 
@@ -309,7 +309,7 @@ export class GroupCoordinator {
     return typeof shard === 'number' ? shard : shard.deleteGroup(groupId);
   }
 
-  /** The topic is gone: so are the offsets committed for it, and its share partitions. */
+  /** Deletes the committed offsets and share partitions of a deleted topic. */
   async topicDeleted(topic: string, topicId: string): Promise<void> {
     for (const shard of this.shards.loaded()) {
       await shard.shares.topicDeleted(topicId);
@@ -362,7 +362,7 @@ export class GroupCoordinator {
     };
   }
 
-  /** COORDINATOR_LOAD_IN_PROGRESS while some of them are not known yet. */
+  /** Returns COORDINATOR_LOAD_IN_PROGRESS while any shard is loading. */
   listGroups(): { readonly errorCode: number; readonly groups: readonly GroupListing[] } {
     if (this.shards.isLoading) return { errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, groups: [] };
     const listings: GroupListing[] = [];
@@ -390,7 +390,7 @@ export class GroupCoordinator {
 function joinResultOf(outcome: ClassicJoinOutcome): JoinResult {
   if (outcome.kind === 'refused') return failedJoin(outcome.errorCode, outcome.memberId);
   const { memberId, generationId, protocolName } = outcome;
-  // Nobody leads: the coordinator assigns.
+  // There is no group leader, because the coordinator computes the assignment.
   const none = { leader: '', skipAssignment: false, members: [] };
   return { errorCode: ErrorCode.NONE, memberId, generationId, protocolType: 'consumer', protocolName, ...none };
 }

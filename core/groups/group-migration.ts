@@ -8,10 +8,12 @@ import { metadataHashOf } from './target-assignment.ts';
 import { NO_PARTITIONS, type TopicsView } from './topic-partitions.ts';
 
 /**
- * A group that changes its protocol while its members work on (KIP-848, "online migration"): members and what they have stay, the generation
- * becomes the epoch and the other way round. Pure.
+ * Online migration between the classic and consumer protocols (KIP-848). Members keep their assignments, and the
+ * generation and group epoch convert into each other. Pure.
  */
-/** The records that make a consumer group of a classic one; null: its members are no consumers, or what they say cannot be read. */
+/**
+ * The records that upgrade a classic group. Null if its members are not consumers or their metadata cannot be parsed.
+ */
 export function upgraded(
   classic: ClassicGroup,
   empty: ConsumerGroup,
@@ -64,8 +66,8 @@ export function upgraded(
 }
 
 /**
- * The classic group that takes over when the last members of the consumer protocol go; null: not all that stay speak the classic one. Its generation is the
- * group's epoch as it stands, so that who stays is asked to rejoin and not thrown out.
+ * The classic group that results when the last consumer protocol members leave. Null if a remaining member is not
+ * classic. Its generation is the current group epoch, so remaining members rejoin instead of being fenced.
  */
 export function downgraded(
   group: ConsumerGroup,

@@ -27,7 +27,7 @@ import type { TopicsView } from './topic-partitions.ts';
 
 export type GroupKind = 'classic' | 'consumer' | 'share';
 
-/** What a shard is told, beside its log. */
+/** The dependencies of a shard, besides its log. */
 export interface GroupShardParts {
   readonly clock: Clock;
   readonly classic: RebalanceLimits;
@@ -54,11 +54,13 @@ export interface OffsetCommitment {
 }
 
 /**
- * The groups of one partition of `__consumer_offsets`: their state in memory, and the shell that carries out what the pure functions of
- * `classic-rebalance.ts` say: answers at once, records through the log, deadlines by the clock.
+ * The groups of one `__consumer_offsets` partition. It holds their state and executes the effects of
+ * `classic-rebalance.ts`: responses, log appends and timers.
  *
- * Invariant: an offset is visible only after the record that holds it is committed; what the log refuses changes nothing; after `close` nothing that is still
- * under way has an effect; a group id is a classic group's, or a consumer group's (`consumers`), or a share group's (`shares`).
+ * Invariants:
+ * - An offset is visible only after its record is committed, and a rejected append changes nothing.
+ * - Pending work has no effect after `close`.
+ * - A group id belongs to one kind of group: classic, consumer (`consumers`) or share (`shares`).
  */
 export class GroupShard {
   readonly groups = new Map<string, ClassicGroup>();
@@ -96,7 +98,7 @@ export class GroupShard {
     });
   }
 
-  /** What is set for the group goes before what is set for all. */
+  /** Group configs override the broker's defaults. */
   private consumerLimitsOf(groupId: string): ConsumerGroupLimits {
     const { consumerSessionTimeoutMs, consumerHeartbeatIntervalMs, consumerAssignmentIntervalMs } =
       this.parts.configOf(groupId);
@@ -108,7 +110,7 @@ export class GroupShard {
     };
   }
 
-  /** Null: there is no such group. One that only has offsets is a classic one. */
+  /** Null if the group does not exist. A group that has only offsets is classic. */
   kindOf(groupId: string): GroupKind | null {
     if (this.consumers.groups.has(groupId)) return 'consumer';
     if (this.shares.groups.has(groupId)) return 'share';
@@ -139,7 +141,7 @@ export class GroupShard {
       }
     };
     this.log.readAll(visit, (producerId, isCommit) => this.endTransaction(producerId, isCommit));
-    // Who only commits has offsets and no metadata record; it is a group all the same.
+    // A consumer that only commits has offsets but no metadata record. It still counts as a group.
     for (const groupId of this.offsets.groupIds()) this.groupOfOffsets(groupId);
     for (const group of this.groups.values()) this.arm(group);
     this.consumers.restored();
@@ -153,13 +155,13 @@ export class GroupShard {
     if (ofShares !== null) this.shares.restore(ofShares);
   }
 
-  /** Offsets make a classic group, unless a group of another kind has the id. */
+  /** Creates a classic group for committed offsets, unless another kind of group has the id. */
   private groupOfOffsets(groupId: string): void {
     const kind = this.kindOf(groupId);
     if (kind === null || kind === 'classic') this.getOrCreate(groupId);
   }
 
-  /** The shard moves away or the broker stops: nothing fires any more, and whoever is parked is told to look for the coordinator. */
+  /** Cancels all timers, and fails parked requests with NOT_COORDINATOR. */
   close(): void {
     this.closed = true;
     this.consumers.close();
@@ -185,7 +187,7 @@ export class GroupShard {
     return group;
   }
 
-  /** Does what a transition decided. */
+  /** Executes the effects of a transition. */
   carryOut(group: ClassicGroup, { replies, store }: Effects): void {
     for (const reply of replies) reply();
     if (store !== null) {
@@ -201,7 +203,7 @@ export class GroupShard {
   arm(group: ClassicGroup): void {
     const armed = this.timers.get(group.groupId);
     const deadline = this.closed || this.groups.get(group.groupId) !== group ? null : nextDeadline(group);
-    // A timer that fires early looks again: heartbeats move deadlines away all the time and leave the timer alone.
+    // An early timer just rechecks. Heartbeats postpone deadlines constantly, and do not reset the timer.
     if (armed !== undefined && deadline !== null && armed.at <= deadline) return;
     armed?.timer.cancel();
     this.timers.delete(group.groupId);
@@ -237,7 +239,7 @@ export class GroupShard {
       for (const { topic, partition, value, order } of ordered) {
         this.offsets.apply(groupId, topic, partition, value, order);
       }
-      // It may have been ended meanwhile.
+      // The group may have been deleted in the meantime.
       if (this.offsets.has(groupId)) this.groupOfOffsets(groupId);
     });
   }
@@ -251,7 +253,10 @@ export class GroupShard {
     }));
   }
 
-  /** Stores offsets inside a transaction: they show when its commit marker stands in this partition. Readers that want stable offsets wait from now on. */
+  /**
+   * Stores transactional offsets, which become visible with the commit marker. Fetches of stable offsets wait until
+   * then.
+   */
   commitTransactionalOffsets(
     groupId: string,
     commits: readonly OffsetCommitment[],
@@ -268,12 +273,12 @@ export class GroupShard {
     return append.answer;
   }
 
-  /** A marker stands in the log. */
+  /** Applies a transaction marker. */
   endTransaction(producerId: number, isCommit: boolean): void {
     for (const groupId of this.offsets.endTransaction(producerId, isCommit)) this.groupOfOffsets(groupId);
   }
 
-  /** Writes tombstones for these offsets, then forgets them. */
+  /** Writes tombstones for these offsets, then removes them from memory. */
   removeOffsets(
     groupId: string,
     gone: readonly { readonly topic: string; readonly partition: number }[],
@@ -287,7 +292,7 @@ export class GroupShard {
     return gone.map(({ topic, partition }) => offsetRecord(groupId, topic, partition, null));
   }
 
-  /** Ends an empty group and its offsets. */
+  /** Deletes an empty group and its offsets. */
   deleteGroup(groupId: string): Promise<number> {
     const refuse = (errorCode: number): Promise<number> => Promise.resolve(errorCode);
     if (this.consumers.groups.has(groupId)) return this.deleteConsumerGroup(groupId);
@@ -310,7 +315,10 @@ export class GroupShard {
     return this.deleteWithOffsets(groupId, records, () => this.consumers.removed(groupId));
   }
 
-  /** The group is gone when the log has taken that: whoever comes with its id then makes another group, whose records come after. */
+  /**
+   * The group is removed as soon as the tombstones are appended. A later request creates a new group, whose records
+   * follow them.
+   */
   private deleteWithOffsets(groupId: string, records: readonly CoordinatorRecord[], taken: () => void) {
     const gone = [...this.offsets.offsetsOf(groupId)].map((each) => ({ ...each, value: null }));
     const tombstones = [...this.tombstonesOf(groupId, gone), ...records];
@@ -321,8 +329,8 @@ export class GroupShard {
   }
 
   /**
-   * Ends an empty consumer group, so that a classic group may have its id; its offsets stay. NONE, NON_EMPTY_GROUP, or why that cannot be stored.
-   * What is appended after this call comes after the records that end it.
+   * Deletes an empty consumer group, but not its offsets, so that a classic group can reuse the id. Returns NONE,
+   * NON_EMPTY_GROUP or a log error. Later appends follow the tombstones.
    */
   releaseConsumerGroup(groupId: string): number {
     const { errorCode, records } = this.consumers.toRelease(groupId);
@@ -332,14 +340,17 @@ export class GroupShard {
     return refused;
   }
 
-  /** Whether a consumer group may have the id: no classic group has it, or an empty one. */
+  /** Whether a consumer group can use the id: it has no classic group, or an empty one. */
   isFreeForConsumers(groupId: string): boolean {
     if (this.shares.groups.has(groupId)) return false;
     const group = this.groups.get(groupId);
     return group === undefined || (group.state === 'Empty' && group.pendingMembers.size === 0);
   }
 
-  /** Deletes the empty classic group in favour of a consumer group; its offsets stay. Null: there is none. */
+  /**
+   * Deletes an empty classic group, but not its offsets, so that a consumer group can reuse the id. Null if there is
+   * none.
+   */
   releaseClassicGroup(groupId: string): ReplacedGroup | null {
     const group = this.groups.get(groupId);
     if (group === undefined) return null;
@@ -352,7 +363,10 @@ export class GroupShard {
     };
   }
 
-  /** A classic group of consumers becomes a consumer group, as it is, since a member of that protocol wants to join. GROUP_ID_NOT_FOUND: it may or can not. */
+  /**
+   * Upgrades a classic group when a consumer protocol member joins. Returns GROUP_ID_NOT_FOUND if that is not allowed
+   * or not possible.
+   */
   upgrade(groupId: string): number {
     const { consumer: limits, topics } = this.parts;
     const group = this.groups.get(groupId);
@@ -376,7 +390,10 @@ export class GroupShard {
     return this.consumers.adopt(groupId, records, { records: [groupRecord(groupId, null)], taken }).refused;
   }
 
-  /** A consumer group that only classic members stay in becomes a classic group; they join it anew. Null: it does not. */
+  /**
+   * Downgrades a consumer group in which only classic members remain, and makes them rejoin. Null if it is not
+   * downgraded.
+   */
   private downgrade(consumers: ConsumerGroup, leaving: readonly string[]): Append | null {
     const { consumer: limits, topics } = this.parts;
     const { groupId } = consumers;
@@ -396,7 +413,7 @@ export class GroupShard {
     return append;
   }
 
-  /** Of a consumer group, offsets count from their commits; those of topics that are subscribed to stay. */
+  /** A consumer group's offsets expire by commit time. Offsets of subscribed topics are kept. */
   private async expireConsumerGroup(groupId: string, wallNow: number, retentionMs: number): Promise<void> {
     const group = this.consumers.groups.get(groupId)!;
     const subscribed = group.subscribedTopics();
@@ -430,7 +447,7 @@ export class GroupShard {
   }
 }
 
-/** What is to happen once the records are committed happens before whoever waits for them goes on. */
+/** Runs `act` on commit, before the caller that awaits the result resumes. */
 function whenCommitted({ committed, answer }: Append, act: () => void): Promise<number> {
   void committed.then((errorCode) => {
     if (errorCode === ErrorCode.NONE) act();

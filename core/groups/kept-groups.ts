@@ -4,10 +4,11 @@ import type { Append } from './coordinator-log.ts';
 import type { CoordinatorRecord } from './records.ts';
 
 /**
- * The groups of one kind in a shard whose state is made of records: how they are stored, when something is due for them, and which metadata they have looked at.
+ * Stores the record-based groups of one kind (consumer or share) in a shard, with their timers and metadata versions.
  *
- * Invariant: a group changes when the log has taken the records, in their order, so that the next request is decided on them; nobody is told before they
- * are committed. What the log refuses changes nothing; what it took is lost only with the leadership, and the shard with it.
+ * Invariant: a group changes as soon as its records are appended, so the next request builds on them. No response is
+ * sent before they are committed. A rejected append changes nothing. An accepted one is lost only with leadership,
+ * which also discards the shard.
  */
 export interface KeptGroup<R> {
   readonly groupId: string;
@@ -18,16 +19,16 @@ export interface KeptGroupsParts<R> {
   readonly clock: Clock;
   append(records: readonly CoordinatorRecord[]): Append;
   encode(record: R): CoordinatorRecord;
-  /** Monotonic ms at which something is due for the group; Infinity: nothing is. */
+  /** The group's next deadline in monotonic ms, or Infinity. */
   nextDeadline(groupId: string): number;
-  /** Something is due. A Kafka error code when it could not be stored: it is tried again a little later. */
+  /** Handles expired deadlines. If it returns an error code, it is retried shortly. */
   tick(groupId: string): number;
 }
 
 /** An empty group of another kind whose id the new group takes: the records that delete it are stored in the same batch, before those of the new one. */
 export interface ReplacedGroup {
   readonly records: readonly CoordinatorRecord[];
-  /** The log has taken them. */
+  /** Called once the records are appended. */
   taken(): void;
 }
 
@@ -37,9 +38,9 @@ export class KeptGroups<G extends KeptGroup<R>, R> {
   readonly all = new Map<string, G>();
   private readonly parts: KeptGroupsParts<R>;
   private readonly timers = new Map<string, { readonly at: number; readonly timer: Timer }>();
-  /** At which metadata the group last looked at its topics. */
+  /** The metadata version that each group last checked. */
   private readonly looked = new Map<string, number>();
-  /** Until when what is due waits, because it could not be stored. */
+  /** When to retry a tick whose records could not be stored. */
   private readonly retries = new Map<string, number>();
   metadataVersion = 1;
   isClosed = false;
@@ -66,14 +67,14 @@ export class KeptGroups<G extends KeptGroup<R>, R> {
     this.looked.set(groupId, this.metadataVersion);
   }
 
-  /** False for a group that was deleted, or whose shard has moved away, while somebody waited. */
+  /** False if the group was deleted, or its shard closed, during an await. */
   isCurrent(group: G): boolean {
     return !this.isClosed && this.all.get(group.groupId) === group;
   }
 
   /**
-   * Stores and replays the records of a group, which is made by them if it is new. Without records it waits for those of the shard that are under way: an answer
-   * may follow from them.
+   * Appends and replays a group's records, creating the group if it is new. With no records, it waits for the shard's
+   * pending appends, on which the response may depend.
    */
   store(group: G, records: readonly R[], replaced: ReplacedGroup | null = null): Append {
     const append = this.parts.append([...(replaced?.records ?? []), ...records.map((each) => this.parts.encode(each))]);
@@ -86,7 +87,7 @@ export class KeptGroups<G extends KeptGroup<R>, R> {
     return append;
   }
 
-  /** Stores records that end the group, and it is gone from memory. */
+  /** Appends the group's tombstones and removes it from memory. */
   remove(group: G, records: readonly CoordinatorRecord[]): Append {
     const append = this.parts.append(records);
     if (append.refused === ErrorCode.NONE) this.forget(group.groupId);
@@ -105,7 +106,7 @@ export class KeptGroups<G extends KeptGroup<R>, R> {
   arm(groupId: string): void {
     const armed = this.timers.get(groupId);
     const next = Math.max(this.parts.nextDeadline(groupId), this.retries.get(groupId) ?? 0);
-    // A timer that fires early looks again: heartbeats move deadlines away all the time and leave the timer alone.
+    // An early timer just rechecks. Heartbeats postpone deadlines constantly, and do not reset the timer.
     if (this.isClosed || (armed !== undefined && armed.at <= next)) return;
     armed?.timer.cancel();
     this.timers.delete(groupId);

@@ -13,8 +13,8 @@ import type { CommittedOffset } from './records.ts';
 import type { TopicsView } from './topic-partitions.ts';
 
 /**
- * The calls that handlers make on committed offsets, whichever kind of group has them: finds the shard, asks whether the group allows it. Share groups have
- * no committed offsets: to commit is refused, to ask finds nothing.
+ * Commits, fetches and deletes offsets for any kind of group. Share groups have no committed offsets, so commits are
+ * rejected and fetches find nothing.
  */
 export interface MemberIdentity {
   readonly memberId: string;
@@ -42,7 +42,7 @@ const NO_OFFSETS: OffsetView = { get: () => undefined, isUnstable: () => false, 
 export class OffsetCalls {
   private readonly clock: Clock;
   private readonly topics: TopicsView;
-  /** offset.metadata.max.bytes, which Kafka holds against characters, of UTF-16. */
+  /** offset.metadata.max.bytes. As in Kafka, it is compared with the length in UTF-16 characters. */
   private readonly metadataLengthMax: number;
   private readonly shardOf: (groupId: string) => GroupShard | number;
 
@@ -58,7 +58,7 @@ export class OffsetCalls {
     this.shardOf = parts.shardOf;
   }
 
-  /** NONE, or why a commit is refused. The group exists afterwards. */
+  /** Returns NONE or an error. On success the group exists. */
   private validateCommit(
     shard: GroupShard,
     groupId: string,
@@ -95,8 +95,8 @@ export class OffsetCalls {
   }
 
   /**
-   * Commits offsets. Resolves with a code for the whole request (NONE, or a member or coordinator error) and one for each offset.
-   * `apiVersion` decides how a missing group is told (v9+: GROUP_ID_NOT_FOUND, before: ILLEGAL_GENERATION).
+   * Commits offsets. Resolves with a top-level error code and one per offset. An unknown group gets GROUP_ID_NOT_FOUND
+   * from v9, and ILLEGAL_GENERATION before.
    */
   async commit(
     groupId: string,
@@ -121,7 +121,9 @@ export class OffsetCalls {
     };
   }
 
-  /** The same inside a producer's transaction (KIP-98, KIP-447). Whoever calls has made sure that the partition of the group is in it. */
+  /**
+   * Commits offsets in a transaction (KIP-98, KIP-447). The caller has verified that it includes the group's partition.
+   */
   async commitTransactional(
     groupId: string,
     member: MemberIdentity,
@@ -140,7 +142,10 @@ export class OffsetCalls {
     return tooLarge.map((large) => (large ? ErrorCode.OFFSET_METADATA_TOO_LARGE : errorCode));
   }
 
-  /** The committed offset, or undefined when there is none. Errors: NOT_COORDINATOR; to a member of the consumer protocol also that it is unknown or its epoch old. */
+  /**
+   * Looks up committed offsets. Fails with a coordinator error or, for a consumer protocol member, an unknown member or
+   * stale epoch.
+   */
   fetch(
     groupId: string,
     member: { readonly memberId: string | null; readonly memberEpoch: number } = { memberId: null, memberEpoch: -1 },
@@ -160,7 +165,7 @@ export class OffsetCalls {
     };
   }
 
-  /** Removes single offsets (OffsetDelete); those of topics that a member subscribes to are refused with GROUP_SUBSCRIBED_TO_TOPIC. */
+  /** Handles OffsetDelete. Offsets of subscribed topics are rejected with GROUP_SUBSCRIBED_TO_TOPIC. */
   async delete(
     groupId: string,
     partitions: readonly { readonly topic: string; readonly partition: number }[],

@@ -3,13 +3,13 @@ import type { ClassicGroup } from './classic-group.ts';
 import type { CommittedOffset } from './records.ts';
 
 /**
- * The committed offsets of the groups of one coordinator partition. Only replayed records change it.
+ * The committed offsets of one coordinator partition. Only replayed records change them.
  *
- * Offsets that belong to an open transaction wait, by producer id, and are seen only when its commit marker stands (KIP-98). One that was overtaken by a
- * later commit outside the transaction is dropped then: the log's order decides, which `order` repeats: it is taken at the append.
+ * Transactional offsets are pending, by producer id, until the commit marker (KIP-98). A pending offset is dropped if a
+ * later non-transactional commit superseded it. Log order decides, and `order` records it at append time.
  *
- * Expiry (KIP-211): offsets go `retentionMs` after their group became empty, whenever they were committed; those of a group that only commits (no members ever) and of
- * topics that a stable group no longer subscribes to go `retentionMs` after their commit.
+ * Offsets expire `retentionMs` after their group became empty (KIP-211). They expire `retentionMs` after their commit
+ * if the group never had members, or no longer subscribes to the topic.
  */
 interface Stored {
   readonly value: CommittedOffset;
@@ -29,7 +29,7 @@ export class OffsetStore {
   private readonly pending = new Map<number, PendingOffset[]>();
   private order = 0;
 
-  /** The place in the log of a record that was appended just now and is applied once it is committed. */
+  /** The log order of a record that was just appended and will be applied when it is committed. */
   nextOrder(): number {
     return this.order++;
   }
@@ -69,7 +69,7 @@ export class OffsetStore {
     return this.groups.has(groupId);
   }
 
-  /** An offset committed inside the open transaction of a producer. Returns it, so that it can be taken back when its record was not stored. */
+  /** Adds an offset of an open transaction. Returns it, so that it can be removed if the append fails. */
   addPending(producerId: number, offset: Omit<PendingOffset, 'order'>): PendingOffset {
     const pending = { ...offset, order: this.order++ };
     const all = this.pending.get(producerId);
@@ -84,7 +84,7 @@ export class OffsetStore {
     else this.pending.set(producerId, kept);
   }
 
-  /** The producer's transaction has ended. Returns the groups whose offsets it brought. */
+  /** Commits or aborts the producer's pending offsets. Returns the groups whose offsets were committed. */
   endTransaction(producerId: number, isCommit: boolean): ReadonlySet<string> {
     const all = this.pending.get(producerId) ?? [];
     this.pending.delete(producerId);
@@ -108,7 +108,7 @@ export class OffsetStore {
     return false;
   }
 
-  /** The group is gone, and what transactions hold for it. */
+  /** Drops the pending offsets of a deleted group. */
   dropPending(groupId: string): void {
     for (const [producerId, all] of this.pending) {
       this.removePending(
@@ -130,7 +130,7 @@ export class OffsetStore {
     }
   }
 
-  /** The offsets of a group that are due to go. `group` is undefined for one that only commits. */
+  /** The expired offsets of a group. `group` is undefined if it only commits offsets. */
   *expired(
     groupId: string,
     group: ClassicGroup | undefined,
@@ -151,7 +151,7 @@ export class OffsetStore {
   }
 }
 
-/** NONE, or why this commit is refused. `generationId` is −1 for a client that is no member of a group. */
+/** Validates a commit, and returns NONE or an error. `generationId` is −1 for a client that is not a member. */
 export function validateCommit(
   group: ClassicGroup,
   memberId: string,
@@ -168,7 +168,7 @@ export function validateCommit(
   return group.state === 'CompletingRebalance' ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
 }
 
-/** The same for a commit inside a transaction (KIP-447): a producer that names no member is believed, whatever the group does. */
+/** Validates a transactional commit (KIP-447). A producer that sends no member id is accepted in any group state. */
 export function validateTransactionalCommit(
   group: ClassicGroup,
   memberId: string,

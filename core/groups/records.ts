@@ -3,11 +3,12 @@ import { array, bytes, int32, int64, message, string, uuid } from '../protocol/s
 import { Writer } from '../protocol/writer.ts';
 
 /**
- * The records of `__consumer_offsets`, in Kafka's format: key and value each begin with an int16, the key's naming the record type,
- * the value's its version. A null value is a tombstone. Values are written at `VALUE_VERSION` and read at any version.
+ * The offset and classic group records in `__consumer_offsets`, in Kafka's format. The key starts with an int16 record
+ * type, and the value with an int16 version. A null value is a tombstone. Values are written at `VALUE_VERSION` and
+ * read at any version.
  *
- * Types 0 and 1 are one: a committed offset (0 is a form of before 0.9). Type 2 is a classic group's metadata. Types that are unknown
- * here are left alone when a log is replayed.
+ * Types 0 (before Kafka 0.9) and 1 are committed offsets. Type 2 is classic group metadata. Replay ignores unknown
+ * types.
  */
 const OFFSET_COMMIT_TYPE = 1;
 const GROUP_METADATA_TYPE = 2;
@@ -63,7 +64,7 @@ const GroupMetadataValue = message(
 
 export interface CoordinatorRecord {
   readonly key: Buffer;
-  /** null: a tombstone. */
+  /** Null for a tombstone. */
   readonly value: Buffer | null;
 }
 
@@ -74,7 +75,7 @@ export interface CommittedOffset {
   readonly metadata: string;
   /** Wall clock, ms. */
   readonly commitTimestampMs: number;
-  /** Set by old clients that gave a retention of their own; null otherwise. */
+  /** Set only by old clients that specify their own retention time. */
   readonly expireTimestampMs: number | null;
 }
 
@@ -175,7 +176,7 @@ export function groupRecord(groupId: string, value: StoredGroup | null): Coordin
   };
 }
 
-/** Throws WireError on bytes that are no such record. */
+/** Throws WireError if the record is malformed. */
 export function decodeGroupRecord(key: Buffer, value: Buffer | null): GroupRecord {
   const keyReader = new Reader(key);
   const typeId = keyReader.int16();

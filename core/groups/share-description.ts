@@ -3,7 +3,7 @@ import type { DescribedPartitions } from './consumer-description.ts';
 import type { ShareGroup } from './share-group.ts';
 import { listed, type TopicsView } from './topic-partitions.ts';
 
-/** What ShareGroupDescribe tells of a group. */
+/** A group as described by ShareGroupDescribe. */
 export interface ShareGroupDescription {
   /** NONE, or NOT_COORDINATOR, INVALID_GROUP_ID, GROUP_ID_NOT_FOUND. */
   readonly errorCode: number;
@@ -52,7 +52,7 @@ export function describeShareGroup(group: ShareGroup, topics: TopicsView): Share
       clientHost: member.clientHost,
       subscribedTopicNames: member.subscribedTopicNames,
       assignment: {
-        // Topics that are gone have no name to tell.
+        // Deleted topics are omitted, because they have no name.
         topicPartitions: listed(member.assigned).flatMap((each) => {
           const topicName = topics.nameOf(each.topicId);
           return topicName === undefined ? [] : [{ ...each, topicName }];

@@ -14,7 +14,8 @@ import {
 } from './share-offsets.ts';
 
 /**
- * The calls that handlers make on share groups (KIP-932): finds the shard of the group, and refuses groups of another kind, which never become share groups.
+ * The coordinator's entry points for share groups (KIP-932). Groups of another kind are rejected, and never convert to
+ * share groups.
  */
 export class ShareGroupCalls {
   private readonly shardOf: (groupId: string) => GroupShard | number;
@@ -23,7 +24,7 @@ export class ShareGroupCalls {
     this.shardOf = shardOf;
   }
 
-  /** A member joins (epoch 0), is there, or leaves (−1). */
+  /** Handles a join (epoch 0), a heartbeat or a leave (epoch −1). */
   heartbeat(
     groupId: string,
     request: ShareHeartbeat,
@@ -62,7 +63,7 @@ export class ShareGroupCalls {
     return { errorCode: ErrorCode.NONE, errorMessage: null, topics: described };
   }
 
-  /** Sets start offsets of an empty group, or of a new one. */
+  /** Sets the start offsets of an empty or new group. */
   alterOffsets(groupId: string, topics: Parameters<typeof alterShareOffsets>[2]): ReturnType<typeof alterShareOffsets> {
     const refused = (errorCode: number, errorMessage?: string) =>
       Promise.resolve({ ...failureOf(errorCode, errorMessage), topics: [] });
@@ -74,7 +75,7 @@ export class ShareGroupCalls {
     return alterShareOffsets(shard.shares, groupId, topics);
   }
 
-  /** Forgets what an empty group knows of these topics. */
+  /** Deletes an empty group's state for these topics. */
   deleteOffsets(groupId: string, topicNames: readonly string[]): ReturnType<typeof deleteShareOffsets> {
     const refused = (errorCode: number, errorMessage?: string) =>
       Promise.resolve({ ...failureOf(errorCode, errorMessage), topics: [] });

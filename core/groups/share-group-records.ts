@@ -6,11 +6,14 @@ import type { ShareMember, ShareMemberMetadata, SharePartitionStates, ShareParti
 import { listed, type TopicPartitions, topicPartitionsOf } from './topic-partitions.ts';
 
 /**
- * The records of share groups in `__consumer_offsets`, in Kafka's format (types 10 to 15). A null value is a tombstone.
+ * The share group records in `__consumer_offsets`, in Kafka's format. A null value is a tombstone.
  *
- *     10  a member's metadata                           13  target of a member
- *     11  group epoch, hash of the subscribed topics    14  what a member has, and its epoch
- *     12  epoch of the target assignment                15  partitions whose state is being initialized, is initialized, is being deleted
+ *     10  member metadata
+ *     11  group epoch and metadata hash
+ *     12  target assignment epoch
+ *     13  a member's target assignment
+ *     14  a member's current assignment and epoch
+ *     15  the partitions whose state is initializing, initialized or being deleted
  */
 export type { ShareMemberMetadata } from './share-member.ts';
 
@@ -40,7 +43,7 @@ const TYPE = {
   sharePartitionStates: 15,
 } as const;
 
-/** A member of a share group has nothing to wait for. */
+/** Share group members are always stable, because they never wait for a revocation. */
 const STABLE = 0;
 
 const KEY = { versions: '0', flexible: 'none' } as const;
@@ -151,7 +154,7 @@ function writtenStates({ initializing, initialized, deleting }: SharePartitionSt
   };
 }
 
-/** Null: a record of another kind. Throws WireError on bytes that are no such record. */
+/** Returns null for other record types. Throws WireError if the record is malformed. */
 export function decodeShareGroupRecord(key: Buffer, value: Buffer | null): ShareGroupRecord | null {
   const k = new Reader(key);
   const type = k.int16();

@@ -3,22 +3,22 @@ import type { ShareMember, SharePartitionStates } from './share-member.ts';
 import { NO_PARTITIONS, type TopicPartitions } from './topic-partitions.ts';
 
 /**
- * A share group (KIP-932): its members, what each is to have (target) and has (current assignment), and how far the state of its topics' partitions is.
+ * A share group (KIP-932): its members, their target and current assignments, and which partitions have state.
  *
- *     group epoch ──── a new target is computed ───► assignment epoch ──── the member's next heartbeat ───► member epoch
+ *     group epoch ──── a new target is computed ───► assignment epoch ──── next heartbeat ───► member epoch
  *
- * A partition has many members, so nobody waits for another to give it up: a member takes its target in one step. A partition is a target only once its
- * state is initialized (`share-partition-states.ts`).
+ * Partitions are shared, so there is no revocation and a member reaches its target in one step. A partition is assigned
+ * only after its state is initialized (`share-partition-states.ts`).
  *
- * Invariant: only `replay` changes a group, and a member object never changes. How a group moves is in `share-heartbeat.ts`; deadlines are kept by the shell in
- * `share-groups.ts`, since they are not stored.
+ * Invariant: only `replay` changes a group, and member objects are immutable. Transitions are in `share-heartbeat.ts`.
+ * Deadlines are not stored, and are kept in `share-groups.ts`.
  */
 export type { ShareMember, SharePartitionStates, SharePartitions } from './share-member.ts';
 
 export const JOIN_EPOCH = 0;
 export const LEAVE_EPOCH = -1;
 const NO_EPOCH = -1;
-/** Of a group that nobody has joined yet; its target, of nothing, is of the same epoch. */
+/** The group epoch and assignment epoch of a new, empty group. */
 const FIRST_EPOCH = 1;
 
 export const NO_PARTITION_STATES: SharePartitionStates = {
@@ -45,16 +45,16 @@ export function newShareMember(memberId: string): ShareMember {
 export class ShareGroup {
   readonly groupId: string;
   groupEpoch = FIRST_EPOCH;
-  /** Over the subscribed topics, their ids and partition counts. */
+  /** A hash of the subscribed topics' ids and partition counts. */
   metadataHash = 0n;
   assignmentEpoch = FIRST_EPOCH;
-  /** Wall clock, ms, of the last target; 0: none yet. */
+  /** When the last target was computed, in wall-clock ms, or 0. */
   assignmentTimestampMs = 0;
   readonly members = new Map<string, ShareMember>();
   readonly targets = new Map<string, TopicPartitions>();
-  /** Null: no record of them was ever stored. */
+  /** Null until the first such record is stored. */
   partitionStates: SharePartitionStates | null = null;
-  /** Wall clock, ms, when they last changed: initializing that takes long is tried again. */
+  /** When `partitionStates` last changed, in wall-clock ms. A slow initialization is retried. */
   partitionStatesAtMs = 0;
 
   constructor(groupId: string) {
@@ -78,7 +78,7 @@ export class ShareGroup {
     return this.members.size === 0 ? 'Empty' : 'Stable';
   }
 
-  /** Of all members. */
+  /** The union of all members' subscriptions. */
   subscribedTopics(): Set<string> {
     const topics = new Set<string>();
     for (const member of this.members.values()) for (const topic of member.subscribedTopicNames) topics.add(topic);
@@ -121,7 +121,10 @@ export class ShareGroup {
   }
 }
 
-/** A group while one event is decided: records that are emitted are seen at once by what follows, and the group itself stays as it is. */
+/**
+ * A working copy of a group while one event is handled. Emitted records apply to the copy immediately, and the group
+ * itself is unchanged.
+ */
 export class ShareGroupDraft {
   group: ShareGroup;
   readonly records: ShareGroupRecord[] = [];

@@ -21,7 +21,7 @@ import { deletingAll, flat, initialized, initializingFailed, topicGone } from '.
 import { partitionAnswers, type ShareStateKeeper, UNINITIALIZED_OFFSET } from './share-state-keeper.ts';
 import type { TopicPartitions, TopicsView } from './topic-partitions.ts';
 
-/** What the share groups of a shard stand on. */
+/** The dependencies of a shard's share groups. */
 export interface ShareGroupsParts {
   readonly clock: Clock;
   readonly limits: ShareGroupLimits;
@@ -31,19 +31,20 @@ export interface ShareGroupsParts {
   append(records: readonly CoordinatorRecord[]): Append;
 }
 
-/** Of what was read from the log nobody is at work any more: initializing that was begun then is begun again at once. */
+/** The timestamp given to loaded state, so that interrupted initializations are retried immediately. */
 const LONG_AGO_MS = 0;
 
 /**
- * The share groups of one partition of `__consumer_offsets`: carries out what the pure functions of `share-heartbeat.ts` and `share-partition-states.ts` say.
+ * The share groups of one `__consumer_offsets` partition. It executes the decisions of `share-heartbeat.ts` and
+ * `share-partition-states.ts`, and stores them through `group-store.ts`.
  *
- * How they are stored and answered is in `kept-groups.ts`. Invariant: the keeper of states is called only after what it is asked for was stored.
+ * Invariant: the state store is called only after the intent has been stored in this log.
  */
 export class ShareGroups {
   readonly topics: TopicsView;
   readonly keeper: ShareStateKeeper;
   private readonly parts: ShareGroupsParts;
-  /** By group and member: when it is taken for dead unless it is heard from. */
+  /** The session deadlines, by group and member. */
   private readonly sessions = new Map<string, Map<string, number>>();
   private readonly kept: KeptGroups<ShareGroup, ShareGroupRecord>;
 
@@ -64,7 +65,7 @@ export class ShareGroups {
     return this.kept.all;
   }
 
-  /** While the log is read. */
+  /** Applies a record during loading. */
   restore(record: ShareGroupRecord): void {
     const { groupId, value } = record;
     if (record.type === 'shareGroup' && value === null) {
@@ -79,7 +80,7 @@ export class ShareGroups {
     group.replay(record, LONG_AGO_MS);
   }
 
-  /** After the log was read: members get a whole session to be heard from. */
+  /** Called after loading. Every member gets a full session timeout. */
   restored(): void {
     for (const group of this.groups.values()) this.startSessions(group);
   }
@@ -119,7 +120,7 @@ export class ShareGroups {
     return { errorCode, errorMessage: 'Failed to write the group update.' };
   }
 
-  /** The answer to a heartbeat does not wait for it: a later one finds the partitions. */
+  /** The heartbeat does not wait for this. A later heartbeat assigns the partitions. */
   private async initialize(
     group: ShareGroup,
     wanted: ReadonlyMap<string, SharePartitions>,
@@ -139,7 +140,7 @@ export class ShareGroups {
     return this.store(group, [initialized(group, done, this.topics)]);
   }
 
-  /** False for a group that was deleted, or whose shard has moved away, while somebody waited. */
+  /** False if the group was deleted, or its shard closed, during an await. */
   isCurrent(group: ShareGroup): boolean {
     return this.kept.isCurrent(group);
   }
@@ -157,7 +158,10 @@ export class ShareGroups {
     };
   }
 
-  /** Stores the records of a group, which is made by them if it is new. Resolves with NONE once they are committed, or with a Kafka error code. */
+  /**
+   * Stores a group's records, creating the group if it is new. Resolves with NONE once they are committed, or with an
+   * error code.
+   */
   store(group: ShareGroup, records: readonly ShareGroupRecord[]): Promise<number> {
     return this.append(group, records).answer;
   }
@@ -168,7 +172,7 @@ export class ShareGroups {
     return append;
   }
 
-  /** The empty group goes, after its states. */
+  /** Deletes an empty group, after deleting its partition state. */
   async deleteGroup(groupId: string): Promise<number> {
     const group = this.groups.get(groupId);
     if (group === undefined) return ErrorCode.GROUP_ID_NOT_FOUND;
@@ -182,7 +186,7 @@ export class ShareGroups {
       const failed = answers.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
       if (failed !== undefined) return failed.errorCode;
       if (!this.isCurrent(group)) return this.kept.isClosed ? ErrorCode.NOT_COORDINATOR : ErrorCode.GROUP_ID_NOT_FOUND;
-      // Somebody may have joined meanwhile.
+      // A member may have joined in the meantime.
       if (group.members.size > 0) return ErrorCode.NON_EMPTY_GROUP;
     }
     const append = this.kept.remove(group, shareDeleteRecordsOf(group).map(encodeShareGroupRecord));
@@ -216,7 +220,7 @@ export class ShareGroups {
     for (const memberId of [...sessions.keys()]) if (!group.members.has(memberId)) sessions.delete(memberId);
   }
 
-  /** Members whose time is up are removed. */
+  /** Removes the members whose sessions have expired. */
   private tick(groupId: string): number {
     const group = this.groups.get(groupId)!;
     const now = this.parts.clock.monotonic();

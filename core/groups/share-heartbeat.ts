@@ -16,12 +16,15 @@ import { metadataHashOf, topicIdsOf } from './target-assignment.ts';
 import { NO_PARTITIONS, samePartitions, type TopicPartitions, type TopicsView } from './topic-partitions.ts';
 
 /**
- * How a share group moves (KIP-932): a member's heartbeat, its leaving, and what happens to one that is not heard from. Pure: each function takes the group and the
- * event, and says which records are to be stored and what is answered; the group changes when they are replayed.
+ * The transitions of a share group (KIP-932): heartbeat, leave and session expiry. Each function is pure and returns
+ * the records to store and the response. The group changes when the records are replayed.
  *
- * A heartbeat does, in this order: 1. the member's metadata; 2. if its subscription, the topics, or the partitions with state changed, the group's epoch;
- * 3. if that is ahead of the target's, a new target, but not more often than the assignment interval (KIP-1263); 4. the member takes its target;
- * 5. subscribed partitions without state begin to get one.
+ * A heartbeat does the following:
+ * 1. It updates the member's metadata.
+ * 2. It bumps the group epoch if the subscription, the topics or the initialized partitions changed.
+ * 3. It computes a new target if the group epoch is ahead, at most once per assignment interval (KIP-1263).
+ * 4. It gives the member its target.
+ * 5. It starts initializing subscribed partitions that have no state.
  */
 export interface ShareGroupLimits {
   /** group.share.max.size */
@@ -33,7 +36,7 @@ export interface ShareGroupLimits {
 export interface ShareHeartbeat {
   readonly memberId: string;
   readonly memberEpoch: number;
-  /** Null, here and below: as before. */
+  /** In this and the following fields, null means unchanged. */
   readonly rackId: string | null;
   readonly clientId: string;
   readonly clientHost: string;
@@ -45,7 +48,7 @@ export interface ShareGroupEnvironment {
   readonly heartbeatIntervalMs: number;
   readonly assignmentIntervalMs: number;
   readonly topics: TopicsView;
-  /** The topics may have changed since the group last looked at them. */
+  /** The topic metadata may have changed since the group last checked it. */
   readonly isMetadataStale: boolean;
   readonly wallNowMs: number;
 }
@@ -55,7 +58,7 @@ export interface ShareHeartbeatAnswer {
   readonly memberId: string;
   readonly memberEpoch: number;
   readonly heartbeatIntervalMs: number;
-  /** Null: as before. */
+  /** Null means unchanged. */
   readonly assignment: TopicPartitions | null;
 }
 
@@ -69,7 +72,7 @@ export type ShareHeartbeatOutcome =
       readonly toInitialize: ReadonlyMap<string, SharePartitions>;
     };
 
-/** What can be said of a request without looking at its group; null: nothing is wrong. */
+/** Validates a request without its group. Returns the error or null. */
 export function validateShareHeartbeat(groupId: string, request: ShareHeartbeat) {
   const invalid = (text: string) => refuse(ErrorCode.INVALID_REQUEST, text);
   const { memberEpoch, subscribedTopicNames } = request;
@@ -130,7 +133,7 @@ function unknownShareMember(group: ShareGroup, memberId: string) {
 }
 
 function checkEpoch({ memberEpoch, previousMemberEpoch }: ShareMember, received: number) {
-  // The answer that raised the epoch may have been lost: then the member comes with the one before.
+  // The previous epoch is accepted, because the response that bumped it may have been lost.
   if (received === JOIN_EPOCH || received === memberEpoch || received === previousMemberEpoch) return null;
   const known = `than the one known by the group coordinator (${memberEpoch})`;
   const rest = 'The member must abandon all its partitions and rejoin.';
@@ -142,7 +145,7 @@ function checkEpoch({ memberEpoch, previousMemberEpoch }: ShareMember, received:
   );
 }
 
-/** True when it subscribes to other topics than before. */
+/** Returns true if the member's subscription changed. */
 function updateMember(draft: ShareGroupDraft, before: ShareMember, request: ShareHeartbeat, isNew: boolean): boolean {
   const { groupId } = draft.group;
   const { memberId } = before;
@@ -150,7 +153,7 @@ function updateMember(draft: ShareGroupDraft, before: ShareMember, request: Shar
     rackId: request.rackId ?? before.rackId,
     clientId: request.clientId,
     clientHost: request.clientHost,
-    // In order, so that the same subscription is seen to be the same.
+    // Sorted, so that equal subscriptions compare equal.
     subscribedTopicNames:
       request.subscribedTopicNames === null
         ? before.subscribedTopicNames
@@ -209,7 +212,7 @@ function updateTargetIfDue(draft: ShareGroupDraft, env: ShareGroupEnvironment): 
   draft.emit({ type: 'shareTargetEpoch', groupId, value: { epoch: groupEpoch, timestampMs: wallNowMs } });
 }
 
-/** The member gets what its target says, of topics that it subscribes to. */
+/** Assigns the member its target, restricted to the topics that it subscribes to. */
 function takeTarget(draft: ShareGroupDraft, memberId: string, hasChanged: boolean, topics: TopicsView): ShareMember {
   const { groupId, assignmentEpoch, targets } = draft.group;
   const member = draft.group.members.get(memberId)!;
@@ -240,7 +243,7 @@ export function leaveShareGroup(
   };
 }
 
-/** They left, or were not heard from: the group goes on without them. */
+/** Removes members that left or timed out. */
 export function removeShareMembers(
   group: ShareGroup,
   memberIds: readonly string[],
@@ -257,7 +260,7 @@ export function removeShareMembers(
   return draft.records;
 }
 
-/** Everything that is stored of an empty group is removed. */
+/** The tombstones for all records of an empty group. */
 export function shareDeleteRecordsOf({ groupId }: ShareGroup): readonly ShareGroupRecord[] {
   return [
     { type: 'shareTargetEpoch', groupId, value: null },

@@ -1,6 +1,9 @@
 import type { TopicPartitions } from './topic-partitions.ts';
 
-/** What the records of a share group (KIP-932) tell of: its members, and how far the state of partitions is. Such an object never changes: a record makes a new one. */
+/**
+ * The members and partition states of a share group (KIP-932). They are immutable, and each record creates a new
+ * object.
+ */
 export interface ShareMemberMetadata {
   readonly rackId: string | null;
   readonly clientId: string;
@@ -24,6 +27,6 @@ export interface SharePartitions {
 export interface SharePartitionStates {
   readonly initializing: ReadonlyMap<string, SharePartitions>;
   readonly initialized: ReadonlyMap<string, SharePartitions>;
-  /** Names of topics whose state is to go. */
+  /** The names of the topics whose state is being deleted. */
   readonly deleting: ReadonlyMap<string, string>;
 }

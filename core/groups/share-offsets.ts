@@ -12,8 +12,8 @@ import {
 } from './share-state-keeper.ts';
 
 /**
- * The start offsets of a share group, as its administrators see them: described with the lag, set, and forgotten (KIP-932, KIP-1226). They are kept with the
- * states of its partitions, not here; setting and forgetting asks for an empty group.
+ * Describes, alters and deletes the start offsets of a share group (KIP-932, KIP-1226). The offsets are stored in the
+ * share partition state. Altering and deleting require an empty group.
  */
 interface Failure {
   readonly errorCode: number;
@@ -44,15 +44,15 @@ interface PartitionName {
   readonly partition: number;
 }
 
-/** The offset that the next record of a partition gets, or a Kafka error code. */
+/** A partition's end offset, or an error code. */
 export type EndOffset = { readonly offset: number } | number;
 
-/** Finds the ends of partitions, wherever they are led. Never rejects. */
+/** Looks up end offsets on any broker. Never rejects. */
 export type EndOffsetLookup = (
   partitions: readonly PartitionName[],
 ) => Promise<(partition: PartitionName) => EndOffset>;
 
-/** `wanted` null: every partition that the group has a state for. What has none is told without an error: −1. */
+/** A null `wanted` means every partition that has state. A partition without state has offset −1 and no error. */
 export async function describeShareOffsets(
   shares: ShareGroups,
   groupId: string,
@@ -102,7 +102,7 @@ function describedOffset(
 ) {
   const { startOffset, leaderEpoch, deliveryCompleteCount } = summary;
   if (summary.errorCode !== ErrorCode.NONE) return NOTHING;
-  // No leader has been there yet.
+  // The epoch is −1 until a leader has read the state.
   const known = Math.max(0, leaderEpoch);
   if (!hasLag(summary)) return { ...NOTHING, startOffset, leaderEpoch: known };
   const end = endOffsetOf({ topic, partition: summary.partition });
@@ -116,7 +116,7 @@ export interface AlteredShareTopic {
   readonly partitions: readonly (Failure & { readonly partitionIndex: number })[];
 }
 
-/** The group is made if there is none of the name. */
+/** Creates the group if it does not exist. */
 export async function alterShareOffsets(
   shares: ShareGroups,
   groupId: string,
@@ -201,7 +201,7 @@ export async function deleteShareOffsets(
   const ids = new Map(topicNames.map((name) => [name, shares.topics.byName(name)?.topicId ?? null]));
   const known = [...ids.values()].filter((topicId) => topicId !== null);
   const { record, partitions, unknown } = deletingTopics(group, known, shares.topics);
-  // Kafka tells nothing of the topics of a group that never had offsets.
+  // Kafka returns no topic results for a group that never had offsets.
   if (record === null) return { ...DONE, topics: [] };
   const stored = await shares.store(group, [record]);
   if (stored !== ErrorCode.NONE) return refused(failureOf(stored));

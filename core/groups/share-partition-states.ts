@@ -9,13 +9,15 @@ import type { SharePartitionName } from './share-state-keeper.ts';
 import { partitionsOf, type TopicPartitions, type TopicsView } from './topic-partitions.ts';
 
 /**
- * How far the durable state of a share group's partitions is (KIP-932). Pure: each function takes the group and says what is to be stored.
+ * Tracks which of a share group's partitions have durable state (KIP-932). Each function is pure and returns the record
+ * to store.
  *
- *     subscribed ──► initializing ── the state keeper has it ──► initialized ── group or offsets deleted ──► deleting ── it is gone ──► (nothing)
- *                        │  ▲ not done for a while: again           │
- *                        └──┴ failed: forgotten, and begun again    └── topic deleted ──► (nothing: the state keeper sees that by itself)
+ *     subscribed ──► initializing ──► initialized ── group or offsets deleted ──► deleting ──► (removed)
  *
- * The keeper itself is called by the shell, in `share-groups.ts`; a step is stored before it is asked for, so that it is taken up again after a crash.
+ * An initialization that fails or takes too long is retried. A deleted topic is removed directly, because the share
+ * coordinator cleans up its state.
+ *
+ * `share-groups.ts` calls the state store. Each step is stored before it is requested, so it resumes after a crash.
  */
 type Topics = ReadonlyMap<string, SharePartitions>;
 
@@ -54,7 +56,7 @@ function range(count: number): Set<number> {
   return new Set(Array.from({ length: count }, (_, i) => i));
 }
 
-/** Subscribed partitions that have no state and that nobody has been initializing for less than `retryMs`. */
+/** The subscribed partitions without state, except those whose initialization started less than `retryMs` ago. */
 export function partitionsToInitialize(
   group: ShareGroup,
   topics: TopicsView,
@@ -89,14 +91,17 @@ export function initialized(group: ShareGroup, done: TopicPartitions, topics: To
   });
 }
 
-/** Initializing these failed: the next heartbeat begins again. Null: nothing to store. */
+/** Clears failed initializations, so that the next heartbeat retries them. Null if there is nothing to store. */
 export function initializingFailed(group: ShareGroup, failed: TopicPartitions): ShareGroupRecord | null {
   const states = group.partitionStates;
   if (states === null || states.initializing.size === 0 || failed.size === 0) return null;
   return record(group, { initializing: without(states.initializing, failed) });
 }
 
-/** A subscribed topic has partitions with state that nobody is to have yet. What is left of a topic that was there under the name before does not count. */
+/**
+ * Whether a subscribed topic has initialized partitions that are in no target. State of a deleted topic with the same
+ * name is ignored.
+ */
 export function hasUnassigned(group: ShareGroup, topics: TopicsView): boolean {
   if (group.members.size === 0 || group.partitionStates === null) return false;
   const subscribed = group.subscribedTopics();
@@ -116,13 +121,13 @@ export function hasUnassigned(group: ShareGroup, topics: TopicsView): boolean {
   return false;
 }
 
-/** What stands for a topic whose deletion was begun and not ended: all its partitions. */
+/** All partitions of a topic, used to resume an interrupted deletion. */
 function allOf(topicId: string, topicName: string, topics: TopicsView): SharePartitions | null {
   const topic = topics.byName(topics.nameOf(topicId) ?? '');
   return topic === undefined ? null : { topicName, partitions: range(topic.partitionCount) };
 }
 
-/** The group is to go: every state that it has or may have. Null: it never had any. */
+/** Marks all state of a group as being deleted. Null if it never had any. */
 export function deletingAll(
   group: ShareGroup,
   topics: TopicsView,
@@ -135,7 +140,7 @@ export function deletingAll(
     if (all !== null) again.set(topicId, all);
   }
   const all = union(union(states.initialized, states.initializing), again);
-  // Of a topic that is gone nothing is kept, and nobody could be asked.
+  // A deleted topic has no state left to delete.
   const gone = new Map([...all].filter(([topicId]) => topics.nameOf(topicId) !== undefined));
   const deleting = new Map([...gone].map(([topicId, { topicName }]) => [topicId, topicName]));
   return {
@@ -144,7 +149,10 @@ export function deletingAll(
   };
 }
 
-/** The state of these topics is to go. `unknown` are topics of which there is none; `record` is null for a group that never had any. */
+/**
+ * Marks the state of these topics as being deleted. `unknown` lists topics without state. `record` is null if the group
+ * never had any.
+ */
 export function deletingTopics(
   group: ShareGroup,
   topicIds: readonly string[],
@@ -179,7 +187,7 @@ export function deleted(group: ShareGroup, topicIds: Iterable<string>): ShareGro
   return record(group, { deleting });
 }
 
-/** The topic itself is deleted, and with it its state. Null: the group has none of it. */
+/** Removes a deleted topic. Null if the group has no state for it. */
 export function topicGone(group: ShareGroup, topicId: string): ShareGroupRecord | null {
   const states = group.partitionStates;
   if (states === null) return null;

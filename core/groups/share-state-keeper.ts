@@ -2,16 +2,16 @@ import { ErrorCode } from '../protocol/errors.ts';
 import { type TopicPartitions, topicPartitionsOf } from './topic-partitions.ts';
 
 /**
- * Who keeps the durable state of share partitions, as share groups see it: the three of its calls that they make (`shares/persister.ts` has them all).
- * It answers for each partition in the order in which they were asked for, of committed state, and never rejects.
+ * The part of the share state persister (`shares/persister.ts`) that the group coordinator uses. Results are in request
+ * order and reflect committed state. The methods never reject.
  */
 export interface ShareStateKeeper {
-  /** Begins a state, or begins it anew when `stateEpoch` is higher than the stored one. */
+  /** Initializes the state, or resets it if `stateEpoch` is higher than the stored one. */
   initializeState(
     groupId: string,
     partitions: readonly (SharePartitionName & { readonly stateEpoch: number; readonly startOffset: number })[],
   ): Promise<readonly KeeperAnswer[]>;
-  /** A partition without state answers NONE with UNINITIALIZED_OFFSET. */
+  /** A partition without state returns NONE with UNINITIALIZED_OFFSET. */
   readStateSummary(
     groupId: string,
     partitions: readonly (SharePartitionName & { readonly leaderEpoch: number })[],
@@ -35,14 +35,14 @@ export interface ShareStateSummary extends KeeperAnswer {
   readonly deliveryCompleteCount: number;
 }
 
-/** A start offset that is still to be found by share.auto.offset.reset. */
+/** A start offset that share.auto.offset.reset has yet to determine. */
 export const UNINITIALIZED_OFFSET = -1;
-/** A delivery-complete count that nobody told. */
+/** The delivery complete count when it was never reported. */
 export const UNKNOWN_DELIVERY_COMPLETE_COUNT = -1;
-/** Of readers that lead no partition. */
+/** The epoch sent by callers that are not the partition's leader. */
 export const NO_LEADER_EPOCH = -1;
 
-/** Which partitions it did, and which not. */
+/** Splits results into succeeded and failed partitions. */
 export function partitionAnswers(answers: readonly KeeperAnswer[]): {
   readonly done: TopicPartitions;
   readonly failed: TopicPartitions;
@@ -56,7 +56,7 @@ export function partitionAnswers(answers: readonly KeeperAnswer[]): {
   return { done: of(true), failed: of(false) };
 }
 
-/** Where nobody keeps states. */
+/** A stand-in for a coordinator without a state store. */
 export const NO_STATE_KEEPER: ShareStateKeeper = {
   initializeState: (_, partitions) => Promise.resolve(partitions.map(unavailable)),
   readStateSummary: (_, partitions) =>

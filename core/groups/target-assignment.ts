@@ -20,7 +20,7 @@ export function topicIdsOf(topics: TopicsView, names: Iterable<string>): Set<str
   return ids;
 }
 
-/** Emits a new target for the group's epoch: one record for each member whose target is another one, then the epoch. */
+/** Emits a new target for the group epoch: one record per member whose target changed, then the assignment epoch. */
 export function updateTarget(draft: GroupDraft, topics: TopicsView, defaultAssignor: string, wallNowMs: number): void {
   const { group } = draft;
   const partitionCounts = new Map<string, number>();
@@ -44,7 +44,10 @@ export function updateTarget(draft: GroupDraft, topics: TopicsView, defaultAssig
   draft.emit({ type: 'targetEpoch', groupId, value: { epoch: groupEpoch, timestampMs: wallNowMs } });
 }
 
-/** Over what an assignment depends on: 0 when no subscribed topic exists, another value whenever one comes, goes or grows. */
+/**
+ * Hashes the topic metadata that an assignment depends on. It is 0 if no subscribed topic exists, and changes when one
+ * is created, deleted or expanded.
+ */
 export function metadataHashOf(topics: TopicsView, names: Iterable<string>): bigint {
   let high = 0;
   let low = 0;

@@ -10,7 +10,7 @@ import {
 import type { GroupConfig } from './group-config.ts';
 import type { CoordinatorRecord } from './records.ts';
 
-/** For tests: what is set for a group of which nothing is set. */
+/** A default group config for tests. */
 export const GROUP_CONFIG: GroupConfig = {
   consumerSessionTimeoutMs: 45_000,
   consumerHeartbeatIntervalMs: 5000,
@@ -27,19 +27,19 @@ export const GROUP_CONFIG: GroupConfig = {
 };
 
 /**
- * `__consumer_offsets` in memory; each append is committed after a while, unless a test holds commits back or ends the leadership. One that is opened anew has the
- * records of the one before.
+ * An in-memory `__consumer_offsets` partition. Appends are committed after a delay, unless the test holds them back or
+ * ends the leadership. A reopened log keeps its records.
  */
 export class MemoryLog implements CoordinatorLog {
-  /** The committed ones. */
+  /** The committed records. */
   readonly records: (CoordinatorRecord & { readonly producerId: number | null })[] = [];
-  /** Commit markers, each behind so many records. */
+  /** Commit markers, each with the number of records before it. */
   readonly markers: { readonly after: number; readonly producerId: number }[] = [];
-  /** What appends are refused with. */
+  /** The error with which appends are rejected. */
   errorCode: number = ErrorCode.NONE;
   problem: number = ErrorCode.NONE;
   isHeld = false;
-  /** As long as it is, nothing is read from it. */
+  /** While true, the shard cannot load. */
   isLoading = false;
   whenLoaded = (): void => {};
   private waiting: { readonly records: MemoryLog['records']; readonly settle: (errorCode: number) => void }[] = [];
@@ -61,7 +61,7 @@ export class MemoryLog implements CoordinatorLog {
     return { refused: ErrorCode.NONE, committed, answer: committed };
   }
 
-  /** The oldest appends are committed. */
+  /** Commits the oldest `count` appends. */
   commit(count = this.waiting.length): void {
     for (const { records, settle } of this.waiting.splice(0, count)) {
       this.records.push(...records);
@@ -69,7 +69,7 @@ export class MemoryLog implements CoordinatorLog {
     }
   }
 
-  /** The leadership is over; the next leader has the oldest `kept` of the appends that are not committed. */
+  /** Ends the leadership. The next leader has the oldest `kept` uncommitted appends. */
   lose(kept = 0): void {
     this.problem = ErrorCode.NOT_COORDINATOR;
     for (const { records } of this.waiting.slice(0, kept)) this.records.push(...records);

@@ -1,20 +1,20 @@
 /**
- * Sets of partitions by topic id, as assignments are made of them. Neither map nor sets change once they are made.
- * An assigned partition carries the epoch that it was assigned in: a commit of an older epoch cannot be of its owner.
+ * Immutable sets of partitions by topic id. An assigned partition carries the epoch in which it was assigned, and a
+ * commit with an older epoch cannot be from its owner.
  */
 export type TopicPartitions = ReadonlyMap<string, ReadonlySet<number>>;
 export type AssignedPartitions = ReadonlyMap<string, ReadonlyMap<number, number>>;
 
 export const NO_PARTITIONS: AssignedPartitions & TopicPartitions = new Map<string, never>();
 
-/** The topics that groups subscribe to, as the cluster has them now. */
+/** The current topic metadata, as groups see it. */
 export interface TopicsView {
   byName(name: string): { readonly topicId: string; readonly partitionCount: number } | undefined;
   nameOf(topicId: string): string | undefined;
   names(): Iterable<string>;
 }
 
-/** Whether who asks may know of a topic; left out, of every one. */
+/** Whether the caller may describe a topic. If omitted, all topics are visible. */
 export type TopicSight = (topic: string) => boolean;
 
 export const NO_TOPICS: TopicsView = { byName: () => undefined, nameOf: () => undefined, names: () => [] };
@@ -55,7 +55,7 @@ export function sameAssigned(a: AssignedPartitions, b: AssignedPartitions): bool
   return true;
 }
 
-/** As messages list them: without topics that have no partition, partitions in order. */
+/** Converts to the wire form, with sorted partitions and without empty topics. */
 export function listed(partitions: AnyPartitions): { topicId: string; partitions: number[] }[] {
   return [...partitions]
     .filter(([, each]) => each.size > 0)

@@ -1,6 +1,6 @@
 /**
- * Compiles the regular expressions that clients send: topic subscriptions (KIP-848) and client metrics patterns
- * (KIP-714). The syntax is RE2, and a pattern must match the whole name.
+ * Compiles the regular expressions that clients send: topic subscriptions (KIP-848), client metrics patterns (KIP-714)
+ * and ListTransactions filters. The syntax is RE2, and a pattern must match the whole name.
  *
  * The patterns are untrusted and run on the event loop. re2js matches in linear time, whereas JavaScript's RegExp
  * backtracks. The size limits below bound the compile time and the cost per character.

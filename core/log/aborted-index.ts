@@ -2,11 +2,13 @@ import type { Files } from '../ports/files.ts';
 import { IndexFile } from './index-file.ts';
 
 /**
- * The transactions of one segment that ended in an abort: what a read_committed reader must skip.
+ * The transaction index of a segment (`.txnindex`). It lists the aborted transactions that a read_committed consumer
+ * must skip.
  *
- *     entry: version i16 = 0 | producerId i64 | firstOffset i64 | lastOffset i64 (of the marker) | lastStableOffset i64
+ *     entry: version i16 = 0 | producerId i64 | firstOffset i64 | lastOffset i64 (the marker) | lastStableOffset i64
  *
- * Invariant: lastOffset rises strictly; lastStableOffset never falls. The file exists only when a transaction was aborted.
+ * Invariant: lastOffset strictly increases, and lastStableOffset never decreases. The file exists only if a transaction
+ * was aborted.
  */
 const ENTRY_BYTES = 34;
 const VERSION = 0;
@@ -48,7 +50,8 @@ export class AbortedIndex {
   }
 
   /**
-   * Adds to `into` those that touch [startOffset, endOffset). True when no later entry, here or in a later segment, can: the search may end.
+   * Adds the transactions that overlap [startOffset, endOffset) to `into`. Returns true if no later entry, in this or a
+   * later segment, can overlap.
    */
   collect(startOffset: number, endOffset: number, into: AbortedTransaction[]): boolean {
     const first = this.entries.countWhile((buffer, at) => Number(buffer.readBigInt64BE(at + 18)) < startOffset);

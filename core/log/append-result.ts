@@ -1,13 +1,13 @@
+/** The origin and result of an append. Expected failures are returned as values with a Kafka error code. */
 /**
- * What an append answers, and who appends. Expected failures are values with their Kafka error code.
- */
-/**
- * Who appends decides what is checked: clients are not trusted, coordinators write control batches and whole state, Raft and followers bring offsets along. `coordinatorV2` ends a
- * transaction of version 2, for which the producer's epoch was raised (KIP-890).
+ * The origin determines what is validated. Client batches are untrusted, and only coordinators may write control
+ * batches. `coordinatorV2` ends a version 2 transaction, which bumps the producer epoch (KIP-890).
  */
 export type AppendOrigin = 'client' | 'coordinator' | 'coordinatorV2' | 'raftLeader';
 
-/** One record that made its batch be refused: `batchIndex` counts records in the batch, as in Produce's RecordErrors. */
+/**
+ * A record that caused its batch to be rejected. `batchIndex` is its index in the batch, as in Produce's RecordErrors.
+ */
 export interface RecordError {
   readonly batchIndex: number;
   readonly message: string;
@@ -18,12 +18,15 @@ export type AppendResult = Appended | Rejected;
 export interface Appended {
   readonly kind: 'appended';
   readonly errorCode: 0;
-  /** The offset of the first record; of the earlier copy when this was a duplicate. */
+  /** The offset of the first record. For a duplicate, that of the original batch. */
   readonly firstOffset: number;
   readonly lastOffset: number;
-  /** With message.timestamp.type=LogAppendTime the time given, else −1; of a duplicate the time of the copy that is there. */
+  /**
+   * The assigned time under message.timestamp.type=LogAppendTime, otherwise −1. For a duplicate, the original's
+   * timestamp.
+   */
   readonly logAppendTimeMs: number;
-  /** The batch had been appended before (same producer, epoch and sequence): nothing was written. */
+  /** The batch was already in the log (same producer, epoch and sequence), so nothing was written. */
   readonly isDuplicate: boolean;
 }
 

@@ -15,12 +15,14 @@ import { type AppendOrigin, type RecordError, type Rejected, rejected } from './
 import { isCompacted, type LogConfig } from './log-config.ts';
 
 /**
- * What the leader checks and changes in a batch before it gets offsets (Kafka's LogValidator, for magic 2 only).
+ * Validates and adjusts a batch on the leader before offsets are assigned, like Kafka's LogValidator. Only magic 2 is
+ * supported.
  *
- * A client's batch is walked from record to record without an object made, decompressed where it is compressed: a CRC says only that the bytes are
- * those that were sent. What coordinators write is believed.
+ * Every record of a client batch is checked, decompressed if necessary, without allocating record objects. A valid CRC
+ * only proves that the bytes arrived intact. Coordinator batches are trusted.
  *
- * The received bytes are changed in place: timestamp type under LogAppendTime, the largest timestamp where it is none of the records', and the CRC.
+ * The received bytes are modified in place: the timestamp type under LogAppendTime, an incorrect max timestamp, and the
+ * CRC.
  */
 export interface ValidBatch {
   readonly kind: 'valid';
@@ -30,7 +32,7 @@ export interface ValidBatch {
 }
 
 const NO_TIMESTAMP = -1;
-/** What a batch may unpack to: as much as a request could carry as it is (the default of socket.request.max.bytes). */
+/** The largest decompressed batch size. It equals the default of socket.request.max.bytes. */
 const DECOMPRESSED_BYTES_MAX = 100 * 1024 * 1024;
 
 export function validateBatch(
@@ -88,7 +90,7 @@ function tooLarge(bytes: number, bytesMax: number): Rejected {
   );
 }
 
-/** Exactly one whole batch of magic 2. */
+/** Requires exactly one complete batch with magic 2. */
 function checkFraming(records: Buffer): Rejected | null {
   if (records.length < LOG_OVERHEAD_BYTES + 5) {
     return invalid(`Exactly one record batch is expected; ${records.length} bytes are too few for a batch.`);
@@ -127,8 +129,8 @@ function checkHeader(batch: RecordBatch, bytes: number, origin: AppendOrigin, co
 }
 
 /**
- * Walks over every record, decompressed if need be: no consumer, cleaner or index is to meet one that cannot be read. Sets the batch's largest
- * timestamp right, which retention and the time index go by.
+ * Checks that every record can be decoded, so that consumers, the cleaner and the indexes never meet one that cannot.
+ * Corrects the batch's max timestamp, on which retention and the time index depend.
  */
 function checkRecords(batch: RecordBatch, config: LogConfig, nowMs: number): Rejected | null {
   const hasCreateTime = config.messageTimestampType === 'CreateTime';
@@ -158,7 +160,7 @@ function checkRecords(batch: RecordBatch, config: LogConfig, nowMs: number): Rej
   return rejected(ErrorCode.INVALID_RECORD, message, recordErrors);
 }
 
-/** The same records under another codec: header fields stay, the block is taken apart and packed again. */
+/** Recompresses the records with another codec, and keeps the other header fields. */
 function recompress(
   batch: RecordBatch,
   compression: 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd',

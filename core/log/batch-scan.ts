@@ -2,21 +2,25 @@ import type { File } from '../ports/files.ts';
 import { BATCH_HEADER_BYTES, batchBytesAt, MAGIC_V2, RecordBatch } from '../protocol/record-batch.ts';
 
 /**
- * Walks over the batches of a segment file. `scanHeaders` reads only headers (several at a time where batches are small), `scanBatches` reads
- * everything and says where the file stops being sound. Both give views over their own buffer: valid only during the callback.
+ * Iterates over the batches of a segment file. `scanHeaders` reads only headers. `scanBatches` reads and validates
+ * everything, and reports where the valid data ends. Both pass views of their own buffer, which are valid only during
+ * the callback.
  */
-/** A file to read from; a segment that may get another handle between two reads (`Segment.reader`). */
+/** A file, or a segment whose handle may change between reads (`Segment.reader`). */
 export type BatchSource = Pick<File, 'path' | 'size' | 'readInto'>;
 
 const HEADER_CHUNK_BYTES = 4096;
 const CHUNK_BYTES = 1024 * 1024;
 
-/** What a scan reads into, kept between scans; null while one uses it. A thousand recoveries would allocate and clear a gigabyte otherwise. */
+/**
+ * The scan buffer, reused between scans and null while in use. Without it, a thousand recoveries would allocate and
+ * zero a gigabyte.
+ */
 let spareChunk: Buffer | null = null;
 
 /**
- * Calls `visit` for each batch from `position` (a batch's start) to `limit`, until it returns false. Trusts the file: lengths were checked when
- * it was appended or recovered; a length that cannot be throws.
+ * Calls `visit` for each batch from `position` (a batch start) to `limit`, until it returns false. Batch sizes were
+ * validated on append or recovery, so an invalid size throws.
  */
 export function scanHeaders(
   file: BatchSource,
@@ -49,7 +53,9 @@ export function scanHeaders(
 
 const headerBuffer = Buffer.allocUnsafe(BATCH_HEADER_BYTES);
 
-/** The header of the batch that begins at `position`, valid until the next call; null when none can begin there. */
+/**
+ * Returns the header of the batch at `position`, or null if there is no valid header. It is valid until the next call.
+ */
 export function headerAt(file: BatchSource, position: number): RecordBatch | null {
   if (position < 0 || file.size - position < BATCH_HEADER_BYTES) return null;
   if (file.readInto(headerBuffer, position) < BATCH_HEADER_BYTES) return null;
@@ -59,8 +65,8 @@ export function headerAt(file: BatchSource, position: number): RecordBatch | nul
 }
 
 /**
- * Whether a batch begins at `position` that can be what an index says: its base offset is not above `offsetMax`. Index files have no checksum, and a
- * position that is too far would leave out records without a word.
+ * Checks an index entry: whether a batch with a base offset of at most `offsetMax` starts at `position`. Index files
+ * have no checksum, and a position that is too high would silently skip records.
  */
 export function isBatchStart(file: BatchSource, position: number, offsetMax: number): boolean {
   if (position === 0) return true;
@@ -68,7 +74,7 @@ export function isBatchStart(file: BatchSource, position: number, offsetMax: num
   return header !== null && header.baseOffset <= offsetMax;
 }
 
-/** Reads the whole batch at `position` into a buffer of its own. */
+/** Reads the whole batch at `position` into a new buffer. */
 export function readBatch(file: BatchSource, position: number, bytes: number): RecordBatch {
   const buffer = Buffer.allocUnsafe(bytes);
   const read = file.readInto(buffer, position);
@@ -77,13 +83,16 @@ export function readBatch(file: BatchSource, position: number, bytes: number): R
 }
 
 export interface ScanResult {
-  /** The bytes from the start of the file that are whole, valid batches. */
+  /** The length of the file's prefix of complete, valid batches. */
   readonly validBytes: number;
-  /** Why the scan stopped before the end; null when it did not. */
+  /** Why the scan stopped early, or null. */
   readonly problem: string | null;
 }
 
-/** Checks every batch from `position` on (size, magic, CRC, offsets rising from `offsetMin`) and calls `visit` for each good one. */
+/**
+ * Validates every batch from `position` (size, magic, CRC, offsets increasing from `offsetMin`) and calls `visit` for
+ * each valid one.
+ */
 export function scanBatches(
   file: BatchSource,
   position: number,
@@ -100,7 +109,7 @@ export function scanBatches(
   }
 }
 
-/** `buffer` is left for a larger one where a batch does not fit. */
+/** Switches to a larger buffer if a batch does not fit. */
 function scanInto(
   buffer: Buffer,
   file: BatchSource,

@@ -4,17 +4,18 @@ import { joinPath } from './file-names.ts';
 import { turnsAt } from './turns.ts';
 
 /**
- * The small text files beside the logs, all in Kafka's formats, all replaced whole: written under another name, flushed, renamed, and the folder flushed.
+ * The checkpoint and metadata files next to the logs, in Kafka's formats. Each is replaced atomically: write a
+ * temporary file, fsync it, rename it, and fsync the directory.
  *
- * | file | where | content |
+ * | file | location | content |
  * |---|---|---|
- * | recovery-point-offset-checkpoint | log dir | up to where each log is on the device |
- * | replication-offset-checkpoint | log dir | high watermarks |
- * | log-start-offset-checkpoint | log dir | log starts moved by DeleteRecords |
- * | cleaner-offset-checkpoint | log dir | up to where each log is compacted |
- * | meta.properties | log dir | whose folder this is |
- * | .kafka_cleanshutdown | log dir | the last owner closed everything: see `clean-end.ts` |
- * | partition.metadata | partition | the topic's id |
+ * | recovery-point-offset-checkpoint | log directory | the offset up to which each log is flushed |
+ * | replication-offset-checkpoint | log directory | high watermarks |
+ * | log-start-offset-checkpoint | log directory | log start offsets set by DeleteRecords |
+ * | cleaner-offset-checkpoint | log directory | the offset up to which each log is compacted |
+ * | meta.properties | log directory | cluster, node and directory ids |
+ * | .kafka_cleanshutdown | log directory | the clean shutdown marker (`clean-shutdown-file.ts`) |
+ * | partition.metadata | partition | the topic id |
  * | leader-epoch-checkpoint | partition | see `leader-epochs.ts` |
  */
 export const RECOVERY_POINT_CHECKPOINT = 'recovery-point-offset-checkpoint';
@@ -27,9 +28,9 @@ export const PARTITION_METADATA = 'partition.metadata';
 const TEMPORARY_SUFFIX = '.tmp';
 const VERSION = 0;
 
-/** null when the file is absent. */
+/** Returns null if the file does not exist. */
 export function readText(files: Files, path: string): string | null {
-  // Most partitions lack one of these files; an error, thrown and caught, costs more than a look.
+  // Most partitions lack one of these files, and a stat is cheaper than a thrown error.
   if (files.sizeOf(path) === null) return null;
   let file: File;
   try {
@@ -48,7 +49,8 @@ export function readText(files: Files, path: string): string | null {
 }
 
 /**
- * A text file that is replaced whole. Writes may follow faster than the device: only the newest text that waits is written.
+ * A text file that is replaced atomically. If writes arrive faster than the disk completes them, only the latest is
+ * written.
  */
 export class AtomicFile {
   private readonly files: Files;
@@ -67,7 +69,7 @@ export class AtomicFile {
     return readText(this.files, this.path);
   }
 
-  /** Resolves when this text, or a newer one, is on the device. */
+  /** Resolves when this text, or a newer one, is durable. */
   write(text: string): Promise<void> {
     this.waiting = text;
     this.running ??= this.run().finally(() => {
@@ -80,7 +82,7 @@ export class AtomicFile {
     return this.running === null;
   }
 
-  /** Until nothing is being written. */
+  /** Resolves when no write is in progress. */
   async settled(): Promise<void> {
     await this.running;
   }
@@ -107,17 +109,17 @@ export class AtomicFile {
   }
 }
 
-/** `<topic> <partition> <offset>` lines under a version and a count. */
+/** A checkpoint file: a version, a count, and `<topic> <partition> <offset>` lines. */
 export class OffsetCheckpoint {
   private readonly file: AtomicFile;
-  /** What the file says; null while that is not known. */
+  /** The file's content, or null if unknown. */
   private written: string | null = null;
 
   constructor(files: Files, logDir: string, name: string) {
     this.file = new AtomicFile(files, logDir, name);
   }
 
-  /** By folder name (`<topic>-<partition>`); empty when the file is absent or not sound. */
+  /** Returns offsets by `<topic>-<partition>`. Empty if the file is missing or corrupt. */
   read(): Map<string, number> {
     const offsets = new Map<string, number>();
     const text = this.file.read();
@@ -128,7 +130,7 @@ export class OffsetCheckpoint {
     return offsets;
   }
 
-  /** An idle broker writes nothing: the same text again is left. */
+  /** Skips the write if the content is unchanged, so that an idle broker does no I/O. */
   async write(
     entries: readonly { readonly topic: string; readonly partition: number; readonly offset: number }[],
   ): Promise<void> {
@@ -144,7 +146,7 @@ export function formatCheckpoint(lines: readonly string[]): string {
   return `${VERSION}\n${lines.length}\n${lines.map((line) => `${line}\n`).join('')}`;
 }
 
-/** The lines' fields; null when the text is no checkpoint whose lines have `fieldCount` fields. */
+/** Returns the fields of each line, or null unless the text is a checkpoint with `fieldCount` fields per line. */
 export function parseCheckpoint(text: string, fieldCount: number): string[][] | null {
   const lines = text.split('\n');
   if (lines[0] !== String(VERSION)) return null;
@@ -157,7 +159,7 @@ export function parseCheckpoint(text: string, fieldCount: number): string[][] | 
   return fields;
 }
 
-/** `key=value` lines; comments begin with #. */
+/** Parses `key=value` lines. Comments start with #. */
 export function parseProperties(text: string): Map<string, string> {
   const properties = new Map<string, string>();
   for (const line of text.split(/\r?\n/)) {
@@ -167,7 +169,7 @@ export function parseProperties(text: string): Map<string, string> {
   return properties;
 }
 
-/** The 22 characters of a topic's id, or null when the folder has none. */
+/** Returns the 22-character topic id, or null if the directory has none. */
 export function readTopicId(files: Files, directory: string): string | null {
   const text = readText(files, joinPath(directory, PARTITION_METADATA));
   const match = text === null ? null : /^topic_id: ?([\w-]{22})$/m.exec(text);

@@ -4,26 +4,26 @@ import type { ClosedLog } from './closed-log.ts';
 import { joinPath } from './file-names.ts';
 
 /**
- * The mark of a log dir's clean end, with the epoch of the broker that ended (KIP-966) and what its logs were then.
+ * The clean shutdown marker of a log directory. It holds the broker epoch (KIP-966) and a summary of each log.
  *
  *     .kafka_cleanshutdown    {"version":0,"brokerEpoch":27,"logsVersion":1,"logs":{"orders-0":{…},…}}
  *
- * Invariant: the mark is there from the end of one broker to the start of the next, so that what it says of logs is of the last end, whoever's it was: Kafka, and releases
- * that know no `logs`, write the first two fields alone and leave the others unread.
+ * Invariant: the file exists only between a shutdown and the next startup, so it always describes the latest shutdown.
+ * Kafka, and releases without `logs`, write only the first two fields and ignore the others.
  */
 export interface CleanEnd {
-  /** −1: not known. */
+  /** −1 if unknown. */
   readonly brokerEpoch: number;
   readonly logs: ClosedLogs;
 }
 
-/** By folder name. */
+/** By partition directory name. */
 export type ClosedLogs = ReadonlyMap<string, ClosedLog>;
 
 const VERSION = 0;
 const LOGS_VERSION = 1;
 
-/** null when the last end was none. */
+/** Returns null if the last shutdown was unclean. */
 export function readCleanEnd(files: Files, logDir: string): CleanEnd | null {
   const path = joinPath(logDir, CLEAN_SHUTDOWN);
   if (!files.exists(path)) return null;

@@ -3,25 +3,26 @@ import type { RecordBatch } from '../protocol/record-batch.ts';
 import type { AbortedIndex, AbortedTransaction } from './aborted-index.ts';
 
 /**
- * Which transactions the cleaner is inside of while it walks a log in offset order: tells batches of aborted ones, and markers that no batch needs any more.
+ * Tracks transactions while the cleaner scans a log in offset order. It identifies aborted batches, and markers that
+ * are no longer needed.
  *
- * Invariant: a marker is kept as long as any batch of its transaction is, also one that was only kept for its sequence; then the aborted index of the cleaned
- * segment has its transaction too.
+ * Invariant: a marker is kept as long as any batch of its transaction is, including an empty batch kept for its
+ * sequence number. The cleaned segment's transaction index then lists the transaction too.
  */
 interface OpenAborted {
   readonly transaction: AbortedTransaction;
-  /** A batch of it was met. */
+  /** The scan has seen one of its batches. */
   hasBatches: boolean;
 }
 
 export class CleanedTransactions {
-  /** Where aborted transactions that keep their marker are noted; null while only keys are mapped. */
+  /** Receives the aborted transactions whose markers are kept. Null while the offset map is being built. */
   index: AbortedIndex | null = null;
   private expected: AbortedTransaction[] = [];
   private readonly aborted = new Map<number, OpenAborted>();
   private readonly committed = new Set<number>();
 
-  /** The aborted transactions that touch the segment which is read next. */
+  /** Adds the aborted transactions that overlap the next segment. */
   expect(transactions: readonly AbortedTransaction[]): void {
     this.expected.push(...transactions);
     this.expected.sort((a, b) => a.firstOffset - b.firstOffset);
@@ -52,10 +53,10 @@ export class CleanedTransactions {
     return true;
   }
 
-  /** True when no batch of the marker's transaction is left. */
+  /** Returns true if no batch of the marker's transaction remains. */
   onControlBatch(batch: RecordBatch): boolean {
     this.begin(batch.lastOffset);
-    if (batch.recordCount === 0) return true; // Its record went in an earlier pass.
+    if (batch.recordCount === 0) return true; // An earlier pass removed the marker record.
     const marker = endTxnMarkerOf(batch);
     if (marker === undefined) return false;
     if (marker.type === ControlType.COMMIT) return !this.committed.delete(batch.producerId);

@@ -2,38 +2,38 @@ import type { Log } from './log.ts';
 import type { Segment } from './segment.ts';
 
 /**
- * What of a compacted log may be cleaned, and how urgent it is: pure functions over its segments.
+ * Pure functions that decide which part of a compacted log is cleanable, and how urgent it is.
  *
- *     | clean: no key twice, but tombstones and markers still age | dirty, cleanable | not cleanable: too young, unstable, active segment |
- *     0                                            firstDirtyOffset   firstUncleanableOffset                                       log end
+ *     | clean: unique keys, aging tombstones | dirty, cleanable | uncleanable: too recent, unstable or active |
+ *     0                        firstDirtyOffset   firstUncleanableOffset                                  log end
  *
- * Invariant: nothing at or above the last stable offset (so nor the high watermark), and nothing of the active segment is cleaned.
+ * Invariant: nothing in the active segment, or at or above the last stable offset, is cleaned.
  */
 export interface CleaningPlan {
   readonly log: Log;
   readonly firstDirtyOffset: number;
   /** The base offset of a segment. */
   readonly firstUncleanableOffset: number;
-  /** Bytes of the segments below the first dirty offset, and of those that would be cleaned. */
+  /** The size of the segments below the first dirty offset, and of the cleanable ones. */
   readonly cleanBytes: number;
   readonly cleanableBytes: number;
-  /** Its oldest dirty record waits longer than max.compaction.lag.ms. */
+  /** The oldest dirty record is older than max.compaction.lag.ms. */
   readonly isOverdue: boolean;
 }
 
-/** Share of the bytes that a pass would read which was not cleaned before. */
+/** The fraction of the bytes in a pass that have not been cleaned before. */
 export function dirtyRatio(plan: CleaningPlan): number {
   const total = plan.cleanBytes + plan.cleanableBytes;
   return total === 0 ? 0 : plan.cleanableBytes / total;
 }
 
-/** Is it time? */
+/** Whether the log should be cleaned now. */
 export function isDue(plan: CleaningPlan): boolean {
   if (plan.cleanableBytes === 0) return false;
   return plan.isOverdue || dirtyRatio(plan) > plan.log.config.minCleanableDirtyRatio;
 }
 
-/** `cleanedOffset` is the checkpoint; one that does not fit the log is not believed. */
+/** `cleanedOffset` comes from the checkpoint. It is ignored if it is outside the log. */
 export function planCleaning(log: Log, cleanedOffset: number | undefined, nowMs: number): CleaningPlan {
   const { segments, config } = log;
   const activeBase = segments[segments.length - 1]!.baseOffset;
@@ -67,14 +67,15 @@ function isOverdue(dirty: readonly Segment[], untilMs: number): boolean {
   return dirty.some((segment) => segment.firstTimestamp > 0 && segment.firstTimestamp < untilMs);
 }
 
-/** The segments other than the active one that hold `offset` or lie behind it. */
+/** The inactive segments from the one that contains `offset` onward. */
 export function sealedFrom(segments: readonly Segment[], offset: number): Segment[] {
   const last = segments.length - 1;
   return segments.filter((_, index) => index < last && segments[index + 1]!.baseOffset > offset);
 }
 
 /**
- * Neighbours that together fit into one segment, its indexes too: each group becomes one. `firstUncleanableOffset` bounds the last segment's offsets.
+ * Groups adjacent segments whose data and indexes fit into one segment. `firstUncleanableOffset` bounds the offsets of
+ * the last segment.
  */
 export function groupSegments(
   segments: readonly Segment[],

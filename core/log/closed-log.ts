@@ -12,17 +12,17 @@ import type { ClosedProducer } from './producer-entry.ts';
 import type { SealedSegment, Segment } from './segment.ts';
 
 /**
- * What a log was when it was closed cleanly: all that opening it would read from its folder. The mark of a clean end (`clean-end.ts`) keeps it, and the next start
- * opens no file of a partition before somebody uses it.
+ * The state of a cleanly closed log: everything that opening it would read from its directory. It is stored in the
+ * clean shutdown file, so the next startup opens no file of a partition until it is used.
  *
- * Invariant: it is used only where folder and segments are exactly those that were closed (`Files.changedAt`). A log that another broker wrote, that was copied,
- * restored, edited or damaged since is opened from its folder, as after any clean end (`recovery.ts`).
+ * Invariant: it is used only if the directory and its segments are unchanged (`Files.changedAt`). A log that was
+ * written by another broker, copied, restored, edited or damaged is loaded from its directory (`recovery.ts`).
  *
- * These types are what stands in the file: whoever changes them raises the version there.
+ * These types define the file format. If you change them, bump the version in `clean-shutdown-file.ts`.
  */
 export interface ClosedLog {
   readonly topicId: string | null;
-  /** `Files.changedAt` of the folder. */
+  /** `Files.changedAt` of the directory. */
   readonly changedAt: number;
   readonly endOffset: number;
   readonly epochs: readonly LeaderEpochEntry[];
@@ -36,7 +36,7 @@ export interface ClosedSegment extends SealedSegment {
   readonly changedAt: number;
 }
 
-/** A log, as far as it is looked at here. */
+/** The parts of `Log` that this module reads. */
 interface ClosingLog {
   readonly directory: string;
   readonly logEndOffset: number;
@@ -46,12 +46,14 @@ interface ClosingLog {
   readonly segments: readonly Segment[];
 }
 
-/** With more of them a log is opened from its folder: the file of all logs stays small. */
+/** A log with more producers is loaded from its directory, which keeps the shutdown file small. */
 const PRODUCERS_MAX = 100;
-/** Equal to no `Files.changedAt`. */
+/** Never equal to a `Files.changedAt` value. */
 const NEVER = -1;
 
-/** `log` was closed, and nothing is on its way to its folder. null: the next start has to look at the folder. */
+/**
+ * Summarizes a closed log that has no pending writes. Returns null if the next startup must load it from its directory.
+ */
 export function closedLog(files: Files, log: ClosingLog, topicId: string | null): ClosedLog | null {
   const { directory, producers, segments } = log;
   if (log.hasLeftovers || segments.length === 0 || producers.entries.size > PRODUCERS_MAX) return null;
@@ -81,7 +83,7 @@ export function closedSizes(log: ClosingLog, topicId: string | null): ClosedLog 
   return { topicId, changedAt: NEVER, endOffset: log.logEndOffset, epochs: [], producers: [], segments };
 }
 
-/** Nothing happened to the folder, nor to a segment in it, since the log was closed. */
+/** Whether the directory and its segments are unchanged since the log was closed. */
 export function isAsClosed(files: Files, directory: string, closed: ClosedLog): boolean {
   try {
     return (

@@ -1,9 +1,10 @@
 import type { Files } from '../ports/files.ts';
 
 /**
- * Makes the names in a folder survive a power cut, for many who ask at one moment: a thousand new partitions are two flushes of their log dir.
+ * Coalesces directory fsyncs. Creating a thousand partitions at once costs two fsyncs of the log directory.
  *
- * Invariant: what resolves began after it was asked for. A flush that is under way may have missed a name, so who comes then shares the next one.
+ * Invariant: a caller's promise resolves with an fsync that started after its call. An fsync in progress may have
+ * missed the new entry, so later callers share the next one.
  */
 interface Flushing {
   readonly running: Promise<void>;

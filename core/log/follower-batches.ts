@@ -4,18 +4,18 @@ import { WireError } from '../protocol/wire-error.ts';
 import { type Rejected, rejected } from './append-result.ts';
 
 /**
- * What a follower may append of the bytes that its leader sent: whole, sound batches whose offsets rise.
+ * Selects the fetched batches that a follower may append: complete, valid and with increasing offsets.
  *
- * Nothing in them is believed: the CRC is checked (the bytes came over a network), and a batch of a later epoch than the leader's, which no leader can
- * have, ends what is taken, as does a batch that is cut off.
+ * The CRC is checked, because the bytes came over the network. Selection stops at a truncated batch, or at one with an
+ * epoch above the leader's.
  */
 export interface FollowerBatches {
   readonly kind: 'batches';
-  /** From the start of the bytes. */
+  /** The length of the valid prefix. */
   readonly bytes: number;
   /** −1 when there is no batch. */
   readonly firstOffset: number;
-  /** Of the first batch. */
+  /** The last offset of the first batch. */
   readonly firstLastOffset: number;
   readonly nextOffset: number;
   readonly maxTimestamp: number;

@@ -1,20 +1,21 @@
 import { type File, type Files, isPassing } from '../ports/files.ts';
 
 /**
- * A file of equally long entries in rising order: what the offset index and the time index have in common.
+ * A sorted file of fixed-size entries. It is the base of the offset index and the time index.
  *
- * Why not mmap, nor all entries in memory: a full index of a 1 GiB segment is 2 MiB, and a broker has thousands of segments. So the file is the
- * truth for what was written, and only a tail of at most one page is in memory, allocated as it grows: an idle partition pays nothing, a busy one
- * 4 KiB. A lookup near the end of the log never leaves memory; elsewhere a binary search reads at most one page for each of the first halvings
- * (9 for a full index, all from the page cache), through one page that all indexes share.
+ * There is no mmap, and the entries are not all kept in memory: the index of a 1 GiB segment is 2 MiB, and a broker has
+ * thousands of segments. Only a tail of at most one page is in memory, allocated on demand. An idle partition costs
+ * nothing and a busy one 4 KiB. A lookup near the log end stays in memory. Elsewhere, a binary search reads at most 9
+ * pages from the page cache, through one buffer that all indexes share.
  *
- * Invariant: entry i is in the file when i < `writtenCount`, else in the tail. The file is opened on need, and only that index keeps it open whose page is
- * in memory. The tail outgrows its page only while the process is short of handles. The file may lag behind the log: after a crash it is rebuilt, `write` is called before a clean close.
+ * Invariant: entry i is in the file if i < `writtenCount`, and otherwise in the tail. The file is opened on demand, and
+ * only the index that owns the shared page keeps it open. The tail exceeds one page only during a file descriptor
+ * shortage. The file may lag behind the log: it is rebuilt after a crash, and `write` is called before a clean close.
  */
 const PAGE_BYTES = 4096;
 const INITIAL_TAIL_ENTRIES = 4;
 
-/** The page that was read last, by whichever index: a cache of one. */
+/** A single-entry cache of the page that any index read last. */
 let page: Buffer | null = null;
 let pageOwner: IndexFile | null = null;
 let pageNumber = -1;
@@ -26,7 +27,7 @@ export class IndexFile {
   private readonly entriesPerPage: number;
   private readonly entriesMax: number;
   private file: File | null = null;
-  /** The file's length now, as far as it is known. */
+  /** The current file length, if known. */
   private fileBytes: number | null;
   private writtenCount: number;
   private tailCount = 0;
@@ -64,7 +65,7 @@ export class IndexFile {
     return this.count * this.entryBytes;
   }
 
-  /** Makes room for one entry; the caller fills it at once: `at` in `buffer`. */
+  /** Reserves one entry. The caller must fill it immediately, at position `at` in `buffer`. */
   next(): { readonly buffer: Buffer; readonly at: number } {
     if (this.tailCount >= this.entriesPerPage) this.makeRoom();
     const at = this.tailCount * this.entryBytes;
@@ -82,7 +83,10 @@ export class IndexFile {
     return { buffer: tail, at };
   }
 
-  /** The batch that the next entry is of lies in the log already: an index that finds no handle now keeps its entries in memory until it does. */
+  /**
+   * The batch is already in the log, so this must not fail. If no file descriptor is available, the entries stay in
+   * memory.
+   */
   private makeRoom(): void {
     try {
       this.write();
@@ -92,7 +96,7 @@ export class IndexFile {
     }
   }
 
-  /** Entry `index`, to be read at once: the memory is reused by the next call on any index. */
+  /** Returns entry `index`. Read it immediately, because the next call on any index reuses the memory. */
   entry(index: number): { readonly buffer: Buffer; readonly at: number } {
     if (index >= this.writtenCount) {
       return { buffer: this.tail!, at: (index - this.writtenCount) * this.entryBytes };
@@ -110,7 +114,10 @@ export class IndexFile {
     return { buffer: page, at: (index - wanted * this.entriesPerPage) * this.entryBytes };
   }
 
-  /** The number of entries, from the first, for which `holds` is true; `holds` must be true up to some entry and false from there on. */
+  /**
+   * Counts the leading entries for which `holds` is true. It must be true for a prefix of the entries and false for the
+   * rest.
+   */
   countWhile(holds: (buffer: Buffer, at: number) => boolean): number {
     let low = 0;
     let high = this.count;
@@ -120,10 +127,10 @@ export class IndexFile {
       if (holds(buffer, at)) low = index + 1;
       else high = index;
     };
-    // Most lookups want the end of the log: look at the tail alone first.
+    // Most lookups are near the log end, so check the tail first.
     if (this.tailCount > 0 && this.writtenCount > 0 && holds(this.tail!, 0)) low = this.writtenCount + 1;
     else if (pageOwner === this) {
-      // A reader that goes on from where it was finds its entry in the page at hand, or in the next.
+      // A sequential reader finds its entry in the cached page or the next one.
       const first = pageNumber * this.entriesPerPage;
       narrow(first);
       narrow(Math.min(first + this.entriesPerPage, this.writtenCount) - 1);
@@ -148,8 +155,8 @@ export class IndexFile {
   }
 
   /**
-   * Begins anew without an entry. The file is cut when it is next written: recovery finds the same entries again, and after another crash it would begin anew
-   * all the same.
+   * Removes all entries. The file is truncated at the next write. That is safe, because recovery after another crash
+   * would rebuild it anyway.
    */
   reset(): void {
     this.writtenCount = 0;
@@ -158,10 +165,10 @@ export class IndexFile {
     this.forgetPage();
   }
 
-  /** Brings the tail to the file (made when absent), and cuts what does not fill an entry. */
+  /** Writes the tail to the file, creating it if necessary, and truncates a partial entry. */
   write(): void {
     const bytes = this.writtenCount * this.entryBytes;
-    // A broker that ends closes thousands of logs to which nothing was added.
+    // At shutdown, thousands of unchanged logs are closed.
     if (this.tailCount === 0 && this.fileBytes === bytes) return;
     const file = this.open();
     if (file.size !== bytes) file.truncate(bytes);
@@ -175,7 +182,7 @@ export class IndexFile {
     this.forgetPage();
   }
 
-  /** Writes, and waits until all entries are on the device. */
+  /** Writes the tail and fsyncs the file. */
   async flush(): Promise<void> {
     this.write();
     if (!this.isDirty) return;
@@ -188,7 +195,7 @@ export class IndexFile {
     }
   }
 
-  /** Gives the tail's memory and the descriptor back; the index stays usable. */
+  /** Frees the tail and closes the file. The index stays usable. */
   release(): void {
     this.write();
     this.tail = null;
@@ -207,7 +214,7 @@ export class IndexFile {
     this.currentPath = path;
   }
 
-  /** The file has this path now: somebody renamed its folder. An open descriptor goes on. */
+  /** Updates the path after the directory was renamed. An open descriptor stays valid. */
   movedTo(path: string): void {
     this.currentPath = path;
   }

@@ -2,11 +2,12 @@ import { type Files, FilesError, isPassing } from '../ports/files.ts';
 import { AtomicFile, formatCheckpoint, parseCheckpoint } from './checkpoint-files.ts';
 
 /**
- * Which leader epoch began at which offset of a log: the follower's way to find where it left the leader's history (KIP-101, KIP-279).
+ * The leader epoch cache: the start offset of each leader epoch in a log. A follower uses it to find where its log
+ * diverges from the leader's (KIP-101, KIP-279).
  *
- * Invariant: epochs and start offsets rise strictly. The file follows the memory: at once where entries go, with the next flush of the log where one is added.
- * After a crash, recovery adds what the batches behind the recovery point say. Thousands of partitions get a new leader, or their first record, at one moment:
- * two flushes of the device for each would come to nothing more.
+ * Invariant: epochs and start offsets strictly increase. The checkpoint file is written immediately when entries are
+ * removed, and with the next log flush when one is added. Recovery restores the entries above the recovery point from
+ * the batches. This avoids two fsyncs per partition when thousands of partitions change leader at once.
  */
 export interface LeaderEpochEntry {
   readonly epoch: number;
@@ -19,14 +20,14 @@ export class LeaderEpochs {
   private readonly files: Files;
   private file: AtomicFile;
   private list: LeaderEpochEntry[];
-  /** What the file says, or will; and the list that says so, which is another one after each change. */
+  /** The text last written or being written, and the list it came from. Every change creates a new list. */
   private saved: string;
   private savedList: readonly LeaderEpochEntry[] | null = null;
-  /** While the log is being opened nothing is written: recovery takes entries out and finds most of them again. */
+  /** Nothing is written while the log loads, because recovery removes entries and then restores most of them. */
   private isLoading = true;
   private readonly onError: (error: unknown) => void;
 
-  /** `known`: what the file says, when somebody knows. */
+  /** `known` is the file's content, if the caller already has it. */
   constructor(files: Files, directory: string, onError: (error: unknown) => void, known?: readonly LeaderEpochEntry[]) {
     this.files = files;
     this.file = new AtomicFile(files, directory, FILE_NAME);
@@ -35,7 +36,10 @@ export class LeaderEpochs {
     this.saved = this.text;
   }
 
-  /** The log is open: from now on the file follows. What recovery changed waits for the next flush: another crash would find it again. */
+  /**
+   * Called once the log is open. Changes made by recovery are written with the next flush, since another recovery would
+   * redo them.
+   */
   loaded(): void {
     this.isLoading = false;
   }
@@ -60,7 +64,7 @@ export class LeaderEpochs {
     }
   }
 
-  /** The folder was renamed; nothing is being written (`settled`). */
+  /** Updates the path after the directory was renamed. No write may be in progress (`settled`). */
   moveTo(directory: string): void {
     this.file = new AtomicFile(this.files, directory, FILE_NAME);
   }
@@ -74,7 +78,10 @@ export class LeaderEpochs {
     return this.list.at(-1)?.epoch ?? -1;
   }
 
-  /** Notes that records from `startOffset` on were written in `epoch`. Entries that this contradicts (uncommitted ones of a lost leader) go. */
+  /**
+   * Records that `epoch` starts at `startOffset`. Removes conflicting entries, which came from an earlier leader and
+   * were never committed.
+   */
   assign(epoch: number, startOffset: number): void {
     if (epoch < 0 || epoch === this.latestEpoch) return;
     this.list = this.list.filter((entry) => entry.epoch < epoch && entry.startOffset < startOffset);
@@ -91,8 +98,8 @@ export class LeaderEpochs {
   }
 
   /**
-   * For OffsetForLeaderEpoch: the largest known epoch not above `epoch`, and the offset where it ends. (−1, −1) when `epoch` is
-   * later than all that are known.
+   * Returns the largest known epoch at or below `epoch`, and its end offset. Returns (−1, −1) if `epoch` is above all
+   * known epochs.
    */
   endOffsetFor(epoch: number, logEndOffset: number): { readonly epoch: number; readonly endOffset: number } {
     const latest = this.latestEpoch;
@@ -101,18 +108,18 @@ export class LeaderEpochs {
     const higher = this.list.findIndex((entry) => entry.epoch > epoch);
     const next = this.list[higher]!;
     const floor = this.list[higher - 1];
-    // Before the first epoch known here: its own number, and where the first begins, as Kafka answers.
+    // As in Kafka, an epoch below the first known one is returned unchanged, with the start offset of the first.
     return { epoch: floor === undefined ? epoch : floor.epoch, endOffset: next.startOffset };
   }
 
-  /** The log now ends at `endOffset`. */
+  /** Called after the log was truncated to `endOffset`. */
   truncateFromEnd(endOffset: number): void {
     if ((this.list.at(-1)?.startOffset ?? -1) < endOffset) return;
     this.list = this.list.filter((entry) => entry.startOffset < endOffset);
     this.save();
   }
 
-  /** The log now begins at `startOffset`: the epoch that holds it begins there. */
+  /** Called after the log start offset advanced. The epoch that contains `startOffset` now starts there. */
   truncateFromStart(startOffset: number): void {
     if ((this.list[0]?.startOffset ?? startOffset) >= startOffset) return;
     const kept = this.list.filter((entry) => entry.startOffset > startOffset);
@@ -145,7 +152,10 @@ export class LeaderEpochs {
     return this.file.isSettled;
   }
 
-  /** Until the file says what the memory says: before the recovery point rises. Rejects for a shortage that passes; a disk that fails was told to the log. */
+  /**
+   * Resolves when the file matches memory. Await it before advancing the recovery point. Rejects on a transient file
+   * descriptor shortage. Disk failures are reported to the log instead.
+   */
   settled(): Promise<void> {
     this.save();
     return this.file.settled().catch((error: unknown) => {

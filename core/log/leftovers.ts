@@ -29,7 +29,10 @@ export function removeLeftovers(files: Files, directory: string, names: readonly
   }
 }
 
-/** A `.log.swap` was complete before it got this name: it replaces every segment whose offsets it covers. Its indexes are rebuilt. */
+/**
+ * A `.log.swap` file is always complete. It replaces every segment whose offsets it covers, and its indexes are
+ * rebuilt.
+ */
 function swapIn(files: Files, directory: string, name: string): void {
   const base = offsetOfFileName(name.slice(0, -SWAP_SUFFIX.length), LOG_SUFFIX);
   const path = joinPath(directory, name);
@@ -49,7 +52,7 @@ function swapIn(files: Files, directory: string, name: string): void {
       removeSegmentFiles(files, directory, replaced);
     }
   }
-  // Its batches may have gone already and left an index behind, which is none of the new batches.
+  // The old log file may already be gone and have left indexes that do not match the new batches.
   removeSegmentFiles(files, directory, base);
   files.rename(path, joinPath(directory, offsetFileName(base, LOG_SUFFIX)));
 }

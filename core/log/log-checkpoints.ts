@@ -4,12 +4,11 @@ import type { LogDirectory } from './log-directory.ts';
 import type { ManagedLogs } from './managed-logs.ts';
 
 /**
- * The checkpoint files of all log dirs, each written from where the logs in it stand at that moment.
+ * Writes the checkpoint files of all log directories from the current state of their logs. `log-manager.ts` schedules
+ * the writes.
  *
- * Invariant: a log dir that is offline is not written, and a log that could not be opened is in no checkpoint. A file that cannot be written is reported,
- * and the others are written all the same.
- *
- * Not here: how often (`log-manager.ts`), the files themselves (`log-directory.ts`).
+ * Invariant: an offline directory is not written, and a log that failed to open is in no checkpoint. A failed write is
+ * reported and does not stop the others.
  */
 export type CheckpointKind = (typeof KINDS)[number];
 const KINDS = ['recoveryPoints', 'logStarts', 'highWatermarks'] as const;
@@ -30,7 +29,7 @@ export class LogCheckpoints {
     this.options = options;
   }
 
-  /** One kind, of every log dir. */
+  /** Writes one kind of checkpoint in every log directory. */
   async write(kind: CheckpointKind): Promise<void> {
     const { directories, managed, onProblem } = this.options;
     for (const directory of directories) {
@@ -49,7 +48,7 @@ export class LogCheckpoints {
     }
   }
 
-  /** The recovery points, once for all truncations of a tick. */
+  /** Writes the recovery points once for all truncations in a tick. */
   recoveryPointsSoon(): Promise<void> {
     this.soon ??= new Promise<void>((resolve) => this.options.clock.defer(resolve)).then(() => {
       this.soon = null;
@@ -58,7 +57,7 @@ export class LogCheckpoints {
     return this.soon;
   }
 
-  /** All kinds, once for all deletions of a tick. */
+  /** Writes all checkpoints once for all deletions in a tick. */
   allSoon(): void {
     if (this.isAllDue) return;
     this.isAllDue = true;

@@ -8,13 +8,14 @@ import { type CleaningResult, cleanLog } from './log-cleaning.ts';
 import type { LogDirectory } from './log-directory.ts';
 
 /**
- * Cleans the compacted logs of a broker, the dirtiest first, one at a time, and remembers in each log dir's `cleaner-offset-checkpoint` how far it came.
+ * Schedules log compaction: one log at a time, the dirtiest first. Progress is stored in each log directory's
+ * `cleaner-offset-checkpoint`. `cleaner.ts` selects the range, and `log-cleaning.ts` runs a pass.
  *
- * Invariant: the checkpoint is written after the swap is on the device, and never says more than was cleaned; what it says too little is cleaned again.
- * Off the hot path: a pass works in turns of one chunk and then rests for twice the time that the chunk took, or as long as
- * log.cleaner.io.max.bytes.per.second asks for; so it takes at most a third of the thread.
+ * Invariant: the checkpoint is written after the swap is durable, so it never overstates progress. If it understates
+ * it, the range is cleaned again.
  *
- * Not here: what a pass does (`log-cleaning.ts`), what may be cleaned (`cleaner.ts`).
+ * The cleaner shares the event loop. After each chunk it pauses for twice the time that the chunk took, or longer if
+ * log.cleaner.io.max.bytes.per.second requires. It therefore uses at most a third of the thread.
  */
 export interface CleanerSettings {
   /** log.cleaner.enable */
@@ -25,7 +26,7 @@ export interface CleanerSettings {
   readonly loadFactor: number;
   /** log.cleaner.io.max.bytes.per.second, read and written together */
   readonly bytesPerSecondMax: number;
-  /** log.cleaner.backoff.ms: how long it waits when nothing was due. */
+  /** log.cleaner.backoff.ms */
   readonly backoffMs: number;
 }
 
@@ -50,27 +51,27 @@ export interface LogCleanerOptions {
   readonly clock: Clock;
   readonly directories: readonly LogDirectory[];
   readonly logs: () => Iterable<CleanableLog>;
-  /** Asked before every pass: settings may change. */
+  /** Read before every pass, because the settings are dynamic. */
   readonly settings: () => CleanerSettings;
-  /** Brings the recovery points to the checkpoint: what is swapped in must not be recovered as if it were the log's tail. */
+  /** Checkpoints the recovery points, so that recovery does not treat a swapped-in segment as the unflushed tail. */
   readonly checkpointRecovery: () => Promise<void>;
   readonly onProblem: (message: string) => void;
 }
 
 const REST_FACTOR = 2;
-/** As timers of the clock. */
+/** The longest delay that a timer supports. */
 const TIMER_MS_MAX = 0x7fff_ffff;
 
 export class LogCleaner {
   private readonly options: LogCleanerOptions;
   private readonly cleaned: ReadonlyMap<LogDirectory, Map<string, number>>;
-  /** Logs whose bytes could not be read: left alone until the next start. */
+  /** Logs with unreadable data. They are skipped until the next restart. */
   private readonly uncleanable = new Set<Log>();
   private timer: Timer | null = null;
   private running: Promise<void> | null = null;
   private wake: (() => void) | null = null;
   private isStopped = false;
-  /** Passes that came to their end, and what they read and wrote. */
+  /** The number of completed passes, and the bytes that they read and wrote. */
   passCount = 0;
   bytesRead = 0;
   bytesWritten = 0;
@@ -89,7 +90,7 @@ export class LogCleaner {
     });
   }
 
-  /** Resolves when no pass is under way; none begins any more. */
+  /** Stops the cleaner. Resolves when the current pass has ended. */
   async stop(): Promise<void> {
     this.isStopped = true;
     this.timer?.cancel();
@@ -114,7 +115,7 @@ export class LogCleaner {
     }
   }
 
-  /** Up to where the log was cleaned; undefined = never. */
+  /** The offset up to which the log is clean, or undefined if it was never cleaned. */
   cleanedOffset(log: Log, directory: LogDirectory): number | undefined {
     return this.cleaned.get(directory)?.get(folderName(log.topic, log.partition));
   }
@@ -130,7 +131,7 @@ export class LogCleaner {
     return best;
   }
 
-  /** False when the pass was given up: to try again at once would be of no use. */
+  /** Returns false if the pass was aborted, in which case an immediate retry is pointless. */
   private async clean(plan: CleaningPlan, directory: LogDirectory): Promise<boolean> {
     const { log } = plan;
     const { clock, onProblem, checkpointRecovery, settings } = this.options;
@@ -146,7 +147,7 @@ export class LogCleaner {
       await this.setCleanedOffset(log, directory, result.endOffset);
       return true;
     } catch (error) {
-      if (log.offline !== null) return false; // It said so itself.
+      if (log.offline !== null) return false; // The log has already reported the failure.
       if (error instanceof FilesError) {
         onProblem(`${log.directory}: compaction failed and will be retried: ${error.message}`);
         return false;
@@ -163,7 +164,7 @@ export class LogCleaner {
     this.bytesWritten += bytesWritten;
   }
 
-  /** Ends a turn: resolves false when the cleaner stops meanwhile. */
+  /** Returns the function that pauses between chunks. It resolves with false if the cleaner was stopped. */
   private pacer(): (bytes: number) => Promise<boolean> {
     const { clock, settings } = this.options;
     let turnStartMs = clock.monotonic();
@@ -209,13 +210,13 @@ export class LogCleaner {
     }
   }
 
-  /** The log was truncated: what comes anew above its end is dirty. */
+  /** Lowers the checkpoint after a truncation, because new records above the log end are dirty. */
   onTruncated(log: Log, directory: LogDirectory): void {
     const offset = this.cleanedOffset(log, directory);
     if (offset !== undefined && offset > log.logEndOffset) void this.setCleanedOffset(log, directory, log.logEndOffset);
   }
 
-  /** The log was deleted: another one of its name begins uncleaned. */
+  /** Drops the checkpoint of a deleted log, so that a new log with its name starts out dirty. */
   forget(log: Log, directory: LogDirectory): void {
     this.uncleanable.delete(log);
     if (this.cleaned.get(directory)!.delete(folderName(log.topic, log.partition))) void this.writeCheckpoint(directory);

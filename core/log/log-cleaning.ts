@@ -12,20 +12,19 @@ import { emptyBatch, filterBatch } from './record-filter.ts';
 import type { Segment } from './segment.ts';
 
 /**
- * One pass of the cleaner over one log: maps the keys of the dirty part to their last offsets, as many as fit into memory, then writes every segment
- * below the mapped end anew with only the records that are still the last of their key, and swaps the new segments in.
+ * One compaction pass over one log (KIP-58, KIP-98, KIP-534). It maps as many dirty keys as fit in memory to their
+ * latest offsets. It then rewrites every segment below the mapped end with only the latest record per key, and swaps
+ * the new segments in.
  *
- * Invariant: offsets never change and never change order; after each swap, and after a crash at any moment, the log holds the last value of every key.
- * Between two turns it rests (`pause`), so that producers and consumers wait for one chunk at most.
+ * Invariant: offsets and their order never change. After each swap, and after a crash at any point, the log has the
+ * latest value of every key. The pass pauses between chunks, so a request waits for at most one chunk.
  *
- * | step                              | a crash after it finds                     | and recovery          |
- * |-----------------------------------|--------------------------------------------|-----------------------|
- * | the group is written to .cleaned  | old segments, .cleaned                     | removes .cleaned      |
- * | flushed, renamed to .swap, folder flushed | old segments, .swap                | finishes the swap     |
- * | old ones renamed to .deleted, .swap to the final names | any part of that      | finishes the swap     |
- * | folder flushed                    | new segment, .deleted                      | removes .deleted      |
- *
- * Not here: when to clean which log, the checkpoint, the rate (`log-cleaner.ts`). Sources: KIP-58, KIP-98, KIP-534.
+ * | step | a crash leaves | recovery |
+ * |---|---|---|
+ * | write the group to .cleaned | old segments, .cleaned | deletes .cleaned |
+ * | fsync, rename to .swap, fsync the directory | old segments, .swap | completes the swap |
+ * | rename old segments to .deleted, and .swap to its final name | any part of that | completes the swap |
+ * | fsync the directory | new segment, .deleted | deletes .deleted |
  */
 export interface CleaningOptions {
   readonly nowMs: number;
@@ -33,7 +32,7 @@ export interface CleaningOptions {
   readonly dedupeBufferBytes: number;
   /** log.cleaner.io.buffer.load.factor */
   readonly loadFactor: number;
-  /** Called after every chunk with the bytes read and written. False: give up. */
+  /** Called after every chunk with the bytes read and written. Resolving with false aborts the pass. */
   readonly pause: (bytes: number) => Promise<boolean>;
 }
 
@@ -44,12 +43,12 @@ export interface CleaningResult {
   readonly bytesWritten: number;
 }
 
-/** Read at once: what a produce or fetch request may have to wait for. */
+/** The size of one read. A request may have to wait for one chunk. */
 const CHUNK_BYTES = 64 * 1024;
-/** Headers looked at in one turn. */
+/** The number of headers scanned between pauses. */
 const HEADERS_PER_TURN = 500;
 
-/** The log went away, was truncated, or the broker stops: nothing was lost, the next pass begins anew. */
+/** The log was deleted or truncated, or the broker is stopping. Nothing is lost, and the next pass starts over. */
 class Cancelled extends Error {}
 
 interface Pass {
@@ -61,7 +60,7 @@ interface Pass {
   bytesWritten: number;
 }
 
-/** null when it gave up. Throws WireError on damaged batches, FilesError when the disk refuses. */
+/** Returns null if the pass was aborted. Throws WireError for corrupt batches and FilesError for disk errors. */
 export async function cleanLog(plan: CleaningPlan, options: CleaningOptions): Promise<CleaningResult | null> {
   const { log } = plan;
   const pass = { log, plan, options, truncationCount: log.truncationCount, bytesRead: 0, bytesWritten: 0 };
@@ -78,7 +77,7 @@ export async function cleanLog(plan: CleaningPlan, options: CleaningOptions): Pr
     }
     return { endOffset, bytesRead: pass.bytesRead, bytesWritten: pass.bytesWritten };
   } catch (error) {
-    // A log that was closed or deleted meanwhile has no files to complain about.
+    // File errors are expected if the log was closed or deleted in the meantime.
     if (error instanceof Cancelled || log.offline !== null) return null;
     throw error;
   } finally {
@@ -96,7 +95,7 @@ function checkLog({ log, truncationCount }: Pass): void {
   if (log.offline !== null || log.truncationCount !== truncationCount) throw new Cancelled();
 }
 
-/** Walks over whole batches from `position`, a chunk a turn, until `visit` returns false. */
+/** Iterates over batches from `position`, pausing after each chunk, until `visit` returns false. */
 async function eachChunk(
   pass: Pass,
   segment: Segment,
@@ -158,7 +157,7 @@ async function mapKeys(pass: Pass): Promise<OffsetMap> {
   return map;
 }
 
-/** An upper bound for the keys: memory is taken for no more. */
+/** An upper bound on the number of keys, used to size the offset map. */
 async function countRecords(pass: Pass, segments: readonly Segment[]): Promise<number> {
   let records = 0;
   for (const segment of segments) {
@@ -175,7 +174,7 @@ async function countRecords(pass: Pass, segments: readonly Segment[]): Promise<n
   return records;
 }
 
-/** False when a key found no place: what comes behind it stays dirty. */
+/** Returns false if the map is full. The rest of the log then stays dirty. */
 function mapBatch(
   map: OffsetMap,
   batch: RecordBatch,
@@ -227,7 +226,7 @@ async function cleanGroup(
     cleaned.seal();
     await cleaned.flush();
     checkLog(pass);
-    // Records without a time are as old as the file that they were written to.
+    // Records without timestamps age by the file's modification time, so preserve it.
     cleaned.setModifiedMs(group[group.length - 1]!.modifiedMs);
     cleaned.changeSuffix(SWAP_SUFFIX);
     await log.flushFolder();
@@ -242,7 +241,7 @@ async function cleanGroup(
   }
 }
 
-/** What stays of a batch; null when nothing does. */
+/** Returns the retained part of a batch, or null if nothing is retained. */
 function cleanBatch(
   { log, plan, options }: Pass,
   batch: RecordBatch,
@@ -252,7 +251,7 @@ function cleanBatch(
   const { isControl } = batch;
   const isOfNoUse = isControl ? transactions.onControlBatch(batch) : transactions.onDataBatch(batch);
   const isPastHorizon = batch.hasDeleteHorizon && batch.baseTimestamp <= options.nowMs;
-  // A marker ages like a tombstone once its transaction is empty; the data of an aborted transaction goes at once.
+  // Once its transaction is empty, a marker ages like a tombstone. Aborted data is removed immediately.
   const goes = isOfNoUse && (!isControl || isPastHorizon);
   const keepsHeader = batch.nextOffset === plan.firstUncleanableOffset || isLastOfProducer(log, batch);
   if (goes) return keepsHeader ? emptyBatch(batch) : null;
@@ -268,7 +267,7 @@ function cleanBatch(
   return kept ?? (keepsHeader ? emptyBatch(batch) : null);
 }
 
-/** The batch with the last sequence of a producer that is remembered, or the marker with its last epoch. */
+/** Whether the batch holds an active producer's last sequence, or is the marker with its last epoch. */
 function isLastOfProducer(log: Log, batch: RecordBatch): boolean {
   if (!batch.hasProducerId) return false;
   const entry = log.producers.entries.get(batch.producerId);

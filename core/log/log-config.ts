@@ -2,12 +2,12 @@ import { brokerConfigDefinition } from '../config/broker-config-lookup.ts';
 import { type ConfigDefinition, type ConfigValue, parseConfig } from '../config/config-definition.ts';
 
 /**
- * The settings of a topic: what they are, from which setting of the broker a topic without its own value takes them, and the LogConfig they make.
+ * The definitions of topic settings, the broker settings that provide their defaults, and the resulting LogConfig.
  *
  * Invariants:
- * - A setting that the broker has too, under another name, is declared there: type, default and limits come from it.
- * - A value in the cluster's image was checked here before its record was written, so `logConfigOf` cannot fail on it.
- * - In a LogConfig values without end (`-1` for the retentions, `Long.MAX_VALUE` elsewhere) are `-1` and `Number.MAX_SAFE_INTEGER`.
+ * - A topic setting with a broker synonym takes its type, default and range from the broker's definition.
+ * - Values in the metadata image were validated here before they were written, so `logConfigOf` cannot fail on them.
+ * - In a LogConfig, "no limit" is `-1` for retention and `Number.MAX_SAFE_INTEGER` elsewhere.
  */
 export type CleanupPolicy = 'delete' | 'compact';
 export type MessageTimestampType = 'CreateTime' | 'LogAppendTime';
@@ -18,7 +18,7 @@ export interface LogConfig {
   readonly segmentBytes: number;
   /** segment.ms */
   readonly segmentMs: number;
-  /** segment.jitter.ms: the largest random amount by which a roll by time comes earlier. */
+  /** segment.jitter.ms: the largest random amount subtracted from segment.ms. */
   readonly segmentJitterMs: number;
   /** segment.index.bytes: the largest size of an index file; a full index rolls the segment. */
   readonly segmentIndexBytes: number;
@@ -30,7 +30,7 @@ export interface LogConfig {
   readonly retentionBytes: number;
   /** file.delete.delay.ms */
   readonly fileDeleteDelayMs: number;
-  /** max.message.bytes: of the batch, with its header. */
+  /** max.message.bytes: the size of a batch, including its header. */
   readonly maxMessageBytes: number;
   /** flush.messages */
   readonly flushMessages: number;
@@ -46,13 +46,18 @@ export interface LogConfig {
   readonly messageTimestampAfterMaxMs: number;
   /** compression.type */
   readonly compressionType: TopicCompressionType;
-  /** compression.gzip.level, compression.zstd.level, compression.lz4.level: of the codec in `compressionType`; undefined = the codec's default. */
+  /**
+   * compression.gzip.level or compression.zstd.level, for the codec in `compressionType`. Undefined means its default.
+   */
   readonly compressionLevel?: number;
   /** min.insync.replicas */
   readonly minInSyncReplicas: number;
   /** preallocate */
   readonly preallocate: boolean;
-  /** delete.retention.ms, min.compaction.lag.ms, max.compaction.lag.ms, min.cleanable.dirty.ratio: the cleaner's. */
+  /**
+   * The cleaner's settings: delete.retention.ms, min.compaction.lag.ms, max.compaction.lag.ms and
+   * min.cleanable.dirty.ratio.
+   */
   readonly deleteRetentionMs: number;
   readonly minCompactionLagMs: number;
   readonly maxCompactionLagMs: number;
@@ -63,7 +68,7 @@ export interface LogConfig {
 
 export interface TopicConfigDefinition extends ConfigDefinition {
   readonly defaultValue: string;
-  /** The broker's settings that stand in, best first, with what turns their number into this one's unit. */
+  /** The broker settings that provide the default, in order of precedence, with their unit conversion factors. */
   readonly brokerSynonyms: readonly BrokerSynonym[];
 }
 
@@ -77,7 +82,7 @@ const HOUR_MS = 60 * MINUTE_MS;
 
 type Limits = Pick<ConfigDefinition, 'min' | 'max' | 'noneOf' | 'oneOf' | 'pattern'>;
 
-/** A topic's own, which the broker does not have. */
+/** Defines a topic setting without a broker synonym. */
 function own(
   name: string,
   type: ConfigDefinition['type'],
@@ -87,7 +92,7 @@ function own(
   return { name, type, defaultValue, brokerSynonyms: [], ...limits };
 }
 
-/** `limits`: where the topic's are not those of the first of the broker's names. */
+/** Defines a topic setting with broker synonyms. `limits` overrides the range of the first synonym. */
 function inherited(
   name: string,
   synonyms: readonly (string | readonly [name: string, factor: number])[],
@@ -147,7 +152,7 @@ export const TOPIC_CONFIGS: ReadonlyMap<string, TopicConfigDefinition> = new Map
   DEFINITIONS.map((each) => [each.name, each]),
 );
 
-/** null, or why a topic cannot have these settings, `broker` standing in for those that it does not have. */
+/** Validates topic overrides together with the broker's defaults. Returns the error or null. */
 export function checkTopicConfigs(
   configs: ReadonlyMap<string, string>,
   broker: BrokerSetting = () => null,
@@ -170,10 +175,10 @@ export function checkTopicConfigs(
   return null;
 }
 
-/** Where a topic's value comes from when the topic has none of its own: the broker's setting, as text, or null. */
+/** Looks up a broker setting as text. Returns null if it is not set. */
 export type BrokerSetting = (name: string) => string | null;
 
-/** The value that holds for a topic as text, and the broker's setting it came from (null = Kafka's default). */
+/** The value that a topic inherits, and the broker setting that it comes from (null for Kafka's default). */
 export function inheritedTopicConfig(
   definition: TopicConfigDefinition,
   broker: BrokerSetting,
@@ -238,7 +243,7 @@ function compressionLevelOf(type: TopicCompressionType, number: (name: string) =
   return number(`compression.${type}.level`);
 }
 
-/** Of a topic for which nobody set anything. */
+/** The config of a topic with all defaults. */
 export const DEFAULT_LOG_CONFIG: LogConfig = logConfigOf(new Map(), () => null);
 
 export function isCompacted(config: LogConfig): boolean {

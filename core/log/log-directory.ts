@@ -17,9 +17,9 @@ import { isDeletedFolderName, joinPath, parentOf } from './file-names.ts';
 import type { Log } from './log.ts';
 
 /**
- * One of log.dirs: whose it is (lock, meta.properties), whether it was closed cleanly, and its checkpoints.
+ * One log directory: its lock, meta.properties, clean shutdown state and checkpoints.
  *
- * Invariant: between `open` and `close` no other process has it open, and the mark of a clean shutdown is absent.
+ * Invariant: between `open` and `close`, no other process has it open and the clean shutdown file does not exist.
  */
 export interface MetaProperties {
   readonly clusterId: string;
@@ -27,7 +27,7 @@ export interface MetaProperties {
   readonly directoryId: string;
 }
 
-/** The broker cannot start on this folder; the message says why and what to do. */
+/** The broker cannot start on this directory. The message gives the cause and the remedy. */
 export class LogDirectoryError extends Error {
   constructor(message: string) {
     super(message);
@@ -35,7 +35,7 @@ export class LogDirectoryError extends Error {
   }
 }
 
-/** What meta.properties in `path` says; null when there is none. Throws LogDirectoryError when it is not sound. */
+/** Reads meta.properties in `path`, or returns null if there is none. Throws LogDirectoryError if it is invalid. */
 export function readMetaProperties(files: Files, path: string): MetaProperties | null {
   const text = readText(files, joinPath(path, META_PROPERTIES));
   if (text === null) return null;
@@ -51,14 +51,14 @@ export function readMetaProperties(files: Files, path: string): MetaProperties |
 export class LogDirectory {
   readonly path: string;
   readonly wasClean: boolean;
-  /** What the last end says of the logs here; for whoever opens them, who lets go of it. */
+  /** The log summaries from the last clean shutdown. The loader clears them after use. */
   closedLogs: ClosedLogs;
-  /** Of the broker that ended cleanly here; −1 when none did, or nobody knows. */
+  /** The epoch of the broker that last shut down cleanly here, or −1. */
   readonly previousBrokerEpoch: number;
   readonly meta: MetaProperties;
-  /** The path from the root on, as clients are told. */
+  /** The absolute path, as reported to clients. */
   readonly absolutePath: string;
-  /** Nothing new is put here (cordoned.log.dirs). */
+  /** No new partitions are placed here (cordoned.log.dirs). */
   isCordoned = false;
   private failure: string | null = null;
   private isFormatted = false;
@@ -141,17 +141,17 @@ export class LogDirectory {
     return this.meta.directoryId;
   }
 
-  /** Why nothing in it can be used; null while it is online. */
+  /** Why the directory is offline, or null while it is online. */
   get offline(): string | null {
     return this.failure;
   }
 
-  /** The disk refused: nothing more is written here. */
+  /** Takes the directory offline after a disk error. Nothing more is written to it. */
   fail(reason: string): void {
     this.failure ??= reason;
   }
 
-  /** The folders in it that may be logs. */
+  /** The subdirectories that may be logs. */
   folders(): string[] {
     return this.files
       .list(this.path)
@@ -179,13 +179,13 @@ export class LogDirectory {
     return this.highWatermarks.write(logs.map((log) => line(log, log.highWatermark)));
   }
 
-  /** Only starts that lie inside a segment need to be remembered. */
+  /** Only log start offsets inside a segment need to be stored. */
   writeLogStarts(logs: readonly Log[]): Promise<void> {
     const moved = logs.filter((log) => log.logStartOffset > log.segments[0]!.baseOffset);
     return this.logStarts.write(moved.map((log) => line(log, log.logStartOffset)));
   }
 
-  /** By folder name: up to where each log was cleaned. */
+  /** The cleaner checkpoint, by partition directory name. */
   readCleanedOffsets(): Map<string, number> {
     return this.cleanedOffsets.read();
   }
@@ -196,7 +196,7 @@ export class LogDirectory {
     return this.cleanedOffsets.write(entries);
   }
 
-  /** The end, once every log in it is closed; `end` is asked for when it is a clean one. */
+  /** Call this after all of its logs are closed. `end` is only evaluated for a clean shutdown. */
   async close(isClean: boolean, end = (): CleanEnd => ({ brokerEpoch: -1, logs: new Map() })): Promise<void> {
     try {
       if (isClean && this.failure === null) await writeCleanEnd(this.files, this.path, end());
@@ -206,7 +206,7 @@ export class LogDirectory {
   }
 }
 
-/** Kafka keeps ids that begin with '-' away: command lines would take them for options. */
+/** Like Kafka, avoids ids that start with '-', which command lines would parse as options. */
 function newDirectoryId(random: Random): string {
   for (;;) {
     const id = random.uuid().toString('base64url');

@@ -6,10 +6,10 @@ import { roomFor } from './turns.ts';
 const OPENING_TRIES_MAX = 10;
 
 /**
- * The broker's log dirs: those of log.dirs, where partitions lie, and the one with the metadata log, which may be one of them or stand apart.
+ * Opens the broker's log directories: those in log.dirs, and the metadata log directory, which may be one of them.
  *
- * A log dir whose disk refuses at the start is left out and said, as long as another one is there; one that is in use, or another broker's, stops the
- * start. Without the metadata log's there is no start either.
+ * A directory with a disk error is reported and skipped, as long as another is usable. Startup fails if a directory is
+ * locked or belongs to another broker, or if the metadata log directory is unusable.
  */
 export interface LogDirsOptions {
   readonly files: Files;
@@ -25,7 +25,7 @@ export interface LogDirsOptions {
   readonly onProblem: (message: string) => void;
 }
 
-/** One of log.dirs that could not be opened: nobody knows what lies in it. */
+/** A log directory that could not be opened. Its contents are unknown. */
 export interface FailedLogDir {
   readonly path: string;
   readonly absolutePath: string;
@@ -33,7 +33,7 @@ export interface FailedLogDir {
 }
 
 export interface LogDirs {
-  /** Those of log.dirs that could be opened. */
+  /** The log directories that could be opened. */
   readonly directories: readonly LogDirectory[];
   readonly failed: readonly FailedLogDir[];
   readonly metadata: LogDirectory;
@@ -75,13 +75,13 @@ export async function confirmClusterId({ directories, metadata }: LogDirs): Prom
   for (const directory of new Set([metadata, ...directories])) await directory.confirmClusterId();
 }
 
-/** Of the broker that closed all of them cleanly (KIP-966); −1 when there is none such. */
+/** The epoch of the broker that shut down all directories cleanly (KIP-966), or −1. */
 export function previousBrokerEpochOf({ directories, failed }: LogDirs): number {
   const [epoch = -1, ...others] = new Set(directories.map(({ previousBrokerEpoch }) => previousBrokerEpoch));
   return failed.length === 0 && others.length === 0 ? epoch : -1;
 }
 
-/** A start has time to wait for handles that others give back. */
+/** At startup, a file descriptor shortage is waited out. */
 async function patiently<T>(files: Files, open: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries++) {
     await roomFor(files);
@@ -93,7 +93,10 @@ async function patiently<T>(files: Files, open: () => Promise<T>): Promise<T> {
   }
 }
 
-/** The cluster that the folders belong to; null when all are new. Folders on a broken disk say nothing; who is short of file handles for a moment reads them in the next. */
+/**
+ * The cluster id of the directories, or null if all are unformatted. Directories with disk errors are skipped. A
+ * descriptor shortage is retried.
+ */
 export function clusterIdOf(files: Files, paths: readonly string[]): Promise<string | null> {
   return patiently(files, async () => readClusterId(files, paths));
 }

@@ -6,10 +6,11 @@ import type { Segment } from './segment.ts';
 import type { Turns } from './turns.ts';
 
 /**
- * How far a log is on the device, and how it gets there.
+ * Flushes a log to disk and tracks its recovery point.
  *
- * Invariant: everything below `recoveryPoint` is on the device, indexes of sealed segments included. Appends that come while the device works share the
- * next flush; the active segment's indexes are not flushed, since recovery rebuilds them. A shortage that passes is waited for: who asked for the flush waits too.
+ * Invariant: everything below `recoveryPoint` is durable, including the indexes of sealed segments. Appends that arrive
+ * during an fsync share the next one. The active segment's indexes are not flushed, because recovery rebuilds them. A
+ * flush waits out a transient file descriptor shortage.
  */
 export interface FlushedLog {
   readonly directory: string;
@@ -17,24 +18,27 @@ export interface FlushedLog {
   /** At least one while the log is online. */
   readonly segments: readonly Segment[];
   readonly epochs: LeaderEpochs;
-  /** Its files were given back: there is nothing left to flush. */
+  /** The log's files are closed, so there is nothing to flush. */
   readonly isClosed: boolean;
-  /** Why flushing makes no sense; null while it does. */
+  /** Why the log is offline, or null. */
   readonly offline: string | null;
 }
 
-/** Where a log stands in that when it is opened. */
+/** The flush state of a log when it is opened. */
 export interface FlushedAtOpening {
-  /** Batches below are on the device. */
+  /** Batches below this offset are durable. */
   readonly offset: number;
-  /** Sealed segments whose indexes are not, in offset order. */
+  /** Sealed segments whose indexes are not durable, in offset order. */
   readonly unflushedSealed: Segment[];
-  /** The folder is, its own entry included. */
+  /** Whether the directory is durable, including its entry in the parent. */
   readonly isFolderFlushed: boolean;
 }
 
 const SHORTAGE_RETRY_MS = 100;
-/** A busy log takes hundreds of megabytes while its last segment is flushed. Nobody has asked for those, and their flush would hold up the appends to the same file. */
+/**
+ * The most active-segment data that is flushed along with a rolled segment. A busy log can append hundreds of megabytes
+ * during that flush. No caller requested an fsync of those, and it would stall appends to the same file.
+ */
 export const ALONG_BYTES_MAX = 1024 * 1024;
 
 export class LogFlush {
@@ -43,16 +47,16 @@ export class LogFlush {
   private readonly log: FlushedLog;
   private readonly onFailed: (error: unknown) => void;
   private readonly turns: Turns | null;
-  /** The log that took this one's place, in another log dir. */
+  /** The log that replaced this one in another log directory. */
   private successor: { flush(): Promise<void> } | null = null;
   private flushedOffset: number;
-  /** Rolled, and their indexes not yet on the device: the recovery point stays below them. */
+  /** Rolled segments whose indexes are not durable yet. The recovery point stays below them. */
   private unflushedSealed: Segment[];
   private running: Promise<void> | null = null;
   private waiting: Promise<void> | null = null;
-  /** Files were made, renamed or removed since the folder was last flushed. */
+  /** Files were created, renamed or deleted since the last directory fsync. */
   private isFolderDirty: boolean;
-  /** The folder's own entry may not be on the device. */
+  /** The directory's entry in its parent may not be durable. */
   private isNewFolder: boolean;
   private startedMs: number;
 
@@ -76,7 +80,7 @@ export class LogFlush {
     this.startedMs = clock.monotonic();
   }
 
-  /** Everything below is on the device. */
+  /** Everything below this offset is durable. */
   get recoveryPoint(): number {
     return Math.min(this.flushedOffset, this.unflushedSealed[0]?.baseOffset ?? this.flushedOffset);
   }
@@ -106,13 +110,13 @@ export class LogFlush {
     this.isFolderDirty = true;
   }
 
-  /** The folder lies somewhere else now. */
+  /** Called after the directory was renamed. */
   folderMoved(): void {
     this.isFolderDirty = true;
     this.isNewFolder = true;
   }
 
-  /** `successor` has everything that this log has: who waits for a flush waits for that log's. */
+  /** Redirects flushes to `successor`, which has all records of this log. */
   handOver(successor: { flush(): Promise<void> }): void {
     this.successor = successor;
   }
@@ -121,7 +125,7 @@ export class LogFlush {
     this.flushedOffset = Math.min(this.flushedOffset, offset);
   }
 
-  /** Everything that was appended before the call, to the device. Rejects when the disk fails. */
+  /** Makes all earlier appends durable. Rejects if the disk fails. */
   flush(): Promise<void> {
     if (this.running === null) return this.begin(Number.POSITIVE_INFINITY);
     this.waiting ??= this.running
@@ -133,7 +137,7 @@ export class LogFlush {
     return this.waiting;
   }
 
-  /** After a roll: the sealed segments, to the device. What has been appended meanwhile goes along only if it is little. */
+  /** Flushes the sealed segments after a roll. The active segment is included only if it is small. */
   flushRolled(): Promise<void> {
     return this.running === null ? this.begin(ALONG_BYTES_MAX) : this.flush();
   }
@@ -153,7 +157,7 @@ export class LogFlush {
           : this.turns.run(() => this.runNow(activeBytesMax)));
       } catch (error) {
         if (!isPassing(error)) throw error;
-        // Nothing is lost: what was not flushed is still marked so.
+        // Safe to retry: unflushed data is still marked dirty.
         await sleep(this.clock, SHORTAGE_RETRY_MS);
       }
     }
@@ -174,7 +178,7 @@ export class LogFlush {
       if (this.isFolderDirty) await this.flushFolder();
       await log.epochs.settled();
     } catch (error) {
-      // Another log may have taken this one's place meanwhile, and has the bytes.
+      // A successor may have replaced this log in the meantime, and has the data.
       const later = this.elsewhere();
       if (later !== null) return later;
       if (isPassing(error)) throw error;
@@ -185,7 +189,10 @@ export class LogFlush {
     this.flushedOffset = Math.max(this.flushedOffset, Math.min(endOffset, log.logEndOffset));
   }
 
-  /** null while flushing makes sense; otherwise what comes instead: the successor's flush, nothing, or a failure. */
+  /**
+   * Returns null if this log should be flushed. Otherwise returns the outcome: the successor's flush, a no-op, or a
+   * failure.
+   */
   private elsewhere(): Promise<void> | null {
     const { log, successor } = this;
     if (successor !== null) return successor.flush();
@@ -193,7 +200,7 @@ export class LogFlush {
     return log.offline === null ? null : Promise.reject(new Error(`the log is offline: ${log.offline}`));
   }
 
-  /** Makes names of files that came, went or changed survive a power cut. */
+  /** Makes file creations, renames and deletions durable. */
   async flushFolder(): Promise<void> {
     this.isFolderDirty = false;
     try {

@@ -9,7 +9,7 @@ import type { LogConfig } from './log-config.ts';
 import type { LogDirectory } from './log-directory.ts';
 import type { LogDirs } from './log-dirs.ts';
 
-/** What a broker's logs are opened with: its ports, log.dirs, who is told of what, and how often the timers of all logs run. */
+/** The options of the log manager: ports, directories, callbacks and task intervals. */
 export interface LogManagerOptions {
   readonly files: Files;
   readonly clock: Clock;
@@ -22,25 +22,31 @@ export interface LogManagerOptions {
   readonly clusterId: string;
   /** See `LogDirsOptions`. */
   readonly isClusterIdProvisional?: boolean;
-  /** The settings of a topic that lies in log.dirs at the start. */
+  /** The config of a topic that is found at startup. */
   readonly configOf: (topic: string) => LogConfig;
   /** Whether no other broker has a replica of a partition that is found at the start. Default: false. */
   readonly isOnlyReplica?: (partition: TopicPartition) => boolean;
   readonly onProblem: (message: string) => void;
-  /** Called when the folders are locked; no log is opened before it resolves: here the metadata is caught up with, which `configOf` needs. */
+  /**
+   * Called once the directories are locked. No log is opened until it resolves, so the broker can load the metadata
+   * that `configOf` needs.
+   */
   readonly whenLocked?: (dirs: LogDirs) => void | Promise<void>;
   readonly intervals?: Partial<LogManagerIntervals>;
-  /** Of all logs together. */
+  /** The most open segment files, across all logs. */
   readonly segmentHandlesMax?: number;
-  /** Asked whenever the cleaner looks for work. */
+  /** Read whenever the cleaner looks for work. */
   readonly cleanerSettings?: () => CleanerSettings;
   /** replica.alter.log.dirs.io.max.bytes.per.second */
   readonly moveBytesPerSecondMax?: () => number;
-  /** The only log dir fails as a whole, as one of several does: others of the cluster can lead what lies in it. Default: its logs fail one by one. */
+  /**
+   * If true, a disk error takes a single log directory offline as a whole, so that other brokers take over. By default
+   * its logs fail individually.
+   */
   readonly failsWhole?: boolean;
-  /** The log dir failed; its logs are offline now. */
+  /** Called after a log directory has failed and its logs are offline. */
   readonly onDirectoryFailed?: (directory: LogDirectory) => void;
-  /** A partition was moved: `log` took the place of the one that `get` returned before, in this very call. */
+  /** Called synchronously when a move completes. `log` replaces the one that `get` returned before. */
   readonly onMoved?: (log: Log) => void;
 }
 
@@ -55,7 +61,7 @@ export interface LogManagerIntervals {
   readonly logStartCheckpointMs: number;
   /** replica.high.watermark.checkpoint.interval.ms */
   readonly highWatermarkCheckpointMs: number;
-  /** producer.id.expiration.ms; asked at each use, as it may be altered. */
+  /** producer.id.expiration.ms. It is dynamic, so it is read at each use. */
   readonly producerIdExpirationMs: () => number;
   /** producer.id.expiration.check.interval.ms */
   readonly producerIdExpirationCheckMs: number;
@@ -63,7 +69,7 @@ export interface LogManagerIntervals {
   readonly fileDeleteDelayMs: () => number;
 }
 
-/** `current`: of settings that may be altered. */
+/** `current` reads the dynamic settings. */
 export function intervalsOf(number: NumberOf, current: NumberOf = number): LogManagerIntervals {
   return {
     retentionCheckMs: number('log.retention.check.interval.ms'),

@@ -18,29 +18,31 @@ import { markStray } from './stray-directories.ts';
 import { TopicIds } from './topic-ids.ts';
 import { roomFor } from './turns.ts';
 
-/** Logs whose flushes wait for the device together. */
+/** The number of logs that are flushed concurrently at shutdown. */
 const CLOSES_AT_ONCE_MAX = 32;
 
-/** A log as DescribeLogDirs tells of it. */
+/** A log as reported by DescribeLogDirs. */
 export interface DescribedLog {
   readonly topic: string;
   readonly partition: number;
   readonly bytes: number;
-  /** How far it is behind: a future log behind the current one. */
+  /** For a future log, how far it is behind the current log. */
   readonly offsetLag: number;
   readonly isFuture: boolean;
 }
 
 /**
- * All logs of a broker: opens what lies in log.dirs, makes, moves and deletes partition folders, and runs retention, flush, checkpoints and the cleaner on
- * timers.
+ * Manages all logs of a broker. It loads, creates, moves and deletes them, and schedules retention, flushes,
+ * checkpoints and compaction.
  *
- * Invariant: a partition has at most one current log, in one directory; what `get` returns is open until `delete`, `close` or the end of a move.
- * A log dir that fails takes all its logs offline, and only those. The only one of a broker that is alone does not: there each log fails by itself, so that the
- * others go on as long as the disk lets them. What is offline takes no part in the checkpoints.
+ * Invariant: a partition has at most one current log. The log that `get` returns is open until `delete`, `close` or the
+ * end of a move.
+ *
+ * A failed log directory takes all of its logs offline, and only those. The exception is the only directory of a
+ * standalone broker: its logs fail individually, so that the others stay available. Offline logs are not checkpointed.
  */
 export class LogManager {
-  /** Those of log.dirs that could be opened; `offline` tells of each whether it failed since. */
+  /** The log directories that could be opened. Some may have gone `offline` since. */
   readonly directories: readonly LogDirectory[];
   readonly failedDirectories: readonly FailedLogDir[];
   private readonly metadataDirectory: LogDirectory;
@@ -80,7 +82,10 @@ export class LogManager {
     });
   }
 
-  /** Opens and where needed recovers every log. Throws LogDirectoryError when a folder is in use or another's, or when no log dir can be used. */
+  /**
+   * Opens and recovers every log. Throws LogDirectoryError if a directory is locked or belongs to another broker, or if
+   * none is usable.
+   */
   static async open(options: LogManagerOptions): Promise<LogManager> {
     const dirs = await openLogDirs(options);
     try {
@@ -154,7 +159,7 @@ export class LogManager {
 
   private directoryFailed(directory: LogDirectory, reason: string): void {
     if (directory.offline !== null) return;
-    // At the start a log that cannot be read is offline by itself: who leads it is somebody else's matter by then, or nobody's.
+    // During startup an unreadable log fails on its own, because this broker leads nothing yet.
     if (this.isOnlyOne && !(this.options.failsWhole === true && this.isOpen)) return;
     directory.fail(reason);
     this.options.onProblem(`${directory.path}: the log directory is offline: ${reason}`);
@@ -173,7 +178,7 @@ export class LogManager {
     return this.managed.get(folderName(topic, partition))?.log;
   }
 
-  /** The id that the partition's folder was made for; null when none is known. */
+  /** The topic id for which the partition directory was created, or null if unknown. */
   topicId(topic: string, partition: number): string | null {
     return this.managed.get(folderName(topic, partition))?.topicId ?? null;
   }
@@ -182,26 +187,29 @@ export class LogManager {
     for (const { log, directory } of this.managed.values()) if ('directoryId' in directory) yield { log, directory };
   }
 
-  /** In the order in which they were opened or made. */
+  /** In the order in which they were opened or created. */
   *logs(): Generator<Log> {
     for (const { log } of this.managed.values()) yield log;
   }
 
-  /** Of segments, of all logs together. */
+  /** The number of open segment files, across all logs. */
   get openHandles(): number {
     return this.handles.count;
   }
 
-  /** The log dir of the partition's log; null when it has none here, or one that nobody can look at. */
+  /** The log directory of the partition, or null if it has no log here or its directory could not be opened. */
   directoryOf(topic: string, partition: number): LogDirectory | null {
     const directory = this.managed.get(folderName(topic, partition))?.directory;
     return directory === undefined || !('directoryId' in directory) ? null : directory;
   }
 
   /**
-   * The partition's log: the one that is there, or a new one in the log dir with the fewest. One that was made for another topic id belongs to a topic that
-   * was deleted meanwhile, and goes. `assignedId` is the log dir where the metadata says that it lies: when that one is offline so is the partition, and
-   * nothing is made in its place. Throws a passing FilesError while the process is short of file handles: nothing was made then.
+   * Returns the partition's log, creating it if necessary. An existing log with a different topic id belongs to a
+   * deleted topic, and is deleted first.
+   *
+   * `assignedId` is the log directory that the metadata assigns. If that directory is offline, so is the partition, and
+   * no replacement is created. During a file descriptor shortage this throws a transient FilesError and creates
+   * nothing.
    */
   getOrCreate(topic: string, partition: number, topicId: string, config: LogConfig, assignedId = NO_DIRECTORY): Log {
     const folder = folderName(topic, partition);
@@ -231,7 +239,7 @@ export class LogManager {
     return log;
   }
 
-  /** The assigned log dir, or that with the fewest partitions whose disk lets a folder be made. */
+  /** The assigned log directory, or else the writable one with the fewest partitions. */
   private directoryForNew(folder: string, assignedId: string): LogDirectory {
     const places = placesForNew(assignedId, this.directories, (directory) => this.managed.countIn(directory));
     if (places.length === 1) return places[0]!;
@@ -294,7 +302,7 @@ export class LogManager {
     });
   }
 
-  /** The logs in a log dir, those that are being filled included. */
+  /** The logs in a log directory, including future logs. */
   logsIn(directory: LogDirectory): DescribedLog[] {
     const found: DescribedLog[] = [];
     for (const { log, directory: of } of this.managed.values()) {
@@ -309,7 +317,7 @@ export class LogManager {
     return found;
   }
 
-  /** Begins to move a partition to another log dir; `path` as clients name it. A move to where it is cancels one that is under way. */
+  /** Starts moving a partition to the log directory `path`. A move to its current directory cancels an ongoing move. */
   move(topic: string, partition: number, path: string): MoveRequest {
     const target = this.directories.find((each) => each.absolutePath === path || each.path === path);
     if (target === undefined) {
@@ -327,12 +335,12 @@ export class LogManager {
     return this.moves.request(known, target);
   }
 
-  /** cordoned.log.dirs: new partitions go elsewhere, and none is moved there; `*` = all of them. */
+  /** Applies cordoned.log.dirs. No partition is created in or moved to those directories. `*` means all. */
   cordon(paths: readonly string[]): void {
     for (const each of this.directories) each.isCordoned = paths.includes('*') || paths.includes(each.path);
   }
 
-  /** Goes on with the moves that the last end of the broker interrupted. Called once the partitions are held. */
+  /** Resumes the moves that the last shutdown interrupted. Call it after the replicas are loaded. */
   resumeMoves(): void {
     this.moves.resume((folder) => this.managed.get(folder)?.directory);
   }
@@ -371,7 +379,7 @@ export class LogManager {
     });
   }
 
-  /** The size of the log dir's device, and what is free there; −1 where nobody knows. */
+  /** The total and free space of the directory's disk, or −1 if unknown. */
   spaceOf(directory: LogDirectory): { readonly totalBytes: number; readonly usableBytes: number } {
     const { files } = this.options;
     return { totalBytes: files.totalBytes(directory.path) ?? -1, usableBytes: files.freeBytes(directory.path) ?? -1 };
@@ -406,7 +414,10 @@ export class LogManager {
     for (const log of this.logs()) log.producers.removeExpired(nowMs, this.intervals.producerIdExpirationMs());
   }
 
-  /** Closes every log cleanly, writes the checkpoints and the mark that lets the next start skip recovery; `brokerEpoch`: of the broker that ends. */
+  /**
+   * Closes every log, and writes the checkpoints and the clean shutdown file, which lets the next startup skip
+   * recovery.
+   */
   async close(brokerEpoch = -1, isMetadataClean = true): Promise<void> {
     if (this.isClosing) return;
     this.isClosing = true;

@@ -5,14 +5,13 @@ import type { Log } from './log.ts';
 import type { LogDirectory } from './log-directory.ts';
 
 /**
- * The move of a partition to another log dir of the same broker (KIP-113): a second log, the future one, is filled from the current one while that goes on
- * taking appends, and takes its place once it has everything.
+ * Moves a partition to another log directory of the same broker (KIP-113). A future log is filled from the current log,
+ * which keeps accepting appends, and replaces it once it has caught up.
  *
- * Invariant: nothing of the current log goes before the future one has it, on the device too. The last step, from the last batch copied to the change of
- * places, is one synchronous turn, so no append can fall between the two.
+ * Invariant: the current log is not deleted until the future log is complete and durable. The final copy and the swap
+ * happen in one synchronous step, so no append can come between them.
  *
- * Off the hot path: after each chunk it rests for as long as the chunk took, or as the throttle asks for.
- * Not here: folders and who knows which log is the current one (`log-manager.ts`).
+ * After each chunk the move pauses for as long as the chunk took, or longer if the throttle requires.
  */
 export interface LogMoveOptions {
   readonly clock: Clock;
@@ -21,13 +20,13 @@ export interface LogMoveOptions {
   readonly target: LogDirectory;
   /** replica.alter.log.dirs.io.max.bytes.per.second */
   readonly bytesPerSecondMax: () => number;
-  /** Both logs hold the same: the future one takes the current one's place, in this very call. */
+  /** Called when both logs are equal. It must swap them synchronously. */
   readonly onCaughtUp: (move: LogMove) => void;
   readonly onProblem: (message: string) => void;
 }
 
 const CHUNK_BYTES = 256 * 1024;
-/** Chunks that the last, synchronous turn may copy; more: the move goes on with rests in between. */
+/** The most chunks that the final synchronous step may copy. If more remain, the move continues with pauses. */
 const LAST_TURN_CHUNKS_MAX = 16;
 const PAUSE_MS_MAX = 60_000;
 
@@ -50,17 +49,17 @@ export class LogMove {
     this.truncationCount = options.current.truncationCount;
   }
 
-  /** How many records the future log lacks. */
+  /** The number of offsets by which the future log is behind. */
   get lag(): number {
     return this.current.logEndOffset - this.future.logEndOffset;
   }
 
-  /** Copies nothing more. What was copied stays in the future log's folder. */
+  /** Stops copying. The future log's directory is kept. */
   stop(): void {
     this.isStopped = true;
   }
 
-  /** Resolves when the places were changed, or the move was given up. */
+  /** Resolves when the logs have been swapped or the move is aborted. */
   async run(): Promise<void> {
     const { clock } = this.options;
     let isFlushed = false;
@@ -74,11 +73,11 @@ export class LogMove {
       }
       if (isFlushed && this.future.isQuiet) return this.options.onCaughtUp(this);
       try {
-        // Most of it to the device before, so that little is left to do after the change.
+        // Flush most of the data first, so that little remains after the swap.
         await this.future.flush();
         await this.future.epochs.settled();
       } catch {
-        return; // The future log is offline, and said so.
+        return; // The future log is offline and has reported it.
       }
       isFlushed = true;
     }

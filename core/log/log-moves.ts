@@ -8,17 +8,17 @@ import type { LogDirectory } from './log-directory.ts';
 import { LogMove } from './log-move.ts';
 
 /**
- * The moves between log dirs that are under way on a broker, at most one a partition: begun on request, gone on with after a restart, cancelled.
+ * Starts, resumes and cancels a broker's moves between log directories. A partition has at most one.
  *
- * Invariant: a future log lies in a folder `<topic>-<partition>.<uid>-future` until it changes places with the current one; the current one's folder goes
- * once the new one is on the device. A crash in between leaves two folders of one partition, of which the next start keeps the one that holds more.
+ * Invariant: a future log is stored in `<topic>-<partition>.<uid>-future` until the swap. The old directory is deleted
+ * once the new one is durable. A crash in between leaves two directories, and the next startup keeps the longer log.
  */
 export interface MovableLog {
   readonly log: Log;
   readonly topicId: string | null;
 }
 
-/** What becomes of a request to move a partition. */
+/** The outcome of a request to move a partition. */
 export type MoveRequest = 'begun' | 'alreadyThere' | 'unknownDirectory' | 'offline' | 'cordoned' | 'unknownPartition';
 
 export interface LogMovesOptions {
@@ -32,18 +32,21 @@ export interface LogMovesOptions {
   readonly current: (folder: string) => MovableLog | undefined;
   /** Opens a future log; it may be offline. */
   readonly openFuture: (target: LogDirectory, name: string, current: Log) => Log;
-  /** Brings all checkpoints to the device: what an earlier stay in a log dir left there must not be believed of a new folder. */
+  /**
+   * Writes all checkpoints, so that stale entries from an earlier stay in the target directory are not applied to the
+   * new log.
+   */
   readonly checkpointAll: () => Promise<void>;
-  /** The future log becomes the partition's log, in this call. */
+  /** Synchronously makes the future log the partition's current log. */
   readonly changePlaces: (folder: string, future: Log, target: LogDirectory) => void;
-  /** Nothing of the old log is needed any more. */
+  /** Deletes the old log. */
   readonly removeOld: (folder: string, old: Log) => void;
 }
 
 export class LogMoves {
   private readonly options: LogMovesOptions;
   private readonly running = new Map<string, LogMove>();
-  /** Future logs found at the start. */
+  /** Future logs found at startup. */
   private readonly unfinished = new Map<string, { readonly target: LogDirectory; readonly name: string }>();
   private isClosed = false;
 
@@ -55,17 +58,17 @@ export class LogMoves {
     return this.running.get(folder)?.target;
   }
 
-  /** Those that fill a log in `target`. */
+  /** The moves into `target`. */
   into(target: LogDirectory): LogMove[] {
     return [...this.running.values()].filter((move) => move.target === target);
   }
 
-  /** The start found the folder of a future log. */
+  /** Registers a future log that was found at startup. */
   found(folder: string, target: LogDirectory, name: string): void {
     this.unfinished.set(folder, { target, name });
   }
 
-  /** Goes on with what the last end of the broker interrupted. A partition without a log that could be read leaves its future log alone. */
+  /** Resumes interrupted moves. A future log is left alone if its partition has no readable current log. */
   resume(directoryOf: (folder: string) => unknown): void {
     for (const [folder, { target, name }] of this.unfinished) {
       const current = this.options.current(folder);
@@ -126,10 +129,10 @@ export class LogMoves {
     future
       .flush()
       .then(() => this.options.removeOld(folder, current))
-      .catch(() => {}); // The new log is offline and said so; the old folder stays.
+      .catch(() => {}); // The new log is offline and has reported it. Keep the old directory.
   }
 
-  /** Ends the move of a partition, and removes what was copied. */
+  /** Cancels a partition's move and deletes the future log. */
   cancel(folder: string): void {
     const move = this.running.get(folder);
     if (move === undefined) return;
@@ -140,14 +143,14 @@ export class LogMoves {
     if (move.target.offline === null && !this.isClosed) this.remove(move.target, name);
   }
 
-  /** A log dir failed: moves to it end, and moves of logs that went offline with it. */
+  /** Aborts the moves into a failed directory, and those of logs that went offline with it. */
   directoryFailed(directory: LogDirectory): void {
     for (const [folder, move] of [...this.running]) {
       if (move.target === directory || move.current.offline !== null) this.cancel(folder);
     }
   }
 
-  /** The broker ends: what was copied stays, and the next start goes on. */
+  /** Stops all moves at shutdown. The next startup resumes them. */
   close(): void {
     this.isClosed = true;
     for (const folder of [...this.running.keys()]) this.cancel(folder);

@@ -7,29 +7,29 @@ import { closedSegments, type LoadedSegments, loadSegments, replayProducers } fr
 import type { Segment } from './segment.ts';
 
 /**
- * What a log is when it is opened: the segments that lie in its folder, made sound, and the checkpoints' offsets brought within what is there.
+ * Opens a log: loads and recovers its segments (`recovery.ts`), and clamps the checkpointed offsets to them.
  *
- * Invariant: logStartOffset ≤ highWatermark ≤ logEndOffset, whatever the checkpoints said.
+ * Invariant: logStartOffset ≤ highWatermark ≤ logEndOffset, whatever the checkpoints contain.
  *
- * A disk that refuses is a value here, since the log that is being made must say so itself: it is offline from its first moment. What could not be read is
- * left as it is, and nothing is made anew in its place.
- *
- * Not here: how segments are made sound (`recovery.ts`).
+ * A disk error is returned rather than thrown, and the log then starts out offline. Unreadable files are left untouched
+ * and never replaced.
  */
 export interface OpenedLog {
-  /** In offset order; none when the disk refused them. */
+  /** In offset order. Empty after a disk error. */
   readonly segments: Segment[];
   readonly logStartOffset: number;
   readonly logEndOffset: number;
   readonly highWatermark: number;
   readonly flushed: FlushedAtOpening;
-  /** Recovery took bytes or segments away: until that is on the device, a power cut brings them back. */
+  /** Recovery truncated the log. Until that is flushed, a power failure can bring the data back. */
   readonly wasCut: boolean;
   /** Why the log is offline; null when it is not. */
   readonly failure: FilesError | null;
 }
 
-/** Opens what lies in the folder, recovers it when its last owner did not close it, and brings `epochs` and `producers` to the log's end. */
+/**
+ * Loads the directory, recovers it after an unclean shutdown, and brings `epochs` and `producers` up to the log end.
+ */
 export function openLog(
   options: LogOptions,
   epochs: LeaderEpochs,
@@ -59,7 +59,7 @@ export function openLog(
   }
 }
 
-/** A log whose folder is not looked at: without segments, empty at its start. */
+/** The state of a log whose directory is not read. It is empty and has no segments. */
 export function unopenedLog(options: LogOptions): OpenedLog {
   const nothing: LoadedSegments = {
     segments: [],
@@ -72,7 +72,7 @@ export function unopenedLog(options: LogOptions): OpenedLog {
   return within(nothing, options);
 }
 
-/** The offsets of the checkpoints, as far as the segments bear them out. */
+/** Clamps the checkpointed offsets to the loaded segments. */
 function within(loaded: LoadedSegments, options: LogOptions): OpenedLog {
   const { segments, logEndOffset, rebuilt, wasCut, isFolderFlushed } = loaded;
   const firstOffset = segments[0]?.baseOffset ?? logEndOffset;

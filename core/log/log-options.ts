@@ -7,19 +7,19 @@ import type { LogConfig } from './log-config.ts';
 import type { SealedSegment } from './segment.ts';
 import type { SegmentHandles } from './segment-handles.ts';
 
-/** What a log is opened with, and what a read asks and gets. */
+/** The options for opening and reading a log. */
 export interface LogOptions {
   readonly files: Files;
   readonly clock: Clock;
   readonly random: Random;
-  /** The partition's folder; made when absent. */
+  /** The partition directory. It is created if missing. */
   readonly directory: string;
   readonly topic: string;
   readonly partition: number;
   readonly config: LogConfig;
-  /** The last owner closed this log; nothing needs to be recovered. */
+  /** The log was closed cleanly and needs no recovery. */
   readonly isClean: boolean;
-  /** What lies in the folder, when it is exactly that which was closed. */
+  /** The log's summary, if its directory is unchanged since the clean shutdown. */
   readonly closed?: ClosedLog | undefined;
   /** The segments at the last clean shutdown, if the directory has changed since. */
   readonly segmentsAtShutdown?: readonly SealedSegment[] | undefined;
@@ -29,21 +29,21 @@ export interface LogOptions {
   readonly recoveryPoint: number;
   readonly logStartOffset: number;
   readonly highWatermark: number;
-  /** Told what people should know: cut tails, rebuilt indexes, a failed disk. */
+  /** Receives messages for the operator: truncations, rebuilt indexes and disk failures. */
   readonly onProblem: (message: string) => void;
-  /** The recovery point may have fallen: the checkpoint should follow soon. Resolves when it has. */
+  /** Called when the recovery point may have decreased. Resolves when it has been checkpointed. */
   readonly onTruncated?: () => Promise<void> | void;
   /** Shared by all logs of a broker; without it every segment keeps its file open. */
   readonly handles?: SegmentHandles;
-  /** Why the log cannot be looked at: it is offline from the start, and its folder is left alone. */
+  /** If set, the log starts out offline for this reason, and its directory is not touched. */
   readonly offlineReason?: string;
-  /** The disk failed, also while the log was being opened: the log is offline from now on. */
+  /** Called when a disk error takes the log offline, including while it is being opened. */
   readonly onOffline?: (log: unknown, reason: string) => void;
 }
 
 export interface ReadOptions {
   readonly maxBytes: number;
-  /** Exclusive bound: the high watermark, last stable offset or log end, whatever the reader may see. */
+  /** The exclusive upper bound: the high watermark, last stable offset or log end offset. */
   readonly maxOffset: number;
   /** Return the first batch even when it is larger than `maxBytes`. */
   readonly minOneBatch: boolean;
@@ -54,7 +54,7 @@ export interface LogRead {
   readonly errorCode: 0;
   /** Whole batches of one segment, or null when there is nothing to read (yet, or within `maxBytes`). */
   readonly slice: FileSlice | null;
-  /** The offset behind the last batch returned; the start offset when there is none. */
+  /** The offset after the last returned batch, or the start offset if there is none. */
   readonly endOffset: number;
 }
 

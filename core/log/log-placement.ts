@@ -1,14 +1,10 @@
 import type { LogDirectory } from './log-directory.ts';
 import type { FailedLogDir } from './log-dirs.ts';
 
-/** As the metadata says it of a partition whose log dir was not chosen yet. */
+/** The directory id in the metadata of a replica that is not yet assigned to a log directory. */
 export const NO_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAA';
 
-/**
- * In which log dir a partition is made. Pure.
- *
- * Where a partition lies that is assigned to a log dir which cannot be used; null when it may be made anew.
- */
+/** Returns the offline log directory to which a partition is assigned, or null if the partition may be created. */
 export function lostDirectory(
   assignedId: string,
   directories: readonly LogDirectory[],
@@ -17,11 +13,15 @@ export function lostDirectory(
   if (assignedId === NO_DIRECTORY) return null;
   const known = directories.find((each) => each.directoryId === assignedId);
   if (known !== undefined) return known.offline === null ? null : known;
-  // A folder that could not be opened cannot say its id. Without one, the log dir was taken out of log.dirs by its owner.
+  // A directory that failed to open has no known id. If there is none, the operator removed the directory from
+  // log.dirs.
   return failed[0] ?? null;
 }
 
-/** Those that are online, the best first: the assigned one, then those with the fewest partitions; cordoned ones where there is no other. */
+/**
+ * The online directories in order of preference: the assigned one, then by fewest partitions. Cordoned ones are a last
+ * resort.
+ */
 export function placesForNew(
   assignedId: string,
   directories: readonly LogDirectory[],

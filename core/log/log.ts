@@ -22,30 +22,31 @@ import { drawRollJitterMs, type Incoming, isRollDue } from './segment-rolling.ts
 import { turnsAt } from './turns.ts';
 
 /**
- * A partition's log: its segments in offset order, of which the last one takes appends.
+ * A partition's log: a list of segments in offset order. The last one is the active segment.
  *
- * Invariant: logStartOffset ≤ lastStableOffset ≤ highWatermark ≤ logEndOffset, and offsets in the segments rise.
- * Append and read are synchronous (see `Files`), so the owner of the partition needs no locks. What an append promises: after it returns the batch
- * survives the process; after `flush` resolves it survives the machine.
+ * Invariant: logStartOffset ≤ lastStableOffset ≤ highWatermark ≤ logEndOffset, and offsets increase across segments.
  *
- * A failing disk takes this log offline: every later call answers KAFKA_STORAGE_ERROR, other logs go on. What could not be read when the log was opened
- * is left as it is, never made anew as an empty log.
+ * Append and read are synchronous (see `Files`), so the partition needs no locks. After `append` returns, the batch
+ * survives a process crash. After `flush` resolves, it survives a power failure.
  *
- * Not here: who is leader, when the high watermark rises (`replica/`); timers for retention and flush (`log-manager.ts`).
+ * A disk error takes the log offline, and every later call returns KAFKA_STORAGE_ERROR. A log that cannot be read at
+ * startup is left untouched, never recreated empty.
+ *
+ * Leadership and the high watermark are managed in `replica/`. Retention and flush timers are in `log-manager.ts`.
  */
 export class Log {
   readonly topic: string;
   readonly partition: number;
   readonly producers: ProducerState;
   readonly epochs: LeaderEpochs;
-  /** Replaced by the owner when the topic's settings change; takes effect at the next append. */
+  /** Replaced when the topic's config changes. Takes effect at the next append. */
   config: LogConfig;
   private readonly files: Files;
   private readonly clock: Clock;
   private readonly random: Random;
   private readonly onProblem: (message: string) => void;
   private readonly onTruncated: () => Promise<void> | void;
-  /** The recovery point of the last truncation is on the device. */
+  /** Resolves when the recovery point of the last truncation is checkpointed. */
   private checkpointed: Promise<void> = Promise.resolve();
   private readonly onOffline: (log: Log, reason: string) => void;
   private readonly segmentFiles: SegmentFiles;
@@ -56,16 +57,18 @@ export class Log {
   private watermark: number;
   private rollJitterMs: number;
   private offlineReason: string | null = null;
-  /** Its files were given back. */
+  /** The log's files are closed. */
   isClosed = false;
-  /** The cleaner has a pass over this log under way: retention waits. */
+  /** A compaction pass is running, so retention is paused. */
   isBeingCleaned = false;
-  /** Recovery cut it: to be flushed before anything is appended, or a power cut may put what was cut behind what came later. */
+  /**
+   * Recovery truncated the log. Flush it before appending, or a power failure could restore the old data after the new.
+   */
   readonly wasCut: boolean;
-  /** How often the log was truncated: what was read before is not what lies here now. */
+  /** The number of truncations. A change means that data read earlier may be stale. */
   truncationCount = 0;
 
-  /** Opens what lies in the folder, recovering it when its last owner did not close it. */
+  /** Opens the log, and recovers it if it was not closed cleanly. */
   constructor(options: LogOptions) {
     const { files, clock, random, directory, closed, onProblem } = options;
     this.topic = options.topic;
@@ -91,14 +94,14 @@ export class Log {
     this.endOffset = opened.logEndOffset;
     this.watermark = opened.highWatermark;
     this.wasCut = opened.wasCut;
-    // The metadata log has no others beside it, and waits for none.
+    // The metadata log never queues behind other logs for a flush.
     const turns = options.handles === undefined ? null : turnsAt(files).logs;
     this.flushed = new LogFlush(files, clock, this, opened.flushed, (error) => this.goOffline(error), turns);
     this.producers.onHighWatermark(this.watermark);
     this.rollJitterMs = drawRollJitterMs(this.config, random);
   }
 
-  /** The folder of the partition; another one after `moveTo`. */
+  /** The partition directory. It changes with `moveTo`. */
   get directory(): string {
     return this.segmentFiles.directory;
   }
@@ -107,7 +110,7 @@ export class Log {
     return this.startOffset;
   }
 
-  /** The offset that the next record gets. */
+  /** The offset of the next record to be appended. */
   get logEndOffset(): number {
     return this.endOffset;
   }
@@ -116,13 +119,13 @@ export class Log {
     return this.watermark;
   }
 
-  /** What a read_committed reader may see up to (exclusive). */
+  /** The exclusive upper bound for read_committed consumers. */
   get lastStableOffset(): number {
     const unstable = this.producers.firstUnstableOffset;
     return unstable === null ? this.watermark : Math.max(this.startOffset, Math.min(unstable, this.watermark));
   }
 
-  /** Everything below is on the device. */
+  /** Everything below this offset is durable. */
   get recoveryPoint(): number {
     return this.flushed.recoveryPoint;
   }
@@ -140,12 +143,12 @@ export class Log {
     return this.list.bytes;
   }
 
-  /** Why the disk was given up; null while the log is online. */
+  /** Why the log is offline, or null while it is online. */
   get offline(): string | null {
     return this.offlineReason;
   }
 
-  /** Raises (or after a truncation lowers) the high watermark; clamped to the log's bounds. True when it changed. */
+  /** Sets the high watermark, clamped to the log's bounds. Returns true if it changed. */
   updateHighWatermark(offset: number): boolean {
     const next = Math.min(Math.max(offset, this.startOffset), this.endOffset);
     if (next === this.watermark) return false;
@@ -154,7 +157,10 @@ export class Log {
     return true;
   }
 
-  /** Appends one batch as leader: checks it, gives it offsets and the leader epoch (patched in `records`, which the caller lends for the call), writes it. */
+  /**
+   * Appends one batch as leader. It validates the batch, writes the base offset and leader epoch into `records` in
+   * place, and writes it to the segment. `records` is not retained.
+   */
   append(records: Buffer, leaderEpoch: number, origin: AppendOrigin = 'client'): AppendResult {
     if (this.offlineReason !== null) return this.storageError();
     const nowMs = this.clock.now();
@@ -175,9 +181,11 @@ export class Log {
   }
 
   /**
-   * Appends whole batches that already have offsets and epochs: a follower's copy of its leader's log. They must begin at or after the log's end; only an
-   * empty log may begin with a batch that holds its start, since the leader's start may lie within a batch: it begins there then. What is cut off at the
-   * end of `records`, or of a later epoch than the leader's, is left out. CRCs are checked: the bytes came over a network.
+   * Appends batches that already have offsets and epochs, as fetched from the leader. CRCs are checked.
+   *
+   * The batches must start at or after the log end offset. Only an empty log accepts a first batch that starts earlier
+   * and contains that offset, because the leader's log start offset may be inside a batch. A truncated final batch, and
+   * batches with an epoch above the leader's, are dropped.
    */
   appendAsFollower(records: Buffer, leaderEpochMax = Number.MAX_SAFE_INTEGER): AppendResult {
     if (this.offlineReason !== null) return this.storageError();
@@ -222,7 +230,7 @@ export class Log {
     if (aborted !== null) segment.abortedIndex.append(aborted);
   }
 
-  /** Seals the active segment and begins a new one at the log's end. */
+  /** Seals the active segment and starts a new one at the log end offset. */
   roll(): Segment {
     const sealed = this.list.active;
     if (sealed.size === 0 && sealed.baseOffset === this.endOffset) return sealed;
@@ -237,7 +245,7 @@ export class Log {
     return segment;
   }
 
-  /** Bytes from `startOffset` on; also the whole batch in which it lies. */
+  /** Reads from the batch that contains `startOffset`. */
   read(startOffset: number, options: ReadOptions): ReadResult {
     if (this.offlineReason !== null) return this.storageError();
     if (startOffset < this.startOffset || startOffset > this.endOffset) {
@@ -253,7 +261,7 @@ export class Log {
     }
   }
 
-  /** The aborted transactions that touch [startOffset, endOffset), for a read_committed reader. */
+  /** The aborted transactions that overlap [startOffset, endOffset), for a read_committed fetch. */
   abortedTransactions(startOffset: number, endOffset: number): AbortedTransaction[] {
     return this.list.abortedTransactions(startOffset, endOffset);
   }
@@ -269,7 +277,7 @@ export class Log {
     return maxTimestamp < 0 ? null : this.offsetForTimestamp(maxTimestamp);
   }
 
-  /** DeleteRecords: no reader sees what lies before `offset` any more. Whole segments go at the next retention run. */
+  /** Advances the log start offset for DeleteRecords. Whole segments are deleted at the next retention check. */
   deleteRecordsBefore(offset: number): Rejected | null {
     if (this.offlineReason !== null) return this.storageError();
     if (offset > this.watermark || offset < 0) {
@@ -282,28 +290,34 @@ export class Log {
     return null;
   }
 
-  /** For a follower whose leader deleted records: the start follows, and the high watermark where it lies below. */
+  /** Advances a follower's log start offset to the leader's. Raises the high watermark too if it is lower. */
   raiseStart(offset: number): void {
     this.startOffset = Math.min(Math.max(this.startOffset, offset), this.endOffset);
     if (this.watermark < this.startOffset) this.updateHighWatermark(this.startOffset);
     this.epochs.truncateFromStart(this.startOffset);
   }
 
-  /** A change of several files is not begun where it may find no handle half way: whoever asked for it sees that nothing changed, and asks again. */
+  /**
+   * A multi-file change is not started during a file descriptor shortage, because it could fail halfway. The caller
+   * sees no change and retries.
+   */
   private get mayChangeFiles(): boolean {
     return this.offlineReason === null && this.files.hasRoom?.() !== false;
   }
 
-  /** Removes every batch from the one that holds `offset` on. A disk that refuses takes the log offline; while the process is short of file handles nothing is removed. */
+  /**
+   * Removes all batches from the one that contains `offset`. A disk error takes the log offline. Does nothing during a
+   * file descriptor shortage.
+   */
   truncateTo(offset: number): void {
     if (!this.mayChangeFiles) return;
-    // The epoch that a leader began and wrote nothing in goes even when no batch does: its successor's history does not have it.
+    // Remove an empty epoch even if no batch is truncated, because the new leader's history does not have it.
     if (offset >= this.endOffset) return this.epochs.truncateFromEnd(this.endOffset);
     if (offset < this.startOffset || offset < this.list.first.baseOffset) return this.truncateFully(offset);
     this.guarded(() => {
       this.discard(this.list.remove(this.list.indexFor(offset) + 1));
       const endOffset = this.list.active.truncateTo(offset);
-      // The batch also held records below the log start: nothing that anyone may read is left.
+      // The batch also held records below the log start offset, so no readable record remains.
       if (endOffset < this.startOffset) return this.empty(this.startOffset);
       this.endOffset = endOffset;
       replayProducers(this.producers, this.list.all, this.startOffset, this.endOffset, new Set());
@@ -311,7 +325,7 @@ export class Log {
     });
   }
 
-  /** Drops everything; the log goes on, empty, at `offset`. What keeps it from that is as for `truncateTo`. */
+  /** Deletes all records and restarts the log at `offset`. Fails in the same ways as `truncateTo`. */
   truncateFully(offset: number): void {
     if (this.mayChangeFiles) this.guarded(() => this.empty(offset));
   }
@@ -337,14 +351,16 @@ export class Log {
   }
 
   /**
-   * Until the last truncation is on the device, the lower recovery point included. Who appends before takes the risk that a power cut leaves newer records
-   * where nobody checks them, or what was cut behind them. Rejects when the disk fails.
+   * Resolves when the last truncation and the lowered recovery point are durable. Rejects if the disk fails.
+   *
+   * Wait for this before appending. Otherwise a power failure could leave new records below the old recovery point,
+   * where recovery does not check them, or restore truncated data after them.
    */
   async truncationSettled(): Promise<void> {
     await Promise.all([this.flush(), this.checkpointed]);
   }
 
-  /** A cut that was begun and cannot be finished leaves a log that nobody may use. */
+  /** A truncation that fails halfway takes the log offline. */
   private guarded(action: () => void): void {
     try {
       action();
@@ -354,7 +370,10 @@ export class Log {
     }
   }
 
-  /** Deletes segments that retention.ms, retention.bytes or the log start have outdated; never beyond the high watermark. Returns how many. */
+  /**
+   * Deletes segments by retention.ms, retention.bytes and the log start offset, never beyond the high watermark.
+   * Returns their number.
+   */
   applyRetention(): number {
     if (!this.mayChangeFiles || this.isBeingCleaned) return 0;
     const { all } = this.list;
@@ -378,15 +397,15 @@ export class Log {
     }
   }
 
-  /** A segment for the cleaner to write: `.cleaned` files that are no part of the log, and go at the next start. */
+  /** Creates a `.cleaned` segment for the cleaner. It is not part of the log, and the next startup deletes it. */
   newCleanedSegment(baseOffset: number, createdAtMs: number): Segment {
     this.flushed.folderChanged();
     return this.segmentFiles.makeCleaned(baseOffset, createdAtMs, this.config);
   }
 
   /**
-   * Puts `cleaned`, whose files are complete on the device under `.swap` names, in the place of `replaced`. From the first rename on a crash ends in the
-   * new state: recovery finishes the swap. False when the replaced segments are no longer the log's.
+   * Replaces `replaced` with `cleaned`, whose files must be durable under `.swap` names. After a crash, recovery
+   * completes the swap. Returns false if the replaced segments are no longer in the log.
    */
   replaceSegments(cleaned: Segment, replaced: readonly Segment[]): boolean {
     if (this.offlineReason !== null || !this.list.hasSealed(replaced)) return false;
@@ -394,7 +413,7 @@ export class Log {
     try {
       this.discard(replaced);
       cleaned.changeSuffix('');
-      // A snapshot stands at the beginning of a segment.
+      // Producer snapshots are kept only at segment boundaries.
       const gone = new Set(replaced.slice(1).map((segment) => segment.baseOffset));
       if (gone.size > 0) this.producers.removeSnapshots((offset) => gone.has(offset));
     } catch (error) {
@@ -412,24 +431,24 @@ export class Log {
   }
 
   /**
-   * After an append: the flush that flush.messages asks for before the append may be acknowledged, or null when it asks for none.
-   * Appends that come while the device works share the next flush.
+   * Returns the flush that flush.messages requires before the append is acknowledged, or null if none is due. Appends
+   * that arrive during an fsync share the next one.
    */
   flushAfterAppend(): Promise<void> | null {
     return this.flushed.unflushedCount >= this.config.flushMessages ? this.flush() : null;
   }
 
-  /** Everything that was appended before the call, to the device. Rejects when the disk fails; the log is offline then. */
+  /** Makes all earlier appends durable. If the disk fails, it rejects and the log goes offline. */
   flush(): Promise<void> {
     return this.flushed.flush();
   }
 
-  /** Makes names of files that came, went or changed survive a power cut. */
+  /** Makes file creations, renames and deletions durable. */
   flushFolder(): Promise<void> {
     return this.flushed.flushFolder();
   }
 
-  /** The clean end: indexes and producer state are complete on the device, so that the next start needs no recovery. */
+  /** Closes the log cleanly. Indexes and producer state are made durable, so the next startup needs no recovery. */
   async close(): Promise<void> {
     if (this.isClosed) return;
     if (this.offlineReason === null) {
@@ -441,24 +460,24 @@ export class Log {
     this.closeFiles();
   }
 
-  /** Gives the descriptors back at once: before the folder is deleted, or when the disk failed. */
+  /** Closes all files immediately. Used before the directory is deleted, and after a disk failure. */
   closeFiles(): void {
     this.isClosed = true;
     this.offlineReason ??= 'closed';
     for (const segment of this.list.all) segment.close();
   }
 
-  /** Files may lie in the folder that the next start is to remove. */
+  /** Whether the directory may contain files that the next startup must delete. */
   get hasLeftovers(): boolean {
     return this.segmentFiles.hasLeftovers;
   }
 
-  /** Nothing is on its way to the folder's files that would miss a new path. */
+  /** Whether no write is pending that a rename of the directory would break. */
   get isQuiet(): boolean {
     return this.flushed.isIdle && this.epochs.isSettled;
   }
 
-  /** The folder goes to another place of the same device, whole, while the log `isQuiet`. */
+  /** Renames the directory on the same disk. The log must be `isQuiet`. */
   moveTo(directory: string): void {
     this.segmentFiles.moveTo(directory);
     for (const segment of this.list.all) segment.moveTo(directory);
@@ -467,13 +486,13 @@ export class Log {
     this.flushed.folderMoved();
   }
 
-  /** Another log has everything that this one has, and takes its place: who waits for a flush waits for that log's. */
+  /** Hands over to `successor`, which has all records of this log. Pending flushes wait for the successor's. */
   retire(successor: Log): void {
     this.flushed.handOver(successor);
     this.closeFiles();
   }
 
-  /** Its log dir failed with another log. */
+  /** Takes the log offline because its log directory has failed. */
   takeOffline(reason: string): void {
     if (this.offlineReason !== null) return;
     this.offlineReason = reason;
@@ -492,8 +511,8 @@ export class Log {
   }
 
   /**
-   * The answer where the disk refused, which takes the log offline. Anything else that was thrown goes on. A shortage that passes leaves log and disk as they
-   * were, and the answer is one on which clients and followers try again.
+   * Converts a disk error into a result and takes the log offline. Other errors are rethrown. A transient file
+   * descriptor shortage leaves the log online and returns a retriable error.
    */
   private refused(error: unknown): Rejected {
     if (!(error instanceof FilesError)) throw error;

@@ -3,13 +3,14 @@ import type { LogDirectory } from './log-directory.ts';
 import type { FailedLogDir } from './log-dirs.ts';
 
 /**
- * The current logs of a broker by folder name, and how many lie in each log dir: asked for each new partition, so it is counted along.
+ * A broker's current logs by directory name, with a running count per log directory for placing new partitions.
  *
- * Invariant: `countIn` is the number of logs whose `directory` that is. `values` goes in the order in which they were opened or made.
+ * Invariant: `countIn` equals the number of logs in that directory. `values` iterates in the order of opening or
+ * creation.
  */
 export interface ManagedLog {
   readonly log: Log;
-  /** A FailedLogDir holds nothing that anybody could look at. */
+  /** A log in a FailedLogDir is an offline placeholder. */
   readonly directory: LogDirectory | FailedLogDir;
   readonly topicId: string | null;
 }

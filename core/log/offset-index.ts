@@ -3,11 +3,11 @@ import { readInt32, writeInt32 } from '../protocol/big-endian.ts';
 import { IndexFile } from './index-file.ts';
 
 /**
- * The sparse offset index of one segment: from an offset to a file position at or before the batch that holds it.
+ * The sparse offset index of a segment. It maps an offset to a file position at or before the batch that contains it.
  *
- *     entry: relativeOffset i32 (the LAST offset of a batch, less the segment's base) | position i32 (of that batch's first byte)
+ *     entry: relativeOffset i32 (a batch's LAST offset minus the base offset) | position i32 (the batch's first byte)
  *
- * Invariant: both fields rise strictly from entry to entry (the very first may be 0, 0).
+ * Invariant: both fields strictly increase. The first entry may be (0, 0).
  */
 const ENTRY_BYTES = 8;
 
@@ -27,7 +27,7 @@ export class OffsetIndex {
     writeInt32(buffer, position, at + 4);
   }
 
-  /** A position from which a walk over batch headers meets the batch with `offset`: 0 when no entry is low enough. */
+  /** A position from which a scan reaches the batch with `offset`. 0 if no entry is low enough. */
   positionFor(offset: number): number {
     const relative = offset - this.baseOffset;
     return this.positionOfLast(this.entries.countWhile((buffer, at) => readInt32(buffer, at) <= relative));
@@ -62,7 +62,7 @@ export class OffsetIndex {
     this.entries.truncate(this.entries.countWhile((buffer, at) => readInt32(buffer, at) < relative));
   }
 
-  /** What a sound index of a segment with `logBytes` looks like; null, or what is wrong. */
+  /** Sanity-checks the index against a segment of `logBytes`. Returns the problem or null. */
   check(logBytes: number): string | null {
     const fileBytes = this.entries.foundBytes ?? 0;
     if (fileBytes % ENTRY_BYTES !== 0) return `size ${fileBytes} is not a multiple of ${ENTRY_BYTES}`;

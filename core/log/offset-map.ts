@@ -1,27 +1,27 @@
 import { hash } from 'node:crypto';
 
 /**
- * From a key to the offset of its last record, in bounded memory: keys are kept as the first 16 bytes of their SHA-256, offsets as doubles.
+ * The cleaner's map from a key to its latest offset, in bounded memory.
  *
  *     slot: digest 4 × u32 | offset + 1 as f64, 0 = free        24 bytes
  *
- * Why a digest: keys may be long, the map must not be. Two keys with the same 128 bits would be taken for one; with this hash nobody finds such
- * a pair. Open addressing with linear probing; memory that no key falls into is never touched.
+ * Keys can be long, so only the first 16 bytes of their SHA-256 are stored. A collision would merge two keys, but is
+ * infeasible to find. The table uses open addressing with linear probing, and never touches the memory of unused slots.
  */
 export const SLOT_BYTES = 24;
 const DIGEST_WORDS = 4;
 
 export class OffsetMap {
-  /** Keys that it takes at most; at least one. */
+  /** The capacity. At least 1. */
   readonly keysMax: number;
   private readonly slots: number;
   private readonly digests: Uint32Array;
   private readonly offsets: Float64Array;
   private count = 0;
-  /** Every record up to this offset was put or needs no place; −1 before the first. */
+  /** The offset up to which all records have been processed. Initially −1. */
   latestOffset = -1;
 
-  /** Memory for `keysExpected` keys, but no more than `bytesMax`, of which at most `loadFactor` is filled. */
+  /** Sizes the table for `keysExpected` keys at `loadFactor`, up to `bytesMax`. */
   constructor(keysExpected: number, bytesMax: number, loadFactor: number) {
     const slotsMax = Math.max(2, Math.floor(bytesMax / SLOT_BYTES));
     const fillMax = Math.max(1, Math.min(Math.floor(slotsMax * loadFactor), slotsMax - 1));
@@ -35,7 +35,7 @@ export class OffsetMap {
     return this.count;
   }
 
-  /** Offsets must come in rising order. False when the key is new and there is no room: nothing was changed. */
+  /** Offsets must increase between calls. Returns false, and changes nothing, if the key is new and the map is full. */
   put(key: Uint8Array, offset: number): boolean {
     const digest = hash('sha256', key, 'buffer');
     const slot = this.slotOf(digest);
@@ -51,7 +51,7 @@ export class OffsetMap {
     return true;
   }
 
-  /** −1 when the key was not put. */
+  /** Returns −1 if the key is absent. */
   get(key: Uint8Array): number {
     return this.offsets[this.slotOf(hash('sha256', key, 'buffer'))]! - 1;
   }
@@ -60,7 +60,7 @@ export class OffsetMap {
     this.latestOffset = Math.max(this.latestOffset, offset);
   }
 
-  /** Where the digest lies, or the free slot where it would. */
+  /** The slot that holds the digest, or the free slot where it belongs. */
   private slotOf(digest: Buffer): number {
     const first = digest.readUInt32LE(0);
     const second = digest.readUInt32LE(4);

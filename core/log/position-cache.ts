@@ -1,10 +1,11 @@
 import type { Segment } from './segment.ts';
 
 /**
- * Where recent reads ended: the place where a sequential reader goes on, or a high watermark lies. Saves the index lookup and the walk over headers.
+ * Caches the file positions at which recent reads ended. Sequential readers then skip the index lookup and the header
+ * scan.
  *
- * Invariant: an entry says that the first batch of the segment whose last offset is at or above `offset` begins at `position`, or will when it is appended.
- * Whoever truncates a segment clears the cache.
+ * Invariant: an entry means that the segment's first batch with a last offset of at least `offset` starts at
+ * `position`, or will once it is appended. Truncating a segment must clear the cache.
  */
 const ENTRIES_MAX = 8;
 

@@ -1,9 +1,9 @@
 import type { RecordBatch } from '../protocol/record-batch.ts';
 
 /**
- * What a log remembers of one producer id: its epoch, the last five batches, and the open transaction.
+ * The state of one producer id in a log: its epoch, its last five batches and its open transaction.
  *
- * Why five: an idempotent producer has at most five requests in flight, so any retry equals one of the last five batches.
+ * An idempotent producer has at most five requests in flight, so any retry matches one of the last five batches.
  */
 const BATCHES_MAX = 5;
 const SEQUENCE_MAX = 0x7fff_ffff;
@@ -14,12 +14,12 @@ export interface ProducerBatch {
   readonly baseSequence: number;
   readonly lastSequence: number;
   readonly lastOffset: number;
-  /** lastOffset less the first offset. */
+  /** The last offset minus the first offset. */
   readonly offsetDelta: number;
   readonly timestamp: number;
 }
 
-/** What an entry consists of, as it stands in a file. */
+/** The persisted fields of an entry. */
 export type ClosedProducer = Pick<
   ProducerEntry,
   'producerId' | 'producerEpoch' | 'batches' | 'coordinatorEpoch' | 'currentTxnFirstOffset' | 'lastTimestamp'
@@ -31,7 +31,7 @@ export class ProducerEntry {
   /** Oldest first. */
   readonly batches: ProducerBatch[] = [];
   coordinatorEpoch = -1;
-  /** null = no transaction is open. */
+  /** Null if no transaction is open. */
   currentTxnFirstOffset: number | null = null;
   lastTimestamp = -1;
 
@@ -57,7 +57,7 @@ export class ProducerEntry {
     return this.batches.at(-1)?.lastOffset ?? -1;
   }
 
-  /** An earlier copy of `batch` among the last five. */
+  /** Finds a duplicate of `batch` among the last five. */
   findDuplicate(batch: RecordBatch): ProducerBatch | null {
     if (batch.producerEpoch !== this.producerEpoch) return null;
     const baseSequence = batch.baseSequence;
@@ -68,7 +68,7 @@ export class ProducerEntry {
     return null;
   }
 
-  /** A new epoch forgets the batches of the old one. */
+  /** A new epoch clears the batches of the old one. */
   setEpoch(producerEpoch: number): void {
     if (producerEpoch === this.producerEpoch) return;
     this.producerEpoch = producerEpoch;
@@ -82,7 +82,7 @@ export class ProducerEntry {
   }
 }
 
-/** Does `next` follow `last`? Sequences wrap from 2^31−1 to 0. */
+/** Whether `next` follows `last`. Sequences wrap from 2^31−1 to 0. */
 export function isInSequence(last: number, next: number): boolean {
   return next === last + 1 || (next === 0 && last === SEQUENCE_MAX);
 }

@@ -35,7 +35,7 @@ export function encodeSnapshot(entries: Iterable<ProducerEntry>, count: number):
   return buffer;
 }
 
-/** null when the bytes are no sound snapshot. */
+/** Returns null if the snapshot is corrupt. */
 export function decodeSnapshot(buffer: Buffer): ProducerEntry[] | null {
   if (buffer.length < ENTRIES_OFFSET || buffer.readInt16BE(0) !== VERSION) return null;
   if (buffer.readUInt32BE(CRC_OFFSET) !== crc32c(buffer.subarray(COUNT_OFFSET))) return null;

@@ -17,30 +17,29 @@ import { decodeSnapshot, encodeSnapshot } from './producer-snapshot.ts';
 import { ProducerVerifications } from './producer-verifications.ts';
 
 /**
- * What a partition knows of its idempotent and transactional producers: enough to tell a retry from a gap, and to say up to which offset no
- * transaction is open.
+ * The state of a partition's idempotent and transactional producers. It detects duplicates and sequence gaps, and
+ * tracks open transactions for the last stable offset.
  *
- * Invariant: the state is that of the log up to `endOffset`: it follows from the batches alone, so snapshots only shorten the way there.
- * `check` changes nothing; `update` is called once for each batch, in order, after it was written.
- *
- * Not here: which transactions exist (the transaction coordinator), the aborted index (the segment's).
+ * Invariant: the state reflects the log up to `endOffset`. It can be rebuilt from the batches alone, and snapshots only
+ * make that faster. `check` has no side effects. `update` is called once per batch, in order, after the batch is
+ * written.
  */
 const CONTROL_ABORT = 0;
 const CONTROL_COMMIT = 1;
 
-/** Its marker was written, whether that commits or aborts. */
+/** A transaction whose commit or abort marker has been written. */
 type CompletedTransaction = Omit<AbortedTransaction, 'lastStableOffset'>;
 
 export class ProducerState {
   readonly entries = new Map<number, ProducerEntry>();
   readonly verifications = new ProducerVerifications();
-  /** producer id → first offset, in rising order of the latter: insertion order is offset order. */
+  /** Producer id → first offset. Insertion order is offset order. */
   private readonly openTransactions = new Map<number, number>();
-  /** Complete, but the marker is not below the high watermark yet: still unstable for readers. */
+  /** Completed transactions whose markers are not yet below the high watermark, so they are still unstable. */
   private unreplicated: CompletedTransaction[] = [];
   private readonly files: Files;
   private directory: string;
-  /** Exclusive: the next offset to take into account. */
+  /** The next offset to be applied. */
   endOffset = 0;
   private snapshotOffset = -1;
 
@@ -49,12 +48,12 @@ export class ProducerState {
     this.directory = directory;
   }
 
-  /** The folder was renamed with the snapshots in it. */
+  /** Updates the path after the directory was renamed. */
   moveTo(directory: string): void {
     this.directory = directory;
   }
 
-  /** null: may be appended. Appended: the same batch was appended before, and the answer is that of the earlier copy. */
+  /** Returns null if the batch may be appended. For a duplicate, returns the result of the original append. */
   check(batch: RecordBatch, origin: AppendOrigin): Rejected | Appended | null {
     const producerId = batch.producerId;
     const entry = this.entries.get(producerId);
@@ -88,8 +87,9 @@ export class ProducerState {
   }
 
   /**
-   * What the first batch of a transaction must be like where its producer has no batches, or asked for one that comes before it. An unknown producer may begin anywhere, as its state
-   * may have expired here; in transactions version 2 every transaction has an epoch of its own, and begins with 0.
+   * Validates the first batch of a transaction when the producer has no batches here, or a lower sequence is still
+   * being verified. An unknown producer may start at any sequence, because its state may have expired. In transaction
+   * version 2 every transaction has a new epoch, and must start at 0.
    */
   private checkFirst(batch: RecordBatch, entry?: ProducerEntry): Rejected | null {
     const verification = this.verifications.of(batch.producerId);
@@ -105,8 +105,9 @@ export class ProducerState {
   }
 
   /**
-   * An end of transactions version 2 has raised the epoch: one that has not is late, and would end the producer's next transaction. Where none is open the same marker may come again, as
-   * its answer may have been lost; the last epoch cannot be raised.
+   * A version 2 marker must bump the epoch. One that does not is late, and would end the producer's next transaction.
+   * If no transaction is open, the same marker may be repeated, because its response may have been lost. The maximum
+   * epoch cannot be bumped.
    */
   private checkMarker(batch: RecordBatch, entry: ProducerEntry, origin: AppendOrigin): Rejected | null {
     const epoch = batch.producerEpoch;
@@ -124,7 +125,7 @@ export class ProducerState {
     return null;
   }
 
-  /** Takes a written batch into account. Returns the transaction that it aborted, for the aborted index; null when it aborted none. */
+  /** Applies a written batch. Returns the transaction that it aborted, for the transaction index, or null. */
   update(batch: RecordBatch): AbortedTransaction | null {
     this.endOffset = batch.nextOffset;
     const producerId = batch.producerId;
@@ -163,17 +164,17 @@ export class ProducerState {
     this.openTransactions.delete(entry.producerId);
     const completed = { producerId: entry.producerId, firstOffset, lastOffset: batch.lastOffset };
     this.unreplicated.push(completed);
-    // The last stable offset, had the high watermark reached the marker.
+    // The last stable offset once the high watermark passes the marker.
     return marker.isAborted ? { ...completed, lastStableOffset: this.firstOpenOffset ?? batch.nextOffset } : null;
   }
 
-  /** The producer's transaction is open here: what it writes next belongs to it without a question. */
+  /** Whether the producer has an open transaction here, so that its next write needs no verification. */
   isInTransaction(producerId: number, producerEpoch: number): boolean {
     const entry = this.entries.get(producerId);
     return entry !== undefined && entry.producerEpoch === producerEpoch && entry.currentTxnFirstOffset !== null;
   }
 
-  /** A later epoch of the producer has been here. */
+  /** Whether this log has seen a later epoch of the producer. */
   isFenced(producerId: number, producerEpoch: number): boolean {
     return producerEpoch < (this.entries.get(producerId)?.producerEpoch ?? NO_PRODUCER_EPOCH);
   }
@@ -184,7 +185,7 @@ export class ProducerState {
     return null;
   }
 
-  /** The first offset that a read_committed reader may not see yet, apart from the high watermark; null when there is none. */
+  /** The first offset of a transaction that is open or not yet replicated, or null. */
   get firstUnstableOffset(): number | null {
     let first = this.firstOpenOffset;
     for (const completed of this.unreplicated) {
@@ -198,7 +199,7 @@ export class ProducerState {
     this.unreplicated = this.unreplicated.filter((completed) => completed.lastOffset >= highWatermark);
   }
 
-  /** Forgets producers without an open transaction that wrote nothing for `expirationMs`. */
+  /** Removes producers that have no open transaction and have been idle for `expirationMs`. */
   removeExpired(nowMs: number, expirationMs: number): void {
     for (const [producerId, entry] of this.entries) {
       if (entry.currentTxnFirstOffset === null && nowMs - entry.lastTimestamp >= expirationMs) {
@@ -208,7 +209,7 @@ export class ProducerState {
     this.verifications.removeExpired(nowMs, expirationMs);
   }
 
-  /** Open transactions whose last batch is older than `timeoutMs`: what a hanging-transaction report shows. */
+  /** The number of open transactions. */
   get openCount(): number {
     return this.openTransactions.size;
   }
@@ -219,7 +220,7 @@ export class ProducerState {
     this.unreplicated = [];
   }
 
-  /** The state of an empty log that begins at `offset`. */
+  /** Resets to the state of an empty log that starts at `offset`. */
   reset(offset: number): void {
     this.clear();
     this.removeSnapshots(() => true);
@@ -228,8 +229,9 @@ export class ProducerState {
   }
 
   /**
-   * Back to the newest sound snapshot that is not above `endOffset`; without one to an empty state at `logStartOffset`. Snapshots above `logEndOffset` are of
-   * what was cut, and removed. The caller then replays the log from `this.endOffset`. `snapshots`: where they stand, rising, of a caller who has just looked.
+   * Loads the latest valid snapshot at or below `endOffset`, or resets to an empty state at `logStartOffset`. Deletes
+   * snapshots above `logEndOffset`, which describe truncated data. The caller then replays the log from
+   * `this.endOffset`. `snapshots` lists the snapshot offsets in ascending order, if the caller has them.
    */
   load(
     logStartOffset: number,
@@ -252,7 +254,7 @@ export class ProducerState {
       this.take(entries);
       this.endOffset = Math.max(offset, logStartOffset);
       this.snapshotOffset = offset;
-      // What ended before the snapshot and beyond the watermark is in no snapshot: of a log that was cut it is still known.
+      // Snapshots omit completed transactions above the high watermark, so keep those that survive a truncation.
       this.unreplicated = unreplicated.filter((completed) => completed.lastOffset < this.endOffset);
       return;
     }
@@ -269,7 +271,7 @@ export class ProducerState {
     return true;
   }
 
-  /** The state with which the log was closed: a snapshot of it lies at the log's end. */
+  /** Restores the state from the clean shutdown file. A matching snapshot exists at the log end offset. */
   restore(closed: readonly ClosedProducer[], logEndOffset: number): void {
     this.take(closed.map(ProducerEntry.from));
     this.endOffset = logEndOffset;
@@ -286,7 +288,10 @@ export class ProducerState {
     for (const entry of open) this.openTransactions.set(entry.producerId, entry.currentTxnFirstOffset!);
   }
 
-  /** Writes the state as of `endOffset`, unless that was done. Before the first record there is none: of thousands of empty partitions no file is written, or read. */
+  /**
+   * Writes a snapshot at `endOffset` unless one exists. An empty log gets none, which saves I/O on thousands of empty
+   * partitions.
+   */
   takeSnapshot(): void {
     if (this.endOffset === 0 || this.snapshotOffset === this.endOffset) return;
     const file = this.files.open(this.snapshotPath(this.endOffset), 'create');
@@ -299,7 +304,7 @@ export class ProducerState {
     this.snapshotOffset = this.endOffset;
   }
 
-  /** At a clean end, in the place of the last end's snapshot: between the beginnings of two segments one is enough. */
+  /** Writes the shutdown snapshot and deletes the previous one, unless that is at a segment boundary. */
   takeLastSnapshot(isSegmentStart: (offset: number) => boolean): void {
     const before = this.snapshotOffset;
     this.takeSnapshot();
@@ -314,7 +319,7 @@ export class ProducerState {
     }
   }
 
-  /** Rising. */
+  /** In ascending order. */
   snapshotOffsets(): number[] {
     const offsets: number[] = [];
     for (const entry of this.files.list(this.directory)) {
@@ -340,7 +345,7 @@ export class ProducerState {
   }
 }
 
-/** As in Kafka the time is that of the copy which is there, whosever time that is. */
+/** As in Kafka, the timestamp is that of the original batch, whatever the timestamp type. */
 function earlierCopy({ lastOffset, offsetDelta, timestamp }: ProducerBatch): Appended {
   return appended(lastOffset - offsetDelta, lastOffset, timestamp, true);
 }
@@ -359,7 +364,10 @@ function outOfOrder(batch: RecordBatch, problem: string): Rejected {
   );
 }
 
-/** Key: version i16, type i16. Value: version i16, coordinatorEpoch i32. null: a control record of another kind. */
+/**
+ * Parses a transaction marker, or returns null for another control record. Key: version i16, type i16. Value: version
+ * i16, coordinatorEpoch i32.
+ */
 function readMarker(batch: RecordBatch): { readonly isAborted: boolean; readonly coordinatorEpoch: number } | null {
   for (const record of recordsOf(batch)) {
     if (record.key === null || record.key.length < 4) return null;

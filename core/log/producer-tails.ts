@@ -4,17 +4,18 @@ import type { ProducerState } from './producer-state.ts';
 import type { Segment } from './segment.ts';
 
 /**
- * The batches before the last one of each producer, read from the log where a snapshot was loaded: Kafka's snapshot keeps the last batch only, and with that
- * alone a retry of one of the four before it would be refused as out of order, numbered anew by its client and stored a second time.
+ * Restores each producer's earlier batches from the log after a snapshot is loaded. Kafka's snapshot format keeps only
+ * the last batch. A retry of one of the four before it would be rejected as out of order, get a new sequence from the
+ * client, and be written twice.
  *
- * Invariant: what is added are batches that the log holds, of the entry's epoch, each followed in sequence by the next. Only the end of one segment is looked
- * at, and only for producers that wrote a moment ago: those whose requests may still be under way.
+ * Invariant: only batches that are in the log, have the entry's epoch and form an unbroken sequence are added. Only the
+ * end of one segment is scanned, and only for recently active producers, whose requests may still be in flight.
  */
 const BATCHES_BEFORE = 4;
-/** Beside other producers' records. */
+/** Allows for interleaved records of other producers. */
 const OFFSETS_PER_BATCH_MIN = 100;
 const OFFSETS_MAX = 20_000;
-/** As long as clients try: delivery.timeout.ms, with room. */
+/** How long clients may retry: delivery.timeout.ms plus a margin. */
 const RECENT_MS = 10 * 60_000;
 
 export function restoreTails(producers: ProducerState, segments: readonly Segment[]): void {
@@ -57,7 +58,7 @@ function recentEntries(entries: Iterable<ProducerEntry>): ReadonlyMap<number, Pr
   return new Map(recent.map((entry) => [entry.producerId, entry]));
 }
 
-/** Those that the known batch follows without a gap. */
+/** Prepends the batches that lead up to the known batch without a sequence gap. */
 function prepend({ batches }: ProducerEntry, before: ProducerEntry['batches']): void {
   for (const batch of before.reverse()) {
     if (!isInSequence(batch.lastSequence, batches[0]!.baseSequence)) return;

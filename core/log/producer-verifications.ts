@@ -1,26 +1,26 @@
 import type { RecordBatch } from '../protocol/record-batch.ts';
 
 /**
- * Producers whose transactional write waits for the coordinator's word that their transaction is open (KIP-890). The word is as old as the question: if the transaction ended here
- * since, the write would come after its marker and belong to nothing.
+ * Tracks transactional writes that are being verified with the coordinator (KIP-890). If the transaction ends while the
+ * request is in flight, the write would land after its marker and cause a hanging transaction.
  *
- * Invariant: a verification counts as long as `of` returns it. It ends with the producer's first transactional batch, from where on the log itself knows the transaction, and with
- * the producer's next marker. In transactions version 2 an end raises the epoch: a marker that has not more than the epoch in which the producer writes is that of an earlier
- * transaction, and ends nothing.
+ * Invariant: a verification is valid as long as `of` returns it. It ends with the producer's first transactional batch,
+ * after which the log tracks the transaction, or with the producer's next marker. In transaction version 2, a marker
+ * whose epoch is not above the write's belongs to an earlier transaction and ends nothing.
  *
- * One that was refused stays: the batch comes again, and until then none that was sent after it may be taken in its place.
+ * A verification stays after a failure. The batch will be retried, and no later batch may overtake it.
  */
 export interface Verification {
   readonly producerId: number;
-  /** The producer writes in transactions version 2. */
+  /** The producer uses transaction version 2. */
   readonly raisesEpoch: boolean;
   readonly beganAtMs: number;
   producerEpoch: number;
-  /** Of the batches that have asked in this epoch. */
+  /** The lowest sequence of the batches that requested verification in this epoch. */
   lowestSequence: number;
 }
 
-/** Who asks, and with which batch; `baseSequence` is −1 where there are no sequences: offsets. */
+/** The producer and batch to verify. `baseSequence` is −1 for offset commits. */
 export interface WriteToVerify {
   readonly producerId: number;
   readonly producerEpoch: number;
@@ -31,7 +31,9 @@ export interface WriteToVerify {
 export class ProducerVerifications {
   private readonly all = new Map<number, Verification>();
 
-  /** Before each question. The one that the producer has, if it still counts, or a new one. */
+  /**
+   * Call this before each request to the coordinator. Returns the producer's current verification, or starts a new one.
+   */
   begin({ producerId, producerEpoch, baseSequence, raisesEpoch }: WriteToVerify, nowMs: number): Verification {
     const known = this.all.get(producerId);
     if (known === undefined || known.raisesEpoch !== raisesEpoch) {
@@ -52,7 +54,7 @@ export class ProducerVerifications {
     return this.all.get(producerId);
   }
 
-  /** A batch is in the log, whoever led when it was written. */
+  /** Called for every appended batch, on leaders and followers. */
   noteWritten(batch: RecordBatch): void {
     if (this.all.size === 0 || !batch.isTransactional) return;
     const known = this.all.get(batch.producerId);

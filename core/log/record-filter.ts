@@ -6,17 +6,17 @@ import { varintBytes, varlongBytes, writeVarint, writeVarlong } from '../protoco
 import { WireError } from '../protocol/wire-error.ts';
 
 /**
- * A batch with fewer records: what compaction writes. Base and last offset, sequence, epochs, codec and timestamp type stay; the records that stay
- * keep their offsets and timestamps, and their bytes from the key on are copied as they are.
+ * Rewrites a batch with fewer records, for compaction. The base and last offset, sequence, epochs, codec and timestamp
+ * type are kept. Retained records keep their offsets and timestamps, and are copied verbatim from the key on.
  *
- * The delete horizon (KIP-534) is the time from which tombstones and empty transactions' markers may go. It takes the place of the base timestamp, so the
- * timestamp deltas are written anew when it is set.
+ * The delete horizon (KIP-534) is the time after which tombstones and the markers of empty transactions may be removed.
+ * It is stored in the base timestamp field, so setting it rewrites the timestamp deltas.
  */
 export type RetainRecord = (key: Buffer | null, offset: number, hasValue: boolean) => boolean;
 
 export interface FilterOptions {
   readonly retain: RetainRecord;
-  /** The batch gets this horizon when it has none and needs one: a tombstone stays in it, or `needsHorizon`. */
+  /** The horizon to set if the batch has none and either retains a tombstone or has `needsHorizon`. */
   readonly deleteHorizonMs: number;
   readonly needsHorizon: boolean;
 }
@@ -24,12 +24,15 @@ export interface FilterOptions {
 interface Kept {
   readonly offsetDelta: number;
   readonly timestamp: number;
-  /** From the key's length to the record's end. */
+  /** The byte range from the key length to the end of the record. */
   readonly start: number;
   readonly end: number;
 }
 
-/** null when no record stays; the batch's own bytes when nothing changes. Throws WireError on damage. */
+/**
+ * Returns null if no record is retained, and the original bytes if nothing changes. Throws WireError for a corrupt
+ * batch.
+ */
 export function filterBatch(batch: RecordBatch, options: FilterOptions): Buffer | null {
   const data = recordDataOf(batch);
   const kept: Kept[] = [];
@@ -58,7 +61,7 @@ export function filterBatch(batch: RecordBatch, options: FilterOptions): Buffer 
   if (kept.length === 0) return null;
   const setsHorizon = !batch.hasDeleteHorizon && (hasTombstone || options.needsHorizon);
   if (kept.length === recordCount && !setsHorizon) return batch.view;
-  // What is written gets a new checksum: damage must not get one with it.
+  // The output gets a new CRC, which must not hide existing corruption.
   if (!batch.isCrcValid) throw new WireError(`the batch at offset ${baseOffset} has a CRC mismatch`);
   const hasDeleteHorizon = setsHorizon || batch.hasDeleteHorizon;
   const base = setsHorizon ? options.deleteHorizonMs : batch.hasDeleteHorizon ? baseTimestamp : kept[0]!.timestamp;
@@ -107,7 +110,10 @@ function bodyBytes(record: Kept, baseTimestamp: number): number {
   return 1 + delta + varintBytes(record.offsetDelta) + record.end - record.start;
 }
 
-/** The batch without its records: it remembers a producer's last sequence, or the offset up to which the log was cleaned. */
+/**
+ * The batch without its records. It preserves a producer's last sequence, or the offset up to which the log was
+ * cleaned.
+ */
 export function emptyBatch(batch: RecordBatch): Buffer {
   return writeBatchHeader(Buffer.allocUnsafe(RECORDS_OFFSET), 0, 0, {
     ...headerOf(batch),

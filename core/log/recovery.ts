@@ -44,13 +44,13 @@ export interface LoadedSegments {
   /** At least one. */
   readonly segments: Segment[];
   readonly logEndOffset: number;
-  /** Those whose indexes were built anew. */
+  /** The segments whose indexes were rebuilt. */
   readonly rebuilt: ReadonlySet<Segment>;
-  /** Where producer snapshots stand, rising. */
+  /** The offsets of the producer snapshots, in ascending order. */
   readonly snapshots: readonly number[];
-  /** Bytes or segments behind the log's end were taken away: until that is on the device, a power cut brings them back. */
+  /** The log was truncated. Until that is flushed, a power failure can bring the data back. */
   readonly wasCut: boolean;
-  /** The last owner flushed the folder, and nothing in it came or went since. */
+  /** The directory was flushed at shutdown and has not changed since. */
   readonly isFolderFlushed: boolean;
 }
 
@@ -165,7 +165,7 @@ function endOffsetAfterLoss({ isOnlyReplica, recoveryPoint, onProblem }: LoadOpt
   return isOnlyReplica ? recoveryPoint : logEndOffset;
 }
 
-/** As they were closed: no file is opened before somebody uses it. */
+/** Restores the segments from the clean shutdown file, without opening any of them. */
 export function closedSegments(options: LoadOptions, { segments, endOffset }: ClosedLog): LoadedSegments {
   const { files, directory, config, nowMs, handles = null } = options;
   return {
@@ -180,7 +180,7 @@ export function closedSegments(options: LoadOptions, { segments, endOffset }: Cl
   };
 }
 
-/** What lies in the folder, which is made when absent: looked at once, since a broker opens thousands. */
+/** Lists the directory, creating it if missing. It is listed only once, because a broker opens thousands. */
 function namesIn(files: Files, directory: string): string[] {
   try {
     return files.list(directory).map(({ name }) => name);
@@ -191,7 +191,7 @@ function namesIn(files: Files, directory: string): string[] {
   }
 }
 
-/** Rising. */
+/** In ascending order. */
 function offsetsIn(names: readonly string[], suffix: string): number[] {
   const offsets: number[] = [];
   for (const name of names) {
@@ -201,7 +201,7 @@ function offsetsIn(names: readonly string[], suffix: string): number[] {
   return offsets.sort((a, b) => a - b);
 }
 
-/** Checks every batch, cuts the file where they stop being sound, and builds the indexes. */
+/** Validates every batch, truncates the file at the first invalid one, and rebuilds the indexes. */
 function rebuild(
   segment: Segment,
   epochs: LeaderEpochs,
@@ -220,8 +220,8 @@ function rebuild(
 }
 
 /**
- * Brings the producers' state to the log's end: from the newest snapshot that is not inside what was rebuilt, then batch by batch. Fills the aborted
- * indexes of rebuilt segments on the way.
+ * Rebuilds the producer state from the latest snapshot before the rebuilt segments, by replaying batches. Also fills
+ * the transaction indexes of those segments.
  */
 export function replayProducers(
   producers: ProducerState,

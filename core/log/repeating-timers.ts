@@ -1,9 +1,9 @@
 import type { Clock, Timer } from '../ports/clock.ts';
 
-/** Timers of the clock cannot wait longer; what is set higher never comes due. */
+/** The longest delay that a timer supports. Longer intervals never fire. */
 const TIMER_MS_MAX = 0x7fff_ffff;
 
-/** Timers that end together: tasks that come again and again, and single ones. */
+/** Periodic and one-shot timers that are cancelled together. */
 export class RepeatingTimers {
   private readonly clock: Clock;
   private readonly timers = new Set<Timer>();

@@ -1,7 +1,7 @@
 import type { LogConfig } from './log-config.ts';
 import type { Segment } from './segment.ts';
 
-/** Where the log stands. */
+/** The offsets and size of a log. */
 export interface LogBounds {
   readonly logStartOffset: number;
   readonly highWatermark: number;
@@ -9,8 +9,8 @@ export interface LogBounds {
 }
 
 /**
- * How many segments, from the oldest, may go: those that retention.ms, retention.bytes or the log start have outdated. Never one that reaches beyond the
- * high watermark, and never an empty active segment.
+ * Counts the oldest segments that retention.ms, retention.bytes or the log start offset allow to be deleted. Excludes
+ * segments that reach beyond the high watermark, and an empty active segment.
  */
 export function countOutdated(
   segments: readonly Segment[],

@@ -7,13 +7,11 @@ import { Segment } from './segment.ts';
 import type { SegmentHandles } from './segment-handles.ts';
 
 /**
- * Where a log's segments come from and where they go: files made in the partition's folder, and files removed from it.
+ * Creates and deletes the segment files in a partition directory.
  *
- * A segment that goes is renamed to `.deleted` at once, so no start finds it again, and removed once slices in flight have had time to end.
- * A disk that refuses: its FilesError goes to the caller, except where a removal comes later; then people are told, and the next start removes the files.
- *
- * Not here: which segments are the log's (`segment-list.ts`), what lies in the folder when the log is opened (`recovery.ts`), the flush that makes names
- * survive a power cut (`log-flush.ts`).
+ * A deleted segment is renamed to `.deleted` immediately, so that it is never loaded again. It is removed after a
+ * delay, which lets in-flight reads finish. Disk errors are thrown as FilesError. A failed delayed removal is only
+ * logged, and the next startup removes the files.
  */
 export class SegmentFiles {
   private readonly files: Files;
@@ -21,7 +19,7 @@ export class SegmentFiles {
   private readonly handles: SegmentHandles | null;
   private readonly onProblem: (message: string) => void;
   private folder: string;
-  /** Files may lie in the folder that are no part of the log, and go later or at the next start. */
+  /** The directory may contain files that are not part of the log and await deletion. */
   hasLeftovers = false;
 
   constructor(
@@ -38,17 +36,17 @@ export class SegmentFiles {
     this.onProblem = onProblem;
   }
 
-  /** The folder of the partition; another one after `moveTo`. */
+  /** The partition directory. It changes with `moveTo`. */
   get directory(): string {
     return this.folder;
   }
 
-  /** A new segment to append to, empty. */
+  /** Creates an empty segment. */
   make(baseOffset: number, config: LogConfig): Segment {
     return new Segment(this.files, this.folder, baseOffset, config, this.clock.now(), false, '', this.handles);
   }
 
-  /** A segment for the cleaner to write, in the place of what an earlier pass left: `.cleaned` files that are no part of the log, and go at the next start. */
+  /** Creates a `.cleaned` segment for the cleaner, replacing any that an earlier pass left. */
   makeCleaned(baseOffset: number, createdAtMs: number, config: LogConfig): Segment {
     const { files, folder, handles } = this;
     this.hasLeftovers = true;
@@ -72,7 +70,7 @@ export class SegmentFiles {
     });
   }
 
-  /** Renames the folder to another place of the same device, with all that is in it; the segments are told by the caller. */
+  /** Renames the directory on the same disk. The caller updates the segments. */
   moveTo(directory: string): void {
     this.files.rename(this.folder, directory);
     this.folder = directory;

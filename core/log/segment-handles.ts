@@ -2,31 +2,30 @@ import type { Clock } from '../ports/clock.ts';
 import type { File, Files } from '../ports/files.ts';
 
 /**
- * How many segment files are open at one time: a broker has more segments than a process may have descriptors. A segment that is not used gives its handle up
- * when others need one, and opens its file again when it is used.
+ * Limits the number of open segment files, because a broker can have more segments than file descriptors. An idle
+ * segment gives up its handle when another needs one, and reopens the file on its next use.
  *
- * Invariant: at most `max` segments hold a handle, and at most half of what the process may have, so that connections and other files find some. One that is
- * given up is closed a moment later, so that an answer under way can still send slices of it; the send itself keeps the descriptor (`File.close`). When the
- * process runs short all the same the bound falls below what there were, and grows back while it does not.
- *
- * Not here: who tries again (the file port, `onShortage`).
+ * Invariant: at most `max` segments hold a handle, and at most half of the process limit, which leaves the rest for
+ * connections and other files. An evicted handle is closed after a grace period, so that pending responses can still
+ * send slices of it. A send in progress keeps the descriptor open (`File.close`). After a shortage the limit is
+ * lowered, and then grows back gradually.
  */
 export interface HandleHolder {
-  /** Used since it was last looked at: it keeps its handle for another round. */
+  /** The reference bit of the second-chance eviction. */
   isRecentlyUsed: boolean;
   giveUpHandle(): File | null;
 }
 
 export const SEGMENT_HANDLES_MAX = 8_192;
-/** From giving up to closing: far longer than an answer takes from its read to its send. */
+/** The delay between eviction and close. It is far longer than a response takes from read to send. */
 const GRACE_MS = 1_000;
-/** When the process has no more. */
+/** The fraction of handles that is evicted during a shortage. */
 const SHARE_GIVEN_BACK = 0.25;
-/** How soon the bound may grow after a shortage, and by how much at a time. */
+/** The interval and step with which the limit grows back after a shortage. */
 const GROW_MS = 10_000;
 const GROWTH = 1.25;
 
-/** For all segments of a broker together. */
+/** The limit for all segments of a broker. */
 export function segmentHandlesMax(files: Files): number {
   const handlesMax = files.handlesMax?.() ?? null;
   return handlesMax === null ? SEGMENT_HANDLES_MAX : Math.min(SEGMENT_HANDLES_MAX, Math.floor(handlesMax / 2));
@@ -37,7 +36,7 @@ export class SegmentHandles {
   private readonly maxWanted: number;
   private max: number;
   private shortAtMs = Number.NEGATIVE_INFINITY;
-  /** Who was looked at longest ago comes first. */
+  /** In eviction order. */
   private readonly holders = new Set<HandleHolder>();
   private closing: File[] = [];
 
@@ -51,7 +50,7 @@ export class SegmentHandles {
     return this.holders.size;
   }
 
-  /** Opens a segment's file, and takes handles from others when there are too many. */
+  /** Opens a segment's file, and evicts other handles if the limit is exceeded. */
   open(holder: HandleHolder, open: () => File): File {
     const file = open();
     this.holders.add(holder);
@@ -60,15 +59,18 @@ export class SegmentHandles {
     return file;
   }
 
-  /** Its owner closed it. */
+  /** Called when the holder has closed its file. */
   forget(holder: HandleHolder): void {
     this.holders.delete(holder);
   }
 
-  /** The process has no handle left for somebody: a quarter of those here go, at once or after their grace. False when there is none to give. */
+  /**
+   * Evicts a quarter of the handles during a shortage, immediately if urgent and otherwise after the grace period.
+   * Returns false if there are none.
+   */
   giveBack = (isUrgent: boolean): boolean => {
     const nowMs = this.clock.monotonic();
-    // Those on their way already are enough, unless they are needed now.
+    // The handles that are already closing suffice, unless one is needed now.
     if (this.closing.length > 0 && !isUrgent) return true;
     if (this.holders.size === 0 && this.closing.length === 0) return false;
     this.shortAtMs = nowMs;
@@ -87,7 +89,7 @@ export class SegmentHandles {
     this.max = Math.min(this.maxWanted, Math.ceil(this.max * GROWTH));
   }
 
-  /** The second chance: who was used since the last look goes to the end of the queue. */
+  /** Second-chance eviction: a recently used holder moves to the end of the queue. */
   private giveUpOne(opening: HandleHolder | null): void {
     for (const holder of this.holders) {
       this.holders.delete(holder);

@@ -4,12 +4,10 @@ import { PositionCache } from './position-cache.ts';
 import type { FoundRecord, Segment } from './segment.ts';
 
 /**
- * The segments of a log in offset order, of which the last one takes appends: which of them holds an offset, a time, an aborted transaction, and where a
- * read begins and ends.
+ * The segments of a log in offset order, with lookups by offset, timestamp and aborted transaction. The last one is the
+ * active segment. Disk errors are thrown as FilesError.
  *
- * Invariant: base offsets rise strictly. There is at least one segment while the log is online.
- *
- * Not here: what a reader may see (`log.ts`), files made and removed (`segment-files.ts`), a disk that fails (its FilesError goes to the caller).
+ * Invariant: base offsets strictly increase. An online log has at least one segment.
  */
 export class SegmentList {
   private readonly segments: Segment[];
@@ -35,25 +33,28 @@ export class SegmentList {
     return this.segments.reduce((bytes, segment) => bytes + segment.size, 0);
   }
 
-  /** `segment` takes the appends from now on. */
+  /** Makes `segment` the active segment. */
   add(segment: Segment): void {
     this.segments.push(segment);
   }
 
-  /** Takes out `count` segments from the one at `index` on, all without `count`. Positions are forgotten: the last one that stays may be cut now. */
+  /**
+   * Removes `count` segments from `index` on, or all of them by default. Clears the position cache, because the last
+   * remaining segment may be truncated next.
+   */
   remove(index: number, count = this.segments.length): Segment[] {
     this.positions.clear();
     return this.segments.splice(index, count);
   }
 
-  /** `segments` stand here one behind the other, and none of them takes appends. */
+  /** Whether `segments` are adjacent in this list, and none is the active segment. */
   hasSealed(segments: readonly Segment[]): boolean {
     const at = this.segments.indexOf(segments[0]!);
     const isWhole = segments.every((segment, index) => this.segments[at + index] === segment);
     return at >= 0 && isWhole && at + segments.length < this.segments.length;
   }
 
-  /** `cleaned` comes into the place of `replaced`, for which `hasSealed` held. */
+  /** Replaces `replaced`, for which `hasSealed` must be true, with `cleaned`. */
   replace(replaced: readonly Segment[], cleaned: Segment): void {
     this.positions.clear();
     this.segments.splice(this.segments.indexOf(replaced[0]!), replaced.length, cleaned);
@@ -73,7 +74,7 @@ export class SegmentList {
     return low;
   }
 
-  /** Whole batches from the one that holds `startOffset`, below `options.maxOffset`; `logEndOffset` is the next offset to be written. */
+  /** Reads whole batches from the one that contains `startOffset`, below `options.maxOffset`. */
   read(startOffset: number, logEndOffset: number, options: ReadOptions): LogRead {
     const bound = Math.min(options.maxOffset, logEndOffset);
     if (startOffset >= bound) return nothing(startOffset);
@@ -122,7 +123,7 @@ export class SegmentList {
     return batch.position;
   }
 
-  /** The aborted transactions that touch [startOffset, endOffset), for a read_committed reader. */
+  /** The aborted transactions that overlap [startOffset, endOffset), for a read_committed fetch. */
   abortedTransactions(startOffset: number, endOffset: number): AbortedTransaction[] {
     const found: AbortedTransaction[] = [];
     for (let index = this.indexFor(startOffset); index < this.segments.length; index++) {
@@ -131,7 +132,7 @@ export class SegmentList {
     return found;
   }
 
-  /** The first record at or behind `startOffset` whose timestamp is `timestamp` or later; null when there is none. */
+  /** The first record at or after `startOffset` with a timestamp of at least `timestamp`, or null. */
   findTimestamp(timestamp: number, startOffset: number): FoundRecord | null {
     for (const segment of this.segments) {
       if (segment.maxTimestamp < timestamp) continue;

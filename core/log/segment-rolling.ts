@@ -3,29 +3,27 @@ import { isCompacted, type LogConfig } from './log-config.ts';
 import type { Segment } from './segment.ts';
 
 /**
- * When a log begins a new segment: before an append for which the active one has no room (bytes, index entries, 32 bits of relative offset), or which comes
- * too late for it. An empty segment has room for everything but a distant offset.
+ * Decides when a log rolls a new segment: when an append would exceed the active segment's size, index capacity, 32-bit
+ * relative offset or age. An empty segment rolls only for an offset overflow.
  *
- * Logs that were made at one moment would all roll at one moment: each roll by time comes earlier by a jitter, drawn when the log is opened and again at
- * each roll. Source: Kafka's segment.bytes, segment.ms, segment.jitter.ms and segment.index.bytes.
- *
- * Not here: the roll itself (`log.ts`).
+ * Logs created together would roll together, so a random jitter (segment.jitter.ms) is subtracted from segment.ms. It
+ * is drawn when the log is opened and at each roll.
  */
 /** The batches that are about to be appended. */
 export interface Incoming {
   readonly bytes: number;
   readonly lastOffset: number;
-  /** The largest; −1 when there is none. */
+  /** The max timestamp, or −1 if there is none. */
   readonly timestamp: number;
 }
 
-/** What the decision asks of the active segment. */
+/** The parts of the active segment that the decision reads. */
 export type RollingSegment = Pick<Segment, 'size' | 'baseOffset' | 'isIndexFull' | 'rollAgeMs'>;
 
 const OFFSET_DELTA_MAX = 0x7fff_ffff;
 const JITTER_MS_MAX = 0x7fff_ffff;
 
-/** True when `incoming` goes to a new segment. `jitterMs` is what `drawRollJitterMs` gave for `active`. */
+/** Whether `incoming` needs a new segment. `jitterMs` is the result of `drawRollJitterMs` for `active`. */
 export function isRollDue(
   active: RollingSegment,
   incoming: Incoming,
@@ -40,13 +38,13 @@ export function isRollDue(
   return isFull || active.rollAgeMs(nowMs, incoming.timestamp) > rollMs(config) - jitterMs;
 }
 
-/** By how much the next roll by time comes earlier, in ms. Draws once, and not at all without segment.jitter.ms. */
+/** Draws the jitter for the next time-based roll. Uses no random number if segment.jitter.ms is 0. */
 export function drawRollJitterMs(config: LogConfig, random: Random): number {
   const boundMs = Math.min(config.segmentJitterMs, rollMs(config), JITTER_MS_MAX);
   return boundMs <= 0 ? 0 : random.integer(boundMs);
 }
 
-/** segment.ms; a compacted log rolls no later than max.compaction.lag.ms asks for, since the active segment is never cleaned. */
+/** segment.ms, capped at max.compaction.lag.ms for a compacted log, because the active segment is never cleaned. */
 function rollMs(config: LogConfig): number {
   const { segmentMs, maxCompactionLagMs } = config;
   return isCompacted(config) ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs;

@@ -20,13 +20,12 @@ import type { HandleHolder, SegmentHandles } from './segment-handles.ts';
 import { NO_TIMESTAMP, TimeIndex, type TimestampOffset } from './time-index.ts';
 
 /**
- * One segment of a log: a file of batches back to back, and its indexes. Positions fit an i32.
+ * One log segment: a file of consecutive batches, and its indexes. Positions fit in an i32.
  *
- * Commit points: `append` returns → the bytes survive this process; `flush` resolves → they survive the machine. The indexes may lag behind
- * both: they are rebuilt after an unclean end, and complete after `sealed` or `close`.
+ * After `append` returns, the bytes survive a process crash. After `flush` resolves, they survive a power failure. The
+ * indexes may lag behind: they are complete after `seal`, and are rebuilt after an unclean shutdown.
  *
- * Not here: which offsets come next, who may write (`log.ts`), when to roll (`segment-rolling.ts`), whether bytes are sound (`append-validation.ts`,
- * `recovery.ts`).
+ * A segment does not assign offsets, validate batches or decide when to roll.
  */
 export interface BatchPosition {
   readonly position: number;
@@ -35,14 +34,14 @@ export interface BatchPosition {
   readonly lastOffset: number;
 }
 
-/** Between two batches. */
+/** A position between two batches. */
 export interface BatchBoundary {
   readonly position: number;
-  /** No batch behind it holds a lower offset. */
+  /** No later batch has a lower offset. */
   readonly nextOffset: number;
 }
 
-/** A segment whose batches and indexes are all in its files: enough to go on without looking at them. */
+/** The summary of a segment whose files are complete. It is enough to use the segment without reading them. */
 export interface SealedSegment {
   readonly baseOffset: number;
   readonly bytes: number;
@@ -53,7 +52,7 @@ export interface SealedSegment {
   readonly bytesSinceIndexEntry: number;
 }
 
-/** Behind a segment that is found with so much, a broker that ended uncleanly may have left reserved disk space. */
+/** A segment of at least this size may still have preallocated space from an unclean shutdown. */
 const RESERVED_BEHIND_BYTES_MIN = 1024 * 1024;
 
 export class Segment implements HandleHolder {
@@ -61,12 +60,12 @@ export class Segment implements HandleHolder {
   readonly offsetIndex: OffsetIndex;
   readonly timeIndex: TimeIndex;
   readonly abortedIndex: AbortedIndex;
-  /** When this process opened or made the segment. */
+  /** When this process opened or created the segment. */
   readonly createdAtMs: number;
   private readonly files: Files;
   private directory: string;
   private readonly indexIntervalBytes: number;
-  /** null while others use the handle (`segment-handles.ts`), and once closed. */
+  /** Null while the handle is evicted (`segment-handles.ts`), and after closing. */
   private handle: File | null = null;
   private readonly handles: SegmentHandles | null;
   private bytesWithoutHandle = 0;
@@ -74,14 +73,16 @@ export class Segment implements HandleHolder {
   isRecentlyUsed = true;
   private bytesSinceIndexEntry = 0;
   private maxTimestampSoFar: TimestampOffset;
-  /** The largest timestamp of the first batch: rolling by time counts from it. undefined = not read yet. */
+  /** The max timestamp of the first batch, from which time-based rolling is measured. Undefined until it is read. */
   private firstBatchTimestamp: number | undefined;
   private suffix: string;
-  /** Deleted or closed: nothing is written any more. */
+  /** The segment is deleted or closed, and accepts no writes. */
   private isRemoved = false;
   /** Batches changed since the last flush began. */
   private isDirty = true;
-  /** Only log.preallocate takes disk space ahead: finding it can wait a second for a busy device, and no append may. */
+  /**
+   * Space is preallocated only with log.preallocate, because on a busy disk it can block the event loop for a second.
+   */
   private mayHaveReserve: boolean;
 
   constructor(
@@ -123,7 +124,7 @@ export class Segment implements HandleHolder {
     if (isNew && config.preallocate) this.log.reserve(config.segmentBytes);
   }
 
-  /** Once it is sealed and flushed. */
+  /** Valid once the segment is sealed and flushed. */
   get sealed(): SealedSegment {
     return {
       baseOffset: this.baseOffset,
@@ -144,7 +145,7 @@ export class Segment implements HandleHolder {
     return this.log;
   }
 
-  /** For scans during which other files are opened: they may take this segment's handle, and the next read gets another one. */
+  /** A source for scans that open other files. It reopens the segment if its handle is evicted between reads. */
   get reader(): BatchSource {
     const segment = this;
     return {
@@ -186,27 +187,29 @@ export class Segment implements HandleHolder {
     return this.maxTimestampSoFar.timestamp;
   }
 
-  /** What retention.ms counts from: without any timestamp, when the file was last written. */
+  /**
+   * The time from which retention.ms is measured: the max timestamp, or the file's modification time if there is none.
+   */
   get retentionTimestamp(): number {
     return this.maxTimestamp >= 0 ? this.maxTimestamp : this.modifiedMs;
   }
 
-  /** When batches were last written, also in an earlier life of the broker. */
+  /** When the file was last written, possibly before a restart. */
   get modifiedMs(): number {
     return this.files.modifiedMs?.(this.path(LOG_SUFFIX)) ?? this.createdAtMs;
   }
 
-  /** This segment was made of older ones. */
+  /** Lets a compacted segment keep the modification time of its sources. */
   setModifiedMs(modifiedMs: number): void {
     this.files.setModifiedMs?.(this.path(LOG_SUFFIX), modifiedMs);
   }
 
-  /** Its last offset is that of the batch which holds the largest timestamp. */
+  /** The max timestamp, and the last offset of the batch that has it. */
   get maxTimestampOffset(): TimestampOffset {
     return this.maxTimestampSoFar;
   }
 
-  /** Writes `records`, whole batches, in one gathered write, and notes them in the indexes. */
+  /** Writes whole batches in one write, and updates the indexes. */
   append(records: Buffer): void {
     let position = this.log.append([records]);
     this.isDirty = true;
@@ -219,7 +222,7 @@ export class Segment implements HandleHolder {
     }
   }
 
-  /** Index upkeep for a batch that lies at `position`: on append, and when the indexes are rebuilt. */
+  /** Updates the indexes for the batch at `position`. Used on append and when the indexes are rebuilt. */
   noteBatch(lastOffset: number, maxTimestamp: number, position: number, bytes: number): void {
     if (this.firstBatchTimestamp === undefined && position === 0) this.firstBatchTimestamp = maxTimestamp;
     if (maxTimestamp > this.maxTimestampSoFar.timestamp) {
@@ -239,7 +242,7 @@ export class Segment implements HandleHolder {
     }
   }
 
-  /** How long the segment has waited to be rolled when a batch with `timestamp` comes at `nowMs`. */
+  /** The segment's age for time-based rolling, when a batch with `timestamp` arrives at `nowMs`. */
   rollAgeMs(nowMs: number, timestamp: number): number {
     const first = this.firstTimestamp;
     return first >= 0 ? timestamp - first : nowMs - this.createdAtMs;
@@ -260,12 +263,14 @@ export class Segment implements HandleHolder {
     return this.offsetIndex.entries.isFull || this.timeIndex.entries.isFull;
   }
 
-  /** The batch that holds `offset`, or the first one behind it; null when there is none below `limit`. */
+  /** The batch that contains `offset`, or the first one after it. Null if there is none below `limit`. */
   findBatch(offset: number, limit = this.size): BatchPosition | null {
     return this.findBatchFrom(this.positionFor(offset), offset, limit);
   }
 
-  /** Where a walk to the batch with `offset` may begin: what the index says, unless the log says otherwise. */
+  /**
+   * A position from which a scan reaches the batch with `offset`. The index entry is used only if the log confirms it.
+   */
   positionFor(offset: number): number {
     const position = this.offsetIndex.positionFor(offset);
     return isBatchStart(this.log, position, offset) ? position : 0;
@@ -282,12 +287,14 @@ export class Segment implements HandleHolder {
     return found;
   }
 
-  /** The last batch start at or below `position`, which lies inside the segment: where a read of the bytes before `position` must end. */
+  /**
+   * The last batch boundary at or below `position`, which must be inside the segment. Used to end a size-limited read.
+   */
   batchBoundaryAtOrBelow(position: number, from: number): BatchBoundary {
     const indexed = this.offsetIndex.batchStartAtOrBelow(position);
     const header = indexed > from ? headerAt(this.log, indexed) : null;
     const isUseful = header !== null && header.baseOffset <= Number.MAX_SAFE_INTEGER;
-    // Batches above index.interval.bytes have an entry each: no walk is needed.
+    // Every batch larger than index.interval.bytes has an index entry, so no scan is needed.
     if (isUseful && indexed + header.bytes > position) return { position: indexed, nextOffset: header.baseOffset };
     const start = isUseful ? indexed : from;
     let boundary: BatchBoundary = { position: start, nextOffset: -1 };
@@ -312,7 +319,10 @@ export class Segment implements HandleHolder {
     return new FileSlice(this.log, position, length);
   }
 
-  /** The first record at or behind `startOffset` whose timestamp is `timestamp` or later. Decodes the one batch that may hold it. */
+  /**
+   * The first record at or after `startOffset` with a timestamp of at least `timestamp`. Decodes only the batch that
+   * may contain it.
+   */
   findTimestamp(timestamp: number, startOffset: number): FoundRecord | null {
     const from = Math.max(this.timeIndex.offsetFor(timestamp), startOffset);
     let position = this.positionFor(from);
@@ -331,7 +341,10 @@ export class Segment implements HandleHolder {
     }
   }
 
-  /** After a clean load: reads what follows the last index entry, so that appends count on from there. Returns the offset after the last batch. */
+  /**
+   * Reads the batches after the last index entry, so that appends can continue after a clean load. Returns the next
+   * offset.
+   */
   loadTail(): number {
     let next = this.baseOffset;
     const start = this.offsetIndex.lastPosition;
@@ -346,7 +359,10 @@ export class Segment implements HandleHolder {
     return next;
   }
 
-  /** Removes the batches from the one that holds `offset` on; returns the offset where the log goes on: lower when a batch held it. */
+  /**
+   * Removes all batches from the one that contains `offset`. Returns the new end offset, which is lower if `offset` was
+   * inside a batch.
+   */
   truncateTo(offset: number): number {
     const batch = this.findBatch(offset);
     this.offsetIndex.truncateTo(offset);
@@ -373,7 +389,10 @@ export class Segment implements HandleHolder {
     this.bytesSinceIndexEntry = 0;
   }
 
-  /** No append will follow: the time index gets its last entry, both indexes go to their files, and disk space that was not needed is given back. */
+  /**
+   * Finishes the segment: appends the final time index entry, writes both indexes, and releases unused preallocated
+   * space.
+   */
   seal(): void {
     if (this.mayHaveReserve) this.log.trim();
     this.mayHaveReserve = false;
@@ -383,7 +402,10 @@ export class Segment implements HandleHolder {
     if (this.abortedIndex.entries.count > 0) this.abortedIndex.entries.release();
   }
 
-  /** The batches only: enough for the active segment, whose indexes are rebuilt after an unclean end. */
+  /**
+   * Flushes only the log file. That suffices for the active segment, whose indexes are rebuilt after an unclean
+   * shutdown.
+   */
   async flushLog(): Promise<void> {
     if (this.isRemoved || !this.isDirty) return;
     this.isDirty = false;
@@ -395,7 +417,7 @@ export class Segment implements HandleHolder {
     }
   }
 
-  /** Batches and indexes. */
+  /** Flushes the log file and the indexes. */
   async flush(): Promise<void> {
     await this.flushLog();
     for (const { entries } of [this.offsetIndex, this.timeIndex, this.abortedIndex]) {
@@ -406,7 +428,7 @@ export class Segment implements HandleHolder {
     }
   }
 
-  /** `seal` is the clean way; without it what the indexes have in memory is lost, and rebuilt at the next start. */
+  /** Closes the files. Without a prior `seal`, buffered index entries are lost and rebuilt at the next startup. */
   close(): void {
     this.isRemoved = true;
     this.isClosed = true;
@@ -417,13 +439,13 @@ export class Segment implements HandleHolder {
     this.abortedIndex.entries.close();
   }
 
-  /** Renames all files to `….deleted`; readers that hold the file go on. */
+  /** Renames all files to `.deleted`. Readers that hold the file open are not affected. */
   markDeleted(): void {
     this.isRemoved = true;
     this.changeSuffix(DELETED_SUFFIX);
   }
 
-  /** Renames all files, the batches first: on the way from `.cleaned` by `.swap` to the final names. */
+  /** Renames all files, the log file first. Used to go from `.cleaned` through `.swap` to the final names. */
   changeSuffix(suffix: string): void {
     const before = this.path(LOG_SUFFIX);
     this.suffix = suffix;
@@ -433,7 +455,7 @@ export class Segment implements HandleHolder {
     this.abortedIndex.entries.rename(this.path(ABORTED_INDEX_SUFFIX));
   }
 
-  /** The folder was renamed with all that is in it. */
+  /** Updates the paths after the directory was renamed. */
   moveTo(directory: string): void {
     this.directory = directory;
     this.offsetIndex.entries.movedTo(this.path(OFFSET_INDEX_SUFFIX));
@@ -448,12 +470,12 @@ export class Segment implements HandleHolder {
     }
   }
 
-  /** Right after opening: null, or why the indexes on disk must be rebuilt. */
+  /** Call this right after opening. Returns why the indexes must be rebuilt, or null. */
   checkIndexes(atShutdown?: SealedSegment): string | null {
     return indexProblem(this, atShutdown?.abortedIndexBytes);
   }
 
-  /** Gives the indexes' descriptors back; what is not written yet stays in memory. */
+  /** Closes the index files. Unwritten entries stay in memory. */
   closeIndexes(): void {
     for (const { entries } of [this.offsetIndex, this.timeIndex, this.abortedIndex]) entries.close();
   }
@@ -465,7 +487,7 @@ export interface FoundRecord {
   readonly leaderEpoch: number;
 }
 
-/** Where a producer sent a block that cannot be unpacked, the header answers for the batch. */
+/** If the batch cannot be decompressed, the result comes from its header. */
 function firstRecord(batch: RecordBatch, timestamp: number, startOffset: number): FoundRecord | null {
   const leaderEpoch = batch.partitionLeaderEpoch;
   try {

@@ -3,11 +3,12 @@ import { readInt64, writeInt64 } from '../protocol/big-endian.ts';
 import { IndexFile } from './index-file.ts';
 
 /**
- * The sparse time index of one segment: (timestamp, offset) says that no record up to that batch is younger than the timestamp.
+ * The sparse time index of a segment. An entry (timestamp, offset) means that no record up to that offset has a later
+ * timestamp.
  *
- *     entry: timestamp i64 (the largest so far, ms) | relativeOffset i32 (the last offset of the batch that holds it, less the base)
+ *     entry: timestamp i64 (the max so far, ms) | relativeOffset i32 (that batch's last offset minus the base offset)
  *
- * Invariant: timestamps rise strictly; offsets never fall.
+ * Invariant: timestamps strictly increase, and offsets never decrease.
  */
 const ENTRY_BYTES = 12;
 export const NO_TIMESTAMP = -1;
@@ -22,7 +23,7 @@ export class TimeIndex {
   readonly entries: IndexFile;
   private lastTimestamp: number;
 
-  /** `lastTimestamp`: the last entry's, when somebody knows it. */
+  /** `lastTimestamp` is that of the last entry, if the caller knows it. */
   constructor(
     files: Files,
     path: string,
@@ -36,7 +37,7 @@ export class TimeIndex {
     this.lastTimestamp = lastTimestamp ?? this.last().timestamp;
   }
 
-  /** Adds an entry unless its timestamp is not above the last one's. */
+  /** Adds an entry if its timestamp is above that of the last entry. */
   maybeAppend(timestamp: number, offset: number): void {
     if (timestamp <= this.lastTimestamp) return;
     this.lastTimestamp = timestamp;
@@ -69,13 +70,13 @@ export class TimeIndex {
     this.lastTimestamp = this.last().timestamp;
   }
 
-  /** Drops everything. */
+  /** Removes all entries. */
   clear(): void {
     this.entries.reset();
     this.lastTimestamp = NO_TIMESTAMP;
   }
 
-  /** null, or what is wrong. */
+  /** Sanity-checks the index. Returns the problem or null. */
   check(): string | null {
     const fileBytes = this.entries.foundBytes ?? 0;
     if (fileBytes % ENTRY_BYTES !== 0) return `size ${fileBytes} is not a multiple of ${ENTRY_BYTES}`;

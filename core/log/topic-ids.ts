@@ -5,18 +5,17 @@ import type { FolderFlushes } from './folder-flushes.ts';
 import type { ManagedLogs } from './managed-logs.ts';
 
 /**
- * The partition.metadata files: which topic each partition's folder was made for.
+ * Reads and writes the partition.metadata files, which record the topic id of each partition directory.
  *
- * Invariant: once `settled` resolves, each id that `save` was given before is on the device with its folder's name, or it was reported that it is not.
- *
- * Not here: what an id that differs means (`log-manager.ts`), the bytes (`checkpoint-files.ts`).
+ * Invariant: once `settled` resolves, every id passed to `save` is durable along with its directory entry, or its
+ * failure has been reported.
  */
 export class TopicIds {
   private readonly files: Files;
   private readonly folderFlushes: FolderFlushes;
   private readonly managed: ManagedLogs;
   private readonly onProblem: (message: string) => void;
-  /** On their way to their files: a clean end waits for them. */
+  /** Pending writes. A clean shutdown waits for them. */
   private readonly saving = new Set<Promise<void>>();
 
   constructor(files: Files, folderFlushes: FolderFlushes, managed: ManagedLogs, onProblem: (message: string) => void) {
@@ -26,7 +25,7 @@ export class TopicIds {
     this.onProblem = onProblem;
   }
 
-  /** null when the folder has none, or the disk refuses. */
+  /** Returns null if the file is missing or unreadable. */
   read(path: string): string | null {
     try {
       return readTopicId(this.files, path);
@@ -41,7 +40,7 @@ export class TopicIds {
     const saving = writeTopicId(this.files, path, topicId)
       .then(() => this.folderFlushes.flush(logDir))
       .catch((error) => {
-        // The folder may have been deleted meanwhile.
+        // The directory may have been deleted in the meantime.
         if (this.managed.get(folder)?.topicId === topicId) {
           this.onProblem(`${path}: partition.metadata: ${String(error)}`);
         }

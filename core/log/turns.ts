@@ -1,10 +1,11 @@
 import type { Files } from '../ports/files.ts';
 
 /**
- * Turns at the device: what writes a file and waits for it to be flushed holds its handle for so long, and a broker can want that of thousands of logs at one moment
- * (a topic is made, leaders change, all logs are due). The device works on a few at a time anyway.
+ * A semaphore that limits concurrent fsyncs. Each holds a file descriptor until it completes, and a broker may start
+ * thousands at once, for example after creating a topic. A disk serves only a few at a time anyway.
  *
- * Invariant: of those who took a turn at most `max` have not given it back; the others wait in order. Nobody who has a turn waits for another one of the same kind.
+ * Invariant: at most `max` permits are held, and other callers wait in order. A holder never waits for another permit
+ * of the same semaphore.
  */
 const AT_ONCE_MAX = 16;
 
@@ -19,7 +20,7 @@ export class Turns {
     this.max = max;
   }
 
-  /** Runs `work` in its turn, and while the process has handles to spare. */
+  /** Runs `work` once a permit and file descriptors are available. */
   async run<T>(work: () => Promise<T>): Promise<T> {
     if (this.taken < this.max) this.taken++;
     else await new Promise<void>((resolve) => this.waiting.push(resolve));
@@ -34,12 +35,15 @@ export class Turns {
   }
 }
 
-/** Until the process has handles to spare: for work that can wait, at its beginning. */
+/** Resolves when file descriptors are available. Call it before starting work that can wait. */
 export async function roomFor(files: Files): Promise<void> {
   for (let room = files.whenRoom?.(); room !== undefined && room !== null; room = files.whenRoom?.()) await room;
 }
 
-/** One process has one file port: its small files and its logs have turns of their own, since a log's flush waits for its epochs' file. */
+/**
+ * The semaphores of a process. Small files and logs have separate ones, because a log flush waits for its epoch
+ * checkpoint.
+ */
 export interface DeviceTurns {
   readonly smallFiles: Turns;
   readonly logs: Turns;

@@ -6,18 +6,18 @@ import type { Snapshots } from './snapshots.ts';
 import type { StateMachine } from './state-machine.ts';
 
 /**
- * Applies committed batches to the state machine, after the latest snapshot at the start.
+ * Applies committed batches to the state machine. At startup it loads the latest snapshot first.
  *
- * Invariant: everything below `appliedOffset`, and nothing else, is in the state machine.
+ * Invariant: the state machine holds exactly the records below `appliedOffset`.
  */
 export class Applier {
   /** Exclusive. */
   appliedOffset = 0;
-  /** Of the last batch that was applied; −1: none. */
+  /** The timestamp of the last applied batch, or −1. */
   appliedTimeMs = -1;
   /** Bytes of batches applied since the last snapshot. */
   bytesSinceSnapshot = 0;
-  /** Whether there are records since the last snapshot, other than those of elections. */
+  /** Whether records other than leader changes were applied since the last snapshot. */
   hasChanged = false;
   private readonly log: QuorumLog;
   private readonly snapshots: Snapshots;
@@ -29,7 +29,7 @@ export class Applier {
     this.stateMachine = stateMachine;
   }
 
-  /** The state is that of the snapshot. */
+  /** Replaces the state with the snapshot. */
   load(id: SnapshotId): void {
     this.stateMachine.reset();
     const offset = id.offset - 1;
@@ -51,7 +51,7 @@ export class Applier {
     this.hasChanged = false;
   }
 
-  /** Applies what lies below `offset`. */
+  /** Applies the batches below `offset`. */
   applyTo(offset: number): void {
     while (this.appliedOffset < offset) {
       const bytes = this.log.read(this.appliedOffset, undefined, offset);

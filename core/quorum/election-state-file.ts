@@ -3,8 +3,9 @@ import type { Files } from '../ports/files.ts';
 import type { ElectionState } from './raft-events.ts';
 
 /**
- * `quorum-state`, as Kafka writes it for static voters (data_version 0): the epoch, its leader and this node's vote, replaced whole. `appliedOffset` is
- * always 0, also in Kafka's; the voters are there to be checked.
+ * The `quorum-state` file in Kafka's format for static voters (data_version 0). It holds the epoch, its leader and this
+ * node's vote, and is replaced atomically. `appliedOffset` is always 0, as in Kafka. The voters are stored only for
+ * validation.
  */
 const FILE_NAME = 'quorum-state';
 const NONE: ElectionState = { epoch: 0, leaderId: -1, votedId: -1 };
@@ -20,7 +21,7 @@ export class ElectionStateFile {
     this.voterIds = voterIds;
   }
 
-  /** Throws, naming the file and the cause, when it is not sound or belongs to other voters. */
+  /** Throws if the file is invalid or lists different voters. The message names the file and the cause. */
   read(): ElectionState {
     const text = this.file.read();
     return text === null ? NONE : this.parse(text);
@@ -64,7 +65,7 @@ export class ElectionStateFile {
     return new Error(`${this.file.path} cannot be used: ${cause}`);
   }
 
-  /** Resolves when it is on the device. */
+  /** Resolves when the file is durable. */
   write({ epoch, leaderId, votedId }: ElectionState): Promise<void> {
     const content = {
       clusterId: '',

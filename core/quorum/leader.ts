@@ -3,16 +3,18 @@ import { Outbox } from './outbox.ts';
 import type { VoterSet } from './voters.ts';
 
 /**
- * What a leader knows about the other replicas: how far each has flushed the log, and when it last fetched.
+ * The leader's view of the other replicas: their flushed offsets and last fetch times.
  *
- * Invariants: an offset is committed once a majority of the voters has flushed it and a record of this epoch is below it (Raft §5.4.2); one fetch a replica
- * is parked, at most for its maxWaitMs.
+ * Invariants:
+ * - An offset is committed once a majority of voters has flushed it and a record of this epoch is below it (Raft
+ *   §5.4.2).
+ * - At most one fetch per replica is parked, for at most its maxWaitMs.
  */
 export interface Replica {
-  /** Everything below is flushed there; −1: it has not fetched yet. */
+  /** The replica has flushed everything below this offset. −1 until its first fetch. */
   endOffset: number;
   lastFetchMs: number;
-  /** When it last had everything that the leader had; −1: never. */
+  /** When it was last caught up with the leader, or −1. */
   lastCaughtUpMs: number;
   /** The leader's log end at its last fetch. */
   leaderEndOffset: number;
@@ -36,7 +38,7 @@ const ANONYMOUS_PARKED_MAX = 100;
 
 export class LeaderRole {
   readonly kind = 'leader';
-  /** Where the epoch's first record lies. */
+  /** The offset of the epoch's first record. */
   readonly epochStartOffset: number;
   readonly grantingVoters: readonly number[];
   /** BeginQuorumEpoch requests to the other voters. */
@@ -71,12 +73,12 @@ export class LeaderRole {
     this.quorumDeadline = nowMs + options.quorumTimeoutMs;
   }
 
-  /** When to resign unless a majority has fetched. */
+  /** When the leader resigns unless a majority has fetched (check quorum). */
   get quorumDeadlineMs(): number {
     return this.others === 0 ? Number.POSITIVE_INFINITY : this.quorumDeadline;
   }
 
-  /** A voter has fetched. */
+  /** Records a fetch by a voter. */
   voterHeard(replicaId: number, nowMs: number): void {
     if (!this.voters.has(replicaId)) return;
     this.heard.add(replicaId);
@@ -85,7 +87,7 @@ export class LeaderRole {
     this.quorumDeadline = nowMs + this.quorumTimeoutMs;
   }
 
-  /** A replica fetches from `fetchOffset`: it has everything below. */
+  /** Records that a replica has everything below `fetchOffset`. */
   fetched(replicaId: number, directoryId: string, fetchOffset: number, logEndOffset: number, nowMs: number): void {
     const replica = this.voters.get(replicaId) ?? this.observer(replicaId, nowMs);
     if (replica === null) return;
@@ -112,7 +114,10 @@ export class LeaderRole {
     return replica;
   }
 
-  /** What a majority has flushed, the leader itself up to `flushedOffset`; −1 while that includes no record of this epoch. */
+  /**
+   * The offset that a majority has flushed, counting the leader at `flushedOffset`. −1 until that includes a record of
+   * this epoch.
+   */
   committedOffset(flushedOffset: number): number {
     const offsets = [flushedOffset];
     for (const { endOffset } of this.voters.values()) offsets.push(endOffset);

@@ -55,22 +55,25 @@ import type { StateMachine } from './state-machine.ts';
 import { type Voter, VoterSet } from './voters.ts';
 
 /**
- * The metadata quorum on this node, voter or observer: the core (`raft.ts`) with its log, its files, its peers and the state machine.
+ * This node's member of the metadata quorum, as voter or observer. It connects the Raft core (`raft.ts`) to the log,
+ * the files, the peers and the state machine.
  *
- * Invariants: an append resolves when a majority has flushed it and it is applied here; the state machine sees committed batches only, in order, the
- * same on every node. A broken invariant or a failed disk takes this node out of the quorum (`onFatal`); nothing is written afterwards.
+ * Invariants:
+ * - An append resolves when a majority has flushed it and it is applied locally.
+ * - The state machine sees only committed batches, in the same order on every node.
+ * - A broken invariant or a disk failure removes this node from the quorum (`onFatal`). Nothing is written afterward.
  */
 export interface MetadataQuorumOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly files: Files;
-  /** The log directory that holds the log's folder; the caller has locked it. */
+  /** The log directory that contains the metadata log. The caller has locked it. */
   readonly logDir: string;
   /** The log directory was shut down cleanly. */
   readonly isClean: boolean;
   readonly nodeId: number;
   readonly clusterId: string;
-  /** Of `logDir`. */
+  /** The id of `logDir`. */
   readonly directoryId: string;
   readonly voters: readonly Voter[];
   readonly settings: QuorumSettings;
@@ -102,16 +105,17 @@ export class MetadataQuorum {
   private lastToken = 0;
   private isFolderNew = true;
   private ended: string | null = null;
-  /** What the disk said when it took no more. */
+  /** The disk error that stopped this node, if any. */
   private failure: unknown = null;
-  /** Of appends that are queued, or failed to be written. */
+  /** The reject callbacks of appends that are queued or failed to be written. */
   private readonly unwritten = new Set<(error: Error) => void>();
-  /** Writes to the folder other than those to the log. */
+  /** Pending writes to files other than the log. */
   private readonly writing = new Set<Promise<void>>();
   private onResigned: (() => void) | null = null;
 
   /**
-   * Opens the files in the folder. Throws when the election state, the log or the newest snapshot cannot be used; the message names the file and the cause.
+   * Opens the files. Throws if the election state, the log or the latest snapshot is unusable. The message names the
+   * file and the cause.
    */
   static open(options: MetadataQuorumOptions): MetadataQuorum {
     return new MetadataQuorum(options);
@@ -153,7 +157,7 @@ export class MetadataQuorum {
     });
   }
 
-  /** Joins the quorum. A sole voter leads, with everything applied, after two writes to its disk. */
+  /** Joins the quorum. A sole voter becomes leader, with everything applied, after two disk writes. */
   start(): void {
     const { latest } = this.snapshots;
     if (latest !== null) this.applier.load(latest);
@@ -186,7 +190,7 @@ export class MetadataQuorum {
     return this.raft.isVoter;
   }
 
-  /** Closed, or failed. */
+  /** Whether the quorum is closed or has failed. */
   get isEnded(): boolean {
     return this.ended !== null;
   }
@@ -196,7 +200,7 @@ export class MetadataQuorum {
     return this.ended === null && this.raft.isLeader && this.applier.appliedOffset >= this.raft.highWatermark;
   }
 
-  /** −1: unknown. */
+  /** −1 if unknown. */
   get highWatermark(): number {
     return this.raft.highWatermark;
   }
@@ -215,8 +219,8 @@ export class MetadataQuorum {
   }
 
   /**
-   * Appends the values as one batch: all of them are committed, or none. Resolves when they are, and applied here. Rejects with NotLeaderError when this
-   * node does not lead, or no longer does before that: the outcome is unknown then.
+   * Appends the values as one atomic batch. Resolves when it is committed and applied locally. Rejects with
+   * NotLeaderError if this node is not the leader, or loses leadership first. In that case the outcome is unknown.
    */
   append(values: readonly Buffer[]): Promise<{ readonly lastOffset: number }> {
     if (values.length === 0) return Promise.reject(new Error('an append requires at least one record'));
@@ -249,7 +253,7 @@ export class MetadataQuorum {
     });
   }
 
-  /** Until everything below `offset` is applied. Rejects when the quorum is closed before. */
+  /** Resolves when everything below `offset` is applied. Rejects if the quorum closes first. */
   whenApplied(offset: number): Promise<void> {
     if (this.applier.appliedOffset >= offset) return Promise.resolve();
     if (this.ended !== null) return Promise.reject(new Error(this.ended));
@@ -278,7 +282,7 @@ export class MetadataQuorum {
     return encodeEpochResponse(me, await this.respondTo<EndEpochResponse>(decoded, { kind: 'endEpoch' }));
   }
 
-  /** A Fetch of the metadata log, of any version; waits here while there is nothing to fetch. */
+  /** Handles a Fetch of the metadata log. The request is parked while there is nothing new. */
   async fetch(message: RequestOf<typeof Fetch>): Promise<ResponseInput<typeof Fetch>> {
     const decoded = decodeFetch(this.me, message);
     if ('errorCode' in decoded) return { errorCode: decoded.errorCode, responses: [] };
@@ -296,8 +300,8 @@ export class MetadataQuorum {
   }
 
   /**
-   * A leader resigns first, so that the others need not wait for their fetch timeout; then the log is closed cleanly. Rejects with the cause where that cannot be, now or since
-   * the log has failed: the files are closed all the same.
+   * Closes the log cleanly. A leader resigns first, so that the others need not wait for their fetch timeout. Rejects
+   * if the log has failed or cannot be closed cleanly. The files are closed either way.
    */
   async close(): Promise<void> {
     if (this.ended === null) await this.resign();
@@ -409,7 +413,7 @@ export class MetadataQuorum {
   private async persist(state: ElectionState): Promise<void> {
     await this.electionState.write(state);
     if (!this.isFolderNew) return;
-    // The folder's own directory entry has to be flushed too.
+    // The directory's entry in its parent must be flushed too.
     await this.options.files.flushDirectory(this.options.logDir);
     this.isFolderNew = false;
   }
@@ -450,7 +454,7 @@ export class MetadataQuorum {
     return buildControlBatch(ControlType.LEADER_CHANGE, value, this.options.clock.now());
   }
 
-  /** Flushes what was appended, then tells the core. */
+  /** Flushes the appended records, then notifies the core. */
   private flush(): void {
     this.log.flush().then(
       () => this.driver.post({ kind: 'flushed', isRefused: false }),
@@ -465,7 +469,7 @@ export class MetadataQuorum {
     this.driver.post({ kind: 'flushed', isRefused: true });
   }
 
-  /** Replaces the log and the state by a fetched snapshot. */
+  /** Replaces the log and the state with a fetched snapshot. */
   private async install(id: SnapshotId): Promise<void> {
     const isWanted = () => this.ended === null && isInstalling(this.raft, id);
     const isValid = await this.snapshots.finish(isWanted, this.options.onProblem);
@@ -481,7 +485,7 @@ export class MetadataQuorum {
     });
   }
 
-  /** Work on the folder, which `close` waits for. A failure is fatal. */
+  /** Runs a file operation that `close` waits for. A failure is fatal. */
   private write(work: () => Promise<void>): Promise<void> {
     const done = work()
       .catch((error) => this.fail(error))

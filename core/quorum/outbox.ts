@@ -1,8 +1,9 @@
 /**
- * The requests of a role to several peers: at most one is open for each peer, and failed ones are retried with exponential backoff.
+ * The outgoing requests of a role. At most one is in flight per peer, and failures are retried with exponential
+ * backoff.
  */
 interface Peer {
-  /** The open request; null: none. */
+  /** The id of the in-flight request, or null. */
   openId: number | null;
   failures: number;
   dueMs: number;

@@ -22,8 +22,8 @@ import type {
 import type { VoterSet } from './voters.ts';
 
 /**
- * Converts the core's requests and responses to Kafka's messages and back. Fields that the core does not know (cluster, topic, the voter addressed) are checked here:
- * a request for another one becomes an error code.
+ * Converts the core's requests and responses to and from Kafka's messages. The cluster id, topic and target voter are
+ * validated here, because the core does not know them.
  */
 export interface Me {
   readonly nodeId: number;
@@ -113,7 +113,7 @@ export function encodeBeginEpoch(
     leaderId: request.leaderId,
     leaderEpoch: request.epoch,
   };
-  // Without endpoints: every voter knows those of the others.
+  // Endpoints are omitted, because voters are statically configured.
   return { clusterId: me.clusterId, voterId: to, topics: [{ topicName: METADATA_TOPIC, partitions: [partition] }] };
 }
 
@@ -139,7 +139,7 @@ export function encodeEndEpoch(me: Me, request: EndEpochRequest): RequestInput<t
   return { clusterId: me.clusterId, topics: [{ topicName: METADATA_TOPIC, partitions: [partition] }] };
 }
 
-/** Of BeginQuorumEpoch and EndQuorumEpoch. */
+/** Shared by BeginQuorumEpoch and EndQuorumEpoch. */
 export function encodeEpochResponse(
   me: Me,
   response: BeginEpochResponse | EndEpochResponse,
@@ -156,7 +156,7 @@ export function decodeEpochResponse<K extends 'beginEpoch' | 'endEpoch'>(
   return { kind, ...responseFields(partition) };
 }
 
-/** Any version from 4: a topic goes by its name up to 12, by its id from 13. */
+/** Accepts v4 and later. Topics are identified by name up to v12, and by id from v13. */
 export function decodeFetch(me: Me, message: RequestOf<typeof Fetch>): Decoded<FetchRequest> {
   if (isOtherCluster(me, message.clusterId)) return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID };
   const [topic] = message.topics;

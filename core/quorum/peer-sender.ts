@@ -39,7 +39,7 @@ export function isRefusal(error: unknown): boolean {
   return cause instanceof NetworkError && cause.code === REFUSED;
 }
 
-/** The response of the other node; null when it refused the whole request, or the metadata log is missing in it. */
+/** Returns the peer's response, or null if it has a top-level error or lacks the metadata partition. */
 export async function askPeer(
   send: SendToPeer,
   me: Me,

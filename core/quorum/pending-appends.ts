@@ -19,9 +19,9 @@ interface Waiter {
 }
 
 /**
- * Callers that wait for records to be applied: those of appends, in order, and those that wait for an offset.
+ * Tracks callers that wait for an append or an offset to be applied.
  *
- * Invariant: an append is settled once, as applied or as unknown.
+ * Invariant: an append is settled exactly once, as applied or as unknown.
  */
 export class PendingAppends {
   private appends: Append[] = [];
@@ -37,14 +37,14 @@ export class PendingAppends {
     });
   }
 
-  /** Until everything below `offset` is applied. */
+  /** Resolves when everything below `offset` is applied. */
   whenApplied(offset: number): Promise<void> {
     return new Promise((resolve, reject) => {
       this.waiters.push({ offset, resolve, reject });
     });
   }
 
-  /** Everything below `offset` is applied. */
+  /** Called when everything below `offset` is applied. */
   applied(offset: number): void {
     while (this.appends.length > 0 && this.appends[0]!.lastOffset < offset) {
       const { lastOffset, resolve } = this.appends.shift()!;

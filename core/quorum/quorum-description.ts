@@ -7,7 +7,7 @@ import type { Raft } from './raft.ts';
 export interface ReplicaDescription {
   readonly replicaId: number;
   readonly directoryId: string;
-  /** −1: it has not fetched yet. */
+  /** −1 until its first fetch. */
   readonly logEndOffset: number;
   /** Milliseconds since the epoch; −1: never. */
   readonly lastFetchTimestamp: number;

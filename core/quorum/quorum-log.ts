@@ -12,16 +12,19 @@ import type { QuorumSettings } from './quorum-settings.ts';
 import type { OffsetAndEpoch, RaftLog, SnapshotId } from './raft-log.ts';
 
 /**
- * `__cluster_metadata-0`: the log of the quorum on this node, as its core sees it (`RaftLog`), over the log of a partition.
+ * The local metadata log, `__cluster_metadata-0`. It implements `RaftLog` on top of a partition log.
  *
- * Invariants: epochs never fall from one batch to the next; nothing below the high watermark is cut off; where the log begins behind offset 0, a snapshot holds
- * what was before.
- * After a crash all batches are read again, and the epochs are taken from them alone: the file of the epochs may be older than a truncation.
+ * Invariants:
+ * - Epochs never decrease from one batch to the next.
+ * - Nothing below the high watermark is truncated.
+ * - If the log starts above offset 0, a snapshot covers the earlier records.
+ *
+ * After a crash the epochs are rebuilt from the batches, because the epoch checkpoint may predate a truncation.
  */
 export const METADATA_TOPIC = '__cluster_metadata';
-/** Kafka's id of that topic. */
+/** The fixed id that Kafka uses. */
 export const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
-/** Kafka's bound for one batch of metadata records. */
+/** Kafka's size limit for one batch of metadata records. */
 export const BATCH_BYTES_MAX = defaultNumber('internal.metadata.max.batch.size.in.bytes');
 const LEADER_EPOCH_CHECKPOINT = 'leader-epoch-checkpoint';
 const READ_BYTES = 1024 * 1024;
@@ -34,9 +37,9 @@ export interface QuorumLogOptions {
   readonly isClean: boolean;
   readonly settings: QuorumSettings;
   readonly onProblem: (message: string) => void;
-  /** The disk failed; later appends are refused. */
+  /** Called when the disk fails. Later appends are rejected. */
   readonly onFailed: (reason: string) => void;
-  /** Snapshots in the folder, by rising offset. */
+  /** The snapshots on disk, in ascending order of offset. */
   readonly snapshots: () => readonly SnapshotId[];
 }
 
@@ -157,7 +160,7 @@ export class QuorumLog implements RaftLog {
     return result.lastOffset;
   }
 
-  /** Appends records from the leader of `epoch`. Returns why they were refused, or null. */
+  /** Appends records from the leader of `epoch`. Returns why they were rejected, or null. */
   appendFetched(records: Buffer, epoch: number): string | null {
     try {
       const problem = this.fetchedProblem(records, epoch);
@@ -220,7 +223,7 @@ export class QuorumLog implements RaftLog {
     this.log.applyRetention();
   }
 
-  /** Whole batches from `offset` on, a copy; empty at the end. */
+  /** Returns a copy of the batches from `offset` on. Empty at the log end. */
   read(offset: number, maxBytes = READ_BYTES, maxOffset = this.endOffset): Buffer {
     const read = this.log.read(offset, { maxBytes, maxOffset, minOneBatch: true });
     if (read.kind === 'rejected') throw new Error(`${this.directory} cannot be read at ${offset}: ${read.message}`);

@@ -1,12 +1,15 @@
 import { defaultNumber, type NumberOf } from '../config/broker-config-lookup.ts';
 
-/**
- * Kafka's settings of the quorum (controller.quorum.*) and of its log (metadata.*), in camelCase with the unit at the end.
- */
+/** The quorum's settings (controller.quorum.*) and those of its log (metadata.*). */
 export interface QuorumSettings {
-  /** controller.quorum.election.timeout.ms: how long a voter that knows no leader waits, at least; up to twice as long by chance. */
+  /**
+   * controller.quorum.election.timeout.ms. A voter without a leader waits a random time between this and twice this.
+   */
   readonly electionTimeoutMs: number;
-  /** controller.quorum.fetch.timeout.ms: a follower that got no answer for so long doubts its leader; a leader doubts itself after 1.5 times this. */
+  /**
+   * controller.quorum.fetch.timeout.ms. A follower starts a pre-vote after this long without a response. A leader
+   * resigns after 1.5 times this without fetches from a majority.
+   */
   readonly fetchTimeoutMs: number;
   /** controller.quorum.election.backoff.max.ms */
   readonly electionBackoffMaxMs: number;

@@ -3,9 +3,9 @@ import type { Raft } from './raft.ts';
 import type { Effect, ElectionState, RaftEvent } from './raft-events.ts';
 
 /**
- * Runs the core: one event after another, the effects of each in order.
+ * Drives the Raft core. It handles one event at a time and executes its effects in order.
  *
- * Invariants: while the election state is being flushed, later events and effects wait. After an error it stops.
+ * Invariants: later events and effects wait while the election state is being flushed. The driver stops after an error.
  */
 export interface RaftDriverOptions {
   readonly clock: Clock;
@@ -83,7 +83,10 @@ export class RaftDriver {
     }
   }
 
-  /** A timer that is too early is not cancelled: it finds nothing due and sets the next one. Rounded up to whole milliseconds, or it would fire before the deadline. */
+  /**
+   * An early timer is not cancelled: it finds nothing due and sets the next one. The delay is rounded up, so that it
+   * does not fire before the deadline.
+   */
   private arm(): void {
     const { clock, raft } = this.options;
     const deadlineMs = raft.nextDeadlineMs;

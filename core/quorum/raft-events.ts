@@ -1,7 +1,8 @@
 import type { OffsetAndEpoch, SnapshotId } from './raft-log.ts';
 
 /**
- * The inputs of the core (events) and its outputs (effects). The caller carries out the effects in order, and those after a `persist` only once that is flushed.
+ * The core's inputs (events) and outputs (effects). The caller executes the effects in order. Those after a `persist`
+ * must wait until it is flushed.
  */
 export interface ElectionState {
   readonly epoch: number;
@@ -56,7 +57,7 @@ export interface FetchRequest {
   readonly epoch: number;
   readonly fetchOffset: number;
   readonly lastFetchedEpoch: number;
-  /** The fetcher's; −1: unknown. */
+  /** The fetcher's high watermark, or −1 if unknown. */
   readonly highWatermark: number;
   readonly maxWaitMs: number;
   readonly maxBytes: number;
@@ -99,7 +100,10 @@ export interface FetchResponse extends Response {
   readonly logStartOffset: number;
   readonly diverging: OffsetAndEpoch | null;
   readonly snapshotId: SnapshotId | null;
-  /** Whole batches from the requested offset; null in the core of a leader, whose caller reads them (`readFrom`). */
+  /**
+   * Whole batches from the requested offset. The leader's core leaves this null, and its caller reads them
+   * (`readFrom`).
+   */
   readonly records: Buffer | null;
   readonly readFrom: { readonly offset: number; readonly maxBytes: number } | null;
 }
@@ -108,7 +112,7 @@ export interface FetchSnapshotResponse extends Response {
   readonly kind: 'fetchSnapshot';
   readonly snapshotId: SnapshotId;
   readonly position: number;
-  /** Bytes of the whole snapshot. Like `bytes` it is filled in by the caller of the leader's core, where `maxBytes` > 0. */
+  /** The size of the whole snapshot. The caller of the leader's core fills in this and `bytes` if `maxBytes` > 0. */
   readonly size: number;
   readonly bytes: Buffer;
   readonly maxBytes: number;
@@ -125,7 +129,9 @@ export type RaftEvent =
   | { readonly kind: 'flushed'; readonly isRefused: boolean }
   | { readonly kind: 'request'; readonly token: number; readonly request: PeerRequest }
   | { readonly kind: 'response'; readonly id: number; readonly from: number; readonly response: PeerResponse }
-  /** A request got no response. `isUnreachable`: nobody listens at the node's address, so its process has ended. */
+  /**
+   * A request got no response. `isUnreachable` means that the connection was refused, so the peer's process has exited.
+   */
   | { readonly kind: 'failed'; readonly id: number; readonly from: number; readonly isUnreachable: boolean }
   /** A fetched snapshot has replaced the log, or turned out to be invalid. */
   | { readonly kind: 'installed'; readonly snapshotId: SnapshotId; readonly isValid: boolean }

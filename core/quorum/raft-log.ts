@@ -1,4 +1,4 @@
-/** The log as the core of the quorum sees it, and how two logs are compared (KIP-595, KIP-630). */
+/** The core's view of the log, and the comparison of two logs (KIP-595, KIP-630). */
 export interface OffsetAndEpoch {
   readonly offset: number;
   readonly epoch: number;
@@ -10,11 +10,11 @@ export type SnapshotId = OffsetAndEpoch;
 export interface RaftLog {
   readonly startOffset: number;
   readonly endOffset: number;
-  /** Everything below is on the device. */
+  /** Everything below this offset is durable. */
   readonly flushedOffset: number;
-  /** Nothing is on its way to the device, and all that the log holds is there. */
+  /** The whole log is durable and no flush is in progress. */
   readonly isSettled: boolean;
-  /** Of the last record; of the snapshot where the log holds none behind it; 0 when there is nothing at all. */
+  /** The epoch of the last record, or of the snapshot if no record follows it. 0 for an empty log. */
   readonly lastEpoch: number;
   /** The largest epoch not above `epoch` that the log knows, and where it ends. */
   endOffsetFor(epoch: number): OffsetAndEpoch;
@@ -26,7 +26,7 @@ export type FetchPosition =
   | { readonly kind: 'valid' }
   /** The fetcher's log diverges: `end` is where the largest common epoch ends in this log. */
   | { readonly kind: 'diverging'; readonly end: OffsetAndEpoch }
-  /** What the fetcher asks for is no longer in the log. */
+  /** The requested offset is no longer in the log. */
   | { readonly kind: 'snapshot'; readonly id: SnapshotId };
 
 const VALID: FetchPosition = { kind: 'valid' };
@@ -51,7 +51,7 @@ export function truncationOffset(log: RaftLog, end: OffsetAndEpoch): number {
   return own.epoch === end.epoch ? Math.min(own.offset, end.offset) : own.offset;
 }
 
-/** Raft's rule for votes: the log with the later last epoch, or of the same epoch the longer one, holds at least as much. */
+/** Raft's voting rule: the log with the later last epoch is more up to date. With equal epochs, the longer log is. */
 export function isAsUpToDate(log: RaftLog, other: OffsetAndEpoch): boolean {
   return other.epoch > log.lastEpoch || (other.epoch === log.lastEpoch && other.offset >= log.endOffset);
 }

@@ -11,7 +11,9 @@ import type {
   UnattachedRole,
 } from './roles.ts';
 
-/** Does what is due in the current role: handles deadlines that have passed and sends requests. May change the role. */
+/**
+ * Performs the timed work of the current role: handles expired deadlines and sends due requests. May change the role.
+ */
 const FETCH_WAIT_MAX_MS = 500;
 
 export function poll(raft: Raft): void {
@@ -124,7 +126,7 @@ function sendFetch(raft: Raft, fetch: FetchState, to: number): void {
   fetch.openId = raft.send(to, {
     kind: 'fetch',
     replicaId: raft.self,
-    directoryId: ZERO_UUID, // The caller knows its own.
+    directoryId: ZERO_UUID, // The caller fills in the real id.
     epoch: raft.epoch,
     fetchOffset: log.endOffset,
     lastFetchedEpoch: log.lastEpoch,

@@ -30,7 +30,7 @@ export function handleRequest(raft: Raft, token: number, request: PeerRequest): 
   }
 }
 
-/** Requests of older epochs are refused, and those of nodes that are no voters. */
+/** Rejects requests from an older epoch and from nodes that are not voters. */
 function voterError(raft: Raft, nodeId: number, epoch: number): number {
   if (nodeId < 0 || epoch < 0) return ErrorCode.INVALID_REQUEST;
   if (epoch < raft.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
@@ -62,7 +62,7 @@ function canGrant(raft: Raft, request: VoteRequest): boolean {
   if (raft.log.endOffset === 0 && request.endOffset > 0 && raft.nowMs < raft.abstainsUntilMs) return false;
   const isUpToDate = isAsUpToDate(raft.log, { offset: request.endOffset, epoch: request.lastEpoch });
   if (request.isPreVote) {
-    // A node that hears its leader rejects every pre-vote.
+    // A node that is in contact with its leader rejects every pre-vote.
     const hasLeader = role.kind === 'leader' || (role.kind === 'follower' && role.hasFetchedFromLeader);
     return isUpToDate && !hasLeader;
   }
@@ -98,7 +98,7 @@ function handleEndEpoch(raft: Raft, token: number, request: EndEpochRequest): vo
   raft.emit({ kind: 'response', token, response: { kind: 'endEpoch', errorCode, ...raft.leader } });
 }
 
-/** NONE: this node leads exactly that epoch. */
+/** Returns NONE if this node is the leader of exactly that epoch. */
 function leaderError(raft: Raft, epoch: number): number {
   if (epoch < raft.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
   if (epoch > raft.epoch) return ErrorCode.UNKNOWN_LEADER_EPOCH;
@@ -160,7 +160,7 @@ function completeFetch(raft: Raft, { token, fetchOffset, maxBytes }: ParkedFetch
   raft.emit({ kind: 'response', token, response: fetchResponse(raft, { records, readFrom }) });
 }
 
-/** To be called when the log has grown or the high watermark has risen. */
+/** Call this when the log has grown or the high watermark has advanced. */
 export function completeParkedFetches(raft: Raft): void {
   if (raft.role.kind !== 'leader') return;
   for (const fetch of raft.role.unpark((each) => hasNews(raft, each))) completeFetch(raft, fetch);
@@ -170,7 +170,7 @@ export function completeExpiredFetches(raft: Raft, role: LeaderRole): void {
   for (const fetch of role.unpark(({ deadlineMs }) => deadlineMs <= raft.nowMs)) completeFetch(raft, fetch);
 }
 
-/** This node no longer leads. */
+/** Called when this node loses leadership. */
 export function rejectParkedFetches(raft: Raft, role: LeaderRole): void {
   for (const { token } of role.unpark(() => true)) {
     const fields = { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderId: -1 };

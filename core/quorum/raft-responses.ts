@@ -4,7 +4,10 @@ import type { FetchResponse, FetchSnapshotResponse, PeerResponse, VoteResponse }
 import { type SnapshotId, truncationOffset } from './raft-log.ts';
 import type { FetchState, FollowerRole } from './roles.ts';
 
-/** How the core handles responses of other nodes, and requests that failed. Every response may teach it a newer epoch or leader, also one with an error. */
+/**
+ * How the core handles responses and failed requests. Any response, including an error, may report a newer epoch or
+ * leader.
+ */
 const FAILURES_MAX = 6;
 const NEVER = Number.POSITIVE_INFINITY;
 
@@ -50,8 +53,9 @@ export function handleFailure(raft: Raft, id: number, from: number, isUnreachabl
 }
 
 /**
- * Nobody listens at the leader's address, so its process has ended, and a new one there will not lead this epoch again. The pre-vote therefore starts after a short random delay
- * instead of the whole fetch timeout; voters that still hear the leader will reject it. Done once for each leader.
+ * The leader refused the connection, so its process has exited, and a restarted one will not lead this epoch again. The
+ * pre-vote therefore starts after a short random delay instead of the fetch timeout. Voters that can still reach the
+ * leader reject it. This happens once per leader.
  */
 function leaderUnreachable(raft: Raft, role: FollowerRole): void {
   if (!role.hasFetchedFromLeader) return;
@@ -141,7 +145,7 @@ function handleFetchResponse(raft: Raft, from: number, response: FetchResponse):
   } else {
     if (response.records !== null && response.records.length > 0) {
       raft.emit({ kind: 'appendFetched', records: response.records });
-      role.fetch.dueMs = NEVER; // Until they are flushed.
+      role.fetch.dueMs = NEVER; // Do not fetch again until the records are flushed.
       raft.highWatermarkAfterAppend = response.highWatermark;
     } else raft.raiseHighWatermark(response.highWatermark);
   }
@@ -168,7 +172,7 @@ function handleSnapshotResponse(raft: Raft, from: number, response: FetchSnapsho
   const { snapshot } = role;
   const isSame = response.snapshotId.offset === snapshot.id.offset && response.snapshotId.epoch === snapshot.id.epoch;
   if (response.errorCode !== ErrorCode.NONE || !isSame || response.position !== snapshot.position) {
-    // The leader does not have it any more: its next fetch response names another one.
+    // The leader no longer has this snapshot. Its next fetch response names another.
     if (response.errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER) role.snapshot = null;
     return;
   }

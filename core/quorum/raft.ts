@@ -10,12 +10,14 @@ import { newBallot, newFetchState, type Role } from './roles.ts';
 import type { VoterSet } from './voters.ts';
 
 /**
- * The core of the quorum: Raft as in KRaft, where followers fetch (KIP-595). Here are its state and the transitions between roles; how each role handles
- * requests, responses and time is in `raft-requests.ts`, `raft-responses.ts` and `raft-poll.ts`.
+ * The Raft core, in KRaft's variant where followers fetch (KIP-595). This file has the state and the role transitions.
+ * Requests, responses and timeouts are handled in `raft-requests.ts`, `raft-responses.ts` and `raft-poll.ts`.
  *
- * Pure: time, the log and random numbers are inputs, and `step` returns effects for the caller to carry out.
- * Invariants: the epoch never falls, and a node votes once in each; epoch and vote are persisted before anything that depends on them is sent (`step` always
- * puts `persist` first); the high watermark never falls.
+ * The core is pure. Time, the log and random numbers are inputs, and `step` returns effects for the caller to execute.
+ *
+ * Invariants:
+ * - The epoch and the high watermark never decrease, and a node votes once per epoch.
+ * - The epoch and vote are persisted before anything that depends on them is sent: `step` always puts `persist` first.
  */
 export interface RaftOptions {
   readonly self: number;
@@ -29,7 +31,7 @@ export interface RaftOptions {
   readonly nowMs: number;
 }
 
-/** A sole voter becomes leader after six. */
+/** The most role transitions in one step. A sole voter becomes leader after six. */
 const POLLS_MAX = 20;
 const ELECTION_BACKOFF_BASE_MS = 100;
 const BACKOFF_DOUBLINGS_MAX = 10;
@@ -50,7 +52,7 @@ export class Raft {
   highWatermark: number;
   /** Index into `others`: the voter that an unattached node fetches from next. */
   nextPolledVoter = 0;
-  /** The leader's, received with records that are not flushed yet. */
+  /** The leader's high watermark, to be applied once the records that came with it are flushed. */
   highWatermarkAfterAppend = -1;
   nowMs: number;
   /** The leader that this node followed last; null when this node has led since. */
@@ -105,7 +107,7 @@ export class Raft {
     return this.role.kind === 'leader' && this.highWatermark > this.role.epochStartOffset;
   }
 
-  /** When to call `step` again, whatever happens. */
+  /** When `step` must next be called if no event arrives. */
   get nextDeadlineMs(): number {
     return nextDeadlineMs(this);
   }
@@ -260,7 +262,10 @@ export class Raft {
     this.raiseEpoch(epoch);
   }
 
-  /** Another node is in a later epoch. The election deadline stays: otherwise failed elections of others could postpone this node's own for ever. */
+  /**
+   * Adopts a later epoch. The election deadline is kept, because otherwise other nodes' failed elections could postpone
+   * this node's forever.
+   */
   joinEpoch(epoch: number): void {
     this.enter(this.newUnattached(this.electionDueMs()));
     this.raiseEpoch(epoch);

@@ -3,7 +3,7 @@ import { Outbox } from './outbox.ts';
 import type { SnapshotId } from './raft-log.ts';
 
 /**
- * The roles of a node, each with the state that ends with it. Epoch, vote and high watermark outlive a role and are in `raft.ts`.
+ * The Raft roles and their per-role state. The epoch, vote and high watermark outlive a role and are in `raft.ts`.
  *
  *     unattached → prospective → candidate → leader → resigned
  *         ↑            ↕             follower ← any role that learns the epoch's leader
@@ -24,7 +24,7 @@ export function newFetchState(nowMs: number): FetchState {
 /** Knows no leader: waits for one, and sends fetches to the voters in turn to find it. */
 export interface UnattachedRole {
   readonly kind: 'unattached';
-  /** A voter stands for election then; an observer never. */
+  /** When a voter starts an election. Observers never do. */
   readonly electionDeadlineMs: number;
   readonly fetch: FetchState;
 }
@@ -32,7 +32,7 @@ export interface UnattachedRole {
 export interface Ballot {
   readonly granted: Set<number>;
   readonly rejected: Set<number>;
-  /** Those who have not answered. */
+  /** The voters that have not responded. */
   readonly outbox: Outbox;
 }
 
@@ -40,7 +40,7 @@ export function newBallot(self: number, others: readonly number[], nowMs: number
   return { granted: new Set([self]), rejected: new Set(), outbox: new Outbox(others, nowMs) };
 }
 
-/** Holds a pre-vote: asks whether it would be elected, without raising the epoch (KIP-996). */
+/** Runs a pre-vote: checks whether it would be elected, without bumping the epoch (KIP-996). */
 export interface ProspectiveRole {
   readonly kind: 'prospective';
   /** The leader that it followed; −1: none. */
@@ -51,11 +51,11 @@ export interface ProspectiveRole {
   readonly lostElections: number;
 }
 
-/** Has raised the epoch, voted for itself, and asks for votes. */
+/** Has bumped the epoch and voted for itself, and requests votes. */
 export interface CandidateRole {
   readonly kind: 'candidate';
   readonly ballot: Ballot;
-  /** Moved forward once the election is lost. */
+  /** Shortened to the election backoff once the election is lost. */
   deadlineMs: number;
   readonly lostElections: number;
 }
@@ -65,7 +65,7 @@ export interface FollowerRole {
   readonly leaderId: number;
   fetchDeadlineMs: number;
   readonly fetch: FetchState;
-  /** Since it became a follower, and the leader has not resigned. While it is true, pre-votes are rejected. */
+  /** True after a successful fetch, until the leader resigns. Pre-votes are rejected while it is true. */
   hasFetchedFromLeader: boolean;
   /** A snapshot that is being fetched. */
   snapshot: { readonly id: SnapshotId; position: number; isInstalling: boolean } | null;

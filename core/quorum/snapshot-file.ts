@@ -15,11 +15,11 @@ import { RecordBatchBuilder } from '../protocol/record-batch-builder.ts';
 import type { SnapshotId } from './raft-log.ts';
 
 /**
- * One snapshot on disk, as Kafka writes it (KIP-630): a control batch with the header, batches of records, a control batch with the footer.
+ * A snapshot file in Kafka's format (KIP-630): a header control batch, record batches, and a footer control batch.
  *
- *     00000000000000001234-0000000005.checkpoint    everything below offset 1234, whose last record is of epoch 5
+ *     00000000000000001234-0000000005.checkpoint    covers the offsets below 1234; its last record has epoch 5
  *
- * Invariant: a file of that name is whole, and on the device. What is being written has `.part` behind its name.
+ * Invariant: a file with such a name is complete and durable. A snapshot that is being written has the suffix `.part`.
  */
 export const PART_SUFFIX = '.part';
 const SUFFIX = '.checkpoint';
@@ -32,13 +32,13 @@ export function snapshotFileName({ offset, epoch }: SnapshotId): string {
   return `${offsetFileName(offset, '')}-${String(epoch).padStart(EPOCH_DIGITS, '0')}${SUFFIX}`;
 }
 
-/** null when the name is none of a snapshot's. */
+/** Returns null unless the name is that of a snapshot. */
 export function snapshotIdOf(name: string): SnapshotId | null {
   const match = NAME.exec(name);
   return match === null ? null : { offset: Number(match[1]), epoch: Number(match[2]) };
 }
 
-/** Writes the `.part` file, flushed. The values are taken before the call returns. */
+/** Writes and flushes the `.part` file. The values are consumed before the call returns. */
 export async function writeSnapshotPart(
   files: Files,
   directory: string,
@@ -91,7 +91,7 @@ export interface SnapshotVisitor {
   values(values: readonly Buffer[]): void;
 }
 
-/** When the newest record in it was appended: milliseconds since the epoch, from the header. */
+/** The append time of the snapshot's last record, from its header. */
 export function snapshotTimestamp(files: Files, path: string): number {
   const file = files.open(path, 'read');
   try {
@@ -104,7 +104,7 @@ export function snapshotTimestamp(files: Files, path: string): number {
   }
 }
 
-/** Reads all of a snapshot. Throws, naming file and cause, when it is not whole; batches before the damage were visited then. */
+/** Reads a whole snapshot. Throws if it is corrupt, after visiting the batches before the damage. */
 export function readSnapshot(files: Files, path: string, visitor: SnapshotVisitor): void {
   const file = files.open(path, 'read');
   let state = 'begin' as 'begin' | 'records' | 'end';
@@ -112,7 +112,7 @@ export function readSnapshot(files: Files, path: string, visitor: SnapshotVisito
     if (state === 'end') throw new Error(`${path} is not a valid snapshot: it has data after the footer`);
     if (!batch.isControl) {
       if (state === 'begin') throw new Error(`${path} is not a valid snapshot: it has no header`);
-      // The view is over a buffer that is used again.
+      // Copy the values, because the scan buffer is reused.
       visitor.values([...recordsOf(batch)].flatMap(({ value }) => (value === null ? [] : [Buffer.from(value)])));
       return;
     }

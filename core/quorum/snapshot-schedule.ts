@@ -6,10 +6,10 @@ import type { Snapshots } from './snapshots.ts';
 import type { StateMachine } from './state-machine.ts';
 
 /**
- * When a snapshot is made (after so many bytes of records, or so long after the last one when something has changed), and when old snapshots go, with the
- * part of the log that is before the oldest one left.
+ * Decides when to take a snapshot (by bytes of records, or by time if there were changes), and when to delete old
+ * snapshots and the log before them.
  *
- * Invariant: one snapshot is written at a time; the newest one stays, and the log behind the oldest.
+ * Invariant: one snapshot is written at a time. The latest snapshot is kept, and so is the log after the oldest one.
  */
 export interface SnapshotScheduleOptions {
   readonly clock: Clock;
@@ -24,7 +24,7 @@ export class SnapshotSchedule {
   private readonly applier: Applier;
   private readonly log: QuorumLog;
   private readonly snapshots: Snapshots;
-  /** Work on the folder, which its owner waits for at the end. */
+  /** Runs a file operation that the owner waits for on close. */
   private readonly write: (work: () => Promise<void>) => void;
   private isWriting = false;
   private timer: Timer | null = null;
@@ -59,7 +59,7 @@ export class SnapshotSchedule {
     this.timer?.cancel();
   }
 
-  /** The applier went on. */
+  /** Called after batches were applied. */
   applied(): void {
     if (this.applier.bytesSinceSnapshot >= this.settings.recordBytesBetweenSnapshotsMax) this.take();
   }

@@ -53,7 +53,7 @@ test('in pieces to another node: positions, the end, one that is absent', async 
   expect(read(to)).toEqual(WHOLE);
   expect(from.piece(id, size, 10)).toEqual({ size, bytes: Buffer.alloc(0) });
   expect(from.piece({ offset: 1, epoch: 1 }, 0, 10)).toBeNull();
-  expect(() => to.take(id, 10, Buffer.from('x'))).toThrow(/at 10, where 0 should be/);
+  expect(() => to.take(id, 10, Buffer.from('x'))).toThrow(/at position 10, expected 0/);
 });
 
 test('what came is not taken when it is cut short, damaged, or no longer wanted', async () => {

@@ -12,9 +12,9 @@ import {
 } from './snapshot-file.ts';
 
 /**
- * The snapshots in the folder of the metadata log: written here, or fetched from the leader in chunks.
+ * The metadata snapshots on disk, whether written locally or fetched from the leader.
  *
- * Invariants: `ids` is sorted, and has only complete files whose directory entries are flushed; the latest one is never removed.
+ * Invariants: `ids` is sorted and lists only complete, durable files. The latest snapshot is never deleted.
  */
 interface Entry {
   readonly id: SnapshotId;
@@ -129,7 +129,8 @@ export class Snapshots {
   }
 
   /**
-   * Completes a fetched snapshot and flushes it. False when it is damaged, or `isWanted` says no before it is added to `ids`.
+   * Completes and flushes a fetched snapshot. Returns false if it is corrupt, or if `isWanted` is false just before it
+   * is added.
    */
   async finish(isWanted: () => boolean, onProblem: (message: string) => void): Promise<boolean> {
     const { download } = this;
@@ -159,12 +160,12 @@ export class Snapshots {
     return true;
   }
 
-  /** When the newest record in it was appended: milliseconds since the epoch. */
+  /** The append time of the snapshot's last record. */
   timestampOf(id: SnapshotId): number {
     return snapshotTimestamp(this.files, this.path(id));
   }
 
-  /** Removes the oldest one; the newest stays. */
+  /** Deletes the oldest snapshot. Throws if it is the only one. */
   removeOldest(): void {
     if (this.entries.length < 2) throw new Error('the latest snapshot cannot be deleted');
     const { id } = this.entries.shift()!;

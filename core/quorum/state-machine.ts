@@ -1,6 +1,6 @@
 import type { LeaderAndEpoch } from './raft-events.ts';
 
-/** What the quorum replicates, on every node. */
+/** The interface of the state machine that the quorum replicates. */
 export interface CommittedBatch {
   readonly baseOffset: number;
   readonly lastOffset: number;
@@ -9,14 +9,22 @@ export interface CommittedBatch {
   readonly values: readonly Buffer[];
 }
 
-/** Synchronous. What it throws ends the node's part in the quorum: a node that skipped a committed record would not be a replica. */
+/**
+ * All methods are synchronous. An exception removes the node from the quorum, because it must not skip a committed
+ * record.
+ */
 export interface StateMachine {
-  /** Committed batches in order. Those of a snapshot all have the offset and epoch of the last record that is in it. */
+  /**
+   * Receives committed batches in order. Snapshot batches all carry the offset and epoch of the snapshot's last record.
+   */
   apply(batch: CommittedBatch): void;
-  /** Forget everything: a snapshot follows as batches, then later batches. */
+  /** Clears the state. The batches of a snapshot follow. */
   reset(): void;
-  /** Values of records that rebuild the state as applied so far. Taken at once: no batch is applied meanwhile. */
+  /** The record values that rebuild the current state. They are consumed before the next batch is applied. */
   snapshot(): Iterable<Buffer>;
-  /** `isLeader` only once everything that was committed before this epoch is applied: from then on this node may decide. */
+  /**
+   * `isLeader` becomes true only after all records of earlier epochs are applied. From then on this node may make
+   * decisions.
+   */
   leaderChanged(leader: LeaderAndEpoch, isLeader: boolean): void;
 }

@@ -3,14 +3,14 @@ import type { Address } from '../ports/network.ts';
 /** A member of the quorum, from controller.quorum.voters. */
 export interface Voter {
   readonly nodeId: number;
-  /** null: a sole voter without a socket. */
+  /** Null for a sole voter without a controller listener. */
   readonly address: Address | null;
 }
 
-/** The voters, fixed for the life of the node (kraft.version 0). */
+/** The static voter set (kraft.version 0). */
 export class VoterSet {
   readonly ids: readonly number[];
-  /** How many make a majority. */
+  /** The size of a majority. */
   readonly majority: number;
   private readonly byId: ReadonlyMap<number, Voter>;
 

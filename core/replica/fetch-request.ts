@@ -10,7 +10,7 @@ export interface FetcherSettings {
   readonly fetchWaitMsMax: number;
   /** replica.fetch.min.bytes */
   readonly fetchMinBytes: number;
-  /** replica.fetch.max.bytes: of one partition. */
+  /** replica.fetch.max.bytes, per partition. */
   readonly fetchBytesMax: number;
   /** replica.fetch.response.max.bytes */
   readonly responseBytesMax: number;

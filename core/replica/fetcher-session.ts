@@ -1,10 +1,11 @@
 import { ErrorCode } from '../protocol/errors.ts';
 
 /**
- * A follower's side of an incremental fetch session (KIP-227): which partitions the leader's session holds, and so which ones the next request must name.
+ * The follower's side of an incremental fetch session (KIP-227). It tracks the partitions in the leader's session, to
+ * compute the next request.
  *
- * Invariant: after `answered` the leader's session holds exactly the partitions of the last `next`. After anything else the next request is a full one,
- * which closes the session that may be there.
+ * Invariant: after `answered`, the leader's session holds exactly the partitions of the last `next`. After any failure
+ * the next request is a full fetch, which closes the old session.
  */
 export interface WantedPartition {
   readonly key: string;
@@ -35,7 +36,7 @@ export class FetcherSession {
   /** The partitions of the leader's session. */
   private known: ReadonlyMap<string, WantedPartition> = NOTHING;
 
-  /** `wanted` by key; not altered afterwards. */
+  /** `wanted` must not be modified afterward. */
   next(wanted: ReadonlyMap<string, WantedPartition>): SessionRequest {
     const before = this.epoch === FULL ? NOTHING : this.known;
     this.known = wanted;
@@ -46,7 +47,7 @@ export class FetcherSession {
     return { sessionId: this.id, sessionEpoch: this.epoch, named, forgotten };
   }
 
-  /** False: the leader does not have the session, and the request has to be repeated in full. */
+  /** Returns false if the leader does not have the session, so a full fetch is needed. */
   answered(errorCode: number, sessionId: number): boolean {
     if (errorCode !== ErrorCode.NONE) {
       this.broken();
@@ -62,7 +63,7 @@ export class FetcherSession {
     return true;
   }
 
-  /** The leader may not have seen the last request, or its response was dropped: the next request starts a new session, and its response has everything again. */
+  /** Resets the session after a lost request or a dropped response. The next request is a full fetch. */
   broken(): void {
     this.epoch = FULL;
   }

@@ -3,12 +3,13 @@ import type { Partition } from './partition.ts';
 import type { DivergingEpoch } from './partition-read.ts';
 
 /**
- * Applies fetch responses to a follower's log: appends records, truncates where the log diverges, takes over high watermark and log start.
+ * Applies fetch responses to a follower's log. It appends records, truncates a diverging log, and adopts the leader's
+ * high watermark and log start offset.
  *
  * Invariants:
- * - The follower's watermark is the leader's as far as the follower's log reaches, and never falls: what was committed stays committed. Only a
- *   truncation below it lowers it, and that is logged: a leader without committed records was elected uncleanly or lost its disk.
- * - Records are appended under the epoch in which they were fetched; a batch of a later epoch is refused.
+ * - The follower's high watermark is the leader's, capped at its own log end offset. Only a truncation lowers it. That
+ *   is logged, because it means an unclean election or a lost disk.
+ * - Records are appended under the epoch in which they were fetched. A batch with a later epoch is rejected.
  */
 export interface FetchedRecords {
   readonly records: Buffer | null;
@@ -17,11 +18,11 @@ export interface FetchedRecords {
 }
 
 export type TakenRecords =
-  /** With flush.messages the follower may fetch on only once `flushed` has resolved. */
+  /** With flush.messages, the next fetch must wait for `flushed`. */
   | { readonly kind: 'taken'; readonly flushed: Promise<void> | null }
   /** Fetching them again may help. */
   | { readonly kind: 'corrupt'; readonly message: string }
-  /** A temporary shortage, as of file handles: retry later. */
+  /** A transient shortage, for example of file descriptors. Retry later. */
   | { readonly kind: 'short'; readonly message: string }
   | { readonly kind: 'failed'; readonly message: string };
 
@@ -49,8 +50,8 @@ export function takeRecords(
 }
 
 /**
- * Truncates a diverging log to the end of the epoch that the leader named, or, when this log does not have that epoch, to the end of the largest one below
- * it; the next fetch continues there (KIP-279). Returns a message for the log, or null.
+ * Truncates a diverging log to the end of the leader's epoch, or of the largest local epoch below it (KIP-279). Returns
+ * a log message or null.
  */
 export function truncateToAgree(partition: Partition, { epoch, endOffset }: DivergingEpoch): string | null {
   const { log } = partition;
@@ -70,7 +71,7 @@ export function truncate(partition: Partition, offset: number): string | null {
   return `truncated to ${log.logEndOffset}, below its high watermark ${highWatermark}: the leader is missing committed records`;
 }
 
-/** The leader's log starts after this one's end: this log is emptied and starts there too. */
+/** Empties the log and restarts it at the leader's log start offset, which is past this log's end. */
 export function beginAt(partition: Partition, offset: number): void {
   partition.log.truncateFully(offset);
   partition.followed();

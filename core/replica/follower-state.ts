@@ -1,9 +1,8 @@
 /**
- * What a leader knows about one follower: the end of its log, and when it had caught up.
+ * The leader's view of one follower, derived from its fetches: its log end offset and when it was last caught up.
  *
- * Invariant: everything here comes from the follower's fetches to this leader. `lastCaughtUpMs` is the latest time at which the follower had everything that
- * the leader had (KIP-16): a fetch from the leader's log end counts as caught up now; a fetch from where the log end was at the previous fetch, as caught up at
- * that time. So a follower that is always slightly behind stays in sync.
+ * A fetch at the leader's log end offset counts as caught up now. A fetch at the log end offset of the previous fetch
+ * counts as caught up at that time (KIP-16). A follower that is always slightly behind therefore stays in the ISR.
  */
 export const UNKNOWN_OFFSET = -1;
 const NEVER = Number.NEGATIVE_INFINITY;
@@ -31,12 +30,12 @@ export class FollowerState {
     this.brokerId = brokerId;
   }
 
-  /** This broker becomes leader: followers in sync get replica.lag.time.max.ms for their first fetch. */
+  /** Called when this broker becomes leader. ISR members get replica.lag.time.max.ms for their first fetch. */
   begin(isInSync: boolean, nowMs: number): void {
     this.lastCaughtUpMs = isInSync ? nowMs : NEVER;
   }
 
-  /** This broker stays leader in a new epoch: followers that are not in sync have to fetch before they can join. */
+  /** Called when this broker stays leader in a new epoch. Followers outside the ISR must fetch before they can join. */
   beginEpoch(isInSync: boolean, nowMs: number, leaderEndOffset: number): void {
     this.leaderEndAtFetch = leaderEndOffset;
     this.lastFetchMs = isInSync ? nowMs : NEVER;

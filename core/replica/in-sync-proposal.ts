@@ -4,10 +4,10 @@ import type { LeaderState } from './leader-state.ts';
 import type { InSyncReplicaAnswer, InSyncReplicaChange, ReplicaContext } from './leadership.ts';
 
 /**
- * An AlterPartition request that changes the in-sync replicas, and its outcome (KIP-497).
+ * Sends an ISR change with AlterPartition and handles the outcome (KIP-497).
  *
- * Invariant: while the outcome is unknown the change stays pending, and the high watermark counts the larger set. It ends with the controller's answer, or
- * when newer metadata arrives.
+ * Invariant: while the outcome is unknown, the change stays pending and the high watermark uses the larger set. The
+ * controller's response or newer metadata resolves it.
  */
 const RETRY_MS = 100;
 
@@ -54,7 +54,7 @@ export function proposeInSync(
     switch (answer.errorCode) {
       case ErrorCode.NONE: {
         const partitionEpoch = answer.partitionEpoch ?? change.partitionEpoch;
-        // The controller is in another epoch: the metadata will say what holds.
+        // The controller is in a different epoch, so wait for the metadata.
         if ((answer.leaderEpoch ?? change.leaderEpoch) !== partition.leaderEpoch) return;
         if (partitionEpoch < partition.partitionEpoch) return;
         partition.inSyncCommitted(leading, { inSyncReplicas: answer.inSyncReplicas ?? pending.wanted, partitionEpoch });
@@ -65,7 +65,7 @@ export function proposeInSync(
       case ErrorCode.INELIGIBLE_REPLICA:
         partition.inSyncRefused(leading);
         return;
-      // This leader is behind the controller, so the change may have been made: the metadata will say.
+      // This leader is behind the controller, so the change may have been applied. Wait for the metadata.
       case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
       case ErrorCode.UNKNOWN_TOPIC_ID:
       case ErrorCode.FENCED_LEADER_EPOCH:

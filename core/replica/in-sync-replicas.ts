@@ -51,7 +51,7 @@ export class InSyncReplicas {
     this.change = null;
   }
 
-  /** The controller rejected the change for good. */
+  /** Drops a change that the controller definitively rejected. */
   withdraw(): void {
     this.change = null;
   }

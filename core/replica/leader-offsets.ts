@@ -2,7 +2,7 @@ import { ListOffsets } from '../protocol/messages/02-list-offsets.ts';
 import type { Api, Fields, RequestInput, ResponseOf } from '../protocol/schema.ts';
 import type { Partition } from './partition.ts';
 
-/** ListOffsets as a follower sends it: LATEST is the end of the leader's log, not its high watermark. */
+/** A follower's ListOffsets request. LATEST returns the leader's log end offset, not its high watermark. */
 export const LATEST = -1;
 export const EARLIEST = -2;
 const READ_UNCOMMITTED = 0;
@@ -23,7 +23,7 @@ type Send = <Req extends Fields, Res extends Fields>(
   body: RequestInput<Api<Req, Res>>,
 ) => Promise<ResponseOf<Api<Req, Res>>>;
 
-/** Returns the answers by the keys of `asked`. */
+/** Returns the results under the keys of `asked`. */
 export async function leaderOffsets(
   send: Send,
   replicaId: number,

@@ -6,9 +6,8 @@ import type { Leadership, ReplicaContext } from './leadership.ts';
 const SILENCE_MS_MAX = 1000;
 
 /**
- * The state of a partition that only its leader has: followers, in-sync replicas, the start offset of its epoch. It lives as long as this broker leads.
- *
- * It changes only itself; log, high watermark and controller belong to `partition.ts`.
+ * The leader-only state of a partition: followers, the ISR and the epoch start offset. It exists while this broker is
+ * leader. `partition.ts` owns the log and the high watermark.
  */
 export class LeaderState {
   readonly inSync: InSyncReplicas;
@@ -98,7 +97,9 @@ export class LeaderState {
     );
   }
 
-  /** How long until replicas that are about to join the ISR, and hold back the high watermark, count as silent; null: there are none. */
+  /**
+   * The time until a catching-up replica that holds back the high watermark counts as silent, or null if there is none.
+   */
   msUntilSilent(logEndOffset: number): number | null {
     const { maximal } = this.inSync;
     if (maximal.length > this.followers.size) return null;
@@ -117,8 +118,8 @@ export class LeaderState {
   }
 
   /**
-   * Whether a replica may join the ISR: it has reached the high watermark and the start of this epoch. To be asked only right after its fetch: a dead one could
-   * meet this too while the high watermark stands still.
+   * Whether a replica has reached the high watermark and the epoch start offset, and so may join the ISR. Call it only
+   * right after its fetch, because a dead replica could also qualify while the high watermark is stalled.
    */
   mayJoin(follower: FollowerState, highWatermark: number): boolean {
     if (this.inSync.pending !== null || this.inSync.committed.includes(follower.brokerId)) return false;
@@ -138,7 +139,7 @@ export class LeaderState {
     });
   }
 
-  /** With the broker epochs of their last fetches; −1: has not fetched from this leader. */
+  /** Adds the broker epoch of each replica's last fetch, or −1 if it has not fetched from this leader. */
   withEpochs(inSyncReplicas: readonly number[]): { readonly brokerId: number; readonly brokerEpoch: number }[] {
     return inSyncReplicas.map((brokerId) => ({
       brokerId,

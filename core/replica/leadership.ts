@@ -3,13 +3,13 @@
 export const NO_LEADER = -1;
 
 export interface Leadership {
-  /** −1 = none. */
+  /** −1 if there is no leader. */
   readonly leader: number;
   readonly leaderEpoch: number;
-  /** Rises with every change of the partition in the metadata. */
+  /** Increases with every change of the partition in the metadata. */
   readonly partitionEpoch: number;
   readonly inSyncReplicas: readonly number[];
-  /** In the order of assignment, with those that a reassignment adds and removes. */
+  /** In assignment order, including the adding and removing replicas of a reassignment. */
   readonly replicas: readonly number[];
   readonly addingReplicas: readonly number[];
   readonly removingReplicas: readonly number[];

@@ -31,7 +31,7 @@ export interface ReadRequest extends FetchPosition {
   readonly maxBytes: number;
   readonly minOneBatch: boolean;
   readonly isolationLevel: IsolationLevel;
-  /** The consumer may read from a follower (KIP-392). */
+  /** The consumer may fetch from a follower (KIP-392). */
   readonly allowsFollower?: boolean;
   readonly follower?: ReadingFollower | undefined;
 }
@@ -67,7 +67,10 @@ export function failedRead(errorCode: number): PartitionRead {
   };
 }
 
-/** Where the client's log diverges from this one; null: it does not; an error code: that cannot be told any more. */
+/**
+ * Returns where the client's log diverges from this one, null if it does not, or an error code if that can no longer be
+ * determined.
+ */
 export function divergence(log: Log, offset: number, lastFetchedEpoch: number): DivergingEpoch | number | null {
   if (lastFetchedEpoch < 0) return null;
   const known = log.epochs.endOffsetFor(lastFetchedEpoch, log.logEndOffset);

@@ -23,19 +23,21 @@ import type { PartitionSnapshot } from './partition-snapshot.ts';
 import type { ReadableReplica } from './replica-selector.ts';
 
 /**
- * A replica of a partition on this broker: its log, the leader, and, while this broker leads, the followers and the ISR.
+ * This broker's replica of a partition: its log, its leader and, while this broker is the leader, the followers and the
+ * ISR.
  *
  * Invariants:
- * - The high watermark never falls while this broker leads. It is the smallest log end offset of the replicas that are or may be in the ISR
- *   (`leader-state.ts`); of its own log the leader counts what flush.messages lets it acknowledge. It does not advance while the ISR is smaller than
- *   min.insync.replicas (KIP-966), so everything below it has been on that many replicas.
- * - Only the leader appends for clients, and under its current epoch, which is in the log's epoch cache before the epoch's first record. Requests with another
- *   leader epoch are refused (74, 75). Metadata with an older partition epoch is ignored.
- * - A pending commit names the tenure in which it was appended: a leader that stepped down and leads again may have lost the records in between.
- * - Listeners are notified after the state changed: of every advance, every new leader, and every new log start.
+ * - The high watermark never decreases while this broker is leader. It is the smallest log end offset in the maximal
+ *   ISR (`leader-state.ts`). The leader's own records count once flush.messages allows them to be acknowledged.
+ * - The high watermark does not advance while the ISR is smaller than min.insync.replicas (KIP-966).
+ * - Only the leader appends client records, under its current epoch. The epoch is in the epoch cache before its first
+ *   record. Requests with another epoch get FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH.
+ * - Metadata with an older partition epoch is ignored.
+ * - A pending commit is tied to the tenure (an unbroken period of leadership) in which it was appended. A leader that
+ *   stepped down and was re-elected may have lost the records in between.
+ * - Listeners are notified after every change of the high watermark, the leader or the log start offset.
  *
- * Not here: which followers count and may join the ISR (`leader-state.ts`), changes of the ISR (`in-sync-proposal.ts`), fetching as a follower
- * (`follower-log.ts`, `replica-fetcher.ts`).
+ * ISR changes are in `in-sync-proposal.ts`. The follower side is in `follower-log.ts` and `replica-fetcher.ts`.
  */
 export interface AppendOutcome {
   readonly result: AppendResult;
@@ -86,17 +88,17 @@ export class Partition {
     this.advance();
   }
 
-  /** Replaced when the replica moves to another log dir: do not keep it across an await. */
+  /** Replaced when the replica moves to another log directory, so do not keep it across an await. */
   get log(): Log {
     return this.currentLog;
   }
 
-  /** `log` is a full copy in another log dir. */
+  /** Switches to `log`, a full copy in another log directory. */
   replaceLog(log: Log): void {
     this.currentLog = log;
   }
 
-  /** The log dir failed: parked requests are notified. */
+  /** Notifies parked requests that the log directory has failed. */
   logFailed(): void {
     this.notify();
   }
@@ -162,14 +164,14 @@ export class Partition {
     return isolationLevel === 'read_committed' ? this.log.lastStableOffset : this.log.highWatermark;
   }
 
-  /** NONE: this broker leads the partition in that epoch (−1 = any). */
+  /** Returns NONE if this broker leads the partition in that epoch. −1 matches any epoch. */
   check(currentLeaderEpoch: number): number {
     const problem = this.checkReplica(currentLeaderEpoch);
     if (problem !== ErrorCode.NONE) return problem;
     return this.isLeader ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
 
-  /** NONE: this broker has a replica, as leader or follower, in that epoch (−1 = any). */
+  /** Returns NONE if this broker has a replica, as leader or follower, in that epoch. −1 matches any epoch. */
   checkReplica(currentLeaderEpoch: number): number {
     if (this.absence !== null) return this.absence;
     if (this.log.offline !== null) return ErrorCode.KAFKA_STORAGE_ERROR;
@@ -262,7 +264,7 @@ export class Partition {
 
   private checkFollower({ brokerId, brokerEpoch }: ReadingFollower, currentLeaderEpoch: number): number {
     if (this.leading?.follower(brokerId) === undefined) {
-      // Its metadata is newer than this broker's, or older: it retries.
+      // The follower's metadata differs from this broker's, so it should retry.
       return currentLeaderEpoch >= 0 ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
     const liveEpoch = this.context.brokers.liveEpochOf(brokerId);
@@ -270,7 +272,7 @@ export class Partition {
     return isFormerSelf ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE;
   }
 
-  /** Records the position of a follower whose fetch came in: it has everything below. Ignored when the fetch is refused or the log diverges. */
+  /** Records a follower's fetch offset. Ignored if the fetch is rejected or the log diverges. */
   followerFetched(follower: ReadingFollower, position: FollowerPosition): void {
     const { log } = this;
     const { fetchOffset } = position;
@@ -296,7 +298,7 @@ export class Partition {
     if (follower.logStartOffset !== startBefore) this.notify();
   }
 
-  /** NONE: the follower may fetch in that epoch. Cheap. */
+  /** A cheap check that returns NONE if the follower may fetch in that epoch. */
   checkFetch(follower: ReadingFollower, currentLeaderEpoch: number): number {
     const problem = this.check(currentLeaderEpoch);
     return problem === ErrorCode.NONE ? this.checkFollower(follower, currentLeaderEpoch) : problem;
@@ -312,7 +314,7 @@ export class Partition {
     );
   }
 
-  /** The high watermark was sent to the follower. */
+  /** Records the high watermark that was sent to the follower. */
   noteSent(brokerId: number, highWatermark: number): void {
     const follower = this.leading?.follower(brokerId);
     if (follower !== undefined) follower.lastSentHighWatermark = highWatermark;
@@ -324,7 +326,7 @@ export class Partition {
     return follower !== undefined && follower.lastSentHighWatermark < this.log.highWatermark;
   }
 
-  /** Proposes to remove replicas that have lagged for replica.lag.time.max.ms. Called twice in that time. */
+  /** Proposes removing replicas that have lagged for replica.lag.time.max.ms. Called twice per such interval. */
   checkLag(): void {
     const { leading } = this;
     if (leading === null || this.absence !== null || this.log.offline !== null) return;
@@ -333,7 +335,7 @@ export class Partition {
     this.advance();
   }
 
-  /** Whether the state that proposed a change is still current when the controller answers. */
+  /** Whether the state that proposed a change is still current when the controller responds. */
   isWaiting(leading: LeaderState): boolean {
     return this.leading === leading && this.absence === null;
   }
@@ -411,8 +413,8 @@ export class Partition {
   }
 
   /**
-   * Enters the epoch into the epoch cache at the log's end, before it has records: a follower may have records of an epoch between the log's last one and this
-   * one, and has to find out where to truncate. Without records and followers the first append does it.
+   * Adds the epoch to the epoch cache before it has records. A follower may have records of an intermediate epoch, and
+   * must be able to find its truncation point. With no records and no followers, the first append adds it.
    */
   private beginEpoch(leaderEpoch: number): void {
     const { log } = this;
@@ -421,7 +423,10 @@ export class Partition {
     log.epochs.assign(leaderEpoch, log.logEndOffset);
   }
 
-  /** The topic was deleted, or the replica reassigned: later calls are refused, and parked requests notified. */
+  /**
+   * Called when the topic is deleted or the replica reassigned. Later calls are rejected, and parked requests are
+   * notified.
+   */
   markDeleted(isElsewhere = false): void {
     this.absence = isElsewhere ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     this.leading = null;
@@ -430,7 +435,7 @@ export class Partition {
     this.listeners.clear();
   }
 
-  /** As a follower, it took over the leader's high watermark or log start. */
+  /** Called after a follower has adopted the leader's high watermark or log start offset. */
   followed(): void {
     this.notify();
   }

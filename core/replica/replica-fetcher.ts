@@ -9,13 +9,13 @@ import { EARLIEST, LATEST, leaderOffsets, type RangeAnswer } from './leader-offs
 import { keyOf, type Partition } from './partition.ts';
 
 /**
- * Fetches from one leader for all partitions that follow it, and truncates logs that diverge; where they do is in the leader's response (KIP-595).
+ * Fetches all partitions that follow one leader, and truncates logs that the leader reports as diverging (KIP-595).
  *
  * Invariants:
- * - One loop sends one request at a time. A partition is fetched from its log end, and its part of the response is dropped if partition, leader epoch or log
- *   end have changed. So partitions may be added and removed during a request.
- * - An error of one partition delays or stops only that partition; an error of the connection delays all.
- * - After a truncation nothing is appended until it is flushed: truncated records must not reappear before newer ones.
+ * - One request is in flight at a time. A partition's part of the response is dropped if its leader epoch or log end
+ *   offset has changed, so partitions may be added and removed during a request.
+ * - A partition error delays or stops only that partition. A connection error delays all.
+ * - After a truncation, nothing is appended until it is flushed, so that truncated records cannot reappear.
  */
 export type SendToBroker = <Req extends Fields, Res extends Fields>(
   brokerId: number,
@@ -51,11 +51,11 @@ interface Followed {
   readonly partition: Partition;
   readonly key: string;
   readonly leaderEpoch: number;
-  /** Not fetched before. */
+  /** The earliest time of the next fetch. */
   readyAtMs: number;
   /** A flush is pending. */
   isSettling: boolean;
-  /** Why it is not fetched until it has a new leader epoch; null while it is. */
+  /** Why fetching is stopped until the next leader epoch, or null. */
   stoppedBy: string | null;
   /** How far it was behind the leader's high watermark at the last response; −1: no response yet. */
   lag: number;
@@ -112,7 +112,7 @@ export class ReplicaFetcher {
     if (this.followed.get(key)?.partition === partition) this.followed.delete(key);
   }
 
-  /** Why the partition is not fetched until it has a new leader epoch, or null. */
+  /** Why fetching the partition is stopped until the next leader epoch, or null. */
   stoppedBy(partition: Partition): string | null {
     return this.followed.get(keyOf(partition))?.stoppedBy ?? null;
   }
@@ -189,7 +189,7 @@ export class ReplicaFetcher {
           const one = asked.get(key);
           if (one === undefined) continue;
           if (!this.isCurrent(one, wanted.get(key)!)) {
-            // The leader assumes that this follower knows the high watermark now.
+            // The leader assumes that this follower has received the high watermark, so reset the session.
             this.session.broken();
             continue;
           }
@@ -235,7 +235,7 @@ export class ReplicaFetcher {
         } else this.takeRecords(one, answer);
         return;
       case ErrorCode.FENCED_LEADER_EPOCH:
-        // The leader is in a newer epoch, which the metadata will bring here too.
+        // The leader is in a newer epoch. Wait for the metadata.
         one.stoppedBy = 'fenced';
         return;
       default:
@@ -294,7 +294,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * These logs end outside the leader's. Asks for the leader's log start and end, and either truncates the log, or empties it to start where the leader's does.
+   * Handles OFFSET_OUT_OF_RANGE. It requests the leader's log start and end offsets, and then truncates the log or
+   * restarts it at the leader's start.
    */
   private async findRange(outOfRange: readonly Followed[]): Promise<void> {
     const latest = await this.listOffsets(outOfRange, LATEST);

@@ -7,7 +7,7 @@ import { type FetcherOptions, ReplicaFetcher } from './replica-fetcher.ts';
  * Invariant: at most one fetcher follows a partition, and it is one of its leader's. Idle fetchers are kept, as their number is bounded by that of the brokers.
  */
 export interface ReplicaFetchersOptions extends FetcherOptions {
-  /** num.replica.fetchers; asked at each use, it may be altered. */
+  /** num.replica.fetchers. It is dynamic, so it is read at each use. */
   fetchersPerBroker(): number;
 }
 
@@ -39,12 +39,12 @@ export class ReplicaFetchers {
     this.byPartition.delete(partition);
   }
 
-  /** num.replica.fetchers was altered: distributes the partitions again. */
+  /** Redistributes the partitions after num.replica.fetchers has changed. */
   resize(): void {
     for (const partition of [...this.byPartition.keys()]) this.follow(partition);
   }
 
-  /** Why a partition is not fetched until it has a new leader epoch, or null. */
+  /** Why fetching a partition is stopped until the next leader epoch, or null. */
   stoppedBy(partition: Partition): string | null {
     return this.byPartition.get(partition)?.stoppedBy(partition) ?? null;
   }

@@ -6,23 +6,26 @@ import { NO_LEADER } from './leadership.ts';
 import { Partition } from './partition.ts';
 
 /**
- * The replicas on this broker, by topic: opened, led, followed and removed according to the metadata.
+ * Manages this broker's replicas. It opens, leads, follows and removes them according to the metadata.
  *
  * Invariants:
- * - Every partition in here has its log open, and no log is open twice. A topic that was deleted and created again has another id, and its partitions are
- *   new objects.
- * - A partition is followed exactly while another broker leads it.
+ * - Every partition has its log open, and no log is open twice. A recreated topic has a new id and new partition
+ *   objects.
+ * - A partition is fetched exactly while another broker leads it.
  */
 export interface PartitionLogs {
-  /** Opens or creates the log of a partition, in the log dir with that id if the metadata names one. On a failed disk the log is offline. */
+  /**
+   * Opens or creates a partition's log, in the assigned log directory if there is one. On a failed disk the log is
+   * offline.
+   */
   open(topic: string, partition: number, topicId: string, config: LogConfig, directoryId: string): Log;
-  /** Closes the log and removes its folder. */
+  /** Closes the log and deletes its directory. */
   remove(log: Log): void;
 }
 
 export interface ReplicaToHold extends Leadership {
   readonly partition: number;
-  /** The id of the replica's log dir; the zero id when none was chosen. */
+  /** The id of the replica's log directory, or the zero id if it has none yet. */
   readonly directoryId: string;
 }
 
@@ -33,7 +36,7 @@ export interface Followers {
   close(): void;
 }
 
-/** Only in a cluster: a single broker has no leaders to follow, and no controller to ask for ISR changes. */
+/** Present only in a cluster. A standalone broker has no leaders to follow and no ISR changes. */
 export interface Replication {
   readonly clock: Clock;
   readonly fetchers: Followers;
@@ -132,12 +135,12 @@ export class ReplicaManager {
     } else fetchers?.follow(partition);
   }
 
-  /** The topic's settings have changed. */
+  /** Applies a changed topic config. */
   reconfigure(topic: string, config: LogConfig): void {
     for (const partition of this.partitionsOf(topic)) partition.reconfigure(config);
   }
 
-  /** The topic was deleted. */
+  /** Removes the partitions of a deleted topic. */
   drop(topic: string): void {
     const partitions = this.byTopic.get(topic);
     if (partitions === undefined) return;
@@ -146,14 +149,14 @@ export class ReplicaManager {
     for (const partition of partitions.values()) this.remove(partition, false);
   }
 
-  /** `isElsewhere`: it was reassigned; else its topic was deleted. */
+  /** `isElsewhere` is true if the replica was reassigned, and false if its topic was deleted. */
   private remove(partition: Partition, isElsewhere: boolean): void {
     this.replication?.fetchers.unfollow(partition);
     partition.markDeleted(isElsewhere);
     this.logs.remove(partition.log);
   }
 
-  /** Checks for lagging replicas twice in replica.lag.time.max.ms. */
+  /** Checks for lagging replicas twice per replica.lag.time.max.ms. */
   private armLagTimer(): void {
     const { replication } = this;
     if (replication === null || this.isClosed) return;
@@ -173,7 +176,7 @@ export class ReplicaManager {
     return this.count((each) => each.isUnderMinInSync);
   }
 
-  /** Partitions on this broker whose log dir has failed. */
+  /** The number of partitions whose log directory has failed. */
   get offlineCount(): number {
     return this.count((each) => each.log.offline !== null);
   }
@@ -210,7 +213,7 @@ function contextOf(nodeId: number, replication: Replication): ReplicaContext {
   };
 }
 
-/** For a single broker: without followers the ISR never changes. */
+/** The context of a standalone broker, whose ISRs never change. */
 function aloneContext(nodeId: number): ReplicaContext {
   return {
     nodeId,

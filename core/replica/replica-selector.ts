@@ -1,6 +1,6 @@
 /**
- * The preferred read replica of a consumer (KIP-392): the leader, unless the consumer's rack has followers in the ISR and not the leader. Of several followers
- * the one with the highest log end, then the one that caught up last, then the one with the highest id.
+ * Selects a consumer's preferred read replica (KIP-392). It is the leader, unless the consumer's rack has an ISR
+ * follower and not the leader. Ties are broken by highest log end offset, then latest catch-up time, then highest id.
  */
 export interface ReadableReplica {
   readonly brokerId: number;
@@ -12,7 +12,7 @@ export interface ReadableReplica {
 export const RACK_AWARE_SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
 export const LEADER_SELECTOR = 'org.apache.kafka.common.replica.LeaderSelector';
 
-/** null: the leader. `rackOf` knows live brokers only. */
+/** Returns null for the leader. `rackOf` knows only live brokers. */
 export function rackAwareReplica(
   rackId: string,
   leaderId: number,

@@ -36,7 +36,7 @@ export interface TransactionFilter {
   /** Only those open for longer; −1: all. */
   readonly durationMs: number;
   /** The whole id must match; null: all. */
-  readonly pattern: RegExp | null;
+  readonly pattern: Pick<RegExp, 'test'> | null;
 }
 
 export class TransactionCoordinator {

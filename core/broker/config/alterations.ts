@@ -6,19 +6,20 @@ import { brokerConfigDefinition, listenerLimit } from './broker-config.ts';
 import type { Settings } from './settings.ts';
 
 /**
- * Which settings can be altered while a broker runs, as in Kafka's DynamicBrokerConfig. Unknown names are accepted, as they may belong to plug-ins.
+ * Decides which broker settings can be updated dynamically, like Kafka's DynamicBrokerConfig. Unknown names are
+ * accepted, because they may belong to plugins.
  *
- * Changes are checked twice: by the controller, which knows each setting but not the files of the brokers, and by the broker itself, which checks them together with all
- * its other settings.
+ * A change is validated twice. The controller checks each setting on its own, because it does not know a broker's
+ * static config. The broker then checks the change together with its other settings.
  */
 const OF_LISTENER = /^listener\.name\.[^.]+\.(.+)$/;
-/** Settings of a single listener that can be altered for all brokers at once. */
+/** Per-listener settings that can be set as a cluster-wide default. */
 const OF_LISTENERS_EVERYWHERE: ReadonlySet<string> = new Set([
   'max.connections',
   'max.connection.creation.rate',
   'num.network.threads',
 ]);
-/** Thread pools, which Kafka resizes only in steps. */
+/** Thread pool sizes. Kafka allows them to be at most halved or doubled in one update. */
 const POOL_SIZES: readonly string[] = [
   'num.io.threads',
   'num.network.threads',
@@ -31,14 +32,14 @@ const POOL_SIZES: readonly string[] = [
   'remote.log.manager.expiration.thread.pool.size',
   'remote.log.manager.follower.thread.pool.size',
 ];
-/** Settings with a class name. No classes can be loaded here, so only those of Kafka that are built in are accepted. */
+/** Settings that name a class. mqlab cannot load classes, so only Kafka's built-in ones are accepted. */
 const CLASSES: ReadonlyMap<string, string> = new Map([
   ['metric.reporters', 'org.apache.kafka.common.metrics.JmxReporter'],
   ['principal.builder.class', 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder'],
   ['ssl.engine.factory.class', ''],
 ]);
 
-/** Why the setting cannot be altered to this value, for one broker or for all; null: it can. */
+/** Returns why the setting cannot be updated to this value, or null if it can. */
 export function alterationProblem(name: string, value: string, isForAll: boolean): string | null {
   const definition = brokerConfigDefinition(name);
   const ofListener = OF_LISTENER.exec(name)?.[1];
@@ -63,7 +64,10 @@ export function alterationProblem(name: string, value: string, isForAll: boolean
   return parsed.ok ? null : parsed.message;
 }
 
-/** Why a broker cannot have these alterations (`own`, or those of all brokers) together with its other settings; null: it can. */
+/**
+ * Validates dynamic settings (per broker or cluster-wide) against the broker's other settings. Returns the error or
+ * null.
+ */
 export function alteredBrokerProblem(
   settings: Settings,
   altered: ReadonlyMap<string, string>,
@@ -79,7 +83,7 @@ export function alteredBrokerProblem(
     if (wanted >= Math.floor(current / 2) && wanted <= current * 2) continue;
     return `Cannot update ${name} from ${current} to ${wanted}: the value can at most be halved or doubled`;
   }
-  // The listeners of its start are in its registration.
+  // The static listeners are part of the broker's registration.
   const { endPoints, advertised } = settings.atStart;
   const gone = endPoints.find(
     ({ name }) =>
@@ -88,7 +92,7 @@ export function alteredBrokerProblem(
   return gone === undefined ? null : `Cannot remove ${gone.name} from listeners: it is in advertised.listeners`;
 }
 
-/** The controller's rules for AlterConfigs of brokers, and the broker settings that bound those of groups. */
+/** The rules with which the controller validates broker configs, and the broker settings that bound group configs. */
 export function brokerConfigRules(settings: Settings): BrokerConfigRules {
   return {
     definition: brokerConfigDefinition,

@@ -99,7 +99,7 @@ test('altered settings are looked at among each other, and among those of the st
       ['ssl.keystore.location', '/x', 'listener.name.NAME.ssl.keystore.location'],
       ['log.cleaner.dedupe.buffer.size', '1048576', 'more than 1 MiB'],
       ['max.connections.per.ip', '0', 'max.connections.per.ip.overrides'],
-      ['listeners', 'PLAINTEXT://broker:9092', 'name one', ''],
+      ['listeners', 'PLAINTEXT://broker:9092', 'specify a broker id', ''],
       ['metric.reporters', 'org.example.None', 'cannot load Java classes'],
     ] as const) {
       const { errorCode, errorMessage } = await alter(client, name, value, of ?? '1');

@@ -13,16 +13,16 @@ import { protocolOf } from './security-settings.ts';
 import { ConfigValues } from './values.ts';
 
 /**
- * The validated settings with which a broker starts, by Kafka's names.
+ * The validated static configuration of a broker.
  *
- * Invariant: every BrokerConfig is valid: all names are known, all values parsed, and the rules between settings hold. Settings that ask for something this broker cannot do
- * are refused, not ignored.
+ * Invariant: every BrokerConfig is valid. All names are known, all values are parsed, and the cross-setting rules hold.
+ * An unknown name or an invalid value is rejected. Kafka settings that have no effect produce a warning.
  */
 export type ParsedBrokerConfig =
   | { readonly ok: true; readonly config: BrokerConfig; readonly warnings: readonly string[] }
   | { readonly ok: false; readonly errors: readonly string[] };
 
-/** Prefixes of names that are not in the tables: settings of listeners and plug-ins. */
+/** Prefixes of names that have no definition: per-listener and plugin settings. */
 const OPEN_PREFIXES: readonly string[] = ['listener.name.', 'rsm.config.', 'rlmm.config.'];
 
 export { brokerConfigDefinition };
@@ -66,13 +66,15 @@ export class BrokerConfig extends ConfigValues {
     return errors.length > 0 ? { ok: false, errors } : { ok: true, config, warnings };
   }
 
-  /** The given settings, together with the defaults of this broker for those that Kafka requires. */
+  /** The configured settings, plus mqlab's defaults for the settings that Kafka requires. */
   get started(): ReadonlyMap<string, string> {
     this.startedWith ??= startedWith(this.given);
     return this.startedWith;
   }
 
-  /** The inter-broker listener: by its name, otherwise by security.inter.broker.protocol, otherwise the first. */
+  /**
+   * The listener named by inter.broker.listener.name, else the one with security.inter.broker.protocol, else the first.
+   */
   get interBrokerListener(): string {
     const named = this.text('inter.broker.listener.name');
     if (named !== null) return named.toUpperCase();
@@ -98,7 +100,7 @@ function startedWith(given: ReadonlyMap<string, string>): ReadonlyMap<string, st
 function withBothIds(given: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const [nodeId, brokerId] = [given.get('node.id'), given.get('broker.id')];
   if (nodeId !== undefined && brokerId === undefined) return new Map([...given, ['broker.id', nodeId]]);
-  // Old files have −1 for none.
+  // Old config files use −1 for "not set".
   if (nodeId === undefined && Number(brokerId) >= 0) return new Map([...given, ['node.id', brokerId!]]);
   return given;
 }

@@ -1,10 +1,10 @@
-/** The connection limits in the settings. `quotas/connection-quota.ts` enforces them. */
+/** The configured connection limits. `quotas/connection-quota.ts` enforces them. */
 export interface ConnectionLimits {
   readonly connectionsMax: number;
   readonly connectionsPerIpMax: number;
   readonly perIpOverrides: ReadonlyMap<string, number>;
   readonly creationRateMax: number;
-  /** Listeners with limits of their own. The broker's limits apply to the others. */
+  /** Per-listener limits. Other listeners use the broker's limits. */
   readonly ofListeners?: ReadonlyMap<string, ListenerLimits>;
   /** The inter-broker listener, whose connections have priority. */
   readonly protectedListener?: string | null;

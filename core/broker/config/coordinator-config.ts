@@ -11,9 +11,10 @@ import type { TransactionCoordinatorConfig } from '../../transactions/transactio
 import type { BrokerConfig } from './broker-config.ts';
 
 /**
- * The settings of the coordinators, from those of the broker.
+ * Builds the coordinators' configs from the broker's.
  *
- * For an existing internal topic its actual number of partitions counts, not the setting: groups and ids are hashed to them.
+ * Once an internal topic exists, its actual partition count overrides the setting, because ids are hashed to
+ * partitions.
  */
 export function groupConfigOf(config: BrokerConfig, image: ClusterImage): GroupCoordinatorConfig {
   return {

@@ -1,6 +1,6 @@
 /**
- * Settings of earlier versions that Kafka 4 has removed. They are ignored with a warning, so that an old server.properties still works; beside each is its
- * replacement.
+ * Settings that Kafka 4 removed, mapped to their replacements. They are ignored with a warning, so that an old
+ * server.properties still works.
  */
 const DROPPED: ReadonlyMap<string, string | null> = new Map([
   ['advertised.host.name', 'advertised.listeners'],
@@ -30,7 +30,7 @@ const DROPPED: ReadonlyMap<string, string | null> = new Map([
 ]);
 const DROPPED_PREFIXES: readonly string[] = ['password.encoder.', 'zookeeper.'];
 
-/** Null: not a removed setting. */
+/** Returns the warning for a removed setting, or null for any other name. */
 export function droppedWarning(name: string): string | null {
   const isDropped = DROPPED.has(name) || DROPPED_PREFIXES.some((prefix) => name.startsWith(prefix));
   if (!isDropped) return null;

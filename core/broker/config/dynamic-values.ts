@@ -6,7 +6,7 @@ import { type BrokerConfig, brokerConfigDefinition, listenerLimit } from './brok
 import { securitySettingProblem } from './security-audit.ts';
 
 export interface DynamicValues {
-  /** The maps of the input, resolved. A setting with an error is left out. */
+  /** The input maps with placeholders resolved. A setting with an error is omitted. */
   readonly changes: readonly Map<string, string>[];
   readonly errors: readonly string[];
 }

@@ -24,10 +24,13 @@ export interface ConfigSynonym {
   readonly source: number;
 }
 
-/** Kafka's number for an unknown type. */
+/** Kafka's code for an unknown type. */
 const UNKNOWN_TYPE = 0;
 
-/** All values of a broker's setting under any of its synonyms, in order of precedence: the effective one first, Kafka's default last. */
+/**
+ * All values of a broker setting and its synonyms, in order of precedence. The effective value comes first and Kafka's
+ * default last.
+ */
 export function brokerSynonyms(settings: Settings, name: string): ConfigSynonym[] {
   const names = describedSynonymsOf(name);
   const found: ConfigSynonym[] = [];
@@ -88,7 +91,7 @@ export function brokerConfigEntries(settings: Settings): ConfigEntry[] {
   return [...names].map((name) => brokerConfigEntry(name, brokerSynonyms(settings, name)));
 }
 
-/** The value in the notation of Java. */
+/** Formats the value as Java would. */
 function valueText(type: ConfigType, text: string | null): string | null {
   if (text === null || type !== 'double' || Number.isNaN(Number(text))) return text;
   const value = Number(text);
@@ -99,7 +102,7 @@ function valueText(type: ConfigType, text: string | null): string | null {
   return exponent === undefined ? mantissa : `${mantissa}E${Number(exponent)}`;
 }
 
-/** The settings that were altered for all brokers. */
+/** The cluster-wide dynamic defaults. */
 export function defaultBrokerConfigEntries(settings: Settings): ConfigEntry[] {
   const ofAll = settings.layers().find(({ source }) => source === CONFIG_SOURCE.DYNAMIC_DEFAULT_BROKER)!;
   return [...ofAll.values.keys()].map((name) => {
@@ -108,7 +111,7 @@ export function defaultBrokerConfigEntries(settings: Settings): ConfigEntry[] {
   });
 }
 
-/** The values of secrets are not returned, nor those of unknown settings, which may be secrets. */
+/** Hides the values of secrets, and of unknown settings, which may be secrets. */
 function brokerConfigEntry(name: string, synonyms: readonly ConfigSynonym[]): ConfigEntry {
   const definition = brokerConfigDefinition(name);
   const told = definition ?? brokerConfigDefinition(describedSynonymsOf(name).at(-1)!);

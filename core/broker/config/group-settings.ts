@@ -10,8 +10,8 @@ import type { GroupConfig, ShareAutoOffsetReset } from '../../groups/group-confi
 import type { Settings } from './settings.ts';
 
 /**
- * The effective settings of a group: its own value, within the current bounds of the broker, otherwise the broker's.
- * Not cached, so altered settings take effect at once.
+ * The effective settings of a group: its override, clamped to the broker's current bounds, or else the broker's value.
+ * Nothing is cached, so changes take effect immediately.
  */
 export class GroupSettings {
   private readonly image: ClusterImage;

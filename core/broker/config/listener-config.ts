@@ -3,13 +3,13 @@ import { controllerNamesOf } from './quorum-config.ts';
 import { protocolOf, SECURITY_PROTOCOLS } from './security-settings.ts';
 import type { ConfigValues } from './values.ts';
 
-/** `listeners`, `advertised.listeners` and related settings. For the listeners of controllers: `quorum-config.ts`. */
+/** Parses `listeners`, `advertised.listeners` and related settings. See `quorum-config.ts` for controller listeners. */
 export interface ParsedListeners {
   readonly endPoints: EndPoint[];
   readonly advertised: Map<string, EndPoint>;
 }
 
-/** As in Kafka, it cannot be advertised. */
+/** As in Kafka, this address cannot be advertised. */
 const META_ADDRESS = '0.0.0.0';
 
 export function parseListeners(config: ConfigValues, errors: string[], warnings: string[]): ParsedListeners {

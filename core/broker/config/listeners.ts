@@ -8,7 +8,7 @@ export interface EndPoint extends Address {
 const FORM = /^([A-Za-z0-9_-]+):\/\/(?:\[([^\]]*)\]|([^:/[\]]*)):(\d+)$/;
 const PORT_MAX = 65535;
 
-/** null: not of the form NAME://HOST:PORT. */
+/** Returns null unless the text has the form NAME://HOST:PORT. */
 export function parseEndPoint(text: string): EndPoint | null {
   const match = FORM.exec(text.trim());
   if (match === null) return null;
@@ -17,7 +17,7 @@ export function parseEndPoint(text: string): EndPoint | null {
   return { name: match[1]!.toUpperCase(), host: match[2] ?? match[3] ?? '', port };
 }
 
-/** Whether it means all interfaces, which is no address for clients. */
+/** Whether the host means all interfaces. Clients cannot connect to such an address. */
 export function isWildcard(host: string): boolean {
   return host === '' || host === '0.0.0.0' || host === '::';
 }

@@ -3,8 +3,8 @@ import { ACCEPTED, type Outcome, refused } from '../../controller/decision.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 
 /**
- * Altering the log levels of a broker (KIP-412), which affects only its process and is never in the metadata. This broker has no log levels, so every logger name is
- * unknown; other errors are those of Kafka.
+ * Handles changes to a broker's log levels (KIP-412), which are never stored in the metadata. mqlab has no log levels,
+ * so every logger name is unknown. The other errors match Kafka's.
  */
 export const BROKER_LOGGER_RESOURCE = 8;
 

@@ -4,7 +4,7 @@ import { votersOf } from './quorum-config.ts';
 import { hasSasl, jaasName, listenerLookup, protocolOf } from './security-settings.ts';
 import type { ConfigValues } from './values.ts';
 
-/** The login of a node at other nodes: the mechanism in its settings, with the configuration of the listener that it connects to. */
+/** How a node authenticates to other nodes: with the configured mechanism and the settings of the target listener. */
 export interface NodeConfig extends ConfigValues {
   readonly interBrokerListener: string;
 }
@@ -24,7 +24,7 @@ export function nodeLogin(config: NodeConfig, listener: string, mechanism: strin
   return loginOf(listenerLookup(config, listener, mechanism), mechanism, ports);
 }
 
-/** Checks the login of a node at its start, not at the first connection. */
+/** Validates the node's own credentials at startup, rather than at its first connection. */
 export function checkNodeSecurity(config: NodeConfig, errors: string[]): void {
   if (votersOf(config).length === 0) return;
   for (const to of ['brokers', 'controllers'] as const) {

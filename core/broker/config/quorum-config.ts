@@ -4,9 +4,10 @@ import { type EndPoint, parseEndPoint } from './listeners.ts';
 import type { ConfigValues } from './values.ts';
 
 /**
- * Roles and voters: `process.roles`, `controller.quorum.voters` and the listeners of controllers (KIP-500, KIP-595).
+ * Parses `process.roles`, `controller.quorum.voters` and the controller listeners (KIP-500, KIP-595).
  *
- * A node with both roles and without voters is a single-node quorum, which needs no socket. So `mqlab broker` starts without a file.
+ * A node with both roles and no voters is a standalone broker: a single-node quorum that needs no controller listener.
+ * This lets `mqlab broker` start without a config file.
  */
 export interface VoterAddress extends Address {
   readonly nodeId: number;
@@ -17,14 +18,14 @@ const PORT_MAX = 65535;
 const UUID_BYTES = 16;
 const VOTERS = 'controller.quorum.voters';
 
-/** null: not of the form ID@HOST:PORT. */
+/** Returns null unless the text has the form ID@HOST:PORT. */
 export function parseVoter(text: string): VoterAddress | null {
   const match = FORM.exec(text.trim());
   if (match === null || Number(match[4]) > PORT_MAX) return null;
   return { nodeId: Number(match[1]), host: match[2] ?? match[3]!, port: Number(match[4]) };
 }
 
-/** Of each list of voters that was read: it is asked for again and again, and never altered. */
+/** Cache of parsed voter lists. They are read often and never change. */
 const parsed = new WeakMap<readonly string[], readonly VoterAddress[]>();
 
 export function votersOf(config: ConfigValues): readonly VoterAddress[] {
@@ -34,7 +35,7 @@ export function votersOf(config: ConfigValues): readonly VoterAddress[] {
   return voters;
 }
 
-/** The listeners of the controller: those of `listeners` that are in `controller.listener.names`. */
+/** The entries of `listeners` that are named in `controller.listener.names`. */
 export function controllerEndPointsOf(config: ConfigValues): readonly EndPoint[] {
   const names = controllerNamesOf(config);
   return config.list('listeners').flatMap((text) => {
@@ -47,7 +48,7 @@ export function controllerNamesOf(config: ConfigValues): ReadonlySet<string> {
   return new Set(config.list('controller.listener.names').map((name) => name.toUpperCase()));
 }
 
-/** Kafka's rules between roles, voters and listeners. */
+/** Applies Kafka's consistency rules for roles, voters and listeners. */
 export function checkQuorum(config: ConfigValues, errors: string[]): void {
   const text = config.text(VOTERS) ?? '';
   const named = config.list(VOTERS);
@@ -96,8 +97,8 @@ export function checkQuorum(config: ConfigValues, errors: string[]): void {
 }
 
 /**
- * The id of a new cluster with several nodes, computed from the voters so that log dirs need not be formatted first. Null: a single-node quorum, which takes a
- * random id.
+ * Derives the id of a new multi-node cluster from its voters, so that log directories need not be formatted first.
+ * Returns null for a standalone broker, which uses a random id.
  */
 export function clusterIdOfVoters(config: ConfigValues): string | null {
   const voters = votersOf(config);

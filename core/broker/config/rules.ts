@@ -5,7 +5,7 @@ import { checkProtocols } from './security-audit.ts';
 import { checkSecurity } from './security-settings.ts';
 import type { ConfigValues } from './values.ts';
 
-/** Kafka's rules between settings of a broker. Voters and roles: `quorum-config.ts`; listeners: `listener-config.ts`. */
+/** Applies Kafka's cross-setting rules. See also `quorum-config.ts` and `listener-config.ts`. */
 export function checkRules(config: NodeConfig, errors: string[], warnings: string[]): void {
   checkIds(config, errors);
   checkReplicaTimes(config, errors, warnings);
@@ -28,7 +28,7 @@ export function checkRules(config: NodeConfig, errors: string[], warnings: strin
   }
 }
 
-/** Warns of access settings that have no effect. */
+/** Warns about ACL settings that have no effect. */
 function checkAuthorizer(config: ConfigValues, warnings: string[]): void {
   if (config.text('authorizer.class.name') !== '') return;
   for (const name of ['super.users', 'allow.everyone.if.no.acl.found']) {
@@ -36,7 +36,9 @@ function checkAuthorizer(config: ConfigValues, warnings: string[]): void {
   }
 }
 
-/** Why the value is invalid for the topic setting that inherits it; null: it is valid, or has another unit. */
+/**
+ * Returns why the value is invalid for the topic setting that inherits it. Null if it is valid or has a different unit.
+ */
 export function topicLimitProblem(name: string, text: string): string | null {
   for (const definition of TOPIC_CONFIGS.values()) {
     const isSame = definition.brokerSynonyms.some((each) => each.name === name && each.factor === undefined);
@@ -47,7 +49,10 @@ export function topicLimitProblem(name: string, text: string): string | null {
   return null;
 }
 
-/** As in Kafka, a broker's retention is at least 1, or negative for no limit: 0 would delete every record. The first of these settings that is given counts. */
+/**
+ * As in Kafka, retention must be at least 1, or negative for no limit. 0 would delete every record. The first
+ * configured synonym applies.
+ */
 function checkRetentionTime(config: ConfigValues, errors: string[]): void {
   const names = ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'];
   const name = names.find((each) => config.text(each) !== null)!;
@@ -55,14 +60,14 @@ function checkRetentionTime(config: ConfigValues, errors: string[]): void {
   errors.push(`Invalid value 0 for configuration ${name}: it must be at least 1, or -1 for no limit`);
 }
 
-/** The only rebalance protocol that Kafka requires. */
+/** Kafka requires the classic protocol to be enabled. */
 function checkRebalanceProtocols(config: ConfigValues, errors: string[]): void {
   const name = 'group.coordinator.rebalance.protocols';
   if (config.list(name).includes('classic')) return;
   errors.push(`Invalid value ${config.text(name)} for configuration ${name}: it must include classic`);
 }
 
-/** Kafka's rules between the settings of groups. */
+/** Applies Kafka's consistency rules for group settings. */
 function checkGroupLimits(config: ConfigValues, errors: string[]): void {
   const times = ['session.timeout.ms', 'heartbeat.interval.ms', 'assignment.interval.ms'];
   const ofShares = ['record.lock.duration.ms', 'delivery.count.limit', 'partition.max.record.locks'];

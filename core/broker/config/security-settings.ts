@@ -10,17 +10,20 @@ import { controllerNamesOf } from './quorum-config.ts';
 import type { ConfigValues } from './values.ts';
 
 /**
- * The security settings of a listener. Its protocol is in `listener.security.protocol.map`; every other setting can be given for a mechanism on the listener, for the listener,
- * or for the broker, in this order of precedence.
+ * The security settings of a listener. Its protocol comes from `listener.security.protocol.map`. Every other setting is
+ * looked up per mechanism, then per listener, then broker-wide.
  */
-/** The index is Kafka's number of the protocol. */
+/** The index is Kafka's protocol id. */
 export const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 export type SecurityProtocol = (typeof SECURITY_PROTOCOLS)[number];
 
 export const hasTls = (protocol: SecurityProtocol): boolean => protocol === 'SSL' || protocol === 'SASL_SSL';
 export const hasSasl = (protocol: SecurityProtocol): boolean => protocol.startsWith('SASL_');
 
-/** Null: the listener is not in the map, or its protocol is unknown. As in Kafka, the default for controllers is plain text. */
+/**
+ * Returns null if the listener is not in the map or its protocol is unknown. As in Kafka, controller listeners default
+ * to PLAINTEXT.
+ */
 export function protocolOf(config: ConfigValues, listener: string): SecurityProtocol | null {
   const named = parseProtocolMap(config.text('listener.security.protocol.map') ?? '').get(listener);
   if (named === undefined) return controllerNamesOf(config).has(listener) ? 'PLAINTEXT' : null;
@@ -30,7 +33,7 @@ export function protocolOf(config: ConfigValues, listener: string): SecurityProt
 /** Kafka's default is false. Here they restrict a new keystore only when they are set. */
 const WITHOUT_DEFAULT = ['ssl.allow.dn.changes', 'ssl.allow.san.changes'];
 
-/** The number in the registration of a broker. */
+/** The protocol id used in BrokerRegistration. */
 export function protocolNumber(config: ConfigValues, listener: string): number {
   return Math.max(0, SECURITY_PROTOCOLS.indexOf(protocolOf(config, listener) ?? 'PLAINTEXT'));
 }
@@ -90,12 +93,12 @@ const HANDLERS: Readonly<Record<Mechanism, readonly string[]>> = {
 export const isUnsecuredValidator = (lookup: SettingsLookup): boolean =>
   isKafkaClass(lookup(HANDLER) ?? '', UNSECURED_VALIDATOR_CLASS);
 
-/** Checks all listeners at the start, so that errors do not appear only at the first login. */
+/** Validates all listeners at startup, rather than at the first authentication. */
 export function checkSecurity(config: ConfigValues, errors: string[]): void {
   const listeners = config.list('listeners').flatMap((text) => parseEndPoint(text)?.name ?? []);
   for (const listener of new Set(listeners)) {
     const protocol = protocolOf(config, listener);
-    if (protocol === null) continue; // `listener-config.ts` says so.
+    if (protocol === null) continue; // `listener-config.ts` reports this error.
     if (hasTls(protocol)) checkTls(config, listener, errors);
     if (hasSasl(protocol)) checkSasl(config, listener, errors);
   }

@@ -10,7 +10,7 @@ import { type DynamicValues, resolveDynamic } from './dynamic-values.ts';
 import { ipText } from './listeners.ts';
 import { synonymsOf } from './synonyms.ts';
 
-/** Kafka's numbers for the source of a value, in DescribeConfigs. */
+/** Kafka's config source codes, used in DescribeConfigs. */
 export const CONFIG_SOURCE = {
   DYNAMIC_TOPIC: 1,
   DYNAMIC_BROKER: 2,
@@ -24,11 +24,11 @@ export const CONFIG_SOURCE = {
 /** Values computed from the settings, for one revision of the image. */
 interface Known {
   readonly revision: number;
-  /** By name; null: not set. */
+  /** By setting name. Null means not set. */
   readonly texts: Map<string, string | null>;
   dynamic: DynamicValues | null;
   whole: BrokerConfig | null;
-  /** Shared by all topics without settings of their own. */
+  /** Shared by all topics without overrides. */
   common: LogConfig | null;
   limits: ConnectionLimits | null;
 }
@@ -49,12 +49,13 @@ export interface SettingsOptions {
 }
 
 /**
- * The effective settings of a running broker: altered for this broker, altered for all brokers, given at the start, or Kafka's default, in this order.
+ * The effective settings of a running broker. In order of precedence: the per-broker dynamic value, the cluster-wide
+ * dynamic default, the static value, and Kafka's default.
  *
- * Invariant: altered settings take effect at the next read: cached values are dropped when the settings in the image change.
+ * Invariant: a dynamic change takes effect at the next read. The cache is dropped when the configs in the image change.
  */
 export class Settings {
-  /** The settings of the start. */
+  /** The static configuration. */
   readonly atStart: BrokerConfig;
   private readonly image: ClusterImage;
   private known = nothingKnown(-1);
@@ -79,19 +80,21 @@ export class Settings {
     ];
   }
 
-  /** Altered settings of one broker, or of all (null). */
+  /** The dynamic settings of one broker, or the cluster-wide defaults if `nodeId` is null. */
   private altered(nodeId: number | null): ReadonlyMap<string, string> {
     return this.image.configsOf(BROKER_RESOURCE, nodeId === null ? '' : String(nodeId));
   }
 
-  /** The cache, which is used for every request and connection. */
+  /** The cache. It is read for every request and connection. */
   private get kept(): Known {
     const revision = this.image.configRevision;
     if (this.known.revision !== revision) this.known = nothingKnown(revision);
     return this.known;
   }
 
-  /** All effective settings together: for rules between them, and for listeners, which combine several. */
+  /**
+   * The whole effective configuration. Used for cross-setting rules and for listeners, which combine several settings.
+   */
   current(): BrokerConfig {
     return (this.kept.whole ??= this.wholeNow());
   }
@@ -105,7 +108,7 @@ export class Settings {
     return this.lastValid;
   }
 
-  /** The settings altered for all brokers, and those for this one. */
+  /** The cluster-wide dynamic defaults, then this broker's dynamic settings. */
   private get stored(): readonly ReadonlyMap<string, string>[] {
     return [this.altered(null), this.altered(this.atStart.nodeId)];
   }
@@ -152,7 +155,7 @@ export class Settings {
     return BrokerConfig.parseResolved(merged);
   }
 
-  /** The value that topics inherit; null: not set. */
+  /** The value that topics inherit, or null if it is not set. */
   inherited = (name: string): string | null => {
     const { texts } = this.kept;
     let text = texts.get(name);
@@ -170,7 +173,7 @@ export class Settings {
     return this.inherited(name) ?? this.atStart.text(name) ?? '';
   }
 
-  /** The effective number of a setting that can be altered. */
+  /** The effective value of a numeric setting, including dynamic changes. */
   number(name: string): number {
     const definition = brokerConfigDefinition(name);
     const text = this.inherited(name) ?? definition?.defaultValue;

@@ -1,4 +1,4 @@
-/** Groups of settings that are synonyms in other units, in order of precedence. */
+/** Settings that express the same value in different units, in order of precedence. */
 const GROUPS: readonly (readonly string[])[] = [
   ['log.roll.ms', 'log.roll.hours'],
   ['log.roll.jitter.ms', 'log.roll.jitter.hours'],
@@ -14,7 +14,7 @@ export function synonymsOf(name: string): readonly string[] {
   return GROUPS.find((group) => group.includes(name)) ?? [name];
 }
 
-/** The same for DescribeConfigs, where the setting of a listener comes before the broker's. */
+/** Like `synonymsOf`, but for DescribeConfigs, where a per-listener setting precedes the broker-wide one. */
 export function describedSynonymsOf(name: string): readonly string[] {
   const base = OF_LISTENER.exec(name)?.[1];
   return base === undefined ? synonymsOf(name) : [name, base];

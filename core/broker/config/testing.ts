@@ -1,6 +1,6 @@
 import { BrokerConfig } from './broker-config.ts';
 
-/** For tests: the settings of a broker, with as many of them given as matter. A whole broker: `core/sim-cluster`. */
+/** Builds a broker config for tests. To run a whole broker, use `core/sim-cluster`. */
 export function brokerConfig(settings: Readonly<Record<string, string>> = {}): BrokerConfig {
   const given = { listeners: 'PLAINTEXT://broker:9092', 'log.dirs': '/data', ...settings };
   const parsed = BrokerConfig.parse(new Map(Object.entries(given)));

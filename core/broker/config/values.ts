@@ -1,12 +1,9 @@
 import { brokerConfigDefinition } from '../../config/broker-config-lookup.ts';
 import { type ConfigValue, parseConfig } from '../../config/config-definition.ts';
 
-/**
- * Parsed settings of a broker, not validated against each other yet: the input for the rules between them and for the listeners. Validated settings are a `BrokerConfig`
- * (`broker-config.ts`).
- */
+/** Broker settings that are parsed but not yet validated against each other. `BrokerConfig` is the validated form. */
 export class ConfigValues {
-  /** The given settings as text. */
+  /** The configured settings as text. */
   readonly given: ReadonlyMap<string, string>;
   /** Parsed once, as some are read for every request. */
   private readonly values = new Map<string, ConfigValue | null>();
@@ -32,12 +29,12 @@ export class ConfigValues {
     return logDirs.length > 0 ? logDirs : this.list('log.dir');
   }
 
-  /** The log dir of the metadata log. */
+  /** The directory that holds the metadata log. */
   get metadataLogDir(): string {
     return this.text('metadata.log.dir') ?? this.logDirs[0]!;
   }
 
-  /** The value as text; null: neither given nor a default. */
+  /** The value as text, or null if it is not set and has no default. */
   text(name: string): string | null {
     const definition = brokerConfigDefinition(name);
     if (definition === undefined) throw new Error(`unknown setting ${name}`);

@@ -34,7 +34,7 @@ interface Waiting {
 }
 
 const TIMEOUT_MS = 10_000;
-/** Changes in one request. */
+/** The most changes in one request. */
 const BATCH_MAX = 5_000;
 
 export class AlterPartitionChannel {

@@ -9,10 +9,10 @@ import type { EndPoint } from '../config/listeners.ts';
 import type { ControllerGateway } from './controller-gateway.ts';
 
 /**
- * Registration, heartbeats, unfencing and controlled shutdown of a broker (KIP-631).
+ * Manages a broker's registration, heartbeats, unfencing and controlled shutdown (KIP-631).
  *
- * Invariants: one heartbeat at a time, each with the broker epoch of the registration, which distinguishes this run from earlier ones.
- * A broker that cannot reach the controller keeps running: it leads its partitions until the metadata changes.
+ * Invariant: at most one heartbeat is in flight. Each carries the broker epoch, which identifies this incarnation. A
+ * broker that cannot reach the controller keeps running, and leads its partitions until the metadata changes.
  */
 export interface BrokerLifecycleParts {
   readonly clock: Clock;
@@ -23,13 +23,13 @@ export interface BrokerLifecycleParts {
   readonly rack: string | null;
   readonly features: () => readonly FeatureRange[];
   readonly endPoints: () => readonly EndPoint[];
-  /** Kafka's number of a listener's security protocol. */
+  /** Returns Kafka's id for a listener's security protocol. */
   readonly protocolOf: (listener: string) => number;
-  /** The ids of the working log dirs. */
+  /** The ids of the online log directories. */
   readonly logDirs: () => readonly string[];
-  /** Of the last life, when it ended cleanly; −1 when it did not. */
+  /** The epoch of the previous incarnation if it shut down cleanly, otherwise −1. */
   readonly previousBrokerEpoch: number;
-  /** The ids of log dirs that have failed since the registration. */
+  /** The ids of the log directories that have failed since the registration. */
   readonly offlineLogDirs: () => readonly string[];
   /** The last metadata offset that this broker has applied. */
   readonly metadataOffset: () => number;
@@ -39,7 +39,7 @@ export interface BrokerLifecycleParts {
   readonly onLog: (message: string) => void;
 }
 
-/** The registration was refused; the message says why. */
+/** The registration was rejected or timed out. */
 export class RegistrationError extends Error {
   constructor(message: string) {
     super(message);
@@ -48,7 +48,7 @@ export class RegistrationError extends Error {
 }
 
 const RETRY_MS = 100;
-/** The interval while something waits for the next heartbeat. */
+/** The heartbeat interval while a state change is pending. */
 const EAGER_INTERVAL_MS = 50;
 const SHUTDOWN_MS_MAX = 30_000;
 /** When a whole cluster stops, the last nodes have no quorum that could approve their shutdown. */
@@ -67,7 +67,7 @@ export class BrokerLifecycle {
   private wantsShutDown = false;
   private isClosed = false;
   private isAsking = false;
-  /** Since when no controller has responded; null: the last heartbeat succeeded. */
+  /** When the controller stopped responding. Null if the last heartbeat succeeded. */
   private unansweredSinceMs: number | null = null;
   private timer: Timer | null = null;
   private listeners: (() => void)[] = [];
@@ -76,7 +76,7 @@ export class BrokerLifecycle {
     this.parts = parts;
   }
 
-  /** −1: not registered yet. */
+  /** −1 until the broker is registered. */
   get brokerEpoch(): number {
     return this.epoch;
   }
@@ -85,7 +85,10 @@ export class BrokerLifecycle {
     return this.fenced;
   }
 
-  /** Resolves with the broker epoch. Rejects with RegistrationError when the cluster refuses this broker, or no controller responds in time. */
+  /**
+   * Resolves with the broker epoch. Rejects with RegistrationError if the cluster rejects this broker or no controller
+   * responds in time.
+   */
   async register(): Promise<number> {
     const { clock, gateway, nodeId, clusterId, registrationTimeoutMs, onLog } = this.parts;
     const deadlineMs = clock.monotonic() + registrationTimeoutMs;
@@ -135,13 +138,13 @@ export class BrokerLifecycle {
     }
   }
 
-  /** The logs are open: asks to be unfenced. Resolves once the broker is. */
+  /** Requests unfencing once the logs are open. Resolves when the broker is unfenced. */
   becomeReady(): Promise<void> {
     this.wantsFence = false;
     return this.until(() => !this.fenced);
   }
 
-  /** Sends the next heartbeat at once, to report a failed log dir. */
+  /** Sends the next heartbeat immediately, to report a failed log directory. */
   heartbeatSoon(): void {
     this.schedule(0);
   }
@@ -244,7 +247,7 @@ export class BrokerLifecycle {
   }
 }
 
-/** Errors for which retrying is useless. */
+/** Non-retriable errors. */
 const FINAL: ReadonlySet<number> = new Set([
   ErrorCode.INCONSISTENT_CLUSTER_ID,
   ErrorCode.UNSUPPORTED_VERSION,

@@ -13,10 +13,10 @@ import type { Caller } from '../caller.ts';
 import { frameOf, hostBytes, principalBytes } from './envelope.ts';
 
 /**
- * Sends requests to the active controller: within this process if it is here, otherwise over a connection to the leader of the quorum.
+ * Sends requests to the active controller, in-process if it is on this node and otherwise over the network.
  *
- * The broker's own requests are sent as they are, those of clients in an Envelope (KIP-590). Without a known controller, and after NOT_CONTROLLER, it retries until
- * the timeout.
+ * The broker's own requests are sent directly. Client requests are wrapped in an Envelope (KIP-590). If no controller
+ * is known, or it returns NOT_CONTROLLER, the gateway retries until the timeout.
  */
 export interface ControllerGatewayParts {
   readonly clock: Clock;
@@ -47,7 +47,9 @@ export class ControllerGateway {
     return this.parts.isActiveHere();
   }
 
-  /** One attempt. Rejects with RpcError when no controller responds; error codes of the controller are in the response. */
+  /**
+   * Makes one attempt. Rejects with RpcError if no controller responds. Controller errors are returned in the response.
+   */
   async ask<Req extends Fields, Res extends Fields>(
     api: Api<Req, Res>,
     body: RequestInput<Api<Req, Res>>,
@@ -104,7 +106,7 @@ export class ControllerGateway {
     }
   }
 
-  /** The same for a request that this broker has encoded itself; null: no response in time. */
+  /** Like `forward`, for a request that this broker builds itself. Resolves with null on timeout. */
   async askFor<Req extends Fields, Res extends Fields>(
     caller: Caller,
     api: Api<Req, Res>,
@@ -140,7 +142,7 @@ export class ControllerGateway {
 
   private leaderElsewhere(): number {
     const { leaderId } = this.parts.leader();
-    // The leader of the quorum is not active before it has replayed everything.
+    // The quorum leader is not the active controller until it has replayed its log.
     if (leaderId < 0 || leaderId === this.parts.nodeId) {
       throw new RpcError('connect-failed', 'not-sent', 'no active controller is known');
     }
@@ -163,7 +165,7 @@ export class ControllerGateway {
   }
 }
 
-/** The response, or a part of it, has NOT_CONTROLLER. */
+/** Whether the response or any part of it has NOT_CONTROLLER. */
 export function isNotController(answer: unknown): boolean {
   if (typeof answer !== 'object' || answer === null || Buffer.isBuffer(answer)) return false;
   if ((answer as { errorCode?: number }).errorCode === ErrorCode.NOT_CONTROLLER) return true;

@@ -44,7 +44,7 @@ export function hostBytes(host: string): Buffer {
   return Buffer.from(isAddress ? parts : [127, 0, 0, 1]);
 }
 
-/** A response frame as one buffer, without its size. Those of controllers have no file slices. */
+/** Joins a response frame into one buffer, without the size prefix. Controller responses have no file slices. */
 export function frameOf(parts: readonly Part[]): Buffer {
   const bytes = parts.map((part) => {
     if (part instanceof FileSlice) throw new Error('an in-process response cannot contain a file slice');

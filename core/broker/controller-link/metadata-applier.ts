@@ -24,11 +24,12 @@ import { PartitionCoordinatorLog } from '../coordinator-log.ts';
 import { shareStateLog } from '../share-state-log.ts';
 
 /**
- * Applies the metadata image to this broker: its replicas and their leadership, the settings of logs, the coordinators of groups, transactions and share partitions.
+ * Applies the metadata image to this broker: replicas, leadership, log configs, and the group, transaction and share
+ * coordinators.
  *
- * Invariants: after `apply` this broker has exactly the replicas that the image assigns to it, and is coordinator for exactly the partitions of internal topics that it
- * leads, in their current leader epochs. Topics with the same image object and settings as before are skipped, so the cost is that of the changes plus one comparison
- * for each topic.
+ * Invariant: after `apply`, the broker hosts exactly the replicas that the image assigns to it. It coordinates exactly
+ * the internal partitions that it leads, in their current leader epochs. Unchanged topics are skipped at the cost of
+ * one comparison each.
  */
 interface Applied {
   readonly topic: TopicImage;
@@ -121,7 +122,7 @@ export class MetadataApplier {
     }
   }
 
-  /** A temporary shortage of file handles: retries later. */
+  /** Retries after a temporary shortage of file descriptors. */
   private applyLater(name: string): void {
     this.applied.delete(name);
     this.clock.setTimer(SHORTAGE_RETRY_MS, () => {
@@ -130,7 +131,7 @@ export class MetadataApplier {
     });
   }
 
-  /** Cached for topics without settings of their own, which most are. */
+  /** Cached for topics without overrides, which is the common case. */
   private logConfigOf(topic: string, configKey: string): LogConfig {
     if (this.lastConfig?.configKey !== configKey) {
       this.lastConfig = { configKey, config: this.settings.logConfigOf(topic) };

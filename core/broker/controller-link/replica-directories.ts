@@ -9,13 +9,14 @@ import { AssignReplicasToDirs } from '../../protocol/messages/73-assign-replicas
 import type { ReplicaManager } from '../../replica/replica-manager.ts';
 import type { ControllerGateway } from './controller-gateway.ts';
 
-/** Assignments in one request. */
+/** The most assignments in one request. */
 const PLACEMENTS_MAX = 2_250;
 
 /**
- * Reports to the controller in which log dir each partition is, and which log dirs have failed (KIP-858).
+ * Reports to the controller which log directory holds each replica, and which directories have failed (KIP-858).
  *
- * Invariant: the metadata lags behind the actual log dirs but converges to them: each run compares all partitions, so a lost report is repeated.
+ * Invariant: the metadata converges to the actual placement. Each run compares all partitions, so a lost report is
+ * repeated.
  */
 export class ReplicaDirectories {
   private readonly image: ClusterImage;
@@ -49,7 +50,7 @@ export class ReplicaDirectories {
     this.onProblem = parts.onProblem;
   }
 
-  /** Reports partitions whose log dir differs from the one in the metadata. */
+  /** Reports partitions whose log directory differs from the one in the metadata. */
   assign(): void {
     if (this.isAssigning) return;
     const placements = this.misplaced().slice(0, PLACEMENTS_MAX);
@@ -58,7 +59,7 @@ export class ReplicaDirectories {
     this.tell(placements).then(
       () => {
         this.isAssigning = false;
-        // What was placed meanwhile; what was told may not have come back in the metadata yet.
+        // Check for new placements. Those just reported may not be in the metadata yet.
         const told = new Set(placements.map(keyOf));
         if (this.misplaced().some((each) => !told.has(keyOf(each)))) this.assign();
       },
@@ -81,7 +82,7 @@ export class ReplicaDirectories {
         const { partition, replicas, inSyncReplicas, eligibleLeaderReplicas, lastKnownElr } = each;
         if (replicas.length === 1 || logManager.get(name, partition) !== undefined) continue;
         if (![inSyncReplicas, eligibleLeaderReplicas, lastKnownElr].some((ids) => ids.includes(nodeId))) continue;
-        // The log may be in a log dir that is offline.
+        // The log may be in an offline directory.
         if (lostDirectory(directoryIdOf(each, nodeId), logManager.directories, logManager.failedDirectories) !== null)
           continue;
         lost.push({ topicId, partition, directoryId: LOST_DIRECTORY });
@@ -115,7 +116,8 @@ export class ReplicaDirectories {
   private misplaced(): ReplicaPlacement[] {
     const found: ReplicaPlacement[] = [];
     const { directories, failedDirectories } = this.logManager;
-    // With a single log dir new partitions are assigned to it by the controller; only a different dir than before has to be reported.
+    // With a single log directory, the controller assigns new partitions to it. Only a change of directory must be
+    // reported.
     const only = directories.length + failedDirectories.length === 1 ? directories[0]?.directoryId : undefined;
     for (const { name, topicId, partitions } of this.image.topics.values()) {
       for (const partition of partitions) {
@@ -130,7 +132,7 @@ export class ReplicaDirectories {
     return found;
   }
 
-  /** A replica was moved: `log` is in its new log dir. */
+  /** Called after a replica has moved. `log` is in the new directory. */
   moved(log: Log): void {
     this.replicas.partition(log.topic, log.partition)?.replaceLog(log);
     this.assign();

@@ -24,11 +24,12 @@ export interface TopicCreator {
 }
 
 /**
- * Automatic creation of topics: those that a client uses first, and the internal ones.
+ * Creates topics automatically: internal topics, and topics that a client references first.
  *
- * An internal topic is created only with the replication factor of its setting: otherwise a cluster that is starting would keep all offsets on its first broker for
- * good. Only a single node (no controller.quorum.voters) reduces Kafka's defaults to one replica.
- * Invariant: at most one creation of a topic is pending here; later callers wait for it.
+ * An internal topic is only created with its configured replication factor. Otherwise a starting cluster would
+ * permanently keep all offsets on its first broker. Only a standalone broker lowers Kafka's defaults to one replica.
+ *
+ * Invariant: at most one creation per topic is pending. Later callers wait for it.
  */
 export class TopicCreation {
   private readonly image: ClusterImage;
@@ -52,7 +53,10 @@ export class TopicCreation {
     this.onProblem = onProblem;
   }
 
-  /** Creates missing topics, with a result for each; without results when the controller cannot be reached, as clients retry. Never rejects. */
+  /**
+   * Creates missing topics and returns a result for each. Never rejects: if the controller is unreachable, the map is
+   * empty and clients retry.
+   */
   async createMissing(names: readonly string[], mutations?: MutationGate): Promise<ReadonlyMap<string, CreatedTopic>> {
     const missing = names.filter((name) => !this.image.topics.has(name));
     if (missing.length === 0) return new Map();
@@ -70,7 +74,10 @@ export class TopicCreation {
     }
   }
 
-  /** True: the topic exists in the metadata of this broker. It may have been created already and not be known here yet. */
+  /**
+   * Resolves with true if the topic is in this broker's metadata. False may mean that it exists but has not propagated
+   * yet.
+   */
   private async ensure(name: string): Promise<boolean> {
     if (this.image.topics.has(name)) return true;
     let making = this.underWay.get(name);
@@ -93,17 +100,17 @@ export class TopicCreation {
     if (problem !== '') this.onProblem(`failed to create topic ${name}: ${problem}`);
   }
 
-  /** True: __consumer_offsets exists. */
+  /** Resolves with true if `__consumer_offsets` exists. */
   ensureOffsetsTopic(): Promise<boolean> {
     return this.ensure(CONSUMER_OFFSETS_TOPIC);
   }
 
-  /** True: __transaction_state exists. */
+  /** Resolves with true if `__transaction_state` exists. */
   ensureTransactionTopic(): Promise<boolean> {
     return this.ensure(TRANSACTION_STATE_TOPIC);
   }
 
-  /** True: __share_group_state exists. */
+  /** Resolves with true if `__share_group_state` exists. */
   ensureShareStateTopic(): Promise<boolean> {
     return this.ensure(SHARE_GROUP_STATE_TOPIC);
   }
@@ -126,7 +133,7 @@ export class TopicCreation {
     return isDefaultOfOne ? 1 : this.config.number(setting);
   }
 
-  /** The value of the setting, but at most the number of replicas. */
+  /** The configured value. A standalone broker caps it at the replication factor. */
   private inSyncMin(setting: string, replicationFactor: number): string {
     const inSyncMin = this.config.number(setting);
     return String(this.isAlone ? Math.min(inSyncMin, replicationFactor) : inSyncMin);

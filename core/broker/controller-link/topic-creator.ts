@@ -8,10 +8,10 @@ import type { ControllerGateway } from './controller-gateway.ts';
 import type { TopicCreator } from './topic-creation.ts';
 
 /**
- * Creates topics through the active controller, as this broker.
+ * Creates topics through the active controller, with this broker's own principal.
  *
- * After a creation on another node it waits briefly until the topic is in this broker's metadata, so that the client finds it here. It does not wait long for a slow
- * controller: the creation goes on, and clients retry.
+ * After a creation, it waits briefly for the topic to reach this broker's metadata, so that the client can see it. It
+ * does not wait long for a slow controller: the creation continues, and clients retry.
  */
 export interface ClusterTopicCreatorParts {
   readonly controller: Controller;

@@ -10,7 +10,7 @@ import type { BrokerServices } from '../services.ts';
  * does not exist in the cluster.
  */
 export interface CurrentLeader {
-  /** −1: none. */
+  /** −1 if there is no leader. */
   readonly leaderId: number;
   readonly leaderEpoch: number;
 }

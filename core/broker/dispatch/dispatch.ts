@@ -12,7 +12,9 @@ import { timeoutResponse } from '../requests/timeout-response.ts';
 import type { NodeServices } from '../services.ts';
 import { type Handler, NoResponse } from './handler.ts';
 
-/** Array elements in one request, in total: those of a 100 MiB frame could fill the heap as objects. */
+/**
+ * The most array elements in one request. Decoded as objects, the elements of a 100 MiB frame could exhaust the heap.
+ */
 const ELEMENTS_MAX = 500_000;
 const NONE: ReadonlySet<number> = new Set();
 const SIZE_BYTES = 4;
@@ -21,19 +23,20 @@ const SIZE_BYTES = 4;
  * Decodes request frames, calls their handlers, and encodes the responses.
  *
  * Invariants:
- * - A request is decoded only if its key and version have a handler; any other closes the connection. Exception: ApiVersions in an unknown version is answered in
- *   version 0, without decoding its body, so that the client can choose another version.
- * - Every response has the throttle time of its client, and the connection is not read for that time afterwards.
- * - Malformed requests close the connection (WireError). Bytes after the request are ignored, as in Kafka: librdkafka 2.16 sends three with Metadata v13.
- * - Requests for the controller are forwarded to the active one, and its response is returned unchanged; without a response in time the client gets
- *   REQUEST_TIMED_OUT (`timeout-response.ts`).
+ * - A request with an unsupported key or version closes the connection. The exception is ApiVersions: an unknown
+ *   version gets a v0 response, so that the client can choose another.
+ * - Every response carries the client's throttle time, and the connection is muted for that long afterward.
+ * - A malformed request closes the connection (WireError). Trailing bytes are ignored, as in Kafka, because librdkafka
+ *   2.16 sends three with Metadata v13.
+ * - Controller requests are forwarded to the active controller, whose response is returned unchanged. On timeout the
+ *   client gets REQUEST_TIMED_OUT (`timeout-response.ts`).
  */
 export class Dispatch<Services extends NodeServices> {
   private readonly node: Services;
   private readonly handlers: ReadonlyMap<number, Handler<Services>>;
   private readonly forwarded: ReadonlySet<number>;
 
-  /** `forwarded`: the keys that go to the active controller. */
+  /** `forwarded` holds the API keys that are forwarded to the active controller. */
   constructor(node: Services, handlers: readonly Handler<Services>[], forwarded: ReadonlySet<number> = NONE) {
     this.node = node;
     this.handlers = new Map(handlers.map((each) => [each.api.key, each]));
@@ -66,7 +69,7 @@ export class Dispatch<Services extends NodeServices> {
     return this.answer(handler, request, header, { connection, listenerName, frameBytes: frame.length });
   }
 
-  /** Handled by the active controller: on this node if it is here, and elsewhere if it has moved in the meantime. */
+  /** Handles a request on the active controller, which may be on this node or may have moved in the meantime. */
   private async decided(
     frame: Buffer,
     handler: Handler<Services>,
@@ -103,7 +106,7 @@ export class Dispatch<Services extends NodeServices> {
     const { api } = handler;
     const { clock, quotas } = this.node;
     const throttle = new RequestThrottle(quotas, clock, from.connection.principal, clientId);
-    // One literal, no spread: this is made for every request.
+    // A single literal without spread, because this runs for every request.
     const { connection, listenerName, frameBytes } = from;
     const call: RequestCall = { connection, listenerName, frameBytes, apiVersion, clientId, throttle };
     const answer = handler.handle(this.node, request, call);

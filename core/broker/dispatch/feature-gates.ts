@@ -4,11 +4,11 @@ import type { BrokerServices } from '../services.ts';
 import type { GatingFeature, Handler } from './handler.ts';
 
 /**
- * APIs that belong to a feature: while its finalized level is 0 they return UNSUPPORTED_VERSION, as in Kafka. ApiVersions lists them all the same, together with
- * the level.
+ * Gates APIs on a feature. While its finalized level is 0 they return UNSUPPORTED_VERSION, as in Kafka. ApiVersions
+ * still lists them, along with the level.
  *
- * group.coordinator.rebalance.protocols without `consumer` disables the APIs of consumer groups as well. As in Kafka 4.3 it hides neither the APIs nor the feature,
- * and has no effect on share groups (`share`) and streams groups (`streams`, which are not supported here).
+ * Removing `consumer` from group.coordinator.rebalance.protocols also disables the consumer group APIs. As in Kafka
+ * 4.3, that hides neither the APIs nor the feature. The values `share` and `streams` have no effect.
  */
 const CONSUMER_PROTOCOL = 'consumer';
 const REFUSED = { errorCode: ErrorCode.UNSUPPORTED_VERSION };

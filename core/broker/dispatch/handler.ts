@@ -6,7 +6,7 @@ import type { BrokerServices, NodeServices } from '../services.ts';
 export type { Caller } from '../caller.ts';
 export type { RequestCall } from '../requests/request-call.ts';
 
-/** No response: for produce with acks=0, where an error closes the connection. */
+/** The result of a request that has no response. Used for Produce with acks=0, where an error closes the connection. */
 export class NoResponse {
   /** Why the connection is to be closed, or null. */
   readonly closeReason: string | null;
@@ -19,15 +19,16 @@ export class NoResponse {
 export type Answer<A> = ResponseInput<A> | NoResponse;
 
 /**
- * The handler of an API. Byte views in the request are valid until the first await, as the frame's memory is reused: copy what you keep.
+ * The handler of an API. Byte views in the request are only valid until the first await, because the frame's memory is
+ * reused. Copy anything that must outlive it.
  *
- * `Services` is what it needs: controllers have the handlers that need only `NodeServices`.
+ * `Services` is what the handler depends on. Controllers run the handlers that need only `NodeServices`.
  */
 export interface Handler<Services = BrokerServices> {
   readonly api: AnyApi;
   // biome-ignore lint/suspicious/noExplicitAny: typed where it is made, by handlerOf
   readonly handle: (node: Services, request: any, call: RequestCall) => any;
-  /** Why this request must close the connection, on whichever node it is handled; null: it need not. */
+  /** Returns why this request must close the connection, on whichever node it arrives, or null. */
   // biome-ignore lint/suspicious/noExplicitAny: typed where it is made, by nodeHandlerOf
   readonly problemOf?: (request: any) => string | null;
   /** Brokers forward it to the active controller (KIP-590). */
@@ -53,7 +54,7 @@ export function handlerOf<Req extends Fields, Res extends Fields>(
   return { api, handle };
 }
 
-/** For an API that controllers handle as well. */
+/** Declares an API that both brokers and controllers handle. */
 export function nodeHandlerOf<Req extends Fields, Res extends Fields>(
   api: Api<Req, Res>,
   handle: Handle<NodeServices, Req, Res>,
@@ -62,7 +63,10 @@ export function nodeHandlerOf<Req extends Fields, Res extends Fields>(
   return problemOf === undefined ? { api, handle } : { api, handle, problemOf };
 }
 
-/** For an API that brokers forward to the active controller. Without a response in time the client gets an error in the shape of the API (`error-responses.ts`). */
+/**
+ * Declares an API that brokers forward to the active controller. On timeout the client gets an error response
+ * (`error-responses.ts`).
+ */
 export function forwardedHandlerOf<Req extends Fields, Res extends Fields>(
   api: Api<Req, Res>,
   handle: Handle<NodeServices, Req, Res>,
@@ -71,7 +75,7 @@ export function forwardedHandlerOf<Req extends Fields, Res extends Fields>(
   return { ...nodeHandlerOf(api, handle, problemOf), isForwarded: true };
 }
 
-/** For an API that a feature enables. */
+/** Declares an API that is gated by a feature. */
 export function featureHandlerOf<Req extends Fields, Res extends Fields>(
   feature: GatingFeature,
   api: Api<Req, Res>,

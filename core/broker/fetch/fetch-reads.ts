@@ -20,7 +20,7 @@ export interface FetchItem {
 }
 
 export interface ItemRead extends PartitionRead {
-  /** −1: none. Otherwise nothing is read here. */
+  /** If this is not −1, the consumer is redirected and nothing is read. */
   readonly preferredReadReplica: number;
 }
 
@@ -47,13 +47,16 @@ export interface FetchCall {
   readonly bytesMax: number;
 }
 
-/** Records a follower's positions. To be called once for each fetch, before the first read, so that the response has the high watermark that they advance. */
+/**
+ * Records a follower's fetch offsets. Call it once per fetch, before the first read, so that the response includes the
+ * resulting high watermark.
+ */
 export function tellPositions({ origin, items }: FetchCall): void {
   if (origin.kind !== 'follower') return;
   for (const { wanted, partition } of items) partition?.followerFetched(origin, wanted);
 }
 
-/** Reads what there is now, within the limits. */
+/** Reads the available data, within the size limits. */
 export function readAll(fetch: FetchCall): Reads {
   const { origin, items, isolationLevel } = fetch;
   let bytesLeft = fetch.bytesMax;
@@ -87,7 +90,7 @@ export function readAll(fetch: FetchCall): Reads {
   return { reads, bytes, hasNews };
 }
 
-/** leader.replication.throttled.rate, from which followers in the ISR are exempt. */
+/** Applies leader.replication.throttled.rate. Followers in the ISR are exempt. */
 function isHeldBack({ sentToFollowers, clock }: FetchBroker, origin: FetchOrigin, partition: Partition): boolean {
   if (origin.kind !== 'follower' || partition.inSyncReplicas.includes(origin.brokerId)) return false;
   return sentToFollowers.waitMs(partition.topic, partition.partition, clock.monotonic()) > 0;

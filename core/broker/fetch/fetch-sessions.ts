@@ -5,17 +5,19 @@ import { numberedName } from '../../protocol/numbered-name.ts';
 import { ZERO_UUID } from '../../protocol/writer.ts';
 
 /**
- * Incremental fetch sessions (KIP-227): the broker remembers which partitions a client fetches and what it was told last, so that requests and
- * answers name only what changed.
+ * Incremental fetch sessions (KIP-227). The broker caches a client's partitions and their last returned state, so that
+ * requests and responses carry only changes.
  *
  *     request epoch    session id    meaning
- *     −1               0 or any      a full fetch without session; an existing one is closed
- *      0               0 or any      a full fetch that makes a new session; an existing one is closed
- *      n > 0           id            the next request of a session: changes and forgotten partitions
+ *     −1               0 or any      a full fetch without a session; closes an existing session
+ *      0               0 or any      a full fetch that creates a session; closes an existing session
+ *      n > 0           id            an incremental fetch with changed and forgotten partitions
  *
- * Invariant: the session's epoch is the one that the next request must have; it wraps from 2^31−1 to 1. The order of partitions is that in which
- * they were named, and one that gave data goes to the end, so that none starves when the limits are small.
- * The cache is bounded by `max.incremental.fetch.session.cache.slots`; without a free slot (an idle one may be taken over) the client gets full fetches.
+ * Invariant: the session's epoch is the one that the next request must have. It wraps from 2^31−1 to 1. Partitions are
+ * read in request order, and one that returned data moves to the end, so that small size limits starve none.
+ *
+ * The cache is bounded by `max.incremental.fetch.session.cache.slots`. If no slot is free and no idle session can be
+ * evicted, the client falls back to full fetches.
  */
 export const INITIAL_EPOCH = 0;
 export const FINAL_EPOCH = -1;
@@ -108,7 +110,7 @@ export class FetchSession {
 
 export type FetchContext =
   | { readonly kind: 'error'; readonly errorCode: number }
-  /** All partitions are in the response; `session`: the new one, or null. */
+  /** The response includes all partitions. `session` is the new session, or null. */
   | { readonly kind: 'full'; readonly partitions: readonly FetchPartition[]; readonly session: FetchSession | null }
   | { readonly kind: 'incremental'; readonly partitions: readonly FetchPartition[]; readonly session: FetchSession };
 
@@ -161,7 +163,7 @@ export class FetchSessions {
     return { kind: 'incremental', partitions: session.partitions(), session };
   }
 
-  /** Its id was not sent to the client. */
+  /** Removes a session whose id was never sent to the client. */
   forget(session: FetchSession): void {
     this.sessions.delete(session.id);
   }

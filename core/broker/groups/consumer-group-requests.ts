@@ -7,7 +7,7 @@ import type { ConsumerGroupDescribe } from '../../protocol/messages/69-consumer-
 import type { RequestOf, ResponseInput } from '../../protocol/schema.ts';
 import type { GroupRequestContext } from './group-requests.ts';
 
-/** The requests of the consumer group protocol (KIP-848), as calls of the group coordinator. */
+/** Adapts the requests of the consumer group protocol (KIP-848) to the group coordinator. */
 const MEMBER_MAKES_ID_SINCE = 1;
 const CLASSIC_MEMBER = 0;
 const CONSUMER_MEMBER = 1;
@@ -35,7 +35,7 @@ export async function consumerGroupHeartbeat(
 export function describeConsumerGroups(
   groups: GroupCoordinator,
   request: RequestOf<typeof ConsumerGroupDescribe>,
-  /** What `authorizedOperations` holds when the client asks for it. */
+  /** Returned if the client requests the authorized operations. */
   authorizedOperations: number,
 ): ResponseInput<typeof ConsumerGroupDescribe> {
   const assignment = (partitions: readonly DescribedPartitions[]) => ({ topicPartitions: partitions });

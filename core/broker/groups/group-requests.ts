@@ -14,19 +14,19 @@ import type { RequestOf, ResponseInput } from '../../protocol/schema.ts';
 import type { RequestCall } from '../requests/request-call.ts';
 
 /**
- * The group requests of the wire, all their versions, as calls of the group coordinator. Each function is one API: what versions mean
- * differently is decided here, what groups do is decided in `groups/`.
+ * Adapts the classic group requests to the group coordinator, one function per API. Differences between API versions
+ * are handled here. The group logic is in `core/groups`.
  */
 export interface GroupRequestContext {
   readonly apiVersion: number;
   readonly clientId: string | null;
   /** As Kafka prints it: `/127.0.0.1`. */
   readonly clientHost: string;
-  /** Which topics the caller may know of. */
+  /** Which topics the caller may describe. */
   readonly maySee?: TopicSight;
 }
 
-/** What offsets are checked against. */
+/** The topic metadata against which offsets are validated. */
 export interface TopicLookup {
   partitionCount(topic: string): number | undefined;
   nameOf(topicId: string): string | undefined;
@@ -59,7 +59,7 @@ export async function joinGroup(
     clientId: context.clientId ?? '',
     clientHost: context.clientHost,
     sessionTimeoutMs: request.sessionTimeoutMs,
-    // v0 has no rebalance timeout of its own.
+    // v0 has no separate rebalance timeout.
     rebalanceTimeoutMs: apiVersion === 0 ? request.sessionTimeoutMs : request.rebalanceTimeoutMs,
     protocolType: request.protocolType,
     protocols: request.protocols,
@@ -85,7 +85,7 @@ export async function syncGroup(
   request: RequestOf<typeof SyncGroup>,
   context: GroupRequestContext,
 ): Promise<ResponseInput<typeof SyncGroup>> {
-  // v5+ names the protocol, so that a member that another protocol was chosen for finds out (KIP-559).
+  // v5+ includes the protocol, so that a member can detect that the group chose a different one (KIP-559).
   const lacksProtocol = context.apiVersion >= 5 && (request.protocolType === null || request.protocolName === null);
   if (lacksProtocol) return { errorCode: ErrorCode.INCONSISTENT_GROUP_PROTOCOL, assignment: Buffer.alloc(0) };
   return groups.syncGroup(request.groupId, {
@@ -258,7 +258,7 @@ export function fetchOffsets(
         const { groupId, memberId, memberEpoch } = group;
         const member = { memberId, memberEpoch };
         const fetched = fetchGroup(groups, topics, groupId, group.topics, apiVersion, request.requireStable, member);
-        // The error of a group stands once, at the group.
+        // A group-level error is reported once, not per partition.
         const isFailed = fetched.errorCode !== ErrorCode.NONE;
         return { groupId, errorCode: fetched.errorCode, topics: isFailed ? [] : fetched.topics };
       }),
@@ -275,14 +275,14 @@ export function describeGroups(
   groups: GroupCoordinator,
   request: RequestOf<typeof DescribeGroups>,
   context: GroupRequestContext,
-  /** What `authorizedOperations` holds when the client asks for it. */
+  /** Returned if the client requests the authorized operations. */
   authorizedOperations: number,
 ): ResponseInput<typeof DescribeGroups> {
   return {
     groups: request.groups.map((groupId) => {
       const described = groups.describeGroup(groupId);
       const isMissing = described.errorCode === ErrorCode.GROUP_ID_NOT_FOUND;
-      // Before v6 a missing group is a dead one, without an error (KIP-1043).
+      // Before v6, an unknown group is reported as Dead without an error (KIP-1043).
       const errorCode = isMissing && context.apiVersion < 6 ? ErrorCode.NONE : described.errorCode;
       const tellsOperations = request.includeAuthorizedOperations && errorCode === ErrorCode.NONE;
       return {
@@ -306,7 +306,7 @@ export function describeGroups(
   };
 }
 
-/** A list that is empty filters nothing; names are compared without case. */
+/** An empty filter matches everything. The comparison ignores case. */
 function matches(filter: readonly string[], name: string): boolean {
   return filter.length === 0 || filter.some((each) => each.toLowerCase() === name.toLowerCase());
 }

@@ -3,7 +3,7 @@ import type { TopicsView } from '../../groups/topic-partitions.ts';
 import type { RequestCall } from '../requests/request-call.ts';
 import type { GroupRequestContext, TopicLookup } from './group-requests.ts';
 
-/** What the group requests need to know of the caller, and of the topics. */
+/** Collects the caller's details that group requests need. */
 export function groupContext(call: RequestCall): GroupRequestContext {
   const { apiVersion, clientId, connection, access } = call;
   const maySee = access && ((topic: string) => access.may('DESCRIBE TOPIC', topic, false));

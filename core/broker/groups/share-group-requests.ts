@@ -8,7 +8,7 @@ import type { DescribeShareGroupOffsets } from '../../protocol/messages/90-descr
 import type { RequestOf, ResponseInput } from '../../protocol/schema.ts';
 import type { GroupRequestContext } from './group-requests.ts';
 
-/** The requests of share groups (KIP-932), as calls of the group coordinator. */
+/** Adapts share group requests (KIP-932) to the group coordinator. */
 const UNKNOWN_OPERATIONS = -2_147_483_648;
 
 export async function shareGroupHeartbeat(
@@ -27,7 +27,7 @@ export async function shareGroupHeartbeat(
 export function describeShareGroups(
   groups: GroupCoordinator,
   request: RequestOf<typeof ShareGroupDescribe>,
-  /** What `authorizedOperations` holds when the client asks for it. */
+  /** Returned if the client requests the authorized operations. */
   operations: number,
 ): ResponseInput<typeof ShareGroupDescribe> {
   return {

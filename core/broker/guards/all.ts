@@ -8,7 +8,7 @@ import { TOKEN_GUARDS } from './tokens.ts';
 import { TOPIC_GUARDS } from './topics.ts';
 import { TRANSACTION_GUARDS } from './transactions.ts';
 
-/** Who may ask brokers what. */
+/** The authorization checks of broker listeners. */
 export const GUARDS: readonly Guard[] = [
   ...RECORD_GUARDS,
   ...TOPIC_GUARDS,
@@ -19,5 +19,5 @@ export const GUARDS: readonly Guard[] = [
   ...CLUSTER_GUARDS,
 ];
 
-/** Who may ask controllers what: where both serve an API, the later guard holds. */
+/** The authorization checks of controller listeners. If an API has two guards, the later one applies. */
 export const CONTROLLER_GUARDS: readonly Guard[] = [...GUARDS, ...CONTROLLER_ONLY_GUARDS];

@@ -31,7 +31,7 @@ import { problemOf } from '../requests/error-responses.ts';
 import type { Access } from '../security/access.ts';
 import { changed, clusterGuardOf, type Guard, guardOf, openGuardOf } from './guard.ts';
 
-/** Who may see and change the cluster, its settings and its rules. */
+/** Authorization of the APIs for cluster administration, configs and ACLs. */
 interface ConfigResource {
   readonly resourceType: number;
   readonly resourceName: string;
@@ -107,7 +107,7 @@ export const CLUSTER_GUARDS: readonly Guard[] = [
   ),
 ];
 
-/** Settings of brokers, their loggers and clients' metrics are the cluster's. What is none of these the handler refuses. */
+/** Broker, logger and client metrics configs belong to the cluster resource. The handler rejects unknown types. */
 function typeOf({ resourceType }: ConfigResource): 'TOPIC' | 'GROUP' | 'CLUSTER' | null {
   switch (resourceType) {
     case TOPIC_RESOURCE:

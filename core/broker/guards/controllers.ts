@@ -13,7 +13,7 @@ import { ControllerRegistration } from '../../protocol/messages/70-controller-re
 import { AssignReplicasToDirs } from '../../protocol/messages/73-assign-replicas-to-dirs.ts';
 import { clusterGuardOf, type Guard } from './guard.ts';
 
-/** What nodes ask controllers, and what takes another right there than at brokers. */
+/** Authorization of controller-only APIs, and of APIs that need a different operation on a controller. */
 export const CONTROLLER_ONLY_GUARDS: readonly Guard[] = [
   clusterGuardOf(Fetch, 'CLUSTER_ACTION CLUSTER'),
   clusterGuardOf(Vote, 'CLUSTER_ACTION CLUSTER'),

@@ -17,7 +17,7 @@ import { problemOf } from '../requests/error-responses.ts';
 import type { Access } from '../security/access.ts';
 import { changed, type Guard, guardOf, refusal } from './guard.ts';
 
-/** Who may use groups, and see the offsets of which topics. */
+/** Authorization of the group and offset APIs. */
 const TOPIC_IDS_SINCE = 10;
 const MANY_GROUPS_SINCE = 8;
 const GROUP_ERROR_SINCE = 2;
@@ -228,7 +228,7 @@ function nameIn(image: ClusterImage, apiVersion: number) {
     apiVersion >= TOPIC_IDS_SINCE ? image.topicById(topicId)?.name : name;
 }
 
-/** Nobody subscribes to a topic that he may not describe. */
+/** A member may only subscribe to topics that it may describe. */
 export function subscriptionProblem(
   access: Access<'DESCRIBE TOPIC' | 'READ GROUP'>,
   names: readonly string[] | null,
@@ -250,7 +250,7 @@ export function withOperations<G extends { readonly groupId: string; readonly er
   );
 }
 
-/** A group whose members have topics that the caller may not describe is not described at all. */
+/** A group is not described at all if its members are assigned topics that the caller may not describe. */
 export function seenGroup<G extends { readonly groupId: string }>(
   access: Access<'DESCRIBE GROUP' | 'DESCRIBE TOPIC'>,
   group: G,

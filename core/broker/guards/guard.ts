@@ -8,29 +8,29 @@ import type { Authorizer, Need } from '../security/authorizer.ts';
 import type { NodeServices } from '../services.ts';
 
 /**
- * Who may ask an API what: it stands before the handler, which knows nothing of rules. It gives the handler what the caller may ask for, and answers the rest
- * itself, in the words of Apache Kafka's KafkaApis and ControllerApis.
+ * A guard authorizes the requests of one API, so that the handler need not know about ACLs. It passes the authorized
+ * part of a request to the handler. For the rest it returns the same errors as Kafka's KafkaApis and ControllerApis.
  *
- * Invariant: without an authorizer no guard is there at all (`guarded`), so that nothing is paid for it.
- * Where a request does not name everything that it uses (sessions of Fetch and ShareFetch), the handler asks `call.access`.
+ * Invariant: without an authorizer no guard is installed (`guarded`), so authorization costs nothing. Fetch and
+ * ShareFetch sessions use partitions that the request does not name, so those handlers check `call.access` themselves.
  */
 export interface Guard {
   readonly api: Handler['api'];
   /** For the table in core/docs/apis.md. */
   readonly needs: readonly Need[];
-  /** What the list does not say. */
+  /** A remark for that table. */
   readonly note: string;
   // biome-ignore lint/suspicious/noExplicitAny: typed where it is made, by guardOf
   readonly ask: (access: any, request: any, next: (request: any) => any, call: RequestCall, node: any) => any;
 }
 
-/** An answer, of which parts may be left out. */
+/** A response whose fields may be omitted. */
 type Told<A> = Loose<ResponseInput<A>> | Answer<A>;
 
 type Ask<N extends Need, Services, Req extends Fields, Res extends Fields> = (
   access: Access<N>,
   request: RequestOf<Api<Req, Res>>,
-  /** The handler. */
+  /** Calls the handler. */
   next: (request: RequestOf<Api<Req, Res>>) => Answer<Api<Req, Res>> | Promise<Answer<Api<Req, Res>>>,
   call: RequestCall,
   node: Services,
@@ -45,7 +45,7 @@ export function guardOf<const N extends Need, Req extends Fields, Res extends Fi
   return { api, needs, note, ask };
 }
 
-/** Of an API that takes one right on the cluster as a whole. */
+/** Creates the guard of an API that requires one operation on the cluster. */
 export function clusterGuardOf<Req extends Fields, Res extends Fields>(
   api: Api<Req, Res>,
   need: Extract<Need, `${string} CLUSTER`>,
@@ -55,12 +55,12 @@ export function clusterGuardOf<Req extends Fields, Res extends Fields>(
   );
 }
 
-/** Of an API that everybody may ask. */
+/** Creates the guard of an API that requires no authorization. */
 export function openGuardOf<Req extends Fields, Res extends Fields>(api: Api<Req, Res>, note = ''): Guard {
   return guardOf(api, [], (_access, request, next) => next(request), note);
 }
 
-/** The whole answer when nothing of the request is done. */
+/** Builds the response for a request that is rejected as a whole. */
 export function refusal<Req extends Fields, Res extends Fields>(
   api: Api<Req, Res>,
   request: RequestOf<Api<Req, Res>>,
@@ -70,7 +70,7 @@ export function refusal<Req extends Fields, Res extends Fields>(
   return errorResponse(api.key, request, apiVersion, errorCode) as Loose<ResponseInput<Api<Req, Res>>>;
 }
 
-/** Adds to the handler's answer, or takes from it. Where there is none, there is nothing to add to. */
+/** Transforms the handler's response. `NoResponse` is passed through. */
 export function changed<A>(
   answer: Answer<A> | Promise<Answer<A>>,
   change: (answer: ResponseInput<A>) => Told<A>,
@@ -79,7 +79,7 @@ export function changed<A>(
   return answer instanceof Promise ? answer.then(apply) : apply(answer);
 }
 
-/** The handlers, each behind its guard; as they are when there is no authorizer. */
+/** Wraps each handler in its guard. Without an authorizer, returns the handlers unchanged. */
 export function guarded<Services extends NodeServices>(
   handlers: readonly Handler<Services>[],
   guards: readonly Guard[],
@@ -89,7 +89,7 @@ export function guarded<Services extends NodeServices>(
   const byKey = new Map(guards.map((each) => [each.api.key, each]));
   return handlers.map((handler) => {
     const guard = byKey.get(handler.api.key);
-    // An API that nobody thought of is nobody's.
+    // Fail closed: an API without a guard must not be served.
     if (guard === undefined) throw new Error(`${handler.api.name} has no guard`);
     return {
       ...handler,

@@ -12,7 +12,7 @@ import { NoResponse } from '../dispatch/handler.ts';
 import { failedWrite, problemOf } from '../requests/error-responses.ts';
 import { changed, type Guard, guardOf, refusal } from './guard.ts';
 
-/** Who may write and read records. A topic that the caller may not use is refused before anybody looks whether it exists. */
+/** Authorization of the produce and fetch APIs. Access to a topic is checked before its existence. */
 const TOPIC_IDS_SINCE = 13;
 const TOPIC_REFUSED = problemOf(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
 const { errorCode } = TOPIC_REFUSED;
@@ -47,7 +47,7 @@ export const RECORD_GUARDS: readonly Guard[] = [
   guardOf(
     Fetch,
     ['READ TOPIC', 'CLUSTER_ACTION CLUSTER'],
-    // A session names partitions once and reads them many times: the handler asks for each, each time.
+    // A session names a partition once and reads it many times, so the handler authorizes each read.
     (_access, request, next) => next(request),
     'CLUSTER_ACTION for followers',
   ),

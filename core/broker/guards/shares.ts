@@ -15,7 +15,7 @@ import { problemOf } from '../requests/error-responses.ts';
 import { seenGroup, subscriptionProblem, withOperations } from './groups.ts';
 import { changed, clusterGuardOf, type Guard, guardOf, refusal } from './guard.ts';
 
-/** Who may use share groups; their state is kept for brokers alone. */
+/** Authorization of the share group APIs. Only brokers may access share group state. */
 const GROUP_REFUSED = problemOf(ErrorCode.GROUP_AUTHORIZATION_FAILED);
 const TOPIC_REFUSED = problemOf(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
 
@@ -44,7 +44,7 @@ export const SHARE_GUARDS: readonly Guard[] = [
     }));
   }),
 
-  // Which topics are read is the session's matter: the handler asks.
+  // The topics come from the share session, so the handler authorizes them.
   ...[ShareFetch, ShareAcknowledge].map((api) =>
     guardOf(api as typeof ShareAcknowledge, ['READ GROUP', 'READ TOPIC'], (access, request, next, call) =>
       request.groupId === null || access.may('READ GROUP', request.groupId)

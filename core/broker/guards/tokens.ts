@@ -7,7 +7,7 @@ import { ANONYMOUS, type KafkaPrincipal } from '../../rpc/principal.ts';
 import { textOf } from '../security/authorizer.ts';
 import { changed, type Guard, guardOf, openGuardOf } from './guard.ts';
 
-/** Who may have delegation tokens for others, and see theirs (KIP-373). Everybody may have his own. */
+/** Authorization of the delegation token APIs (KIP-373). Users need no ACL for their own tokens. */
 export const TOKEN_GUARDS: readonly Guard[] = [
   guardOf(
     CreateDelegationToken,
@@ -16,7 +16,7 @@ export const TOKEN_GUARDS: readonly Guard[] = [
       const { ownerPrincipalType, ownerPrincipalName } = request;
       const isForSelf = ownerPrincipalName === null || ownerPrincipalName === '';
       const owner = isForSelf ? textOf(principal) : `${ownerPrincipalType}:${ownerPrincipalName}`;
-      // Who did not log in, or did so by a token, gets none anyway, and is told that.
+      // Anonymous and token-authenticated callers cannot get tokens. The handler returns that error.
       const hasNone = principal.isByToken || textOf(principal) === textOf(ANONYMOUS);
       if (hasNone || owner === textOf(principal) || access.may('CREATE_TOKENS USER', owner)) return next(request);
       return {

@@ -13,7 +13,7 @@ import type { Access } from '../security/access.ts';
 import type { NodeServices } from '../services.ts';
 import { changed, type Guard, guardOf } from './guard.ts';
 
-/** Who may see, make and delete topics. Whether a topic exists that the caller may not describe, no answer tells. */
+/** Authorization of the topic APIs. No response reveals whether a topic exists if the caller may not describe it. */
 const TOPIC_REFUSED = problemOf(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
 const { errorCode } = TOPIC_REFUSED;
 
@@ -27,7 +27,7 @@ export const TOPIC_GUARDS: readonly Guard[] = [
       const { topics: asked, includeTopicAuthorizedOperations, includeClusterAuthorizedOperations } = request;
       const isForAll = asked === null || (call.apiVersion === 0 && asked.length === 0);
       const { allowed, refused } = isForAll ? { allowed: null, refused: [] } : split(access, request, node);
-      // To v0 no name at all means every topic.
+      // In v0, an empty list would mean all topics.
       const isNothingLeft = allowed !== null && allowed.length === 0 && call.apiVersion === 0;
       const answer = next(isNothingLeft ? request : { ...request, topics: allowed });
       return changed(answer, ({ topics: found, ...rest }) => {
@@ -61,7 +61,7 @@ export const TOPIC_GUARDS: readonly Guard[] = [
     const topics = asked.filter(isAllowed);
     const refused = isForAll ? [] : asked.filter((each) => each.name >= from && !isAllowed(each));
     const told = refused.map(({ name }) => ({ errorCode, name, topicId: ZERO_UUID, isInternal: false }));
-    // No name at all means every topic.
+    // An empty list would mean all topics.
     if (topics.length === 0) return { topics: told, nextCursor: null };
     return changed(next({ ...request, topics }), ({ topics: found, ...rest }) => ({
       ...rest,
@@ -101,13 +101,16 @@ export const TOPIC_GUARDS: readonly Guard[] = [
       if (!node.config.boolean('delete.topic.enable')) return next(request);
       if (access.mayOnCluster('DELETE CLUSTER', false)) return next(request);
       const refused: { name: string | null; topicId: string }[] = [];
-      /** Whether the handler may see it; otherwise it is refused, with its name where the caller knows it or may know it. */
+      /**
+       * Whether the topic is passed to the handler. A rejection includes the name only if the caller sent it or may
+       * describe it.
+       */
       const isLeft = (name: string | null, topicId: string): boolean => {
         const isById = name === null;
         const known = isById ? node.image.topicById(topicId)?.name : name;
         if (known === undefined) return true;
         const isSeen = access.may('DESCRIBE TOPIC', known, false);
-        // Who may describe it is told when it does not exist.
+        // A caller that may describe the topic learns that it does not exist.
         if (!isById && isSeen && !node.image.topics.has(known)) return true;
         if ((isById || isSeen) && access.may('DELETE TOPIC', known)) return true;
         refused.push({ name: isById && !isSeen ? null : known, topicId: isById ? topicId : ZERO_UUID });
@@ -143,7 +146,7 @@ export const TOPIC_GUARDS: readonly Guard[] = [
   }),
 ];
 
-/** Those that are left for the handler, and the answers of the others. */
+/** Splits the topics into those for the handler and error results for the rest. */
 function split(
   access: Access<'DESCRIBE TOPIC' | 'CREATE CLUSTER' | 'CREATE TOPIC'>,
   request: RequestOf<typeof Metadata>,
@@ -156,7 +159,7 @@ function split(
     const known = isById ? image.topicById(topicId)?.name : (name ?? undefined);
     if (known === undefined) return true;
     if (!access.may('DESCRIBE TOPIC', known)) {
-      // An id is no secret; the name that belongs to it is.
+      // A topic id is not secret, but the topic's name is.
       refused.push({
         errorCode,
         name: isById ? null : known,
@@ -179,7 +182,7 @@ function withOperations<T extends { readonly name?: string | null }>(access: Acc
   return { ...topic, topicAuthorizedOperations: access.operationsOn('TOPIC', name) };
 }
 
-/** What is named twice is the handler's to refuse. */
+/** The handler rejects duplicate names. */
 function twiceIn(names: readonly string[]): (name: string) => boolean {
   const seen = new Set<string>();
   const twice = new Set<string>();

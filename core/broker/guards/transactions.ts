@@ -10,7 +10,7 @@ import { DescribeTransactions } from '../../protocol/messages/65-describe-transa
 import { ListTransactions } from '../../protocol/messages/66-list-transactions.ts';
 import { changed, type Guard, guardOf, refusal } from './guard.ts';
 
-/** Who may write in transactions, and see them. */
+/** Authorization of the transaction APIs. */
 const BROKERS_SINCE = 4;
 const TRANSACTION_REFUSED = ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
 
@@ -24,7 +24,7 @@ export const TRANSACTION_GUARDS: readonly Guard[] = [
         if (access.may('WRITE TRANSACTIONAL_ID', transactionalId)) return next(request);
         return refusal(InitProducerId, request, call, TRANSACTION_REFUSED);
       }
-      // Who may write to any topic may do so idempotently (KIP-679).
+      // WRITE on any topic implies IDEMPOTENT_WRITE (KIP-679).
       if (access.mayOnCluster('IDEMPOTENT_WRITE CLUSTER', false) || access.mayWithAny('WRITE TOPIC')) {
         return next(request);
       }
@@ -47,7 +47,7 @@ export const TRANSACTION_GUARDS: readonly Guard[] = [
       }
       const isAllowed = (name: string): boolean => !isInternalTopic(name) && access.may('WRITE TOPIC', name);
       if (topics.every(({ name }) => isAllowed(name))) return next(request);
-      // One that is refused, and none is entered.
+      // If one partition is unauthorized, none is added.
       const codeOf = (name: string, partition: number): number => {
         if (!isAllowed(name)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
         const exists = image.topics.get(name)?.partitions[partition] !== undefined;

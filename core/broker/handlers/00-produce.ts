@@ -13,12 +13,15 @@ import { topicMetrics } from '../telemetry/metrics.ts';
 import { type VerifiedWrites, type WriteCheck, withVerifiedWrites } from '../transactions/produce-verification.ts';
 
 /**
- * Produce 3–13: appends one batch to each of the named partitions.
+ * Produce 3–13: appends one batch to each partition.
  *
- * The batch is appended synchronously, from the received bytes. acks=1 is answered at once (after the flush, with flush.messages), acks=−1 when the high watermark
- * has passed the batch or the timeout expires (REQUEST_TIMED_OUT). acks=0 has no response: an error closes the connection, which is the only sign for the client.
- * v7 allows zstd; v10 names the current leader beside NOT_LEADER_OR_FOLLOWER; v13 names topics by id.
- * Transactional batches are verified first (`transactions/produce-verification.ts`); with v12 the broker adds the partition to the transaction itself (KIP-890).
+ * The batch is appended synchronously from the received bytes. acks=1 responds immediately, or after the fsync if
+ * flush.messages requires one. acks=−1 responds when the high watermark passes the batch, or with REQUEST_TIMED_OUT.
+ * acks=0 has no response, so an error closes the connection.
+ *
+ * Transactional batches are verified first (`transactions/produce-verification.ts`). v7 allows zstd. v10 returns the
+ * current leader with NOT_LEADER_OR_FOLLOWER. v12 adds the partition to the transaction implicitly (KIP-890). v13 uses
+ * topic ids.
  */
 interface PartitionOutcome {
   readonly index: number;
@@ -32,7 +35,7 @@ interface PartitionOutcome {
   readonly logAppendTimeMs: number;
   readonly logStartOffset: number;
   readonly flushed: Promise<void> | null;
-  /** The leader's tenure in which it was appended. */
+  /** The leadership term in which the batch was appended. */
   readonly tenure: number;
 }
 
@@ -197,13 +200,13 @@ function failure(index: number, errorCode: number, errorMessage: string | null =
   };
 }
 
-/** Committed, or failed: nothing to wait for. */
+/** Whether the write is committed or has failed. */
 function isCommitted(outcome: PartitionOutcome): boolean {
   if (outcome.errorCode !== ErrorCode.NONE || outcome.partition === null) return true;
   return outcome.partition.commitState(outcome.tenure, outcome.endOffset) !== null;
 }
 
-/** The outcome after waiting. */
+/** Sets the final outcome after the wait. */
 function settle(outcome: PartitionOutcome): void {
   const { partition } = outcome;
   if (outcome.errorCode !== ErrorCode.NONE || partition === null) return;

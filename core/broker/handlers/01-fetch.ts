@@ -22,14 +22,20 @@ import { topicMetrics } from '../telemetry/metrics.ts';
 import { nodeEndpoints } from './00-produce.ts';
 
 /**
- * Fetch 4–18: returns stored batches without decoding them, as file slices, so a slow client holds no memory here.
+ * Fetch 4–18: returns stored batches as file slices without decoding them, so a slow client holds no broker memory.
  *
- * Limits: `maxBytes` of the request (and fetch.max.bytes) and of each partition, in the order of the request; the first partition with records returns at least one
- * whole batch even if it is larger. Parked until there are `minBytes`, an error, or another leader, or `maxWaitMs` has passed.
- * A follower reads to the log end, and its offset is its own log end. A parked follower's fetch completes as soon as there is a newer high watermark. Client quotas and
- * fetch.max.bytes do not apply to followers. A consumer may be redirected to a replica in its rack (v11), where it reads up to that replica's high watermark.
- * Over its quota (W40) the client gets an empty response with the throttle time, and nothing is charged.
- * v7 adds sessions; v10 zstd; v11 racks; v12 diverging epochs; v13 topic ids; v15 broker epochs of followers; v16 the current leader beside an error (KIP-951).
+ * The size limits of the request, of each partition and of fetch.max.bytes apply in request order. The first partition
+ * with data returns at least one batch, even if that exceeds them. The request is parked until `minBytes` are
+ * available, an error occurs, the leader changes, or `maxWaitMs` passes.
+ *
+ * A follower reads up to the log end offset, and its fetch offset is its own log end offset. Its parked fetch completes
+ * as soon as the high watermark advances. Client quotas and fetch.max.bytes do not apply to followers.
+ *
+ * A consumer may be redirected to a replica in its rack, where it reads up to that replica's high watermark. A consumer
+ * over its quota gets an empty response with the throttle time, and is not charged (W40).
+ *
+ * v7 adds sessions, v10 zstd, v11 racks, v12 diverging epochs, v13 topic ids, v15 follower broker epochs, and v16 the
+ * current leader in errors (KIP-951).
  */
 const ZSTD_SINCE = 10;
 const TOPIC_IDS_SINCE = 13;

@@ -5,15 +5,21 @@ import { missingReplicaError } from '../dispatch/current-leader.ts';
 import { handlerOf } from '../dispatch/handler.ts';
 
 /**
- * ListOffsets 1–11: where a partition begins, ends, or reaches a time.
+ * ListOffsets 1–11: looks up an offset by timestamp.
  *
- *     −1 latest: high watermark, or last stable offset for read_committed     −4 earliest on this machine
- *     −2 earliest: log start                                                   −5 latest, −6 earliest pending, of tiered storage: none here
- *     −3 the record with the largest timestamp                                 ≥ 0 the first record at or after that time
+ *     −1   latest: the high watermark, or the last stable offset for read_committed
+ *     −2   earliest: the log start offset
+ *     −3   the record with the largest timestamp
+ *     −4   earliest local offset
+ *     −5   latest tiered offset (none: there is no tiered storage)
+ *     −6   earliest offset pending upload (none)
+ *     ≥ 0  the first record at or after that time
  *
- * Only committed records count: one at or above the client's end offset is reported as absent (−1, −1). A follower (replicaId ≥ 0) gets the log end.
- * A new leader whose high watermark has not reached the start of its epoch does not know the end yet: OFFSET_NOT_AVAILABLE, before v5 LEADER_NOT_AVAILABLE.
- * A negative time that the version does not have is refused with UNSUPPORTED_VERSION.
+ * Only committed records are visible. A record at or above the client's end offset is reported as absent (−1, −1). A
+ * follower (replicaId ≥ 0) gets the log end offset.
+ *
+ * A new leader whose high watermark is below its epoch's start offset returns OFFSET_NOT_AVAILABLE
+ * (LEADER_NOT_AVAILABLE before v5). A special timestamp that the request version lacks returns UNSUPPORTED_VERSION.
  */
 const LATEST = -1;
 const EARLIEST = -2;
@@ -23,7 +29,7 @@ const LATEST_TIERED = -5;
 const EARLIEST_PENDING_UPLOAD = -6;
 const READ_COMMITTED = 1;
 const OFFSET_NOT_AVAILABLE_SINCE = 5;
-/** Special times by the version that brought them. */
+/** The version that introduced each special timestamp. */
 const SINCE: ReadonlyMap<number, number> = new Map([
   [LATEST, 1],
   [EARLIEST, 1],
@@ -75,7 +81,7 @@ export const listOffsetsHandler = handlerOf(ListOffsets, (broker, request, call)
   };
 });
 
-/** A partition that is named twice gets one result, with an error. */
+/** A duplicate partition gets a single result, with an error. */
 function once<T extends { readonly partitionIndex: number }>(partitions: readonly T[]): readonly T[] {
   return [...new Map(partitions.map((each) => [each.partitionIndex, each])).values()];
 }

@@ -10,10 +10,10 @@ import { CLUSTER_OPERATIONS, TOPIC_OPERATIONS } from '../security/authorized-ope
 import type { BrokerServices } from '../services.ts';
 
 /**
- * Metadata 0–13: brokers, topics, partitions, leaders.
+ * Metadata 0–13: returns brokers, topics, partitions and leaders.
  *
- * v0 asks for all topics by an empty list, later versions by null. A missing topic that is asked for by name is made when the server's
- * auto.create.topics.enable and the request (v4+) both allow it; the answer then already has it.
+ * All topics are requested with an empty list in v0 and with null in later versions. A missing topic is created if
+ * auto.create.topics.enable and the request (v4+) both allow it. The same response then includes it.
  */
 type AskedTopics = RequestOf<typeof Metadata>['topics'];
 type TopicAnswer = ResponseInput<typeof Metadata>['topics'][number];
@@ -24,7 +24,7 @@ export const metadataHandler = handlerOf(Metadata, (broker, request, call) => {
   if (names.length === 0 || !request.allowAutoTopicCreation || !mayCreate(broker)) {
     return answer(broker, request, call, asked, new Map());
   }
-  // Charged to the quota but never refused: Metadata has no error for it.
+  // Charged to the quota but never rejected, because Metadata has no error for it.
   const { gate } = broker.quotas.mutations.open(call.throttle.holder, false);
   return broker.topicCreation.createMissing(names, gate).then((created) => {
     const failures = new Map([...created].map(([name, { errorCode }]) => [name, failureOf(errorCode)]));

@@ -3,7 +3,7 @@ import { handlerOf } from '../dispatch/handler.ts';
 import { commitOffsets } from '../groups/group-requests.ts';
 import { groupContext, topicLookup } from '../groups/request-context.ts';
 
-/** OffsetCommit 2–10: a group's positions; v10 names topics by id. */
+/** OffsetCommit 2–10: commits a group's offsets. v10 uses topic ids. */
 export const offsetCommitHandler = handlerOf(OffsetCommit, (broker, request, call) =>
   commitOffsets(broker.groups, topicLookup(broker.image), request, groupContext(call)),
 );

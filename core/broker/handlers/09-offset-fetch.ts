@@ -3,7 +3,7 @@ import { handlerOf } from '../dispatch/handler.ts';
 import { fetchOffsets } from '../groups/group-requests.ts';
 import { groupContext, topicLookup } from '../groups/request-context.ts';
 
-/** OffsetFetch 1–10: committed positions; v8 of many groups, v10 by topic id. */
+/** OffsetFetch 1–10: returns committed offsets. v8 supports multiple groups, and v10 uses topic ids. */
 export const offsetFetchHandler = handlerOf(OffsetFetch, (broker, request, call) =>
   fetchOffsets(broker.groups, topicLookup(broker.image), request, groupContext(call)),
 );

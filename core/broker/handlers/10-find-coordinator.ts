@@ -11,8 +11,8 @@ import type { RequestCall } from '../requests/request-call.ts';
 import type { BrokerServices } from '../services.ts';
 
 /**
- * FindCoordinator 0–6: which broker coordinates a group, a transactional id or (v6) the state of a share partition, by "group:topicId:partition".
- * v4+ asks for many keys at once. `__consumer_offsets`, `__transaction_state` and `__share_group_state` are made on their first use.
+ * FindCoordinator 0–6: returns the coordinator of a group, a transactional id or (v6) a share partition, whose key is
+ * "group:topicId:partition". v4+ supports multiple keys. The internal topics are created on first use.
  */
 const GROUP = 0;
 const TRANSACTION = 1;
@@ -60,7 +60,7 @@ async function find(broker: BrokerServices, call: RequestCall, keyType: number, 
 
 interface CoordinatorKind {
   readonly topic: string;
-  /** To be called once the topic exists: the number of its partitions is that of its creation. */
+  /** Call this after the topic exists, because the result depends on its actual partition count. */
   readonly partition: () => number;
   /** True when the topic exists now. */
   readonly ensure: () => Promise<boolean>;

@@ -7,8 +7,8 @@ import type { NodeServices } from '../services.ts';
 type AnyApi = NodeServices['apis'][number];
 
 /**
- * ApiVersions 0–4: the APIs that have a handler, and the features. A version that is unknown is answered by the dispatch.
- * v3+ brings the client's name and version, which must look like ones (KIP-511).
+ * ApiVersions 0–4: returns the supported APIs and features. The dispatcher handles unknown versions. v3+ carries the
+ * client's software name and version, which are validated (KIP-511).
  */
 const SOFTWARE_PATTERN = /^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?$/;
 
@@ -22,9 +22,9 @@ export const apiVersionsHandler = nodeHandlerOf(ApiVersions, (node, request, cal
   return {
     errorCode: ErrorCode.NONE,
     apiKeys: rangesOf(node.apis),
-    // Clients of v3 cannot read a range that begins with 0 (KAFKA-17011).
+    // v3 clients cannot parse a range that starts at 0 (KAFKA-17011).
     supportedFeatures: SUPPORTED_FEATURES.filter(({ minVersion }) => call.apiVersion > 3 || minVersion > 0),
-    // Rises with every change: clients believe the newest that they have seen.
+    // Increases with every change. Clients keep the features with the highest epoch.
     finalizedFeaturesEpoch: Math.max(0, node.quorum.lastAppliedOffset - 1),
     finalizedFeatures: [...node.image.features].map(([name, level]) => ({
       name,
@@ -40,7 +40,7 @@ interface ApiRange {
   readonly maxVersion: number;
 }
 
-/** Asked for with every connection, and always the same for a node's role. */
+/** Cached, because every connection requests it and it is constant for a role. */
 const ranges = new WeakMap<readonly AnyApi[], readonly ApiRange[]>();
 
 function rangesOf(apis: readonly AnyApi[]): readonly ApiRange[] {

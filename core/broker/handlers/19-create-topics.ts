@@ -6,7 +6,10 @@ import { topicConfigEntry } from '../config/entries.ts';
 import { forwardedHandlerOf } from '../dispatch/handler.ts';
 import type { NodeServices } from '../services.ts';
 
-/** CreateTopics 2–7: v5+ answers counts and settings, v6+ knows THROTTLING_QUOTA_EXCEEDED, v7 answers the id. The decision is the controller's. */
+/**
+ * CreateTopics 2–7, forwarded to the controller. v5 returns counts and configs, v6 adds THROTTLING_QUOTA_EXCEEDED, and
+ * v7 returns the topic id.
+ */
 export const createTopicsHandler = forwardedHandlerOf(CreateTopics, async (node, request, call) => {
   const defaults = {
     partitionCount: node.config.number('num.partitions'),

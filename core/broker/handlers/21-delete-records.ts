@@ -8,14 +8,14 @@ import { handlerOf } from '../dispatch/handler.ts';
 import type { BrokerServices } from '../services.ts';
 
 /**
- * DeleteRecords 0–2: raises the log start; −1 means up to the high watermark. Compacted topics and internal ones keep theirs.
- * Answered when the records are gone on every live replica, or when the request's time is over (REQUEST_TIMED_OUT).
+ * DeleteRecords 0–2: advances the log start offset. −1 means the high watermark. Compacted and internal topics are
+ * rejected. Responds when every live replica has advanced, or with REQUEST_TIMED_OUT.
  */
 interface Deletion {
   readonly partitionIndex: number;
   readonly partition: Partition | null;
   readonly errorCode: number;
-  /** Up to here records are to go everywhere. */
+  /** The log start offset that all replicas must reach. */
   readonly offset: number;
 }
 

@@ -3,8 +3,9 @@ import { InitProducerId } from '../../protocol/messages/22-init-producer-id.ts';
 import { handlerOf } from '../dispatch/handler.ts';
 
 /**
- * InitProducerId 0–5: a new producer id with epoch 0 for an idempotent producer; for a transactional one its id with a bumped epoch, which fences the
- * previous producer. v3 adds the current id and epoch, so that a producer can continue after an error (KIP-360); v4 PRODUCER_FENCED.
+ * InitProducerId 0–5. An idempotent producer gets a new id with epoch 0. A transactional producer gets its existing id
+ * with a bumped epoch, which fences the previous producer. v3 adds the current id and epoch, so that a producer can
+ * recover from an error (KIP-360). v4 adds PRODUCER_FENCED.
  */
 const FENCED_SINCE = 4;
 const NONE = -1;

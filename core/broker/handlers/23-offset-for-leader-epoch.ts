@@ -3,7 +3,10 @@ import { OffsetForLeaderEpoch } from '../../protocol/messages/23-offset-for-lead
 import { missingReplicaError } from '../dispatch/current-leader.ts';
 import { handlerOf } from '../dispatch/handler.ts';
 
-/** OffsetForLeaderEpoch 2–4: where the largest epoch not above the one asked for ends, so that a client finds out whether its position was truncated away (KIP-320). */
+/**
+ * OffsetForLeaderEpoch 2–4: returns the end offset of the largest epoch at or below the requested one. Clients use it
+ * to detect truncation (KIP-320).
+ */
 export const offsetForLeaderEpochHandler = handlerOf(OffsetForLeaderEpoch, (broker, request) => ({
   topics: request.topics.map(({ topic, partitions }) => ({
     topic,

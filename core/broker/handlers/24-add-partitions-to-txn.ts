@@ -7,8 +7,8 @@ import type { BrokerServices } from '../services.ts';
 import { versionOfAdd } from '../transactions/transaction-verifier.ts';
 
 /**
- * AddPartitionsToTxn 0–5: adds partitions to a transaction. Clients send versions up to 3, for one transaction; brokers v4+, for several, and with `verifyOnly` to
- * verify partitions that a client has added (KIP-890). If one partition does not exist, none is added. v2 adds PRODUCER_FENCED.
+ * AddPartitionsToTxn 0–5: adds partitions to a transaction. If one partition does not exist, none is added. Clients use
+ * v0–v3. Brokers use v4+, which batches transactions and supports `verifyOnly` (KIP-890). v2 adds PRODUCER_FENCED.
  */
 const FENCED_SINCE = 2;
 const MANY_SINCE = 4;

@@ -2,8 +2,9 @@ import { WriteTxnMarkers } from '../../protocol/messages/27-write-txn-markers.ts
 import { handlerOf } from '../dispatch/handler.ts';
 
 /**
- * WriteTxnMarkers 1–2: markers for partitions that this broker leads, from the coordinator on another broker, or from an administrator who ends a
- * transaction that hangs. Each partition answers for itself, once its marker is committed. v2 names the transaction version (KIP-1228).
+ * WriteTxnMarkers 1–2: writes markers to partitions that this broker leads. The sender is a coordinator, or an
+ * administrator who aborts a hanging transaction. Each partition's result is set once its marker is committed. v2 adds
+ * the transaction version (KIP-1228).
  */
 export const writeTxnMarkersHandler = handlerOf(WriteTxnMarkers, async (broker, request) => {
   const markers = request.markers.map(async ({ topics, transactionResult, ...identity }) => {

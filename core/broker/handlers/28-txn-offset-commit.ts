@@ -9,8 +9,9 @@ import { writeErrorOf } from '../transactions/transaction-verifier.ts';
 import { isInTransaction, permissionError } from '../transactions/write-permission.ts';
 
 /**
- * TxnOffsetCommit 0–5: commits offsets of a group as part of a transaction; they are visible once it is committed. v3 adds the member, so that zombies of an earlier
- * generation are refused (KIP-447); with v5 the broker adds the group's partition itself (KIP-890), before it took an AddOffsetsToTxn.
+ * TxnOffsetCommit 0–5: commits a group's offsets within a transaction. They become visible when it commits. v3 adds the
+ * member, so that zombies of an earlier generation are rejected (KIP-447). v5 adds the offsets partition to the
+ * transaction implicitly (KIP-890), which replaces AddOffsetsToTxn.
  */
 const ABORTABLE_SINCE = 4;
 const IMPLICIT_SINCE = 5;

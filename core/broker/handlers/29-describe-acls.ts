@@ -5,7 +5,7 @@ import { DescribeAcls } from '../../protocol/messages/29-describe-acls.ts';
 import { nodeHandlerOf } from '../dispatch/handler.ts';
 import { NO_AUTHORIZER, unknownCodeIn } from '../security/acl-requests.ts';
 
-/** DescribeAcls 1–3: the rules that a filter matches, by the resources that they are about. */
+/** DescribeAcls 1–3: returns the ACLs that match a filter, grouped by resource. */
 export const describeAclsHandler = nodeHandlerOf(
   DescribeAcls,
   ({ authorizer, image }, request) => {

@@ -3,7 +3,7 @@ import { CreateAcls } from '../../protocol/messages/30-create-acls.ts';
 import { forwardedHandlerOf } from '../dispatch/handler.ts';
 import { NO_AUTHORIZER, unknownCodeIn } from '../security/acl-requests.ts';
 
-/** CreateAcls 1–3: each rule is taken or refused for itself. The decision is the controller's. */
+/** CreateAcls 1–3, forwarded to the controller. Each ACL is accepted or rejected individually. */
 export const createAclsHandler = forwardedHandlerOf(
   CreateAcls,
   async ({ authorizer, controller }, { creations }) => {

@@ -3,7 +3,7 @@ import { DeleteAcls } from '../../protocol/messages/31-delete-acls.ts';
 import { forwardedHandlerOf } from '../dispatch/handler.ts';
 import { NO_AUTHORIZER, unknownCodeIn } from '../security/acl-requests.ts';
 
-/** DeleteAcls 1–3: removes what each filter matches, and tells it. The decision is the controller's. */
+/** DeleteAcls 1–3, forwarded to the controller. Deletes and returns the ACLs that match each filter. */
 export const deleteAclsHandler = forwardedHandlerOf(
   DeleteAcls,
   async ({ authorizer, controller }, request) => {

@@ -16,7 +16,10 @@ import { BROKER_LOGGER_RESOURCE } from '../config/logger-decisions.ts';
 import { handlerOf } from '../dispatch/handler.ts';
 import type { BrokerServices } from '../services.ts';
 
-/** DescribeConfigs 1–4 of topics, brokers and groups: null keys ask for every setting, those with their default included. Broker '' is the default of all brokers. */
+/**
+ * DescribeConfigs 1–4. Null keys request every setting, including defaults. The broker name '' means the cluster-wide
+ * defaults.
+ */
 export const describeConfigsHandler = handlerOf(DescribeConfigs, (broker, request) => ({
   results: request.resources.map(({ resourceType, resourceName, configurationKeys }) => {
     const found = entriesOf(broker, resourceType, resourceName);
@@ -68,7 +71,7 @@ function entriesOf(broker: BrokerServices, resourceType: number, resourceName: s
       if (resourceName === '') {
         return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: 'Broker id must not be empty' };
       }
-      // Loggers have no levels here.
+      // mqlab has no log levels.
       return brokerIdProblem(broker, resourceName, '') ?? [];
     }
     case CLIENT_METRICS_RESOURCE: {

@@ -4,7 +4,7 @@ import type { RequestOf } from '../../protocol/schema.ts';
 import { handlerOf, nodeHandlerOf } from '../dispatch/handler.ts';
 import { alterForClient } from './altering.ts';
 
-/** AlterConfigs 0–2: the settings named replace all of the resource's. */
+/** AlterConfigs 0–2: replaces all configs of a resource. */
 export const alterConfigsHandler = handlerOf(AlterConfigs, async (broker, request, call) => ({
   responses: await alterForClient(
     broker,

@@ -6,8 +6,8 @@ import { missingReplicaError } from '../dispatch/current-leader.ts';
 import { handlerOf } from '../dispatch/handler.ts';
 
 /**
- * AlterReplicaLogDirs 1–2: moves this broker's replicas to another of its log dirs (KIP-113). The answer says that a move began; DescribeLogDirs shows
- * how far it is.
+ * AlterReplicaLogDirs 1–2: starts moving replicas to another log directory of this broker (KIP-113). DescribeLogDirs
+ * shows the progress.
  */
 export const alterReplicaLogDirsHandler = handlerOf(AlterReplicaLogDirs, (broker, request) => {
   const results = new Map<string, { partitionIndex: number; errorCode: number }[]>();

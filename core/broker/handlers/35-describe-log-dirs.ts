@@ -4,8 +4,9 @@ import { DescribeLogDirs } from '../../protocol/messages/35-describe-log-dirs.ts
 import { handlerOf } from '../dispatch/handler.ts';
 
 /**
- * DescribeLogDirs 1–5: each of log.dirs with its partitions, those included that are being moved there. null asks for all topics. A log dir that failed
- * is named with KAFKA_STORAGE_ERROR. v4 adds the sizes of the device, v5 whether new partitions are kept away.
+ * DescribeLogDirs 1–5: returns each log directory with its partitions, including future replicas. Null requests all
+ * topics. An offline directory has KAFKA_STORAGE_ERROR. v4 adds the disk sizes, and v5 whether the directory is
+ * cordoned.
  */
 export const describeLogDirsHandler = handlerOf(DescribeLogDirs, (broker, request) => {
   const { logManager } = broker;

@@ -1,7 +1,7 @@
 import { CreatePartitions } from '../../protocol/messages/37-create-partitions.ts';
 import { forwardedHandlerOf } from '../dispatch/handler.ts';
 
-/** CreatePartitions 0–3: raises partition counts. The decision is the controller's. */
+/** CreatePartitions 0–3, forwarded to the controller. Increases partition counts. */
 export const createPartitionsHandler = forwardedHandlerOf(CreatePartitions, async (node, request, call) => {
   const { topics, validateOnly } = request;
   const mutations = node.quotas.mutations.open(call.throttle.holder, call.apiVersion >= 3);

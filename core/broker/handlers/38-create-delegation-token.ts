@@ -7,7 +7,10 @@ import { ownerParts, principalText, requesterProblem, tokenSettingsOf } from '..
 const USER_TYPE = 'User';
 const NEVER_MS = -1;
 
-/** CreateDelegationToken 1–3: for who logged in, and with v3 for others (KIP-373). The answer says for whom it would have been, also when there is none. */
+/**
+ * CreateDelegationToken 1–3: creates a token for the caller or, since v3, for another user (KIP-373). Error responses
+ * also name the owner.
+ */
 export const createDelegationTokenHandler = forwardedHandlerOf(CreateDelegationToken, async (node, request, call) => {
   const { ownerPrincipalType, ownerPrincipalName, maxLifetimeMs } = request;
   const requester = principalText(call.connection.principal);

@@ -3,7 +3,7 @@ import { RenewDelegationToken } from '../../protocol/messages/39-renew-delegatio
 import { forwardedHandlerOf } from '../dispatch/handler.ts';
 import { principalText, requesterProblem, tokenSettingsOf } from '../security/token-requests.ts';
 
-/** RenewDelegationToken 1–2: by its owner or a renewer. */
+/** RenewDelegationToken 1–2: allowed for the owner and the renewers. */
 export const renewDelegationTokenHandler = forwardedHandlerOf(RenewDelegationToken, async (node, request, call) => {
   const { principal } = call.connection;
   const problem = requesterProblem(principal);

@@ -3,7 +3,9 @@ import { ExpireDelegationToken } from '../../protocol/messages/40-expire-delegat
 import { forwardedHandlerOf } from '../dispatch/handler.ts';
 import { principalText, requesterProblem, tokenSettingsOf } from '../security/token-requests.ts';
 
-/** ExpireDelegationToken 1–2: by its owner or a renewer; a period below 0 ends it at once. */
+/**
+ * ExpireDelegationToken 1–2: allowed for the owner and the renewers. A negative period expires the token immediately.
+ */
 export const expireDelegationTokenHandler = forwardedHandlerOf(ExpireDelegationToken, async (node, request, call) => {
   const { principal } = call.connection;
   const problem = requesterProblem(principal);

@@ -4,7 +4,9 @@ import { DescribeDelegationToken } from '../../protocol/messages/41-describe-del
 import { handlerOf } from '../dispatch/handler.ts';
 import { ownerParts, principalParts, requesterProblem, tokenSettingsOf } from '../security/token-requests.ts';
 
-/** DescribeDelegationToken 1–3: those of these owners; null means all. Which of them the asker may see its guard says. */
+/**
+ * DescribeDelegationToken 1–3: returns the tokens of the given owners, or all for null. The guard filters the result.
+ */
 export const describeDelegationTokenHandler = handlerOf(DescribeDelegationToken, (broker, { owners }, call) => {
   const problem = requesterProblem(call.connection.principal);
   if (problem !== ErrorCode.NONE) return { errorCode: problem, tokens: [] };

@@ -4,8 +4,8 @@ import { ElectLeaders } from '../../protocol/messages/43-elect-leaders.ts';
 import { forwardedHandlerOf } from '../dispatch/handler.ts';
 
 /**
- * ElectLeaders 0–2: makes the preferred replica the leader, or with type 1 (v1+) any live one of a partition without leader. null means all partitions, and
- * names only those where something happened.
+ * ElectLeaders 0–2: runs a preferred election or, with type 1 (v1+), an unclean election. Null means all partitions,
+ * and the response then omits those that needed no election.
  */
 const TYPES: ReadonlyMap<number, ElectionType> = new Map([
   [0, 'preferred'],

@@ -16,7 +16,7 @@ export const incrementalAlterConfigsHandler = handlerOf(IncrementalAlterConfigs,
   ),
 }));
 
-/** As the controller answers it: a logger that is named here belongs to no broker. */
+/** The controller's variant. It has no broker loggers to alter. */
 export const controllerIncrementalAlterConfigsHandler = nodeHandlerOf(
   IncrementalAlterConfigs,
   async (node, request) => {

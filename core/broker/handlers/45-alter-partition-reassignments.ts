@@ -2,7 +2,10 @@ import { ErrorCode } from '../../protocol/errors.ts';
 import { AlterPartitionReassignments } from '../../protocol/messages/45-alter-partition-reassignments.ts';
 import { forwardedHandlerOf } from '../dispatch/handler.ts';
 
-/** AlterPartitionReassignments 0–1: the brokers that are to hold a partition; null replicas cancel. v1 may forbid another number of replicas (KIP-860). */
+/**
+ * AlterPartitionReassignments 0–1: sets the target replicas of partitions. Null replicas cancel a reassignment. v1 can
+ * forbid changing the replication factor (KIP-860).
+ */
 export const alterPartitionReassignmentsHandler = forwardedHandlerOf(
   AlterPartitionReassignments,
   async (node, { topics, allowReplicationFactorChange }) => {

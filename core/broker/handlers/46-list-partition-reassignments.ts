@@ -3,7 +3,10 @@ import { ErrorCode } from '../../protocol/errors.ts';
 import { ListPartitionReassignments } from '../../protocol/messages/46-list-partition-reassignments.ts';
 import { forwardedHandlerOf } from '../dispatch/handler.ts';
 
-/** ListPartitionReassignments 0: those under way, of the named partitions or (null) of all. What is unknown or at rest is left out. */
+/**
+ * ListPartitionReassignments 0: lists ongoing reassignments of the given partitions, or of all for null. Unknown
+ * partitions are omitted.
+ */
 export const listPartitionReassignmentsHandler = forwardedHandlerOf(ListPartitionReassignments, (node, request) => {
   const asked = request.topics?.map(({ name, partitionIndexes }) => ({
     name,

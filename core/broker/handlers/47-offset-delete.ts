@@ -2,7 +2,7 @@ import { ErrorCode } from '../../protocol/errors.ts';
 import { OffsetDelete } from '../../protocol/messages/47-offset-delete.ts';
 import { handlerOf } from '../dispatch/handler.ts';
 
-/** OffsetDelete 0: forgets single positions of a group, as long as no member subscribes to their topic. */
+/** OffsetDelete 0: deletes committed offsets of topics that no group member subscribes to. */
 export const offsetDeleteHandler = handlerOf(OffsetDelete, async (broker, request) => {
   if (request.groupId === '') return { errorCode: ErrorCode.INVALID_GROUP_ID, topics: [] };
   const asked = request.topics.flatMap(({ name, partitions }) =>

@@ -1,5 +1,5 @@
 import { Vote } from '../../protocol/messages/52-vote.ts';
 import { nodeHandlerOf } from '../dispatch/handler.ts';
 
-/** Vote 0–2, at controllers: a voter asks for this one's vote, or (v2) whether it would have it. */
+/** Vote 0–2, on controllers: a candidate requests a vote or, since v2, a pre-vote. */
 export const voteHandler = nodeHandlerOf(Vote, (node, request) => node.quorum.vote(request));

@@ -4,8 +4,9 @@ import { DescribeQuorum } from '../../protocol/messages/55-describe-quorum.ts';
 import { forwardedHandlerOf } from '../dispatch/handler.ts';
 
 /**
- * DescribeQuorum 0–2: leader, voters and observers of the metadata log, as the leader knows them; another controller says that it is not the leader.
- * A request for anything but the one partition of the metadata log is answered with UNKNOWN_TOPIC_OR_PARTITION for all that it names.
+ * DescribeQuorum 0–2: returns the leader's view of the voters and observers. Other controllers return
+ * NOT_LEADER_OR_FOLLOWER. A request for anything but the metadata partition gets UNKNOWN_TOPIC_OR_PARTITION for all of
+ * its partitions.
  */
 export const describeQuorumHandler = forwardedHandlerOf(DescribeQuorum, (node, { topics }) => {
   const isMetadata =

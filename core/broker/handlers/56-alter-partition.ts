@@ -1,7 +1,10 @@
 import { AlterPartition } from '../../protocol/messages/56-alter-partition.ts';
 import { nodeHandlerOf } from '../dispatch/handler.ts';
 
-/** AlterPartition 2–3, at controllers: a leader says who is in sync (KIP-497); v3 says in which life each replica is (KIP-903). */
+/**
+ * AlterPartition 2–3, on controllers: a leader proposes an ISR change (KIP-497). v3 adds each replica's broker epoch
+ * (KIP-903).
+ */
 export const alterPartitionHandler = nodeHandlerOf(AlterPartition, (node, { brokerId, brokerEpoch, topics }, call) =>
   node.controller.alterPartitions({
     brokerId,

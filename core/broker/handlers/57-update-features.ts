@@ -4,8 +4,8 @@ import { forwardedHandlerOf } from '../dispatch/handler.ts';
 import { SUPPORTED_FEATURES } from '../features.ts';
 
 /**
- * UpdateFeatures 0–2: the levels that the cluster uses, all or none. v0 knows no kind of change, only whether a downgrade is meant; v2 has no results of
- * single features.
+ * UpdateFeatures 0–2: changes finalized feature levels atomically. v0 has a downgrade flag instead of an upgrade type.
+ * v2 has no per-feature results.
  */
 const UPGRADE = 1;
 const SAFE_DOWNGRADE = 2;

@@ -4,7 +4,10 @@ import { Envelope } from '../../protocol/messages/58-envelope.ts';
 import { frameOf, hostOf, readPrincipal } from '../controller-link/envelope.ts';
 import { nodeHandlerOf } from '../dispatch/handler.ts';
 
-/** Envelope 0, at controllers: a client's request that a broker forwards (KIP-590). What is in it is answered as if it had come here. */
+/**
+ * Envelope 0, on controllers: a client request forwarded by a broker (KIP-590). It is handled as if the client had sent
+ * it directly.
+ */
 export const envelopeHandler = nodeHandlerOf(
   Envelope,
   async (node, { requestData, requestPrincipal, clientHostAddress }, call) => {

@@ -3,7 +3,10 @@ import { DescribeCluster } from '../../protocol/messages/60-describe-cluster.ts'
 import { handlerOf, nodeHandlerOf } from '../dispatch/handler.ts';
 import { CLUSTER_OPERATIONS } from '../security/authorized-operations.ts';
 
-/** DescribeCluster 0–2: brokers from brokers, controllers (v1+) from controllers (KIP-919). v2 may include fenced brokers. */
+/**
+ * DescribeCluster 0–2: a broker lists the brokers, and a controller (v1+) lists the controllers (KIP-919). v2 can
+ * include fenced brokers.
+ */
 const BROKERS = 1;
 const CONTROLLERS = 2;
 

@@ -4,7 +4,10 @@ import { DescribeProducers } from '../../protocol/messages/61-describe-producers
 import { missingReplicaError } from '../dispatch/current-leader.ts';
 import { handlerOf } from '../dispatch/handler.ts';
 
-/** DescribeProducers 0: what the leader of a partition knows of its producers, and since which offset their transactions are open (KIP-664). */
+/**
+ * DescribeProducers 0: returns a partition's active producers and the start offsets of their open transactions
+ * (KIP-664).
+ */
 export const describeProducersHandler = handlerOf(DescribeProducers, (broker, request) => ({
   topics: request.topics.map(({ name, partitionIndexes }) => ({
     name,

@@ -1,7 +1,9 @@
 import { BrokerRegistration } from '../../protocol/messages/62-broker-registration.ts';
 import { nodeHandlerOf } from '../dispatch/handler.ts';
 
-/** BrokerRegistration 0–4, at controllers: a broker begins a life in this cluster (KIP-631); it is fenced until it asks for more. */
+/**
+ * BrokerRegistration 0–4, on controllers: registers a new broker incarnation (KIP-631). The broker starts out fenced.
+ */
 export const brokerRegistrationHandler = nodeHandlerOf(BrokerRegistration, async (node, request) => {
   const { brokerId, clusterId, incarnationId, listeners, features, rack, logDirs, previousBrokerEpoch } = request;
   const { errorCode, errorMessage, brokerEpoch } = await node.controller.registerBroker({

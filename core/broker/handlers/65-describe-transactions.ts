@@ -2,7 +2,7 @@ import { ErrorCode } from '../../protocol/errors.ts';
 import { DescribeTransactions } from '../../protocol/messages/65-describe-transactions.ts';
 import { handlerOf } from '../dispatch/handler.ts';
 
-/** DescribeTransactions 0: where transactional ids stand, and the partitions of their transactions (KIP-664). */
+/** DescribeTransactions 0: returns the state and partitions of transactions (KIP-664). */
 export const describeTransactionsHandler = handlerOf(DescribeTransactions, (broker, request) => ({
   transactionStates: request.transactionalIds.map((transactionalId) => {
     const found = broker.transactions.describe(transactionalId);

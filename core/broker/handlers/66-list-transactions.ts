@@ -1,26 +1,23 @@
+import { compileTopicRegex } from '../../groups/topic-regex.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { ListTransactions } from '../../protocol/messages/66-list-transactions.ts';
 import { handlerOf } from '../dispatch/handler.ts';
 
 /**
- * ListTransactions 0–2: the transactional ids that this broker coordinates, by state, producer id, v1+ how long the transaction is open, v2+ a pattern that
- * the whole id must match.
- *
- * Kafka's patterns are RE2's, these are JavaScript's, where some patterns take time without bound: longer ones than an id needs are refused.
+ * ListTransactions 0–2: lists the transactional ids that this broker coordinates. Filters are state, producer id,
+ * duration (v1+), and an RE2 pattern that must match the whole id (v2+).
  */
-const PATTERN_LENGTH_MAX = 256;
-
 export const listTransactionsHandler = handlerOf(ListTransactions, (broker, request) => {
   const { stateFilters, producerIdFilters, durationFilter, transactionalIdPattern } = request;
-  const pattern = patternOf(transactionalIdPattern);
-  if (pattern === undefined) {
+  const matcher = transactionalIdPattern ? compileTopicRegex(transactionalIdPattern).matcher : undefined;
+  if (matcher === null) {
     return { errorCode: ErrorCode.INVALID_REGULAR_EXPRESSION, unknownStateFilters: [], transactionStates: [] };
   }
   const { errorCode, unknownStates, transactions } = broker.transactions.list({
     states: stateFilters,
     producerIds: producerIdFilters,
     durationMs: durationFilter,
-    pattern,
+    pattern: matcher === undefined ? null : { test: matcher.matches },
   });
   return {
     errorCode,
@@ -32,14 +29,3 @@ export const listTransactionsHandler = handlerOf(ListTransactions, (broker, requ
     })),
   };
 });
-
-/** null: no pattern. undefined: none that can be read. */
-function patternOf(text: string | null): RegExp | null | undefined {
-  if (text === null || text === '') return null;
-  if (text.length > PATTERN_LENGTH_MAX) return undefined;
-  try {
-    return new RegExp(`^(?:${text})$`, 'u');
-  } catch {
-    return undefined;
-  }
-}

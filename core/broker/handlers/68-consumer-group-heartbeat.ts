@@ -3,7 +3,10 @@ import { featureHandlerOf } from '../dispatch/handler.ts';
 import { consumerGroupHeartbeat } from '../groups/consumer-group-requests.ts';
 import { groupContext } from '../groups/request-context.ts';
 
-/** ConsumerGroupHeartbeat 0–1: membership of the consumer protocol (KIP-848); v1 brings regular expressions and ids made by members. */
+/**
+ * ConsumerGroupHeartbeat 0–1: membership in a consumer group (KIP-848). v1 adds regular expressions and
+ * client-generated member ids.
+ */
 export const consumerGroupHeartbeatHandler = featureHandlerOf(
   'group.version',
   ConsumerGroupHeartbeat,

@@ -3,7 +3,9 @@ import { featureHandlerOf } from '../dispatch/handler.ts';
 import { describeConsumerGroups } from '../groups/consumer-group-requests.ts';
 import { GROUP_OPERATIONS } from '../security/authorized-operations.ts';
 
-/** ConsumerGroupDescribe 0–1: groups of the consumer protocol only; v1 tells which members speak the classic one. */
+/**
+ * ConsumerGroupDescribe 0–1: describes consumer groups (KIP-848). v1 reports which members use the classic protocol.
+ */
 export const consumerGroupDescribeHandler = featureHandlerOf(
   'group.version',
   ConsumerGroupDescribe,

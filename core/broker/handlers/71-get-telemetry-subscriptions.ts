@@ -12,7 +12,7 @@ const REFUSED = {
   requestedMetrics: [],
 };
 
-/** GetTelemetrySubscriptions 0: which of its own metrics the client is to push, and how often (KIP-714). */
+/** GetTelemetrySubscriptions 0: returns which metrics the client should push, and how often (KIP-714). */
 export const getTelemetrySubscriptionsHandler = unadvertised(
   handlerOf(GetTelemetrySubscriptions, (broker, request, call) => ({
     ...REFUSED,

@@ -4,8 +4,9 @@ import { ListConfigResources } from '../../protocol/messages/74-list-config-reso
 import { handlerOf } from '../dispatch/handler.ts';
 
 /**
- * ListConfigResources 0–1: which resources could be described. v0 asks for client metrics subscriptions alone (KIP-714); v1 for any types, and by an empty
- * list for all (KIP-1142). Topics and brokers are told with or without settings, subscriptions and groups only with one of their own.
+ * ListConfigResources 0–1: lists config resources. v0 lists only client metrics subscriptions (KIP-714). v1 lists the
+ * requested types, or all for an empty list (KIP-1142). Topics and brokers are always listed. Subscriptions and groups
+ * are listed only if they have configs.
  */
 const BROKER = 4;
 const BROKER_LOGGER = 8;

@@ -6,7 +6,10 @@ import { ZERO_UUID } from '../../protocol/writer.ts';
 import { handlerOf } from '../dispatch/handler.ts';
 import { TOPIC_OPERATIONS } from '../security/authorized-operations.ts';
 
-/** DescribeTopicPartitions 0: topics in the order of their names, page by page; the cursor names the first partition of the next page. No names: all topics. */
+/**
+ * DescribeTopicPartitions 0: returns topics in name order, with pagination. The cursor is the first partition of the
+ * next page. An empty list means all topics.
+ */
 type TopicAnswer = ResponseInput<typeof DescribeTopicPartitions>['topics'][number];
 
 export const describeTopicPartitionsHandler = handlerOf(DescribeTopicPartitions, (broker, request) => {

@@ -13,10 +13,10 @@ import { readShares, type ShareItem, type ShareRead, shareItem } from '../shares
 import { nodeEndpoints } from './00-produce.ts';
 
 /**
- * ShareFetch 1–2: a member of a share group acquires records, and acknowledges earlier ones in passing (KIP-932). Records are whole stored batches as file slices;
- * beside them stands which of them the member has now, and for the how-manieth time.
+ * ShareFetch 1–2: acquires records for a share group member, and applies piggybacked acknowledgements (KIP-932). The
+ * response has whole batches as file slices, plus the acquired offset ranges and their delivery counts.
  *
- * v2: record-limit mode (KIP-1206), renewal of locks (KIP-1222): such a request acquires nothing.
+ * v2 adds the record limit mode (KIP-1206) and lock renewal (KIP-1222). A renewal request acquires nothing.
  */
 const RENEW_SINCE = 2;
 const RECORD_LIMIT = 1;
@@ -34,7 +34,7 @@ export const shareFetchHandler = featureHandlerOf('share.version', ShareFetch, a
   );
   const context = openSession(broker, request, call, hasAcknowledgements);
   if (context.kind === 'error') {
-    // A client without a session comes back at once: it waits here as long as it would have for records.
+    // A client without a session retries immediately, so delay the response by its maximum wait time.
     if (context.errorCode === ErrorCode.SHARE_SESSION_LIMIT_REACHED) {
       const timeoutMs = Math.max(0, request.maxWaitMs);
       await broker.purgatory.park({
@@ -91,7 +91,7 @@ function openSession(
     hasAcknowledgements,
     onEnd: () => stop(),
   });
-  // Who loses its connection gives back what it has.
+  // A member that disconnects releases its records.
   if (context.kind === 'begun') stop = call.connection.whenClosed(() => endSession(broker, groupId, memberId));
   return context;
 }
@@ -127,7 +127,7 @@ function fetch(
   return readShares(broker, asked, items, call);
 }
 
-/** Each request begins with another partition, so that small limits starve none. */
+/** Each request starts at a different partition, so that small size limits starve none. */
 function rotated(partitions: readonly SessionPartition[], epoch: number): readonly SessionPartition[] {
   if (partitions.length < 2 || epoch < 1) return partitions;
   const by = epoch % partitions.length;
@@ -170,7 +170,7 @@ function answer(
     put(topicId, { ...existing, acknowledgeErrorCode: errorCode, acknowledgeErrorMessage: errorMessage });
   }
   broker.metrics.bytesFetched += bytes;
-  // What was acquired is sent whatever the quota says: the client is silenced after the answer.
+  // Acquired records are sent regardless of the quota. The client is throttled after the response.
   const { fetch: quota } = broker.quotas;
   if (quota.isEnabled) call.throttle.atLeast(quota.record(call.throttle.holder, bytes, broker.clock.monotonic()));
   return {

@@ -9,8 +9,8 @@ import { leaderOf, NO_LEADER, shareRequestProblem } from '../shares/share-answer
 import { nodeEndpoints } from './00-produce.ts';
 
 /**
- * ShareAcknowledge 1–2: what became of records that a member has (KIP-932). Answered when it is stored. Epoch −1 also ends the member's session.
- * v2: renewal of locks (KIP-1222).
+ * ShareAcknowledge 1–2: acknowledges acquired records (KIP-932). Responds once the state is persisted. Epoch −1 also
+ * closes the share session. v2 adds lock renewal (KIP-1222).
  */
 const RENEW_SINCE = 2;
 

@@ -2,7 +2,7 @@ import { InitializeShareGroupState } from '../../protocol/messages/83-initialize
 import { handlerOf } from '../dispatch/handler.ts';
 import { flattened, groupedByTopic, isVoid } from '../shares/by-topic.ts';
 
-/** InitializeShareGroupState 0: the group coordinator begins to keep the state of share partitions here (KIP-932). */
+/** InitializeShareGroupState 0: the group coordinator initializes the state of share partitions (KIP-932). */
 export const initializeShareGroupStateHandler = handlerOf(InitializeShareGroupState, async (broker, request) => {
   if (isVoid(request)) return { results: [] };
   const answers = await broker.shares.initializeState(request.groupId, flattened(request.topics));

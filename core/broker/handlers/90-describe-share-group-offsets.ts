@@ -3,7 +3,10 @@ import { featureHandlerOf } from '../dispatch/handler.ts';
 import { describeShareGroupOffsets } from '../groups/share-group-requests.ts';
 import { endOffsets } from '../shares/end-offsets.ts';
 
-/** DescribeShareGroupOffsets 0–1: start offsets of share groups; v1 tells the lag, up to the high watermark (KIP-1226). */
+/**
+ * DescribeShareGroupOffsets 0–1: returns the start offsets of share groups. v1 adds the lag behind the high watermark
+ * (KIP-1226).
+ */
 export const describeShareGroupOffsetsHandler = featureHandlerOf(
   'share.version',
   DescribeShareGroupOffsets,

@@ -1,7 +1,7 @@
 import { AlterShareGroupOffsets } from '../../protocol/messages/91-alter-share-group-offsets.ts';
 import { featureHandlerOf } from '../dispatch/handler.ts';
 
-/** AlterShareGroupOffsets 0: start offsets of an empty share group. */
+/** AlterShareGroupOffsets 0: sets the start offsets of an empty share group. */
 export const alterShareGroupOffsetsHandler = featureHandlerOf(
   'share.version',
   AlterShareGroupOffsets,

@@ -1,7 +1,7 @@
 import { DeleteShareGroupOffsets } from '../../protocol/messages/92-delete-share-group-offsets.ts';
 import { featureHandlerOf } from '../dispatch/handler.ts';
 
-/** DeleteShareGroupOffsets 0: what an empty share group knows of topics is forgotten. */
+/** DeleteShareGroupOffsets 0: deletes an empty share group's state for the given topics. */
 export const deleteShareGroupOffsetsHandler = featureHandlerOf(
   'share.version',
   DeleteShareGroupOffsets,

@@ -89,7 +89,7 @@ import { describeShareGroupOffsetsHandler } from './90-describe-share-group-offs
 import { alterShareGroupOffsetsHandler } from './91-alter-share-group-offsets.ts';
 import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.ts';
 
-/** Every API that this broker serves, by key. ApiVersions tells clients exactly these, but for the unadvertised ones. */
+/** Every API that a broker serves, in key order. ApiVersions lists exactly these, except for the unadvertised ones. */
 export const HANDLERS: readonly Handler[] = [
   produceHandler,
   fetchHandler,
@@ -166,10 +166,13 @@ export const HANDLERS: readonly Handler[] = [
   deleteShareGroupOffsetsHandler,
 ];
 
-/** What a broker has the active controller answer (KIP-590). AlterConfigs and IncrementalAlterConfigs do so themselves, once the broker has looked at them (`altering.ts`). */
+/**
+ * The APIs that are forwarded to the active controller (KIP-590). AlterConfigs and IncrementalAlterConfigs forward
+ * themselves after local validation (`altering.ts`).
+ */
 export const FORWARDED_APIS = keysOf(({ isForwarded }) => isForwarded);
 
-/** Every API that a controller serves on its own listeners, by key: to other nodes, to tools, and out of envelopes. */
+/** Every API that a controller listener serves, in key order. Requests come from other nodes, tools and envelopes. */
 export const CONTROLLER_HANDLERS: readonly Handler<NodeServices>[] = [
   controllerFetchHandler,
   saslHandshakeHandler,
@@ -208,7 +211,7 @@ export const CONTROLLER_HANDLERS: readonly Handler<NodeServices>[] = [
   assignReplicasToDirsHandler,
 ];
 
-/** Answered, but not named in ApiVersions: telemetry without a receiver for it, as in Kafka. */
+/** Served but not listed in ApiVersions. Kafka does the same for telemetry when it has no metrics plugin. */
 export const UNADVERTISED_APIS = keysOf(({ isUnadvertised }) => isUnadvertised);
 
 function keysOf(has: (handler: Handler) => boolean | undefined): ReadonlySet<number> {

@@ -5,8 +5,9 @@ import { hasTls, protocolOf, tlsLookup } from '../config/security-settings.ts';
 import type { NodeServices } from '../services.ts';
 
 /**
- * Checks altered key and trust stores before the change is accepted, as Kafka does: so the client learns of a wrong path or password.
- * Returns the problem, or null. `altered`: all altered settings of this broker, or of all brokers.
+ * Validates changed keystores and truststores before the change is accepted, as Kafka does, so that the client sees a
+ * wrong path or password. Returns the error or null. `altered` holds all dynamic settings of this broker or of the
+ * cluster.
  */
 export async function alteredStoreProblem(
   node: NodeServices,

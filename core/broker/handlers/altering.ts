@@ -12,7 +12,8 @@ import type { NodeServices } from '../services.ts';
 import { alteredStoreProblem } from './altered-stores.ts';
 
 /**
- * Altering settings through this broker: it handles loggers itself, checks its own settings against each other, and forwards the rest to the active controller.
+ * Handles a config change on a broker. It handles loggers locally, validates its own settings together, and forwards
+ * the request to the active controller.
  */
 export async function alterForClient(
   broker: NodeServices,
@@ -39,7 +40,7 @@ async function answeredHere(
   if (resourceType !== BROKER_RESOURCE || !(isForAll || resourceName === String(broker.nodeId))) return null;
   const before = broker.image.configsOf(BROKER_RESOURCE, resourceName);
   const after = changedConfigs(before, resource, mode, brokerConfigDefinition);
-  // The controller checks each setting by itself.
+  // The controller validates each setting individually.
   if (!(after instanceof Map)) return null;
   const problem =
     alteredBrokerProblem(broker.settings, after, isForAll) ?? (await alteredStoreProblem(broker, after, isForAll));

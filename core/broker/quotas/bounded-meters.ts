@@ -1,8 +1,9 @@
 /**
- * A meter for each quota holder, created on first use.
+ * One meter per quota entity, created on first use.
  *
- * Invariant: at most `METERS_MAX` meters, and none unused for an hour, so a client with a new client id in each request cannot exhaust memory.
- * The least recently used meter is removed first; its client starts with an empty window, which never throttles it more.
+ * Invariant: there are at most `METERS_MAX` meters, and each expires after an idle hour. A client that sends a new
+ * client id in each request cannot exhaust memory. The least recently used meter is evicted first. Its client restarts
+ * with an empty window, which never increases throttling.
  */
 export const METERS_MAX = 10_000;
 const UNUSED_MS_MAX = 3_600_000;

@@ -5,12 +5,15 @@ import { QuotaLimits } from './quota-limits.ts';
 import { RateWindow, type WindowShape } from './rate-window.ts';
 
 /**
- * Who may connect: how many at a time in all, through one listener and from one address (max.connections, max.connections.per.ip with its overrides), how fast
- * in all and through one listener (max.connection.creation.rate), and from one address (the quota connection_creation_rate of ip entities, KIP-612).
+ * Enforces connection limits:
+ * - counts per broker, listener and address (max.connections, max.connections.per.ip and its overrides)
+ * - creation rates per broker and listener (max.connection.creation.rate)
+ * - creation rates per address (the connection_creation_rate quota, KIP-612)
  *
- * Above a count limit, or the creation rate of the broker or listener, a connection waits. Above the rate of its address it is closed after a delay, which also slows down
- * clients that reconnect at once. The inter-broker listener is protected if clients have another one: the limits of the whole broker do not hold up its connections, and may
- * close one of a client instead.
+ * A connection waits if it exceeds a broker or listener limit. If it exceeds the rate of its address, it is closed
+ * after a delay, which also slows clients that reconnect immediately. If clients use a different listener, the
+ * inter-broker listener is protected: broker-wide limits do not block it, and a client connection may be closed
+ * instead.
  *
  * Invariant: `open` counts exactly the connections that were admitted and not yet `closed`.
  */
@@ -20,11 +23,11 @@ export type Admission =
 
 export type { ConnectionLimits, ListenerLimits } from '../config/connection-limits.ts';
 
-/** A connection that would wait longer than this for the rate is refused at once, like one beyond the backlog of Kafka's listener. */
+/** A connection that would wait longer than this is rejected immediately, as if the listen backlog were full. */
 const WAIT_MS_MAX = 30_000;
 const RATE_UNLIMITED = 2 ** 31 - 1;
 
-/** The creation rate, and when the next connection may be accepted: after those before it. */
+/** The measured creation rate, and the earliest time at which the next connection may be accepted. */
 interface Pace {
   readonly window: RateWindow;
   freeAtMs: number;
@@ -60,13 +63,16 @@ export class ConnectionQuota {
     return listener === limits.protectedListener || this.total < limits.connectionsMax;
   }
 
-  /** There are too many connections, after a lower limit or new ones at the protected listener: one of this listener has to be closed. */
+  /**
+   * Whether a connection of this listener must be closed, because a limit was lowered or the protected listener
+   * exceeded it.
+   */
   isExceeded(listener: string): boolean {
     const limits = this.current();
     return listener !== limits.protectedListener && this.total > limits.connectionsMax;
   }
 
-  /** For a connection that is within the count limits. */
+  /** Admits a connection that is within the count limits. */
   admit(ip: string, nowMs: number, listener = ''): Admission {
     const limits = this.current();
     const refuse = (reason: string, waitMs = 0): Admission => ({ kind: 'refuse', waitMs, reason });
@@ -79,7 +85,7 @@ export class ConnectionQuota {
     if (waitMs > WAIT_MS_MAX) return refuse('too many connections are waiting to be accepted');
     const throttleMs = this.throttleMsFor(ip, nowMs);
     if (throttleMs > 0) {
-      // Refused connections do not count towards the rate.
+      // Rejected connections do not count toward the rate.
       for (const [{ window }, rateMax] of paces) if (rateMax < RATE_UNLIMITED) window.record(-1, nowMs);
       return refuse('connection_creation_rate exceeded', throttleMs);
     }

@@ -8,8 +8,9 @@ import type { WindowShape } from './rate-window.ts';
 import { TokenBucket } from './token-bucket.ts';
 
 /**
- * controller_mutation_rate (KIP-599): partitions created and deleted per second. While the bucket is overdrawn, requests are refused with THROTTLING_QUOTA_EXCEEDED; older
- * versions of the APIs, which do not have this error, are carried out and the client is throttled afterwards.
+ * Enforces controller_mutation_rate (KIP-599), the number of partitions created and deleted per second. While the
+ * bucket is overdrawn, requests are rejected with THROTTLING_QUOTA_EXCEEDED. Older API versions lack that error, so
+ * they are executed and the client is throttled afterward.
  */
 export interface Mutations {
   readonly gate: MutationGate;
@@ -30,7 +31,7 @@ export class MutationQuota {
     this.meters = new BoundedMeters(() => new TokenBucket(shape));
   }
 
-  /** For one request. */
+  /** Starts accounting for one request. */
   open(holder: QuotaHolder, isStrict: boolean): Mutations {
     const allowance = this.limits.of(holder);
     if (allowance === null) return FREE;

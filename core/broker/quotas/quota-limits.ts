@@ -72,7 +72,7 @@ export class QuotaLimits {
     return limit === undefined ? null : { limit, shareKey: indexKey(null, clientId) };
   }
 
-  /** For quotas of addresses. */
+  /** The connection creation rate quota of an address. */
   ofIp(ip: string): number | null {
     if (this.isEmpty) return null;
     return this.limits.get(ipKey(ip)) ?? this.limits.get(ipKey(DEFAULT)) ?? null;

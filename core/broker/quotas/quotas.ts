@@ -34,9 +34,9 @@ export function windowShape(
 }
 
 /**
- * The quota usage of a request, and the throttle time after its response, during which the connection is not read.
+ * Tracks a request's quota usage and the resulting throttle time, during which the connection is muted.
  *
- * For request_percentage only the time until the first await of the handler counts.
+ * request_percentage counts only the time until the handler's first await.
  */
 export class RequestThrottle {
   readonly holder: QuotaHolder;
@@ -64,14 +64,14 @@ export class RequestThrottle {
     this.ms = Math.max(this.ms, throttleMs);
   }
 
-  /** The handler awaits something: stops the clock. */
+  /** Stops the clock when the handler awaits. */
   waits(): void {
     if (this.isWaiting || !this.quotas.request.isEnabled) return;
     this.isWaiting = true;
     this.busyMs = this.clock.monotonic() - this.startedMs;
   }
 
-  /** Charges the handler time. Has an effect once. */
+  /** Charges the handler time. Only the first call has an effect. */
   chargeTime(): void {
     if (this.isCharged || !this.quotas.request.isEnabled) return;
     this.isCharged = true;
@@ -80,7 +80,7 @@ export class RequestThrottle {
     this.atLeast(this.quotas.request.record(this.holder, busyMs / 10, nowMs));
   }
 
-  /** Not charged: produce with acks=0, and requests between brokers. */
+  /** Exempts the request. Used for Produce with acks=0 and for inter-broker requests. */
   exempt(): void {
     this.isCharged = true;
   }

@@ -17,7 +17,7 @@ export class RateQuota {
     this.meters = new BoundedMeters(() => new RateWindow(shape));
   }
 
-  /** False: no quota of this kind is set, and nothing has to be measured. */
+  /** False if no quota of this kind is set, so nothing needs to be measured. */
   get isEnabled(): boolean {
     return !this.limits.isEmpty;
   }

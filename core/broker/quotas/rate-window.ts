@@ -32,7 +32,7 @@ export class RateWindow {
     this.isPadded = isPadded;
   }
 
-  /** Negative values take back what was recorded. */
+  /** A negative value reverts an earlier recording. */
   record(value: number, nowMs: number): void {
     const current = this.kept.at(-1);
     if (current !== undefined && nowMs - current.startMs < this.shape.sampleMs) {
@@ -52,7 +52,7 @@ export class RateWindow {
     return (sum * 1000) / spanMs;
   }
 
-  /** How long it takes without records until the rate is down to `limit`. */
+  /** How long the client must be idle for the rate to fall to `limit`. */
   throttleMs(limit: number, nowMs: number): number {
     const rate = this.rate(nowMs);
     return rate > limit ? Math.round(((rate - limit) / limit) * this.spanMs(nowMs)) : 0;

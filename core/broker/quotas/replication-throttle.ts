@@ -3,10 +3,12 @@ import type { Settings } from '../config/settings.ts';
 import { RateWindow, type WindowShape } from './rate-window.ts';
 
 /**
- * Replication quotas (KIP-73), which leave bandwidth for clients during a reassignment: for replicas in the topic settings `leader.` and `follower.replication.throttled.replicas`
- * the broker sends and fetches at most `leader.` and `follower.replication.throttled.rate`. Replicas in the ISR are exempt.
+ * Replication throttling (KIP-73), which leaves bandwidth for clients during a reassignment. Replicas listed in the
+ * topic's `*.replication.throttled.replicas` are limited to the broker's `*.replication.throttled.rate`. Replicas in
+ * the ISR are exempt.
  *
- * One instance for each side. The rate applies to all throttled replicas together.
+ * There is one instance for the leader side and one for the follower side. The rate is shared by all throttled
+ * replicas.
  */
 type Side = 'leader' | 'follower';
 

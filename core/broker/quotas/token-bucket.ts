@@ -1,9 +1,10 @@
 import type { WindowShape } from './rate-window.ts';
 
 /**
- * A token bucket that refills at `limit` tokens a second, up to those of a whole window. For controller mutations (KIP-599), which come in bursts.
+ * A token bucket that refills at `limit` tokens per second, up to one window's worth. Used for controller mutations
+ * (KIP-599), which come in bursts.
  *
- * Invariant: one request may overdraw the bucket; until it is refilled, strict callers are refused.
+ * Invariant: one request may overdraw the bucket. Strict callers are rejected until it has refilled.
  */
 export class TokenBucket {
   private readonly shape: WindowShape;

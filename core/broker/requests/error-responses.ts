@@ -34,8 +34,8 @@ import { DescribeShareGroupOffsets } from '../../protocol/messages/90-describe-s
 import type { Api, Fields, RequestOf, ResponseInput } from '../../protocol/schema.ts';
 
 /**
- * Error responses for requests that were not carried out at all: the error is repeated for each item of the request, as in Kafka's `getErrorResponse`. APIs that
- * are not listed have one error at the top of the response.
+ * Builds the response to a request that failed as a whole. The error is repeated for each item, as in Kafka's
+ * `getErrorResponse`. APIs that are not listed have a single top-level error.
  */
 export interface Problem {
   readonly errorCode: number;
@@ -204,7 +204,7 @@ for (const api of [
   }));
 }
 
-/** A partition without an append. */
+/** The result for a partition to which nothing was appended. */
 export function failedWrite<P extends Problem>(index: number, problem: P) {
   return { index, ...problem, baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1, recordErrors: [] };
 }

@@ -2,11 +2,12 @@ import type { Clock, Timer } from '../../ports/clock.ts';
 import type { Caller } from '../caller.ts';
 
 /**
- * Parked requests: fetches that wait for bytes, produces that wait for the high watermark.
+ * The purgatory holds parked requests: fetches that wait for data, and produce requests that wait for the high
+ * watermark.
  *
- * Invariant: a parked request is released exactly once: when its condition holds, its timeout expires, or its connection closes.
- * The condition is checked once a tick, however many changes there were.
- * At most `parkedMax` requests are parked; further ones complete at once with what there is.
+ * Invariant: a parked request is released exactly once, when its condition holds, it times out, or its connection
+ * closes. Conditions are checked at most once per tick. Beyond `parkedMax`, requests complete immediately with the
+ * current result.
  */
 export type Released = 'condition' | 'timeout' | 'disconnected' | 'full';
 
@@ -69,7 +70,7 @@ export class Purgatory {
     });
   }
 
-  /** Shutdown: all parked requests complete with what there is, and no more are parked. */
+  /** Completes all parked requests with their current result, and parks no more. */
   close(): void {
     this.parkedMax = 0;
     for (const timeout of [...this.parked]) timeout();

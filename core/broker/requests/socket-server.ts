@@ -11,8 +11,8 @@ import type { BrokerMetrics } from '../telemetry/metrics.ts';
 /**
  * The listeners of a node and their connections.
  *
- * Invariant: requests that arrive before the node is ready wait, one for each connection. A connection beyond the limits of `quotas/connection-quota.ts` is not
- * read until another one closes. After `drain` no connection is open.
+ * Invariant: a request that arrives before the node is ready waits, one per connection. A connection beyond the limits
+ * in `quotas/connection-quota.ts` is not read until another closes. After `drain`, no connection is open.
  */
 export interface ListenerRole {
   readonly endPoint: EndPoint;
@@ -21,13 +21,13 @@ export interface ListenerRole {
   /** Null once requests can be handled. */
   readonly whenReady: () => Promise<unknown> | null;
   readonly handle: (frame: Buffer, connection: ServerConnection) => Reply | Promise<Reply>;
-  /** TLS and logins of the listener. */
+  /** The listener's TLS and SASL handling. */
   readonly security: Pick<ListenerSecurity, 'network' | 'accept'>;
   /** Shared by listeners whose connections count together. */
   readonly quota: ConnectionQuota;
 }
 
-/** A listener, and its connections that wait for one to close, in order. */
+/** A listener and its queue of connections that wait for a free slot. */
 interface Binding {
   readonly role: ListenerRole;
   readonly waiting: ServerConnection[];
@@ -46,11 +46,11 @@ export interface SocketServerParts {
   readonly onLog: (message: string) => void;
 }
 
-/** Unsent bytes of a connection above which its next request is not read. */
+/** A connection is not read while its unsent bytes exceed this. */
 const SEND_QUEUE_BYTES_MAX = 1024 * 1024;
 const LOCALHOST = 'localhost';
 const WITHOUT_IPV6: ReadonlySet<string> = new Set(['EAFNOSUPPORT', 'EADDRNOTAVAIL', 'EINVAL']);
-/** With more throttled connections than this, further ones are closed at once. */
+/** Beyond this many throttled connections, new ones are closed immediately. */
 const THROTTLED_CONNECTIONS_MAX = 10_000;
 const THROTTLED = 'throttled';
 const REFUSED = 'refused';
@@ -175,7 +175,9 @@ export class SocketServer {
     waiting.push(server);
   }
 
-  /** The limits allow another connection; those of its address may still refuse it. */
+  /**
+   * Called when the broker and listener limits allow another connection. The per-address limits may still reject it.
+   */
   private admit(server: ServerConnection, entry: ConnectionEntry): void {
     const { clock, metrics, onLog } = this.parts;
     const { quota, endPoint } = entry.binding.role;
@@ -214,7 +216,7 @@ export class SocketServer {
     }
   }
 
-  /** As in Kafka, the connection that was idle for longest is closed in favour of another broker. */
+  /** As in Kafka, the longest-idle connection is closed to make space for an inter-broker connection. */
   private closeExcess(): void {
     for (const { role } of this.bindings.keys()) {
       while (role.quota.isExceeded(role.endPoint.name)) {
@@ -263,11 +265,11 @@ export class SocketServer {
     for (const listener of this.bindings.values()) await listener.close();
   }
 
-  /** Sends what is queued, then ends every connection. */
+  /** Sends the queued responses and closes every connection. */
   async drain(): Promise<void> {
     const { clock } = this.parts;
     const deadlineMs = clock.monotonic() + SHUTDOWN_SEND_MS_MAX;
-    // One turn later, responses that were released just now are queued.
+    // Wait one tick, so that responses that were just released are queued.
     await new Promise<void>((resolve) => clock.defer(resolve));
     while ([...this.connections.keys()].some((each) => each.queuedBytes > 0) && clock.monotonic() < deadlineMs) {
       await new Promise<void>((resolve) => clock.setTimer(10, resolve));

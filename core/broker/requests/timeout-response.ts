@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../protocol/errors.ts';
 import { errorResponse } from './error-responses.ts';
 
-/** The error response when no active controller has answered in time. Whether the request was carried out is unknown. */
+/** The error response for a forwarded request that timed out. The request may or may not have been applied. */
 export function timeoutResponse(apiKey: number, request: unknown, apiVersion: number): object {
   return errorResponse(apiKey, request, apiVersion, ErrorCode.REQUEST_TIMED_OUT);
 }

@@ -13,12 +13,12 @@ export class Access<N extends Need = Need> {
     this.requester = requester;
   }
 
-  /** `isAsked` false: the caller did not name it, and a denial is nobody's news. */
+  /** Pass `isAsked` false if the caller did not name the resource. A denial is then not logged. */
   may(need: N, name: string, isAsked = true): boolean {
     return this.authorizer.may(this.requester, need, name, isAsked);
   }
 
-  /** Of the cluster as a whole. */
+  /** Checks an operation on the cluster resource. */
   mayOnCluster(need: Extract<N, `${string} CLUSTER`>, isAsked = true): boolean {
     return this.authorizer.may(this.requester, need, CLUSTER_NAME, isAsked);
   }
@@ -27,7 +27,10 @@ export class Access<N extends Need = Need> {
     return this.authorizer.mayWithAny(this.requester, need);
   }
 
-  /** Those that the caller may use, and the others, each in their order. What has no name (an id that nothing has) is the handler's to refuse. */
+  /**
+   * Splits items into authorized and unauthorized, keeping their order. Items without a name (unknown ids) are left for
+   * the handler to reject.
+   */
   split<T>(
     need: N,
     items: readonly T[],
@@ -42,7 +45,7 @@ export class Access<N extends Need = Need> {
     return { allowed: items.filter((item) => !isRefused.has(item)), refused };
   }
 
-  /** The authorized operations, as bits. */
+  /** The authorized operations as a bit field. */
   operationsOn(resource: Resource, name: string): number {
     return this.authorizer.operationsOn(this.requester, resource, name);
   }

@@ -1,6 +1,6 @@
 import { AclOperation, AclPermission, PatternType, ResourceType } from '../../protocol/acl-codes.ts';
 
-/** What the three APIs of access rules have in common. */
+/** Validation shared by the three ACL APIs. */
 const KNOWN = {
   resourceType: new Set<number>(Object.values(ResourceType)),
   patternType: new Set<number>(Object.values(PatternType)),
@@ -8,7 +8,7 @@ const KNOWN = {
   permissionType: new Set<number>(Object.values(AclPermission)),
 } as const;
 
-/** A code that nobody knows breaks the protocol: such a request ends its connection, as in Kafka. */
+/** An unknown enum value violates the protocol. As in Kafka, the request closes the connection. */
 export function unknownCodeIn(rules: readonly Readonly<Record<keyof typeof KNOWN, number>>[]): string | null {
   const isUnknown = rules.some((rule) =>
     (Object.keys(KNOWN) as (keyof typeof KNOWN)[]).some((field) => !KNOWN[field].has(rule[field])),
@@ -16,5 +16,5 @@ export function unknownCodeIn(rules: readonly Readonly<Record<keyof typeof KNOWN
   return isUnknown ? 'the ACL request contains unknown enum values' : null;
 }
 
-/** Without an authorizer nothing is denied, and no rules are kept. */
+/** Without an authorizer, nothing is denied and no ACLs are stored. */
 export const NO_AUTHORIZER = 'No Authorizer is configured.';

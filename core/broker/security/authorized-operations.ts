@@ -1,5 +1,6 @@
 /**
- * What a client may do, as bits by Kafka's operation codes. There is no authorizer: everybody may do everything that there is for the kind of resource.
+ * The authorized operations when there is no authorizer: every operation of the resource type, as a bit field of
+ * Kafka's operation codes.
  */
 const READ = 3;
 const WRITE = 4;

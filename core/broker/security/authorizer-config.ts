@@ -3,7 +3,7 @@ import type { BrokerConfig } from '../config/broker-config.ts';
 import { Authorizer, type Denial } from './authorizer.ts';
 import { shownName } from './sasl-server.ts';
 
-/** The authorizer that the settings of the start ask for; null without authorizer.class.name. */
+/** Creates the configured authorizer. Returns null if authorizer.class.name is not set. */
 export function authorizerOf(
   config: BrokerConfig,
   rules: AccessRules,
@@ -22,7 +22,7 @@ export function authorizerOf(
   });
 }
 
-/** Denials that are told until the rules change. Who asks for one thing after the other is not to fill the log. */
+/** The most denials logged until the ACLs change, so that one client cannot flood the log. */
 const TOLD_MAX = 100;
 
 function told(rules: AccessRules, onProblem: (message: string) => void): (denial: Denial) => void {
@@ -31,7 +31,7 @@ function told(rules: AccessRules, onProblem: (message: string) => void): (denial
   let count = 0;
   return ({ host, need, isByRule, ...asked }) => {
     const [principal, name] = [plain(asked.principal), plain(asked.name)];
-    // Without this right nodes do not find each other, and nothing else would say why.
+    // Without this permission nodes cannot form a cluster, and no other message would explain why.
     if (need === 'CLUSTER_ACTION CLUSTER') {
       if (nodes.has(principal) || nodes.size >= TOLD_MAX) return;
       nodes.add(principal);
@@ -49,7 +49,10 @@ function told(rules: AccessRules, onProblem: (message: string) => void): (denial
   };
 }
 
-/** Clients choose names: what a terminal could take for more than text stands in quotes, and is cut. */
+/**
+ * Names come from clients, so they are truncated, and quoted if they contain characters that a terminal could
+ * interpret.
+ */
 function plain(text: string): string {
   return /^[\w.:@=,*/-]{1,250}$/.test(text) ? text : shownName(text);
 }

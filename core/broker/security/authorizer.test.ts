@@ -190,7 +190,7 @@ test('a denial says why, and many do not fill the log', () => {
     'User:alice from 10.0.0.1 is denied READ TOPIC b: an ACL denies it',
   ]);
   made.may(alice, 'READ GROUP', 'x\n\u001b[2J');
-  expect(told.at(-1)).toContain('READ GROUP "x\\n\\u001b[2J": no rule');
+  expect(told.at(-1)).toContain('READ GROUP "x\\n\\u001b[2J": no ACL');
   for (let i = 0; i < 200; i++) made.may(alice, 'READ TOPIC', `t${i}`);
   expect(told).toHaveLength(100);
   expect(told.at(-1)).toContain('further denials are not logged until the ACLs change');

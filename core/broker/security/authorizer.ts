@@ -14,11 +14,13 @@ import type { KafkaPrincipal } from '../../rpc/principal.ts';
 import type { Caller } from '../caller.ts';
 
 /**
- * Who may do what, as Apache Kafka's StandardAuthorizer decides it by the rules in the metadata log (KIP-801): a rule that denies holds before every one that
- * allows; where rules are about a resource, nobody else may use it; where none is, allow.everyone.if.no.acl.found says. `super.users` may do everything, and so may
- * this node when it asks itself.
+ * Authorizes operations by the ACLs in the metadata log, like Kafka's StandardAuthorizer (KIP-801).
  *
- * Invariant: a decision is kept until the rules change, and at most `DECISIONS_MAX` are.
+ * DENY takes precedence over ALLOW. A resource that has ACLs is closed to principals that they do not allow. For a
+ * resource without ACLs, allow.everyone.if.no.acl.found decides. `super.users` and this node's in-process requests are
+ * always allowed.
+ *
+ * Invariant: decisions are cached until the ACLs change, up to `DECISIONS_MAX`.
  */
 export type Requester = Pick<Caller, 'principal' | 'remote'>;
 export type Resource = Exclude<ResourceTypeName, 'ANY'>;
@@ -30,9 +32,9 @@ export interface AuthorizerParts {
   readonly superUsers: ReadonlySet<string>;
   /** allow.everyone.if.no.acl.found */
   readonly isOpenWithoutRules: boolean;
-  /** Until the rules are known, super users alone may do anything. */
+  /** Until the ACLs are loaded, only super users are authorized. */
   readonly isLoaded: () => boolean;
-  /** For people: told once for each decision that is kept, and as long as the rules are not known each time. */
+  /** For logging. Called once per cached decision, and on every denial while the ACLs are loading. */
   readonly onDenied: (denial: Denial) => void;
 }
 
@@ -41,18 +43,20 @@ export interface Denial {
   readonly host: string;
   readonly need: Need;
   readonly name: string;
-  /** A rule says so; otherwise none allows it. */
+  /** True if a DENY ACL matched, false if no ACL allowed the operation. */
   readonly isByRule: boolean;
 }
 
-/** This node when it asks its own controller. Known by its identity: no login gives it. */
+/**
+ * The principal of this node's requests to its own controller. It is compared by identity, so no client can obtain it.
+ */
 export const THIS_NODE: KafkaPrincipal = { type: 'User', name: 'ANONYMOUS', isByToken: false };
 
 const DECISIONS_MAX = 10_000;
-/** Longer names are decided each time: what is kept has a bound in bytes as well. */
+/** Decisions for longer names are not cached, which bounds the cache's size in bytes. */
 const KEPT_NAME_MAX = 256;
 
-/** Operations that allow another one with them. What denies them denies no more than itself. */
+/** Operations whose ALLOW implies another operation. A DENY implies nothing. */
 const IMPLIED_BY: ReadonlyMap<number, ReadonlySet<number>> = new Map<number, ReadonlySet<number>>([
   [
     AclOperation.DESCRIBE,
@@ -61,7 +65,7 @@ const IMPLIED_BY: ReadonlyMap<number, ReadonlySet<number>> = new Map<number, Rea
   [AclOperation.DESCRIBE_CONFIGS, new Set([AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS])],
 ]);
 
-/** Who asks, and what was decided for him. */
+/** A principal and host, with their cached decisions. */
 interface Subject {
   readonly principal: string;
   readonly host: string;
@@ -69,7 +73,7 @@ interface Subject {
   readonly decisions: Map<Need, Map<string, boolean>>;
 }
 
-/** Of one connection, until the decisions are forgotten or it logs in anew. */
+/** A connection's subject. Valid until the cache is cleared or the connection re-authenticates. */
 interface CachedSubject {
   readonly principal: KafkaPrincipal;
   readonly subject: Subject;
@@ -82,7 +86,7 @@ export class Authorizer {
   private readonly subjects = new Map<string, Subject>();
   private readonly cachedSubjects = new WeakMap<Requester, CachedSubject>();
   private kept = 0;
-  /** Rises when decisions are forgotten. */
+  /** Incremented when the cache is cleared. */
   private generation = 0;
   private revision = -1;
 
@@ -90,7 +94,7 @@ export class Authorizer {
     this.parts = parts;
   }
 
-  /** `isAsked` false: the answer is only left out of a list, and nobody is told. */
+  /** Pass `isAsked` false when filtering a listing. A denial is then not logged. */
   may(requester: Requester, need: Need, name: string, isAsked = true): boolean {
     if (requester.principal === THIS_NODE) return true;
     if (this.revision !== this.parts.rules.revision || this.kept >= DECISIONS_MAX) this.forget();
@@ -138,9 +142,9 @@ export class Authorizer {
     this.revision = this.parts.rules.revision;
   }
 
-  /** With any resource of the type at all. */
+  /** Whether the operation is allowed on at least one resource of the type. */
   mayWithAny(requester: Requester, need: Need): boolean {
-    // A name that no rule has: super users, wildcards, and what holds without rules.
+    // A name that no ACL mentions covers super users, wildcards and the default for resources without ACLs.
     if (this.may(requester, need, 'hardcode', false)) return true;
     if (!this.parts.isLoaded()) return false;
     const { principal, host } = this.subjectOf(requester);
@@ -164,7 +168,7 @@ export class Authorizer {
     });
   }
 
-  /** As bits by operation code. */
+  /** The authorized operations as a bit field. */
   operationsOn(requester: Requester, resource: Resource, name: string): number {
     return OPERATIONS_OF[resource].reduce(
       (bits, operation) =>
@@ -209,7 +213,7 @@ export function textOf({ type, name }: KafkaPrincipal): string {
   return `${type}:${name}`;
 }
 
-/** As Java writes an address, which is what Kafka's tools put into rules: of IPv6 all eight groups. */
+/** Formats an address as Java does, because Kafka's tools put that form into ACLs. IPv6 has all eight groups. */
 export function javaHost(host: string): string {
   if (!host.includes(':')) return host;
   const [address = '', zone] = host.split('%');

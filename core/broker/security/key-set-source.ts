@@ -4,9 +4,10 @@ import { fetchText, type HttpPorts, isFileUrl } from '../../security/http.ts';
 import { type KeySet, parseKeySet } from './jwt.ts';
 
 /**
- * The keys that sign tokens, from where sasl.oauthbearer.jwks.endpoint.url says: a file or an address.
+ * Loads the keys that sign tokens from sasl.oauthbearer.jwks.endpoint.url, which is a file or an HTTP URL.
  *
- * Invariant: however many logins come, one question is under way, and none sooner than the backoff after the last. Keys that were there stay when a question fails.
+ * Invariant: at most one request is in flight, and none is sent during the backoff, however many clients authenticate.
+ * Cached keys are kept if a request fails.
  */
 export interface KeySetSourceOptions {
   readonly url: string;
@@ -34,7 +35,7 @@ export class KeySetSource {
     this.options = options;
   }
 
-  /** `isEnough`: whether the right one is among them; else they may be old. */
+  /** `isEnough` tells whether the cached keys include the required one. If not, they may be stale. */
   async current(isEnough: (keys: KeySet) => boolean): Promise<KeySet> {
     const ageMs = this.ports.clock.monotonic() - this.askedAtMs;
     const { refreshMs, backoffMs, backoffMsMax = backoffMs } = this.options;

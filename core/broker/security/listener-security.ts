@@ -31,9 +31,10 @@ import { tokenServer } from './token-server.ts';
 import { TokenValidators } from './token-validator.ts';
 
 /**
- * Who comes in through one listener: over which network, and by which name.
+ * The security of one listener: its transport and the principals of its connections.
  *
- * Invariant: a plain listener costs a request nothing. Settings are looked at for each connection and each login, so what was altered holds from the next one on.
+ * Invariant: a PLAINTEXT listener adds no cost per request. Settings are read for each connection and authentication,
+ * so dynamic changes apply to the next one.
  */
 export interface ListenerSecurityParts {
   readonly ports: Ports;
@@ -45,11 +46,11 @@ export interface ListenerSecurityParts {
 
 export type Handle = (frame: Buffer, connection: ServerConnection) => Reply | Promise<Reply>;
 
-/** How a connection is served, and by which name to begin with. */
+/** A connection's request handler and initial principal. */
 export interface AcceptedConnection {
   readonly principal: KafkaPrincipal;
   readonly handle: Handle;
-  /** Of a listener with SASL: how large a frame may be before the login, and who watches over its end. */
+  /** Set on SASL listeners: the frame size limit before authentication, and the authentication timeout. */
   readonly login?: { readonly frameBytesMax: number; readonly watch: LoginWatch };
 }
 
@@ -88,7 +89,7 @@ export class ListenerSecurity {
     return listenerLookup(this.config, this.listener, mechanism);
   }
 
-  /** Throws NetworkError where there is no TLS. */
+  /** Throws NetworkError if TLS is not available. */
   network(): Network {
     const { ports, onLog } = this.parts;
     if (!hasTls(this.protocol)) return ports.network;
@@ -102,7 +103,7 @@ export class ListenerSecurity {
     });
   }
 
-  /** Null: no rule makes a name of its certificate. */
+  /** Returns null if no mapping rule matches the client certificate. */
   accept(connection: Connection, serve: Handle): AcceptedConnection | null {
     if (hasSasl(this.protocol)) {
       const session = new SaslSession(this.parts.ports.clock, this.rules(), serve);
@@ -144,7 +145,7 @@ export class ListenerSecurity {
   }
 }
 
-/** The same object as long as the settings say the same, so that stores are not read anew when something else was altered. */
+/** Returns the same object while the TLS settings are unchanged, so that unrelated changes do not reload the stores. */
 export function tlsSourceOf(lookup: () => SettingsLookup): TlsSource {
   let last: { readonly text: string; readonly settings: TlsSettings } | null = null;
   return {

@@ -2,16 +2,16 @@ import type { Clock, Timer } from '../../ports/clock.ts';
 import type { ServerConnection } from '../../rpc/server-connection.ts';
 
 /**
- * Connections at a listener with SASL that have not logged in: each has a bounded time, and there is a bounded number of them, so that who never ends a login holds up nobody.
- * The time begins when the broker answers.
+ * Limits the number of unauthenticated connections on a SASL listener and how long they stay open, so that they cannot
+ * block other clients. The timeout starts once the broker is serving requests.
  */
 const LOGIN_MS_MAX = 30_000;
-/** One more ends the oldest. */
+/** Beyond this number, the oldest connection is closed. */
 const LOGINS_MAX = 1000;
 
 export class LoginWatch {
   private readonly clock: Clock;
-  /** The oldest first. */
+  /** Oldest first. */
   private readonly waiting = new Map<ServerConnection, Timer>();
 
   constructor(clock: Clock) {
@@ -26,7 +26,7 @@ export class LoginWatch {
     connection.whenClosed(() => this.end(connection));
   }
 
-  /** It has logged in, or is gone. */
+  /** Called when the connection authenticates or closes. */
   end(connection: ServerConnection): void {
     this.waiting.get(connection)?.cancel();
     this.waiting.delete(connection);

@@ -8,8 +8,8 @@ import type { Settings } from '../config/settings.ts';
 import { tlsSourceOf } from './listener-security.ts';
 
 /**
- * A node as the client of others: with the settings of the listener that it connects to, as Kafka has it. Its name and password stand in the same JAAS
- * configuration as the users of that listener.
+ * The security settings for a node's connections to other nodes. As in Kafka, they are those of the target listener.
+ * The node's credentials are in the same JAAS entry as that listener's users.
  */
 export interface NodeSecurity {
   readonly ports: LinkPorts;
@@ -20,7 +20,7 @@ export function nodeSecurity(ports: LinkPorts, settings: Settings, to: 'brokers'
   const config = settings.atStart;
   const listener = listenerTo(config, to);
   const protocol = protocolOf(config, listener) ?? 'PLAINTEXT';
-  // A node alone reaches nobody.
+  // A standalone broker makes no outgoing connections.
   if (protocol === 'PLAINTEXT' || votersOf(config).length === 0) return { ports, login: undefined };
   const source = tlsSourceOf(() => listenerLookup(settings.current(), listener));
   const network = hasTls(protocol) ? secured(ports.network, source) : ports.network;

@@ -2,7 +2,10 @@ import { isSameSecret } from '../../security/hmac.ts';
 import type { JaasConfig } from '../../security/jaas.ts';
 import { type SaslServer, type SaslStep, shownName } from './sasl-server.ts';
 
-/** PLAIN (RFC 4616): `[authorization id] NUL name NUL password`. The users stand in the JAAS configuration, each as `user_NAME="password"`. */
+/**
+ * The PLAIN server (RFC 4616). The message is `[authorization id] NUL name NUL password`. Users are JAAS options of the
+ * form `user_NAME="password"`.
+ */
 const REFUSED = 'Authentication failed: Invalid username or password';
 const OTHER_ID = 'Authentication failed: Client requested an authorization id that is different from username';
 const FORM = 'Invalid SASL/PLAIN response: expected 3 tokens';

@@ -1,4 +1,4 @@
-/** The server's side of one login by one mechanism, message by message. What carries the messages, and when a login counts, is `sasl-session.ts`. */
+/** The server side of one SASL exchange. `sasl-session.ts` carries the messages and applies the result. */
 export interface SaslServer {
   answer(message: Buffer): SaslStep | Promise<SaslStep>;
 }
@@ -10,18 +10,21 @@ export type SaslStep =
       readonly bytes: Buffer;
       readonly name: string;
       readonly isByToken?: boolean;
-      /** When what was shown ends, by the wall clock; left out: never. */
+      /** When the credential expires, in wall-clock time. Omitted if it never does. */
       readonly validUntilMs?: number;
     }
   | {
       readonly kind: 'refused';
-      /** For the client; left out: Kafka's general words, which do not say whether there is such a user. */
+      /**
+       * The message for the client. If omitted, Kafka's generic message is used, which does not reveal whether the user
+       * exists.
+       */
       readonly told?: string;
-      /** For the log of the broker. */
+      /** The message for the broker's log. */
       readonly cause: string;
     };
 
-/** A name from outside, for a log: no line ends, not long. */
+/** Escapes and truncates an untrusted name for logging. */
 export function shownName(name: string): string {
   const SHOWN_MAX = 80;
   return JSON.stringify(name.length > SHOWN_MAX ? `${name.slice(0, SHOWN_MAX)}…` : name);

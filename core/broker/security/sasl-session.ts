@@ -12,18 +12,19 @@ import type { Reply, ServerConnection } from '../../rpc/server-connection.ts';
 import type { SaslServer, SaslStep } from './sasl-server.ts';
 
 /**
- * One connection on a listener with SASL, from its first request on: ApiVersions, SaslHandshake, then the mechanism's messages, in SaslAuthenticate or
- * (after a handshake of version 0) bare.
+ * The SASL state machine of one connection: ApiVersions, SaslHandshake, then the mechanism's messages. These are
+ * wrapped in SaslAuthenticate, or sent raw after a v0 handshake.
  *
  * Invariants:
- * - Nothing but these is looked at before the login succeeded, and frames are small until then.
- * - A login that fails is answered after connection.failed.authentication.delay.ms, and ends the connection.
- * - When the session's time is over (connections.max.reauth.ms, or a token's own end) only a new login is taken, by the same mechanism and for the same user (KIP-368).
+ * - No other request is processed before authentication succeeds, and frames are limited in size until then.
+ * - A failure is reported after connection.failed.authentication.delay.ms, and closes the connection.
+ * - After the session expires (connections.max.reauth.ms, or the token's expiry), only re-authentication with the same
+ *   mechanism and user is accepted (KIP-368).
  */
 export interface SaslRules {
   readonly mechanisms: () => readonly string[];
   readonly serverOf: (mechanism: string) => SaslServer;
-  /** 0: a login is for ever. */
+  /** 0 means that sessions do not expire. */
   readonly sessionMsMax: (mechanism: string) => number;
   readonly failureDelayMs: () => number;
   readonly onFailed: () => void;
@@ -56,7 +57,7 @@ const SIZE_BYTES = 4;
 export class SaslSession {
   private readonly clock: Clock;
   private readonly rules: SaslRules;
-  /** What everybody's requests take, once they are known. */
+  /** Handles requests after authentication. */
   private readonly serve: Handle;
   private exchange: Exchange | null = null;
   private session: Session | null = null;
@@ -138,7 +139,7 @@ export class SaslSession {
         refusal.told ??
         `Authentication failed during ${again} due to invalid credentials with SASL mechanism ${mechanism}`;
       const answer = { ...answerOf(Buffer.alloc(0)), errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage };
-      // Who speaks without frames of SaslAuthenticate cannot be told.
+      // A raw exchange has no way to return an error.
       return this.refused(exchange.isBare ? [] : encode(answer), `${mechanism}: ${refusal.cause}`);
     }
     const done = step as Extract<SaslStep, { kind: 'done' }>;
@@ -158,7 +159,7 @@ export class SaslSession {
     return { kind: 'refused', told, cause: told };
   }
 
-  /** 0: for ever. */
+  /** Returns 0 for no expiry. */
   private lifetimeMs(mechanism: string, validUntilMs: number | undefined): number {
     const bound = this.rules.sessionMsMax(mechanism);
     if (validUntilMs === undefined) return Math.max(0, bound);

@@ -13,22 +13,22 @@ import {
 import { type SaslServer, type SaslStep, shownName } from './sasl-server.ts';
 
 /**
- * SCRAM (RFC 5802): the client proves that it knows the password, this side that it knows what was kept of it.
+ * The SCRAM server (RFC 5802). The client proves that it knows the password, and the server that it has the credential.
  *
- * Invariant: who there is cannot be found out: an unknown user is asked for a proof like any other, with a salt that stays the same, and fails there.
+ * Invariant: users cannot be enumerated. An unknown user gets a challenge with a stable salt, and fails at the proof.
  */
 export interface ScramUsers {
   credentialOf(name: string, mechanism: ScramMechanism): ScramCredential | null;
-  /** Who logs in by a delegation token names its id, and proves that they have it. */
+  /** Looks up a delegation token. The client sends the token id as its user name. */
   tokenOf(tokenId: string, mechanism: ScramMechanism): TokenCredential | null;
   readonly random: Random;
-  /** Drawn once by a node: salts of users that there are not are made of it. */
+  /** A random per-node secret from which the salts of unknown users are derived. */
   readonly secret: Buffer;
 }
 
 export interface TokenCredential {
   readonly credential: ScramCredential;
-  /** In whose name they are here. */
+  /** The principal that the token authenticates as. */
   readonly owner: string;
   readonly validUntilMs: number;
 }
@@ -81,7 +81,7 @@ export function scramServer(mechanism: ScramMechanism, users: ScramUsers): SaslS
       const fields = scramFields(text);
       const proofAt = text.lastIndexOf(',p=');
       const isBound = Buffer.from(fields.get('c') ?? '', 'base64').toString() === header;
-      // librdkafka puts its own part in front once more, and Kafka takes that.
+      // librdkafka prepends its own nonce a second time, and Kafka accepts that.
       if (proofAt < 0 || !(fields.get('r') ?? '').endsWith(nonce) || !isBound) return malformed;
       if (credential === null) {
         return { kind: 'refused', cause: `${shownName(name)} has no credential for ${mechanism.mechanism}` };

@@ -7,7 +7,10 @@ import type { BrokerConfig } from '../config/broker-config.ts';
 import type { ScramUsers, TokenCredential } from './scram-server.ts';
 import { principalParts, tokenSettingsOf } from './token-requests.ts';
 
-/** Delegation tokens as SCRAM has users: the name is the token's id, the password its proof in base64. Made when a token is first shown, as each takes thousands of rounds. */
+/**
+ * Derives SCRAM credentials from delegation tokens. The user name is the token id, and the password is its HMAC in
+ * base64. A credential is derived on first use, because that takes thousands of iterations.
+ */
 const SALT_BYTES = 16;
 
 export function tokenCredentials(
@@ -16,7 +19,7 @@ export function tokenCredentials(
   image: ClusterImage,
 ): ScramUsers['tokenOf'] {
   const { secretKey } = tokenSettingsOf(config);
-  /** A renewed token is another object. */
+  /** A renewed token is a new object, and so misses this cache. */
   const made = new WeakMap<DelegationToken, Map<ScramMechanism, TokenCredential>>();
   return (tokenId, mechanism) => {
     const token = image.delegationTokens.of(tokenId);

@@ -3,7 +3,7 @@ import { ErrorCode } from '../../protocol/errors.ts';
 import { ANONYMOUS, type KafkaPrincipal } from '../../rpc/principal.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 
-/** What the four APIs of delegation tokens have in common. */
+/** Helpers shared by the four delegation token APIs. */
 export function tokenSettingsOf(config: BrokerConfig): TokenSettings {
   const secretKey = config.text('delegation.token.secret.key');
   return {
@@ -13,14 +13,14 @@ export function tokenSettingsOf(config: BrokerConfig): TokenSettings {
   };
 }
 
-/** Tokens are for who logged in, and not by a token. 0 when it did. */
+/** Token requests require a caller that is authenticated, and not by a token. Returns an error code, or 0. */
 export function requesterProblem({ name, isByToken }: KafkaPrincipal): number {
   return isByToken || name === ANONYMOUS.name ? ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED : ErrorCode.NONE;
 }
 
 export const principalText = ({ type, name }: Pick<KafkaPrincipal, 'type' | 'name'>): string => `${type}:${name}`;
 
-/** Of `User:name`. */
+/** Splits `User:name`. */
 export function principalParts(text: string): { readonly principalType: string; readonly principalName: string } {
   const colon = text.indexOf(':');
   return { principalType: text.slice(0, colon), principalName: text.slice(colon + 1) };

@@ -3,9 +3,9 @@ import type { SaslServer, SaslStep } from './sasl-server.ts';
 import { shownName } from './sasl-server.ts';
 
 /**
- * OAUTHBEARER (RFC 7628): a token says who it is. `validate` looks at the token.
+ * The OAUTHBEARER server (RFC 7628). `validate` checks the token and returns its subject.
  *
- * A token that is not taken is answered with a reason in JSON; the login fails when the client has acknowledged it.
+ * An invalid token gets a JSON error challenge. Authentication fails once the client acknowledges it.
  */
 export type ValidateToken = (token: string) => Promise<{ readonly subject: string; readonly expiresMs: number }>;
 

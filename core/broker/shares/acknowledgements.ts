@@ -28,7 +28,9 @@ export interface Acknowledged extends SessionPartition {
 const RENEW_SINCE = 2;
 const DONE = outcomeOf(ErrorCode.NONE);
 
-/** Resolves when all are stored or refused. A request without any acknowledgement has an empty result. */
+/**
+ * Resolves when every acknowledgement is persisted or rejected. A request without acknowledgements has an empty result.
+ */
 export async function acknowledge(
   broker: BrokerServices,
   request: AcknowledgementRequest,

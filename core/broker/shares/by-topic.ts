@@ -1,4 +1,4 @@
-/** The share coordinator's APIs name partitions by topic; the coordinator knows them one by one. */
+/** The share coordinator's APIs group partitions by topic, whereas the coordinator handles them individually. */
 interface Named {
   readonly topicId: string;
 }
@@ -9,7 +9,7 @@ export function flattened<P extends object>(
   return topics.flatMap(({ topicId, partitions }) => partitions.map((each) => ({ ...each, topicId })));
 }
 
-/** Answers by topic, in the order in which topics came first. */
+/** Groups results by topic, in order of first appearance. */
 export function groupedByTopic<A extends Named>(answers: readonly A[]): { topicId: string; partitions: A[] }[] {
   const topics = new Map<string, A[]>();
   for (const answer of answers) {
@@ -20,7 +20,7 @@ export function groupedByTopic<A extends Named>(answers: readonly A[]): { topicI
   return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
 }
 
-/** A request that names no group, no topic, or a topic without partitions is answered with nothing at all, as Kafka does. */
+/** As in Kafka, a request with no group, no topics, or a topic without partitions gets an empty response. */
 export function isVoid(request: {
   readonly groupId: string;
   readonly topics: readonly { readonly partitions: readonly unknown[] }[];

@@ -5,7 +5,10 @@ import { RpcError } from '../../rpc/rpc-error.ts';
 import { missingReplicaError } from '../dispatch/current-leader.ts';
 import type { BrokerServices } from '../services.ts';
 
-/** Where partitions end for consumers, for the lag of share groups (KIP-1226): those led here by their high watermark, the others by ListOffsets at their leaders. */
+/**
+ * Looks up end offsets for share group lag (KIP-1226). Local partitions use their high watermark. Others are queried
+ * with ListOffsets.
+ */
 const LATEST = -1;
 const CONSUMER = -1;
 const CHANNEL = 'shares';

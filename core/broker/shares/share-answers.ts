@@ -2,7 +2,7 @@ import { ErrorCode } from '../../protocol/errors.ts';
 import type { SessionPartition } from '../../shares/share-sessions.ts';
 import type { BrokerServices } from '../services.ts';
 
-/** What ShareFetch and ShareAcknowledge have in common: checks of the request, and the leader in an answer. */
+/** Request validation and leader hints shared by ShareFetch and ShareAcknowledge. */
 const MEMBER_ID_LENGTH_MAX = 36;
 
 /** The protocol specifies -1 for an unknown leader. Apache Kafka sends 0, which some clients take for broker 0. */

@@ -18,7 +18,7 @@ import { SliceBatches } from './slice-batches.ts';
  */
 export interface ShareItem extends SessionPartition {
   readonly partition: number;
-  /** null: it cannot be read; `outcome` has the error. */
+  /** Null if the partition cannot be read. `outcome` then has the error. */
   readonly log: Partition | null;
   readonly held: HeldSharePartition | null;
   readonly outcome: Outcome;
@@ -121,7 +121,8 @@ export async function readShares(
     if (waitMs <= 0 || isEnough(request, readable, looks)) {
       const reads = acquireAll(request, looks);
       if (waitMs <= 0 || hasNews(reads)) return [...errors, ...reads];
-      // The batches had no records left (aborted or compacted): reads on if there are more, otherwise waits again.
+      // The batches had no deliverable records (aborted or compacted). Continue if there are more, otherwise wait
+      // again.
       if (looks.some(({ item, fetchOffset }) => item.held!.fetchOffset !== fetchOffset)) continue;
     }
     const released = await broker.purgatory.park({
@@ -142,7 +143,7 @@ interface Look {
   readonly read: PartitionRead;
 }
 
-/** Reads each partition. Those without records, or still loading, are left out. */
+/** Reads each partition, omitting those that are empty or still loading. */
 function look(broker: BrokerServices, request: ShareReadRequest, items: readonly ShareItem[]): readonly Look[] {
   const isolationLevel = broker.groupConfig(request.groupId).shareIsolationLevel;
   const looks: Look[] = [];

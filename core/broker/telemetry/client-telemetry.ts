@@ -8,11 +8,12 @@ import { ErrorCode } from '../../protocol/errors.ts';
 import { ZERO_UUID } from '../../protocol/writer.ts';
 
 /**
- * Client metrics (KIP-714), without a plug-in that would receive them. As in Kafka without one, ApiVersions does not list the two APIs, so clients do not use them. Requests are
- * handled all the same: a client gets its subscriptions and has to keep their interval, and pushed metrics are dropped.
+ * Client metrics (KIP-714). mqlab has no metrics plugin, so, as in Kafka, ApiVersions does not list the two APIs.
+ * Requests are still handled: a client gets its subscriptions and must keep their interval, and pushed metrics are
+ * discarded.
  *
- * Invariant: the subscription id of a client changes exactly when its subscriptions do. At most `INSTANCES_MAX` clients are kept; the least recently used is removed first, and
- * any after three intervals without a request.
+ * Invariant: a client's subscription id changes exactly when its subscriptions do. At most `INSTANCES_MAX` clients are
+ * tracked. The least recently used is evicted first, and any client expires after three idle intervals.
  */
 export const INSTANCES_MAX = 16_384;
 const EXPIRY_MS_MIN = 60_000;
@@ -170,7 +171,7 @@ export class ClientTelemetry {
   }
 }
 
-/** With the linear-time engine, as both expressions and attributes come from clients. */
+/** Uses RE2, because both the patterns and the attributes come from clients. */
 function matchesClient({ patterns }: Subscription, attributes: ClientAttributes): boolean {
   return patterns.every(({ attribute, expression }) => {
     const value = attributes.get(attribute);

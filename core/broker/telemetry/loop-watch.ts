@@ -3,10 +3,10 @@ import type { LoopUse } from '../../ports/real/loop-use.ts';
 import type { BrokerMetrics } from './metrics.ts';
 
 /**
- * Detects when the event loop is the bottleneck of this broker: it uses one core, however many there are.
+ * Detects when the event loop is the broker's bottleneck. It can use only one core.
  *
- * Invariant: `metrics.eventLoopBusy` is that of the last complete window. Reaching the limit is logged once, and again only after a window below it and at least
- * `LINE_MS_MIN` later.
+ * Invariant: `metrics.eventLoopBusy` covers the last complete window. Saturation is logged once, and again only after a
+ * window below the limit and at least `LINE_MS_MIN` later.
  */
 const WINDOW_MS = 10_000;
 const BUSY = 0.95;

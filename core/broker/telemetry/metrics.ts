@@ -7,19 +7,19 @@ export interface TopicMetrics {
   bytesFetched: number;
 }
 
-/** What the broker counts, beside the network's own bytes (`NetworkMetrics`). Counters only rise; `eventLoopBusy` is no counter. */
+/** The broker's counters, in addition to `NetworkMetrics`. All fields but `eventLoopBusy` only increase. */
 export interface BrokerMetrics {
   connectionsAccepted: number;
   connectionsClosed: number;
   /** By API name. */
   readonly requests: Map<string, number>;
-  /** By name; of clients alone. */
+  /** By topic name. Only client traffic is counted. */
   readonly topics: Map<string, TopicMetrics>;
-  /** Which client used which API; null: not recorded. */
+  /** Records which client used which API. Null if disabled. */
   tally: RequestTally | null;
   /** Invalid frames: malformed, of unknown keys or versions, too large. */
   requestsRefused: number;
-  /** Logins and TLS handshakes. */
+  /** Failed SASL authentications and TLS handshakes. */
   loginsFailed: number;
   recordsProduced: number;
   bytesProduced: number;

@@ -1,4 +1,4 @@
-/** Metrics in Prometheus' text format. A metric is written whole: its help, its type, and all of its values. */
+/** Formats metrics in the Prometheus text format, each with its help, type and values. */
 export type MetricLabels = Readonly<Record<string, string | number>>;
 
 export interface Metric {

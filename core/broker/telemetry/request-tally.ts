@@ -10,7 +10,7 @@ import type { Caller } from '../caller.ts';
 export interface TallyEntry {
   readonly apiKey: number;
   readonly apiVersion: number;
-  /** As the connection's ApiVersions request (v3+) named it, `name version`; null when it was not named. */
+  /** `name version` from the connection's ApiVersions request (v3+), or null. */
   readonly software: string | null;
   readonly clientId: string | null;
 }

@@ -29,7 +29,7 @@ interface Item {
 
 const MARKERS_MAX = 500;
 const WAITING_MAX = 100_000;
-/** WriteTxnMarkers wait for their commit, so they have a connection of their own. */
+/** WriteTxnMarkers requests wait for their commit, so they use a separate connection. */
 const CHANNEL = 'markers';
 
 export class ClusterMarkers implements MarkerWriter {

@@ -10,10 +10,11 @@ import type { TopicPartition } from '../../transactions/transaction.ts';
 import { appendAndCommit } from './append-marker.ts';
 
 /**
- * Writes transaction markers, which are control batches, to partitions that this broker leads. A committed marker in `__consumer_offsets` also makes the offsets of the
- * transaction visible, or drops them.
+ * Writes transaction markers to partitions that this broker leads. A committed marker in `__consumer_offsets` also
+ * publishes or discards the transaction's offsets.
  *
- * Writing a marker twice is harmless: the second one finds no open transaction, or is refused if the producer's next one is open (transaction.version 2).
+ * Writing a marker twice is harmless. The second finds no open transaction, or is rejected if the producer's next
+ * transaction is open (transaction.version 2).
  */
 export class LocalMarkers implements MarkerWriter {
   private readonly image: ClusterImage;

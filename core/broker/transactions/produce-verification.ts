@@ -12,16 +12,19 @@ import { type TransactionVerifier, type WriteAbilities, writeErrorOf } from './t
 import { isInTransaction, permissionError, type Write, type WritePermission } from './write-permission.ts';
 
 /**
- * Verifies the transactional batches of a Produce request before they are appended. Mostly that takes no waiting: the transaction is open in each partition's log already, or this
- * broker is its coordinator and has the partition in it. Otherwise the coordinator is asked first; the batches are copied meanwhile, and appended only if the transaction has not ended
- * since. With transaction.partition.verification.enable=false producers before v12 are not verified, as in brokers before KIP-890.
+ * Verifies the transactional batches of a Produce request before they are appended.
+ *
+ * Verification is usually synchronous: the transaction is already open in the log, or this broker is its coordinator.
+ * Otherwise the batches are copied while the coordinator is queried, and are appended only if the transaction has not
+ * ended since. With transaction.partition.verification.enable=false, requests before v12 are not verified, as before
+ * KIP-890.
  */
 const ABORTABLE_SINCE = 11;
 const IMPLICIT_SINCE = 12;
 
 type ProduceRequest = RequestOf<typeof Produce>;
 
-/** NONE, or why a transactional batch for that partition is refused. */
+/** Returns NONE, or the error for a transactional batch to that partition. */
 export type WriteCheck = (topic: string, partition: number) => number;
 
 const NOT_IN_TRANSACTION: WriteCheck = () => ErrorCode.INVALID_TXN_STATE;
@@ -37,17 +40,17 @@ interface Broker {
 
 interface Writes {
   readonly producer: ProducerIdAndEpoch;
-  /** To partitions that this broker leads. */
+  /** Only the writes to partitions that this broker leads. */
   readonly writes: readonly Write[];
 }
 
 export interface VerifiedWrites {
   readonly checkWrite: WriteCheck;
-  /** With copies of its batches where the coordinator was asked: the frame's bytes are gone by then. */
+  /** Holds copies of the batches if the coordinator was queried, because the frame's memory has been reused by then. */
   readonly request: ProduceRequest;
 }
 
-/** `append` must append before its first await: a permission holds for the present turn only. */
+/** `append` must append before its first await, because a permission is valid only in the current tick. */
 export function withVerifiedWrites<A>(
   broker: Broker,
   request: ProduceRequest,
@@ -98,14 +101,14 @@ function checkOf(
     if (problem !== ErrorCode.NONE) return problem;
     if (isInTransaction(partition, producer)) return ErrorCode.NONE;
     const permission = permissions.get(partition);
-    // Another broker led it when the request came.
+    // Another broker was the leader when the request arrived.
     return permission === undefined
       ? ErrorCode.NOT_LEADER_OR_FOLLOWER
       : writeErrorOf(permissionError(permission, partition, producer), abilities);
   };
 }
 
-/** The transactional writes to partitions that this broker leads; null: the request has none. */
+/** The transactional writes to partitions that this broker leads, or null if there are none. */
 function writesOf(broker: Broker, request: ProduceRequest, call: RequestCall): Writes | 'many producers' | null {
   let producer: ProducerIdAndEpoch | null = null;
   const writes: Write[] = [];

@@ -7,9 +7,11 @@ const RETRY_BACKOFF_MS = 50;
 const PREFETCH_LEFT = 0.1;
 
 /**
- * Assigns producer ids from blocks that the controller allocates to this broker. After a restart the rest of a block is lost, so that no id is assigned twice.
+ * Assigns producer ids from blocks that the controller allocates to this broker. A restart discards the rest of a
+ * block, so that no id is assigned twice.
  *
- * Invariant: at most one request for a block is pending. Callers wait for it when the ids are used up, for a bounded number of attempts, and then get null.
+ * Invariant: at most one block request is pending. When the ids run out, callers wait for a bounded number of attempts
+ * and then get null.
  */
 export class ProducerIds {
   private readonly nextBlock: () => Promise<ProducerIdBlock>;
@@ -20,13 +22,13 @@ export class ProducerIds {
   private prefetchAt = 0;
   private filling: Promise<boolean> | null = null;
 
-  /** `nextBlock` rejects when the controller refuses, or does not respond in time. */
+  /** `nextBlock` rejects if the controller returns an error or times out. */
   constructor(nextBlock: () => Promise<ProducerIdBlock>, clock: Clock) {
     this.nextBlock = nextBlock;
     this.clock = clock;
   }
 
-  /** A new producer id; null when the controller has no block at the moment, for which clients get COORDINATOR_LOAD_IN_PROGRESS. */
+  /** Returns a new producer id, or null if no block is available. Clients then get COORDINATOR_LOAD_IN_PROGRESS. */
   async take(): Promise<number | null> {
     while (this.next === this.end && !this.useNextBlock()) {
       if (!(await this.fill())) return null;

@@ -10,12 +10,15 @@ import { BrokerBatches, type BrokerCalls } from '../broker-calls.ts';
 import { beginVerification, type Write, type WritePermission, type Writer } from './write-permission.ts';
 
 /**
- * Asks a transaction's coordinator whether partitions may be written to (KIP-890; AddPartitionsToTxnManager in Kafka). Producers of older versions have added each partition to their
- * transaction before, which is verified; for newer ones (Produce v12, TxnOffsetCommit v5) the broker adds it with their first write. Where another broker is the coordinator it is
- * asked by AddPartitionsToTxn v4+, in batches.
+ * Checks with the transaction coordinator whether partitions may be written to (KIP-890), like Kafka's
+ * AddPartitionsToTxnManager.
  *
- * Invariant: a verification is pending before each request to the coordinator, retries included. The end of the producer's previous transaction, for which the retries wait,
- * invalidates those that began before it.
+ * Older producers add each partition themselves, and the broker verifies that. For newer ones (Produce v12,
+ * TxnOffsetCommit v5), the broker adds the partition on the first write. A remote coordinator is queried with batched
+ * AddPartitionsToTxn v4+ requests.
+ *
+ * Invariant: a new verification begins before each request to the coordinator, including retries. Retries wait for the
+ * producer's previous transaction to end, and that end invalidates earlier verifications.
  */
 export interface TransactionVerifierParts {
   readonly nodeId: number;
@@ -63,7 +66,7 @@ export class TransactionVerifier {
     return this.parts.image.topics.get(TRANSACTION_STATE_TOPIC)?.partitions[index]?.leader ?? -1;
   }
 
-  /** null: another broker has to be asked, or the partition has to be added first. */
+  /** Returns null if another broker must be queried, or the partition must be added first. */
   verifyNow(writer: Writer, write: Write): WritePermission | null {
     const { transactions, nodeId, clock } = this.parts;
     const { transactionalId, producer, addsImplicitly } = writer;
@@ -160,9 +163,9 @@ export function versionOfAdd(apiVersion: number): number {
 }
 
 export interface WriteAbilities {
-  /** The broker adds partitions for it, and it retries CONCURRENT_TRANSACTIONS. */
+  /** The broker adds partitions for this client, and the client retries CONCURRENT_TRANSACTIONS. */
   readonly addsImplicitly: boolean;
-  /** Knows TRANSACTION_ABORTABLE. */
+  /** The client supports TRANSACTION_ABORTABLE. */
   readonly knowsAbortable: boolean;
 }
 

@@ -4,8 +4,8 @@ import type { Partition } from '../../replica/partition.ts';
 import type { ProducerIdAndEpoch } from '../../transactions/transitions.ts';
 
 /**
- * The coordinator's permission for a transactional write to one partition (KIP-890), with the verification that was pending while the coordinator was asked. It can be out of date
- * by the time of the write: whoever appends asks `permissionError` first, in the same turn.
+ * The coordinator's permission for a transactional write to one partition (KIP-890). It can be stale by the time of the
+ * write, so call `permissionError` in the same tick as the append.
  */
 export interface Writer {
   readonly transactionalId: string;
@@ -27,11 +27,11 @@ interface PendingVerification {
 
 export interface WritePermission {
   readonly errorCode: number;
-  /** null: the write was refused without asking the coordinator. */
+  /** Null if the write was rejected without querying the coordinator. */
   readonly pending: PendingVerification | null;
 }
 
-/** To be called before the coordinator is asked. `nowMs`: wall clock. */
+/** Call this before querying the coordinator. `nowMs` is wall-clock time. */
 export function beginVerification(
   { partition, baseSequence }: Write,
   writer: Writer,
@@ -42,12 +42,12 @@ export function beginVerification(
   return { verification, leaderEpoch: partition.leaderEpoch };
 }
 
-/** The producer's transaction is open in the partition's log: its next write needs no verification. */
+/** Whether the producer has an open transaction in the log, in which case its next write needs no verification. */
 export function isInTransaction({ log }: Partition, { producerId, producerEpoch }: ProducerIdAndEpoch): boolean {
   return log.producers.isInTransaction(producerId, producerEpoch);
 }
 
-/** NONE: the write may be appended now. */
+/** Returns NONE if the write may be appended now. */
 export function permissionError(
   { errorCode, pending }: WritePermission,
   partition: Partition,

@@ -1,6 +1,9 @@
 import { array, bool, int16, int32, int64, message, string, uint16, uuid } from '../../protocol/schema.ts';
 
-/** A broker says that it exists, where it listens and what it supports. v3 adds its log directories (KIP-858), v4 the cordoned ones. */
+/**
+ * Registers a broker with its endpoints and supported features. v3 adds its log directories (KIP-858), and v4 the
+ * cordoned ones.
+ */
 export const RegisterBrokerRecord = message(
   'RegisterBrokerRecord',
   { versions: '0-4', flexible: '0+' },

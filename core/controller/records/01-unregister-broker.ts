@@ -1,6 +1,6 @@
 import { int32, int64, message } from '../../protocol/schema.ts';
 
-/** The broker is no part of the cluster any more, until it registers again. */
+/** Removes a broker's registration. */
 export const UnregisterBrokerRecord = message(
   'UnregisterBrokerRecord',
   { versions: '0', flexible: '0+' },

@@ -1,6 +1,6 @@
 import { message, string, uuid } from '../../protocol/schema.ts';
 
-/** A topic and its id. Its partitions follow as records of their own. */
+/** Creates a topic. Its partitions follow as separate records. */
 export const TopicRecord = message(
   'TopicRecord',
   { versions: '0', flexible: '0+' },

@@ -1,6 +1,6 @@
 import { int8, message, string } from '../../protocol/schema.ts';
 
-/** One setting of a resource; null takes it back. */
+/** Sets one config of a resource. A null value deletes it. */
 export const ConfigRecord = message(
   'ConfigRecord',
   { versions: '0', flexible: '0+' },

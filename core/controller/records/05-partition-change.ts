@@ -1,6 +1,6 @@
 import { array, int8, int32, message, uuid } from '../../protocol/schema.ts';
 
-/** What changed in a partition; what is left out stays. A leader of −2 means: no change. */
+/** Changes a partition. Omitted fields are unchanged, as is a leader of −2. */
 export const PartitionChangeRecord = message(
   'PartitionChangeRecord',
   { versions: '0-2', flexible: '0+' },

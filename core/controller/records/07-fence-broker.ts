@@ -1,6 +1,6 @@
 import { int32, int64, message } from '../../protocol/schema.ts';
 
-/** The broker is fenced: it leads nothing. Written by controllers before metadata.version 3.3-IV2; since then it is a change of the registration. */
+/** Fences a broker. Replaced by BrokerRegistrationChangeRecord in metadata.version 3.3-IV2. */
 export const FenceBrokerRecord = message(
   'FenceBrokerRecord',
   { versions: '0', flexible: '0+' },

@@ -1,6 +1,6 @@
 import { message, uuid } from '../../protocol/schema.ts';
 
-/** A topic and all its partitions are gone. */
+/** Deletes a topic and its partitions. */
 export const RemoveTopicRecord = message(
   'RemoveTopicRecord',
   { versions: '0', flexible: '0+' },

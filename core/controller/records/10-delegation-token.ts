@@ -1,6 +1,8 @@
 import { array, int64, message, string } from '../../protocol/schema.ts';
 
-/** A delegation token (KIP-48), new or renewed. Principals stand as `User:name`. What proves it is made of its id and the cluster's secret key, and is not kept. */
+/**
+ * Creates or renews a delegation token (KIP-48). Principals have the form `User:name`. The token's HMAC is not stored.
+ */
 export const DelegationTokenRecord = message(
   'DelegationTokenRecord',
   { versions: '0', flexible: '0+' },

@@ -1,6 +1,6 @@
 import { bytes, int8, int32, message, string } from '../../protocol/schema.ts';
 
-/** A user's SCRAM credential for one mechanism: what the server needs of it, never the password (RFC 5802). */
+/** A user's SCRAM credential for one mechanism (RFC 5802). It never includes the password. */
 export const UserScramCredentialRecord = message(
   'UserScramCredentialRecord',
   { versions: '0', flexible: '0+' },

@@ -1,6 +1,6 @@
 import { array, bool, float64, message, string } from '../../protocol/schema.ts';
 
-/** One quota of an entity, set or taken back. A null name is the default of its type. */
+/** Sets or removes one quota of an entity. A null name is the default entity of its type. */
 export const ClientQuotaRecord = message(
   'ClientQuotaRecord',
   { versions: '0', flexible: '0+' },

@@ -1,6 +1,6 @@
 import { int32, int64, message } from '../../protocol/schema.ts';
 
-/** A broker was given the producer ids below `nextProducerId` that nobody had before. */
+/** Allocates to a broker the block of producer ids that ends before `nextProducerId`. */
 export const ProducerIdsRecord = message(
   'ProducerIdsRecord',
   { versions: '0', flexible: '0+' },

@@ -1,6 +1,9 @@
 import { array, int8, int32, int64, message, uuid } from '../../protocol/schema.ts';
 
-/** What changed in a broker's registration; what is left out stays. v2 adds the log dirs that it can use (KIP-858); v3 those that get no new partitions (KIP-1066). */
+/**
+ * Changes a broker's registration. Omitted fields are unchanged. v2 adds its online log directories (KIP-858), and v3
+ * the cordoned ones (KIP-1066).
+ */
 export const BrokerRegistrationChangeRecord = message(
   'BrokerRegistrationChangeRecord',
   { versions: '0-3', flexible: '0+' },

@@ -1,6 +1,6 @@
 import { int8, message, string, uuid } from '../../protocol/schema.ts';
 
-/** An access rule: who may, or may not, do what with which resources (KIP-801). */
+/** Creates an ACL (KIP-801). */
 export const AccessControlEntryRecord = message(
   'AccessControlEntryRecord',
   { versions: '0', flexible: '0+' },

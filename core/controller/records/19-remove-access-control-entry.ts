@@ -1,6 +1,6 @@
 import { message, uuid } from '../../protocol/schema.ts';
 
-/** Takes an access rule back. */
+/** Deletes an ACL. */
 export const RemoveAccessControlEntryRecord = message(
   'RemoveAccessControlEntryRecord',
   { versions: '0', flexible: '0+' },

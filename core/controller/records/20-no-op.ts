@@ -1,4 +1,4 @@
 import { message } from '../../protocol/schema.ts';
 
-/** Nothing; an active controller writes it to move the end of the log. */
+/** Has no effect. An idle controller writes it to advance the log end offset. */
 export const NoOpRecord = message('NoOpRecord', { versions: '0', flexible: '0+' }, {});

@@ -1,6 +1,6 @@
 import { int8, message, string } from '../../protocol/schema.ts';
 
-/** Takes a user's credential for one mechanism back. */
+/** Deletes a user's credential for one mechanism. */
 export const RemoveUserScramCredentialRecord = message(
   'RemoveUserScramCredentialRecord',
   { versions: '0', flexible: '0+' },

@@ -1,6 +1,6 @@
 import { message, string } from '../../protocol/schema.ts';
 
-/** Takes a delegation token back. */
+/** Deletes a delegation token. */
 export const RemoveDelegationTokenRecord = message(
   'RemoveDelegationTokenRecord',
   { versions: '0', flexible: '0+' },

@@ -1,6 +1,6 @@
 import { array, bool, int16, int32, message, string, uint16, uuid } from '../../protocol/schema.ts';
 
-/** A controller says where it listens and what it supports (KIP-919). */
+/** Registers a controller with its endpoints and supported features (KIP-919). */
 export const RegisterControllerRecord = message(
   'RegisterControllerRecord',
   { versions: '0', flexible: '0+' },

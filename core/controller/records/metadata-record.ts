@@ -25,15 +25,16 @@ import { RegisterControllerRecord } from './27-register-controller.ts';
 import { ClearElrRecord } from './28-clear-elr.ts';
 
 /**
- * The value of a record of `__cluster_metadata`:
+ * The value of a record in `__cluster_metadata`:
  *
  *     frame version uvarint = 1 │ record type uvarint │ record version uvarint │ message
  *
- * Types that are not in this table decode to null: a log that a newer controller wrote can still be listed, and who replays it decides.
+ * Unknown types decode to null, so a log from a newer controller can still be dumped. The caller decides how to treat
+ * them.
  */
 const FRAME_VERSION = 1;
 
-/** `version` is the one that is written; it belongs to the metadata.version that this controller finalizes. */
+/** `version` is the version that is written. It corresponds to the finalized metadata.version. */
 const TYPES = {
   registerBroker: { type: 0, version: 3, message: RegisterBrokerRecord },
   unregisterBroker: { type: 1, version: 0, message: UnregisterBrokerRecord },
@@ -61,12 +62,12 @@ const TYPES = {
 
 type Kind = keyof typeof TYPES;
 
-/** What a decision makes: fields with defaults may be left out. */
+/** A record to be written. Fields with defaults may be omitted. */
 export type NewMetadataRecord = {
   [K in Kind]: { readonly kind: K } & Readonly<MessageInput<(typeof TYPES)[K]['message']>>;
 }[Kind];
 
-/** What replay takes. */
+/** A decoded record. */
 export type MetadataRecord = {
   [K in Kind]: { readonly kind: K } & Readonly<MessageOf<(typeof TYPES)[K]['message']>>;
 }[Kind];
@@ -85,7 +86,7 @@ export function encodeMetadataRecord(record: NewMetadataRecord): Buffer {
   return writer.toBuffer();
 }
 
-/** Throws WireError on bytes that are no metadata record. */
+/** Throws WireError if the bytes are not a metadata record. */
 export function decodeMetadataRecord(value: Buffer): MetadataRecord | null {
   const reader = new Reader(value);
   reader.unsignedVarint();

@@ -1,20 +1,22 @@
 import type { TopicPartitions } from '../topic-partitions.ts';
 
-/** What a server-side assignor is told, and what it answers: for each member the partitions that it should have. Pure. */
+/**
+ * The input and output of a server-side assignor, which computes each member's target partitions. Assignors are pure.
+ */
 export interface AssignorMember {
   readonly memberId: string;
   readonly instanceId: string | null;
-  /** Topics that it subscribes to and that exist. */
+  /** The existing topics that the member subscribes to. */
   readonly topicIds: ReadonlySet<string>;
-  /** Its target so far: what a sticky assignor lets it keep. */
+  /** The member's current target, which a sticky assignor preserves. */
   readonly assigned: TopicPartitions;
 }
 
 export interface AssignmentSpec {
   readonly members: readonly AssignorMember[];
-  /** By topic id, of every topic that a member subscribes to. */
+  /** The partition count of every subscribed topic, by topic id. */
   readonly partitionCounts: ReadonlyMap<string, number>;
-  /** The partitions that may be assigned; undefined: all. */
+  /** The partitions that may be assigned. Undefined means all. */
   readonly assignable?: TopicPartitions;
 }
 
@@ -22,7 +24,7 @@ export type Assignment = ReadonlyMap<string, TopicPartitions>;
 
 export type Assignor = (spec: AssignmentSpec) => Assignment;
 
-/** Assignments under way: like `Assignment`, but they grow. */
+/** A mutable `Assignment`. */
 export class AssignmentBuilder {
   private readonly assignment = new Map<string, Map<string, Set<number>>>();
 

@@ -1,8 +1,9 @@
 import { AssignmentBuilder, type Assignor } from './assignor.ts';
 
 /**
- * `range`: each topic's partitions in order, cut into one run for each of its subscribers, so that equally numbered partitions of topics with equal partition
- * counts meet at one member. Members stand in the order of their instance ids, then of their ids; the first ones get one more where it does not divide.
+ * The `range` assignor splits each topic's partitions into one contiguous range per subscriber, which keeps
+ * co-partitioned topics together. Members are ordered by instance id, then by member id. The first members get the
+ * remainder.
  */
 export const range: Assignor = (spec) => {
   const assignment = new AssignmentBuilder(spec);

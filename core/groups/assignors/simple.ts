@@ -2,15 +2,15 @@ import { partitionsOf } from '../topic-partitions.ts';
 import { AssignmentBuilder, type Assignor, type AssignorMember } from './assignor.ts';
 
 /**
- * `simple`, of share groups: every partition to as many members as it takes to keep all of them busy, and at least to one. Members have the same
- * number of partitions within one, and keep what they have as far as that allows.
+ * The `simple` assignor of share groups. Each partition gets at least one member, and enough members that none is idle.
+ * Partition counts per member differ by at most one, and assignments are sticky.
  *
- *     sharing  = members ÷ partitions, rounded up: members of each partition
- *     quota    = sharing × partitions ÷ members, rounded so that it sums up: partitions of each member
+ *     sharing = ceil(members ÷ partitions)             members per partition
+ *     quota   = sharing × partitions ÷ members         partitions per member, rounded to keep the sum
  *
- * Where all members subscribe to the same topics this is done once over all partitions, otherwise topic by topic among its subscribers.
+ * If all members have the same subscription, this runs once over all partitions. Otherwise it runs per topic.
  *
- * Invariant: no member has a partition twice, and none that is not in `partitions` of the spec.
+ * Invariant: no member gets a partition twice, or one that is not assignable.
  */
 export const simple: Assignor = (spec) => {
   const assignment = new AssignmentBuilder(spec);
@@ -49,7 +49,7 @@ function spread(
   const exact = (sharing * partitions.length) / members.length;
   const quotas = members.map((_, i) => Math.ceil(exact * (i + 1)) - Math.ceil(exact * i));
   const holders = new Map<string, Set<AssignorMember>>(partitions.map((each) => [keyOf(each), new Set()]));
-  // 1. What a member has it keeps, up to its quota and to the sharing of the partition.
+  // 1. Members keep their partitions, up to their quota and the partition's sharing.
   members.forEach((member, i) => {
     const kept: Partition[] = [];
     for (const each of partitionsOf(member.assigned)) {
@@ -60,13 +60,13 @@ function spread(
     }
     shares.set(member, kept);
   });
-  // 2. Partitions with too few members go round among the members with too few partitions.
+  // 2. Partitions with too few members are assigned round-robin to members with too few partitions.
   const unfilled = members.filter((member, i) => shares.get(member)!.length < quotas[i]!);
   const quotaOf = new Map(members.map((member, i) => [member, quotas[i]!]));
   let next = 0;
   for (const each of partitions) {
     const others = holders.get(keyOf(each))!;
-    // One that all of them have already stays with fewer members than it might have.
+    // A partition that all of them already have stays below its sharing.
     for (let refused = 0; others.size < sharing && refused < unfilled.length; ) {
       next %= unfilled.length;
       const member = unfilled[next]!;

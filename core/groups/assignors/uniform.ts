@@ -2,11 +2,12 @@ import { hasPartition, partitionsOf } from '../topic-partitions.ts';
 import { AssignmentBuilder, type AssignmentSpec, type Assignor, type AssignorMember } from './assignor.ts';
 
 /**
- * `uniform`, the default: the same number of partitions for every member, within one, while members keep what they have (sticky).
+ * The `uniform` assignor, which is the default. It is sticky, and partition counts per member differ by at most one.
  *
- * Where all members subscribe to the same topics that is exact, and no more partitions move than balance asks for. Where subscriptions differ, free
- * partitions go to the subscriber with the fewest, those with the fewest possible owners first, and then single partitions move from a
- * member to one that has at least two fewer until there is no such pair: each move lowers the sum of squares, so this ends.
+ * With identical subscriptions the balance is exact and moves the fewest partitions. Otherwise unassigned partitions go
+ * to the least loaded subscriber, starting with those that have the fewest candidates. Single partitions then move to a
+ * member that has at least two fewer, until no such move remains. Each move lowers the sum of squares, so this
+ * terminates.
  */
 export const uniform: Assignor = (spec) => {
   const [first, ...others] = spec.members;
@@ -22,7 +23,7 @@ function sameTopics(a: AssignorMember, b: AssignorMember): boolean {
   return true;
 }
 
-/** What the member has and may keep: of topics it subscribes to, partitions that exist, and that no member before it keeps. */
+/** The partitions that the member may keep: subscribed, still existing, and not kept by an earlier member. */
 function kept(member: AssignorMember, spec: AssignmentSpec, taken: Map<string, Set<number>>): Partition[] {
   const found: Partition[] = [];
   for (const [topicId, partition] of partitionsOf(member.assigned)) {
@@ -58,7 +59,7 @@ function homogeneous(spec: AssignmentSpec, { topicIds }: AssignorMember) {
   const quota = Math.floor(total / spec.members.length);
   let larger = total % spec.members.length;
   const taken = new Map<string, Set<number>>();
-  // Who has more than the quota comes first to the places for one more.
+  // Members above the quota have priority for the remainder.
   const holding = spec.members.map((member) => ({ member, has: kept(member, spec, new Map()).length }));
   holding.sort((a, b) => b.has - a.has);
   const missing: { memberId: string; count: number }[] = [];

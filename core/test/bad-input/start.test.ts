@@ -121,7 +121,7 @@ describe('start', () => {
         expect((await produce(wire, topic, batchOf(['after']))).baseOffset).toBe(batchCount);
       }
     }
-    expect(broker.stderr()).toMatch(/index.*rebuilt/);
+    expect(broker.stderr()).toMatch(/index.*rebuilding the indexes/);
   });
 
   test('a torn tail is cut at the last whole batch, a flipped bit in front of its batch; the other logs are whole', async () => {

@@ -456,6 +456,9 @@ describe('transactions', () => {
     expect((await list({ transactionalIdPattern: 'describe-.*' })).isIn).toBe(true);
     expect((await list({ transactionalIdPattern: 'describe' })).isIn).toBe(false);
     expect((await list({ transactionalIdPattern: '(' })).errorCode).toBe(128);
+    // The syntax is RE2, as in Kafka: it has inline flags and no lookahead.
+    expect((await list({ transactionalIdPattern: '(?i)DESCRIBE-.*' })).isIn).toBe(true);
+    expect((await list({ transactionalIdPattern: '(?=d).*' })).errorCode).toBe(128);
     await ended(id, identity, false);
   });
 });
