@@ -1,6 +1,6 @@
 /**
- * The codes of access rules (KIP-11, KIP-290), by Kafka's names. Code 0 is "unknown" and stands for whatever a newer client may mean; ANY and MATCH are for
- * filters alone.
+ * The enum codes of ACLs (KIP-11, KIP-290), with Kafka's names. Code 0 is UNKNOWN. ANY and MATCH are valid only in
+ * filters.
  */
 export const ResourceType = {
   ANY: 1,
@@ -37,13 +37,13 @@ export const AclPermission = { ANY: 1, DENY: 2, ALLOW: 3 } as const;
 export type ResourceTypeName = keyof typeof ResourceType;
 export type AclOperationName = keyof typeof AclOperation;
 
-/** The one name of the resource CLUSTER. */
+/** The only valid name of the CLUSTER resource. */
 export const CLUSTER_NAME = 'kafka-cluster';
-/** Of resources, principals (`User:*`) and hosts: every one. */
+/** Matches every resource, principal (`User:*`) or host. */
 export const WILDCARD = '*';
 export const EVERYBODY = 'User:*';
 
-/** What may be done with a resource, as bits by operation code: the answer to who asks for authorized operations. */
+/** The operations that apply to each resource type. Used for the authorized operations in responses. */
 export const OPERATIONS_OF: Readonly<Record<ResourceName, readonly AclOperationName[]>> = {
   TOPIC: ['READ', 'WRITE', 'CREATE', 'DELETE', 'ALTER', 'DESCRIBE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],
   GROUP: ['READ', 'DELETE', 'DESCRIBE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],
@@ -53,10 +53,10 @@ export const OPERATIONS_OF: Readonly<Record<ResourceName, readonly AclOperationN
   USER: ['CREATE_TOKENS', 'DESCRIBE_TOKENS'],
 };
 
-/** A resource of one type, by name. */
+/** The name of a concrete resource type. */
 export type ResourceName = Exclude<ResourceTypeName, 'ANY'>;
 
-/** Kafka's name of a code. */
+/** Kafka's name for a code. */
 export function nameOfCode(table: Readonly<Record<string, number>>, code: number): string {
   return Object.keys(table).find((name) => table[name] === code) ?? 'UNKNOWN';
 }

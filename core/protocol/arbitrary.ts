@@ -2,10 +2,9 @@ import fc from 'fast-check';
 import { type AnyField, type Fields, includes, isField, type Message, type PrimitiveName } from './schema.ts';
 
 /**
- * For tests only: arbitrary messages made from their schema.
+ * Generates arbitrary messages from their schema, for tests.
  *
- * Invariant: what is made for a version holds, in each field that the version does not have, the field's default; so that decoding what
- * was encoded must give exactly the same value.
+ * Invariant: fields that a version lacks hold their defaults, so encoding and then decoding must give an equal value.
  */
 const INTEGERS = { int8: 0x7f, int16: 0x7fff, int32: 0x7fff_ffff, int64: Number.MAX_SAFE_INTEGER } as const;
 
@@ -81,8 +80,8 @@ export function messageArbitrary<S extends Fields>(
 }
 
 /**
- * One fixed value of a message: numbers count up, strings are the fields' names, every array has two elements, every nullable is there.
- * The frames in `messages/golden-frames.txt` hold it, as Apache Kafka encodes it.
+ * A fixed sample of a message. Numbers count up, strings are the field names, arrays have two elements, and nothing is
+ * null. `messages/golden-frames.txt` holds Apache Kafka's encoding of it.
  */
 export function sampleOf<S extends Fields>(message: Message<S>, version: number): Parameters<Message<S>['encode']>[1] {
   let count = 0;

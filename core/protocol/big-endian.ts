@@ -1,9 +1,8 @@
 /**
- * Big-endian integers in a buffer, as Buffer's own methods read and write them.
+ * Big-endian integer access that V8 can inline. Buffer's own methods have checks that are several calls deep, and a
+ * request needs about sixty of them.
  *
- * Why not those: their checks are several calls deep, so the engine inlines few of them, and a request has some sixty.
- *
- * Invariant: a position outside the buffer, or a value that does not fit, is left to Buffer's method: the errors are the same.
+ * Invariant: an out-of-range position or value is delegated to Buffer's method, so the errors are the same.
  */
 const TWO_TO_32 = 0x1_0000_0000;
 
@@ -21,7 +20,7 @@ export function readInt32(buffer: Buffer, at: number): number {
 export function readInt64(buffer: Buffer, at: number): number {
   const high = readInt32(buffer, at);
   const low = readInt32(buffer, at + 4);
-  // What fits 32 bits stays an integer for the engine; a product would be an object on its heap.
+  // Keep 32-bit values as small integers. V8 would allocate the product as a heap number.
   return high === low >> 31 ? low : high * TWO_TO_32 + (low >>> 0);
 }
 

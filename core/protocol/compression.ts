@@ -4,17 +4,17 @@ import { compressSnappy, decompressSnappy } from './snappy-block.ts';
 import { WireError } from './wire-error.ts';
 
 /**
- * The five codecs of a record batch, in the framings that other Kafka clients read and write:
- * gzip as one member, snappy in xerial's framing, lz4 as one LZ4 frame, zstd as one frame.
+ * The five compression codecs, in the framings that Kafka clients use: one gzip member, xerial snappy, one LZ4 frame,
+ * and one zstd frame.
  *
- * Invariant: `decompress` never returns more than `bytesMax`, and takes little more memory than that before it refuses (lz4: one block of
- * 4 MiB more). Damaged input is a WireError. The same input and level always give the same bytes.
+ * Invariant: `decompress` never returns more than `bytesMax`, and allocates little more before it fails (one extra 4
+ * MiB block for lz4). Corrupt input throws WireError. The same input and level always give the same output.
  */
 export type CompressionType = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
 const CHUNK_BYTES = 64 * 1024;
 
-/** `level` counts for gzip (−1, 1 to 9; −1 is the default) and zstd (up to 22; 3 is the default); the others have one level. */
+/** `level` applies to gzip (1 to 9, default −1) and zstd (up to 22, default 3). The other codecs have one level. */
 export function compress(type: CompressionType, bytes: Uint8Array, level?: number): Buffer {
   switch (type) {
     case 'none':
@@ -33,7 +33,7 @@ export function compress(type: CompressionType, bytes: Uint8Array, level?: numbe
   }
 }
 
-/** Throws WireError when `bytes` are damaged or hold more than `bytesMax`. For `none` the same memory comes back. */
+/** Throws WireError if `bytes` are corrupt or expand beyond `bytesMax`. For `none`, returns the same memory. */
 export function decompress(type: CompressionType, bytes: Uint8Array, bytesMax: number): Buffer {
   switch (type) {
     case 'none':
@@ -52,7 +52,7 @@ export function decompress(type: CompressionType, bytes: Uint8Array, bytesMax: n
   }
 }
 
-/** zlib takes no limit of 0; a byte more does no harm. */
+/** zlib rejects a limit of 0, and one extra byte is harmless. */
 function atLeastOne(bytesMax: number): number {
   return Math.max(1, bytesMax);
 }

@@ -51,14 +51,14 @@ export function encodeControlKey(type: ControlType): Buffer {
   return key;
 }
 
-/** The type's number; one that this version does not know is returned as it is. Throws WireError. */
+/** Returns the type code, even if it is unknown. Throws WireError. */
 export function decodeControlType(key: Buffer | null): number {
   if (key === null || key.length < 4) throw new WireError('control record has no key');
   if (key.readInt16BE(0) < 0) throw new WireError(`invalid control record version ${key.readInt16BE(0)}`);
   return key.readInt16BE(2);
 }
 
-/** One batch that ends a producer's transaction in a partition. */
+/** Builds the marker batch that ends a producer's transaction in a partition. */
 export function buildEndTxnBatch(
   marker: EndTxnMarker,
   timestamp: number,
@@ -97,7 +97,7 @@ export function endTxnMarkerOf(batch: RecordBatch): EndTxnMarker | undefined {
 
 const voter = { voterId: int32(), voterDirectoryId: uuid('1+') };
 
-/** Who leads from here on, first record of each epoch. v1 adds directory ids (KIP-853). */
+/** The first record of each epoch, which names its leader. v1 adds directory ids (KIP-853). */
 export const LeaderChange = message(
   'LeaderChangeMessage',
   { versions: '0-1', flexible: '0+' },
@@ -136,7 +136,10 @@ export const Voters = message(
 export type LeaderChange = MessageOf<typeof LeaderChange>;
 export type LeaderChangeInput = MessageInput<typeof LeaderChange>;
 
-/** Decodes the value of one of KRaft's control records, whose version is its first field; newer versions are read as the newest known. */
+/**
+ * Decodes the value of a KRaft control record. Its first field is the version. Newer versions are read as the latest
+ * known one.
+ */
 export function decodeControlValue<
   M extends { readonly versionMax: number; decode(version: number, buffer: Buffer): unknown },
 >(type: M, value: Buffer | null): ReturnType<M['decode']> {

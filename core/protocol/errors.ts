@@ -1,8 +1,11 @@
 /**
- * Kafka's error codes: name, code, whether a client may try again, and a sentence for people.
+ * Kafka's error codes, each with its name, whether it is retriable, and a message.
  *
- * Invariant: codes and names are Kafka's (4.3), and no two rows share either. The texts are ours.
- * `retriable` means that the same request may succeed later, after the client has refreshed its metadata where the text says so.
+ * Invariant: codes and names are unique and match Kafka 4.3. The messages are mqlab's own. `retriable` means that the
+ * same request may succeed later, possibly after a metadata refresh.
+ *
+ * Some labs record client errors in their histories. Changing the message of an error that they can meet changes the
+ * history hashes of replay tokens.
  */
 export interface KafkaError {
   readonly name: ErrorName;
@@ -338,7 +341,7 @@ export const ERRORS: readonly KafkaError[] = (Object.keys(ErrorCode) as ErrorNam
 
 const BY_CODE: ReadonlyMap<number, KafkaError> = new Map(ERRORS.map((error) => [error.code, error]));
 
-/** The error of a code; a code that this table does not know counts as UNKNOWN_SERVER_ERROR. */
+/** Looks up an error by code. An unknown code maps to UNKNOWN_SERVER_ERROR. */
 export function errorOf(code: number): KafkaError {
   return BY_CODE.get(code) ?? BY_CODE.get(ErrorCode.UNKNOWN_SERVER_ERROR)!;
 }

@@ -4,15 +4,14 @@ import { WireError } from './wire-error.ts';
 import type { Writer } from './writer.ts';
 
 /**
- * What stands in front of each request and response, behind the frame's i32 length.
+ * Request and response headers, which follow the frame's i32 size (KIP-482, KIP-511).
  *
  *     request   apiKey i16 | apiVersion i16 | correlationId i32 | clientId i16 string, −1 null | v2: tagged fields
  *     response  correlationId i32 | v1: tagged fields
  *
- * The client's id keeps its plain i16 length in header v2, so that an older broker can read the header of any ApiVersions request.
- * An API in a flexible version has request header v2 and response header v1, otherwise 1 and 0. ApiVersions is the exception:
- * its response header is always v0, since the client may not know yet what the broker speaks.
- * The whole size of a frame and the order of the answers are the business of rpc. Source: KIP-482, KIP-511.
+ * Flexible API versions use request header v2 and response header v1. Others use v1 and v0. ApiVersions always uses
+ * response header v0, because the client may not know yet what the broker supports. The client id keeps its i16 length
+ * in v2, so that an older broker can parse any ApiVersions request.
  */
 const API_VERSIONS_KEY = 18;
 
@@ -34,14 +33,14 @@ export function responseHeaderVersion(api: Api, apiVersion: number): ResponseHea
   return api.key !== API_VERSIONS_KEY && api.response.isFlexible(apiVersion) ? 1 : 0;
 }
 
-/** Key, version and correlation id: the part that every request has, and enough to refuse it. */
+/** Reads the API key, version and correlation id, which every header version has. */
 export function readRequestHeaderStart(reader: Reader): Omit<RequestHeader, 'clientId'> {
   return { apiKey: reader.int16(), apiVersion: reader.int16(), correlationId: reader.int32() };
 }
 
 /**
- * Reads a header whose version depends on the key and version in it: `versionOf` says which, or undefined for an API that is not spoken;
- * then the rest of the frame is left unread and the client's id is null. Throws WireError.
+ * Reads a request header. `versionOf` returns the header version for an API key and version, or undefined if they are
+ * unsupported. In that case the rest is left unread and the client id is null. Throws WireError.
  */
 export function readRequestHeader(
   reader: Reader,

@@ -2,18 +2,19 @@ import { nativeCodec } from './native-codec.ts';
 import { WireError } from './wire-error.ts';
 
 /**
- * One LZ4 frame, as Kafka uses it since message format v1 (KIP-57).
+ * One LZ4 frame, as Kafka has used it since message format v1 (KIP-57).
  *
  *     u32 LE   magic 0x184D2204
- *     u8 FLG   7–6 version = 1, 5 independent blocks, 4 block checksums, 3 content size, 2 content checksum, 0 dictionary
+ *     u8 FLG   7–6 version = 1, 5 independent blocks, 4 block checksums, 3 content size, 2 content checksum,
+ *              0 dictionary
  *     u8 BD    6–4 largest block: 4 = 64 KiB, 5 = 256 KiB, 6 = 1 MiB, 7 = 4 MiB
  *     [u64 content size] [u32 dictionary] u8 header checksum
  *     blocks:  u32 LE length (top bit: not compressed), data, [u32 checksum]
- *     u32      0: the end, [u32 content checksum]
+ *     u32      0: end mark, [u32 content checksum]
  *
- * The library decodes what it is given into as much memory as that takes, and accepts a frame without an end. So the frame is walked first:
- * all blocks must lie inside it, the end must be there, and what the blocks can hold at most (255 bytes for each byte, and no more than the
- * largest block) must stay within the limit, but for the last block's slack.
+ * The library allocates without limit and accepts a frame with no end mark, so the frame is validated first. All blocks
+ * must be inside it, and the end mark must be present. The blocks' maximum expansion (255 times, up to the block size)
+ * must be within the limit, except for the slack of the last block.
  */
 const MAGIC = 0x184d2204;
 const EXPANSION_MAX = 255;
@@ -23,7 +24,7 @@ export function compressLz4(bytes: Buffer): Buffer {
   return lz4().compressFrameSync(bytes);
 }
 
-/** Throws WireError, or the library's error on a damaged block. */
+/** Throws WireError, or the library's error for a corrupt block. */
 export function decompressLz4(bytes: Buffer, bytesMax: number): Buffer {
   checkFrame(bytes, bytesMax);
   const content = lz4().decompressFrameSync(bytes);

@@ -1,13 +1,13 @@
 /**
- * A name and a number as one text, `3:orders`: what Maps are asked for a topic's partition, or for a channel to a node.
+ * Builds Map keys such as `3:orders`, for a topic partition or a channel to a node.
  *
- * Why remembered: a text that was put together a moment ago is hashed and looked up in the engine's table of strings before a Map can compare it; the same
- * text as last time is found at once, and nearly every request asks for partitions that the one before it asked for.
+ * The strings are cached. V8 must flatten and hash a newly concatenated string before a Map lookup, whereas a reused
+ * one is found immediately. Most requests name the same partitions as the previous one.
  *
- * Invariant: what is remembered is bounded and changes no result.
+ * Invariant: the cache is bounded and never changes a result.
  */
 const REMEMBERED_MAX = 50_000;
-/** Numbers come from peers: a large one must not become a large array. */
+/** Numbers come from peers, so a large one must not allocate a large array. */
 const NUMBER_MAX = 10_000;
 
 const remembered = new Map<string, string[]>();

@@ -6,16 +6,20 @@ import { WireError } from './wire-error.ts';
 /**
  * Reads Kafka's primitive types from one frame.
  *
- * Invariant: the position never passes the limit; a length that a peer sent is checked against the bytes that are left before memory is taken for it.
- * Byte fields are returned as views: they live as long as the frame does, and who keeps one longer copies it.
+ * Invariant: the position never passes the limit. Every length from a peer is checked against the remaining bytes
+ * before memory is allocated.
  *
- * int64 fields are numbers checked against ±(2^53−1); the few that need all 64 bits are read by `bigInt64`.
+ * Byte fields are returned as views of the frame. Copy them to keep them longer. int64 fields are numbers checked
+ * against ±(2^53−1). The few that need all 64 bits use `bigInt64`.
  */
 export class Reader {
   readonly buffer: Buffer;
   position: number;
   readonly limit: number;
-  /** How many elements of arrays may still be read. A server sets it: an element of a few bytes becomes an object of a hundred. */
+  /**
+   * The remaining budget of array elements. Servers set it, because an element of a few bytes can decode to an object
+   * of a hundred.
+   */
   elementsLeft = Number.POSITIVE_INFINITY;
 
   constructor(buffer: Buffer, position = 0, limit = buffer.length) {
@@ -39,7 +43,7 @@ export class Reader {
     return new WireError(`expected ${bytes} bytes at position ${this.position}, got ${this.remaining}`);
   }
 
-  /** For a field that was just read and may not be null. */
+  /** Throws for a null in a non-nullable field. */
   refuseNull(): never {
     throw new WireError(`null in a non-nullable field before position ${this.position}`);
   }
@@ -95,7 +99,7 @@ export class Reader {
   /** Unsigned LEB128 of at most 32 bits. */
   unsignedVarint(): number {
     const at = this.position;
-    // Nearly all have one byte: so short a function is inlined wherever it is called.
+    // Most varints have one byte. This fast path is short enough to be inlined.
     if (at >= this.limit || this.buffer[at]! >= 0x80) return this.longUnsignedVarint();
     this.position = at + 1;
     return this.buffer[at]!;
@@ -185,12 +189,12 @@ export class Reader {
     return length === 0 ? null : this.view(length - 1);
   }
 
-  /** 16 bytes as 22 characters of base64url, the form in which Kafka prints ids and in which Maps can hold them. */
+  /** Reads 16 bytes as 22 base64url characters, which is how Kafka prints ids and can serve as a Map key. */
   uuid(): string {
     return readUuid(this.buffer, this.take(16));
   }
 
-  /** The count of an array, −1 = null; refused when `elementBytesMin` × count cannot be in what is left. */
+  /** Reads an array length, or −1 for null. Throws if `elementBytesMin` × count exceeds the remaining bytes. */
   arrayCount(elementBytesMin: number): number {
     return this.checkCount(this.int32(), elementBytesMin);
   }

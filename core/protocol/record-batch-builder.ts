@@ -3,11 +3,11 @@ import { NO_PRODUCER_ID, NO_SEQUENCE, RECORDS_OFFSET, writeBatchHeader } from '.
 import { varintBytes, varlongBytes, writeVarint, writeVarlong } from './varint.ts';
 
 /**
- * Collects records into one growing buffer, in their final form, and seals them into a batch.
+ * Encodes records into one growing buffer and seals them into a batch. The caller decides the size limit (`bytesMax`)
+ * and when to seal.
  *
- * Invariant: offsets rise; the buffer holds room for the header, then every record appended so far. A builder makes one batch:
- * what `build()` returns belongs to the caller, and the builder is not used after it. How large a batch may grow is the caller's to say
- * (`bytesMax`); when to seal it is too.
+ * Invariant: offsets increase, and the buffer holds space for the header followed by the appended records. A builder
+ * creates one batch. The caller owns the result of `build()`, and must not use the builder afterward.
  */
 export interface BatchOptions {
   readonly compression?: CompressionType;
@@ -19,13 +19,13 @@ export interface BatchOptions {
   readonly baseSequence?: number;
   readonly isTransactional?: boolean;
   readonly isControl?: boolean;
-  /** Milliseconds since the epoch: the batch gets log append time, and this as its largest timestamp. */
+  /** If set, the batch uses LogAppendTime with this max timestamp. */
   readonly logAppendTimeMs?: number;
-  /** Milliseconds since the epoch: from then on compaction may drop the batch's tombstones (KIP-534). */
+  /** The time after which compaction may drop the batch's tombstones (KIP-534). */
   readonly deleteHorizonMs?: number;
-  /** Where `tryAppend` stops, measured before compression and with the header. */
+  /** The size limit for `tryAppend`, before compression and including the header. */
   readonly bytesMax?: number;
-  /** The first size of the buffer. */
+  /** The initial buffer size. */
   readonly bytesInitial?: number;
 }
 
@@ -94,7 +94,7 @@ export class RecordBatchBuilder {
     this.write(this.lastOffsetDelta + 1, timestamp, key, value, headers);
   }
 
-  /** For compaction, which leaves gaps: `offset` lies behind all offsets appended so far. */
+  /** For compaction, which leaves gaps. `offset` must be above all earlier offsets. */
   appendWithOffset(
     offset: number,
     timestamp: number,
@@ -175,8 +175,8 @@ export class RecordBatchBuilder {
   }
 
   /**
-   * Compresses and seals. `lastOffsetDelta` may lie behind the last record: a compacted batch keeps the last offset that it had,
-   * even when no record is left. Without records and without it there is no batch to make.
+   * Compresses and seals the batch. `lastOffsetDelta` may be past the last record, because a compacted batch keeps its
+   * last offset. It is required for an empty batch.
    */
   build(lastOffsetDelta = this.lastOffsetDelta): Buffer {
     if (this.isBuilt) throw new Error('the batch is sealed');
@@ -225,9 +225,9 @@ function writeField(buffer: Buffer, position: number, value: Uint8Array | null):
   return at + value.length;
 }
 
-/** A record to be written, in its convenient form: strings are written as UTF-8. */
+/** A record to be written. Strings are encoded as UTF-8. */
 export interface RecordInput {
-  /** 0 when left out. */
+  /** Default: 0. */
   readonly timestamp?: number;
   readonly key?: Uint8Array | string | null;
   readonly value?: Uint8Array | string | null;

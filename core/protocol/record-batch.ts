@@ -4,7 +4,7 @@ import type { CompressionType } from './compression.ts';
 import { WireError } from './wire-error.ts';
 
 /**
- * A record batch of format v2 as a view over received or stored bytes: nothing is decoded until it is asked for.
+ * A format v2 record batch, as a view of received or stored bytes. Fields are decoded on access.
  *
  *     offset  field                 type   inside the CRC
  *      0      baseOffset            i64    no
@@ -12,7 +12,8 @@ import { WireError } from './wire-error.ts';
  *     12      partitionLeaderEpoch  i32    no
  *     16      magic                 i8     no   2
  *     17      crc                   u32    –    CRC-32C of 21..end
- *     21      attributes            i16    yes  0–2 codec, 3 timestamp type, 4 transactional, 5 control, 6 delete horizon
+ *     21      attributes            i16    yes  0–2 codec, 3 timestamp type, 4 transactional, 5 control,
+ *                                               6 delete horizon
  *     23      lastOffsetDelta       i32    yes
  *     27      baseTimestamp         i64    yes
  *     35      maxTimestamp          i64    yes
@@ -22,8 +23,8 @@ import { WireError } from './wire-error.ts';
  *     57      recordCount           i32    yes
  *     61      records                      yes  compressed as one block
  *
- * Since base offset and leader epoch lie outside the CRC, the leader patches them in the received bytes and writes those.
- * Source: Kafka's "Message Format" documentation; KIP-98, KIP-101.
+ * The CRC does not cover the base offset and leader epoch, so the leader sets them in the received bytes. See Kafka's
+ * "Message Format" documentation, KIP-98 and KIP-101.
  */
 const BATCH_LENGTH_OFFSET = 8;
 const PARTITION_LEADER_EPOCH_OFFSET = BATCH_LENGTH_OFFSET + 4;
@@ -39,7 +40,7 @@ const BASE_SEQUENCE_OFFSET = PRODUCER_EPOCH_OFFSET + 2;
 const RECORD_COUNT_OFFSET = BASE_SEQUENCE_OFFSET + 4;
 export const RECORDS_OFFSET = RECORD_COUNT_OFFSET + 4;
 
-/** Bytes in front of what `batchLength` counts. */
+/** The bytes that `batchLength` does not count. */
 export const LOG_OVERHEAD_BYTES = BATCH_LENGTH_OFFSET + 4;
 /** The size of a batch without records; reading this many bytes is enough for every header field. */
 export const BATCH_HEADER_BYTES = RECORDS_OFFSET;
@@ -55,14 +56,17 @@ export const CODECS: readonly CompressionType[] = ['none', 'gzip', 'snappy', 'lz
 export const NO_PRODUCER_ID = -1;
 export const NO_SEQUENCE = -1;
 
-/** The whole size in bytes of the batch that begins at `position`; only its first 12 bytes need to be there. */
+/** The total size of the batch at `position`. Only its first 12 bytes need to be present. */
 export function batchBytesAt(buffer: Buffer, position: number): number {
   return LOG_OVERHEAD_BYTES + readInt32(buffer, position + BATCH_LENGTH_OFFSET);
 }
 
-/** An i64 of hostile input may have more than 53 bits, and is rounded then: callers compare with offsets and times, and every such value is outside all bounds. */
+/**
+ * An i64 from untrusted input may exceed 53 bits and is then rounded. That is safe, because any such value fails the
+ * callers' range checks.
+ */
 export class RecordBatch {
-  /** The bytes that hold the batch; shared with whoever made the view. */
+  /** The buffer that holds the batch. It is shared, not copied. */
   readonly buffer: Buffer;
   /** Where the batch begins in `buffer`. */
   readonly position: number;
@@ -105,7 +109,7 @@ export class RecordBatch {
     return readInt16(this.buffer, this.position + ATTRIBUTES_OFFSET);
   }
 
-  /** undefined when the codec number is none of the five. */
+  /** Undefined for an unknown codec. */
   get compression(): CompressionType | undefined {
     return CODECS[this.attributes & CODEC_MASK];
   }
@@ -192,13 +196,13 @@ export class RecordBatch {
     return this.computeCrc() === this.crc;
   }
 
-  /** Corrects the largest timestamp; writes the CRC anew. */
+  /** Sets the max timestamp and recomputes the CRC. */
   setMaxTimestamp(timestampMs: number): void {
     writeInt64(this.buffer, timestampMs, this.position + MAX_TIMESTAMP_OFFSET);
     this.buffer.writeUInt32BE(this.computeCrc(), this.position + CRC_OFFSET);
   }
 
-  /** Sets the timestamp type and, for log append time, the largest timestamp; writes the CRC anew. */
+  /** Sets the timestamp type to LogAppendTime and the max timestamp, and recomputes the CRC. */
   setLogAppendTime(timestampMs: number): void {
     writeInt16(this.buffer, this.attributes | LOG_APPEND_TIME_FLAG, this.position + ATTRIBUTES_OFFSET);
     writeInt64(this.buffer, timestampMs, this.position + MAX_TIMESTAMP_OFFSET);
@@ -206,7 +210,7 @@ export class RecordBatch {
   }
 }
 
-/** What a batch's header is made from. */
+/** The fields of a batch header. */
 export interface BatchHeader {
   readonly baseOffset: number;
   readonly partitionLeaderEpoch: number;
@@ -224,9 +228,7 @@ export interface BatchHeader {
   readonly recordCount: number;
 }
 
-/**
- * Writes the header in front of records that already lie at `position + RECORDS_OFFSET` and take `recordBytes`, and seals it with the CRC.
- */
+/** Writes the header and CRC for `recordBytes` of records that are already at `position + RECORDS_OFFSET`. */
 export function writeBatchHeader(
   buffer: Buffer,
   position: number,
@@ -257,8 +259,8 @@ export function writeBatchHeader(
 }
 
 /**
- * The batches that lie back to back in `buffer` from `position`. Stops in front of a batch that is cut off (a fetch answer may end in one);
- * throws WireError on a length that no batch can have.
+ * Iterates over the consecutive batches in `buffer`. Stops before a truncated batch, with which a fetch response may
+ * end. Throws WireError for an invalid size.
  */
 export function* batchesIn(buffer: Buffer, position = 0, limit = buffer.length): Generator<RecordBatch> {
   let at = position;

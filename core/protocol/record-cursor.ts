@@ -32,7 +32,7 @@ export class RecordCursor {
   private keyPosition = 0;
   private valuePosition = 0;
   private headerPosition = 0;
-  /** −1: null; so for the value. */
+  /** −1 for a null key. The same holds for the value. */
   keyBytes = -1;
   valueBytes = -1;
   headerCount = 0;
@@ -57,8 +57,8 @@ export class RecordCursor {
   }
 
   /**
-   * A sound record without headers whose varints have one or two bytes, as nearly all are: in a few steps, and one check at the end.
-   * False for any other, and nothing has changed then.
+   * The fast path for a valid record with no headers and varints of at most two bytes, which covers most records. For
+   * any other record it returns false and changes nothing.
    */
   private readCommon(): boolean {
     const { buffer, position, limit } = this.reader;
@@ -77,7 +77,7 @@ export class RecordCursor {
     const valueAt = valueLengthAt + (value & WIDTH_MASK);
     const valueBytes = value >> WIDTH_BITS;
     const headerCountAt = valueAt + Math.max(0, valueBytes);
-    // A varint that is not short has no width: those behind it are read at the same place, and the value's length is not short either.
+    // A long varint has width 0, so the later fields are read at the same position and also come out as NOT_SHORT.
     if (length === NOT_SHORT || value === NOT_SHORT || keyBytes < -1 || valueBytes < -1) return false;
     if (headerCountAt + 1 !== end || end > limit || buffer[headerCountAt] !== 0) return false;
     this.timestampDelta = timestampDelta >> WIDTH_BITS;
@@ -113,7 +113,7 @@ export class RecordCursor {
 
   private skipHeaders(end: number): void {
     const reader = this.reader;
-    // each header takes at least its two lengths
+    // Each header takes at least two bytes for its lengths.
     if (this.headerCount < 0 || this.headerCount * 2 > end - reader.position) {
       throw new WireError(`${this.headerCount} headers do not fit in ${end - reader.position} bytes`);
     }
@@ -159,7 +159,7 @@ const WIDTH_BITS = 2;
 const WIDTH_MASK = 3;
 const NOT_SHORT = 0;
 
-/** A zigzag varint of one or two bytes, and in the low bits how many it has. */
+/** Reads a zigzag varint of one or two bytes. The low bits of the result hold its width. */
 function shortVarint(buffer: Buffer, at: number): number {
   if (at + 1 >= buffer.length) return NOT_SHORT;
   let raw = buffer[at]!;

@@ -5,25 +5,28 @@ import { RecordCursor } from './record-cursor.ts';
 import { WireError } from './wire-error.ts';
 
 /**
- * What a leader checks in a produced batch beyond its header and CRC: every record, decompressed if need be, without making objects.
+ * Validates the records of a produced batch, decompressing if necessary, without allocating record objects.
  *
- * Damage is CORRUPT_MESSAGE; a batch that can be read but breaks a rule is INVALID_RECORD or INVALID_TIMESTAMP, with the records at fault.
- * Left to the caller: CRC, size limits, the producer's sequence, whether clients may write control batches.
+ * Undecodable data is CORRUPT_MESSAGE. A batch that breaks a rule is INVALID_RECORD or INVALID_TIMESTAMP, with the
+ * offending records. The caller checks the CRC, size limits, producer sequence and control flag.
  */
 export interface RecordRules {
-  /** The topic is compacted: a record without a key is refused. */
+  /** The topic is compacted, so records without a key are rejected. */
   readonly isCompacted?: boolean;
-  /** Milliseconds since the epoch; records outside are refused, but for −1, which says that there is none. Leave them out for log append time. */
+  /** The allowed timestamp range. −1 (no timestamp) is always accepted. Omit the range for LogAppendTime. */
   readonly timestampMin?: number;
   readonly timestampMax?: number;
-  /** How much the batch may hold decompressed. */
+  /** The largest decompressed size. */
   readonly decompressedBytesMax?: number;
 }
 
 export type RecordsVerdict =
   | {
       readonly kind: 'valid';
-      /** The largest timestamp of the records and the offset delta of the first that has it; where `maxTimestamp` differs from the batch's, the batch is to be corrected. */
+      /**
+       * The records' max timestamp, and the offset delta of the first record that has it. If it differs from the
+       * header's, the caller must correct the header.
+       */
       readonly maxTimestamp: number;
       readonly maxTimestampOffsetDelta: number;
       readonly decompressedBytes: number;
@@ -32,11 +35,11 @@ export type RecordsVerdict =
       readonly kind: 'invalid';
       readonly errorCode: ErrorCode;
       readonly message: string;
-      /** The records at fault by their index in the batch, as ProduceResponse has them. */
+      /** The offending records by index in the batch, as in ProduceResponse. */
       readonly recordErrors: readonly { readonly batchIndex: number; readonly batchIndexErrorMessage: string }[];
     };
 
-/** How many faulty records an answer names. */
+/** The most record errors in one response. */
 const RECORD_ERRORS_MAX = 100;
 const NO_TIMESTAMP = -1;
 

@@ -5,21 +5,21 @@ import { WireError } from './wire-error.ts';
 
 export type { RecordHeader } from './record-cursor.ts';
 
-/** A record as an object, for clients, coordinators and tests. The broker's produce and fetch roads make none. */
+/** A decoded record, for clients, coordinators and tests. The broker's produce and fetch paths create none. */
 export interface Record {
   readonly offset: number;
   /** Milliseconds since the epoch; the batch's largest timestamp where the batch has log append time. */
   readonly timestamp: number;
-  /** Views: of the batch's bytes, or of what they were decompressed to. */
+  /** Key and value are views of the batch, or of its decompressed data. */
   readonly key: Buffer | null;
   readonly value: Buffer | null;
   readonly headers: readonly RecordHeader[];
 }
 
-/** How much a batch may hold decompressed, unless the caller says otherwise. */
+/** The default limit on a batch's decompressed size. */
 export const DECOMPRESSED_BYTES_MAX = 256 * 1024 * 1024;
 
-/** The records of a batch as they lie behind each other, decompressed. Throws WireError. */
+/** The decompressed record data of a batch. Throws WireError. */
 export function recordDataOf(batch: RecordBatch, bytesMax = DECOMPRESSED_BYTES_MAX): Buffer {
   checkFrame(batch);
   const compression = batch.compression;
@@ -38,8 +38,8 @@ function checkFrame(batch: RecordBatch): void {
 }
 
 /**
- * Decodes the records of a batch, control records too. The CRC is not checked: who takes bytes from outside does that first (`isCrcValid`).
- * Throws WireError on damage: lengths or counts that do not fit, offsets that do not rise or lie outside the batch, bytes left over.
+ * Decodes the records of a batch, including control records. It does not check the CRC, so check `isCrcValid` first for
+ * untrusted data. Throws WireError for inconsistent lengths, counts or offsets, and for trailing bytes.
  */
 export function* recordsOf(batch: RecordBatch, bytesMax = DECOMPRESSED_BYTES_MAX): Generator<Record, void, undefined> {
   const cursor = new RecordCursor(recordDataOf(batch, bytesMax), batch.recordCount);

@@ -4,7 +4,7 @@ import { WireError } from './wire-error.ts';
 import { type ExternalBytes, Writer, ZERO_UUID } from './writer.ts';
 
 /**
- * A message is written once for all its versions, as data; from it come the codec of each version and the TypeScript types.
+ * The schema language for messages. One definition covers all versions, and yields their codecs and TypeScript types.
  *
  *     const HeartbeatRequest = message('HeartbeatRequest', { versions: '0-4', flexible: '4+' }, {
  *       groupId: string(),
@@ -14,14 +14,15 @@ import { type ExternalBytes, Writer, ZERO_UUID } from './writer.ts';
  *     });
  *     type HeartbeatRequest = MessageOf<typeof HeartbeatRequest>;
  *
- * Version ranges: `'0+'`, `'3-5'`, `'7'`, `'none'`. A field without a range is in every version and must be given when encoding;
- * a field with a range may be left out, and its default is written (0, '', false, [], zero id, or what `default` says).
- * Decoding gives a field that its version does not have the same default. A field that the version does not have is not written, whatever its value.
- * `tag` makes it a tagged field of the flexible versions (KIP-482); unknown tags are skipped.
+ * - Version ranges are written `'0+'`, `'3-5'`, `'7'` or `'none'`.
+ * - A field without a range is in every version and is required when encoding.
+ * - A field with a range may be omitted. Its default is `default`, or else 0, '', false, [] or the zero id.
+ * - A field that a version lacks is never written, and decodes to its default.
+ * - `tag` declares a tagged field of the flexible versions (KIP-482). Unknown tags are skipped.
  */
 export type Versions = `${number}+` | `${number}-${number}` | `${number}` | 'none';
 
-/** What a field is made of: for whoever walks over a schema (tests, printers). */
+/** The structure of a field, for code that walks a schema, such as tests and printers. */
 export type Shape =
   | { readonly kind: 'primitive'; readonly name: PrimitiveName }
   | { readonly kind: 'array'; readonly element: Fields | AnyField }
@@ -47,7 +48,7 @@ export interface Field<Out, In = Out, Required extends boolean = boolean> {
   readonly defaultValue: Out;
   readonly shape: Shape;
   codec(version: number, flexible: boolean): Codec<Out>;
-  /** Only for types: what encoding takes, and whether it may be left out. */
+  /** Type-level only: the input type for encoding, and whether it is optional. */
   readonly input?: In;
   readonly required?: Required;
 }
@@ -68,7 +69,7 @@ type StructIn<S extends Fields> = { [K in RequiredKeys<S>]: InOf<S[K]> } & {
 
 /** The decoded form: every field present. */
 export type MessageOf<M> = M extends Message<infer S> ? StructOut<S> : never;
-/** What encoding takes: fields with a version range or a default may be left out. */
+/** The input for encoding. Fields with a version range or a default are optional. */
 export type MessageInput<M> = M extends Message<infer S> ? StructIn<S> : never;
 
 interface Options<T> {
@@ -91,7 +92,7 @@ export function includes(versions: Versions | undefined, version: number): boole
   return version >= low && version <= high;
 }
 
-/** Makes the constructor of a primitive field. */
+/** Creates the constructor of a primitive field. */
 function primitive<T>(
   name: PrimitiveName,
   zero: T,
@@ -112,7 +113,7 @@ function primitive<T>(
   return make;
 }
 
-/** A type whose form is the same at every version: `method` of reader and writer. */
+/** A type with the same encoding in every version. `method` names the Reader and Writer method. */
 function fixed<T>(
   name: PrimitiveName,
   bytesMin: number,
@@ -126,7 +127,7 @@ function fixed<T>(
   return primitive<T>(name, zero, () => codec);
 }
 
-/** A type with a length in front, in the plain and the compact form; null is refused where the version does not allow it. */
+/** A length-prefixed type with a plain and a compact encoding. Null is rejected in versions that do not allow it. */
 function sized<T>(name: PrimitiveName, zero: T, plainBytesMin: number, plain: SizedMethod, compact: SizedMethod) {
   return primitive<T>(name, zero, (nullable, flexible) => {
     const method = flexible ? compact : plain;
@@ -160,7 +161,7 @@ export const int32 = fixed<number>('int32', 4, 0, (w, v) => w.int32(v), (r) => r
 export const uint32 = fixed<number>('uint32', 4, 0, (w, v) => w.uint32(v), (r) => r.uint32());
 // biome-ignore format: one line a type
 export const int64 = fixed<number>('int64', 8, 0, (w, v) => w.int64(v), (r) => r.int64());
-/** Where all 64 bits matter (a hash), not only those of a safe integer. */
+/** For values that need all 64 bits, such as hashes. */
 // biome-ignore format: one line a type
 export const bits64 = fixed<bigint>('int64', 8, 0n, (w, v) => w.bigInt64(v), (r) => r.bigInt64(), 'bigInt64');
 // biome-ignore format: one line a type
@@ -178,7 +179,7 @@ type RecordsField = Field<Buffer | null, RecordsInput, false>;
 /** Record batches, back to back: decoded as a view of the frame; encoded from parts that are not copied (buffers, file slices). */
 export type RecordsInput = Uint8Array | readonly (Uint8Array | ExternalBytes)[] | null;
 
-/** Nullable unless `nullable` says otherwise; where it is not, null is written as no bytes. */
+/** Nullable by default. In a non-nullable version, null is written as empty. */
 export function records(
   versions: Versions = '0+',
   options: { readonly tag?: number; readonly nullable?: Versions } = {},
@@ -249,7 +250,7 @@ export function array(
   };
 }
 
-/** A nested struct; where nullable, an int8 (−1 null, 1 present) stands in front. */
+/** A nested struct. If it is nullable, it is preceded by an int8 (−1 null, 1 present). */
 export function struct<S extends Fields>(fields: S): Field<StructOut<S>, StructIn<S>, true>;
 export function struct<S extends Fields, const O extends Options<null>>(
   fields: S,
@@ -286,7 +287,7 @@ export function isField(element: Fields | AnyField): element is AnyField {
   return typeof (element as AnyField).codec === 'function';
 }
 
-/** Frozen, since all values that leave the struct at its default share it. */
+/** The result is frozen, because all decoded values share it. */
 function defaultsOf(fields: Fields): Record<string, unknown> {
   const value: Record<string, unknown> = {};
   for (const [name, { defaultValue }] of Object.entries(fields)) {
@@ -306,7 +307,7 @@ function structCodec(fields: Fields, version: number, flexible: boolean): Codec<
   );
 }
 
-/** A message of all its versions. Codecs are compiled on first use and kept. */
+/** A message with all its versions. Codecs are compiled on first use and cached. */
 export class Message<S extends Fields> {
   readonly name: string;
   readonly fields: S;
@@ -344,7 +345,7 @@ export class Message<S extends Fields> {
     this.codec(version).write(writer, value as Record<string, unknown>);
   }
 
-  /** Throws WireError. Leaves bytes behind the message unread: who wants none checks `reader.remaining`. */
+  /** Throws WireError. Trailing bytes are left unread, so check `reader.remaining` to reject them. */
   read(reader: Reader, version: number): StructOut<S> {
     return this.codec(version).read(reader) as StructOut<S>;
   }
@@ -372,7 +373,9 @@ export function message<S extends Fields>(
 export interface Api<Req extends Fields = Fields, Res extends Fields = Fields> {
   readonly key: number;
   readonly name: string;
-  /** The lowest version that ApiVersions names; below `request.versionMin` only where clients look for it. */
+  /**
+   * The lowest version that ApiVersions advertises. It is below `request.versionMin` only if clients depend on that.
+   */
   readonly advertisedVersionMin: number;
   readonly request: Message<Req>;
   readonly response: Message<Res>;

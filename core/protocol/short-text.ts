@@ -1,14 +1,14 @@
 /**
- * Short texts from the wire: names of topics, clients, members and hosts, which nearly every message repeats.
+ * Interns short strings from the wire, such as topic names, client ids and member ids, which most messages repeat.
  *
- * Why remembered: a call into the runtime for a dozen letters costs more than comparing them, and a Map knows the same text again by its identity.
+ * Comparing a few bytes is cheaper than calling the native decoder, and Map lookups are faster with a reused string.
  *
- * Invariant: what is remembered is bounded and changes no result.
+ * Invariant: the cache is bounded and never changes a result.
  */
 const BYTES_MAX = 32;
 const SLOTS = 1024;
 
-/** The text in each slot, which its bytes choose. */
+/** The cache, indexed by a hash of the bytes. */
 const texts: string[] = new Array(SLOTS).fill('');
 
 /** `bytes` bytes of UTF-8 from `position` on. */

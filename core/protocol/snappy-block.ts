@@ -2,21 +2,21 @@ import { nativeCodec } from './native-codec.ts';
 import { WireError } from './wire-error.ts';
 
 /**
- * Snappy as Kafka's clients use it: blocks in the framing of the xerial library, or (from some clients) one bare block.
+ * Snappy as Kafka clients use it: blocks in the xerial framing or, from some clients, one raw block.
  *
  *     8 bytes  82 53 4e 41 50 50 59 00   magic
  *     i32      1                         version
  *     i32      1                         oldest version that can read this
  *     then for each block: i32 length, a snappy block of that length
  *
- * A snappy block begins with its decompressed length as a varint, and the library takes that much memory on trust. So the length is checked
- * against the limit, and against what a block of this size can hold at all: the densest element makes 64 bytes of 3.
+ * A block starts with its decompressed length, which the library allocates without checking. That length is therefore
+ * checked against the limit and against the block's maximum expansion (64 bytes from 3).
  */
 const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]);
 const VERSION = 1;
 const HEADER_BYTES = MAGIC.length + 8;
 const snappy = nativeCodec<typeof import('snappy')>('snappy');
-/** Java's writer uses blocks of 32 KiB; readers take memory by the block. */
+/** The block size of the Java client. Readers allocate memory per block. */
 const BLOCK_BYTES = 32 * 1024;
 const EXPANSION_MAX = 22;
 
@@ -35,7 +35,7 @@ export function compressSnappy(bytes: Buffer): Buffer {
   return Buffer.concat(parts);
 }
 
-/** Throws WireError, or the library's error on a damaged block. */
+/** Throws WireError, or the library's error for a corrupt block. */
 export function decompressSnappy(bytes: Buffer, bytesMax: number): Buffer {
   if (bytes.length < HEADER_BYTES || MAGIC.compare(bytes, 0, MAGIC.length) !== 0)
     return decompressBlock(bytes, bytesMax);

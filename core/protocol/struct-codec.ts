@@ -3,22 +3,21 @@ import { WireError } from './wire-error.ts';
 import type { Writer } from './writer.ts';
 
 /**
- * The codec of a struct at one version, as a function made for it alone.
+ * Generates a specialized codec for each struct and version, on first use.
  *
- * Why made, as text: a loop over a list of fields is one place in which every field of every message is read, and an engine that has seen them all there can
- * no longer say what comes next. In a function of its own each field has a place of its own, and the object that is read is one literal: one hidden class.
+ * A generic loop over fields would be one megamorphic call site for all messages. In generated code each field has its
+ * own call site, and the decoded object is a single literal with one hidden class.
  *
- * Invariant: names and defaults come from the schemas of this package, never from a peer. Fields are read in the order of the schema, tagged ones after all others.
- * A field that was not read gets its default; an empty array is a new one each time, default structs are frozen and shared.
- *
- * Functions are made when they are first called: most messages of most versions never are.
+ * Invariants: names and defaults come only from this package's schemas, never from a peer. Fields are read in schema
+ * order, with tagged fields last. An absent field gets its default. Empty arrays are always new, and default structs
+ * are frozen and shared.
  */
 export interface Codec<T> {
   write(writer: Writer, value: T): void;
   read(reader: Reader): T;
-  /** The fewest bytes that an element of this type takes: the check against array counts that lie. */
+  /** The smallest encoded size of this type. Used to reject impossible array lengths. */
   readonly bytesMin: number;
-  /** The same as text, where it is one call: `r.int32()`, `w.int32(v)`. */
+  /** The inline source code, if it is a single call such as `r.int32()` or `w.int32(v)`. */
   readonly source?: { readonly read: string; readonly write: string };
 }
 
@@ -89,7 +88,10 @@ function writerOf(
   return new Function('fields', 'isDefault', text)(fields, isDefault);
 }
 
-/** How many tagged fields differ from their default, then those. `first`: the number of the first one's constants. */
+/**
+ * Generates code that writes the count of non-default tagged fields, then the fields. `first` is the index of the first
+ * one's constants.
+ */
 function tagsOf(tagged: readonly Tagged[], first: number): string {
   const steps = tagged.map(({ name, tag, codec }, index) => {
     const at = first + index;
@@ -107,13 +109,13 @@ function tagsOf(tagged: readonly Tagged[], first: number): string {
     ${steps.map(({ write }) => write).join('\n')}`;
 }
 
-/** A name for each field's codec and default. */
+/** Generates a constant for each field's codec and default. */
 function constantsOf(fields: readonly StructField[]): string {
   const lines = fields.map((_, at) => `const { codec: codec${at}, defaultValue: default${at} } = fields[${at}];`);
   return lines.join('\n');
 }
 
-/** A counted array; a loop of its own for each element type, for the same reason. */
+/** The codec of an array. Each element type gets its own loop, to keep the call sites monomorphic. */
 export function arrayCodec(item: Codec<unknown>, nullable: boolean, flexible: boolean): Codec<unknown[] | null> {
   const count = flexible ? 'compactArrayCount' : 'arrayCount';
   const codec: Codec<unknown[] | null> = {
@@ -131,7 +133,7 @@ export function arrayCodec(item: Codec<unknown>, nullable: boolean, flexible: bo
       codec.write(writer, value);
     },
     read(reader) {
-      // Most lists have one element, and the first push to an empty one makes room for seventeen.
+      // Most arrays have one element, and V8 allocates 17 slots at the first push to an empty array.
       const readItem = item.source?.read ?? 'item.read(r)';
       codec.read = new Function(
         'item',

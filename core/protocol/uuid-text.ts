@@ -1,16 +1,16 @@
 import { readInt32, writeInt32 } from './big-endian.ts';
 
 /**
- * Ids as text and as bytes: 16 bytes on the wire, 22 characters of base64url in memory, the form in which Kafka prints them and in which Maps can hold them.
+ * Converts ids between 16 bytes on the wire and 22 base64url characters, which is how Kafka prints them.
  *
- * Nearly every request names topics or members whose ids came a moment ago, so both ways remember some: a look here costs a tenth of a conversion.
+ * Most requests repeat recent ids, so both directions are cached. A lookup costs a tenth of a conversion.
  *
- * Invariant: what is remembered is bounded and changes no result.
+ * Invariant: the cache is bounded and never changes a result.
  */
 const SLOTS = 1024;
 const WORDS = 4;
 
-/** Of the id in each slot, which its bytes choose. */
+/** The bytes of the cached ids, indexed by a hash of them. */
 const words = new Int32Array(SLOTS * WORDS);
 const texts: string[] = new Array(SLOTS).fill('');
 
@@ -35,7 +35,7 @@ export function readUuid(buffer: Buffer, position: number): string {
 
 const written = new Map<string, Int32Array>();
 
-/** Throws a RangeError for a text that is no id. */
+/** Throws RangeError if the text is not a valid id. */
 export function writeUuid(buffer: Buffer, value: string, position: number): void {
   const known = written.get(value);
   if (known !== undefined) {

@@ -1,6 +1,6 @@
 /**
- * Zigzag varints written straight into a buffer that is known to have room: the inner loop of the batch builder.
- * Each `write…` returns the position behind what it wrote; each `…Bytes` says how many bytes that will be.
+ * Zigzag varint encoding without bounds checks, for the inner loop of the batch builder. Each `write…` function returns
+ * the next position, and each `…Bytes` function returns the encoded size.
  */
 const SMALL = 0x4000_0000;
 

@@ -1,4 +1,7 @@
-/** Bytes that are no valid message: truncated, a length beyond its limits, an unknown enum value. The connection that sent them is closed. */
+/**
+ * A malformed message: truncated, with an invalid length, or with an unknown enum value. The connection that sent it is
+ * closed.
+ */
 export class WireError extends Error {
   constructor(message: string) {
     super(message);

@@ -1,29 +1,29 @@
 import { writeInt16, writeInt32, writeInt64 } from './big-endian.ts';
 import { writeUuid } from './uuid-text.ts';
 
-/** A range of bytes that lies elsewhere (in a file) and is sent behind what was written so far. Only its length matters here. */
+/** A range of bytes that is stored elsewhere, such as a file slice. Only its length matters here. */
 export interface ExternalBytes {
   readonly length: number;
 }
 
 const INITIAL_BYTES = 512;
-/** Taken at a time: some fifty answers to a producer. */
+/** The allocation unit. It holds about fifty produce responses. */
 const BLOCK_BYTES = 4096;
 const NO_MEMORY = Buffer.alloc(0);
-/** Names of topics and clients: a loop over so few is over before the runtime's own encoder has begun. */
+/** Up to this length, a plain loop is faster than the native UTF-8 encoder. */
 const SHORT_BYTES_MAX = 32;
 const ZERO_UUID = 'AAAAAAAAAAAAAAAAAAAAAA';
 
-/** What the last writer left of its memory, from `spareFrom` on; nothing while a writer has it. */
+/** The unused memory of the previous writer, from `spareFrom` on. Empty while a writer holds it. */
 let spare: Buffer = NO_MEMORY;
 let spareFrom = 0;
 
 /**
- * Writes Kafka's primitive types into a growing buffer, and notes where external parts (record data, file slices) belong, so that
- * a response is a list of parts and record bytes are never copied.
+ * Writes Kafka's primitive types into a growing buffer. External parts (record data, file slices) are kept by
+ * reference, so a message is a list of parts and record bytes are never copied.
  *
- * Invariant: `length` is the number of bytes that the parts hold together. What `parts()` returns belongs to the caller and is never written again:
- * the next writer goes on behind it.
+ * Invariant: `length` is the total size of all parts. The caller owns the result of `parts()`, which is never
+ * overwritten. The next writer continues after it.
  */
 export class Writer {
   private buffer: Buffer;
@@ -198,13 +198,13 @@ export class Writer {
     this.unsignedVarint(count + 1);
   }
 
-  /** Begins a field that has its size in front, as an unsigned varint. Returns what `endSized` wants. */
+  /** Starts a field that is prefixed with its size as an unsigned varint. Pass the result to `endSized`. */
   beginSized(): number {
     this.reserve(1);
     return this.length;
   }
 
-  /** Puts the size of what was written since `beginSized` into the byte that was left for it; a size of several bytes moves the rest back. */
+  /** Writes the size into the byte that `beginSized` reserved. A multi-byte size shifts the field's content. */
   endSized(begin: number): void {
     const bytes = this.length - begin;
     if (begin <= this.doneBytes) return this.endSizedParts(begin, bytes);
@@ -219,7 +219,10 @@ export class Writer {
     this.raw(field);
   }
 
-  /** The field holds external parts, so its first byte lies in a part that is done: the size becomes a part in that byte's place. */
+  /**
+   * The field contains external parts, so its reserved byte is in a finished part. The size replaces it as a separate
+   * part.
+   */
   private endSizedParts(begin: number, bytes: number): void {
     let index = 0;
     let at = begin - 1;
@@ -251,7 +254,7 @@ export class Writer {
   /** What was written, in order. */
   parts(): (Uint8Array | ExternalBytes)[] {
     this.cut();
-    // A few bytes that somebody keeps must not hold on to a large buffer.
+    // Do not let a small retained result pin a large buffer.
     if (this.buffer.length === BLOCK_BYTES) {
       spare = this.buffer;
       spareFrom = this.position;
@@ -274,7 +277,7 @@ export class Writer {
   }
 }
 
-/** In UTF-8; as many as characters only where all of them are ASCII. */
+/** The UTF-8 length of a string. */
 function bytesOf(value: string): number {
   if (value.length > SHORT_BYTES_MAX) return Buffer.byteLength(value);
   for (let i = 0; i < value.length; i++) if (value.charCodeAt(i) > 0x7f) return Buffer.byteLength(value);

@@ -96,7 +96,7 @@ test('what was fetched is refused when it does not go on where the log ends, or 
   const fetched = (baseOffset: number, partitionLeaderEpoch: number) =>
     buildBatch({ baseOffset, partitionLeaderEpoch, records: [{ value: 'x' }] });
   expect(log.appendFetched(fetched(2, 2), 3)).toMatch(/at offset 2, expected 1/);
-  expect(log.appendFetched(fetched(0, 2), 3)).toMatch(/at offset 0, where 1 should be/);
+  expect(log.appendFetched(fetched(0, 2), 3)).toMatch(/at offset 0, expected 1/);
   expect(log.appendFetched(fetched(1, 1), 3)).toMatch(/epoch 1 after epoch 2/);
   expect(log.appendFetched(fetched(1, 4), 3)).toMatch(/epoch 4 .* from the leader of epoch 3/);
   expect(log.appendFetched(fetched(1, 3).subarray(0, 40), 3)).toBe('no complete batch');

@@ -1,13 +1,16 @@
 import { hash } from 'node:crypto';
 
-/** HMAC (RFC 2104) and PBKDF2 (RFC 8018) over a hash, which is all that is needed of the system: the same in a browser and in the simulator. */
+/**
+ * HMAC (RFC 2104) and PBKDF2 (RFC 8018), built on only a hash function so that they also run in the browser and the
+ * simulator.
+ */
 export interface Digest {
-  /** As node:crypto calls it. */
+  /** The algorithm name in node:crypto. */
   readonly name: string;
   readonly blockBytes: number;
 }
 
-/** A function of the text, for many texts under one key. Its result is a new Buffer. */
+/** Returns an HMAC function for a fixed key. Each call returns a new Buffer. */
 export function hmacWith({ name, blockBytes }: Digest, key: Uint8Array): (text: Uint8Array) => Buffer {
   const block = Buffer.alloc(blockBytes);
   block.set(key.length > blockBytes ? hash(name, key, 'buffer') : key);
@@ -34,7 +37,7 @@ export function stretched(digest: Digest, password: Uint8Array, salt: Uint8Array
   return result;
 }
 
-/** Whether they are the same, in a time that does not say where they differ. */
+/** Compares in constant time. */
 export function isSameSecret(a: Uint8Array, b: Uint8Array): boolean {
   const [left, right] = [hash('sha256', a, 'buffer'), hash('sha256', b, 'buffer')];
   let difference = 0;

@@ -1,10 +1,11 @@
 /**
- * `sasl.jaas.config` as people have it from Java: one login module, how it counts, and options.
+ * Parses `sasl.jaas.config`: one login module, its control flag, and options.
  *
  *     org.apache.kafka.common.security.plain.PlainLoginModule required username="alice" password="a secret";
  *
  * Line breaks and Java comments may appear between words. Escapes in quoted values are those of Java's StreamTokenizer.
- * Invariant: an error never holds any of the text, as a password may be next to the mistake.
+ *
+ * Invariant: an error never quotes the text, because a password may be next to the mistake.
  */
 export interface JaasConfig {
   /** The module's class without its package. */
@@ -57,7 +58,7 @@ interface Token {
 
 const isMark = (token: Token | undefined, mark: string): boolean => token?.isMark === true && token.text === mark;
 
-/** Null: a quotation mark is not closed. */
+/** Returns null if a quotation mark is not closed. */
 function tokensOf(given: string): Token[] | null {
   const text = given.replace(/\\\r?\n/g, ' ').trim();
   const tokens: Token[] = [];

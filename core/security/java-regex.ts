@@ -1,8 +1,10 @@
 /**
- * Translates a Java regular expression to a JavaScript one, for settings that decide who a client is or what it may read.
+ * Translates a Java regular expression to a JavaScript one, for principal mapping rules and config provider allow
+ * lists.
  *
- * Invariant: the result matches and captures exactly what java.util.regex does. A construct that the two engines treat
- * differently is rejected with a SyntaxError. RE2 is no alternative: it has no lookahead, which mapping rules often use.
+ * Invariant: the result matches and captures exactly what java.util.regex does. A construct that the two treat
+ * differently is rejected with a SyntaxError. re2js cannot replace this: it has no lookahead, which mapping rules often
+ * use.
  */
 export interface JavaRegex {
   /** Matches the whole input, as `Matcher.matches` does. */

@@ -8,9 +8,9 @@ import { knownUnsupported } from './setting-support.ts';
 import type { SettingsLookup } from './tls-settings.ts';
 
 /**
- * Kafka's `sasl.*` settings of a client, or of a broker that is one: the mechanism, and who logs in by it.
+ * Parses the `sasl.*` settings of a client, or of a node that connects to another: the mechanism and the credentials.
  *
- * Invariant: a problem names the setting and what is allowed, and never a value that may be a secret.
+ * Invariant: an error names the setting and what is allowed, and never a value that may be a secret.
  */
 export const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const;
 export type Mechanism = (typeof MECHANISMS)[number];

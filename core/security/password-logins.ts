@@ -12,7 +12,9 @@ import {
   xored,
 } from './scram.ts';
 
-/** Logins by name and password: PLAIN (RFC 4616) tells the password, SCRAM proves it. */
+/**
+ * The client side of the password mechanisms. PLAIN (RFC 4616) sends the password, and SCRAM proves knowledge of it.
+ */
 export interface Credentials {
   readonly username: string;
   readonly password: string;
@@ -26,17 +28,17 @@ export function plainLogin({ username, password }: Credentials): SaslLogin {
 const NONCE_BYTES = 20;
 /** Without channel binding. */
 const HEADER = 'n,,';
-/** A server that asks for more would hold this side up. */
+/** A higher iteration count from the server would stall the client. */
 const ITERATIONS_MAX = 1_000_000;
 
-/** `isToken`: name and password are the id and the key of a delegation token. */
+/** With `isToken`, the name and password are the id and HMAC of a delegation token. */
 export function scramLogin(
   mechanism: ScramMechanism,
   { username, password }: Credentials,
   random: Random,
   isToken = false,
 ): SaslLogin {
-  /** Made once for what a server says, since it takes thousands of rounds. */
+  /** Cached per salt and iteration count, because it takes thousands of iterations. */
   let salted: { readonly from: string; readonly password: Buffer } | null = null;
   const saltedFor = (salt: string, iterations: number): Buffer => {
     const from = `${salt} ${iterations}`;

@@ -3,17 +3,20 @@ import type { Environment } from '../ports/environment.ts';
 import type { Network } from '../ports/network.ts';
 import type { Random } from '../ports/random.ts';
 
-/** The client's side of SASL: how somebody proves who they are, message by message. What carries the messages is `rpc/login.ts`. */
+/** The client side of a SASL mechanism. `rpc/login.ts` carries the messages. */
 export interface SaslLogin {
   readonly mechanism: string;
-  /** For each connection, and each time that a session ends. Rejects with SaslError. */
+  /** Starts an exchange, for a new connection or a re-authentication. Rejects with SaslError. */
   begin(): Promise<SaslExchange>;
 }
 
 export interface SaslExchange {
-  /** What is said first. */
+  /** The initial client message. */
   readonly first: Buffer;
-  /** What is said to the server's message; null when nothing is left to say. Throws SaslError: the server is not who it should be, or refuses. */
+  /**
+   * Returns the response to a server challenge, or null if the exchange is complete. Throws SaslError if the server
+   * rejects the client or fails to prove its identity.
+   */
   answer(challenge: Buffer): Buffer | null;
 }
 

@@ -1,10 +1,12 @@
 import { hash } from 'node:crypto';
 import { type Digest, hmacOf, stretched } from './hmac.ts';
 
-/** SCRAM (RFC 5802) as Kafka has it: keys, and the messages of both sides. Passwords are taken as they are, without SASLprep. */
+/**
+ * SCRAM (RFC 5802) keys and messages, for client and server. As in Kafka, passwords are not normalized with SASLprep.
+ */
 export interface ScramMechanism extends Digest {
   readonly mechanism: string;
-  /** Kafka's number for it, in requests and records. */
+  /** Kafka's mechanism id, used in requests and metadata records. */
   readonly type: number;
 }
 
@@ -15,7 +17,7 @@ export const SCRAM: readonly ScramMechanism[] = [SCRAM_SHA_256, SCRAM_SHA_512];
 export const SCRAM_ITERATIONS_MIN = 4096;
 export const SCRAM_ITERATIONS_MAX = 16384;
 
-/** What a server keeps of a password. */
+/** What a server stores instead of the password. */
 export interface ScramCredential {
   readonly salt: Buffer;
   readonly storedKey: Buffer;
@@ -52,7 +54,7 @@ export function xored(a: Buffer, b: Buffer): Buffer {
   return Buffer.from(a.map((byte, at) => byte ^ b[at]!));
 }
 
-/** `a=b,c=d` by letter; a value may hold `=`. */
+/** Parses `a=b,c=d`. A value may contain `=`. */
 export function scramFields(message: string): ReadonlyMap<string, string> {
   const pairs = message.split(',').map((part): [string, string] => {
     const at = part.indexOf('=');
@@ -63,7 +65,7 @@ export function scramFields(message: string): ReadonlyMap<string, string> {
 
 export const scramName = (name: string): string => name.replaceAll('=', '=3D').replaceAll(',', '=2C');
 
-/** Null: an equals sign that begins neither. */
+/** Decodes the `=2C` and `=3D` escapes. Returns null for any other `=`. */
 export function nameOfScram(text: string): string | null {
   if (/=(?!2C|3D)/.test(text)) return null;
   return text.replaceAll('=2C', ',').replaceAll('=3D', '=');

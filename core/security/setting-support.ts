@@ -1,7 +1,7 @@
 /**
  * Which values of Kafka's security settings are supported, for the broker and the client.
  *
- * Invariant: a setting that names a Java class or a JCA provider is accepted only if mqlab implements that behaviour.
+ * Invariant: a setting that names a Java class or a JCA provider is accepted only if mqlab implements that behavior.
  */
 export interface SettingProblem {
   readonly setting: string;

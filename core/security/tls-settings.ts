@@ -1,6 +1,6 @@
 import type { ClientAuth, TlsSettings, TlsStore } from '../ports/tls.ts';
 
-/** Kafka's `ssl.*` settings, whosever they are: of a client, of a listener. */
+/** Parses the `ssl.*` settings of a client or a listener. */
 export type SettingsLookup = (name: string) => string | null;
 
 /** The `ssl.*` settings of a Kafka client. They are also the JAAS options for an OAuth endpoint. */
@@ -52,7 +52,7 @@ export function tlsSettingsOf(text: SettingsLookup): TlsSettings {
   };
 }
 
-/** What cannot be meant, or null. */
+/** Returns the error in invalid or conflicting settings, or null. */
 export function tlsProblem(text: SettingsLookup): string | null {
   const unknown = listOf(text('ssl.enabled.protocols') ?? '').find((each) => !PROTOCOL.test(each));
   if (unknown !== undefined)

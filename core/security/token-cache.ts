@@ -64,7 +64,7 @@ export class TokenCache {
     }
   }
 
-  /** A share of the lifetime. The minimum period and the buffer apply only if the lifetime has room for both. */
+  /** A fraction of the lifetime. The minimum period and the buffer apply only if both fit into the lifetime. */
   private refreshTime(expiresMs: number): number {
     const nowMs = this.ports.clock.now();
     const jitter = this.number('refresh.window.jitter', 0.05) * this.ports.random.float();

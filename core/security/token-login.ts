@@ -1,6 +1,6 @@
 import { SaslError, type SaslExchange, type SaslLogin } from './sasl-login.ts';
 
-/** OAUTHBEARER (RFC 7628): a token says who somebody is. `token` is asked for each time, since tokens end. */
+/** The client side of OAUTHBEARER (RFC 7628). `token` is called for each authentication, because tokens expire. */
 const SEPARATOR = '\x01';
 
 export function tokenLogin(
@@ -16,7 +16,8 @@ export function tokenLogin(
       const first = `n,,${SEPARATOR}${pairs.map(([name, value]) => `${name}=${value}${SEPARATOR}`).join('')}${SEPARATOR}`;
       return {
         first: Buffer.from(first),
-        // What is no success is a reason as JSON; the server wants it acknowledged before it says that it refuses.
+        // A non-empty challenge is a JSON error. The client must acknowledge it before the server fails the
+        // authentication.
         answer: (challenge) => {
           if (challenge.length === 0) return null;
           onRejected(value);
@@ -29,12 +30,12 @@ export function tokenLogin(
 
 const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 
-/** A token that nobody signed, for brokers that take such ones: clusters for trying things out. */
+/** Creates an unsecured token, for test clusters that accept them. */
 export function unsecuredToken(claims: Readonly<Record<string, unknown>>): string {
   return `${part({ alg: 'none' })}.${part(claims)}.`;
 }
 
-/** What a place that makes tokens answered. */
+/** Extracts the token from a token endpoint's response. */
 export function accessTokenOf(answer: string): string {
   let token: unknown;
   try {

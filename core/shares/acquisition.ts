@@ -1,28 +1,30 @@
 import { type InFlight, type Origin, type Run, UNLOCKED } from './in-flight.ts';
 
 /**
- * Which records of what was read a member gets. Pure.
+ * Selects the fetched records that a member acquires. Pure.
  *
- * What is to be delivered again comes first, then new records. By default whole batches of the log are given, so that the limit of records is passed by the rest of
- * the batch that reaches it; in record-limit mode (KIP-1206) it is kept exactly. Runs whose deliveries failed often are given in ever smaller parts, and each
- * record's last delivery alone: one bad record must not use up the deliveries of its neighbours.
+ * Redeliveries come first, then new records. By default whole batches are acquired, so the last batch may exceed the
+ * record limit. The record limit mode (KIP-1206) enforces it exactly.
+ *
+ * Ranges that fail repeatedly are redelivered in ever smaller parts, and a record's last delivery is made on its own.
+ * One poison record therefore does not use up its neighbors' delivery attempts.
  */
 export interface LogBatch {
   readonly baseOffset: number;
   readonly lastOffset: number;
-  /** Of a transaction that was aborted, and this group reads committed records only. */
+  /** The batch is in an aborted transaction, and the group uses read_committed. */
   readonly isAborted: boolean;
 }
 
 export interface Acquisition {
   readonly memberId: string;
   readonly isRecordLimit: boolean;
-  /** New records are cut into acquisitions of at least so many, at the borders of batches. */
+  /** New records are split at batch boundaries into acquisitions of at least this size. */
   readonly batchSize: number;
   readonly recordsMax: number;
   /** Where the read began. */
   readonly fetchOffset: number;
-  /** What was read, ascending; taken one by one as far as needed. */
+  /** The fetched batches in ascending order. They are consumed lazily. */
   readonly batches: Iterable<LogBatch>;
   readonly nowMs: number;
 }
@@ -51,14 +53,14 @@ interface Limits {
   readonly lockMs: number;
 }
 
-/** Deliveries of which so many failed are cut smaller. */
+/** The lowest delivery count at which ranges are split. */
 const THROTTLE_COUNT_MIN = 2;
 
 export function acquire(place: Place, asked: Acquisition, limits: Limits): Acquired {
   const { inFlight, startOffset, nextOffset } = place;
   const nothing: Acquired = { ranges: [], startOffset, nextOffset };
   let recordsMax = Math.min(asked.recordsMax, limits.inFlightMax - (nextOffset - startOffset));
-  // With no room for new records, those before the last one in flight may still be delivered again.
+  // At the in-flight limit, records that are already in flight may still be redelivered.
   const isFull = recordsMax <= 0;
   if (isFull) {
     if (asked.fetchOffset >= nextOffset) return nothing;
@@ -68,7 +70,7 @@ export function acquire(place: Place, asked: Acquisition, limits: Limits): Acqui
   const walk = new Walk(asked.batches);
   const first = walk.batchAt(startOffset);
   if (first === null) return nothing;
-  // Records that the log does not have any more (compaction) are over.
+  // Archive records that compaction has removed.
   archiveMissing(inFlight, asked.fetchOffset, first.baseOffset - 1);
   const taking = new Taking(inFlight, asked, limits, recordsMax, walk);
   const from = Math.max(first.baseOffset, startOffset);
@@ -88,7 +90,7 @@ function archiveMissing(inFlight: InFlight, firstOffset: number, lastOffset: num
   );
 }
 
-/** From how many deliveries on a run is given in smaller parts. */
+/** The delivery count from which a range is redelivered in smaller parts. */
 function throttleCount(deliveryCountMax: number): number {
   return Math.max(THROTTLE_COUNT_MIN, Math.ceil(deliveryCountMax / 2));
 }
@@ -111,7 +113,7 @@ class Taking {
     this.walk = walk;
   }
 
-  /** Runs that are available again. */
+  /** Acquires ranges that are available for redelivery. */
   again(from: number): void {
     const { runs } = this.inFlight;
     for (let i = this.inFlight.indexFrom(from); i < runs.length && this.recordsLeft > 0; i++) {
@@ -123,7 +125,7 @@ class Taking {
       const lastOffset = Math.min(run.lastOffset, readTo);
       const isThrottled = run.deliveryCount >= throttleCount(this.limits.deliveryCountMax);
       if (isThrottled) {
-        // Not together with others, and nothing after it.
+        // A throttled range is delivered on its own.
         if (this.count === 0) this.take(run, firstOffset, Math.min(lastOffset, this.throttledEnd(run, firstOffset)));
         this.recordsLeft = 0;
         return;
@@ -140,7 +142,7 @@ class Taking {
     return firstOffset + (this.asked.isRecordLimit ? Math.min(records, this.recordsLeft) : records) - 1;
   }
 
-  /** Where the limit of records ends an acquisition that begins at the offset. */
+  /** The last offset that the record limit allows for an acquisition that starts at `firstOffset`. */
   private limitedEnd(firstOffset: number): number {
     const end = firstOffset + this.recordsLeft - 1;
     return this.asked.isRecordLimit ? end : Math.max(end, this.walk.batchEnd(end));
@@ -160,7 +162,7 @@ class Taking {
     this.note(run.origin, { firstOffset, lastOffset, deliveryCount });
   }
 
-  /** Records that were never in flight. Returns the next one that is not. */
+  /** Acquires records that were never in flight. Returns the next such offset. */
   fresh(position: number): number {
     if (this.recordsLeft <= 0) return position;
     const batch = this.walk.batchAt(position);
@@ -211,7 +213,7 @@ class Taking {
   }
 }
 
-/** Aborted records count as delivered for good: they are over, and nobody is told of them. */
+/** Archives aborted records and removes them from the result. */
 function withoutAborted(
   inFlight: InFlight,
   ranges: readonly AcquiredRange[],
@@ -233,7 +235,7 @@ function withoutAborted(
   return told;
 }
 
-/** What was read, looked at only as far as somebody asks. */
+/** A lazy view of the fetched batches. */
 class Walk {
   readonly seen: LogBatch[] = [];
   readonly aborted: LogBatch[] = [];
@@ -261,12 +263,12 @@ class Walk {
     return null;
   }
 
-  /** The offset, or where what was read ends before it. */
+  /** The offset, capped at the end of the fetched batches. */
   endUpTo(offset: number): number {
     return this.batchAt(offset) !== null ? offset : (this.seen.at(-1)?.lastOffset ?? -1);
   }
 
-  /** The end of the batch that holds the offset; the offset itself where none does. */
+  /** The last offset of the batch that contains the offset, or the offset itself if there is none. */
   batchEnd(offset: number): number {
     const batch = this.batchAt(offset);
     return batch !== null && batch.baseOffset <= offset ? batch.lastOffset : offset;

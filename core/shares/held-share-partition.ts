@@ -6,11 +6,11 @@ import { type SharePersister, type StateBatch, type StateRead, UNINITIALIZED_OFF
 import { type AcknowledgementBatch, type ShareLimits, SharePartition } from './share-partition.ts';
 
 /**
- * A share partition on the broker that leads its partition: the shell of `share-partition.ts`. Loads it from the persister, stores what changes, lets locks run out,
- * tells who waits.
+ * A share partition on the partition's leader. It wraps the pure `share-partition.ts` with loading, persistence, lock
+ * timers and listeners.
  *
- * Invariants: an acknowledgement is answered after the persister has it. Once it is fenced (another leader, another state epoch, a topic that is gone) it
- * gives nothing any more; whoever needs it opens it anew.
+ * Invariants: an acknowledgement succeeds only after it is persisted. Once fenced by a new leader, a new state epoch or
+ * topic deletion, it delivers nothing and must be reopened.
  */
 export interface SharePartitionParts {
   readonly groupId: string;
@@ -20,9 +20,9 @@ export interface SharePartitionParts {
   readonly clock: Clock;
   readonly persister: SharePersister;
   readonly limits: () => ShareLimits;
-  /** Where a group begins that never read the partition (share.auto.offset.reset). */
+  /** The start offset for a group that has never read the partition (share.auto.offset.reset). */
   readonly resetOffset: () => number;
-  /** It can not be used any more. */
+  /** Called when the share partition becomes unusable. */
   readonly onFenced: (held: HeldSharePartition) => void;
 }
 
@@ -58,12 +58,12 @@ export class HeldSharePartition {
     void this.load();
   }
 
-  /** Why it cannot be used, or NONE; also while it is still being loaded. */
+  /** Why it is unusable. NONE while it is usable or still loading. */
   get problem(): Outcome {
     return this.state.kind === 'closed' ? this.state.outcome : DONE;
   }
 
-  /** Where to read next, or null when nothing can be given to anybody now. */
+  /** The next offset to read, or null if nothing can be acquired now. */
   get fetchOffset(): number | null {
     if (this.state.kind !== 'active' || !this.state.machine.canAcquire) return null;
     return this.state.machine.nextFetchOffset;
@@ -85,7 +85,7 @@ export class HeldSharePartition {
     return new SharePartition(startOffset, read.stateBatches, this.parts.limits);
   }
 
-  /** The log begins at the offset now. */
+  /** Called when the log start offset advances. */
   logStartMoved(logStartOffset: number): void {
     if (this.state.kind === 'active') this.state.machine.logStartMoved(logStartOffset);
   }
@@ -98,7 +98,7 @@ export class HeldSharePartition {
     return ranges;
   }
 
-  /** Resolves when it is stored, or with why it was refused. */
+  /** Resolves when the acknowledgement is persisted, or with the error. */
   async acknowledge(memberId: string, batches: readonly AcknowledgementBatch[]): Promise<Outcome> {
     if (this.state.kind !== 'active') return this.notActive();
     const result = this.state.machine.acknowledge(memberId, batches, this.parts.clock.monotonic());
@@ -111,7 +111,7 @@ export class HeldSharePartition {
     }
   }
 
-  /** The member's session is over. */
+  /** Releases a member's records when its session ends. */
   async release(memberId: string): Promise<Outcome> {
     if (this.state.kind !== 'active') return this.notActive();
     const transition = this.state.machine.release(memberId);
@@ -120,7 +120,7 @@ export class HeldSharePartition {
 
   private notActive(): Outcome {
     if (this.state.kind === 'closed') return this.state.outcome;
-    // Nothing can be acquired of what is not loaded yet.
+    // No record can be acquired before the state is loaded.
     return { errorCode: ErrorCode.INVALID_RECORD_STATE, errorMessage: 'The offsets of the request are not in flight.' };
   }
 
@@ -163,13 +163,13 @@ export class HeldSharePartition {
     if (Number.isFinite(machine.nextDeadlineMs)) this.arm(machine.nextDeadlineMs);
     if (stateBatches.length === 0) return;
     this.notify();
-    // Whether it was stored or not: the locks are over.
+    // The locks have expired whether or not the write succeeds.
     await this.write(stateBatches);
     machine.settle();
     this.notify();
   }
 
-  /** Whoever waits is told; nothing is given any more. Idempotent. */
+  /** Stops all deliveries and notifies waiting fetches. Idempotent. */
   fence(): void {
     this.closeWith({
       errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -187,7 +187,7 @@ export class HeldSharePartition {
     this.listeners.clear();
   }
 
-  /** Told when records may have become available, or it was closed. Returns how to stop listening. */
+  /** Notifies when records may be available or the share partition is closed. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
@@ -198,7 +198,7 @@ export class HeldSharePartition {
   }
 }
 
-/** What a client is told of an error of the persister. */
+/** Maps a persister error to the error for the client. */
 function toldOf({ errorCode, errorMessage }: Outcome): Outcome {
   switch (errorCode) {
     case ErrorCode.NONE:

@@ -1,20 +1,22 @@
 import type { StateBatch, StoredDeliveryState } from './persister.ts';
 
 /**
- * The records of a share partition that are under way, as runs of neighbours with the same fate. A run is split only where an
- * acknowledgement, an acquisition or a deletion asks for a part of it, and neighbours whose fates meet again become one.
+ * The in-flight records of a share partition, as runs of adjacent offsets in the same state. A run is split when an
+ * operation covers only a part of it, and adjacent runs merge when their states become equal.
  *
- * Invariant: runs are ascending and do not overlap; a run that is acquired has a member and a lock, any other has neither. Offsets between two runs have no record
- * in the log.
+ * Invariants: runs are ascending and do not overlap. Exactly the acquired runs have a member and a lock. Offsets
+ * between runs have no record in the log.
  */
 export type DeliveryState = 'available' | 'acquired' | 'acknowledged' | 'archived';
 
-/** What was acquired at once belongs together: when deliveries keep failing, it is delivered again in ever smaller parts. */
+/**
+ * The range that was first acquired together. If its deliveries keep failing, it is redelivered in ever smaller parts.
+ */
 export interface Origin {
   readonly recordCount: number;
 }
 
-/** A change that is on its way to the persister; until it is there nobody may acquire or acknowledge what it touches. */
+/** A state change that is being persisted. Its records cannot be acquired or acknowledged until it completes. */
 export interface Transition {
   readonly stateBatches: readonly StateBatch[];
 }
@@ -32,7 +34,7 @@ export interface Run extends Held {
   readonly deliveryCount: number;
   readonly origin: Origin;
   readonly transition: Transition | null;
-  /** What it was before the transition, to which it goes back when that fails. */
+  /** The state to roll back to if the transition fails. */
   readonly before: Held | null;
 }
 
@@ -104,8 +106,8 @@ export class InFlight {
   }
 
   /**
-   * Replaces the part of each run within [firstOffset, lastOffset] by what `change` makes of it; null leaves it as it is. What is not within it stays, as a run
-   * of its own.
+   * Replaces the part of each run within [firstOffset, lastOffset] with the result of `change`, or keeps it for null.
+   * The rest of a run is split off unchanged.
    */
   change(firstOffset: number, lastOffset: number, change: (part: Run) => Run | null): void {
     const start = this.indexFrom(firstOffset);
@@ -127,7 +129,7 @@ export class InFlight {
       if (run.lastOffset > to) add(changed, { ...run, firstOffset: to + 1 });
     }
     if (index === start) return;
-    // The neighbours of the changed part may have become like it.
+    // The changed part may now merge with its neighbors.
     const before = start > 0 ? [this.list[start - 1]!] : [];
     const after = index < this.list.length ? [this.list[index]!] : [];
     const joined: Run[] = [];
@@ -141,7 +143,7 @@ export class InFlight {
     this.list = changed;
   }
 
-  /** Forgets everything before the offset. */
+  /** Removes everything before the offset. */
   dropBefore(offset: number): void {
     const index = this.indexFrom(offset);
     const rest = this.list.slice(index);
@@ -151,7 +153,7 @@ export class InFlight {
   }
 }
 
-/** Appends a run, as part of the last one where that goes on with the same fate. */
+/** Appends a run, merging it with the last one if possible. */
 function add(runs: Run[], run: Run): void {
   const last = runs.at(-1);
   if (last !== undefined && areOne(last, run)) runs[runs.length - 1] = { ...last, lastOffset: run.lastOffset };
@@ -160,7 +162,7 @@ function add(runs: Run[], run: Run): void {
 
 function areOne(a: Run, b: Run): boolean {
   if (a.lastOffset + 1 !== b.firstOffset || a.state !== b.state || a.transition !== b.transition) return false;
-  // Of what is over only the place matters any more, except that its count is stored.
+  // Completed runs differ only by their delivery count, which is persisted.
   if (isOver(a) && a.transition === null) return a.deliveryCount === b.deliveryCount;
   return (
     a.origin === b.origin &&
@@ -173,7 +175,7 @@ function areOne(a: Run, b: Run): boolean {
   );
 }
 
-/** What of a run is stored. */
+/** The persisted form of a run. */
 export function stateBatchOf(run: Run): StateBatch {
   const { firstOffset, lastOffset, state, deliveryCount } = run;
   if (state === 'acquired') throw new Error('the acquired state cannot be persisted');

@@ -1,35 +1,37 @@
 /**
- * Where the durable state of share partitions is kept (KIP-932): per group and topic partition a start offset, the records after it that are not
- * simply available, and two epochs that fence. The group coordinator initializes, deletes and sums up; the partition's leader reads and writes.
+ * The store of share partition state (KIP-932). For each group and partition it holds a start offset, the state of the
+ * records after it, and two fencing epochs. The group coordinator initializes, deletes and summarizes the state. The
+ * partition leader reads and writes it.
  *
- * Handlers and rooms of the broker get it as `broker.sharePersister` (`BrokerServices`); a test may give any object of this shape.
- *
- * Every call takes many partitions and answers for each, in the order in which they were asked for. Never rejects: what went wrong is the answer's
- * Kafka error code. An answer tells of state that is committed. Errors:
- * - COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR: try again later;
- * - FENCED_STATE_EPOCH (124): the state epoch is older than the stored one; the group coordinator has begun anew;
- * - FENCED_LEADER_EPOCH (74): another leader of the partition has been here since;
- * - INVALID_REQUEST (42): a field makes no sense, or a read or write of a partition that was never initialized;
- * - UNKNOWN_TOPIC_OR_PARTITION (3): the metadata has no such partition.
+ * Every method takes several partitions and returns a result for each, in request order. Results reflect committed
+ * state. The methods never reject, and report these errors:
+ * - COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR: retry later.
+ * - FENCED_STATE_EPOCH: the group coordinator has reinitialized the state.
+ * - FENCED_LEADER_EPOCH: a newer partition leader has accessed the state.
+ * - INVALID_REQUEST: a field is invalid, or the partition is not initialized.
+ * - UNKNOWN_TOPIC_OR_PARTITION: the partition is not in the metadata.
  */
 export interface SharePersister {
-  /** Begins a share partition, or begins it anew when `stateEpoch` is higher than the stored one. */
+  /** Initializes a share partition, or resets it if `stateEpoch` is higher than the stored one. */
   initializeState(groupId: string, partitions: readonly StateToInitialize[]): Promise<readonly PersisterAnswer[]>;
-  /** The whole state, for a leader that takes the partition over: older leaders are fenced by it. */
+  /** Reads the whole state for a new leader, and fences older leaders. */
   readState(groupId: string, partitions: readonly StateToRead[]): Promise<readonly StateRead[]>;
-  /** What changed since the last write. */
+  /** Writes the changes since the last write. */
   writeState(groupId: string, partitions: readonly StateToWrite[]): Promise<readonly PersisterAnswer[]>;
-  /** Epoch, start offset and count alone. Fences nobody. A partition without state answers NONE with UNINITIALIZED_OFFSET and epochs of 0. */
+  /**
+   * Reads only the epochs, start offset and count, without fencing. A partition without state returns NONE with
+   * UNINITIALIZED_OFFSET and epochs of 0.
+   */
   readStateSummary(groupId: string, partitions: readonly StateToRead[]): Promise<readonly StateSummary[]>;
-  /** Forgets it. To delete what is not there succeeds. */
+  /** Deletes the state. Succeeds if there is none. */
   deleteState(groupId: string, partitions: readonly SharePartitionName[]): Promise<readonly PersisterAnswer[]>;
 }
 
-/** The start offset of a share partition that is still to be found by share.auto.offset.reset. */
+/** A start offset that share.auto.offset.reset has yet to determine. */
 export const UNINITIALIZED_OFFSET = -1;
-/** A delivery-complete count that nobody told. */
+/** The delivery complete count when it was never reported. */
 export const UNKNOWN_DELIVERY_COMPLETE_COUNT = -1;
-/** For readers that are no leader: nobody is fenced. */
+/** The epoch sent by callers that are not the leader. It fences nothing. */
 export const NO_LEADER_EPOCH = -1;
 
 export interface SharePartitionName {
@@ -37,7 +39,7 @@ export interface SharePartitionName {
   readonly partition: number;
 }
 
-/** Kafka's numbers for what became of records, as stored: 0 available, 2 acknowledged, 4 archived. */
+/** Kafka's codes for the persisted delivery states: 0 available, 2 acknowledged, 4 archived. */
 export type StoredDeliveryState = 0 | 2 | 4;
 
 /** Records from `firstOffset` to `lastOffset`, both inclusive, in one state. */
@@ -50,7 +52,7 @@ export interface StateBatch {
 
 export interface StateToInitialize extends SharePartitionName {
   readonly stateEpoch: number;
-  /** UNINITIALIZED_OFFSET: the leader finds it by share.auto.offset.reset. */
+  /** With UNINITIALIZED_OFFSET, the leader applies share.auto.offset.reset. */
   readonly startOffset: number;
 }
 
@@ -63,7 +65,7 @@ export interface StateToWrite extends SharePartitionName {
   readonly leaderEpoch: number;
   /** UNINITIALIZED_OFFSET: unchanged. */
   readonly startOffset: number;
-  /** Offsets from the start offset on whose delivery is over (KIP-1226). */
+  /** The number of offsets from the start offset on that are acknowledged or archived (KIP-1226). */
   readonly deliveryCompleteCount: number;
   readonly stateBatches: readonly StateBatch[];
 }

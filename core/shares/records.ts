@@ -5,12 +5,13 @@ import { Writer } from '../protocol/writer.ts';
 import type { StateBatch } from './persister.ts';
 
 /**
- * The records of `__share_group_state`, in Kafka's format: key and value each begin with an int16, the key's naming the record type, the value's its version.
+ * The records of `__share_group_state`, in Kafka's format. The key starts with an int16 record type, and the value with
+ * an int16 version.
  *
  *     key type 0  ShareSnapshot: the whole state of a share partition; a null value is a tombstone
- *     key type 1  ShareUpdate: what changed since the snapshot of the same snapshot epoch
+ *     key type 1  ShareUpdate: the changes since the snapshot with the same snapshot epoch
  *
- * A start offset of −1 in an update means that it did not change.
+ * A start offset of −1 in an update means unchanged.
  */
 const SNAPSHOT_TYPE = 0;
 const UPDATE_TYPE = 1;
@@ -53,7 +54,7 @@ const ShareUpdateValue = message(
   },
 );
 
-/** Which share partition a record is about. */
+/** Identifies a share partition. */
 export interface ShareKey {
   readonly groupId: string;
   readonly topicId: string;
@@ -109,7 +110,7 @@ export function encodeShareRecord(record: ShareRecord): CoordinatorRecord {
   }
 }
 
-/** null for a record of another type. Throws WireError on bytes that are no such record. */
+/** Returns null for other record types. Throws WireError if the record is malformed. */
 export function decodeShareRecord(keyBytes: Buffer, value: Buffer | null): ShareRecord | null {
   const keyReader = new Reader(keyBytes);
   const type = keyReader.int16();

@@ -26,13 +26,13 @@ import {
 } from './share-state.ts';
 
 /**
- * The share coordinator of one broker (KIP-932): keeps the durable state of share partitions in `__share_group_state`.
+ * A broker's share coordinator (KIP-932). It stores share partition state in `__share_group_state`.
  *
- * The state of a share partition lives in partition `hash("group:topicId:partition") mod partitions`, with Java's string hash, as Kafka places it. What this
- * broker does not lead is answered with NOT_COORDINATOR.
+ * As in Kafka, the state is in partition `hash("group:topicId:partition") mod partitions`, using Java's string hash.
+ * Partitions that this broker does not lead return NOT_COORDINATOR.
  */
 export interface ShareCoordinatorConfig {
-  /** How many partitions `__share_group_state` has, or is to have (share.coordinator.state.topic.num.partitions). */
+  /** The actual partition count of `__share_group_state`, or the configured one before it exists. */
   readonly statePartitions: () => number;
   /** share.coordinator.snapshot.update.records.per.snapshot */
   readonly updatesPerSnapshot: number;
@@ -73,7 +73,10 @@ export class ShareCoordinator implements SharePersister {
     this.timers.add(timer);
   }
 
-  /** This broker leads the partition of the state topic: its share partitions are loaded, and served from then on. Once more in the same epoch changes nothing. */
+  /**
+   * Called when this broker becomes leader of a state partition. Loads its share partitions. Ignored for the same
+   * epoch.
+   */
   elected(partition: number, leaderEpoch: number, openLog: () => ShareStateLog): void {
     const { clock, config, partitionExists } = this.parts;
     const { updatesPerSnapshot } = config;
@@ -85,7 +88,7 @@ export class ShareCoordinator implements SharePersister {
     );
   }
 
-  /** It does not lead it any more. */
+  /** Called when this broker loses leadership. */
   resigned(partition: number): void {
     this.shards.resigned(partition);
   }
@@ -96,7 +99,7 @@ export class ShareCoordinator implements SharePersister {
     this.shards.close();
   }
 
-  /** Where the state of a share partition lives, by the key of FindCoordinator: "group:topicId:partition". */
+  /** The state partition for a FindCoordinator key, "group:topicId:partition". */
   partitionOf(key: string): number {
     return groupPartition(key, this.parts.config.statePartitions());
   }

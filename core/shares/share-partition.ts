@@ -15,23 +15,25 @@ import {
 import type { StateBatch } from './persister.ts';
 
 /**
- * A partition as one share group sees it (KIP-932): which records are to be delivered, who has which, and what became of them. Pure: no I/O, no clock.
+ * One share group's view of a partition (KIP-932): the delivery state and owner of each in-flight record. It is pure,
+ * with no I/O and no clock.
  *
  *     available ── acquire ──▶ acquired ── accept ──▶ acknowledged
  *         ▲                        │ ──── reject, gap ──▶ archived
- *         └── release, lock over ──┤
- *                                  └── the same after the last delivery ──▶ archived
+ *         └── release, timeout ────┤
+ *                                  └── release or timeout of the last delivery ──▶ archived
  *
- * Invariants: a record has one owner at most; it is delivered at most `deliveryCountMax` times; `startOffset`, before which everything is over, never goes back.
- * A change by acknowledgement or release is a transition: it holds for others when the persister has it (`complete`), and is undone when that fails.
+ * Invariants: a record has at most one owner and is delivered at most `deliveryCountMax` times. `startOffset` never
+ * decreases, and all records before it are complete. An acknowledgement or release is a transition. It takes effect
+ * when it is persisted (`complete`), and is rolled back if that fails.
  *
  *     startOffset            nextOffset
- *         │  in flight: runs     │  not looked at yet
+ *         │  in flight: runs     │  not fetched yet
  *     ────┴──────────────────────┴─────────────▶
  */
 export interface ShareLimits {
   readonly deliveryCountMax: number;
-  /** Records from the start offset to the last one in flight. */
+  /** The most records between the start offset and the last in-flight offset. */
   readonly inFlightMax: number;
   readonly lockMs: number;
   readonly isRenewAllowed: boolean;
@@ -42,13 +44,13 @@ export const AcknowledgeType = { GAP: 0, ACCEPT: 1, RELEASE: 2, REJECT: 3, RENEW
 export interface AcknowledgementBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;
-  /** One for all, or one for each offset. */
+  /** One type for the whole range, or one per offset. */
   readonly acknowledgeTypes: readonly number[];
 }
 
 export type AcknowledgeResult =
   | { readonly kind: 'rejected'; readonly errorCode: number; readonly errorMessage: string }
-  /** null: nothing has to be stored. */
+  /** A null transition means that nothing needs to be persisted. */
   | { readonly kind: 'accepted'; readonly transition: Transition | null };
 
 interface MutableTransition extends Transition {
@@ -61,7 +63,7 @@ export class SharePartition {
   private start: number;
   private next: number;
 
-  /** Throws on batches that no share partition writes. */
+  /** Throws if the state batches are inconsistent. */
   constructor(startOffset: number, stateBatches: readonly StateBatch[], limits: () => ShareLimits) {
     this.limits = limits;
     this.start = startOffset;
@@ -71,7 +73,7 @@ export class SharePartition {
       if (state === null || state === 'acquired' || firstOffset < this.next || lastOffset < firstOffset) {
         throw new Error(`state ${deliveryState} of ${firstOffset}–${lastOffset} cannot follow ${this.next}`);
       }
-      // What was under way when its leader stopped was not stored: it is delivered as if it had never been.
+      // Acquisitions are not persisted, so gaps in the stored state are treated as never delivered.
       if (firstOffset > this.next) this.inFlight.push(newRun(this.next, firstOffset - 1, 'available', 0));
       this.inFlight.push(newRun(firstOffset, lastOffset, state, deliveryCount));
       this.next = lastOffset + 1;
@@ -92,37 +94,37 @@ export class SharePartition {
     return this.inFlight.runs;
   }
 
-  /** How many records from the start offset on have their delivery behind them (KIP-1226). */
+  /** The number of records from the start offset on that are acknowledged or archived (KIP-1226). */
   get deliveryCompleteCount(): number {
     return this.runs.reduce((sum, run) => sum + (isOver(run) ? countOf(run) : 0), 0);
   }
 
-  /** Where reading goes on: what is to be delivered again comes first. */
+  /** The next offset to read. Redeliveries come first. */
   get nextFetchOffset(): number {
     for (const run of this.runs) if (run.state === 'available' && run.transition === null) return run.firstOffset;
     return this.next;
   }
 
-  /** Whether a read at `nextFetchOffset` could give records to anybody. */
+  /** Whether a read at `nextFetchOffset` could acquire records. */
   get canAcquire(): boolean {
     return this.nextFetchOffset < this.next || this.next - this.start < this.limits().inFlightMax;
   }
 
-  /** The next time when a lock is over, monotonic; infinite when nothing is locked. */
+  /** When the next lock expires, in monotonic time. Infinity if nothing is locked. */
   get nextDeadlineMs(): number {
     let deadlineMs = UNLOCKED;
     for (const run of this.runs) if (run.transition === null) deadlineMs = Math.min(deadlineMs, run.lockedUntilMs);
     return deadlineMs;
   }
 
-  /** Gives records of what was read to a member. Nothing of it is stored: who crashes has delivered it once less. */
+  /** Acquires fetched records for a member. This is not persisted, so after a crash the delivery count is one lower. */
   acquire(acquisition: Acquisition): AcquiredRange[] {
     const place = { inFlight: this.inFlight, startOffset: this.start, nextOffset: this.next };
     const acquired = acquire(place, acquisition, this.limits());
-    // The first record of the log may lie beyond the start offset: what was between them is gone.
+    // The log's first record may be past the start offset. The records in between were deleted.
     if (acquired.startOffset > this.start) this.start = acquired.startOffset;
     this.next = acquired.nextOffset;
-    // Aborted transactions are over as soon as they are seen.
+    // Aborted records are archived immediately.
     this.settle();
     return acquired.ranges;
   }
@@ -132,7 +134,7 @@ export class SharePartition {
     for (const batch of batches) {
       const problem = this.acknowledgeBatch(memberId, batch, nowMs, transition);
       if (problem === null) continue;
-      // All of the request or nothing, except that locks which were renewed stay so.
+      // Roll back the whole request. Renewed locks stay renewed.
       this.complete(transition, false, nowMs);
       return { kind: 'rejected', ...problem };
     }
@@ -240,7 +242,7 @@ export class SharePartition {
     return begun;
   }
 
-  /** The member goes: what it has is given back. null: it had nothing. */
+  /** Releases all records of a member. Returns null if it has none. */
   release(memberId: string): Transition | null {
     const transition: MutableTransition = { stateBatches: [] };
     this.inFlight.changeAll((run) => {
@@ -250,7 +252,7 @@ export class SharePartition {
     return transition.stateBatches.length === 0 ? null : transition;
   }
 
-  /** The persister has the change, or refused it: then everything is as before, except that locks may have ended meanwhile. */
+  /** Commits a persisted transition, or rolls back a failed one. Locks may have expired in the meantime. */
   complete(transition: Transition, isStored: boolean, nowMs: number): void {
     this.inFlight.changeAll((run) => {
       if (run.transition !== transition) return null;
@@ -263,7 +265,10 @@ export class SharePartition {
     if (isStored) this.settle();
   }
 
-  /** Gives back what was locked for too long. It is available at once; the batches are to be stored, and then `settle` is to be called. */
+  /**
+   * Releases expired locks, whose records become available immediately. The caller must persist the returned batches
+   * and then call `settle`.
+   */
   expire(nowMs: number): readonly StateBatch[] {
     const stateBatches: StateBatch[] = [];
     this.inFlight.changeAll((run) => {
@@ -275,7 +280,7 @@ export class SharePartition {
     return stateBatches;
   }
 
-  /** Moves the start offset over what is over. True when it moved. */
+  /** Advances the start offset past completed records. Returns true if it moved. */
   settle(): boolean {
     let index = 0;
     while (index < this.runs.length && isOver(this.runs[index]!) && this.runs[index]!.transition === null) index++;
@@ -286,7 +291,7 @@ export class SharePartition {
     return true;
   }
 
-  /** The log begins later: what lies before is gone, whoever has it. */
+  /** Drops all records below the new log start offset, even acquired ones. */
   logStartMoved(logStartOffset: number): void {
     if (logStartOffset <= this.start) return;
     this.inFlight.dropBefore(logStartOffset);

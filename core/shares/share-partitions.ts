@@ -2,8 +2,8 @@ import { HeldSharePartition, type SharePartitionParts } from './held-share-parti
 import { textOf } from './share-shard.ts';
 
 /**
- * The share partitions that this broker has in memory. One is opened when a group first reads a partition here, and closed when the group has no session left,
- * or when it is fenced; what counts is with the persister.
+ * The share partitions in this broker's memory. One is opened when a group first reads a partition here. It is closed
+ * when the group has no sessions left, or when it is fenced. The persister holds the durable state.
  */
 export class SharePartitions {
   private readonly held = new Map<string, HeldSharePartition>();
@@ -27,12 +27,14 @@ export class SharePartitions {
     return opened;
   }
 
-  /** The last session of the group is over. */
+  /** Called when the group's last session ends. */
   closeGroup(groupId: string): void {
     for (const each of [...this.held.values()]) if (each.groupId === groupId) each.fence();
   }
 
-  /** This broker leads the partition in that epoch, or (null) not any more: what was held in an older one gives nothing any more, and who waits is told. */
+  /**
+   * Fences share partitions from an older leader epoch. A null epoch means that this broker is no longer the leader.
+   */
   leadershipChanged(topicId: string, partition: number, leaderEpoch: number | null): void {
     if (this.held.size === 0) return;
     for (const each of [...this.held.values()]) {

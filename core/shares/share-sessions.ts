@@ -1,15 +1,15 @@
 import { ErrorCode } from '../protocol/errors.ts';
 
 /**
- * Share sessions (KIP-932): the broker remembers which partitions a member of a share group reads, so that requests name only what changes.
+ * Share sessions (KIP-932). The broker caches the partitions that a member reads, so that requests carry only changes.
  *
- *     epoch of the request    meaning
- *      0                      begins a session, instead of the one that the member has; carries no acknowledgements
- *      n > 0                  the next request of the session
- *     −1                      ends it: what the member still has is given back
+ *     request epoch    meaning
+ *      0               opens a session, replacing any existing one; carries no acknowledgements
+ *      n > 0           the next request of the session
+ *     −1               closes the session and releases the member's records
  *
- * Invariant: of a member in a group there is one session at most; its epoch is the one that the next request must have, 1 after 2^31−1. At most
- * `sessionsMax` are kept (group.share.max.share.sessions): one more is refused.
+ * Invariant: a member has at most one session per group. Its epoch is the one that the next request must have, and
+ * wraps from 2^31−1 to 1. Sessions beyond group.share.max.share.sessions are rejected.
  */
 export const INITIAL_EPOCH = 0;
 export const FINAL_EPOCH = -1;
@@ -21,7 +21,7 @@ export interface SessionPartition {
 }
 
 interface Cached extends SessionPartition {
-  /** The client must hear of it even when there is nothing new: it was just added, or had an error. */
+  /** The next response must include the partition, because it was just added or had an error. */
   mustTell: boolean;
 }
 
@@ -29,7 +29,7 @@ export class ShareSession {
   readonly groupId: string;
   readonly memberId: string;
   epoch = 1;
-  /** Called when the session is over, however. */
+  /** Called when the session ends for any reason. */
   private readonly onEnd: () => void;
   private readonly cached = new Map<string, Cached>();
 
@@ -58,7 +58,9 @@ export class ShareSession {
     for (const { topicId, partition } of partitions) this.cached.delete(keyOf(topicId, partition));
   }
 
-  /** Whether the answer must name the partition; notes that it does. One that gave records goes to the end, so that none starves. */
+  /**
+   * Whether the response must include the partition. One that returned records moves to the end, so that none starves.
+   */
   mustTell(name: SessionPartition, answer: { readonly bytes: number; readonly errorCode: number }): boolean {
     const key = keyOf(name.topicId, name.partition);
     const cached = this.cached.get(key);
@@ -80,7 +82,7 @@ export interface SessionRequest {
   readonly partitions: readonly SessionPartition[];
   readonly forgotten: readonly SessionPartition[];
   readonly hasAcknowledgements: boolean;
-  /** Called when a session that this request begins is over. */
+  /** Called when a session opened by this request ends. */
   readonly onEnd: () => void;
 }
 
@@ -106,7 +108,7 @@ export class ShareSessions {
     return false;
   }
 
-  /** For a ShareFetch. */
+  /** Handles the session fields of a ShareFetch. */
   open(request: SessionRequest): SessionAnswer {
     const { groupId, memberId, epoch } = request;
     const existing = this.sessions.get(sessionKey(groupId, memberId));
@@ -130,7 +132,7 @@ export class ShareSessions {
     return { kind: 'next', session: existing };
   }
 
-  /** For a ShareAcknowledge: a Kafka error code. It begins no session. */
+  /** Handles the session fields of a ShareAcknowledge, which cannot open a session. Returns an error code. */
   acknowledge(groupId: string, memberId: string, epoch: number): number {
     if (epoch === INITIAL_EPOCH) return ErrorCode.INVALID_SHARE_SESSION_EPOCH;
     const session = this.sessions.get(sessionKey(groupId, memberId));

@@ -14,20 +14,23 @@ import {
 } from './share-state.ts';
 
 /**
- * The share partitions of one partition of `__share_group_state`: their state in memory, and the shell that carries out what `share-state.ts` decides.
+ * The share partitions of one `__share_group_state` partition. It holds their state and executes the decisions of
+ * `share-state.ts`.
  *
- * Invariants: state changes by replayed records alone, after their commit; of one share partition at most one decision is under way, the others wait in
- * their order until its record is committed, also when whoever asked for it was told COORDINATOR_NOT_AVAILABLE meanwhile; an answer leaves after its record is committed. What lies before the last snapshot of every share partition is not needed
- * any more: `prune` lets the log forget it.
+ * Invariants:
+ * - State changes only by replaying committed records, and a response is sent only after its record is committed.
+ * - A share partition has at most one pending decision. Later ones wait in order, even after the caller has timed out.
+ *
+ * `prune` deletes the log below the oldest snapshot that is still needed.
  */
 export interface ShareStateLog extends LedLog {
-  /** Where the next record goes. */
+  /** The offset of the next record. */
   readonly endOffset: number;
   /** Appends the records as one batch. */
   append(records: readonly CoordinatorRecord[]): Append;
   /** The committed records, oldest first. */
   readAll(visit: (key: Buffer, value: Buffer | null, offset: number) => void): void;
-  /** Records below the offset may go. */
+  /** Allows the records below the offset to be deleted. */
   forgetBefore(offset: number): void;
 }
 
@@ -42,14 +45,14 @@ export interface ShareShardParts {
 interface Entry {
   readonly key: ShareKey;
   state: ShareState | undefined;
-  /** Where the snapshot stands that the state is built on. */
+  /** The offset of the snapshot on which the state is built. */
   snapshotOffset: number;
-  /** Resolves when what was asked before is done. */
+  /** Resolves when the earlier requests are done. */
   last: Promise<void>;
   waiting: number;
 }
 
-/** Requests for one share partition that wait for those before them. */
+/** The most queued requests per share partition. */
 const WAITING_MAX = 1000;
 
 export class ShareShard implements Shard {
@@ -70,7 +73,7 @@ export class ShareShard implements Shard {
     });
   }
 
-  /** The shard moves away or the broker stops: nothing is decided any more. */
+  /** Rejects all further requests. */
   close(): void {
     this.closed = true;
   }
@@ -79,7 +82,7 @@ export class ShareShard implements Shard {
     return this.entries.get(textOf(key))?.state;
   }
 
-  /** Decides, stores, answers. `failed` makes the answer when the record was not stored. */
+  /** Decides, stores the record, and returns the result. `failed` builds the result if the record was not stored. */
   async submit<A>(key: ShareKey, request: StateRequest<A>, failed: (errorCode: number) => A): Promise<A> {
     const entry = this.entryOf(key);
     if (entry.waiting >= WAITING_MAX) return failed(ErrorCode.COORDINATOR_NOT_AVAILABLE);
@@ -156,7 +159,7 @@ export class ShareShard implements Shard {
     if (entry.state === undefined && entry.waiting === 0) this.entries.delete(textOf(entry.key));
   }
 
-  /** The topic is gone, and what its share partitions were with it. */
+  /** Deletes the share partitions of a deleted topic. */
   async topicDeleted(topicId: string): Promise<void> {
     const gone = [...this.entries.values()].filter(({ key, state }) => key.topicId === topicId && state !== undefined);
     await Promise.all(
@@ -171,8 +174,8 @@ export class ShareShard implements Shard {
   }
 
   /**
-   * Share partitions whose snapshot is older than `ageMs` get a new one, so that a quiet one does not hold the log's start back. When none moved since, there is
-   * nothing to gain.
+   * Takes new snapshots of share partitions that have been idle for `ageMs`, so that they do not block pruning. Does
+   * nothing if all are idle.
    */
   async snapshotCold(ageMs: number): Promise<void> {
     const all = [...this.entries.values()].flatMap(({ key, state }) => (state === undefined ? [] : [{ key, state }]));
@@ -184,7 +187,7 @@ export class ShareShard implements Shard {
         key,
         (now) => {
           if (now === undefined) return { record: null, answer: undefined };
-          // The time of creation stays: it tells a snapshot of a quiet partition from one that a write made.
+          // Keep the creation time. It distinguishes a cold snapshot from one caused by a write.
           const snapshot = { ...snapshotOf(now, nowMs), createTimestamp: now.createTimestamp };
           return { record: { kind: 'snapshot', key, snapshot }, answer: undefined };
         },
@@ -193,7 +196,7 @@ export class ShareShard implements Shard {
     }
   }
 
-  /** Lets the log forget what no state is built on. */
+  /** Deletes the log records that no state depends on. */
   prune(): void {
     let needed = Number.POSITIVE_INFINITY;
     for (const entry of this.entries.values()) {

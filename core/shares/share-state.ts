@@ -15,11 +15,11 @@ import type { ShareKey, ShareRecord, ShareSnapshot, ShareUpdate } from './record
 import { combineStateBatches } from './state-batches.ts';
 
 /**
- * The stored state of one share partition, and what may happen to it: pure. A decision names a record and an answer; `replay` alone changes the state, when the
- * record is committed.
+ * The stored state of one share partition and its pure transitions. A decision returns a record and a result. Only
+ * `replay` changes the state, once the record is committed.
  *
- * Invariants: state epoch and leader epoch never fall; a write or read under a lower one is refused and changes nothing. After
- * `updatesPerSnapshot` updates the next record is a snapshot with a higher snapshot epoch, so that the log before it is not needed any more.
+ * Invariants: the state epoch and leader epoch never decrease, and a read or write with a lower one is rejected. After
+ * `updatesPerSnapshot` updates the next record is a snapshot, so that the earlier log can be pruned.
  */
 export interface ShareState extends ShareSnapshot {
   /** Updates since the snapshot. */
@@ -43,7 +43,7 @@ export interface Decision<A> {
 export type StateRequest<A> = (state: ShareState | undefined, context: DecisionContext) => Decision<A>;
 
 const NO_EPOCH = -1;
-/** Of a share partition that no leader has read yet. */
+/** The leader epoch before any leader has read the state. */
 const FIRST_LEADER_EPOCH = 0;
 
 export function answered(name: SharePartitionName, errorCode: number, errorMessage?: string): PersisterAnswer {
@@ -80,7 +80,7 @@ export function initialize(asked: StateToInitialize): StateRequest<PersisterAnsw
       stateEpoch,
       leaderEpoch: FIRST_LEADER_EPOCH,
       startOffset,
-      // Nothing is known of the lag until a start offset is.
+      // The lag is unknown until there is a start offset.
       deliveryCompleteCount: startOffset === UNINITIALIZED_OFFSET ? UNKNOWN_DELIVERY_COMPLETE_COUNT : 0,
       createTimestamp: nowMs,
       writeTimestamp: nowMs,
@@ -171,7 +171,7 @@ export function remove(asked: SharePartitionName): StateRequest<PersisterAnswer>
   };
 }
 
-/** The record that carries a change: an update, or after many of them a snapshot. */
+/** The record for a change: an update, or a snapshot after enough updates. */
 function changed(state: ShareState, update: ShareUpdate, context: DecisionContext): ShareRecord {
   const { key, nowMs, updatesPerSnapshot } = context;
   if (state.updateCount < updatesPerSnapshot) return { kind: 'update', key, update };
@@ -195,7 +195,7 @@ function merged(state: ShareState, update: ShareUpdate): ShareState {
   };
 }
 
-/** The state after a committed record; undefined: there is none. */
+/** The state after a committed record, or undefined if there is none. */
 export function replay(state: ShareState | undefined, record: ShareRecord): ShareState | undefined {
   switch (record.kind) {
     case 'tombstone':
@@ -203,7 +203,7 @@ export function replay(state: ShareState | undefined, record: ShareRecord): Shar
     case 'snapshot':
       return { ...record.snapshot, updateCount: 0 };
     case 'update':
-      // An update without its snapshot is the rest of a log whose start was cut: nothing to build on.
+      // An update without a snapshot is left over from pruning, and is ignored.
       return state === undefined ? undefined : { ...merged(state, record.update), updateCount: state.updateCount + 1 };
   }
 }

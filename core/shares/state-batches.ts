@@ -1,11 +1,11 @@
 import type { StateBatch } from './persister.ts';
 
 /**
- * Batches of record states laid over each other: what the state of each offset is when old and new ones are taken together.
+ * Merges old and new state batches into the state of each offset.
  *
- * Invariant of the result: ascending, not overlapping, nothing before the start offset, and neighbours with the same state are one. Where batches meet, the one
- * delivered more often wins, then the state that is further on (available < acknowledged < archived): a write that comes late cannot take back what a
- * later one said.
+ * Invariant: the result is ascending, does not overlap, starts at or after the start offset, and merges equal
+ * neighbors. Where batches overlap, the higher delivery count wins, then the later state (available < acknowledged <
+ * archived). A delayed write therefore cannot undo a newer one.
  */
 export function combineStateBatches(
   before: readonly StateBatch[],
@@ -17,7 +17,7 @@ export function combineStateBatches(
     .map((each) => (each.firstOffset >= startOffset ? each : { ...each, firstOffset: startOffset }))
     .sort((a, b) => a.firstOffset - b.firstOffset);
   const result: StateBatch[] = [];
-  /** Those that begin at or before the position. */
+  /** The batches that start at or before the position. */
   let open: StateBatch[] = [];
   let next = 0;
   let position = batches[0]?.firstOffset ?? 0;
@@ -26,7 +26,7 @@ export function combineStateBatches(
     while (next < batches.length && batches[next]!.firstOffset <= position) open.push(batches[next++]!);
     const winner = open.reduce((best, each) => (isAhead(each, best) ? each : best));
     let lastOffset = winner.lastOffset;
-    // Until the winner ends, or one begins that beats it.
+    // The winner applies until it ends or a stronger batch starts.
     for (let i = next; i < batches.length && batches[i]!.firstOffset <= lastOffset; i++) {
       if (isAhead(batches[i]!, winner)) lastOffset = batches[i]!.firstOffset - 1;
     }
@@ -43,7 +43,7 @@ function isAhead(a: StateBatch, b: StateBatch): boolean {
   return a.deliveryState > b.deliveryState;
 }
 
-/** Appends a batch, as part of the last one where that goes on in the same state. */
+/** Appends a batch, merging it with the last one if possible. */
 function add(batches: StateBatch[], batch: StateBatch): void {
   const last = batches.at(-1);
   const continues =

@@ -6,10 +6,11 @@ import { Writer } from '../protocol/writer.ts';
 import { NO_EPOCH, NO_PARTITIONS, TRANSACTION_STATES, type Transaction } from './transaction.ts';
 
 /**
- * The records of `__transaction_state`, in Kafka's format: key and value each begin with an int16, the key's naming the record type (0), the value's its
- * version: 0, or 1 (flexible) with transaction.version ≥ 1. A null value is a tombstone: the id is forgotten.
+ * The records of `__transaction_state`, in Kafka's format. The key starts with the int16 record type 0. The value
+ * starts with an int16 version: 0, or 1 (flexible) with transaction.version ≥ 1. A null value is a tombstone.
  *
- * An Empty transaction has null for its partitions. What the format has no field for (the last epoch) is unknown after a restart, as in Kafka.
+ * An Empty transaction has null partitions. The format has no field for the last producer epoch, so it is lost on
+ * restart, as in Kafka.
  */
 const KEY_TYPE = 0;
 
@@ -39,7 +40,7 @@ const TransactionLogValue = message(
 
 export interface TransactionRecord {
   readonly transactionalId: string;
-  /** null: the id is forgotten. */
+  /** Null for a tombstone. */
   readonly value: Transaction | null;
 }
 
@@ -84,7 +85,7 @@ export function transactionRecord(
   };
 }
 
-/** null for a record of another type. Throws WireError on bytes that are no such record. */
+/** Returns null for other record types. Throws WireError if the record is malformed. */
 export function decodeTransactionRecord(key: Buffer, value: Buffer | null): TransactionRecord | null {
   const keyReader = new Reader(key);
   if (keyReader.int16() !== KEY_TYPE) return null;

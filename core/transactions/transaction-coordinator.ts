@@ -9,10 +9,11 @@ import { TransactionShard } from './transaction-shard.ts';
 import { type Answer, type ProducerIdAndEpoch, refused, type TransactionEvent, verify } from './transitions.ts';
 
 /**
- * The transaction coordinator of a broker: finds the shard of a transactional id, validates requests, and triggers timeouts and expiry.
- * The handlers of `broker/` translate between the versions of the wire and these calls.
+ * A broker's transaction coordinator. It finds the shard of a transactional id, validates requests, and triggers
+ * timeouts and expiry. The handlers in `broker/` adapt the API versions to these calls.
  *
- * An id lives in partition `hash(id) mod partitions` of `__transaction_state`, with Java's string hash, as Kafka places it.
+ * As in Kafka, an id is stored in partition `hash(id) mod partitions` of `__transaction_state`, using Java's string
+ * hash.
  */
 export interface TransactionCoordinatorConfig {
   /** The number of partitions of `__transaction_state`; before its creation transaction.state.log.num.partitions. */
@@ -30,7 +31,7 @@ export interface TransactionCoordinatorConfig {
 }
 
 export interface TransactionFilter {
-  /** Empty: all. */
+  /** An empty list matches all. */
   readonly states: readonly string[];
   readonly producerIds: readonly number[];
   /** Only those open for longer; −1: all. */
@@ -76,8 +77,8 @@ export class TransactionCoordinator {
   }
 
   /**
-   * This broker has become leader of the partition: loads its ids. Repeated calls for an epoch have no effect. The leader epoch is also the coordinator epoch in markers, and
-   * markers with an older one are refused.
+   * Called when this broker becomes leader of the partition. Loads its ids. Ignored for the same epoch. The leader
+   * epoch is also the coordinator epoch in markers, which fences older coordinators.
    */
   elected(partition: number, leaderEpoch: number, openLog: () => CoordinatorLog): void {
     const { clock, markers, takeProducerId } = this;
@@ -145,7 +146,10 @@ export class TransactionCoordinator {
     return (await this.submit(transactionalId, event)).errorCode;
   }
 
-  /** NONE: all partitions are in the producer's open transaction. Synchronous, so the transaction cannot end before an append in the same turn. */
+  /**
+   * Returns NONE if all partitions are in the producer's open transaction. It is synchronous, so the transaction cannot
+   * end before an append in the same tick.
+   */
   verify(transactionalId: string, producer: ProducerIdAndEpoch, partitions: readonly TopicPartition[]): number {
     if (transactionalId === '') return ErrorCode.INVALID_REQUEST;
     const shard = this.shardOf(transactionalId);

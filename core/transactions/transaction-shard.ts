@@ -23,7 +23,7 @@ import {
 export interface TransactionShardParts {
   readonly log: CoordinatorLog;
   readonly clock: Clock;
-  /** The leader epoch of the partition: markers carry it, and an older coordinator's are refused. */
+  /** The partition's leader epoch. Markers carry it, so that those of an older coordinator are rejected. */
   readonly coordinatorEpoch: number;
   readonly markers: MarkerWriter;
   /** A new producer id; null: none is available at the moment. */
@@ -76,7 +76,7 @@ export class TransactionShard implements Shard {
     };
   }
 
-  /** Decides, stores, answers. Never rejects. */
+  /** Decides, stores the record, and returns the result. Never rejects. */
   async submit(transactionalId: string, event: TransactionEvent): Promise<Answer> {
     let newProducerId: number | null = null;
     for (;;) {
@@ -109,7 +109,7 @@ export class TransactionShard implements Shard {
     if (append.refused !== ErrorCode.NONE) return append;
     this.pending.add(transactionalId);
     void append.committed.then((errorCode) => {
-      // Otherwise the leadership has ended, and the next leader may have the record or not.
+      // If leadership was lost, the next leader may or may not have the record.
       if (errorCode !== ErrorCode.NONE || this.closed) return;
       this.pending.delete(transactionalId);
       this.replay(transactionalId, next);

@@ -14,16 +14,18 @@ import {
 } from './transaction.ts';
 
 /**
- * The state machine of a transactional id, as a pure function: (transaction, event, context) → decision. Nothing here changes state: a decision contains the next
- * transaction, the shard stores it, and replaying the record applies it.
+ * The state machine of a transactional id, as a pure function: (transaction, event, context) → decision. A decision
+ * contains the next state, the shard stores it, and replaying the record applies it.
  *
- * Invariants that decisions keep:
- * - The epoch of a producer id only increases, and producers with an older one are refused: at most one producer of a transactional id is active.
- * - PrepareCommit leads to CompleteCommit only, PrepareAbort to CompleteAbort.
- * - A producer that has lost a response can retry and gets the same one: InitProducerId with its last epoch (KIP-360), EndTxn with the epoch before the bump
- *   (KIP-890).
+ * Invariants:
+ * - A producer id's epoch only increases, and older epochs are rejected. At most one producer per transactional id is
+ *   active.
+ * - PrepareCommit leads only to CompleteCommit, and PrepareAbort only to CompleteAbort.
+ * - A retry after a lost response gets the same result: InitProducerId with the last epoch (KIP-360), and EndTxn with
+ *   the epoch before the bump (KIP-890).
  *
- * transaction.version 2 (KIP-890, EndTxn v5): ending a transaction bumps the epoch, so late writes of the ended one are never added to the next.
+ * With transaction.version 2 (KIP-890, EndTxn v5), ending a transaction bumps the epoch, so its late writes cannot join
+ * the next transaction.
  */
 export interface ProducerIdAndEpoch {
   readonly producerId: number;
@@ -69,7 +71,7 @@ export type Decision =
   /** Nothing is stored. */
   | { readonly kind: 'answer'; readonly answer: Answer }
   | { readonly kind: 'needsProducerId' }
-  /** Store `next` (null: remove the id), and answer once that is committed. */
+  /** Store `next` (null deletes the id), and respond once it is committed. */
   | { readonly kind: 'store'; readonly next: Transaction | null; readonly answer: Answer };
 
 export function refused(errorCode: number): Answer {
@@ -192,9 +194,11 @@ function isSameProducer(transaction: Transaction, expected: ProducerIdAndEpoch):
 }
 
 /**
- * Aborts the open transaction without a request of its producer, and bumps the epoch, so that late writes are refused. After a timeout, or an InitProducerId of the same producer, the
- * producer can continue: its next InitProducerId or abort returns the bumped epoch, and a commit is refused. It cannot when another producer has taken over the transactional id, nor
- * before transaction.version 2.
+ * Aborts the open transaction on the coordinator's initiative. It bumps the epoch, so that late writes are rejected.
+ *
+ * After a timeout or its own InitProducerId, the producer can continue: its next InitProducerId or abort returns the
+ * bumped epoch, and a commit is rejected. It cannot continue if another producer has taken over the id, or before
+ * transaction.version 2.
  */
 function abortByCoordinator(transaction: Transaction, context: DecisionContext, isOwnProducer: boolean): Decision {
   const { nowMs, newProducerId, transactionVersion } = context;
@@ -215,7 +219,7 @@ function abortByCoordinator(transaction: Transaction, context: DecisionContext, 
   return store(next, refused(ErrorCode.CONCURRENT_TRANSACTIONS));
 }
 
-/** NONE: this is the current producer of the id. */
+/** Returns NONE if this is the id's current producer. */
 function producerError(transaction: Transaction | undefined, { producerId, producerEpoch }: ProducerIdAndEpoch) {
   if (transaction === undefined || transaction.producerId !== producerId) return ErrorCode.INVALID_PRODUCER_ID_MAPPING;
   return transaction.producerEpoch === producerEpoch ? ErrorCode.NONE : ErrorCode.PRODUCER_FENCED;
@@ -247,7 +251,7 @@ function add(
   });
 }
 
-/** NONE: all partitions are in the producer's open transaction. The verification of transactional writes (KIP-890). */
+/** Verifies a transactional write (KIP-890). Returns NONE if all partitions are in the producer's open transaction. */
 export function verify(
   transaction: Transaction | undefined,
   producer: ProducerIdAndEpoch,

@@ -1,11 +1,13 @@
 import { api, array, int16, int32, int64, records, string, struct, uuid } from '../schema.ts';
 
 /**
- * Produce: one record batch for each of some partitions.
- * v3 brings transactional ids and batches of format v2; v5 the log start offset; v7 zstd (KIP-110); v8 errors of single records (KIP-467);
- * v10 the current leader beside error 6 (KIP-951); v11 TRANSACTION_ABORTABLE and v12 partitions that join the transaction by themselves (KIP-890);
- * v13 topic ids in place of names (KIP-516).
- * The broker names 0 as its lowest version, although it answers none below 3: librdkafka looks for it (KAFKA-18659).
+ * Produce: appends one record batch per partition.
+ *
+ * v3 adds transactional ids and format v2 batches, v5 the log start offset, v7 zstd (KIP-110), v8 per-record errors
+ * (KIP-467), v10 the current leader (KIP-951), v11 TRANSACTION_ABORTABLE, v12 implicit partition adds (KIP-890), and
+ * v13 topic ids (KIP-516).
+ *
+ * The broker advertises version 0 but serves nothing below 3, because librdkafka checks for it (KAFKA-18659).
  */
 export const Produce = api(
   0,

@@ -1,11 +1,15 @@
 import { api, array, int8, int16, int32, int64, records, string, struct, uuid } from '../schema.ts';
 
 /**
- * Fetch: stored batches from an offset on, for consumers and for followers.
- * v4 brings the isolation level (KIP-98); v5 the log start offset; v7 sessions (KIP-227); v9 the leader epoch (KIP-320); v10 zstd (KIP-110);
- * v11 the rack and the preferred replica (KIP-392); v12 the diverging epoch (KIP-595); v13 topic ids in place of names (KIP-516);
- * v15 the follower's epoch (KIP-903); v16 the addresses of new leaders (KIP-951); v17 the follower's directory (KIP-853);
- * v18 the follower's high watermark (KIP-1166), whose default stands for "not supported": i64's largest value on the wire, 2^53−1 here.
+ * Fetch: reads stored batches from an offset, for consumers and followers.
+ *
+ * v4 adds the isolation level (KIP-98), v5 the log start offset, v7 sessions (KIP-227), v9 the leader epoch (KIP-320),
+ * v10 zstd (KIP-110), v11 the rack and preferred replica (KIP-392), v12 the diverging epoch (KIP-595), v13 topic ids
+ * (KIP-516), v15 the follower's broker epoch (KIP-903), v16 leader endpoints (KIP-951), and v17 the follower's
+ * directory (KIP-853).
+ *
+ * v18 adds the follower's high watermark (KIP-1166). Its default means "not supported", and is the largest i64 on the
+ * wire and 2^53−1 here.
  */
 export const Fetch = api(
   1,

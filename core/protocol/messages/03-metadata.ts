@@ -1,11 +1,12 @@
 import { api, array, bool, int16, int32, string, uuid } from '../schema.ts';
 
 /**
- * Metadata: the brokers, and the partitions of topics with their leaders and replicas.
- * v0 means "all topics" by an empty array; since v1 null means all and empty means none.
- * v1 adds racks and the controller; v2 the cluster's id; v4 auto creation as the client's choice; v5 offline replicas (KIP-112);
- * v7 leader epochs (KIP-320); v8 authorized operations (KIP-430), of the cluster only up to v10 (KIP-700); v10 topic ids, v12 lookup by them (KIP-516);
- * v13 an error of the whole answer (KIP-1102).
+ * Metadata: returns brokers, and the leaders and replicas of partitions. All topics are requested with an empty array
+ * in v0, and with null from v1.
+ *
+ * v1 adds racks and the controller, v2 the cluster id, v4 the auto-creation flag, v5 offline replicas (KIP-112), v7
+ * leader epochs (KIP-320), v8 authorized operations (KIP-430; for the cluster only up to v10, KIP-700), v10 topic ids,
+ * v12 lookup by id (KIP-516), and v13 a top-level error (KIP-1102).
  */
 export const Metadata = api(
   3,

@@ -1,9 +1,10 @@
 import { api, array, int16, int32, int64, string, uuid } from '../schema.ts';
 
 /**
- * OffsetCommit: stores a group's positions.
- * v2 to v4 carry a retention time, which is ignored; v6 adds the leader epoch (KIP-320); v7 group.instance.id (KIP-345);
- * v9 accepts the member epoch of KIP-848 as generation; v10 topic ids in place of names.
+ * OffsetCommit: commits a group's offsets.
+ *
+ * v2 to v4 carry a retention time. v6 adds the leader epoch (KIP-320), v7 group.instance.id (KIP-345), v9 member epochs
+ * (KIP-848), and v10 topic ids.
  */
 export const OffsetCommit = api(
   8,

@@ -1,9 +1,10 @@
 import { api, array, bool, int16, int32, int64, string, uuid } from '../schema.ts';
 
 /**
- * OffsetFetch: a group's stored positions. Null topics mean all (v2).
- * v3 adds the throttle time; v5 leader epochs (KIP-320); v7 requireStable (KIP-447); v8 many groups in one request (KIP-709);
- * v9 member id and epoch (KIP-848); v10 topic ids in place of names. Up to v7 the fields of one group stand at the top.
+ * OffsetFetch: returns a group's committed offsets. From v2, null topics mean all.
+ *
+ * v3 adds the throttle time, v5 leader epochs (KIP-320), v7 requireStable (KIP-447), v8 multiple groups (KIP-709), v9
+ * the member id and epoch (KIP-848), and v10 topic ids. Up to v7, the single group's fields are top-level.
  */
 export const OffsetFetch = api(
   9,

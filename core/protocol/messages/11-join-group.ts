@@ -1,9 +1,10 @@
 import { api, array, bool, bytes, int16, int32, string } from '../schema.ts';
 
 /**
- * JoinGroup: enters a classic group, or enters it again for the next generation; answered when the generation is formed.
- * v1 adds the rebalance timeout, v0 uses the session timeout for it; v4 asks a new member to come back with the id that it got (KIP-394);
- * v5 adds group.instance.id (KIP-345); v7 the protocol type in the answer (KIP-559); v8 the reason (KIP-800); v9 skipAssignment (KIP-814).
+ * JoinGroup: joins or rejoins a classic group. The response is sent when the generation is formed.
+ *
+ * v1 adds the rebalance timeout, v4 requires a member id (KIP-394), v5 adds group.instance.id (KIP-345), v7 the
+ * protocol type in the response (KIP-559), v8 the reason (KIP-800), and v9 skipAssignment (KIP-814).
  */
 export const JoinGroup = api(
   11,

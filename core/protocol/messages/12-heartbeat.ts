@@ -1,6 +1,6 @@
 import { api, int16, int32, string } from '../schema.ts';
 
-/** Heartbeat: "I am alive" of a member of a classic group. v3 adds group.instance.id (KIP-345). */
+/** Heartbeat: keeps a classic group member's session alive. v3 adds group.instance.id (KIP-345). */
 export const Heartbeat = api(
   12,
   'Heartbeat',

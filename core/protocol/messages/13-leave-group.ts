@@ -1,8 +1,8 @@
 import { api, array, int16, int32, string } from '../schema.ts';
 
 /**
- * LeaveGroup: takes members out of a classic group at once.
- * v3 takes many members, by member id or group.instance.id (KIP-345); v5 adds the reason (KIP-800).
+ * LeaveGroup: removes members from a classic group. v3 supports multiple members, by member id or group.instance.id
+ * (KIP-345). v5 adds the reason (KIP-800).
  */
 export const LeaveGroup = api(
   13,

@@ -1,8 +1,8 @@
 import { api, array, bytes, int16, int32, string } from '../schema.ts';
 
 /**
- * SyncGroup: the leader hands in every member's assignment, each member gets its own. The assignment is opaque bytes.
- * v3 adds group.instance.id (KIP-345); v5 protocol type and name, to be checked against the group's (KIP-559).
+ * SyncGroup: the leader submits all assignments as opaque bytes, and each member receives its own. v3 adds
+ * group.instance.id (KIP-345), and v5 the protocol type and name (KIP-559).
  */
 export const SyncGroup = api(
   14,

@@ -1,8 +1,8 @@
 import { api, array, bool, bytes, int16, int32, string } from '../schema.ts';
 
 /**
- * DescribeGroups: state, protocol and members of classic groups.
- * v3 adds authorized operations (KIP-430); v4 group.instance.id (KIP-345); v6 answers GROUP_ID_NOT_FOUND instead of a dead group (KIP-1043).
+ * DescribeGroups: returns the state, protocol and members of classic groups. v3 adds authorized operations (KIP-430),
+ * and v4 group.instance.id (KIP-345). v6 returns GROUP_ID_NOT_FOUND instead of a Dead group (KIP-1043).
  */
 export const DescribeGroups = api(
   15,

@@ -1,6 +1,9 @@
 import { api, array, int16, string } from '../schema.ts';
 
-/** SaslHandshake: chooses the SASL mechanism. v0 is followed by bare tokens, v1 by SaslAuthenticate (KIP-152). Has no flexible version. */
+/**
+ * SaslHandshake: selects the SASL mechanism. v0 is followed by raw tokens, and v1 by SaslAuthenticate (KIP-152). It has
+ * no flexible version.
+ */
 export const SaslHandshake = api(
   17,
   'SaslHandshake',

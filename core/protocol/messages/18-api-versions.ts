@@ -1,8 +1,9 @@
 import { api, array, bool, int16, int32, int64, string } from '../schema.ts';
 
 /**
- * ApiVersions: which keys and versions the broker has. v3 adds the client's name and version (KIP-511) and the features (KIP-584).
- * The response header is v0 at every version, so that a client that guessed too high can still read the answer.
+ * ApiVersions: returns the supported API keys and versions. v3 adds the client's software name and version (KIP-511),
+ * and features (KIP-584). The response header is always v0, so that a client can parse the error for an unsupported
+ * version.
  */
 export const ApiVersions = api(
   18,

@@ -1,9 +1,10 @@
 import { api, array, bool, int8, int16, int32, string, uuid } from '../schema.ts';
 
 /**
- * CreateTopics: new topics, with counts or with an assignment by hand, which then replaces both counts (they are −1).
- * v4 lets the broker's defaults stand for −1 (KIP-464); v5 answers counts and configs (KIP-525); v6 may throttle (KIP-599);
- * v7 answers the topic's id (KIP-516).
+ * CreateTopics: creates topics from counts or from a manual assignment, in which case both counts are −1.
+ *
+ * v4 accepts −1 for the broker's defaults (KIP-464), v5 returns counts and configs (KIP-525), v6 adds throttling
+ * (KIP-599), and v7 returns the topic id (KIP-516).
  */
 export const CreateTopics = api(
   19,

@@ -1,8 +1,8 @@
 import { api, array, int16, int32, string, uuid } from '../schema.ts';
 
 /**
- * DeleteTopics: by name, since v6 by name or id (KIP-516).
- * v3 may answer TOPIC_DELETION_DISABLED; v5 adds error messages and may throttle (KIP-599).
+ * DeleteTopics: deletes topics by name or, from v6, by id (KIP-516). v3 adds TOPIC_DELETION_DISABLED, and v5 error
+ * messages and throttling (KIP-599).
  */
 export const DeleteTopics = api(
   20,

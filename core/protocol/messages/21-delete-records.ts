@@ -1,6 +1,6 @@
 import { api, array, int16, int32, int64, string } from '../schema.ts';
 
-/** DeleteRecords: moves the start of a partition's log forward; offset −1 stands for the high watermark (KIP-107). */
+/** DeleteRecords: advances the log start offset. Offset −1 means the high watermark (KIP-107). */
 export const DeleteRecords = api(
   21,
   'DeleteRecords',

@@ -1,9 +1,11 @@
 import { api, int16, int32, int64, string } from '../schema.ts';
 
 /**
- * InitProducerId: a producer id and epoch for an idempotent producer; for a transactional one also the fence against its forerunners (KIP-98).
- * v3 takes the current id and epoch, to raise the epoch (KIP-360); v4 may answer PRODUCER_FENCED (KIP-588);
- * v5 TRANSACTION_ABORTABLE (KIP-890).
+ * InitProducerId: returns a producer id and epoch, and fences earlier producers with the same transactional id
+ * (KIP-98).
+ *
+ * v3 adds the current id and epoch for an epoch bump (KIP-360), v4 PRODUCER_FENCED (KIP-588), and v5
+ * TRANSACTION_ABORTABLE (KIP-890).
  */
 export const InitProducerId = api(
   22,

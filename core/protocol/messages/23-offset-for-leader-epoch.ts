@@ -1,8 +1,8 @@
 import { api, array, int16, int32, int64, string } from '../schema.ts';
 
 /**
- * OffsetForLeaderEpoch: where a leader epoch ended, for truncation by followers and consumers (KIP-101, KIP-279).
- * v2 adds the epoch that the asker believes in (KIP-320); v3 the replica's id, −2 for a consumer's debugging one (KIP-392).
+ * OffsetForLeaderEpoch: returns the end offset of a leader epoch, for truncation detection (KIP-101, KIP-279). v2 adds
+ * the current leader epoch (KIP-320), and v3 the replica id (KIP-392).
  */
 export const OffsetForLeaderEpoch = api(
   23,

@@ -16,9 +16,9 @@ const addPartitionsToTxnTopicResult = {
 };
 
 /**
- * AddPartitionsToTxn: enters partitions into a transaction (KIP-98).
- * Up to v3 clients send it, for one transaction at the top; from v4 on brokers do, for many, also to verify only (KIP-890).
- * v2 may answer PRODUCER_FENCED (KIP-588); v5 TRANSACTION_ABORTABLE (KIP-890).
+ * AddPartitionsToTxn: adds partitions to a transaction (KIP-98). Clients use v0–v3. Brokers use v4+, which batches
+ * transactions and can verify without adding (KIP-890). v2 adds PRODUCER_FENCED (KIP-588), and v5
+ * TRANSACTION_ABORTABLE.
  */
 export const AddPartitionsToTxn = api(
   24,

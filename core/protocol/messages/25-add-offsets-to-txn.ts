@@ -1,8 +1,8 @@
 import { api, int16, int32, int64, string } from '../schema.ts';
 
 /**
- * AddOffsetsToTxn: enters a group's offsets partition into a transaction (KIP-98).
- * v2 may answer PRODUCER_FENCED (KIP-588); v4 TRANSACTION_ABORTABLE (KIP-890).
+ * AddOffsetsToTxn: adds a group's offsets partition to a transaction (KIP-98). v2 adds PRODUCER_FENCED (KIP-588), and
+ * v4 TRANSACTION_ABORTABLE (KIP-890).
  */
 export const AddOffsetsToTxn = api(
   25,

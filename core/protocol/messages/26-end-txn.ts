@@ -1,8 +1,8 @@
 import { api, bool, int16, int32, int64, string } from '../schema.ts';
 
 /**
- * EndTxn: commits or aborts a transaction (KIP-98).
- * v2 may answer PRODUCER_FENCED (KIP-588); v4 TRANSACTION_ABORTABLE; v5 answers the producer's next id and epoch (KIP-890).
+ * EndTxn: commits or aborts a transaction (KIP-98). v2 adds PRODUCER_FENCED (KIP-588), and v4 TRANSACTION_ABORTABLE. v5
+ * returns the producer's next id and epoch (KIP-890).
  */
 export const EndTxn = api(
   26,

@@ -1,8 +1,8 @@
 import { api, array, bool, int8, int16, int32, int64, string } from '../schema.ts';
 
 /**
- * WriteTxnMarkers: from the transaction coordinator to leaders: write commit or abort markers (KIP-98).
- * v2 adds the transaction version that the marker belongs to (KIP-1228).
+ * WriteTxnMarkers: the transaction coordinator has partition leaders write commit or abort markers (KIP-98). v2 adds
+ * the transaction version (KIP-1228).
  */
 export const WriteTxnMarkers = api(
   27,

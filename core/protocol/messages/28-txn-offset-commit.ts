@@ -1,9 +1,10 @@
 import { api, array, int16, int32, int64, string } from '../schema.ts';
 
 /**
- * TxnOffsetCommit: stores a group's positions as part of a transaction (KIP-98).
- * v2 adds leader epochs (KIP-320); v3 the member, so that zombies are fenced (KIP-447); v4 may answer TRANSACTION_ABORTABLE;
- * v5 enters the offsets partition into the transaction by itself (KIP-890).
+ * TxnOffsetCommit: commits a group's offsets in a transaction (KIP-98).
+ *
+ * v2 adds leader epochs (KIP-320), v3 the member for zombie fencing (KIP-447), and v4 TRANSACTION_ABORTABLE. v5 adds
+ * the offsets partition to the transaction implicitly (KIP-890).
  */
 export const TxnOffsetCommit = api(
   28,

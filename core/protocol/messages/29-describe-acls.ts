@@ -1,8 +1,8 @@
 import { api, array, int8, int16, int32, string } from '../schema.ts';
 
 /**
- * DescribeAcls: the access rules that match a filter (KIP-140).
- * v1 adds the pattern type (KIP-290); v3 the resource type "user" (KIP-373).
+ * DescribeAcls: returns the ACLs that match a filter (KIP-140). v1 adds the pattern type (KIP-290), and v3 the User
+ * resource type (KIP-373).
  */
 export const DescribeAcls = api(
   29,

@@ -1,6 +1,6 @@
 import { api, array, int8, int16, int32, string } from '../schema.ts';
 
-/** CreateAcls: adds access rules (KIP-140). v1 adds the pattern type (KIP-290); v3 the resource type "user" (KIP-373). */
+/** CreateAcls: creates ACLs (KIP-140). v1 adds the pattern type (KIP-290), and v3 the User resource type (KIP-373). */
 export const CreateAcls = api(
   30,
   'CreateAcls',

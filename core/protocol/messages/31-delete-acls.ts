@@ -1,8 +1,8 @@
 import { api, array, int8, int16, int32, string } from '../schema.ts';
 
 /**
- * DeleteAcls: removes the access rules that match filters (KIP-140).
- * v1 adds the pattern type (KIP-290); v3 the resource type "user" (KIP-373).
+ * DeleteAcls: deletes the ACLs that match filters (KIP-140). v1 adds the pattern type (KIP-290), and v3 the User
+ * resource type (KIP-373).
  */
 export const DeleteAcls = api(
   31,

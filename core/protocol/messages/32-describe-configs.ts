@@ -1,8 +1,8 @@
 import { api, array, bool, int8, int16, int32, string } from '../schema.ts';
 
 /**
- * DescribeConfigs: the configs of topics, brokers and others; null keys ask for all of them, defaults included.
- * v1 adds sources and synonyms (KIP-226); v3 types and documentation (KIP-569).
+ * DescribeConfigs: returns the configs of resources. Null keys request all configs, including defaults. v1 adds sources
+ * and synonyms (KIP-226), and v3 types and documentation (KIP-569).
  */
 export const DescribeConfigs = api(
   32,

@@ -1,6 +1,6 @@
 import { api, array, bool, int8, int16, int32, string } from '../schema.ts';
 
-/** AlterConfigs: replaces all configs of a resource by those given. Clients use IncrementalAlterConfigs instead (KIP-133). */
+/** AlterConfigs: replaces all configs of a resource (KIP-133). Superseded by IncrementalAlterConfigs. */
 export const AlterConfigs = api(
   33,
   'AlterConfigs',

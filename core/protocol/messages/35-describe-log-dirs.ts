@@ -1,8 +1,8 @@
 import { api, array, bool, int16, int32, int64, string } from '../schema.ts';
 
 /**
- * DescribeLogDirs: the log directories of a broker and how much each partition takes there (KIP-113).
- * v3 adds an error of the whole answer; v4 the disk's sizes (KIP-827); v5 whether the directory is cordoned (KIP-1066).
+ * DescribeLogDirs: returns a broker's log directories and partition sizes (KIP-113). v3 adds a top-level error, v4 the
+ * disk sizes (KIP-827), and v5 whether the directory is cordoned (KIP-1066).
  */
 export const DescribeLogDirs = api(
   35,

@@ -1,6 +1,9 @@
 import { api, bytes, int16, int64, string } from '../schema.ts';
 
-/** SaslAuthenticate: one token of the SASL exchange, each way (KIP-152). v1 adds how long the session may last (KIP-368). */
+/**
+ * SaslAuthenticate: carries one token of the SASL exchange in each direction (KIP-152). v1 adds the session lifetime
+ * (KIP-368).
+ */
 export const SaslAuthenticate = api(
   36,
   'SaslAuthenticate',

@@ -1,6 +1,6 @@
 import { api, array, bool, int16, int32, string } from '../schema.ts';
 
-/** CreatePartitions: raises a topic's partition count (KIP-195). v3 may throttle (KIP-599). */
+/** CreatePartitions: increases a topic's partition count (KIP-195). v3 adds throttling (KIP-599). */
 export const CreatePartitions = api(
   37,
   'CreatePartitions',

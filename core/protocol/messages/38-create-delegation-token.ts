@@ -1,6 +1,8 @@
 import { api, array, bytes, int16, int32, int64, string } from '../schema.ts';
 
-/** CreateDelegationToken: a token with which others act in a principal's name (KIP-48). v3 adds owners other than the asker (KIP-373). */
+/**
+ * CreateDelegationToken: creates a delegation token (KIP-48). v3 allows an owner other than the requester (KIP-373).
+ */
 export const CreateDelegationToken = api(
   38,
   'CreateDelegationToken',

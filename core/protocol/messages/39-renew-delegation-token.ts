@@ -1,6 +1,6 @@
 import { api, bytes, int16, int32, int64 } from '../schema.ts';
 
-/** RenewDelegationToken: puts off the day on which a delegation token runs out (KIP-48). */
+/** RenewDelegationToken: extends the expiry time of a delegation token (KIP-48). */
 export const RenewDelegationToken = api(
   39,
   'RenewDelegationToken',

@@ -1,6 +1,6 @@
 import { api, bytes, int16, int32, int64 } from '../schema.ts';
 
-/** ExpireDelegationToken: ends a delegation token, or sets the day of its end (KIP-48). */
+/** ExpireDelegationToken: sets the expiry time of a delegation token, or expires it immediately (KIP-48). */
 export const ExpireDelegationToken = api(
   40,
   'ExpireDelegationToken',

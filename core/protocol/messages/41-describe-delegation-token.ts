@@ -1,6 +1,9 @@
 import { api, array, bytes, int16, int32, int64, string } from '../schema.ts';
 
-/** DescribeDelegationToken: the delegation tokens of these owners; null means all (KIP-48). v3 adds who asked for them (KIP-373). */
+/**
+ * DescribeDelegationToken: returns the tokens of the given owners, or all for null (KIP-48). v3 adds the requester
+ * (KIP-373).
+ */
 export const DescribeDelegationToken = api(
   41,
   'DescribeDelegationToken',

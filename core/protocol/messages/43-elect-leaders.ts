@@ -1,6 +1,6 @@
 import { api, array, int8, int16, int32, string } from '../schema.ts';
 
-/** ElectLeaders: makes the preferred replica the leader, or (type 1, v1, KIP-460) any live one, even out of sync. */
+/** ElectLeaders: runs a preferred leader election or, from v1, an unclean one (KIP-460). */
 export const ElectLeaders = api(
   43,
   'ElectLeaders',

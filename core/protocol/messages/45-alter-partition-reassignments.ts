@@ -1,8 +1,8 @@
 import { api, array, bool, int16, int32, string } from '../schema.ts';
 
 /**
- * AlterPartitionReassignments: begins to move replicas, or with null replicas cancels that (KIP-455).
- * v1 may forbid a change of the replication factor (KIP-860).
+ * AlterPartitionReassignments: starts a reassignment, or cancels it if the replicas are null (KIP-455). v1 can forbid
+ * changing the replication factor (KIP-860).
  */
 export const AlterPartitionReassignments = api(
   45,

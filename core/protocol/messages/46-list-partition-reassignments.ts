@@ -1,6 +1,6 @@
 import { api, array, int16, int32, string } from '../schema.ts';
 
-/** ListPartitionReassignments: the moves of replicas under way (KIP-455). */
+/** ListPartitionReassignments: lists ongoing reassignments (KIP-455). */
 export const ListPartitionReassignments = api(
   46,
   'ListPartitionReassignments',

@@ -1,6 +1,9 @@
 import { api, array, int16, int32, string } from '../schema.ts';
 
-/** OffsetDelete: forgets a group's positions for topics that it no longer reads (KIP-496). Has no flexible version. */
+/**
+ * OffsetDelete: deletes a group's committed offsets for topics that it no longer consumes (KIP-496). It has no flexible
+ * version.
+ */
 export const OffsetDelete = api(
   47,
   'OffsetDelete',

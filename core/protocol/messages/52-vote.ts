@@ -1,9 +1,6 @@
 import { api, array, bool, int16, int32, int64, string, uint16, uuid } from '../schema.ts';
 
-/**
- * Vote: asks for a vote in an election of KRaft's leader (KIP-595).
- * v1 adds the voter's directory ids (KIP-853); v2 pre-votes, which raise no epoch (KIP-996).
- */
+/** Vote: requests a vote in a KRaft election (KIP-595). v1 adds directory ids (KIP-853), and v2 pre-votes (KIP-996). */
 export const Vote = api(
   52,
   'Vote',

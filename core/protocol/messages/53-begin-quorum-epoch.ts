@@ -1,6 +1,9 @@
 import { api, array, int16, int32, string, uint16, uuid } from '../schema.ts';
 
-/** BeginQuorumEpoch: the elected leader tells the voters (KIP-595). v1 adds directory ids and endpoints (KIP-853). */
+/**
+ * BeginQuorumEpoch: a new leader announces its epoch to the voters (KIP-595). v1 adds directory ids and endpoints
+ * (KIP-853).
+ */
 export const BeginQuorumEpoch = api(
   53,
   'BeginQuorumEpoch',

@@ -1,6 +1,9 @@
 import { api, array, int16, int32, string, uint16, uuid } from '../schema.ts';
 
-/** EndQuorumEpoch: the leader resigns, and names who should follow it (KIP-595). v1 adds directory ids and endpoints (KIP-853). */
+/**
+ * EndQuorumEpoch: the leader resigns and lists its preferred successors (KIP-595). v1 adds directory ids and endpoints
+ * (KIP-853).
+ */
 export const EndQuorumEpoch = api(
   54,
   'EndQuorumEpoch',

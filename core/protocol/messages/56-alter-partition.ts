@@ -1,8 +1,8 @@
 import { api, array, int8, int16, int32, int64, uuid } from '../schema.ts';
 
 /**
- * AlterPartition: a leader asks the controller to change the in-sync replicas (KIP-497).
- * v2 names topics by id (KIP-841); v3 adds broker epochs, so that a broker that restarted is not taken for its former self (KIP-903).
+ * AlterPartition: a leader requests an ISR change from the controller (KIP-497). v2 uses topic ids (KIP-841). v3 adds
+ * broker epochs, which detect a restarted replica (KIP-903).
  */
 export const AlterPartition = api(
   56,

@@ -1,8 +1,8 @@
 import { api, array, bool, int8, int16, int32, string } from '../schema.ts';
 
 /**
- * UpdateFeatures: finalizes feature levels of the cluster (KIP-584).
- * v1 adds validateOnly and the kind of change (KIP-778); v2 answers no more with results of single features.
+ * UpdateFeatures: changes finalized feature levels (KIP-584). v1 adds validateOnly and the upgrade type (KIP-778). v2
+ * drops the per-feature results.
  */
 export const UpdateFeatures = api(
   57,

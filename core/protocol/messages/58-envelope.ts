@@ -1,6 +1,6 @@
 import { api, bytes, int16 } from '../schema.ts';
 
-/** Envelope: a request forwarded to the controller in the name of its principal (KIP-590). */
+/** Envelope: a request that is forwarded to the controller on behalf of its principal (KIP-590). */
 export const Envelope = api(
   58,
   'Envelope',

@@ -1,6 +1,6 @@
 import { api, array, int16, int32, int64, records, string, struct, uint16, uuid } from '../schema.ts';
 
-/** FetchSnapshot: a piece of a snapshot of the metadata log (KIP-630). v1 adds the replica's directory id (KIP-853). */
+/** FetchSnapshot: returns a chunk of a metadata snapshot (KIP-630). v1 adds the replica's directory id (KIP-853). */
 export const FetchSnapshot = api(
   59,
   'FetchSnapshot',

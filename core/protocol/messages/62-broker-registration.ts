@@ -1,8 +1,8 @@
 import { api, array, bool, int16, int32, int64, string, uint16, uuid } from '../schema.ts';
 
 /**
- * BrokerRegistration: a broker enters the cluster (KIP-631).
- * v1 is for the migration from ZooKeeper; v2 adds log directories (KIP-858); v3 the previous epoch (KIP-966); v4 feature levels from 0.
+ * BrokerRegistration: registers a broker (KIP-631). v1 supports the ZooKeeper migration. v2 adds log directories
+ * (KIP-858), v3 the previous epoch (KIP-966), and v4 feature ranges that start at 0.
  */
 export const BrokerRegistration = api(
   62,

@@ -1,8 +1,8 @@
 import { api, array, bool, int16, int32, int64, uuid } from '../schema.ts';
 
 /**
- * BrokerHeartbeat: a broker is alive, and asks to be unfenced or to shut down (KIP-631).
- * v1 adds failed log directories (KIP-858); v2 cordoned ones (KIP-1066).
+ * BrokerHeartbeat: renews a broker's session, and requests unfencing or shutdown (KIP-631). v1 adds failed log
+ * directories (KIP-858), and v2 cordoned ones (KIP-1066).
  */
 export const BrokerHeartbeat = api(
   63,

@@ -1,6 +1,6 @@
 import { api, int16, int32, string } from '../schema.ts';
 
-/** UnregisterBroker: removes a broker from the cluster for good (KIP-631). */
+/** UnregisterBroker: removes a broker's registration (KIP-631). */
 export const UnregisterBroker = api(
   64,
   'UnregisterBroker',

@@ -1,6 +1,6 @@
 import { api, int16, int32, int64 } from '../schema.ts';
 
-/** AllocateProducerIds: a broker takes a block of producer ids (KIP-730). */
+/** AllocateProducerIds: allocates a block of producer ids to a broker (KIP-730). */
 export const AllocateProducerIds = api(
   67,
   'AllocateProducerIds',

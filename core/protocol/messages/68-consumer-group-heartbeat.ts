@@ -6,9 +6,9 @@ const topicPartitions = {
 };
 
 /**
- * ConsumerGroupHeartbeat: membership, subscription and assignment of the consumer group protocol in one API (KIP-848).
- * Member epoch 0 joins, −1 leaves, −2 leaves for a while as a static member; null fields mean "as before".
- * v1 adds the regular expression, and lets the member make its own id (KIP-1082).
+ * ConsumerGroupHeartbeat: membership, subscription and assignment in a consumer group (KIP-848). Member epoch 0 joins,
+ * −1 leaves, and −2 is a static member's temporary leave. Null fields mean unchanged. v1 adds regular expressions and
+ * client-generated member ids (KIP-1082).
  */
 export const ConsumerGroupHeartbeat = api(
   68,

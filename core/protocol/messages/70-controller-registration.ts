@@ -1,6 +1,6 @@
 import { api, array, bool, int16, int32, string, uint16, uuid } from '../schema.ts';
 
-/** ControllerRegistration: a controller makes its endpoints and features known (KIP-919). */
+/** ControllerRegistration: registers a controller's endpoints and features (KIP-919). */
 export const ControllerRegistration = api(
   70,
   'ControllerRegistration',

@@ -1,6 +1,6 @@
 import { api, array, bool, int8, int16, int32, string, uuid } from '../schema.ts';
 
-/** GetTelemetrySubscriptions: which metrics a client shall push (KIP-714). */
+/** GetTelemetrySubscriptions: returns the metrics that a client should push (KIP-714). */
 export const GetTelemetrySubscriptions = api(
   71,
   'GetTelemetrySubscriptions',

@@ -1,6 +1,6 @@
 import { api, array, int16, int32, int64, uuid } from '../schema.ts';
 
-/** AssignReplicasToDirs: a broker says in which of its log directories replicas lie (KIP-858). */
+/** AssignReplicasToDirs: a broker reports the log directories of its replicas (KIP-858). */
 export const AssignReplicasToDirs = api(
   73,
   'AssignReplicasToDirs',

@@ -1,6 +1,9 @@
 import { api, array, int8, int16, int32, string } from '../schema.ts';
 
-/** ListConfigResources: which resources have configs. v0 lists client metrics only (KIP-1000); v1 any of the types asked for (KIP-1142). */
+/**
+ * ListConfigResources: lists config resources. v0 lists only client metrics (KIP-1000), and v1 any requested types
+ * (KIP-1142).
+ */
 export const ListConfigResources = api(
   74,
   'ListConfigResources',

@@ -1,8 +1,8 @@
 import { api, array, bool, int8, int16, int32, int64, records, string, struct, uuid } from '../schema.ts';
 
 /**
- * ShareFetch: acquires records for a member of a share group, and acknowledges earlier ones (KIP-932).
- * v2 adds how to acquire (KIP-1206) and the renewal of acquisition locks (KIP-1222).
+ * ShareFetch: acquires records for a share group member, and acknowledges earlier ones (KIP-932). v2 adds the acquire
+ * mode (KIP-1206) and lock renewal (KIP-1222).
  */
 export const ShareFetch = api(
   78,

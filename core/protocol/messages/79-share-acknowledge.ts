@@ -1,6 +1,9 @@
 import { api, array, bool, int8, int16, int32, int64, string, struct, uuid } from '../schema.ts';
 
-/** ShareAcknowledge: acknowledges records that were delivered: 0 gap, 1 accept, 2 release, 3 reject, 4 renew (v2, KIP-1222) (KIP-932). */
+/**
+ * ShareAcknowledge: acknowledges delivered records (KIP-932). The types are 0 gap, 1 accept, 2 release, 3 reject and,
+ * from v2, 4 renew (KIP-1222).
+ */
 export const ShareAcknowledge = api(
   79,
   'ShareAcknowledge',

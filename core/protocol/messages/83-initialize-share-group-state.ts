@@ -1,6 +1,8 @@
 import { api, array, int16, int32, int64, string, uuid } from '../schema.ts';
 
-/** InitializeShareGroupState: from the group coordinator to the share coordinator: begin to keep a share partition's state (KIP-932). */
+/**
+ * InitializeShareGroupState: the group coordinator has the share coordinator initialize a share partition (KIP-932).
+ */
 export const InitializeShareGroupState = api(
   83,
   'InitializeShareGroupState',

@@ -1,6 +1,6 @@
 import { api, array, int8, int16, int32, int64, string, uuid } from '../schema.ts';
 
-/** ReadShareGroupState: the state of a share partition, for the leader that takes it over (KIP-932). */
+/** ReadShareGroupState: a new partition leader loads a share partition's state (KIP-932). */
 export const ReadShareGroupState = api(
   84,
   'ReadShareGroupState',

@@ -1,6 +1,9 @@
 import { api, array, int8, int16, int32, int64, string, uuid } from '../schema.ts';
 
-/** WriteShareGroupState: the changed state of a share partition (KIP-932). v1 adds the count of finished deliveries (KIP-1226). */
+/**
+ * WriteShareGroupState: persists changes to a share partition's state (KIP-932). v1 adds the delivery complete count
+ * (KIP-1226).
+ */
 export const WriteShareGroupState = api(
   85,
   'WriteShareGroupState',

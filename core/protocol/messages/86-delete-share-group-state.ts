@@ -1,6 +1,6 @@
 import { api, array, int16, int32, string, uuid } from '../schema.ts';
 
-/** DeleteShareGroupState: forgets a share partition's state (KIP-932). */
+/** DeleteShareGroupState: deletes a share partition's state (KIP-932). */
 export const DeleteShareGroupState = api(
   86,
   'DeleteShareGroupState',

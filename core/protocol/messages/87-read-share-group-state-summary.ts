@@ -1,6 +1,9 @@
 import { api, array, int16, int32, int64, string, uuid } from '../schema.ts';
 
-/** ReadShareGroupStateSummary: epoch and start offset of a share partition (KIP-932). v1 adds the count of finished deliveries (KIP-1226). */
+/**
+ * ReadShareGroupStateSummary: returns a share partition's epoch and start offset (KIP-932). v1 adds the delivery
+ * complete count (KIP-1226).
+ */
 export const ReadShareGroupStateSummary = api(
   87,
   'ReadShareGroupStateSummary',

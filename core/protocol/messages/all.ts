@@ -84,7 +84,7 @@ import { DescribeShareGroupOffsets } from './90-describe-share-group-offsets.ts'
 import { AlterShareGroupOffsets } from './91-alter-share-group-offsets.ts';
 import { DeleteShareGroupOffsets } from './92-delete-share-group-offsets.ts';
 
-/** Every API that this package can speak, by key: for registries and for tests that go over all of them. */
+/** Every API that has a schema, in key order. */
 export const ALL_APIS: readonly Api[] = [
   Produce,
   Fetch,
