@@ -8,7 +8,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const withProcesses = [
   'core/test/frameworks/',
   'core/test/foreign/',
-  'core/quorum/kafka-judge.test.ts',
+  'core/quorum/kafka-compatibility.test.ts',
   'labs/kit/targets/',
   'labs/kit/mutations/mutation.test.ts',
   'core/cli/',

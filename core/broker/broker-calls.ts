@@ -1,5 +1,4 @@
 import type { Api, Fields, RequestInput, ResponseOf } from '../protocol/schema.ts';
-import { RpcError } from '../rpc/rpc-error.ts';
 
 /** Sends requests to other brokers by broker id. Rejects with RpcError. */
 export interface BrokerCalls {
@@ -10,12 +9,6 @@ export interface BrokerCalls {
     options: { readonly timeoutMs: number; readonly versionMax?: number; readonly channel?: string },
   ): Promise<ResponseOf<Api<Req, Res>>>;
 }
-
-/** Used by a standalone broker. */
-export const NO_OTHER_BROKERS: BrokerCalls = {
-  send: (brokerId) =>
-    Promise.reject(new RpcError('connect-failed', 'not-sent', `broker ${brokerId} is not registered`)),
-};
 
 /**
  * Batches requests to other brokers: each broker gets one request at a time, and items that arrive during it go into the next one.

@@ -1,13 +1,8 @@
 import type { Clock } from '../ports/clock.ts';
 import type { Random } from '../ports/random.ts';
 import { ErrorCode } from '../protocol/errors.ts';
-import {
-  type AccessRuleFilter,
-  createAccessRules,
-  deleteAccessRules,
-  type RemovedRules,
-} from './access-rule-decisions.ts';
-import type { AccessRule } from './access-rules.ts';
+import { type AclFilter, createAcls, type DeletedAcls, deleteAcls } from './acl-decisions.ts';
+import type { Acl } from './acls.ts';
 import { type AlteredPartitions, alterPartitions, type PartitionsToAlter } from './alter-partition-decisions.ts';
 import { type UncleanAllowed, uncleanAllowed } from './broker-facts.ts';
 import { type AlteredResource, alterConfigs, type BrokerConfigRules, type ResourceChange } from './config-decisions.ts';
@@ -22,7 +17,7 @@ import {
   type TokenChange,
   type TokenOutcome,
   type TokenSettings,
-  type TokenWish,
+  type TokenToCreate,
 } from './delegation-tokens.ts';
 import {
   type AssignedDirectories,
@@ -45,7 +40,7 @@ import { type FeatureUpdate, featureRecords, type SupportedFeature, updateFeatur
 import {
   fenceBroker,
   type Heartbeat,
-  type HeartbeatAnswer,
+  type HeartbeatResult,
   heartbeat,
   refusedHeartbeat,
 } from './heartbeat-decisions.ts';
@@ -208,7 +203,7 @@ export class Controller {
   }
 
   /** Renews a broker's session, applies the state that it requests, and returns its resulting state. */
-  heartbeat(request: Heartbeat): Promise<HeartbeatAnswer> {
+  heartbeat(request: Heartbeat): Promise<HeartbeatResult> {
     const { brokerId, brokerEpoch } = request;
     // Renew immediately, so that a backlog of decisions does not expire the session.
     if (this.isActive && this.image.brokers.get(brokerId)?.brokerEpoch === brokerEpoch) {
@@ -226,7 +221,7 @@ export class Controller {
     return orNotController(decided, ({ errorCode }) => refusedHeartbeat(errorCode));
   }
 
-  private noteHeartbeat(request: Heartbeat, answer: HeartbeatAnswer, lastOffset: number | null): void {
+  private noteHeartbeat(request: Heartbeat, answer: HeartbeatResult, lastOffset: number | null): void {
     const { brokerId, currentMetadataOffset } = request;
     if (answer.errorCode !== 0) return;
     this.heartbeats.applied(brokerId, currentMetadataOffset);
@@ -356,7 +351,7 @@ export class Controller {
     return this.commit(() => alterScramCredentials(this.image.scramCredentials, deletions, upsertions));
   }
 
-  createToken(settings: TokenSettings, wish: TokenWish): Promise<TokenOutcome> {
+  createToken(settings: TokenSettings, wish: TokenToCreate): Promise<TokenOutcome> {
     const drawn = { tokenId: this.newId(), nowMs: this.clock.now() };
     return this.commit(() => createToken(this.image.delegationTokens, settings, wish, drawn));
   }
@@ -369,12 +364,12 @@ export class Controller {
     return this.commit(() => expireToken(this.image.delegationTokens, settings, change, this.clock.now()));
   }
 
-  createAccessRules(rules: readonly AccessRule[]): Promise<readonly Outcome[]> {
-    return this.commit(() => createAccessRules(this.image.accessRules, rules, this.newId));
+  createAccessRules(rules: readonly Acl[]): Promise<readonly Outcome[]> {
+    return this.commit(() => createAcls(this.image.accessRules, rules, this.newId));
   }
 
-  deleteAccessRules(filters: readonly AccessRuleFilter[]): Promise<readonly RemovedRules[]> {
-    return this.commit(() => deleteAccessRules(this.image.accessRules, filters));
+  deleteAccessRules(filters: readonly AclFilter[]): Promise<readonly DeletedAcls[]> {
+    return this.commit(() => deleteAcls(this.image.accessRules, filters));
   }
 
   /** Allocates a block of producer ids. The epoch is omitted for the broker on this node. */

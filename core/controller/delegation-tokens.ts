@@ -61,7 +61,7 @@ export function tokenProof(secretKey: string, tokenId: string): Buffer {
 export const isOver = ({ expirationTimestamp, maxTimestamp }: DelegationToken, nowMs: number): boolean =>
   Math.min(expirationTimestamp, maxTimestamp) < nowMs;
 
-export interface TokenWish {
+export interface TokenToCreate {
   readonly owner: string;
   readonly requester: string;
   readonly renewers: readonly string[];
@@ -80,7 +80,7 @@ const refused = (errorCode: number): Decision<TokenOutcome> => ({ records: [], r
 export function createToken(
   tokens: DelegationTokens,
   settings: TokenSettings,
-  wish: TokenWish,
+  wish: TokenToCreate,
   { tokenId, nowMs }: { readonly tokenId: string; readonly nowMs: number },
 ): Decision<TokenOutcome> {
   if (settings.secretKey === null) return refused(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);

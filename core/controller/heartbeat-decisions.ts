@@ -30,7 +30,7 @@ export interface Heartbeat {
   readonly offlineLogDirs: readonly string[];
 }
 
-export interface HeartbeatAnswer {
+export interface HeartbeatResult {
   readonly errorCode: number;
   readonly isCaughtUp: boolean;
   readonly isFenced: boolean;
@@ -49,7 +49,7 @@ export interface HeartbeatContext {
 
 type State = 'fenced' | 'unfenced' | 'controlled shutdown' | 'shut down';
 
-export function refusedHeartbeat(errorCode: number): HeartbeatAnswer {
+export function refusedHeartbeat(errorCode: number): HeartbeatResult {
   return { errorCode, isCaughtUp: false, isFenced: true, shouldShutDown: false };
 }
 
@@ -58,7 +58,7 @@ export function heartbeat(
   allowed: UncleanAllowed,
   request: Heartbeat,
   context: HeartbeatContext,
-): Decision<HeartbeatAnswer> {
+): Decision<HeartbeatResult> {
   const broker = image.brokers.get(request.brokerId);
   if (broker === undefined) return { records: [], response: refusedHeartbeat(ErrorCode.BROKER_ID_NOT_REGISTERED) };
   if (broker.brokerEpoch !== request.brokerEpoch) {

@@ -1,4 +1,4 @@
-import type { AccessRules } from './access-rules.ts';
+import type { Acls } from './acls.ts';
 import type { ClientQuotas } from './client-quotas.ts';
 import type { DelegationTokens } from './delegation-tokens.ts';
 import type { PartitionImage } from './partition-image.ts';
@@ -23,7 +23,7 @@ export interface ImageContent {
   readonly nextProducerId: number;
   readonly clientQuotas: ClientQuotas;
   readonly scramCredentials: ScramCredentials;
-  readonly accessRules: AccessRules;
+  readonly accessRules: Acls;
   readonly delegationTokens: DelegationTokens;
   /** Every resource that has config overrides, with those overrides. */
   allConfigs(): Iterable<{

@@ -1,4 +1,4 @@
-import { AccessRules } from './access-rules.ts';
+import { Acls } from './acls.ts';
 import { ClientQuotas } from './client-quotas.ts';
 import { DelegationTokens } from './delegation-tokens.ts';
 import type { ImageContent, TopicImage } from './image-content.ts';
@@ -41,7 +41,7 @@ const NO_CONFIGS: ReadonlyMap<string, string> = new Map();
 export class ClusterImage implements ImageContent {
   readonly clientQuotas = new ClientQuotas();
   readonly scramCredentials = new ScramCredentials();
-  readonly accessRules = new AccessRules();
+  readonly accessRules = new Acls();
   readonly delegationTokens = new DelegationTokens();
   private readonly brokersById = new Map<number, BrokerRegistration>();
   private readonly controllersById = new Map<number, ControllerRegistration>();

@@ -1,8 +1,8 @@
 import { ErrorCode } from '../protocol/errors.ts';
 import { type Effects, effects, failedJoin, failedSync, type Now, type RebalanceLimits } from './classic-effects.ts';
 import type { ClassicGroup, GroupProtocol, JoinResult, Member, Reply } from './classic-group.ts';
-import { completeJoinIfAllJoined, joinAnswer, prepareRebalance, rebalanceOrCompleteJoin } from './classic-rebalance.ts';
-import type { TopicSight } from './topic-partitions.ts';
+import { completeJoinIfAllJoined, joinResult, prepareRebalance, rebalanceOrCompleteJoin } from './classic-rebalance.ts';
+import type { TopicVisibility } from './topic-partitions.ts';
 
 /**
  * Handles JoinGroup for new members, rejoining members and restarted static members. A join starts a rebalance
@@ -28,7 +28,7 @@ export interface JoinEvent {
   /** The id to use when the member has none. */
   readonly newMemberId: string;
   /** Used if the group is a consumer group (KIP-848). */
-  readonly maySee?: TopicSight;
+  readonly maySee?: TopicVisibility;
   readonly reply: Reply<JoinResult>;
 }
 
@@ -171,7 +171,7 @@ function answerCurrent(
   reply: Reply<JoinResult>,
   out: Effects,
 ): Effects {
-  const answer = joinAnswer(group, member, withMembers);
+  const answer = joinResult(group, member, withMembers);
   out.replies.push(() => reply(answer));
   return out;
 }
@@ -210,8 +210,8 @@ function replaceStatic(
             errorCode !== ErrorCode.NONE
               ? failedJoin(errorCode, '')
               : event.supportsSkipAssignment
-                ? { ...joinAnswer(group, member, isLeader), skipAssignment: isLeader }
-                : { ...joinAnswer(group, member, false), leader: leaderBefore };
+                ? { ...joinResult(group, member, isLeader), skipAssignment: isLeader }
+                : { ...joinResult(group, member, false), leader: leaderBefore };
           after.replies.push(() => event.reply(answer));
           return after;
         },

@@ -3,7 +3,7 @@ import { type ConsumerGroup, type ConsumerMember, GroupDraft, newMember } from '
 import type { ConsumerGroupRecord } from './consumer-group-records.ts';
 import { type ConsumerGroupEnvironment, checkStaticMember, progress, replaceMember } from './consumer-heartbeat.ts';
 import { encodeAssignment, parseSubscription } from './consumer-protocol.ts';
-import { NO_PARTITIONS, partitionsOf, type TopicSight } from './topic-partitions.ts';
+import { NO_PARTITIONS, partitionsOf, type TopicVisibility } from './topic-partitions.ts';
 
 /**
  * Supports classic protocol members in a consumer group during an online migration (KIP-848). Pure.
@@ -23,7 +23,7 @@ export interface ClassicJoin {
   readonly requireKnownMemberId: boolean;
   /** The id to use when the member has none. */
   readonly newMemberId: string;
-  readonly maySee?: TopicSight;
+  readonly maySee?: TopicVisibility;
 }
 
 export type ClassicJoinOutcome =

@@ -26,7 +26,7 @@ export interface LeavingMember {
 }
 
 const NO_BYTES = Buffer.alloc(0);
-export function joinAnswer(group: ClassicGroup, member: Member, withMembers: boolean): JoinResult {
+export function joinResult(group: ClassicGroup, member: Member, withMembers: boolean): JoinResult {
   return {
     errorCode: ErrorCode.NONE,
     generationId: group.generationId,
@@ -108,7 +108,7 @@ function completeJoin(group: ClassicGroup, now: Now, out: Effects): Effects {
     group.pendingSync.add(member.memberId);
     if (reply === null) continue;
     member.sessionDeadline = now.mono + member.sessionTimeoutMs;
-    const answer = joinAnswer(group, member, group.isLeader(member.memberId));
+    const answer = joinResult(group, member, group.isLeader(member.memberId));
     out.replies.push(() => reply(answer));
   }
   group.syncDeadline = now.mono + group.rebalanceTimeoutMs();
@@ -299,3 +299,6 @@ export function tick(group: ClassicGroup, limits: RebalanceLimits, now: Now): Ef
   }
   return out;
 }
+
+/** @deprecated Use `joinResult`. */
+export { joinResult as joinAnswer };

@@ -18,14 +18,14 @@ import {
   type ConsumerGroupLimits,
   type ConsumerHeartbeat,
   deleteRecordsOf,
-  type HeartbeatAnswer,
   type HeartbeatRefusal,
+  type HeartbeatResult,
   heartbeat,
   leaveGroup,
   removeMembers,
 } from './consumer-heartbeat.ts';
 import type { Append } from './coordinator-log.ts';
-import { KeptGroups, type ReplacedGroup } from './kept-groups.ts';
+import { GroupStore, type ReplacedGroup } from './group-store.ts';
 import type { CoordinatorRecord } from './records.ts';
 import { metadataHashOf } from './target-assignment.ts';
 import type { TopicsView } from './topic-partitions.ts';
@@ -58,12 +58,12 @@ interface Deadlines {
  */
 export class ConsumerGroups {
   private readonly parts: ConsumerGroupsParts;
-  private readonly kept: KeptGroups<ConsumerGroup, ConsumerGroupRecord>;
+  private readonly kept: GroupStore<ConsumerGroup, ConsumerGroupRecord>;
   private readonly deadlines = new Map<string, Deadlines>();
 
   constructor(parts: ConsumerGroupsParts) {
     this.parts = parts;
-    this.kept = new KeptGroups({
+    this.kept = new GroupStore({
       clock: parts.clock,
       append: (records) => parts.append(records),
       encode: encodeConsumerGroupRecord,
@@ -110,7 +110,7 @@ export class ConsumerGroups {
     groupId: string,
     request: ConsumerHeartbeat,
     replaceClassicGroup: () => ReplacedGroup | null = () => null,
-  ): Promise<HeartbeatAnswer | HeartbeatRefusal> {
+  ): Promise<HeartbeatResult | HeartbeatRefusal> {
     const group = this.groups.get(groupId) ?? new ConsumerGroup(groupId);
     const env = this.environment(groupId);
     const isStaying = request.memberEpoch >= JOIN_EPOCH;

@@ -17,8 +17,8 @@ import {
   sameAssigned,
   samePartitions,
   type TopicPartitions,
-  type TopicSight,
   type TopicsView,
+  type TopicVisibility,
 } from './topic-partitions.ts';
 import { compileTopicRegex } from './topic-regex.ts';
 
@@ -68,7 +68,7 @@ export interface ConsumerHeartbeat {
   /** v1+: members generate their own ids (KIP-1082). */
   readonly requiresMemberId: boolean;
   /** Restricts the topics that regular expressions can match. */
-  readonly maySee?: TopicSight;
+  readonly maySee?: TopicVisibility;
 }
 
 export interface ConsumerGroupEnvironment {
@@ -86,7 +86,7 @@ export interface HeartbeatRefusal {
   readonly errorMessage: string;
 }
 
-export interface HeartbeatAnswer {
+export interface HeartbeatResult {
   readonly errorCode: typeof ErrorCode.NONE;
   readonly memberId: string;
   readonly memberEpoch: number;
@@ -97,7 +97,7 @@ export interface HeartbeatAnswer {
 
 export type HeartbeatOutcome =
   | { readonly kind: 'refused'; readonly refusal: HeartbeatRefusal }
-  | { readonly kind: 'accepted'; readonly answer: HeartbeatAnswer; readonly records: readonly ConsumerGroupRecord[] };
+  | { readonly kind: 'accepted'; readonly answer: HeartbeatResult; readonly records: readonly ConsumerGroupRecord[] };
 
 export function refuse(
   errorCode: number,
@@ -201,7 +201,7 @@ export function progress(
     readonly metadata: MemberMetadata;
     readonly isNew: boolean;
     readonly owned: TopicPartitions | null;
-    readonly maySee: TopicSight | undefined;
+    readonly maySee: TopicVisibility | undefined;
   },
   env: ConsumerGroupEnvironment,
 ): ConsumerMember {
@@ -388,7 +388,7 @@ function dropUnusedRegex(draft: GroupDraft, regex: string): void {
 function resolveRegexes(
   draft: GroupDraft,
   { topics, metadataVersion, wallNowMs }: ConsumerGroupEnvironment,
-  maySee: TopicSight = () => true,
+  maySee: TopicVisibility = () => true,
 ): boolean {
   const texts = new Set([...draft.group.members.values()].map((member) => member.subscribedTopicRegex));
   texts.delete('');

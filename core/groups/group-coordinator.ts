@@ -11,8 +11,8 @@ import { JOIN_EPOCH } from './consumer-group.ts';
 import {
   type ConsumerGroupLimits,
   type ConsumerHeartbeat,
-  type HeartbeatAnswer,
   type HeartbeatRefusal,
+  type HeartbeatResult,
   validateHeartbeat,
 } from './consumer-heartbeat.ts';
 import type { CoordinatorLog } from './coordinator-log.ts';
@@ -255,7 +255,7 @@ export class GroupCoordinator {
   consumerGroupHeartbeat(
     groupId: string,
     request: ConsumerHeartbeat,
-  ): HeartbeatRefusal | Promise<HeartbeatAnswer | HeartbeatRefusal> {
+  ): HeartbeatRefusal | Promise<HeartbeatResult | HeartbeatRefusal> {
     const invalid = validateHeartbeat(groupId, request, this.config.consumer);
     if (invalid !== null) return invalid.refusal;
     const shard = this.shardOf(groupId);

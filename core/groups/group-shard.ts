@@ -10,7 +10,7 @@ import type { ConsumerGroupLimits } from './consumer-heartbeat.ts';
 import type { Append, CoordinatorLog, TransactionalProducer } from './coordinator-log.ts';
 import type { GroupConfigLookup } from './group-config.ts';
 import { downgraded, upgraded } from './group-migration.ts';
-import type { ReplacedGroup } from './kept-groups.ts';
+import type { ReplacedGroup } from './group-store.ts';
 import { OffsetStore } from './offset-store.ts';
 import {
   type CommittedOffset,

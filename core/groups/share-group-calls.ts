@@ -3,7 +3,7 @@ import type { HeartbeatRefusal } from './consumer-heartbeat.ts';
 import type { GroupShard } from './group-shard.ts';
 import { describeShareGroup, failedShareDescription, type ShareGroupDescription } from './share-description.ts';
 import { JOIN_EPOCH, LEAVE_EPOCH } from './share-group.ts';
-import { type ShareHeartbeat, type ShareHeartbeatAnswer, validateShareHeartbeat } from './share-heartbeat.ts';
+import { type ShareHeartbeat, type ShareHeartbeatResult, validateShareHeartbeat } from './share-heartbeat.ts';
 import {
   alterShareOffsets,
   type DescribedShareTopic,
@@ -28,7 +28,7 @@ export class ShareGroupCalls {
   heartbeat(
     groupId: string,
     request: ShareHeartbeat,
-  ): HeartbeatRefusal | Promise<ShareHeartbeatAnswer | HeartbeatRefusal> {
+  ): HeartbeatRefusal | Promise<ShareHeartbeatResult | HeartbeatRefusal> {
     const invalid = validateShareHeartbeat(groupId, request);
     if (invalid !== null) return invalid.refusal;
     const shard = this.shardOf(groupId);

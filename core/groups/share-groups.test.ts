@@ -4,10 +4,10 @@ import { SimWorld } from '../ports/sim/world.ts';
 import { ErrorCode } from '../protocol/errors.ts';
 import { GroupCoordinator } from './group-coordinator.ts';
 import {
-  type KeeperAnswer,
   NO_STATE_KEEPER,
   type SharePartitionName,
   type ShareStateKeeper,
+  type StateResult,
 } from './share-state-keeper.ts';
 import { GROUP_CONFIG, MemoryLog } from './testing.ts';
 import type { TopicsView } from './topic-partitions.ts';
@@ -26,7 +26,7 @@ function open() {
   const { ports } = world.process('broker');
   const log = new MemoryLog(world);
   const keeper = { errorCode: ErrorCode.NONE as number, asked: [] as string[], takesMs: 5 };
-  const answers = async (call: string, partitions: readonly SharePartitionName[]): Promise<KeeperAnswer[]> => {
+  const answers = async (call: string, partitions: readonly SharePartitionName[]): Promise<StateResult[]> => {
     keeper.asked.push(`${call} ${partitions.map(({ partition }) => partition).join()}`);
     const { errorCode } = keeper;
     await sleep(ports.clock, keeper.takesMs);

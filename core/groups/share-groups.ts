@@ -3,7 +3,7 @@ import { ErrorCode } from '../protocol/errors.ts';
 import type { HeartbeatRefusal } from './consumer-heartbeat.ts';
 import type { Append } from './coordinator-log.ts';
 import type { GroupConfigLookup } from './group-config.ts';
-import { KeptGroups } from './kept-groups.ts';
+import { GroupStore } from './group-store.ts';
 import type { CoordinatorRecord } from './records.ts';
 import { JOIN_EPOCH, ShareGroup, type SharePartitions } from './share-group.ts';
 import { encodeShareGroupRecord, type ShareGroupRecord } from './share-group-records.ts';
@@ -13,12 +13,12 @@ import {
   type ShareGroupEnvironment,
   type ShareGroupLimits,
   type ShareHeartbeat,
-  type ShareHeartbeatAnswer,
+  type ShareHeartbeatResult,
   shareDeleteRecordsOf,
   shareHeartbeat,
 } from './share-heartbeat.ts';
 import { deletingAll, flat, initialized, initializingFailed, topicGone } from './share-partition-states.ts';
-import { partitionAnswers, type ShareStateKeeper, UNINITIALIZED_OFFSET } from './share-state-keeper.ts';
+import { partitionResults, type ShareStateKeeper, UNINITIALIZED_OFFSET } from './share-state-keeper.ts';
 import type { TopicPartitions, TopicsView } from './topic-partitions.ts';
 
 /** The dependencies of a shard's share groups. */
@@ -46,13 +46,13 @@ export class ShareGroups {
   private readonly parts: ShareGroupsParts;
   /** The session deadlines, by group and member. */
   private readonly sessions = new Map<string, Map<string, number>>();
-  private readonly kept: KeptGroups<ShareGroup, ShareGroupRecord>;
+  private readonly kept: GroupStore<ShareGroup, ShareGroupRecord>;
 
   constructor(parts: ShareGroupsParts) {
     this.parts = parts;
     this.topics = parts.topics;
     this.keeper = parts.keeper;
-    this.kept = new KeptGroups({
+    this.kept = new GroupStore({
       clock: parts.clock,
       append: (records) => parts.append(records),
       encode: encodeShareGroupRecord,
@@ -97,7 +97,7 @@ export class ShareGroups {
     return this.parts.clock.now();
   }
 
-  async heartbeat(groupId: string, request: ShareHeartbeat): Promise<ShareHeartbeatAnswer | HeartbeatRefusal> {
+  async heartbeat(groupId: string, request: ShareHeartbeat): Promise<ShareHeartbeatResult | HeartbeatRefusal> {
     const group = this.groups.get(groupId) ?? new ShareGroup(groupId);
     const env = this.environment(groupId);
     const isStaying = request.memberEpoch >= JOIN_EPOCH;
@@ -129,7 +129,7 @@ export class ShareGroups {
     const partitions = flat(wanted).map((each) => ({ ...each, stateEpoch, startOffset: UNINITIALIZED_OFFSET }));
     const answers = await this.keeper.initializeState(group.groupId, partitions);
     if (!this.isCurrent(group)) return;
-    const { done, failed } = partitionAnswers(answers);
+    const { done, failed } = partitionResults(answers);
     if (done.size > 0) await this.markInitialized(group, done);
     if (failed.size === 0 || !this.isCurrent(group)) return;
     const record = initializingFailed(group, failed);

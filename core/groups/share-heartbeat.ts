@@ -53,7 +53,7 @@ export interface ShareGroupEnvironment {
   readonly wallNowMs: number;
 }
 
-export interface ShareHeartbeatAnswer {
+export interface ShareHeartbeatResult {
   readonly errorCode: typeof ErrorCode.NONE;
   readonly memberId: string;
   readonly memberEpoch: number;
@@ -66,7 +66,7 @@ export type ShareHeartbeatOutcome =
   | { readonly kind: 'refused'; readonly refusal: HeartbeatRefusal }
   | {
       readonly kind: 'accepted';
-      readonly answer: ShareHeartbeatAnswer;
+      readonly answer: ShareHeartbeatResult;
       readonly records: readonly ShareGroupRecord[];
       /** Partitions whose state is to be initialized once the records are stored. */
       readonly toInitialize: ReadonlyMap<string, SharePartitions>;

@@ -5,7 +5,7 @@ import type { ShareGroups } from './share-groups.ts';
 import { deleted, deletingTopics, initializing, initializingFailed } from './share-partition-states.ts';
 import {
   NO_LEADER_EPOCH,
-  partitionAnswers,
+  partitionResults,
   type ShareStateSummary,
   UNINITIALIZED_OFFSET,
   UNKNOWN_DELIVERY_COMPLETE_COUNT,
@@ -160,7 +160,7 @@ export async function alterShareOffsets(
     for (const { topicId, partition, errorCode, errorMessage } of answers) {
       if (errorCode !== ErrorCode.NONE) failures.set(`${topicId}:${partition}`, failureOf(errorCode, errorMessage));
     }
-    const { done, failed } = partitionAnswers(answers);
+    const { done, failed } = partitionResults(answers);
     if (!shares.isCurrent(group)) return refused(failureOf(ErrorCode.NOT_COORDINATOR));
     const ended = done.size > 0 ? await shares.markInitialized(group, done) : ErrorCode.NONE;
     if (ended !== ErrorCode.NONE) return refused(failureOf(ended));

@@ -10,13 +10,13 @@ export interface ShareStateKeeper {
   initializeState(
     groupId: string,
     partitions: readonly (SharePartitionName & { readonly stateEpoch: number; readonly startOffset: number })[],
-  ): Promise<readonly KeeperAnswer[]>;
+  ): Promise<readonly StateResult[]>;
   /** A partition without state returns NONE with UNINITIALIZED_OFFSET. */
   readStateSummary(
     groupId: string,
     partitions: readonly (SharePartitionName & { readonly leaderEpoch: number })[],
   ): Promise<readonly ShareStateSummary[]>;
-  deleteState(groupId: string, partitions: readonly SharePartitionName[]): Promise<readonly KeeperAnswer[]>;
+  deleteState(groupId: string, partitions: readonly SharePartitionName[]): Promise<readonly StateResult[]>;
 }
 
 export interface SharePartitionName {
@@ -24,12 +24,12 @@ export interface SharePartitionName {
   readonly partition: number;
 }
 
-export interface KeeperAnswer extends SharePartitionName {
+export interface StateResult extends SharePartitionName {
   readonly errorCode: number;
   readonly errorMessage: string | null;
 }
 
-export interface ShareStateSummary extends KeeperAnswer {
+export interface ShareStateSummary extends StateResult {
   readonly leaderEpoch: number;
   readonly startOffset: number;
   readonly deliveryCompleteCount: number;
@@ -43,7 +43,7 @@ export const UNKNOWN_DELIVERY_COMPLETE_COUNT = -1;
 export const NO_LEADER_EPOCH = -1;
 
 /** Splits results into succeeded and failed partitions. */
-export function partitionAnswers(answers: readonly KeeperAnswer[]): {
+export function partitionResults(answers: readonly StateResult[]): {
   readonly done: TopicPartitions;
   readonly failed: TopicPartitions;
 } {
@@ -71,6 +71,9 @@ export const NO_STATE_KEEPER: ShareStateKeeper = {
   deleteState: (_, partitions) => Promise.resolve(partitions.map(unavailable)),
 };
 
-function unavailable({ topicId, partition }: SharePartitionName): KeeperAnswer {
+function unavailable({ topicId, partition }: SharePartitionName): StateResult {
   return { topicId, partition, errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null };
 }
+
+/** @deprecated Use `partitionResults`. */
+export { partitionResults as partitionAnswers };

@@ -15,7 +15,7 @@ export interface TopicsView {
 }
 
 /** Whether the caller may describe a topic. If omitted, all topics are visible. */
-export type TopicSight = (topic: string) => boolean;
+export type TopicVisibility = (topic: string) => boolean;
 
 export const NO_TOPICS: TopicsView = { byName: () => undefined, nameOf: () => undefined, names: () => [] };
 

@@ -1,7 +1,7 @@
 import type { File, Files } from '../ports/files.ts';
 import { FilesError } from '../ports/files.ts';
+import { diskSemaphoresOf } from './disk-semaphore.ts';
 import { joinPath } from './file-names.ts';
-import { turnsAt } from './turns.ts';
 
 /**
  * The checkpoint and metadata files next to the logs, in Kafka's formats. Each is replaced atomically: write a
@@ -89,7 +89,7 @@ export class AtomicFile {
 
   private async run(): Promise<void> {
     while (this.waiting !== null) {
-      await turnsAt(this.files).smallFiles.run(() => this.replace());
+      await diskSemaphoresOf(this.files).smallFiles.run(() => this.replace());
     }
   }
 

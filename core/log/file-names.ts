@@ -45,23 +45,23 @@ export interface TopicPartition {
   readonly partition: number;
 }
 
-export function folderName(topic: string, partition: number): string {
+export function partitionDirName(topic: string, partition: number): string {
   return `${topic}-${partition}`;
 }
 
 /** Returns null unless the name is that of a partition directory. */
-export function parseFolderName(name: string): TopicPartition | null {
+export function parsePartitionDirName(name: string): TopicPartition | null {
   const match = FOLDER.exec(name);
   return match === null ? null : { topic: match[1]!, partition: Number(match[2]) };
 }
 
 /** The name of a directory that is scheduled for deletion. As in Kafka, long topic names are truncated to fit. */
-export function deletedFolderName(topic: string, partition: number, uid: string): string {
+export function deletedDirName(topic: string, partition: number, uid: string): string {
   return suffixedFolderName(topic, `-${partition}.${uid}-delete`);
 }
 
 /** The name of a directory whose partition the metadata does not know. It is neither loaded nor deleted. */
-export function strayFolderName(topic: string, partition: number, uid: string): string {
+export function strayDirName(topic: string, partition: number, uid: string): string {
   return suffixedFolderName(topic, `-${partition}.${uid}-stray`);
 }
 
@@ -69,17 +69,17 @@ function suffixedFolderName(topic: string, suffix: string): string {
   return topic.slice(0, FOLDER_NAME_MAX - suffix.length) + suffix;
 }
 
-export function isDeletedFolderName(name: string): boolean {
+export function isDeletedDirName(name: string): boolean {
   return DELETED_FOLDER.test(name);
 }
 
 /** The directory name of a future log, which is the target of a move between log directories. */
-export function futureFolderName(topic: string, partition: number, uid: string): string {
+export function futureDirName(topic: string, partition: number, uid: string): string {
   return `${topic}-${partition}.${uid}-future`;
 }
 
 /** Returns null unless the name is that of a future log. */
-export function parseFutureFolderName(name: string): TopicPartition | null {
+export function parseFutureDirName(name: string): TopicPartition | null {
   const match = FUTURE_FOLDER.exec(name);
   return match === null ? null : { topic: match[1]!, partition: Number(match[2]) };
 }
@@ -94,3 +94,20 @@ export function parentOf(path: string): string {
   if (at < 0) return '.';
   return at === 0 ? '/' : path.slice(0, at);
 }
+
+/** @deprecated Use `partitionDirName`. */
+/** @deprecated Use `parsePartitionDirName`. */
+/** @deprecated Use `deletedDirName`. */
+/** @deprecated Use `strayDirName`. */
+/** @deprecated Use `isDeletedDirName`. */
+/** @deprecated Use `futureDirName`. */
+/** @deprecated Use `parseFutureDirName`. */
+export {
+  deletedDirName as deletedFolderName,
+  futureDirName as futureFolderName,
+  isDeletedDirName as isDeletedFolderName,
+  parseFutureDirName as parseFutureFolderName,
+  parsePartitionDirName as parseFolderName,
+  partitionDirName as folderName,
+  strayDirName as strayFolderName,
+};

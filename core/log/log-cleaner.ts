@@ -2,7 +2,7 @@ import { defaultNumber, type NumberOf } from '../config/broker-config-lookup.ts'
 import type { Clock, Timer } from '../ports/clock.ts';
 import { FilesError } from '../ports/files.ts';
 import { type CleaningPlan, dirtyRatio, isDue, planCleaning } from './cleaner.ts';
-import { folderName } from './file-names.ts';
+import { partitionDirName } from './file-names.ts';
 import type { Log } from './log.ts';
 import { type CleaningResult, cleanLog } from './log-cleaning.ts';
 import type { LogDirectory } from './log-directory.ts';
@@ -117,7 +117,7 @@ export class LogCleaner {
 
   /** The offset up to which the log is clean, or undefined if it was never cleaned. */
   cleanedOffset(log: Log, directory: LogDirectory): number | undefined {
-    return this.cleaned.get(directory)?.get(folderName(log.topic, log.partition));
+    return this.cleaned.get(directory)?.get(partitionDirName(log.topic, log.partition));
   }
 
   private dirtiest(): { readonly plan: CleaningPlan; readonly directory: LogDirectory } | null {
@@ -186,7 +186,7 @@ export class LogCleaner {
   }
 
   private async setCleanedOffset(log: Log, directory: LogDirectory, offset: number): Promise<void> {
-    this.cleaned.get(directory)!.set(folderName(log.topic, log.partition), offset);
+    this.cleaned.get(directory)!.set(partitionDirName(log.topic, log.partition), offset);
     await this.writeCheckpoint(directory);
   }
 
@@ -196,7 +196,7 @@ export class LogCleaner {
     const entries: { topic: string; partition: number; offset: number }[] = [];
     const known = new Set<string>();
     for (const { log, directory: of } of this.options.logs()) {
-      const folder = folderName(log.topic, log.partition);
+      const folder = partitionDirName(log.topic, log.partition);
       const offset = of === directory ? offsets.get(folder) : undefined;
       if (offset === undefined) continue;
       known.add(folder);
@@ -219,6 +219,7 @@ export class LogCleaner {
   /** Drops the checkpoint of a deleted log, so that a new log with its name starts out dirty. */
   forget(log: Log, directory: LogDirectory): void {
     this.uncleanable.delete(log);
-    if (this.cleaned.get(directory)!.delete(folderName(log.topic, log.partition))) void this.writeCheckpoint(directory);
+    if (this.cleaned.get(directory)!.delete(partitionDirName(log.topic, log.partition)))
+      void this.writeCheckpoint(directory);
   }
 }

@@ -12,8 +12,8 @@ import {
   RECOVERY_POINT_CHECKPOINT,
   readText,
 } from './checkpoint-files.ts';
-import { type CleanEnd, type ClosedLogs, readCleanEnd, writeCleanEnd } from './clean-end.ts';
-import { isDeletedFolderName, joinPath, parentOf } from './file-names.ts';
+import { type CleanShutdown, type ClosedLogs, readCleanShutdown, writeCleanShutdown } from './clean-shutdown-file.ts';
+import { isDeletedDirName, joinPath, parentOf } from './file-names.ts';
 import type { Log } from './log.ts';
 
 /**
@@ -79,7 +79,7 @@ export class LogDirectory {
     this.highWatermarks = new OffsetCheckpoint(files, path, HIGH_WATERMARK_CHECKPOINT);
     this.logStarts = new OffsetCheckpoint(files, path, LOG_START_CHECKPOINT);
     this.cleanedOffsets = new OffsetCheckpoint(files, path, CLEANER_CHECKPOINT);
-    const cleanEnd = readCleanEnd(files, path);
+    const cleanEnd = readCleanShutdown(files, path);
     this.wasClean = cleanEnd !== null;
     this.closedLogs = cleanEnd?.logs ?? new Map();
     this.previousBrokerEpoch = cleanEnd?.brokerEpoch ?? -1;
@@ -116,7 +116,7 @@ export class LogDirectory {
       directory.isFormatted = !isNew;
       if (!isClusterIdProvisional) await directory.confirmClusterId();
       for (const { name, kind } of files.list(path)) {
-        if (kind === 'directory' && isDeletedFolderName(name)) files.remove(joinPath(path, name));
+        if (kind === 'directory' && isDeletedDirName(name)) files.remove(joinPath(path, name));
       }
       files.remove(joinPath(path, CLEAN_SHUTDOWN));
       await files.flushDirectory(path);
@@ -197,9 +197,9 @@ export class LogDirectory {
   }
 
   /** Call this after all of its logs are closed. `end` is only evaluated for a clean shutdown. */
-  async close(isClean: boolean, end = (): CleanEnd => ({ brokerEpoch: -1, logs: new Map() })): Promise<void> {
+  async close(isClean: boolean, end = (): CleanShutdown => ({ brokerEpoch: -1, logs: new Map() })): Promise<void> {
     try {
-      if (isClean && this.failure === null) await writeCleanEnd(this.files, this.path, end());
+      if (isClean && this.failure === null) await writeCleanShutdown(this.files, this.path, end());
     } finally {
       this.lock.release();
     }

@@ -1,7 +1,7 @@
 import { type Files, FilesError, isPassing } from '../ports/files.ts';
 import type { Random } from '../ports/random.ts';
+import { whenHandlesAvailable } from './disk-semaphore.ts';
 import { LogDirectory, LogDirectoryError, readMetaProperties } from './log-directory.ts';
-import { roomFor } from './turns.ts';
 
 const OPENING_TRIES_MAX = 10;
 
@@ -84,7 +84,7 @@ export function previousBrokerEpochOf({ directories, failed }: LogDirs): number 
 /** At startup, a file descriptor shortage is waited out. */
 async function patiently<T>(files: Files, open: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries++) {
-    await roomFor(files);
+    await whenHandlesAvailable(files);
     try {
       return await open();
     } catch (error) {

@@ -1,9 +1,9 @@
 import { type Clock, sleep } from '../ports/clock.ts';
 import { type Files, isPassing } from '../ports/files.ts';
+import type { DiskSemaphore } from './disk-semaphore.ts';
 import { parentOf } from './file-names.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { Segment } from './segment.ts';
-import type { Turns } from './turns.ts';
 
 /**
  * Flushes a log to disk and tracks its recovery point.
@@ -46,7 +46,7 @@ export class LogFlush {
   private readonly clock: Clock;
   private readonly log: FlushedLog;
   private readonly onFailed: (error: unknown) => void;
-  private readonly turns: Turns | null;
+  private readonly turns: DiskSemaphore | null;
   /** The log that replaced this one in another log directory. */
   private successor: { flush(): Promise<void> } | null = null;
   private flushedOffset: number;
@@ -66,7 +66,7 @@ export class LogFlush {
     log: FlushedLog,
     found: FlushedAtOpening,
     onFailed: (error: unknown) => void,
-    turns: Turns | null = null,
+    turns: DiskSemaphore | null = null,
   ) {
     this.files = files;
     this.clock = clock;

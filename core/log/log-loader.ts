@@ -3,9 +3,15 @@
  * recovery. Recovery of a single log is in `recovery.ts`.
  */
 import type { Files } from '../ports/files.ts';
-import type { ClosedLogs } from './clean-end.ts';
+import type { ClosedLogs } from './clean-shutdown-file.ts';
 import { type ClosedLog, closedLog, closedSizes, isAsClosed } from './closed-log.ts';
-import { folderName, joinPath, parseFolderName, parseFutureFolderName, type TopicPartition } from './file-names.ts';
+import {
+  joinPath,
+  parseFutureDirName,
+  parsePartitionDirName,
+  partitionDirName,
+  type TopicPartition,
+} from './file-names.ts';
 import type { Log } from './log.ts';
 import type { LogDirectory } from './log-directory.ts';
 import type { LogDirs } from './log-dirs.ts';
@@ -40,12 +46,12 @@ export function loadLogs(directory: LogDirectory, context: LoadContext): Log[] {
   const { closedLogs } = directory;
   directory.closedLogs = new Map();
   for (const name of directory.folders()) {
-    const future = parseFutureFolderName(name);
+    const future = parseFutureDirName(name);
     if (future !== null) {
-      context.moves.found(folderName(future.topic, future.partition), directory, name);
+      context.moves.found(partitionDirName(future.topic, future.partition), directory, name);
       continue;
     }
-    const partition = parseFolderName(name);
+    const partition = parsePartitionDirName(name);
     // The quorum opens the metadata log itself.
     if (partition === null || partition.topic === '__cluster_metadata') continue;
     const path = joinPath(directory.path, name);
@@ -123,7 +129,7 @@ export function closedLogsIn(files: Files, managed: ManagedLogs, directory: LogD
   const logs = new Map<string, ClosedLog>();
   for (const { log, directory: parent, topicId } of managed.values()) {
     if (parent !== directory || log.segments.length === 0) continue;
-    logs.set(folderName(log.topic, log.partition), closedLog(files, log, topicId) ?? closedSizes(log, topicId));
+    logs.set(partitionDirName(log.topic, log.partition), closedLog(files, log, topicId) ?? closedSizes(log, topicId));
   }
   return logs;
 }

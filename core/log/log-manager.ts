@@ -1,6 +1,7 @@
 import { FilesError } from '../ports/files.ts';
-import { deletedFolderName, folderName, joinPath, type TopicPartition } from './file-names.ts';
-import { FolderFlushes } from './folder-flushes.ts';
+import { DirectoryFlushes } from './directory-flushes.ts';
+import { whenHandlesAvailable } from './disk-semaphore.ts';
+import { deletedDirName, joinPath, partitionDirName, type TopicPartition } from './file-names.ts';
 import { Log } from './log.ts';
 import { LogCheckpoints } from './log-checkpoints.ts';
 import { DEFAULT_CLEANER_SETTINGS, LogCleaner } from './log-cleaner.ts';
@@ -16,7 +17,6 @@ import { RepeatingTimers } from './repeating-timers.ts';
 import { SegmentHandles, segmentHandlesMax } from './segment-handles.ts';
 import { markStray } from './stray-directories.ts';
 import { TopicIds } from './topic-ids.ts';
-import { roomFor } from './turns.ts';
 
 /** The number of logs that are flushed concurrently at shutdown. */
 const CLOSES_AT_ONCE_MAX = 32;
@@ -64,7 +64,7 @@ export class LogManager {
     this.timers = new RepeatingTimers(options.clock);
     const { files, clock, onProblem } = options;
     this.checkpoints = new LogCheckpoints({ clock, directories: dirs.directories, managed: this.managed, onProblem });
-    this.topicIds = new TopicIds(files, new FolderFlushes(files), this.managed, onProblem);
+    this.topicIds = new TopicIds(files, new DirectoryFlushes(files), this.managed, onProblem);
     this.handles = new SegmentHandles(clock, options.segmentHandlesMax ?? segmentHandlesMax(files));
     this.leaveShortage = files.onShortage?.(this.handles.giveBack) ?? (() => {});
     this.moves = this.newMoves();
@@ -95,7 +95,7 @@ export class LogManager {
       throw error;
     }
     const manager = new LogManager(options, dirs);
-    await roomFor(options.files);
+    await whenHandlesAvailable(options.files);
     await flushRepaired(dirs.directories.flatMap((directory) => manager.load(directory)));
     manager.isOpen = true;
     const broken = startupProblem(dirs, [...manager.logs()], manager.isOnlyOne && options.failsWhole === true);
@@ -175,12 +175,12 @@ export class LogManager {
   }
 
   get(topic: string, partition: number): Log | undefined {
-    return this.managed.get(folderName(topic, partition))?.log;
+    return this.managed.get(partitionDirName(topic, partition))?.log;
   }
 
   /** The topic id for which the partition directory was created, or null if unknown. */
   topicId(topic: string, partition: number): string | null {
-    return this.managed.get(folderName(topic, partition))?.topicId ?? null;
+    return this.managed.get(partitionDirName(topic, partition))?.topicId ?? null;
   }
 
   private *cleanable(): Generator<{ readonly log: Log; readonly directory: LogDirectory }> {
@@ -199,7 +199,7 @@ export class LogManager {
 
   /** The log directory of the partition, or null if it has no log here or its directory could not be opened. */
   directoryOf(topic: string, partition: number): LogDirectory | null {
-    const directory = this.managed.get(folderName(topic, partition))?.directory;
+    const directory = this.managed.get(partitionDirName(topic, partition))?.directory;
     return directory === undefined || !('directoryId' in directory) ? null : directory;
   }
 
@@ -212,7 +212,7 @@ export class LogManager {
    * nothing.
    */
   getOrCreate(topic: string, partition: number, topicId: string, config: LogConfig, assignedId = NO_DIRECTORY): Log {
-    const folder = folderName(topic, partition);
+    const folder = partitionDirName(topic, partition);
     const known = this.managed.get(folder);
     if (known !== undefined) {
       if (known.topicId === topicId) return known.log;
@@ -257,7 +257,7 @@ export class LogManager {
 
   /** Renames the directory at once, and deletes it after file.delete.delay.ms. Returns false if there is no such log. */
   delete(topic: string, partition: number): boolean {
-    const folder = folderName(topic, partition);
+    const folder = partitionDirName(topic, partition);
     const known = this.release(folder);
     if (known !== undefined && 'directoryId' in known.directory) this.removeFolder(known.directory, folder, known.log);
     return known !== undefined;
@@ -265,7 +265,7 @@ export class LogManager {
 
   /** Stops serving a log that the metadata does not know, and keeps its files in a `-stray` directory. */
   setAside({ topic, partition }: TopicPartition): void {
-    const known = this.release(folderName(topic, partition));
+    const known = this.release(partitionDirName(topic, partition));
     if (known === undefined || !('directoryId' in known.directory)) return;
     this.cleaner.forget(known.log, known.directory);
     this.options.onProblem(markStray(this.options, known.log));
@@ -286,7 +286,7 @@ export class LogManager {
     const { files, random, onProblem } = this.options;
     this.cleaner.forget(log, directory);
     const uid = random.uuid().toString('hex');
-    const waiting = joinPath(directory.path, deletedFolderName(log.topic, log.partition, uid));
+    const waiting = joinPath(directory.path, deletedDirName(log.topic, log.partition, uid));
     try {
       files.rename(joinPath(directory.path, folder), waiting);
     } catch (error) {
@@ -324,7 +324,7 @@ export class LogManager {
       return this.failedDirectories.some((each) => each.absolutePath === path) ? 'offline' : 'unknownDirectory';
     }
     if (target.offline !== null) return 'offline';
-    const folder = folderName(topic, partition);
+    const folder = partitionDirName(topic, partition);
     const known = this.managed.get(folder);
     if (known === undefined) return 'unknownPartition';
     if (known.log.offline !== null) return 'offline';

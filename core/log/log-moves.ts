@@ -2,7 +2,7 @@ import type { Clock } from '../ports/clock.ts';
 import { type Files, FilesError } from '../ports/files.ts';
 import type { Random } from '../ports/random.ts';
 import { writeTopicId } from './checkpoint-files.ts';
-import { FOLDER_NAME_MAX, folderName, futureFolderName, joinPath } from './file-names.ts';
+import { FOLDER_NAME_MAX, futureDirName, joinPath, partitionDirName } from './file-names.ts';
 import type { Log } from './log.ts';
 import type { LogDirectory } from './log-directory.ts';
 import { LogMove } from './log-move.ts';
@@ -81,9 +81,9 @@ export class LogMoves {
 
   request(current: MovableLog, target: LogDirectory): MoveRequest {
     const { topic, partition } = current.log;
-    const name = futureFolderName(topic, partition, this.options.random.uuid().toString('hex'));
+    const name = futureDirName(topic, partition, this.options.random.uuid().toString('hex'));
     if (name.length > FOLDER_NAME_MAX) return 'offline';
-    return this.begin(folderName(topic, partition), current, target, name) ? 'begun' : 'offline';
+    return this.begin(partitionDirName(topic, partition), current, target, name) ? 'begun' : 'offline';
   }
 
   private begin(folder: string, { log: current, topicId }: MovableLog, target: LogDirectory, name: string): boolean {

@@ -6,6 +6,7 @@ import { batchesIn, type RecordBatch } from '../protocol/record-batch.ts';
 import type { AbortedTransaction } from './aborted-index.ts';
 import { type AppendOrigin, type AppendResult, appended, type Rejected, rejected } from './append-result.ts';
 import { validateBatch } from './append-validation.ts';
+import { diskSemaphoresOf } from './disk-semaphore.ts';
 import { followerBatches } from './follower-batches.ts';
 import { LeaderEpochs } from './leader-epochs.ts';
 import { isCompacted, type LogConfig } from './log-config.ts';
@@ -19,7 +20,6 @@ import type { FoundRecord, Segment } from './segment.ts';
 import { SegmentFiles } from './segment-files.ts';
 import { SegmentList } from './segment-list.ts';
 import { drawRollJitterMs, type Incoming, isRollDue } from './segment-rolling.ts';
-import { turnsAt } from './turns.ts';
 
 /**
  * A partition's log: a list of segments in offset order. The last one is the active segment.
@@ -95,7 +95,7 @@ export class Log {
     this.watermark = opened.highWatermark;
     this.wasCut = opened.wasCut;
     // The metadata log never queues behind other logs for a flush.
-    const turns = options.handles === undefined ? null : turnsAt(files).logs;
+    const turns = options.handles === undefined ? null : diskSemaphoresOf(files).logs;
     this.flushed = new LogFlush(files, clock, this, opened.flushed, (error) => this.goOffline(error), turns);
     this.producers.onHighWatermark(this.watermark);
     this.rollJitterMs = drawRollJitterMs(this.config, random);

@@ -204,11 +204,6 @@ export class Segment implements HandleHolder {
     this.files.setModifiedMs?.(this.path(LOG_SUFFIX), modifiedMs);
   }
 
-  /** The max timestamp, and the last offset of the batch that has it. */
-  get maxTimestampOffset(): TimestampOffset {
-    return this.maxTimestampSoFar;
-  }
-
   /** Writes whole batches in one write, and updates the indexes. */
   append(records: Buffer): void {
     let position = this.log.append([records]);

@@ -6,7 +6,7 @@
  */
 import { type Files, FilesError } from '../ports/files.ts';
 import type { Random } from '../ports/random.ts';
-import { joinPath, parentOf, strayFolderName, type TopicPartition } from './file-names.ts';
+import { joinPath, parentOf, strayDirName, type TopicPartition } from './file-names.ts';
 
 const LOG_FILE = /^(\d{20}\.|partition\.metadata|leader-epoch-checkpoint)/;
 
@@ -26,7 +26,7 @@ export function markStray(
   { files, random }: { readonly files: Files; readonly random: Random },
   { topic, partition, directory }: TopicPartition & { readonly directory: string },
 ): string {
-  const stray = joinPath(parentOf(directory), strayFolderName(topic, partition, random.uuid().toString('hex')));
+  const stray = joinPath(parentOf(directory), strayDirName(topic, partition, random.uuid().toString('hex')));
   const problem = `${directory} does not belong to any topic in the cluster`;
   try {
     files.rename(directory, stray);

@@ -1,7 +1,7 @@
 import { type Files, FilesError } from '../ports/files.ts';
 import { readTopicId, writeTopicId } from './checkpoint-files.ts';
+import type { DirectoryFlushes } from './directory-flushes.ts';
 import { joinPath } from './file-names.ts';
-import type { FolderFlushes } from './folder-flushes.ts';
 import type { ManagedLogs } from './managed-logs.ts';
 
 /**
@@ -12,13 +12,18 @@ import type { ManagedLogs } from './managed-logs.ts';
  */
 export class TopicIds {
   private readonly files: Files;
-  private readonly folderFlushes: FolderFlushes;
+  private readonly folderFlushes: DirectoryFlushes;
   private readonly managed: ManagedLogs;
   private readonly onProblem: (message: string) => void;
   /** Pending writes. A clean shutdown waits for them. */
   private readonly saving = new Set<Promise<void>>();
 
-  constructor(files: Files, folderFlushes: FolderFlushes, managed: ManagedLogs, onProblem: (message: string) => void) {
+  constructor(
+    files: Files,
+    folderFlushes: DirectoryFlushes,
+    managed: ManagedLogs,
+    onProblem: (message: string) => void,
+  ) {
     this.files = files;
     this.folderFlushes = folderFlushes;
     this.managed = managed;

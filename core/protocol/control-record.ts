@@ -2,19 +2,7 @@ import { Reader } from './reader.ts';
 import { recordsOf } from './record.ts';
 import type { RecordBatch } from './record-batch.ts';
 import { type BatchOptions, RecordBatchBuilder } from './record-batch-builder.ts';
-import {
-  array,
-  int16,
-  int32,
-  int64,
-  type MessageInput,
-  type MessageOf,
-  message,
-  string,
-  struct,
-  uint16,
-  uuid,
-} from './schema.ts';
+import { array, int16, int32, int64, type MessageOf, message, string, struct, uint16, uuid } from './schema.ts';
 import { WireError } from './wire-error.ts';
 
 /**
@@ -134,7 +122,6 @@ export const Voters = message(
 );
 
 export type LeaderChange = MessageOf<typeof LeaderChange>;
-export type LeaderChangeInput = MessageInput<typeof LeaderChange>;
 
 /**
  * Decodes the value of a KRaft control record. Its first field is the version. Newer versions are read as the latest

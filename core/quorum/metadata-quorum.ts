@@ -26,7 +26,7 @@ import {
   encodeVoteResponse,
   type Me,
 } from './peer-messages.ts';
-import { askPeer, isRefusal, type SendToPeer } from './peer-sender.ts';
+import { isRefusal, type SendToPeer, sendPeerRequest } from './peer-sender.ts';
 import { NotLeaderError, PendingAppends } from './pending-appends.ts';
 import { describeQuorum, type QuorumDescription } from './quorum-description.ts';
 import { BATCH_BYTES_MAX, metadataDirectory, QuorumLog } from './quorum-log.ts';
@@ -421,7 +421,7 @@ export class MetadataQuorum {
   private send(id: number, to: number, request: PeerRequest): void {
     const { send, settings } = this.options;
     const failed = (isUnreachable: boolean) => this.driver.post({ kind: 'failed', id, from: to, isUnreachable });
-    askPeer(send, this.me, to, request, settings.requestTimeoutMs).then(
+    sendPeerRequest(send, this.me, to, request, settings.requestTimeoutMs).then(
       (response) => {
         if (response === null) failed(false);
         else this.driver.post({ kind: 'response', id, from: to, response });

@@ -40,7 +40,7 @@ export function isRefusal(error: unknown): boolean {
 }
 
 /** Returns the peer's response, or null if it has a top-level error or lacks the metadata partition. */
-export async function askPeer(
+export async function sendPeerRequest(
   send: SendToPeer,
   me: Me,
   to: number,
@@ -68,3 +68,6 @@ export async function askPeer(
     }
   }
 }
+
+/** @deprecated Use `sendPeerRequest`. */
+export { sendPeerRequest as askPeer };

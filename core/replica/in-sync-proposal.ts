@@ -1,7 +1,7 @@
 import { ErrorCode } from '../protocol/errors.ts';
 import type { PendingChange } from './in-sync-replicas.ts';
 import type { LeaderState } from './leader-state.ts';
-import type { InSyncReplicaAnswer, InSyncReplicaChange, ReplicaContext } from './leadership.ts';
+import type { InSyncReplicaChange, InSyncReplicaResult, ReplicaContext } from './leadership.ts';
 
 /**
  * Sends an ISR change with AlterPartition and handles the outcome (KIP-497).
@@ -21,7 +21,7 @@ export interface ProposingPartition {
   isWaiting(leading: LeaderState): boolean;
   inSyncCommitted(
     leading: LeaderState,
-    answer: Required<Pick<InSyncReplicaAnswer, 'inSyncReplicas' | 'partitionEpoch'>>,
+    answer: Required<Pick<InSyncReplicaResult, 'inSyncReplicas' | 'partitionEpoch'>>,
   ): void;
   inSyncRefused(leading: LeaderState): void;
 }
@@ -50,7 +50,7 @@ export function proposeInSync(
       () => context.after(RETRY_MS, send),
     );
   };
-  const settle = (answer: InSyncReplicaAnswer): void => {
+  const settle = (answer: InSyncReplicaResult): void => {
     switch (answer.errorCode) {
       case ErrorCode.NONE: {
         const partitionEpoch = answer.partitionEpoch ?? change.partitionEpoch;

@@ -7,7 +7,7 @@ export const LATEST = -1;
 export const EARLIEST = -2;
 const READ_UNCOMMITTED = 0;
 
-export interface RangeAnswer {
+export interface OffsetResult {
   readonly errorCode: number;
   readonly offset: number;
 }
@@ -29,7 +29,7 @@ export async function leaderOffsets(
   replicaId: number,
   asked: readonly Asked[],
   timestamp: number,
-): Promise<ReadonlyMap<string, RangeAnswer>> {
+): Promise<ReadonlyMap<string, OffsetResult>> {
   const byTopic = new Map<string, Map<number, Asked>>();
   for (const one of asked) {
     const { topic, partition } = one.partition;
@@ -48,7 +48,7 @@ export async function leaderOffsets(
       })),
     })),
   });
-  const answers = new Map<string, RangeAnswer>();
+  const answers = new Map<string, OffsetResult>();
   for (const { name, partitions } of response.topics) {
     for (const each of partitions) {
       const one = byTopic.get(name)?.get(each.partitionIndex);

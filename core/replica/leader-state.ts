@@ -35,10 +35,6 @@ export class LeaderState {
     return this.followers.values();
   }
 
-  get hasFollowers(): boolean {
-    return this.followers.size > 0;
-  }
-
   /** Newer metadata of the partition, which this broker still leads. */
   update(leadership: Leadership): void {
     this.assign(leadership);

@@ -25,7 +25,7 @@ export interface InSyncReplicaChange {
   readonly inSyncReplicas: readonly { readonly brokerId: number; readonly brokerEpoch: number }[];
 }
 
-export interface InSyncReplicaAnswer {
+export interface InSyncReplicaResult {
   readonly errorCode: number;
   readonly leader?: number;
   readonly leaderEpoch?: number;
@@ -35,7 +35,7 @@ export interface InSyncReplicaAnswer {
 
 /** Sends AlterPartition to the controller. A rejected promise counts as a retriable error. */
 export interface InSyncReplicaChanger {
-  change(change: InSyncReplicaChange): Promise<InSyncReplicaAnswer>;
+  change(change: InSyncReplicaChange): Promise<InSyncReplicaResult>;
 }
 
 /** What a partition needs to know about other brokers, from the metadata image. */

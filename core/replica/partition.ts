@@ -5,7 +5,7 @@ import { ErrorCode } from '../protocol/errors.ts';
 import { numberedName } from '../protocol/numbered-name.ts';
 import { proposeInSync } from './in-sync-proposal.ts';
 import { LeaderState } from './leader-state.ts';
-import type { InSyncReplicaAnswer, Leadership, ReplicaContext } from './leadership.ts';
+import type { InSyncReplicaResult, Leadership, ReplicaContext } from './leadership.ts';
 import { PartitionListeners } from './partition-listeners.ts';
 import {
   divergence,
@@ -342,7 +342,7 @@ export class Partition {
 
   inSyncCommitted(
     leading: LeaderState,
-    answer: Required<Pick<InSyncReplicaAnswer, 'inSyncReplicas' | 'partitionEpoch'>>,
+    answer: Required<Pick<InSyncReplicaResult, 'inSyncReplicas' | 'partitionEpoch'>>,
   ): void {
     leading.commitInSync(answer.inSyncReplicas);
     this.leadership = { ...this.leadership, ...answer };

@@ -5,7 +5,7 @@ import type { Api, Fields, RequestInput, ResponseOf } from '../protocol/schema.t
 import { type FetcherSettings, fetchRequest, wantedOf } from './fetch-request.ts';
 import { FetcherSession, type WantedPartition } from './fetcher-session.ts';
 import { beginAt, takeRecords, truncate, truncateToAgree } from './follower-log.ts';
-import { EARLIEST, LATEST, leaderOffsets, type RangeAnswer } from './leader-offsets.ts';
+import { EARLIEST, LATEST, leaderOffsets, type OffsetResult } from './leader-offsets.ts';
 import { keyOf, type Partition } from './partition.ts';
 
 /**
@@ -320,12 +320,12 @@ export class ReplicaFetcher {
     }
   }
 
-  private listOffsets(asked: readonly Followed[], timestamp: number): Promise<ReadonlyMap<string, RangeAnswer>> {
+  private listOffsets(asked: readonly Followed[], timestamp: number): Promise<ReadonlyMap<string, OffsetResult>> {
     return leaderOffsets((api, body) => this.send(api, body), this.options.nodeId, asked, timestamp);
   }
 
   /** The offset; null when there is an error or the partition has changed. */
-  private rangeOf(one: Followed, answers: ReadonlyMap<string, RangeAnswer>): number | null {
+  private rangeOf(one: Followed, answers: ReadonlyMap<string, OffsetResult>): number | null {
     const { partition } = one;
     if (this.followed.get(one.key) !== one || partition.leaderEpoch !== one.leaderEpoch) return null;
     const answer = answers.get(one.key);

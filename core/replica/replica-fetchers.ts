@@ -49,12 +49,6 @@ export class ReplicaFetchers {
     return this.byPartition.get(partition)?.stoppedBy(partition) ?? null;
   }
 
-  get failedCount(): number {
-    let count = 0;
-    for (const [partition, fetcher] of this.byPartition) if (fetcher.stoppedBy(partition) !== null) count++;
-    return count;
-  }
-
   /** The largest lag of a followed partition, in committed records. */
   get maxLag(): number {
     let lag = 0;

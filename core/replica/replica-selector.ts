@@ -10,7 +10,6 @@ export interface ReadableReplica {
 
 /** The classes that `replica.selector.class` may name. */
 export const RACK_AWARE_SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
-export const LEADER_SELECTOR = 'org.apache.kafka.common.replica.LeaderSelector';
 
 /** Returns null for the leader. `rackOf` knows only live brokers. */
 export function rackAwareReplica(

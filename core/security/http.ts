@@ -16,7 +16,7 @@ export interface HttpPorts {
   readonly environment?: Environment | undefined;
 }
 
-export interface HttpQuestion {
+export interface EndpointRequest {
   readonly url: string;
   readonly timeoutMs: number;
   /** Default: `timeoutMs`. */
@@ -35,7 +35,7 @@ const TRUST_HINT = 'Set ssl.truststore.location as an option in sasl.jaas.config
  * @returns The body of a successful response.
  * @throws SaslError if a retry cannot succeed, otherwise Error. The message contains no secret.
  */
-export async function fetchText(ports: HttpPorts, request: HttpQuestion): Promise<string> {
+export async function fetchText(ports: HttpPorts, request: EndpointRequest): Promise<string> {
   const { url, form, timeoutMs, connectTimeoutMs = timeoutMs, tls } = request;
   const { host } = new URL(url);
   const contentType: Record<string, string> =

@@ -3,7 +3,7 @@
  * secret or client assertion), or with the JWT bearer grant (KIP-768, KIP-1139, KIP-1258).
  */
 import { type Environment, requireEnvironment } from '../ports/environment.ts';
-import { endpointProblem, fetchText, type HttpQuestion, isFileUrl } from './http.ts';
+import { type EndpointRequest, endpointProblem, fetchText, isFileUrl } from './http.ts';
 import { type LoginPorts, SaslError } from './sasl-login.ts';
 import {
   FILE_RETRIEVER_CLASS,
@@ -25,7 +25,7 @@ const JWT_ASSERTION_TYPE = 'urn:ietf:params:oauth:client-assertion-type:jwt-bear
 const TIMEOUT_MS = 10_000;
 
 type Retriever = () => Promise<AccessToken>;
-type Grant = () => Promise<Pick<HttpQuestion, 'form' | 'headers'>>;
+type Grant = () => Promise<Pick<EndpointRequest, 'form' | 'headers'>>;
 
 /** `option` looks up the JAAS options. Both lookups return null for an empty value. */
 export function tokenRetriever(

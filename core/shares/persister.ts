@@ -13,18 +13,18 @@
  */
 export interface SharePersister {
   /** Initializes a share partition, or resets it if `stateEpoch` is higher than the stored one. */
-  initializeState(groupId: string, partitions: readonly StateToInitialize[]): Promise<readonly PersisterAnswer[]>;
+  initializeState(groupId: string, partitions: readonly StateToInitialize[]): Promise<readonly PersisterResult[]>;
   /** Reads the whole state for a new leader, and fences older leaders. */
   readState(groupId: string, partitions: readonly StateToRead[]): Promise<readonly StateRead[]>;
   /** Writes the changes since the last write. */
-  writeState(groupId: string, partitions: readonly StateToWrite[]): Promise<readonly PersisterAnswer[]>;
+  writeState(groupId: string, partitions: readonly StateToWrite[]): Promise<readonly PersisterResult[]>;
   /**
    * Reads only the epochs, start offset and count, without fencing. A partition without state returns NONE with
    * UNINITIALIZED_OFFSET and epochs of 0.
    */
   readStateSummary(groupId: string, partitions: readonly StateToRead[]): Promise<readonly StateSummary[]>;
   /** Deletes the state. Succeeds if there is none. */
-  deleteState(groupId: string, partitions: readonly SharePartitionName[]): Promise<readonly PersisterAnswer[]>;
+  deleteState(groupId: string, partitions: readonly SharePartitionName[]): Promise<readonly PersisterResult[]>;
 }
 
 /** A start offset that share.auto.offset.reset has yet to determine. */
@@ -70,18 +70,18 @@ export interface StateToWrite extends SharePartitionName {
   readonly stateBatches: readonly StateBatch[];
 }
 
-export interface PersisterAnswer extends SharePartitionName {
+export interface PersisterResult extends SharePartitionName {
   readonly errorCode: number;
   readonly errorMessage: string | null;
 }
 
-export interface StateRead extends PersisterAnswer {
+export interface StateRead extends PersisterResult {
   readonly stateEpoch: number;
   readonly startOffset: number;
   readonly stateBatches: readonly StateBatch[];
 }
 
-export interface StateSummary extends PersisterAnswer {
+export interface StateSummary extends PersisterResult {
   readonly stateEpoch: number;
   readonly leaderEpoch: number;
   readonly startOffset: number;

@@ -2,7 +2,7 @@ import { CoordinatorShards } from '../groups/coordinator-shards.ts';
 import { groupPartition } from '../groups/group-coordinator.ts';
 import type { Clock, Timer } from '../ports/clock.ts';
 import type {
-  PersisterAnswer,
+  PersisterResult,
   SharePartitionName,
   SharePersister,
   StateRead,
@@ -121,7 +121,7 @@ export class ShareCoordinator implements SharePersister {
     for (const shard of this.shards.loaded()) await shard.snapshotCold(this.parts.config.coldSnapshotIntervalMs);
   }
 
-  initializeState(groupId: string, partitions: readonly StateToInitialize[]): Promise<readonly PersisterAnswer[]> {
+  initializeState(groupId: string, partitions: readonly StateToInitialize[]): Promise<readonly PersisterResult[]> {
     return this.each(groupId, partitions, initialize, (answer) => answer);
   }
 
@@ -129,7 +129,7 @@ export class ShareCoordinator implements SharePersister {
     return this.each(groupId, partitions, read, failedStateRead);
   }
 
-  writeState(groupId: string, partitions: readonly StateToWrite[]): Promise<readonly PersisterAnswer[]> {
+  writeState(groupId: string, partitions: readonly StateToWrite[]): Promise<readonly PersisterResult[]> {
     return this.each(groupId, partitions, write, (answer) => answer);
   }
 
@@ -137,7 +137,7 @@ export class ShareCoordinator implements SharePersister {
     return this.each(groupId, partitions, summarize, failedSummary);
   }
 
-  deleteState(groupId: string, partitions: readonly SharePartitionName[]): Promise<readonly PersisterAnswer[]> {
+  deleteState(groupId: string, partitions: readonly SharePartitionName[]): Promise<readonly PersisterResult[]> {
     return this.each(groupId, partitions, remove, (answer) => answer);
   }
 
@@ -145,7 +145,7 @@ export class ShareCoordinator implements SharePersister {
     groupId: string,
     partitions: readonly P[],
     requestOf: (asked: P) => StateRequest<A>,
-    failed: (answer: PersisterAnswer) => A,
+    failed: (answer: PersisterResult) => A,
   ): Promise<readonly A[]> {
     return Promise.all(
       partitions.map((asked) => {

@@ -86,7 +86,7 @@ export interface SessionRequest {
   readonly onEnd: () => void;
 }
 
-export type SessionAnswer =
+export type SessionResult =
   | { readonly kind: 'error'; readonly errorCode: number }
   | { readonly kind: 'final' }
   | { readonly kind: 'begun' | 'next'; readonly session: ShareSession };
@@ -109,7 +109,7 @@ export class ShareSessions {
   }
 
   /** Handles the session fields of a ShareFetch. */
-  open(request: SessionRequest): SessionAnswer {
+  open(request: SessionRequest): SessionResult {
     const { groupId, memberId, epoch } = request;
     const existing = this.sessions.get(sessionKey(groupId, memberId));
     if (epoch === INITIAL_EPOCH) {

@@ -1,7 +1,7 @@
 import { ErrorCode, errorOf } from '../protocol/errors.ts';
 import {
   NO_LEADER_EPOCH,
-  type PersisterAnswer,
+  type PersisterResult,
   type SharePartitionName,
   type StateRead,
   type StateSummary,
@@ -46,27 +46,27 @@ const NO_EPOCH = -1;
 /** The leader epoch before any leader has read the state. */
 const FIRST_LEADER_EPOCH = 0;
 
-export function answered(name: SharePartitionName, errorCode: number, errorMessage?: string): PersisterAnswer {
+export function answered(name: SharePartitionName, errorCode: number, errorMessage?: string): PersisterResult {
   const message = errorMessage ?? (errorCode === ErrorCode.NONE ? null : errorOf(errorCode).message);
   return { topicId: name.topicId, partition: name.partition, errorCode, errorMessage: message };
 }
 
-export function failedStateRead(answer: PersisterAnswer): StateRead {
+export function failedStateRead(answer: PersisterResult): StateRead {
   return { ...answer, stateEpoch: 0, startOffset: 0, stateBatches: [] };
 }
 
-export function failedSummary(answer: PersisterAnswer): StateSummary {
+export function failedSummary(answer: PersisterResult): StateSummary {
   return { ...answer, stateEpoch: 0, leaderEpoch: 0, startOffset: 0, deliveryCompleteCount: -1 };
 }
 
-function isNegative(name: SharePartitionName): PersisterAnswer | null {
+function isNegative(name: SharePartitionName): PersisterResult | null {
   if (name.partition >= 0) return null;
   return answered(name, ErrorCode.INVALID_REQUEST, 'The partition id cannot be a negative number.');
 }
 
-const refuse = (answer: PersisterAnswer): Decision<PersisterAnswer> => ({ record: null, answer });
+const refuse = (answer: PersisterResult): Decision<PersisterResult> => ({ record: null, answer });
 
-export function initialize(asked: StateToInitialize): StateRequest<PersisterAnswer> {
+export function initialize(asked: StateToInitialize): StateRequest<PersisterResult> {
   return (state, { key, nowMs, partitionExists }) => {
     const invalid = isNegative(asked);
     if (invalid !== null) return refuse(invalid);
@@ -90,7 +90,7 @@ export function initialize(asked: StateToInitialize): StateRequest<PersisterAnsw
   };
 }
 
-export function write(asked: StateToWrite): StateRequest<PersisterAnswer> {
+export function write(asked: StateToWrite): StateRequest<PersisterResult> {
   return (state, context) => {
     const invalid = isNegative(asked);
     if (invalid !== null) return refuse(invalid);
@@ -119,7 +119,7 @@ export function write(asked: StateToWrite): StateRequest<PersisterAnswer> {
 
 export function read(asked: StateToRead): StateRequest<StateRead> {
   return (state, context) => {
-    const fail = (answer: PersisterAnswer): Decision<StateRead> => ({ record: null, answer: failedStateRead(answer) });
+    const fail = (answer: PersisterResult): Decision<StateRead> => ({ record: null, answer: failedStateRead(answer) });
     const invalid = isNegative(asked);
     if (invalid !== null) return fail(invalid);
     if (state === undefined) {
@@ -161,7 +161,7 @@ export function summarize(asked: StateToRead): StateRequest<StateSummary> {
   };
 }
 
-export function remove(asked: SharePartitionName): StateRequest<PersisterAnswer> {
+export function remove(asked: SharePartitionName): StateRequest<PersisterResult> {
   return (state, { key, partitionExists }) => {
     const invalid = isNegative(asked);
     if (invalid !== null) return refuse(invalid);

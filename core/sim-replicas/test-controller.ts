@@ -9,7 +9,7 @@ import type { SimProcess } from '../ports/sim/process.ts';
 import type { SimRandom } from '../ports/sim/random.ts';
 import type { SimWorld } from '../ports/sim/world.ts';
 import { ErrorCode } from '../protocol/errors.ts';
-import type { InSyncReplicaAnswer, InSyncReplicaChange } from '../replica/leadership.ts';
+import type { InSyncReplicaResult, InSyncReplicaChange } from '../replica/leadership.ts';
 
 /**
  * A stub controller that never fails. Messages to and from it have random delays, and are lost while a broker is
@@ -171,8 +171,8 @@ export class TestController {
     this.emit([{ ...changeOf(partition, { isr }), replicas, addingReplicas: adding, removingReplicas: removing }]);
   }
 
-  alterPartition(nodeId: number, brokerEpoch: number, change: InSyncReplicaChange): InSyncReplicaAnswer {
-    const refused = (errorCode: number): InSyncReplicaAnswer => ({ errorCode });
+  alterPartition(nodeId: number, brokerEpoch: number, change: InSyncReplicaChange): InSyncReplicaResult {
+    const refused = (errorCode: number): InSyncReplicaResult => ({ errorCode });
     if (this.epochOf(nodeId) !== brokerEpoch) return refused(ErrorCode.STALE_BROKER_EPOCH);
     const partition = this.partitions[change.partition]!;
     if (change.leaderEpoch < partition.leaderEpoch) return refused(ErrorCode.FENCED_LEADER_EPOCH);
@@ -199,7 +199,7 @@ export class TestController {
   }
 
   /** Sends an AlterPartition request. Rejects if the request or its response is lost. */
-  ask(nodeId: number, brokerEpoch: number, change: InSyncReplicaChange): Promise<InSyncReplicaAnswer> {
+  ask(nodeId: number, brokerEpoch: number, change: InSyncReplicaChange): Promise<InSyncReplicaResult> {
     return new Promise((resolve, reject) => {
       const { process } = this.members.get(nodeId)!.subscriber!;
       const life = process.life;

@@ -20,7 +20,7 @@ export interface InSyncReplicaChange {
   readonly leaderRecoveryState?: number;
 }
 
-export interface InSyncReplicaAnswer {
+export interface InSyncReplicaResult {
   readonly errorCode: number;
   readonly leader: number;
   readonly leaderEpoch: number;
@@ -30,7 +30,7 @@ export interface InSyncReplicaAnswer {
 
 interface Waiting {
   readonly change: InSyncReplicaChange;
-  readonly answer: (answer: InSyncReplicaAnswer) => void;
+  readonly answer: (answer: InSyncReplicaResult) => void;
 }
 
 const TIMEOUT_MS = 10_000;
@@ -59,7 +59,7 @@ export class AlterPartitionChannel {
   }
 
   /** Never rejects. */
-  change(change: InSyncReplicaChange): Promise<InSyncReplicaAnswer> {
+  change(change: InSyncReplicaChange): Promise<InSyncReplicaResult> {
     return new Promise((answer) => {
       this.waiting.push({ change, answer });
       // Changes of the same tick go into one request.
@@ -86,7 +86,7 @@ export class AlterPartitionChannel {
     this.isAsking = false;
   }
 
-  private async askOnce(changes: readonly InSyncReplicaChange[]): Promise<readonly InSyncReplicaAnswer[]> {
+  private async askOnce(changes: readonly InSyncReplicaChange[]): Promise<readonly InSyncReplicaResult[]> {
     const byTopic = new Map<string, InSyncReplicaChange[]>();
     for (const change of changes) {
       const known = byTopic.get(change.topicId);
@@ -126,6 +126,6 @@ export class AlterPartitionChannel {
   }
 }
 
-function failed(errorCode: number): InSyncReplicaAnswer {
+function failed(errorCode: number): InSyncReplicaResult {
   return { errorCode, leader: -1, leaderEpoch: -1, inSyncReplicas: [], partitionEpoch: -1 };
 }

@@ -51,7 +51,7 @@ export interface FetchCall {
  * Records a follower's fetch offsets. Call it once per fetch, before the first read, so that the response includes the
  * resulting high watermark.
  */
-export function tellPositions({ origin, items }: FetchCall): void {
+export function recordFollowerPositions({ origin, items }: FetchCall): void {
   if (origin.kind !== 'follower') return;
   for (const { wanted, partition } of items) partition?.followerFetched(origin, wanted);
 }
@@ -114,3 +114,6 @@ export function mayHaveNews({ origin, items, isolationLevel }: FetchCall): boole
     return problem !== ErrorCode.NONE || partition.readableEnd(isolationLevel) > fetchOffset;
   });
 }
+
+/** @deprecated Use `recordFollowerPositions`. */
+export { recordFollowerPositions as tellPositions };

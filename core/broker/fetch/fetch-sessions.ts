@@ -44,7 +44,7 @@ interface Cached {
   logStartOffset: number;
 }
 
-export interface PartitionAnswer {
+export interface PartitionResult {
   readonly errorCode: number;
   readonly highWatermark: number;
   readonly logStartOffset: number;
@@ -86,7 +86,7 @@ export class FetchSession {
   }
 
   /** Whether the response must include the partition. Remembers what is sent. */
-  mustTell(partition: FetchPartition, answer: PartitionAnswer): boolean {
+  mustTell(partition: FetchPartition, answer: PartitionResult): boolean {
     const key = keyOf(partition);
     const cached = this.cached.get(key);
     if (cached === undefined) return true;

@@ -1,6 +1,6 @@
 import type { ClusterImage } from '../../controller/image.ts';
 import type { GroupCoordinator } from '../../groups/group-coordinator.ts';
-import type { TopicSight } from '../../groups/topic-partitions.ts';
+import type { TopicVisibility } from '../../groups/topic-partitions.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import type { OffsetCommit } from '../../protocol/messages/08-offset-commit.ts';
 import type { OffsetFetch } from '../../protocol/messages/09-offset-fetch.ts';
@@ -23,7 +23,7 @@ export interface GroupRequestContext {
   /** As Kafka prints it: `/127.0.0.1`. */
   readonly clientHost: string;
   /** Which topics the caller may describe. */
-  readonly maySee?: TopicSight;
+  readonly maySee?: TopicVisibility;
 }
 
 /** The topic metadata against which offsets are validated. */

@@ -12,7 +12,7 @@ import {
   mayHaveNews,
   type Reads,
   readAll,
-  tellPositions,
+  recordFollowerPositions,
 } from '../fetch/fetch-reads.ts';
 import { type FetchContext, type FetchPartition, NO_SESSION } from '../fetch/fetch-sessions.ts';
 import type { Watched } from '../requests/purgatory.ts';
@@ -62,7 +62,7 @@ export const fetchHandler = handlerOf(Fetch, (broker, request, call) => {
   if (origin.kind === 'follower') call.throttle.exempt();
   const minBytes = Math.min(request.minBytes, fetch.bytesMax);
   const isEnough = (reads: Reads) => reads.bytes >= minBytes || reads.hasNews;
-  tellPositions(fetch);
+  recordFollowerPositions(fetch);
   const first = readAll(fetch);
   if (request.maxWaitMs <= 0 || items.length === 0 || isEnough(first)) return answer(broker, fetch, context, first);
   let latest = first;

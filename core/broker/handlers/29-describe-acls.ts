@@ -1,5 +1,5 @@
-import { matches } from '../../controller/access-rule-decisions.ts';
-import type { AccessRule } from '../../controller/access-rules.ts';
+import { matches } from '../../controller/acl-decisions.ts';
+import type { Acl } from '../../controller/acls.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { DescribeAcls } from '../../protocol/messages/29-describe-acls.ts';
 import { nodeHandlerOf } from '../dispatch/handler.ts';
@@ -20,7 +20,7 @@ export const describeAclsHandler = nodeHandlerOf(
       principal: request.principalFilter,
       host: request.hostFilter,
     };
-    const byResource = new Map<string, AccessRule[]>();
+    const byResource = new Map<string, Acl[]>();
     for (const rule of image.accessRules.byId.values()) {
       if (!matches(filter, rule)) continue;
       const key = `${rule.resourceType}:${rule.patternType}:${rule.resourceName}`;

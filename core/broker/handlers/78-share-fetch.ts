@@ -1,15 +1,15 @@
 import { ErrorCode } from '../../protocol/errors.ts';
 import { ShareFetch } from '../../protocol/messages/78-share-fetch.ts';
 import type { RequestOf, ResponseInput } from '../../protocol/schema.ts';
-import type { SessionAnswer, SessionPartition, ShareSession } from '../../shares/share-sessions.ts';
+import type { SessionPartition, SessionResult, ShareSession } from '../../shares/share-sessions.ts';
 import { FINAL_EPOCH } from '../../shares/share-sessions.ts';
 import { namesCurrentLeader } from '../dispatch/current-leader.ts';
 import { featureHandlerOf } from '../dispatch/handler.ts';
 import type { RequestCall } from '../requests/request-call.ts';
 import type { BrokerServices } from '../services.ts';
 import { type Acknowledged, acknowledge, endSession } from '../shares/acknowledgements.ts';
-import { leaderOf, NO_LEADER, shareRequestProblem } from '../shares/share-answers.ts';
 import { readShares, type ShareItem, type ShareRead, shareItem } from '../shares/share-reader.ts';
+import { leaderOf, NO_LEADER, shareRequestProblem } from '../shares/share-responses.ts';
 import { nodeEndpoints } from './00-produce.ts';
 
 /**
@@ -74,7 +74,7 @@ function openSession(
   request: Request,
   call: RequestCall,
   hasAcknowledgements: boolean,
-): SessionAnswer {
+): SessionResult {
   const groupId = request.groupId!;
   const memberId = request.memberId!;
   let stop = (): void => {};

@@ -5,7 +5,7 @@ import { namesCurrentLeader } from '../dispatch/current-leader.ts';
 import { featureHandlerOf } from '../dispatch/handler.ts';
 import { acknowledge, endSession } from '../shares/acknowledgements.ts';
 import { groupedByTopic } from '../shares/by-topic.ts';
-import { leaderOf, NO_LEADER, shareRequestProblem } from '../shares/share-answers.ts';
+import { leaderOf, NO_LEADER, shareRequestProblem } from '../shares/share-responses.ts';
 import { nodeEndpoints } from './00-produce.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { AccessRules } from '../../controller/access-rules.ts';
+import type { Acls } from '../../controller/acls.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { Authorizer, type Denial } from './authorizer.ts';
 import { shownName } from './sasl-server.ts';
@@ -6,7 +6,7 @@ import { shownName } from './sasl-server.ts';
 /** Creates the configured authorizer. Returns null if authorizer.class.name is not set. */
 export function authorizerOf(
   config: BrokerConfig,
-  rules: AccessRules,
+  rules: Acls,
   { isLoaded, onProblem }: { readonly isLoaded: () => boolean; readonly onProblem: (message: string) => void },
 ): Authorizer | null {
   if (config.text('authorizer.class.name') === '') return null;
@@ -25,7 +25,7 @@ export function authorizerOf(
 /** The most denials logged until the ACLs change, so that one client cannot flood the log. */
 const TOLD_MAX = 100;
 
-function told(rules: AccessRules, onProblem: (message: string) => void): (denial: Denial) => void {
+function told(rules: Acls, onProblem: (message: string) => void): (denial: Denial) => void {
   const nodes = new Set<string>();
   let revision = rules.revision;
   let count = 0;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AccessRules } from '../../controller/access-rules.ts';
+import { Acls } from '../../controller/acls.ts';
 import { BrokerConfig } from '../config/broker-config.ts';
 import { Authorizer, type AuthorizerParts, javaHost, type Need, THIS_NODE } from './authorizer.ts';
 import { authorizerOf } from './authorizer-config.ts';
@@ -12,7 +12,7 @@ const requester = (name: string, host = '10.0.0.1') => ({
 const alice = requester('alice');
 
 function authorizer(rules: readonly Rule[], parts: Partial<AuthorizerParts> = {}) {
-  const kept = new AccessRules();
+  const kept = new Acls();
   const add = (each: Rule): void => {
     const { resourcePatternType, ...rule } = creationOf({ principal: 'User:alice', host: '*', ...each });
     kept.add(`${kept.revision}`, { ...rule, patternType: resourcePatternType });
@@ -173,7 +173,7 @@ test.each([
 test('a denial says why, and many do not fill the log', () => {
   const parsed = BrokerConfig.parse(new Map([['authorizer.class.name', AUTHORIZER]]));
   if (!parsed.ok) throw new Error(parsed.errors.join());
-  const rules = new AccessRules();
+  const rules = new Acls();
   const { resourcePatternType: patternType, ...rule } = creationOf({
     mayNot: 'READ',
     on: 'TOPIC',
@@ -207,7 +207,7 @@ test('a node that super.users does not name is told of, since nothing else would
   const parsed = BrokerConfig.parse(given);
   if (!parsed.ok) throw new Error(parsed.errors.join());
   const told: string[] = [];
-  const made = authorizerOf(parsed.config, new AccessRules(), {
+  const made = authorizerOf(parsed.config, new Acls(), {
     isLoaded: () => false,
     onProblem: (line) => told.push(line),
   })!;

@@ -1,4 +1,4 @@
-import type { AccessRules } from '../../controller/access-rules.ts';
+import type { Acls } from '../../controller/acls.ts';
 import {
   AclOperation,
   type AclOperationName,
@@ -28,7 +28,7 @@ export type Resource = Exclude<ResourceTypeName, 'ANY'>;
 export type Need = `${AclOperationName} ${Resource}`;
 
 export interface AuthorizerParts {
-  readonly rules: AccessRules;
+  readonly rules: Acls;
   readonly superUsers: ReadonlySet<string>;
   /** allow.everyone.if.no.acl.found */
   readonly isOpenWithoutRules: boolean;

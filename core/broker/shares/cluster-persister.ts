@@ -8,7 +8,7 @@ import { WriteShareGroupState } from '../../protocol/messages/85-write-share-gro
 import { DeleteShareGroupState } from '../../protocol/messages/86-delete-share-group-state.ts';
 import { ReadShareGroupStateSummary } from '../../protocol/messages/87-read-share-group-state-summary.ts';
 import { RpcError } from '../../rpc/rpc-error.ts';
-import type { PersisterAnswer, SharePartitionName, SharePersister, StateSummary } from '../../shares/persister.ts';
+import type { PersisterResult, SharePartitionName, SharePersister, StateSummary } from '../../shares/persister.ts';
 import type { ShareCoordinator } from '../../shares/share-coordinator.ts';
 import { textOf } from '../../shares/share-shard.ts';
 import { answered, failedStateRead, failedSummary } from '../../shares/share-state.ts';
@@ -42,15 +42,15 @@ const CHANNEL = 'shares';
 interface Kind<P, A> {
   here(groupId: string, partitions: readonly P[]): Promise<readonly A[]>;
   at(brokerId: number, groupId: string, partitions: readonly P[]): Promise<readonly A[]>;
-  failed(answer: PersisterAnswer): A;
+  failed(answer: PersisterResult): A;
 }
 
 export function clusterPersister(parts: ClusterPersisterParts): SharePersister {
   const { coordinator, calls } = parts;
   const options = { timeoutMs: parts.timeoutMs, channel: CHANNEL };
-  const same = (answer: PersisterAnswer): PersisterAnswer => answer;
+  const same = (answer: PersisterResult): PersisterResult => answer;
   const ask =
-    <P extends SharePartitionName, A extends PersisterAnswer>(kind: Kind<P, A>) =>
+    <P extends SharePartitionName, A extends PersisterResult>(kind: Kind<P, A>) =>
     (groupId: string, partitions: readonly P[]): Promise<readonly A[]> =>
       askAll(parts, kind, groupId, partitions);
   return {
@@ -97,7 +97,7 @@ export function clusterPersister(parts: ClusterPersisterParts): SharePersister {
   };
 }
 
-async function askAll<P extends SharePartitionName, A extends PersisterAnswer>(
+async function askAll<P extends SharePartitionName, A extends PersisterResult>(
   parts: ClusterPersisterParts,
   kind: Kind<P, A>,
   groupId: string,

@@ -2,7 +2,7 @@ import { Log } from '../../log/log.ts';
 import { DEFAULT_LOG_CONFIG, type LogConfig } from '../../log/log-config.ts';
 import { SimWorld } from '../../ports/sim/world.ts';
 import { type BatchOptions, buildBatch } from '../../protocol/record-batch-builder.ts';
-import type { InSyncReplicaAnswer, InSyncReplicaChange, Leadership, ReplicaContext } from '../leadership.ts';
+import type { InSyncReplicaChange, InSyncReplicaResult, Leadership, ReplicaContext } from '../leadership.ts';
 import { Partition } from '../partition.ts';
 import type { PartitionRead } from '../partition-read.ts';
 
@@ -24,7 +24,7 @@ export function leadershipOf(changes: Partial<Leadership> = {}): Leadership {
 
 interface Asked {
   readonly change: InSyncReplicaChange;
-  answer(answer: InSyncReplicaAnswer): void;
+  answer(answer: InSyncReplicaResult): void;
   lose(): void;
 }
 
@@ -62,7 +62,7 @@ export class TestContext implements ReplicaContext {
   };
 
   readonly changer = {
-    change: (change: InSyncReplicaChange): Promise<InSyncReplicaAnswer> =>
+    change: (change: InSyncReplicaChange): Promise<InSyncReplicaResult> =>
       new Promise((resolve, reject) => {
         this.asked.push({ change, answer: resolve, lose: () => reject(new Error('lost')) });
       }),

@@ -4,9 +4,9 @@ export const mutation: Mutation = {
   id: 'failed-disk-leads',
   file: 'core/log/log-manager.ts',
   find: `if (directory.offline !== null) return;
-    // At the start`,
+    // During startup`,
   replace: `if (directory !== null) return;
-    // At the start`,
+    // During startup`,
   why: 'A broker keeps leading the partitions of a failed disk.',
   caughtBy: [],
   planOfReplicas: 3,

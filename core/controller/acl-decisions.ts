@@ -7,12 +7,12 @@ import {
   WILDCARD,
 } from '../protocol/acl-codes.ts';
 import { ErrorCode } from '../protocol/errors.ts';
-import type { AccessRule, AccessRules } from './access-rules.ts';
+import type { Acl, Acls } from './acls.ts';
 import { ACCEPTED, CHANGES_PER_BATCH_MAX, type Decision, type Outcome, refused } from './decision.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
 /** Pure decisions about ACLs (KIP-140). Creating an ACL that already exists succeeds without writing a record. */
-export interface AccessRuleFilter {
+export interface AclFilter {
   readonly resourceType: number;
   /** Null matches any name. */
   readonly resourceName: string | null;
@@ -23,15 +23,11 @@ export interface AccessRuleFilter {
   readonly permissionType: number;
 }
 
-export interface RemovedRules extends Outcome {
-  readonly removed: readonly AccessRule[];
+export interface DeletedAcls extends Outcome {
+  readonly removed: readonly Acl[];
 }
 
-export function createAccessRules(
-  rules: AccessRules,
-  wanted: readonly AccessRule[],
-  newId: () => string,
-): Decision<readonly Outcome[]> {
+export function createAcls(rules: Acls, wanted: readonly Acl[], newId: () => string): Decision<readonly Outcome[]> {
   const known = new Set([...rules.byId.values()].map(keyOf));
   const records: NewMetadataRecord[] = [];
   const response = wanted.map((rule): Outcome => {
@@ -51,7 +47,7 @@ export function createAccessRules(
   return { records, response };
 }
 
-function problemOf({ resourceType, resourceName, patternType, principal, ...rule }: AccessRule): string | null {
+function problemOf({ resourceType, resourceName, patternType, principal, ...rule }: Acl): string | null {
   if (resourceType === ResourceType.CLUSTER && resourceName !== CLUSTER_NAME) {
     return `The only valid name for the CLUSTER resource is ${CLUSTER_NAME}`;
   }
@@ -66,13 +62,10 @@ function problemOf({ resourceType, resourceName, patternType, principal, ...rule
 }
 
 /** An ACL that matches two filters is reported for both and deleted once. */
-export function deleteAccessRules(
-  rules: AccessRules,
-  filters: readonly AccessRuleFilter[],
-): Decision<readonly RemovedRules[]> {
+export function deleteAcls(rules: Acls, filters: readonly AclFilter[]): Decision<readonly DeletedAcls[]> {
   const ids = new Set<string>();
-  const response = filters.map((filter): RemovedRules => {
-    const removed: AccessRule[] = [];
+  const response = filters.map((filter): DeletedAcls => {
+    const removed: Acl[] = [];
     for (const [id, rule] of rules.byId) {
       if (!matches(filter, rule)) continue;
       ids.add(id);
@@ -88,7 +81,7 @@ export function deleteAccessRules(
   return { records: [...ids].map((id) => ({ kind: 'removeAccessControlEntry', id })), response };
 }
 
-export function matches(filter: AccessRuleFilter, rule: AccessRule): boolean {
+export function matches(filter: AclFilter, rule: Acl): boolean {
   return (
     (filter.resourceType === ResourceType.ANY || filter.resourceType === rule.resourceType) &&
     matchesName(filter, rule) &&
@@ -103,7 +96,7 @@ export function matches(filter: AccessRuleFilter, rule: AccessRule): boolean {
  * MATCH finds the ACLs that apply to a resource with that name. The other pattern types compare the patterns
  * themselves.
  */
-function matchesName({ patternType, resourceName: name }: AccessRuleFilter, rule: AccessRule): boolean {
+function matchesName({ patternType, resourceName: name }: AclFilter, rule: Acl): boolean {
   const isMatch = patternType === PatternType.MATCH;
   if (!isMatch && patternType !== PatternType.ANY && patternType !== rule.patternType) return false;
   if (name === null || name === rule.resourceName) return true;
@@ -113,7 +106,7 @@ function matchesName({ patternType, resourceName: name }: AccessRuleFilter, rule
     : rule.resourceName === WILDCARD;
 }
 
-function keyOf({ resourceType, resourceName, patternType, principal, host, ...rule }: AccessRule): string {
+function keyOf({ resourceType, resourceName, patternType, principal, host, ...rule }: Acl): string {
   return JSON.stringify([
     resourceType,
     patternType,
@@ -124,3 +117,7 @@ function keyOf({ resourceType, resourceName, patternType, principal, host, ...ru
     host,
   ]);
 }
+
+/** @deprecated Use `createAcls`. */
+/** @deprecated Use `deleteAcls`. */
+export { createAcls as createAccessRules, deleteAcls as deleteAccessRules };

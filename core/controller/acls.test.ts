@@ -2,12 +2,12 @@ import { fc, test as property } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
 import { AclOperation, AclPermission, PatternType, ResourceType } from '../protocol/acl-codes.ts';
 import { ErrorCode } from '../protocol/errors.ts';
-import { createAccessRules, deleteAccessRules, matches } from './access-rule-decisions.ts';
-import { type AccessRule, AccessRules } from './access-rules.ts';
+import { createAcls, deleteAcls, matches } from './acl-decisions.ts';
+import { type Acl, Acls } from './acls.ts';
 import { ClusterImage } from './image.ts';
 import { decodeMetadataRecord, encodeMetadataRecord } from './records/metadata-record.ts';
 
-const rule: AccessRule = {
+const rule: Acl = {
   resourceType: ResourceType.TOPIC,
   resourceName: 'orders',
   patternType: PatternType.LITERAL,
@@ -28,9 +28,9 @@ const anything = {
 let lastId = 0;
 const newId = (): string => Buffer.from(String(++lastId).padStart(16, 'x')).toString('base64url');
 
-function imageOf(...rules: readonly AccessRule[]): ClusterImage {
+function imageOf(...rules: readonly Acl[]): ClusterImage {
   const image = new ClusterImage();
-  for (const record of createAccessRules(image.accessRules, rules, newId).records) {
+  for (const record of createAcls(image.accessRules, rules, newId).records) {
     image.replay(decodeMetadataRecord(encodeMetadataRecord(record))!);
   }
   return image;
@@ -39,14 +39,14 @@ function imageOf(...rules: readonly AccessRule[]): ClusterImage {
 test('a rule is kept, told in a snapshot, not written twice, and removed', () => {
   const image = imageOf(rule, rule, { ...rule, patternType: PatternType.PREFIXED });
   expect(image.accessRules.byId.size).toBe(2);
-  expect(createAccessRules(image.accessRules, [rule], newId)).toMatchObject({
+  expect(createAcls(image.accessRules, [rule], newId)).toMatchObject({
     records: [],
     response: [{ errorCode: 0 }],
   });
   const copy = new ClusterImage();
   for (const record of image.toRecords()) copy.replay(decodeMetadataRecord(encodeMetadataRecord(record))!);
   expect([...copy.accessRules.byId]).toEqual([...image.accessRules.byId]);
-  const { records, response } = deleteAccessRules(image.accessRules, [anything, anything]);
+  const { records, response } = deleteAcls(image.accessRules, [anything, anything]);
   expect(response.map(({ removed }) => removed.length)).toEqual([2, 2]);
   expect(records).toHaveLength(2);
   for (const record of records) copy.replay(decodeMetadataRecord(encodeMetadataRecord(record))!);
@@ -63,7 +63,7 @@ test.each([
   [{ permissionType: AclPermission.ANY }, 'permissionType ANY'],
   [{ principal: 'alice' }, 'no colon'],
 ])('a rule with %j is refused, and its neighbours are taken', (change, problem) => {
-  const { records, response } = createAccessRules(new AccessRules(), [{ ...rule, ...change }, rule], newId);
+  const { records, response } = createAcls(new Acls(), [{ ...rule, ...change }, rule], newId);
   expect(response[0]).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST });
   expect(response[0]!.errorMessage).toContain(problem);
   expect(response[1]).toMatchObject({ errorCode: ErrorCode.NONE });
@@ -72,11 +72,11 @@ test.each([
 
 test('more changes than a batch may hold are refused as a whole', () => {
   const many = Array.from({ length: 10_001 }, (_, i) => ({ ...rule, resourceName: `t${i}` }));
-  const made = createAccessRules(new AccessRules(), many, newId);
+  const made = createAcls(new Acls(), many, newId);
   expect([made.records.length, made.response[0]!.errorCode]).toEqual([0, ErrorCode.POLICY_VIOLATION]);
-  const rules = new AccessRules();
+  const rules = new Acls();
   for (const each of many) rules.add(newId(), each);
-  const deleted = deleteAccessRules(rules, [anything]);
+  const deleted = deleteAcls(rules, [anything]);
   expect([deleted.records.length, deleted.response[0]!.errorCode]).toEqual([0, ErrorCode.INVALID_REQUEST]);
 });
 
@@ -103,7 +103,7 @@ const anyRule = fc.record({
 property.prop([fc.array(anyRule), fc.constantFrom('a', 'abc', 'abcd', 'b', '*')])(
   'the rules about a resource are those that MATCH finds',
   (shapes, name) => {
-    const rules = new AccessRules();
+    const rules = new Acls();
     for (const shape of shapes) rules.add(newId(), { ...rule, ...shape });
     const filter = {
       ...anything,

@@ -11,7 +11,7 @@ import { joinPath } from './file-names.ts';
  * Invariant: the file exists only between a shutdown and the next startup, so it always describes the latest shutdown.
  * Kafka, and releases without `logs`, write only the first two fields and ignore the others.
  */
-export interface CleanEnd {
+export interface CleanShutdown {
   /** −1 if unknown. */
   readonly brokerEpoch: number;
   readonly logs: ClosedLogs;
@@ -24,7 +24,7 @@ const VERSION = 0;
 const LOGS_VERSION = 1;
 
 /** Returns null if the last shutdown was unclean. */
-export function readCleanEnd(files: Files, logDir: string): CleanEnd | null {
+export function readCleanShutdown(files: Files, logDir: string): CleanShutdown | null {
   const path = joinPath(logDir, CLEAN_SHUTDOWN);
   if (!files.exists(path)) return null;
   try {
@@ -37,9 +37,13 @@ export function readCleanEnd(files: Files, logDir: string): CleanEnd | null {
   }
 }
 
-export function writeCleanEnd(files: Files, logDir: string, { brokerEpoch, logs }: CleanEnd): Promise<void> {
+export function writeCleanShutdown(files: Files, logDir: string, { brokerEpoch, logs }: CleanShutdown): Promise<void> {
   const known = logs.size === 0 ? {} : { logsVersion: LOGS_VERSION, logs: Object.fromEntries(logs) };
   return new AtomicFile(files, logDir, CLEAN_SHUTDOWN).write(
     JSON.stringify({ version: VERSION, brokerEpoch, ...known }),
   );
 }
+
+/** @deprecated Use `readCleanShutdown`. */
+/** @deprecated Use `writeCleanShutdown`. */
+export { readCleanShutdown as readCleanEnd, writeCleanShutdown as writeCleanEnd };

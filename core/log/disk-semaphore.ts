@@ -9,7 +9,7 @@ import type { Files } from '../ports/files.ts';
  */
 const AT_ONCE_MAX = 16;
 
-export class Turns {
+export class DiskSemaphore {
   private readonly files: Files;
   private readonly max: number;
   private taken = 0;
@@ -25,7 +25,7 @@ export class Turns {
     if (this.taken < this.max) this.taken++;
     else await new Promise<void>((resolve) => this.waiting.push(resolve));
     try {
-      await roomFor(this.files);
+      await whenHandlesAvailable(this.files);
       return await work();
     } finally {
       const next = this.waiting.shift();
@@ -36,7 +36,7 @@ export class Turns {
 }
 
 /** Resolves when file descriptors are available. Call it before starting work that can wait. */
-export async function roomFor(files: Files): Promise<void> {
+export async function whenHandlesAvailable(files: Files): Promise<void> {
   for (let room = files.whenRoom?.(); room !== undefined && room !== null; room = files.whenRoom?.()) await room;
 }
 
@@ -44,15 +44,21 @@ export async function roomFor(files: Files): Promise<void> {
  * The semaphores of a process. Small files and logs have separate ones, because a log flush waits for its epoch
  * checkpoint.
  */
-export interface DeviceTurns {
-  readonly smallFiles: Turns;
-  readonly logs: Turns;
+export interface DiskSemaphores {
+  readonly smallFiles: DiskSemaphore;
+  readonly logs: DiskSemaphore;
 }
 
-const byPort = new WeakMap<Files, DeviceTurns>();
+const byPort = new WeakMap<Files, DiskSemaphores>();
 
-export function turnsAt(files: Files): DeviceTurns {
+export function diskSemaphoresOf(files: Files): DiskSemaphores {
   let turns = byPort.get(files);
-  if (turns === undefined) byPort.set(files, (turns = { smallFiles: new Turns(files), logs: new Turns(files) }));
+  if (turns === undefined)
+    byPort.set(files, (turns = { smallFiles: new DiskSemaphore(files), logs: new DiskSemaphore(files) }));
   return turns;
 }
+
+/** @deprecated Use `DiskSemaphore`. */
+/** @deprecated Use `whenHandlesAvailable`. */
+/** @deprecated Use `diskSemaphoresOf`. */
+export { DiskSemaphore as Turns, diskSemaphoresOf as turnsAt, whenHandlesAvailable as roomFor };

@@ -6,7 +6,7 @@ import { PatternType, WILDCARD } from '../protocol/acl-codes.ts';
  * Invariant: only `add`, `remove` and `reset` change them. Each increments `revision`, which invalidates cached
  * authorization decisions.
  */
-export interface AccessRule {
+export interface Acl {
   readonly resourceType: number;
   readonly resourceName: string;
   readonly patternType: number;
@@ -17,17 +17,17 @@ export interface AccessRule {
   readonly permissionType: number;
 }
 
-const NONE: readonly AccessRule[] = [];
+const NONE: readonly Acl[] = [];
 
-export class AccessRules {
-  private readonly rules = new Map<string, AccessRule>();
+export class Acls {
+  private readonly rules = new Map<string, Acl>();
   /** By type, pattern type and name. */
-  private readonly byPattern = new Map<string, AccessRule[]>();
+  private readonly byPattern = new Map<string, Acl[]>();
   /** The number of prefixed ACLs per prefix length. A name is looked up once per length. */
   private readonly prefixLengths = new Map<number, number>();
   private changes = 0;
 
-  get byId(): ReadonlyMap<string, AccessRule> {
+  get byId(): ReadonlyMap<string, Acl> {
     return this.rules;
   }
 
@@ -35,7 +35,7 @@ export class AccessRules {
     return this.changes;
   }
 
-  add(id: string, rule: AccessRule): void {
+  add(id: string, rule: Acl): void {
     this.remove(id);
     this.changes++;
     const { resourceType, resourceName, patternType, principal, host, operation, permissionType } = rule;
@@ -69,7 +69,7 @@ export class AccessRules {
   }
 
   /** The ACLs that apply to a resource: literal, prefixed and wildcard. */
-  *about(resourceType: number, name: string): Iterable<AccessRule> {
+  *about(resourceType: number, name: string): Iterable<Acl> {
     yield* this.alike(resourceType, PatternType.LITERAL, name);
     if (name !== WILDCARD) yield* this.alike(resourceType, PatternType.LITERAL, WILDCARD);
     for (const length of this.prefixLengths.keys()) {
@@ -77,7 +77,7 @@ export class AccessRules {
     }
   }
 
-  private alike(resourceType: number, patternType: number, name: string): readonly AccessRule[] {
+  private alike(resourceType: number, patternType: number, name: string): readonly Acl[] {
     return this.byPattern.get(patternKey(resourceType, patternType, name)) ?? NONE;
   }
 
@@ -91,3 +91,6 @@ export class AccessRules {
 function patternKey(resourceType: number, patternType: number, name: string): string {
   return `${resourceType}:${patternType}:${name}`;
 }
+
+/** @deprecated Use `Acls`. */
+export { Acls as AccessRules };

@@ -11,7 +11,7 @@ interface Flushing {
   next: Promise<void> | null;
 }
 
-export class FolderFlushes {
+export class DirectoryFlushes {
   private readonly files: Files;
   private readonly underWay = new Map<string, Flushing>();
 
@@ -37,3 +37,6 @@ export class FolderFlushes {
     return flushing.running;
   }
 }
+
+/** @deprecated Use `DirectoryFlushes`. */
+export { DirectoryFlushes as FolderFlushes };

@@ -10,12 +10,12 @@ import type { CoordinatorRecord } from './records.ts';
  * sent before they are committed. A rejected append changes nothing. An accepted one is lost only with leadership,
  * which also discards the shard.
  */
-export interface KeptGroup<R> {
+export interface StorableGroup<R> {
   readonly groupId: string;
   replay(record: R, wallNowMs: number): void;
 }
 
-export interface KeptGroupsParts<R> {
+export interface GroupStoreParts<R> {
   readonly clock: Clock;
   append(records: readonly CoordinatorRecord[]): Append;
   encode(record: R): CoordinatorRecord;
@@ -34,9 +34,9 @@ export interface ReplacedGroup {
 
 const STORE_RETRY_MS = 500;
 
-export class KeptGroups<G extends KeptGroup<R>, R> {
+export class GroupStore<G extends StorableGroup<R>, R> {
   readonly all = new Map<string, G>();
-  private readonly parts: KeptGroupsParts<R>;
+  private readonly parts: GroupStoreParts<R>;
   private readonly timers = new Map<string, { readonly at: number; readonly timer: Timer }>();
   /** The metadata version that each group last checked. */
   private readonly looked = new Map<string, number>();
@@ -45,7 +45,7 @@ export class KeptGroups<G extends KeptGroup<R>, R> {
   metadataVersion = 1;
   isClosed = false;
 
-  constructor(parts: KeptGroupsParts<R>) {
+  constructor(parts: GroupStoreParts<R>) {
     this.parts = parts;
   }
 
@@ -127,3 +127,6 @@ export class KeptGroups<G extends KeptGroup<R>, R> {
     this.arm(groupId);
   }
 }
+
+/** @deprecated Use `GroupStore`. */
+export { GroupStore as KeptGroups };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Files } from '../ports/files.ts';
-import { FolderFlushes } from './folder-flushes.ts';
+import { DirectoryFlushes } from './directory-flushes.ts';
 
 test('who asks while a flush is under way shares the next one; a failure is that of who asked, and no later one', async () => {
   const flushes: PromiseWithResolvers<void>[] = [];
@@ -11,7 +11,7 @@ test('who asks while a flush is under way shares the next one; a failure is that
       return flush.promise;
     },
   } as unknown as Files;
-  const folders = new FolderFlushes(files);
+  const folders = new DirectoryFlushes(files);
   const first = folders.flush('/d');
   const others = [folders.flush('/d'), folders.flush('/d')];
   expect(flushes.length).toBe(1);
