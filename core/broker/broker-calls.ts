@@ -11,9 +11,11 @@ export interface BrokerCalls {
 }
 
 /**
- * Batches requests to other brokers: each broker gets one request at a time, and items that arrive during it go into the next one.
+ * Batches requests to other brokers: each broker gets one request at a time, and items that arrive during it go into
+ * the next one.
  *
- * Invariant: the keys of the items in a request are distinct, so that the response can be matched; items with the same key keep their order.
+ * Invariant: the keys of the items in a request are distinct, so that the response can be matched; items with the same
+ * key keep their order.
  */
 export class BrokerBatches<I> {
   private readonly keyOf: (item: I) => string | number;

@@ -15,7 +15,7 @@ import { withBroker } from '../sim-cluster/test-cluster.ts';
 import { Broker } from './broker.ts';
 import { brokerConfig } from './config/testing.ts';
 
-/** What goes wrong around a broker: folders, ports, disks, readers. */
+/** Failures around a broker: directories, ports, disks and slow readers. */
 function batchOf(bytes: number): Buffer {
   const builder = new RecordBatchBuilder({});
   builder.append(1_767_225_600_000, null, Buffer.alloc(bytes, 7));

@@ -145,7 +145,7 @@ test('a fetch waits for bytes, and no longer than asked', async () => {
     await produce(writer, 't', batchOf(['x']));
     expect((await waiting).values).toEqual(['0:x']);
     expect(clock.monotonic() - startMs).toBeLessThan(1000);
-    // Fewer bytes than asked for do not wake it.
+    // Less data than minBytes does not wake the fetch.
     const large = fetch(reader, 't', 1, { maxWaitMs: 2000, minBytes: 10_000 });
     startMs = clock.monotonic();
     await produce(writer, 't', batchOf(['y']));
@@ -227,7 +227,7 @@ test('idempotence: a batch that is sent again keeps its offset, also after a res
     expect(await produce(again, 't', at(2))).toMatchObject({ errorCode: 0, baseOffset: 2 });
     const next = await again.send(InitProducerId, { transactionalId: null, transactionTimeoutMs: 0 });
     expect(next.producerId).not.toBe(producerId);
-    // Nobody has asked for the coordinator yet, so there is none.
+    // No client has sent FindCoordinator yet, so the state topic does not exist.
     const refused = await again.send(InitProducerId, { transactionalId: 'tx', transactionTimeoutMs: 1000 });
     expect(refused.errorCode).toBe(ErrorCode.NOT_COORDINATOR);
   });
@@ -364,7 +364,7 @@ test('ApiVersions at an unknown version is answered in version 0; anything else 
       await cluster.wait(50);
       return { answer: Buffer.concat(chunks), isClosed };
     };
-    // key 18, version 99, correlation id 7, and a body that nobody can read
+    // key 18, version 99, correlation id 7, and an unparsable body
     const tooNew = await send('0000000c0012006300000007deadbeef');
     expect(tooNew.isClosed).toBe(false);
     const body = ApiVersions.response.decode(0, tooNew.answer.subarray(8));
@@ -373,12 +373,12 @@ test('ApiVersions at an unknown version is answered in version 0; anything else 
       '000000080fff000000000001', // unknown key
       '0000000a00030063000000010000', // Metadata v99
       '0000000800070000000000010000', // a key that has no versions
-      '000000100003000100000001ffff7fffffff0000', // an array that lies about its size
+      '000000100003000100000001ffff7fffffff0000', // an array with a false length
       '474554202f20485454502f312e310d0a0d0a', // GET / HTTP/1.1
     ]) {
       expect(await send(hex)).toMatchObject({ isClosed: true, answer: Buffer.alloc(0) });
     }
-    // The broker lives.
+    // The broker is still serving.
     expect((await (await cluster.connect()).send(Metadata, { topics: null })).brokers).toHaveLength(1);
   });
 });

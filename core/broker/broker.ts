@@ -446,7 +446,10 @@ export class Broker {
 
 const NO_VIEWS: readonly LogView[] = [];
 
-/** A class for speed: each object literal with getters would have its own hidden class, and the simulator inspects many brokers. */
+/**
+ * A class for speed: each object literal with getters would have its own hidden class, and the simulator inspects many
+ * brokers.
+ */
 class BrokerView implements NodeView {
   readonly nodeId: number;
   private readonly role: () => BrokerRole | null;

@@ -86,7 +86,7 @@ test('when the leadership ends, or another epoch of this broker begins, everythi
     const { partition, log } = open();
     const waiting = follow(log.append([record('a')]));
     partition[end]();
-    // What stands at the place now may be another leader's record.
+    // That offset may now hold another leader's record.
     partition.commit();
     await turns();
     expect(waiting).toEqual({ committed: ErrorCode.NOT_COORDINATOR, answer: ErrorCode.NOT_COORDINATOR });
@@ -114,10 +114,10 @@ test('a shard is loaded when the log is committed to where it ended at the elect
   expect([shards.find(0), shards.isLoading, loaded]).toEqual([ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, true, []]);
   partition.commit(2);
   expect([typeof shards.find(0), shards.isLoading, loaded]).toEqual(['object', false, ['a', 'b']]);
-  // The metadata says the same again.
+  // The same metadata is applied again.
   elect();
   expect(loaded).toEqual(['a', 'b']);
-  // The partition knows before the metadata is carried out.
+  // The partition learns of the change before the metadata is applied.
   partition.lose();
   expect([shards.find(0), shards.loaded(), loaded]).toEqual([ErrorCode.NOT_COORDINATOR, [], ['a', 'b']]);
   shards.resigned(0);

@@ -31,8 +31,8 @@ interface Waiting {
 /**
  * A partition of an internal topic as the log of a coordinator, for one leader epoch. Appends with acks=all.
  *
- * Invariant: the leader epoch is checked before each append and before its acknowledgement. After a new epoch, or a failure of the log, pending and later appends
- * fail with NOT_COORDINATOR.
+ * Invariant: the leader epoch is checked before each append and before its acknowledgement. After a new epoch, or a
+ * failure of the log, pending and later appends fail with NOT_COORDINATOR.
  */
 export class PartitionCoordinatorLog implements CoordinatorLog {
   readonly partition: Partition;

@@ -10,7 +10,7 @@ interface Change extends Partial<Omit<PartitionAlteration, 'inSyncReplicas'>> {
   readonly epochs?: readonly number[];
 }
 
-/** As broker 1 asks it, which leads in leader epoch 5 and knows partition epoch 7. */
+/** Sends the change as broker 1, which leads with leader epoch 5 and partition epoch 7. */
 function alter(image: ClusterImage, { isr = [1, 2], epochs, ...change }: Change, name = 't', brokerId = 1) {
   const topicId = image.topics.get(name)?.topicId ?? idOf(4);
   const alteration = {
@@ -42,7 +42,7 @@ test('the leader changes who is in sync', () => {
     errorCode: 0,
     topics: [{ partitions: [{ errorCode: 0, leaderId: 1, leaderEpoch: 5, isr: [1, 3, 2], partitionEpoch: 8 }] }],
   });
-  // Without a change the answer tells what holds.
+  // Without a change, the response has the current state.
   const same = alter(made, { isr: [1, 3, 2], partitionEpoch: 8 });
   expect(same.records).toEqual([]);
   expect(same.response.topics[0]!.partitions[0]).toMatchObject({ errorCode: 0, partitionEpoch: 8, isr: [1, 3, 2] });
@@ -142,7 +142,7 @@ test('another target in the midst of a reassignment; cancelled, it is as before'
     reassignPartitions(made, allowed, [{ name: 't', partition: 0, replicas }], false);
   replay(made, to([1, 3]).records);
   replay(made, to([1, 4]).records);
-  // 3 may be in sync, and even lead: it goes as a replica does.
+  // Broker 3 is removed like any other replica, even if it is in the ISR or the leader.
   expect(made.topics.get('t')!.partitions[0]).toMatchObject({
     replicas: [1, 4, 3, 2],
     addingReplicas: [4],

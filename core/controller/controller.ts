@@ -162,7 +162,10 @@ export class Controller {
     this.tasks.stop();
   }
 
-  /** Writes the first records of a new cluster. `others` are those it was formatted with; their feature levels override `features`. */
+  /**
+   * Writes the first records of a new cluster. `others` are those it was formatted with; their feature levels override
+   * `features`.
+   */
   bootstrap(
     features: ReadonlyMap<string, number>,
     others: () => readonly NewMetadataRecord[] = () => [],

@@ -162,14 +162,14 @@ property.prop([fc.array(CLUSTER_EVENT, { minLength: 5, maxLength: 60 })], { numR
             expect(inSyncReplicas).toContain(leader);
             expect(facts.mayLead(leader, directoryIdOf(after, leader))).toBe(true);
           }
-          // Who does not serve is in sync only where nobody else is.
+          // An inactive broker is in the ISR only as its last member.
           if (inSyncReplicas.length > 1) for (const id of inSyncReplicas) expect(image.isActive(id)).toBe(true);
           expect(leaders.get(`${key}:${leaderEpoch}`) ?? leader).toBe(leader);
           leaders.set(`${key}:${leaderEpoch}`, leader);
           const former = before.get(key);
           if (former === undefined) continue;
           expect(after.partitionEpoch - former.partitionEpoch).toBeGreaterThanOrEqual(after === former ? 0 : 1);
-          // Whoever holds it no longer has to learn that.
+          // A removed replica must see a new leader epoch.
           const isRemoved = former.replicas.some((id) => !replicas.includes(id));
           expect(leaderEpoch - former.leaderEpoch).toBeGreaterThanOrEqual(isRemoved ? 1 : 0);
           const mayBeUnclean = cluster.allowed(name) || (event.kind === 'elect' && event.isUnclean);

@@ -59,7 +59,8 @@ export function minInSyncProblem(
 /**
  * Clears the ELR where `records` change min.insync.replicas: the leader may now commit without those replicas.
  *
- * Partitions without a leader commit nothing, and keep their ELR. Apache Kafka clears it, and they then need an unclean election.
+ * Partitions without a leader commit nothing, and keep their ELR. Apache Kafka clears it, and they then need an unclean
+ * election.
  */
 export function recordsToClearElr(image: ClusterImage, records: readonly NewMetadataRecord[]): NewMetadataRecord[] {
   const changes = records.flatMap((each) => (each.kind === 'config' && each.name === MIN_IN_SYNC ? [each] : []));

@@ -7,7 +7,7 @@ import { addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from '.
 
 const CONTEXT: HeartbeatContext = { lowestActiveOffset: 1000, shutdownOffset: null, isContinued: false };
 
-/** Of broker 1, which has applied offset 101: its registration. */
+/** A heartbeat of broker 1, which has applied its registration at offset 101. */
 function beat(image: ClusterImage, change: Partial<Heartbeat> = {}, context: Partial<HeartbeatContext> = {}) {
   const request = {
     brokerId: 1,
@@ -75,7 +75,7 @@ test('KIP-841: a broker stops once nobody needs it and all know that', () => {
     [NO_LEADER, 6, [1]],
     [3, 5, [3]],
   ]);
-  // Where its leaderships went is not known to everybody yet, or this controller does not know when it will be.
+  // Not all brokers know the new leaders yet, or this controller does not know the shutdown offset.
   const wantShutDown = true;
   expect(beat(image, { wantShutDown }, { shutdownOffset: 200, lowestActiveOffset: 199 })).toMatchObject(stopping);
   expect(beat(image, { wantShutDown }, { shutdownOffset: null })).toMatchObject(stopping);
@@ -181,7 +181,7 @@ test('the session of the controller before this one goes on from when it was hea
   expect(expiryAfter(19_500)).toEqual([28_500, null]);
   expect(expiryAfter(10_000)).toEqual([23_000, null]);
   expect(expiryAfter(20_000)).toEqual([29_000, null]);
-  // The node before was no broker.
+  // The previous controller was not a broker.
   const heartbeats = new Heartbeats(9000);
   heartbeats.activate(image, 20_000, { nodeId: 101, heardMs: 10_000 });
   expect(heartbeats.nextExpiryMs(image, 20_000)).toBe(29_000);

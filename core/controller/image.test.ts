@@ -4,7 +4,7 @@ import { ClusterImage } from './image.ts';
 import { addBroker, addTopic, cluster, idOf, replay } from './testing.ts';
 import { CLUSTER_EVENT, EventfulCluster } from './testing-events.ts';
 
-/** Everything that an image says. */
+/** The whole content of an image. */
 function contents(image: ClusterImage) {
   return {
     brokers: [...image.brokers.entries()],
@@ -84,7 +84,7 @@ test('a snapshot rebuilds the image, metadata.version first; reset forgets all o
   const revision = image.clientQuotas.revision;
   image.reset();
   expect(contents(image)).toEqual(contents(new ClusterImage()));
-  // Whoever derived something from the quotas looks again.
+  // State derived from the quotas must be recomputed.
   expect(image.clientQuotas.revision).toBeGreaterThan(revision);
   replay(image, records);
   expect(contents(image)).toEqual(before);

@@ -2,13 +2,14 @@ import { directoryIdOf, NO_LEADER, type PartitionImage, RECOVERING, UNASSIGNED_D
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
 /**
- * Builds the record for one change of a partition, including its consequences: a completed reassignment, a leader election
- * and the eligible leader replicas (ELR, KIP-966). Pure.
+ * Builds the record for one change of a partition, including its consequences: a completed reassignment, a leader
+ * election and the eligible leader replicas (ELR, KIP-966). Pure.
  *
  * Invariants:
- * - A leader is in the ISR and on an active broker. A replica joins the ISR only if the target names it, or if it is elected.
- * - Members of ISR and ELR have every committed record. The high watermark does not advance while the ISR is smaller than
- *   min.insync.replicas, so a replica that leaves such an ISR stays complete until it loses data itself.
+ * - A leader is in the ISR and on an active broker. A replica joins the ISR only if the target names it, or if it is
+ *   elected.
+ * - Members of ISR and ELR have every committed record. The high watermark does not advance while the ISR is smaller
+ *   than min.insync.replicas, so a replica that leaves such an ISR stays complete until it loses data itself.
  */
 export interface PartitionTarget {
   readonly inSyncReplicas?: readonly number[];

@@ -6,7 +6,7 @@ import { placeReplicas } from './placement.ts';
 import { addBroker, addTopic, cluster, idOf, replay } from './testing.ts';
 import { createPartitions, createTopics, type TopicToCreate } from './topic-decisions.ts';
 
-/** Draws that a seed decides. */
+/** Seeded random draws. */
 function drawsOf(seed: number) {
   let state = seed >>> 0;
   const next = (): number => {

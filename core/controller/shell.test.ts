@@ -8,7 +8,7 @@ import { ClusterImage, NO_LEADER } from './image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 import { addBroker, addTopic, idOf, leadership, replay, rulesWith } from './testing.ts';
 
-/** The shell in virtual time: terms, timers, sessions; over a log that commits after a while, or not at all. */
+/** The controller in virtual time (terms, timers and sessions), over a log that commits late or never. */
 const SETTINGS: ControllerSettings = { ...IDLE_CONTROLLER, brokerSessionTimeoutMs: 9000 };
 
 function open(settings: Partial<ControllerSettings> = {}, brokerSettings: Record<string, string> = {}) {
@@ -179,7 +179,7 @@ test('only a life that was heard of in this term keeps others out of its id', as
   const { world, controller, image, settle, register, beat } = open();
   addBroker(image, 1, { brokerEpoch: 50 });
   controller.activate();
-  // The image's life was not heard of: this node restarted.
+  // The registered incarnation has no session, because this node restarted.
   expect(await settle(register(1, 11))).toMatchObject({ errorCode: 0 });
   expect(await settle(register(1, 12))).toMatchObject({ errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION });
   await world.run({ untilTimeMs: 10_000 });
@@ -283,7 +283,7 @@ test('what one batch cannot hold is committed in several; the epoch of a broker 
   );
   controller.activate();
   const registered = register(1, 11);
-  // Asked for in the midst of it: it is decided afterwards.
+  // A request that arrives during a partial decision runs after it.
   const created = controller.createTopics([{ ...TOPIC, name: 'u' }], DEFAULTS, { validateOnly: false });
   expect(await settle(registered)).toMatchObject({ errorCode: 0, brokerEpoch: 10_100 });
   await settle(created);

@@ -12,7 +12,7 @@ const LIMITS: RebalanceLimits = {
   sizeMax: 3,
 };
 
-/** A group driven by hand: its clock is a number, its stores commit when told. */
+/** A manually driven group. Its clock is a number, and the test commits its stores. */
 class Driver {
   readonly group = new ClassicGroup('g', 0);
   limits = LIMITS;
@@ -192,7 +192,7 @@ test('W47 a member that gives up between join and sync does not wedge the group'
   d.join(leader);
   d.join(follower);
   expect(d.group.state).toBe('CompletingRebalance');
-  // The leader lives and never syncs. The follower waits, parked, and hears at the sync deadline that it must join again.
+  // The leader heartbeats but never syncs. The follower's parked sync is told to rejoin at the sync deadline.
   const waiting = d.sync(follower, 2);
   for (let i = 0; i < 12; i++) {
     expect(waiting.result).toBeNull();

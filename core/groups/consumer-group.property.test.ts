@@ -12,8 +12,8 @@ import {
 import { countOf, partitionsOf, samePartitions, type TopicPartitions, type TopicsView } from './topic-partitions.ts';
 
 /**
- * A group under members that come, go, fall silent, change their minds and lose answers. Each model client holds what it was told and not yet gave up; no two
- * live clients ever hold one partition, and once nothing changes any more all converge on the target.
+ * A group whose members join, leave, time out, resubscribe and lose responses. No two live clients ever own the same
+ * partition, and all converge on the target once changes stop.
  */
 const MEMBERS = 4;
 const TOPICS = ['a', 'b', 'c'];
@@ -24,7 +24,7 @@ interface Client {
   names: readonly string[];
   holds: TopicPartitions;
   isJoined: boolean;
-  /** What it was told last, and will hold once it has given up the rest. */
+  /** The last assignment that it received. */
   told: TopicPartitions;
 }
 
@@ -103,7 +103,7 @@ class Model {
 
   beat(client: Client, isFirst: boolean, isLost: boolean, isFull = isFirst): void {
     this.now += 4;
-    // It gives up what it was not told to keep, and then says what it has.
+    // It revokes the partitions that are no longer assigned, and then reports what it owns.
     client.holds = isFirst ? new Map() : intersection(client.holds, client.told);
     const outcome = heartbeat(
       this.group,
@@ -136,7 +136,7 @@ class Model {
     client.epoch = outcome.answer.memberEpoch;
     if (outcome.answer.assignment === null) return;
     client.told = outcome.answer.assignment;
-    // New partitions are only in an answer once it may have them: it takes them at once.
+    // New partitions are assigned only when they are free, so it takes them immediately.
     const holds = union(client.holds, client.told);
     client.holds = holds;
     this.check();
@@ -234,7 +234,7 @@ property.prop([fc.array(step, { maxLength: 60 })], { numRuns: 100 })(
       }
       model.check();
     }
-    // Nothing changes any more: everyone is where the target is within few rounds, and nobody idles beside free partitions.
+    // Once changes stop, all members reach the target within a few rounds.
     for (let round = 0; round < 8; round++) {
       for (const client of model.clients) {
         if (client.isJoined) model.beat(client, false, false, true);

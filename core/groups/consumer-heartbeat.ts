@@ -255,7 +255,8 @@ function findStaticMember(group: ConsumerGroup, request: ConsumerHeartbeat, inst
   const member = group.staticMember(instanceId);
   if (request.memberEpoch === JOIN_EPOCH) {
     if (member === undefined) return { kind: 'new' };
-    // A member that has left temporarily, or that used the classic protocol, is replaced by the next one with its instance id.
+    // A member that has left temporarily, or that used the classic protocol, is replaced by the next one with its
+    // instance id.
     if (member.memberEpoch === LEFT_FOR_A_WHILE_EPOCH || member.classic !== null) return { kind: 'replaces', member };
     return refuse(
       ErrorCode.UNRELEASED_INSTANCE_ID,

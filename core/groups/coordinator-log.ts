@@ -41,7 +41,10 @@ export interface TransactionalProducer {
 export interface Append {
   /** NONE if the append was accepted. Otherwise an error code, with which both promises also resolve. */
   readonly refused: number;
-  /** NONE once the records are committed, or NOT_COORDINATOR when the leadership ended first. Resolves in the order of the appends. Never rejects. */
+  /**
+   * NONE once the records are committed, or NOT_COORDINATOR when the leadership ended first. Resolves in the order of
+   * the appends. Never rejects.
+   */
   readonly committed: Promise<number>;
   /**
    * Like `committed`, but resolves with COORDINATOR_NOT_AVAILABLE on timeout, when the outcome is unknown. Never

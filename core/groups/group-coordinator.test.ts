@@ -116,7 +116,7 @@ test('W51 a group with members is not deleted, an empty one is, a missing one is
   await world.run({ untilTimeMs: 9_000 });
   expect(groups.describeGroup('g').state).toBe('Empty');
   expect(await world.settle(groups.deleteGroup('g'), { untilTimeMs: 9_500 })).toBe(ErrorCode.NONE);
-  // One that nobody deletes and that has no offsets goes when expired offsets are looked for.
+  // An empty group without offsets is deleted by the offset expiry check.
   void groups.joinGroup('h', joinOf('', 'instance'));
   await world.run({ untilTimeMs: 19_000 });
   expect(groups.describeGroup('h').state).toBe('Empty');
@@ -170,7 +170,7 @@ test('records survive encode and decode', () => {
   expect(decodeGroupRecord(Buffer.from([0, 99]), null)).toEqual({ type: 'unknown', typeId: 99 });
 });
 
-/** A member as a client is one: joins, syncs, sends heartbeats, and starts again when told to. */
+/** Behaves like a client: joins, syncs, sends heartbeats, and rejoins on a rebalance. */
 async function memberLife(
   groups: () => GroupCoordinator,
   clock: Parameters<typeof sleep>[0],

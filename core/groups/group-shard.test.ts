@@ -8,7 +8,7 @@ import { NO_STATE_KEEPER } from './share-state-keeper.ts';
 import { GROUP_CONFIG, MemoryLog } from './testing.ts';
 import type { TopicsView } from './topic-partitions.ts';
 
-/** Groups on a log whose commits take time, are refused, or are lost with the leadership. */
+/** Groups on a log whose commits are slow, rejected, or lost with leadership. */
 const TOPIC_ID = Buffer.alloc(16, 't').toString('base64url');
 const TOPICS: TopicsView = {
   byName: (name) => (name === 't' ? { topicId: TOPIC_ID, partitionCount: 2 } : undefined),
@@ -197,7 +197,7 @@ test('a classic group: the assignment is told when it is committed; a lost leade
     expect(other.heartbeat('g', { ...NOBODY, memberId, generationId: 1 })).toBe(NONE);
     expect((await join(other, memberId)).generationId).toBe(2);
     await pause(5000);
-    // Timers of the old one are dead.
+    // The old coordinator's timers are cancelled.
     expect(log.records).toHaveLength(stored);
     expect(other.describeGroup('g').state).toBe('Empty');
   });
@@ -226,7 +226,7 @@ test('a consumer group: what the log refuses changes nothing; answers wait for w
     expect(await beat(groups, 'a', 0)).toMatchObject({ errorCode: NONE, memberEpoch: 2 });
     log.isHeld = true;
     const joining = beat(groups, 'b', 0);
-    // It stores nothing, but what it would say follows from the other's record.
+    // This request stores nothing, but its response depends on the other's record.
     let told = 'nothing';
     const quiet = beat(groups, 'a', 2, [0, 1]).then((answer) => {
       told = 'something';
@@ -329,7 +329,7 @@ property.prop([events], { numRuns: 150 })(
     let next = 1;
     let acknowledged = 0;
     let seenMax = 0;
-    /** Offsets of the open transaction; those acknowledged count once its marker stands. */
+    /** The offsets of the open transaction. Acknowledged ones apply once its marker is written. */
     let open: { readonly offset: number; code: number }[] = [];
     const problems: string[] = [];
     const producer = { producerId: 7, producerEpoch: 0 };

@@ -25,7 +25,10 @@ export interface GroupStoreParts<R> {
   tick(groupId: string): number;
 }
 
-/** An empty group of another kind whose id the new group takes: the records that delete it are stored in the same batch, before those of the new one. */
+/**
+ * An empty group of another kind whose id the new group takes: the records that delete it are stored in the same batch,
+ * before those of the new one.
+ */
 export interface ReplacedGroup {
   readonly records: readonly CoordinatorRecord[];
   /** Called once the records are appended. */

@@ -30,7 +30,7 @@ const topicsOf = (counts: ReadonlyMap<string, number>): TopicsView => ({
   names: () => counts.keys(),
 });
 
-/** A group with all that surrounds it: its clock, its topics, its log. */
+/** A group with its clock, topics and log. */
 class World {
   group = new ShareGroup('g');
   readonly counts = new Map<string, number>();
@@ -83,14 +83,14 @@ class World {
     return outcome.kind === 'refused' ? outcome.refusal.errorCode : ErrorCode.NONE;
   }
 
-  /** The keeper of states has done all that was begun. */
+  /** Completes all pending state initializations. */
   finish(): void {
     const begun = this.group.partitionStates?.initializing ?? new Map();
     const done: TopicPartitions = new Map([...begun].map(([topicId, { partitions }]) => [topicId, partitions]));
     if (done.size > 0) this.store([initialized(this.group, done, this.topics)]);
   }
 
-  /** The group as its log has it, through the bytes. */
+  /** The group as rebuilt from its encoded records. */
   replayed(): ShareGroup {
     const group = new ShareGroup('g');
     for (const record of this.log) {
@@ -111,7 +111,7 @@ test('partitions are assigned once their state is initialized; an answer that go
   expect(joined.answer).toMatchObject({ memberEpoch: 2, heartbeatIntervalMs: 5000 });
   expect(shown(joined.answer.assignment)).toEqual({});
   expect([...joined.toInitialize.keys()]).toEqual([idOf('t')]);
-  // Somebody is at work: nothing is begun a second time.
+  // An initialization is in progress, so none is started again.
   expect(world.accepted('m', 2).toInitialize.size).toBe(0);
   world.finish();
   const given = world.accepted('m', 2);
@@ -134,7 +134,7 @@ test('initializing that failed is begun again at once, one that nobody ended aft
   expect(world.accepted('m', 2).toInitialize.size).toBe(0);
   world.nowMs += 1;
   expect(world.accepted('m', 2).toInitialize.size).toBe(1);
-  // Failure of what is not begun changes nothing.
+  // A failure of an initialization that is not pending changes nothing.
   world.finish();
   expect(initializingFailed(world.group, new Map([[idOf('t'), new Set([0])]]))).toBeNull();
 });
@@ -276,7 +276,7 @@ property.prop([steps])(
       }
     }
     expect({ ...world.replayed(), partitionStatesAtMs: 0 }).toEqual({ ...world.group, partitionStatesAtMs: 0 });
-    // Quiet: everybody's heartbeats go on, and whatever is begun ends.
+    // Let the group settle: all members heartbeat and all initializations complete.
     for (let round = 0; round < 4; round++) {
       world.nowMs += RETRY_MS;
       for (const [memberId, { memberEpoch }] of [...world.group.members]) world.accepted(memberId, memberEpoch);
@@ -295,7 +295,7 @@ property.prop([steps])(
       }
     }
     const subscriptions = new Set([...members.values()].map((each) => each.subscribedTopicNames.join()));
-    // Where all subscribe to the same, nobody is idle and nobody has two more than another.
+    // With identical subscriptions, no member is idle and counts differ by at most one.
     if (subscriptions.size === 1 && counts.some((count) => count > 0)) {
       expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(1);
     }

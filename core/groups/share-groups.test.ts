@@ -20,7 +20,7 @@ const TOPICS: TopicsView = {
 };
 const TIMES = { sessionTimeoutMs: 1000, heartbeatIntervalMs: 500, assignmentIntervalMs: 0 };
 
-/** A coordinator over a log in memory, and a keeper of states that answers after 5 ms what it is told to. */
+/** A coordinator with an in-memory log, and a state store that returns scripted results after 5 ms. */
 function open() {
   const world = new SimWorld({ seed: 1 });
   const { ports } = world.process('broker');

@@ -10,7 +10,7 @@ import { batch, readAll, T0, TestFolder } from './test/fixture.ts';
 const check = (bytes: Buffer, config: Partial<LogConfig> = {}, origin: AppendOrigin = 'client') =>
   validateBatch(bytes, origin, { ...DEFAULT_LOG_CONFIG, ...config }, T0);
 
-/** A batch with `change` made to its header, and a CRC that fits again. */
+/** A batch with a modified header and a recomputed CRC. */
 const changed = (change: (bytes: Buffer) => void, bytes = batch(['a', 'b'])): Buffer => {
   change(bytes);
   bytes.writeUInt32BE(new RecordBatch(bytes).computeCrc(), 17);

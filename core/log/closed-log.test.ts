@@ -9,7 +9,7 @@ import { DEFAULT_LOG_CONFIG, type LogConfig } from './log-config.ts';
 import { LogManager } from './log-manager.ts';
 import { batch, readAll, T0, TestFolder } from './test/fixture.ts';
 
-/** Logs that are opened as they were closed, without a look at their files, and those that are not, since something happened to them. */
+/** Logs that are restored from the clean shutdown file, and logs that are loaded because their files changed. */
 const ID = 'abcdefghijklmnopqrstuv';
 const CONFIG: LogConfig = { ...DEFAULT_LOG_CONFIG, segmentBytes: 700, indexIntervalBytes: 100 };
 /** What Kafka and release b5f3c82 write. */
@@ -17,7 +17,7 @@ const PLAIN_MARK = '{"version":0,"brokerEpoch":-1}';
 
 const FIRST = 't-0/00000000000000000000';
 
-/** Paths of partitions' files and folders that were opened or listed. */
+/** Records the partition files and directories that are opened or listed. */
 function watched(files: Files): { readonly files: Files; readonly seen: string[] } {
   const seen: string[] = [];
   const note = (path: string): void => {
@@ -59,7 +59,7 @@ function stateOf(log: Log) {
     epochs: log.epochs.entries,
     // Earlier batches are looked for at the end of one segment only.
     producers: [...log.producers.entries.values()].map((entry) => ({ ...entry, batches: entry.batches.slice(-1) })),
-    // How soon the next index entry is due says nothing of a segment that takes no appends.
+    // The distance to the next index entry is irrelevant for a sealed segment.
     segments: log.segments.map(({ sealed }, i) => ({
       ...sealed,
       bytesSinceIndexEntry: i < log.segments.length - 1 ? 0 : sealed.bytesSinceIndexEntry,
@@ -105,7 +105,7 @@ test('after a clean end no file of a partition is touched before somebody uses i
 const changes: readonly {
   readonly what: string;
   readonly change: (data: string, log: string) => void;
-  /** Of the first partition, where it is another than before. */
+  /** The first partition's record count, if it has changed. */
   readonly records?: number;
 }[] = [
   { what: 'an end of release b5f3c82 or of Kafka', change: (data) => writeFileSync(markOf(data), PLAIN_MARK) },
@@ -147,7 +147,7 @@ test.each(changes)('$what: the log is opened from its folder', async ({ change, 
   using folder = await closedFolder();
   const data = `${folder.path}/data`;
   const names = folder.files.list(`${data}/t-0`).map(({ name }) => name);
-  // A file system's clock runs by ticks.
+  // File timestamps have a coarse resolution.
   await new Promise((resolve) => setTimeout(resolve, 10));
   change(data, `${data}/t-0/${names.findLast((name) => name.endsWith('.log'))}`);
   const { files, seen } = watched(folder.files);

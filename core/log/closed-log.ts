@@ -77,7 +77,9 @@ export function closedLog(files: Files, log: ClosingLog, topicId: string | null)
   }
 }
 
-/** For a log that the next start must load from its directory: only the sizes, which show later whether data is missing. */
+/**
+ * For a log that the next start must load from its directory: only the sizes, which show later whether data is missing.
+ */
 export function closedSizes(log: ClosingLog, topicId: string | null): ClosedLog {
   const segments = log.segments.map(({ sealed }) => ({ ...sealed, changedAt: NEVER }));
   return { topicId, changedAt: NEVER, endOffset: log.logEndOffset, epochs: [], producers: [], segments };

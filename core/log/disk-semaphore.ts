@@ -37,7 +37,12 @@ export class DiskSemaphore {
 
 /** Resolves when file descriptors are available. Call it before starting work that can wait. */
 export async function whenHandlesAvailable(files: Files): Promise<void> {
-  for (let room = files.whenRoom?.(); room !== undefined && room !== null; room = files.whenRoom?.()) await room;
+  for (
+    let available = files.whenRoom?.();
+    available !== undefined && available !== null;
+    available = files.whenRoom?.()
+  )
+    await available;
 }
 
 /**

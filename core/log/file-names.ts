@@ -88,7 +88,7 @@ export function joinPath(directory: string, name: string): string {
   return `${directory}/${name}`;
 }
 
-/** The folder that holds `path`. */
+/** The parent directory of `path`. */
 export function parentOf(path: string): string {
   const at = path.replace(/\/+$/, '').lastIndexOf('/');
   if (at < 0) return '.';

@@ -1,8 +1,9 @@
 /**
  * Decides whether the indexes of a flushed segment match its batches. Index files have no checksum.
  *
- * Only the batches after the last offset index entry are read, and the one that the last time index entry points to. That
- * finds a truncated segment, and a time index whose last timestamp is wrong, which would make retention delete too early.
+ * Only the batches after the last offset index entry are read, and the one that the last time index entry points to.
+ * That finds a truncated segment, and a time index whose last timestamp is wrong, which would make retention delete too
+ * early.
  */
 import type { AbortedIndex } from './aborted-index.ts';
 import { type BatchSource, headerAt, isBatchStart } from './batch-scan.ts';

@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { SimWorld } from '../ports/sim/world.ts';
 import { IndexFile } from './index-file.ts';
 
-/** Entries of 8 bytes whose number i holds 10 i: whatever page was read last, by whichever index, a search finds the same. */
+/** Entry i is 8 bytes and holds 10 × i. A search must not depend on which page is cached. */
 const ENTRY_BYTES = 8;
 const PAGE_ENTRIES = 512;
 const ENTRIES_MAX = 5 * PAGE_ENTRIES;

@@ -12,7 +12,7 @@ import { DEFAULT_LOG_CONFIG } from './log-config.ts';
 import { LogManager } from './log-manager.ts';
 import { batch, ManualClock, readAll } from './test/fixture.ts';
 
-/** Partition folders that Apache Kafka wrote (`test/kafka-written/README.md`): read, recovered, and written on. */
+/** Reads, recovers and appends to partitions that Apache Kafka wrote (`test/kafka-written/README.md`). */
 const SAMPLE = fileURLToPath(new URL('test/kafka-written', import.meta.url));
 const TOPICS = [
   'sample-transactions',

@@ -3,9 +3,11 @@ import { expect, test as plainTest } from 'vitest';
 import { CleaningWorld, type KeyValue } from './test/cleaning-world.ts';
 
 /**
- * Random histories of a compacted log, cleaned again and again and interrupted anywhere, against a list of everything that was appended. What is claimed:
- * a read_committed reader finds for every key its last value; offsets, keys and values of what is left are those that were appended, in order; a tombstone
- * goes no earlier than delete.retention.ms after it came; the log's end, the last stable offset and what is known of producers do not change.
+ * Random histories of a compacted log with interrupted passes, checked against a list of all appends:
+ * - A read_committed consumer finds the latest value of every key.
+ * - The remaining records have their original offsets, keys, values and order.
+ * - A tombstone is kept for at least delete.retention.ms.
+ * - The log end offset, last stable offset and producer state do not change.
  */
 type Step =
   | {

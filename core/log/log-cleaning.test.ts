@@ -27,7 +27,7 @@ test('C54: only the last value of each key stays, at its offset; segments are jo
   const text = Buffer.alloc(checkpoint.size);
   checkpoint.readInto(text, 0);
   expect(String(text)).toBe(`0\n1\nt 0 ${activeBase}\n`);
-  // Every offset can still be read from: it gives the batch behind it.
+  // A read from any offset returns the next remaining batch.
   for (let offset = 0; offset < endOffset; offset++) {
     const result = sim.log.read(offset, { maxBytes: 1, maxOffset: endOffset, minOneBatch: true });
     expect(result.kind === 'read' && result.slice !== null && result.endOffset > offset).toBe(true);
@@ -131,10 +131,10 @@ test('aborted data goes at once, a marker when its transaction is empty and the 
   const markers = () =>
     sim.batches().flatMap((each) => (each.isControl ? [`${each.producerId} ${each.hasDeleteHorizon}`] : []));
   const kept = ['2 false', '1 false', '2 false'];
-  // The pass that took the data leaves the marker and its entry in the aborted index: a reader may be on the way.
+  // The pass that removed the data keeps the marker and its index entry, because a consumer may be mid-read.
   expect(markers()).toEqual(['1 false', ...kept]);
   expect(sim.log.abortedTransactions(0, sim.log.logEndOffset)).toHaveLength(1);
-  // The next one finds nothing that the marker ends.
+  // The next pass finds that the marker's transaction is empty.
   sim.endTransaction(3, true);
   sim.log.roll();
   await sim.clean();
@@ -274,7 +274,7 @@ test('a reader goes on through a slice of a segment that was swapped out', async
   const after = Buffer.alloc(length);
   expect(file.readInto(after, position)).toBe(length);
   expect(after.equals(before)).toBe(true);
-  // And from where it came to, it meets the rest in order.
+  // The reader continues in order from where it was.
   const next = sim.log.read(read.endOffset, { maxBytes: 600, maxOffset: 40, minOneBatch: true });
   expect(next.kind === 'read' && next.endOffset > read.endOffset).toBe(true);
 });

@@ -255,7 +255,9 @@ export class LogManager {
     return this.directories[0]!;
   }
 
-  /** Renames the directory at once, and deletes it after file.delete.delay.ms. Returns false if there is no such log. */
+  /**
+   * Renames the directory at once, and deletes it after file.delete.delay.ms. Returns false if there is no such log.
+   */
   delete(topic: string, partition: number): boolean {
     const folder = partitionDirName(topic, partition);
     const known = this.release(folder);

@@ -8,8 +8,8 @@ import { SegmentHandles } from './segment-handles.ts';
 import { batch, readAll } from './test/fixture.ts';
 
 /**
- * Random histories of one log on a simulated disk against a list of values. What is claimed: after a clean restart and after kill −9 nothing is lost;
- * after a power cut the log holds a prefix, and everything that was flushed.
+ * Random histories of one log on a simulated disk, checked against a list of values. A clean restart and kill −9 lose
+ * nothing. After a power failure the log is a prefix that includes everything flushed.
  */
 type Step =
   | { readonly kind: 'append'; readonly count: number; readonly valueBytes: number }
@@ -92,7 +92,8 @@ test.prop([fc.array(step, { minLength: 5, maxLength: 60 }), fc.integer({ min: 0,
           values.length = log.logEndOffset;
           expect(log.logEndOffset).toBeLessThanOrEqual(cut);
           ends = ends.filter((end) => end <= cut);
-          // A power cut may undo a truncation that was not flushed; leader epochs tell such records apart, this model does not.
+          // A power cut may undo a truncation that was not flushed; leader epochs tell such records apart, this model
+          // does not.
           await world.settle(log.flush());
           break;
         }

@@ -117,7 +117,7 @@ export class LogMove {
     const length = read.slice.file.readInto(bytes, read.slice.position);
     this.lastBytes = length;
     const first = new RecordBatch(bytes);
-    // The log start lies inside a batch: the whole batch is kept.
+    // The log start offset is inside a batch, so keep the whole batch.
     if (first.baseOffset < future.logEndOffset) future.truncateFully(first.baseOffset);
     const appended = future.appendAsFollower(bytes.subarray(0, length));
     if (appended.kind === 'appended') return 'copied';

@@ -7,7 +7,7 @@ import { LogManager } from './log-manager.ts';
 import type { LogManagerOptions } from './log-manager-options.ts';
 import { batch, readAll } from './test/fixture.ts';
 
-/** Several log dirs in a simulated broker: where partitions are made, moves between them, dirs that fail. */
+/** A simulated broker with several log directories: placement, moves and failures. */
 const ID = 'abcdefghijklmnopqrstuv';
 const NEVER = Number.MAX_SAFE_INTEGER;
 const CONFIG: LogConfig = { ...DEFAULT_LOG_CONFIG, segmentBytes: 2000, indexIntervalBytes: 100, fileDeleteDelayMs: 50 };
@@ -66,7 +66,7 @@ class DirsWorld {
     await this.world.settle(new Promise<void>((resolve) => void this.process.ports.clock.setTimer(ms, resolve)));
   }
 
-  /** Which log dirs have folders that begin so. */
+  /** The log directories that have an entry with this prefix. */
   folders(prefix: string): string[] {
     return ['/a', '/b', '/c'].flatMap((dir) =>
       this.process.ports.files
@@ -161,7 +161,7 @@ test('a log dir that fails takes its own partitions offline, for good, and no ot
   expect(sim.manager.getOrCreate('new', 0, ID, CONFIG).directory).toMatch(/^\/[ac]/);
   await sim.world.settle(sim.manager.close());
   sim.process.crash();
-  // Unreadable at the next start: what is in it is offline, not made anew somewhere else, even where only the metadata knows of it.
+  // The directory is unreadable at the next startup. Its partitions stay offline and are not recreated elsewhere.
   await sim.open(sim.process.restart());
   expect(sim.manager.directories.map((each) => each.path)).toEqual(['/a', '/c']);
   const lost = sim.manager.getOrCreate('y', 0, ID, CONFIG, assigned);

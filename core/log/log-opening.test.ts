@@ -18,7 +18,10 @@ function optionsOf(process: SimProcess, of: Partial<LogOptions> = {}): LogOption
   return { ...process.ports, ...log, ...checkpoints, ...of };
 }
 
-/** A log that was closed, with records from 5 to 14 in two segments, the second at 10. `refusing`: the number of the disk's operation that fails. */
+/**
+ * A closed log with offsets 5 to 14, and a second segment at 10. `refusing` is the index of the disk operation that
+ * fails.
+ */
 async function closedLog(): Promise<{
   process: SimProcess;
   open: (of?: Partial<LogOptions>, refusing?: number) => OpenedLog;
@@ -33,7 +36,7 @@ async function closedLog(): Promise<{
     log.append(batch(['v'], clock.now(), { producerId: 7, producerEpoch: 0, baseSequence: offset - 5 }), 3);
   }
   await world.settle(log.close());
-  await world.run(); // The segment that was there at first goes.
+  await world.run(); // The initial segment is deleted.
   const open = (of: Partial<LogOptions> = {}, refusing = -1): OpenedLog => {
     const epochs = new LeaderEpochs(files, DIRECTORY, () => {});
     const producers = new ProducerState(files, DIRECTORY);

@@ -9,7 +9,7 @@ import { DEFAULT_LOG_CONFIG } from './log-config.ts';
 import type { LogOptions } from './log-options.ts';
 import { batch } from './test/fixture.ts';
 
-/** What a truncation must leave: a log that cannot be told from one that never had what was cut. */
+/** A truncated log must be indistinguishable from one that never had the truncated records. */
 const CONFIG = { ...DEFAULT_LOG_CONFIG, segmentBytes: 600, indexIntervalBytes: 100, fileDeleteDelayMs: 1000 };
 
 function open(world: SimWorld, name: string, options: Partial<LogOptions> = {}): Log {
@@ -185,7 +185,7 @@ test('what lies behind the recovery point says which epochs there are, not a fil
     log.append(batch([`${from}`]), epoch);
   }
   await world.settle(log.flush());
-  // Cut, and filled again from a leader that was elected later and whose log goes on in the older epoch.
+  // Truncate, then refill from a later leader whose log continues in the older epoch.
   log.truncateTo(2);
   log.appendAsFollower(
     buildBatch({ baseOffset: 2, partitionLeaderEpoch: 1, records: [{ timestamp: 1, key: null, value: null }] }),
@@ -193,7 +193,7 @@ test('what lies behind the recovery point says which epochs there are, not a fil
   log.appendAsFollower(
     buildBatch({ baseOffset: 3, partitionLeaderEpoch: 6, records: [{ timestamp: 1, key: null, value: null }] }),
   );
-  // The file of epochs is on its way to the device, and stays what it was.
+  // Crash before the epoch checkpoint is rewritten.
   process.crash();
   process.restart();
   const again = open(world, 'a', { recoveryPoint: 3 });

@@ -21,7 +21,7 @@ test('preallocate takes a segment’s disk space at once, and gives back at roll
   log.append(batch(['a'.repeat(5000)]), 0);
   const [active] = files();
   expect(active!.size).toBeLessThan(11_000);
-  // Where the system cannot reserve there is nothing to give back.
+  // If the platform cannot preallocate, there is nothing to release.
   const reserves = active!.blocks * 512 >= 1 << 20;
   log.roll();
   log.append(batch(['b']), 0);

@@ -1,6 +1,7 @@
 /**
  * Finds records that disappeared from a log dir after a clean shutdown: a deleted partition directory, or a deleted or
- * truncated segment. Such a broker registers as after an unclean shutdown, so that it is not an eligible leader (KIP-966).
+ * truncated segment. Such a broker registers as after an unclean shutdown, so that it is not an eligible leader
+ * (KIP-966).
  */
 import { type Files, FilesError } from '../ports/files.ts';
 import { joinPath, LOG_SUFFIX, offsetFileName } from './file-names.ts';

@@ -5,7 +5,8 @@ import { ProducerEntry } from './producer-entry.ts';
  * The bytes of a producer snapshot, Kafka's format version 1. Of a producer's batches only the last one is kept.
  *
  *     version i16 = 1 | crc u32 (CRC-32C from byte 6 to the end) | count i32 | entries of 46 bytes:
- *     producerId i64 | epoch i16 | lastSequence i32 | lastOffset i64 | offsetDelta i32 | timestamp i64 | coordinatorEpoch i32 | currentTxnFirstOffset i64
+ *     producerId i64 | epoch i16 | lastSequence i32 | lastOffset i64 | offsetDelta i32 | timestamp i64 |
+ *     coordinatorEpoch i32 | currentTxnFirstOffset i64
  */
 const VERSION = 1;
 const CRC_OFFSET = 2;

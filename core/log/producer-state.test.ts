@@ -68,7 +68,7 @@ test('the first batch of a transaction that was asked for: version 2 begins with
   expect(write(2, 4)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
   expect([write(2, 3), write(2, 4)]).toEqual([0, 0]);
   expect([1, 2].map((each) => log.producers.verifications.of(each))).toEqual([undefined, undefined]);
-  // Nobody asked: its state may have expired here.
+  // Without a verification any sequence is accepted, because the state may have expired.
   expect(write(3, 9, false)).toBe(0);
   begin(4, 0, true);
   log.producers.removeExpired(T0 + 1000, 1000);

@@ -260,7 +260,9 @@ export class ProducerState {
     }
   }
 
-  /** Replaces the state with the snapshot at `offset`. Returns false, and changes nothing, if it is missing or corrupt. */
+  /**
+   * Replaces the state with the snapshot at `offset`. Returns false, and changes nothing, if it is missing or corrupt.
+   */
   loadSnapshot(offset: number): boolean {
     const entries = this.files.exists(this.snapshotPath(offset)) ? this.readSnapshot(offset) : null;
     if (entries === null) return false;

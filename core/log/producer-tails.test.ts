@@ -3,7 +3,9 @@ import { batch, T0, TestFolder } from './test/fixture.ts';
 
 const of = (baseSequence: number, producerEpoch = 0) => ({ producerId: 7, producerEpoch, baseSequence });
 
-/** Found by lab `replication`, scenario `agreement`, plan 1387: a retry across a clean restart of the broker was stored a second time. */
+/**
+ * Found by the `replication` lab (scenario `agreement`, plan 1387): a retry after a clean restart was written twice.
+ */
 test('after a clean end the last five batches of a producer are known again, not only the last', async () => {
   using folder = new TestFolder();
   const log = folder.log();

@@ -142,9 +142,10 @@ function recoverSegments(
 /**
  * Whether an unflushed segment that ends at `endOffset` lost its tail; null if the log may continue at `nextBase`.
  *
- * A power failure can drop whole batches from one file and keep the next file. A replica with such a hole would rejoin the
- * ISR without the records, so it is truncated and fetches them again. The only replica has nowhere to fetch from, and
- * keeps what it has. The cleaner works below the recovery point, so its gaps appear here only if that checkpoint is lost.
+ * A power failure can drop whole batches from one file and keep the next file. A replica with such a hole would rejoin
+ * the ISR without the records, so it is truncated and fetches them again. The only replica has nowhere to fetch from,
+ * and keeps what it has. The cleaner works below the recovery point, so its gaps appear here only if that checkpoint is
+ * lost.
  */
 function lostTail(
   { isOnlyReplica = false, recoveryPoint }: LoadOptions,
@@ -157,7 +158,10 @@ function lostTail(
   return `the next segment starts at ${nextBase}`;
 }
 
-/** Where a log continues that lost flushed records at its end. The only replica skips their offsets; others fetch them again. */
+/**
+ * Where a log continues that lost flushed records at its end. The only replica skips their offsets; others fetch them
+ * again.
+ */
 function endOffsetAfterLoss({ isOnlyReplica, recoveryPoint, onProblem }: LoadOptions, logEndOffset: number): number {
   if (logEndOffset >= recoveryPoint) return logEndOffset;
   const lost = `offsets ${logEndOffset} to ${recoveryPoint - 1} were flushed and are missing`;

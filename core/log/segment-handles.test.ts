@@ -103,7 +103,7 @@ test('when the process runs short, those that were not used go: after their grac
   for (const holder of holders) handles.open(holder, () => holder.open());
   expect(handles.count).toBe(1);
   clock.advance(60_000);
-  // The bound grows back while nobody is short.
+  // The limit grows back while there is no shortage.
   for (let round = 0; round < 30; round++) {
     for (const holder of holders) if (holder.file === null) handles.open(holder, () => holder.open());
     clock.advance(10_000);

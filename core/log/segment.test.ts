@@ -19,7 +19,7 @@ function replacing<T extends object>(whole: T, methods: Partial<T>): T {
   });
 }
 
-/** A segment whose reservations are noted: up to where, and 'trim'. */
+/** A segment that records its preallocation calls. */
 function segmentWith(config: Partial<LogConfig> = {}, found = 0): { segment: Segment; noted: (number | 'trim')[] } {
   const noted: (number | 'trim')[] = [];
   const { files } = new SimWorld({ seed: 1 }).process('p').ports;

@@ -11,7 +11,8 @@ import { WireError } from './wire-error.ts';
  *     key     version i16 = 0, type i16
  *     value   version i16, then by type; the types of KRaft are flexible messages whose first field is that version
  *
- * Types: 0 abort and 1 commit end a transaction (KIP-98); 2 to 6 belong to KRaft's log and snapshots (KIP-595, KIP-630, KIP-853).
+ * Types: 0 abort and 1 commit end a transaction (KIP-98); 2 to 6 belong to KRaft's log and snapshots (KIP-595, KIP-630,
+ * KIP-853).
  */
 export const ControlType = {
   ABORT: 0,

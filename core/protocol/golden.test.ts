@@ -11,8 +11,8 @@ import type { Fields, Message } from './schema.ts';
 /**
  * Frames and batches as Apache Kafka 4.3.1 writes them.
  *
- * `messages/golden-frames.txt`: for every message and version the bytes of `sampleOf` (Kafka's own classes read them and write them alike).
- * `golden-batches.txt`: `BATCH` below, written by Kafka's Java client with each codec.
+ * `messages/golden-frames.txt`: for every message and version the bytes of `sampleOf` (Kafka's own classes read them
+ * and write them alike). `golden-batches.txt`: `BATCH` below, written by Kafka's Java client with each codec.
  */
 function linesOf(file: string): string[][] {
   const text = readFileSync(new URL(file, import.meta.url), 'utf8');

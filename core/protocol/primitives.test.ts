@@ -32,7 +32,7 @@ const SAFE_EDGES = [
   -Number.MAX_SAFE_INTEGER,
 ];
 
-/** Zigzag and LEB128 by the book, as a second opinion. */
+/** A straightforward reference implementation of zigzag and LEB128. */
 function byTheBook(value: number): Buffer {
   let rest = BigInt.asUintN(64, (BigInt(value) << 1n) ^ (BigInt(value) >> 63n));
   const bytes: number[] = [];

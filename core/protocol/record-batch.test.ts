@@ -20,7 +20,7 @@ const input = fc.record({
 });
 const codec = fc.constantFrom<CompressionType>(...CODECS);
 
-/** The records, or undefined when the batch was refused; other errors fail the test. */
+/** The records, or undefined if the batch was rejected. Other errors fail the test. */
 function tryRecords(bytes: Buffer): Record[] | undefined {
   try {
     return [...batchesIn(bytes)].flatMap((batch) => [...recordsOf(batch, 1 << 20)]);

@@ -2,7 +2,7 @@ import { Reader } from './reader.ts';
 import { WireError } from './wire-error.ts';
 
 /**
- * Walks over the records of one batch, decompressed, without making objects.
+ * Iterates over the decompressed records of one batch, without allocating objects.
  *
  *     length          varint   bytes after it
  *     attributes      i8       unused
@@ -15,8 +15,8 @@ import { WireError } from './wire-error.ts';
  *     headerCount     varint
  *     headers         keyLength varint, key, valueLength varint (−1 null), value
  *
- * Invariant: after `next()` returned true the record lies wholly inside the data and its fields fill its length exactly;
- * when it returns false, there were as many records as announced and not a byte more. Anything else throws WireError.
+ * Invariant: when `next()` returns true, the record is inside the data and its fields fill its length exactly. When it
+ * returns false, the record count matched and no bytes remain. Anything else throws WireError.
  */
 export interface RecordHeader {
   readonly key: string;

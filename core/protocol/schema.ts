@@ -176,7 +176,10 @@ export const bytes = sized<Buffer>('bytes', Buffer.alloc(0), 4, 'nullableBytes',
 
 type RecordsField = Field<Buffer | null, RecordsInput, false>;
 
-/** Record batches, back to back: decoded as a view of the frame; encoded from parts that are not copied (buffers, file slices). */
+/**
+ * Record batches, back to back: decoded as a view of the frame; encoded from parts that are not copied (buffers, file
+ * slices).
+ */
 export type RecordsInput = Uint8Array | readonly (Uint8Array | ExternalBytes)[] | null;
 
 /** Nullable by default. In a non-nullable version, null is written as empty. */

@@ -13,9 +13,7 @@ import { CODECS, RecordBatch } from './record-batch.ts';
 import { buildBatch } from './record-batch-builder.ts';
 import type { Api, Fields, RequestInput } from './schema.ts';
 
-/**
- * kafkajs as an independent witness: the same request must give the same bytes, and it must read our answers.
- */
+/** Checks against kafkajs: the same request must encode to the same bytes, and kafkajs must decode our responses. */
 const require = createRequire(import.meta.url);
 
 // biome-ignore lint/suspicious/noExplicitAny: kafkajs has no types for its inside

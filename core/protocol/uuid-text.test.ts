@@ -3,7 +3,7 @@ import { readUuid, writeUuid } from './uuid-text.ts';
 
 test('as the runtime has it, whatever came before', () => {
   const bytes = Buffer.alloc(24);
-  // More ids than are remembered, in an order in which they push each other out, each met again and again.
+  // More ids than the cache holds, repeated in an order that evicts them.
   for (let i = 0; i < 20_000; i++) {
     const id = (i * 7919) % 3000;
     bytes.writeUInt32BE(id, 4);

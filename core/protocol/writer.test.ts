@@ -15,7 +15,7 @@ test('what a writer gave away stays as it is, however writers overlap', () => {
       own.writer.raw(own.written.at(-1)!);
       if (!ends) continue;
       ended.push([own.writer.toBuffer(), Buffer.concat(own.written)]);
-      // The first goes on after it has given its bytes away.
+      // The first writer continues after its parts were taken.
       if (who > 0) open.delete(who);
     }
     expect(ended.every(([got, written]) => got.equals(written))).toBe(true);

@@ -8,7 +8,7 @@ import { MetadataQuorum } from './metadata-quorum.ts';
 import { SIM_SETTINGS, SimQuorum } from './test/sim-quorum.ts';
 import { Ledger, TestMachine } from './test/test-machine.ts';
 
-/** What is answered is on the device: the power fails at the moment of the answer, with every outcome that a disk may leave. */
+/** Acknowledged state is durable. Power fails at the moment of the response, with every possible disk outcome. */
 const SEEDS = Array.from({ length: 12 }, (_, index) => index + 1);
 
 function voter(process: SimProcess): MetadataQuorum {

@@ -1,4 +1,4 @@
-// Apache Kafka as the judge of the folder: its dump-log reads log and snapshots, its broker starts on what this quorum wrote, and this quorum on what Kafka left.
+// Apache Kafka dumps the log and snapshots and starts on this quorum's files, and this quorum starts on Kafka's.
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -134,7 +134,7 @@ describe.skipIf('missing' in classpath)('Apache Kafka', { timeout: 120_000 }, ()
     expect(checkpoints.length).toBeGreaterThan(0);
     for (const file of [logs.at(-1)!, checkpoints.at(-1)!]) {
       const { stdout, complaints } = await dumpLog([file], '--cluster-metadata-decoder');
-      // Of a snapshot it also says what its name says.
+      // For a snapshot, kafka-dump-log also prints the offset and epoch from its name.
       const forgiven = /^(\| offset|Snapshot end offset: \d+, epoch: 1$)/;
       expect(complaints.filter((line) => !forgiven.test(line))).toEqual([]);
       expect(stdout).toMatch(/"type":"TOPIC_RECORD"/);

@@ -14,7 +14,7 @@ const FAILURES_MAX = 6;
 export class Outbox {
   private readonly peers = new Map<number, Peer>();
 
-  /** The first requests are due at once. */
+  /** The first requests are due immediately. */
   constructor(nodeIds: readonly number[], nowMs: number) {
     for (const id of nodeIds) this.peers.set(id, { openId: null, failures: 0, dueMs: nowMs });
   }

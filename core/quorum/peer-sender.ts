@@ -20,7 +20,10 @@ import {
 } from './peer-messages.ts';
 import type { PeerRequest, PeerResponse } from './raft-events.ts';
 
-/** Sends a request to another node. Rejects when there is no response. Requests on different channels do not wait for each other. */
+/**
+ * Sends a request to another node. Rejects when there is no response. Requests on different channels do not wait for
+ * each other.
+ */
 export type SendToPeer = <Req extends Fields, Res extends Fields>(
   nodeId: number,
   api: Api<Req, Res>,

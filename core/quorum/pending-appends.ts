@@ -1,4 +1,7 @@
-/** This node stopped leading before the records were committed. Another leader may still commit them: the outcome is unknown. */
+/**
+ * This node stopped leading before the records were committed. Another leader may still commit them: the outcome is
+ * unknown.
+ */
 export class NotLeaderError extends Error {
   constructor(message: string) {
     super(message);

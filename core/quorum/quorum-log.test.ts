@@ -76,7 +76,7 @@ test('after a crash the epochs are those of the batches, whatever their file say
   append(log, 2, 2, 3, 5);
   await world.settle(log.flush());
   restarted(process);
-  // As it was before a truncation: epoch 4 at offset 2, where a batch of epoch 3 lies now.
+  // Restore the checkpoint from before the truncation: epoch 4 at offset 2, which now has a batch of epoch 3.
   const file = process.ports.files.open('/__cluster_metadata-0/leader-epoch-checkpoint', 'create');
   file.truncate(0);
   file.append([Buffer.from(formatCheckpoint(['2 0', '4 2']))]);
@@ -149,7 +149,7 @@ describe('with snapshots', () => {
     expect(validateFetchPosition(cut, 50, 4)).toEqual({ kind: 'valid' });
     expect(validateFetchPosition(cut, 90, 4)).toEqual({ kind: 'diverging', end: { offset: 80, epoch: 4 } });
     await world.settle(cut.close());
-    // What lies before the first epoch in the file is not served after a clean end, either.
+    // Offsets before the first epoch in the checkpoint are not served after a clean shutdown either.
     const again = open(restarted(process), snapshots, true);
     expect(again.startOffset).toBe(40);
     expect(again.lastEpoch).toBe(4);
@@ -166,7 +166,7 @@ describe('with snapshots', () => {
 });
 
 test.each([
-  // log's epochs, fetcher's end and last epoch, the answer
+  // log's epochs, fetcher's end and last epoch, expected result
   [[], 0, 0, { kind: 'valid' }],
   [[1, 1], 0, 0, { kind: 'valid' }],
   [[1, 1], 2, 1, { kind: 'valid' }],

@@ -82,7 +82,10 @@ export class QuorumLog implements RaftLog {
     this.beginAtSnapshot();
   }
 
-  /** The node stopped after it had fetched a snapshot that is ahead of the log, and before it had truncated the log (KIP-630). */
+  /**
+   * The node stopped after it had fetched a snapshot that is ahead of the log, and before it had truncated the log
+   * (KIP-630).
+   */
   private beginAtSnapshot(): void {
     const { latestSnapshot, log } = this;
     if (latestSnapshot !== null) {

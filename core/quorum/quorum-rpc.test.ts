@@ -18,7 +18,7 @@ import { MetadataQuorum } from './metadata-quorum.ts';
 import { DEFAULT_QUORUM_SETTINGS } from './quorum-settings.ts';
 import { Ledger, TestMachine } from './test/test-machine.ts';
 
-/** Three voters and an observer as they are in a cluster: connections of `rpc/` over the simulated network, Kafka's own time limits. */
+/** Three voters and an observer, connected by `rpc/` over the simulated network, with Kafka's default timeouts. */
 const APIS: readonly AnyApi[] = [Fetch, Vote, BeginQuorumEpoch, EndQuorumEpoch, FetchSnapshot];
 const LIMITS = { frameBytesMax: 10_000_000, idleMsMax: -1, sendQueueBytesMax: 1_000_000 };
 const VOTERS = [1, 2, 3].map((nodeId) => ({ nodeId, address: { host: `n${nodeId}`, port: 9093 } as Address }));
@@ -114,7 +114,7 @@ test('elects, replicates, survives the death of its leader, and brings up a node
   const leader = () => nodes.find(({ process, quorum }) => process.alive && quorum.isLeader);
   await until(() => leader() !== undefined, 5000);
   const append = (text: string) => world.settle(leader()!.quorum.append([Buffer.from(text.padEnd(60))]));
-  // A round trip and two devices, not a poll interval.
+  // A commit takes one round trip and two fsyncs, not a poll interval.
   const before = world.timeMs;
   await append('first');
   expect(world.timeMs - before).toBeLessThan(20);

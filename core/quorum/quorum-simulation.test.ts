@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { runPlan } from './test/plans.ts';
 
 /**
- * The quorum under faults, seed by seed. A seed that fails says so; MQLAB_QUORUM_SEED=n runs it alone, MQLAB_QUORUM_PLANS=n as many from there on.
+ * The quorum under seeded faults. A failure prints its seed. MQLAB_QUORUM_SEED=n sets the first seed, and
+ * MQLAB_QUORUM_PLANS=n the number of plans.
  */
 const PLANS = Number(process.env.MQLAB_QUORUM_PLANS ?? 80);
 const FIRST = process.env.MQLAB_QUORUM_SEED;
@@ -31,7 +32,7 @@ test('whatever fails, what was committed stays, and a healed quorum goes on', { 
     snapshots += result.snapshotsTaken;
   }
   if (FIRST !== undefined) return;
-  // The plans do what they are for.
+  // The plans must actually exercise the quorum.
   expect(acknowledged).toBeGreaterThan(PLANS * 20);
   expect(epochs).toBeGreaterThan(PLANS * 3);
   expect(snapshots).toBeGreaterThan(PLANS / 4);

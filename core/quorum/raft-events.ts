@@ -155,5 +155,7 @@ export type Effect =
     }
   /** Everything below is committed. */
   | { readonly kind: 'highWatermark'; readonly offset: number }
-  /** The leader or the epoch has changed. `isLeader`: this node leads, and everything from earlier epochs is committed. */
+  /**
+   * The leader or the epoch has changed. `isLeader`: this node leads, and everything from earlier epochs is committed.
+   */
   | { readonly kind: 'leader'; readonly leader: LeaderAndEpoch; readonly isLeader: boolean };

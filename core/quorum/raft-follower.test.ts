@@ -68,12 +68,12 @@ describe('a follower', () => {
     node.pass(300);
     fail(node, true);
     expect(node.kind).toBe('follower');
-    // Others who ask are told at once that this one hears no leader.
+    // It now grants pre-votes, because it has lost its leader.
     expect(node.ask(vote({ isPreVote: true, candidateId: 3 })).response).toMatchObject({ isGranted: true });
     const effects = node.pass(150);
     expect(node.kind).toBe('prospective');
     expect(node.raft.lastLeader).toEqual({ leaderId: 2, heardMs: 0 });
-    // Both say that there is a leader: back to it, and no second hurry.
+    // Both voters report a leader, so it follows again, without a second early pre-vote.
     for (const { id, to } of sends(effects, 'vote'))
       node.response(id, to, granted({ isPreVote: true, isGranted: false }));
     expect(node.kind).toBe('follower');
@@ -117,7 +117,7 @@ describe('a follower', () => {
     expect(next!.request).toMatchObject({ position: 3 });
     const last = node.response(next!.id, 2, { ...piece, position: 3, bytes: Buffer.from('de') });
     expect(last).toMatchObject([{ kind: 'snapshotChunk', position: 3, isLast: true }]);
-    // The disk takes its time, and nobody doubts the leader for that.
+    // A slow disk does not trigger an election.
     expect(node.pass(60_000)).toEqual([]);
     const done = node.raft.step({ kind: 'installed', snapshotId: id, isValid: true }, node.nowMs);
     expect(sends(done, 'fetch')).toHaveLength(1);

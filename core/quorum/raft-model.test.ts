@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { RaftModel } from './test/raft-model.ts';
 
-/** Random histories of the core. A seed that fails says so; MQLAB_RAFT_SEED=n runs it alone, MQLAB_RAFT_HISTORIES=n as many. */
+/**
+ * Random histories of the core. A failure prints its seed. MQLAB_RAFT_SEED=n sets the seed, and MQLAB_RAFT_HISTORIES=n
+ * the number of histories.
+ */
 const HISTORIES = Number(process.env.MQLAB_RAFT_HISTORIES ?? 1500);
 const ONLY = process.env.MQLAB_RAFT_SEED;
 const STEPS = 700;

@@ -34,7 +34,8 @@ export function poll(raft: Raft): void {
       for (const id of role.outbox.due(nowMs)) {
         const { lastFetchMs } = role.voters.get(id)!;
         const silentFromMs = lastFetchMs + silentMs;
-        // A voter that fetches knows the leader already. Compares the sum, not the difference: they may round differently, and a postponed request must not be due at once.
+        // A voter that fetches knows the leader already. Compares the sum, not the difference: they may round
+        // differently, and a postponed request must not be due at once.
         if (lastFetchMs >= 0 && nowMs < silentFromMs) role.outbox.postpone(id, silentFromMs);
         else role.outbox.sent(id, raft.send(id, { kind: 'beginEpoch', leaderId: raft.self, epoch: raft.epoch }));
       }

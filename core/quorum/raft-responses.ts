@@ -63,7 +63,7 @@ function leaderUnreachable(raft: Raft, role: FollowerRole): void {
   role.fetchDeadlineMs = Math.min(role.fetchDeadlineMs, raft.nowMs + raft.electionBackoffMs(0));
 }
 
-/** The next fetch is due at once; after failures, with exponential backoff. */
+/** The next fetch is due immediately, or with exponential backoff after failures. */
 function fetchEnded(raft: Raft, fetch: FetchState, isFailed: boolean): void {
   fetch.openId = null;
   const backoffMs = isFailed ? raft.settings.retryBackoffMs * 2 ** fetch.failures : 0;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SimWorld } from '../ports/sim/world.ts';
 import { Snapshots } from './snapshots.ts';
 
-/** The snapshots in a folder: whole or absent, whatever fails. */
+/** A snapshot file is complete or absent, whatever fails. */
 const FOLDER = '/log';
 const id = { offset: 1234, epoch: 5 };
 const values = Array.from({ length: 30_000 }, (_, index) => Buffer.from(`value ${index}`.padEnd(80)));

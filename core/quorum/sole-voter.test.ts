@@ -10,7 +10,7 @@ import { NotLeaderError } from './pending-appends.ts';
 import { DEFAULT_QUORUM_SETTINGS, type QuorumSettings } from './quorum-settings.ts';
 import { Ledger, TestMachine } from './test/test-machine.ts';
 
-/** One voter without a socket: what a broker is without any settings. */
+/** One voter without a listener, which is the default broker configuration. */
 const STATE = '/data/__cluster_metadata-0/quorum-state';
 
 interface Sole {

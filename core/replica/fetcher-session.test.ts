@@ -4,9 +4,12 @@ import { FetchSessions } from '../broker/fetch/fetch-sessions.ts';
 import { SimWorld } from '../ports/sim/world.ts';
 import { FetcherSession, type WantedPartition } from './fetcher-session.ts';
 
-/** A follower's session against the leader's: whatever is wanted and whatever is lost on the way, the leader reads exactly what is wanted. */
+/**
+ * Tests a follower's session against the leader's. Whatever is lost in transit, the leader reads exactly the requested
+ * partitions.
+ */
 interface Round {
-  /** By partition number: the offset that is wanted, or null. */
+  /** By partition number: the fetch offset, or null. */
   readonly wanted: readonly (number | null)[];
   readonly fate: 'answered' | 'requestLost' | 'answerLost' | 'leaderForgets' | 'noSession';
 }

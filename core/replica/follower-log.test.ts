@@ -53,7 +53,7 @@ const written = (epochMin: number) =>
       });
     });
 
-/** `branch` stands in the producer id, so that batches of different histories are told apart. */
+/** `branch` is stored as the producer id, to distinguish the batches of different histories. */
 function write({ log }: Partition, batches: readonly Written[], branch: number): void {
   for (const { epoch, count } of batches)
     log.append(records(count, { producerId: branch, producerEpoch: 0, baseSequence: -1 }), epoch, 'coordinator');

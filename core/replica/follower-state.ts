@@ -42,7 +42,10 @@ export class FollowerState {
     this.lastCaughtUpMs = isInSync ? nowMs : NEVER;
   }
 
-  /** The controller removed it from the ISR (a failed disk, a shutdown): it has to fetch again before the high watermark waits for it. */
+  /**
+   * The controller removed it from the ISR (a failed disk, a shutdown): it has to fetch again before the high watermark
+   * waits for it.
+   */
   leaveInSync(): void {
     this.lastCaughtUpMs = NEVER;
   }

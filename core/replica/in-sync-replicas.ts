@@ -1,9 +1,9 @@
 /**
  * The ISR as the leader sees it: the committed one, and a pending change (KIP-497).
  *
- * Invariant: `maximal` (Kafka's maximal ISR) holds every replica that may be in the committed ISR: during an expansion the new replica is included already,
- * during a removal the old one still is. A high watermark over `maximal` is therefore right whichever way the controller decides.
- * At most one change is pending.
+ * Invariant: `maximal` (Kafka's maximal ISR) holds every replica that may be in the committed ISR: during an expansion
+ * the new replica is included already, during a removal the old one still is. A high watermark over `maximal` is
+ * therefore right whichever way the controller decides. At most one change is pending.
  */
 export interface PendingChange {
   /** The requested ISR. */

@@ -68,9 +68,9 @@ export class LeaderState {
   }
 
   /**
-   * The smallest log end offset of the maximal ISR. A replica that has caught up and is about to join the ISR counts too: otherwise the high watermark could
-   * stay ahead of it, and it would never join. One that has stopped fetching does not hold back the high watermark (in Kafka it does for
-   * replica.lag.time.max.ms).
+   * The smallest log end offset of the maximal ISR. A replica that has caught up and is about to join the ISR counts
+   * too: otherwise the high watermark could stay ahead of it, and it would never join. One that has stopped fetching
+   * does not hold back the high watermark (in Kafka it does for replica.lag.time.max.ms).
    */
   replicatedOffset(ownOffset: number, logEndOffset: number): number {
     const { maximal } = this.inSync;

@@ -15,7 +15,10 @@ export interface Leadership {
   readonly removingReplicas: readonly number[];
 }
 
-/** The ISR that a leader requests. Broker epochs distinguish a restarted broker from its previous run (KIP-903); −1: unknown. */
+/**
+ * The ISR that a leader requests. Broker epochs distinguish a restarted broker from its previous run (KIP-903); −1:
+ * unknown.
+ */
 export interface InSyncReplicaChange {
   readonly topicId: string;
   readonly topic: string;
@@ -42,7 +45,10 @@ export interface InSyncReplicaChanger {
 export interface BrokersView {
   /** The epoch of a registered broker that is not fenced; null for any other. */
   liveEpochOf(brokerId: number): number | null;
-  /** Whether a broker with that epoch (−1 = any) may join an ISR: it is alive, not shutting down, and the epoch is its current one. */
+  /**
+   * Whether a broker with that epoch (−1 = any) may join an ISR: it is alive, not shutting down, and the epoch is its
+   * current one.
+   */
   isEligible(brokerId: number, brokerEpoch: number): boolean;
 }
 

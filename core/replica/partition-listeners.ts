@@ -1,7 +1,8 @@
 /**
  * Listeners for changes of a partition. They may subscribe and unsubscribe while they are notified.
  *
- * Invariant: listeners for appends are notified of changes as well, so a follower's parked fetch needs one subscription only.
+ * Invariant: listeners for appends are notified of changes as well, so a follower's parked fetch needs one subscription
+ * only.
  */
 export class PartitionListeners {
   private readonly changes = new Set<() => void>();

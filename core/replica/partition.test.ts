@@ -52,7 +52,7 @@ test('who may fetch: epochs of the leader, of the broker, and the assignment (6,
   expect(code({ brokerId: 2, offset: 0, leaderEpoch: 5 })).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH);
   expect(code({ brokerId: 9, offset: 0 })).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH);
   expect(code({ brokerId: 9, offset: 0, leaderEpoch: -1 })).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-  // Its former self asks, late.
+  // A late fetch from its previous incarnation.
   expect(code({ brokerId: 2, offset: 0, brokerEpoch: 11 })).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   // The metadata here is older than the broker.
   expect(code({ brokerId: 2, offset: 0, brokerEpoch: 99 })).toBe(ErrorCode.NONE);
@@ -202,7 +202,7 @@ test('KIP-903: a fenced broker, or the former self of one, does not come in', ()
   context.live.delete(2);
   fetchAs(leader, { brokerId: 2, offset: 0 });
   expect(context.asked).toEqual([]);
-  // The metadata knows an older life than the one that fetches.
+  // The metadata has an older broker epoch than the fetch.
   context.live.set(2, 5);
   fetchAs(leader, { brokerId: 2, offset: 0, brokerEpoch: 12 });
   expect(context.asked).toEqual([]);
@@ -272,7 +272,7 @@ test('min.insync.replicas: refused before the append (19), after it (20), and no
   expect(append(leader, 1).result).toMatchObject({ kind: 'rejected', errorCode: ErrorCode.NOT_ENOUGH_REPLICAS });
   expect(append(leader, 1, 1).result.kind).toBe('appended');
   expect(leader.highWatermark).toBe(2);
-  // More than there are replicas is asked for: as many as there are will do.
+  // min.insync.replicas is capped at the number of replicas.
   log.config = { ...log.config, minInSyncReplicas: 9 };
   expect(leader.minInSyncReplicas).toBe(3);
 });
@@ -297,11 +297,11 @@ test('a replica that has left the in-sync ones, or fell silent while it waited, 
   append(leader, 2);
   fetchAs(leader, { brokerId: 2, offset: 2 });
   expect(leader.highWatermark).toBe(2);
-  // Its log dir failed, say: the broker lives, and the controller has taken the replica out.
+  // The broker is alive, but the controller has removed the replica, for example after a disk failure.
   leader.changeLeadership(leadershipOf({ inSyncReplicas: [1], partitionEpoch: 2 }));
   append(leader, 1);
   expect(leader.highWatermark).toBe(3);
-  // It asks again, and waits to be let in: the watermark waits with it, for a moment.
+  // It fetches again and is about to rejoin, so the high watermark briefly waits for it.
   fetchAs(leader, { brokerId: 2, offset: 3 });
   context.take().answer({ errorCode: ErrorCode.INELIGIBLE_REPLICA });
   await settled();
@@ -333,7 +333,7 @@ test('a leader’s log knows its epoch before it has a record of it', () => {
   append(leader, 1);
   leader.changeLeadership(leadershipOf({ leaderEpoch: 6, partitionEpoch: 2 }));
   expect(log.epochs.entries.at(-1)).toEqual({ epoch: 6, startOffset: 4 });
-  // An epoch with a record between: its follower is told where to cut.
+  // A follower with a record from an intermediate epoch is told where to truncate.
   expect(fetchAs(leader, { brokerId: 2, offset: 7, lastFetchedEpoch: 5 }).divergingEpoch).toEqual({
     epoch: 4,
     endOffset: 4,
@@ -390,12 +390,12 @@ test('a watermark that a follower was not told is news to it', () => {
   fetchAs(leader, { brokerId: 2, offset: 0 });
   leader.noteSent(2, 0);
   expect(leader.isBehindWatermark(2)).toBe(false);
-  // What its fetch moves is in the answer.
+  // The response includes the high watermark that this fetch advanced.
   expect(fetchAs(leader, { brokerId: 2, offset: 2 }).highWatermark).toBe(2);
   expect(leader.isBehindWatermark(2)).toBe(true);
   leader.noteSent(2, 2);
   expect(leader.isBehindWatermark(2)).toBe(false);
-  // A parked fetch that is looked at again is no news of the follower.
+  // Rereading a parked fetch does not update the follower's state.
   append(leader, 1);
   fetchAs(leader, { brokerId: 2, offset: 3, isParked: true });
   expect(leader.highWatermark).toBe(2);

@@ -154,7 +154,10 @@ export class Partition {
     return this.log.highWatermark;
   }
 
-  /** False for a new leader whose high watermark has not reached the start of its epoch: clients may have seen a higher one from the previous leader. */
+  /**
+   * False for a new leader whose high watermark has not reached the start of its epoch: clients may have seen a higher
+   * one from the previous leader.
+   */
   get isWatermarkKnown(): boolean {
     return this.leading === null || this.log.highWatermark >= this.leading.epochStartOffset;
   }
@@ -210,7 +213,9 @@ export class Partition {
     this.advance();
   }
 
-  /** The outcome of an append with acks=all that ends at `endOffset`: NONE, an error code, or null while it is pending. */
+  /**
+   * The outcome of an append with acks=all that ends at `endOffset`: NONE, an error code, or null while it is pending.
+   */
   commitState(tenure: number, endOffset: number): number | null {
     const { leading } = this;
     if (leading === null || tenure !== this.tenureCount) {
@@ -356,7 +361,10 @@ export class Partition {
     this.notify();
   }
 
-  /** Deletes records below `offset` (−1: the high watermark). Returns an error code and the low watermark, below which every live replica has deleted them. */
+  /**
+   * Deletes records below `offset` (−1: the high watermark). Returns an error code and the low watermark, below which
+   * every live replica has deleted them.
+   */
   deleteRecords(offset: number): {
     readonly errorCode: number;
     readonly lowWatermark: number;

@@ -162,8 +162,9 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Waits briefly for pending flushes. A request without those partitions could be parked at the leader for replica.fetch.wait.max.ms, and only the next one
-   * would acknowledge the flushed records. A slow disk does not hold up the other partitions for longer.
+   * Waits briefly for pending flushes. A request without those partitions could be parked at the leader for
+   * replica.fetch.wait.max.ms, and only the next one would acknowledge the flushed records. A slow disk does not hold
+   * up the other partitions for longer.
    */
   private msUntilFlushed(): number {
     return this.settling === 0 ? 0 : Math.max(0, this.flushWaitUntilMs - this.options.clock.monotonic());

@@ -1,6 +1,6 @@
 /**
- * Java's .properties format: `key=value`, `key: value` or `key value`, comments with # or !, continuation lines after a backslash,
- * \t \n \r \f \uXXXX. The last value of a duplicate key counts.
+ * Java's .properties format: `key=value`, `key: value` or `key value`, comments with # or !, continuation lines after a
+ * backslash, \t \n \r \f \uXXXX. The last value of a duplicate key counts.
  */
 export function parseJavaProperties(text: string): Map<string, string> {
   const properties = new Map<string, string>();

@@ -6,13 +6,13 @@ import { type AcknowledgementBatch, type ShareLimits, SharePartition } from './s
 import { combineStateBatches } from './state-batches.ts';
 
 /**
- * Any sequence of reads, acknowledgements, expiries, crashes and deletions, against a model that knows each record by itself.
- * One owner at a time, no delivery beyond the limit or after the end, a start offset that never goes back and passes nothing that is not over; and in the end
- * everything is over.
+ * Random sequences of reads, acknowledgements, expiries, crashes and deletions, checked against a per-record model. A
+ * record has one owner at a time and is not delivered past its limit or after completion. The start offset never
+ * decreases or skips an incomplete record, and eventually every record completes.
  */
 const END = 60;
 
-/** Not `expect`, which is too slow to be asked for each record. */
+/** Avoids `expect`, which is too slow to call for each record. */
 function must(condition: boolean, what: string): void {
   if (!condition) throw new Error(what);
 }
@@ -200,7 +200,7 @@ class World {
     this.startSeen = this.partition.startOffset;
     for (const offset of [...this.owners.keys()]) {
       if (offset < this.startSeen) {
-        // Only a deletion passes what somebody has.
+        // Only a deletion may move past an acquired record.
         must(offset < this.logStart, `${offset} is passed although somebody has it`);
         this.owners.delete(offset);
       }
@@ -261,7 +261,7 @@ test.prop(
           break;
       }
     }
-    // Nobody acknowledges any more: deliveries run out.
+    // Without acknowledgements, all records reach the delivery limit.
     const last = world.batches.at(-1)!.lastOffset;
     for (let round = 0; round < 300 && world.partition.startOffset <= last && world.logStart <= last; round++) {
       world.stored_(true);

@@ -97,7 +97,7 @@ describe('share state', () => {
     const log = new MemoryLog();
     const { shard, begin, change, look } = open(log);
     for (const partition of [0, 1]) expect((await begin(partition)).errorCode).toBe(ErrorCode.NONE);
-    // Asked at once, answered in order.
+    // Concurrent requests complete in order.
     const answers = await Promise.all(Array.from({ length: 9 }, (_, i) => change(0, [one(2 * i)])));
     expect(answers.every(({ errorCode }) => errorCode === ErrorCode.NONE)).toBe(true);
     const before = await look(0);

@@ -8,7 +8,7 @@ import type { Marker } from './marker-writer.ts';
 import type { TopicPartition } from './transaction.ts';
 import { TransactionCoordinator } from './transaction-coordinator.ts';
 
-/** A coordinator whose commits the test makes: late, never, or not before the leadership is over. */
+/** A log whose commits the test controls: late, never, or after leadership is lost. */
 class SlowLog implements CoordinatorLog {
   readonly records: CoordinatorRecord[] = [];
   problem: number = ErrorCode.NONE;

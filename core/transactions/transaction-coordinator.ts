@@ -126,7 +126,10 @@ export class TransactionCoordinator {
     return shard.submit(transactionalId, event);
   }
 
-  /** Returns producer id and epoch, and fences the previous producer. `expected`: the id and epoch that the producer has (KIP-360). */
+  /**
+   * Returns producer id and epoch, and fences the previous producer. `expected`: the id and epoch that the producer has
+   * (KIP-360).
+   */
   initProducerId(transactionalId: string, timeoutMs: number, expected: ProducerIdAndEpoch | null): Promise<Answer> {
     if (transactionalId === '') return Promise.resolve(refused(ErrorCode.INVALID_REQUEST));
     if (timeoutMs <= 0 || timeoutMs > this.config.timeoutMsMax) {
@@ -183,7 +186,10 @@ export class TransactionCoordinator {
     return shard.transactions.get(transactionalId) ?? ErrorCode.TRANSACTIONAL_ID_NOT_FOUND;
   }
 
-  /** The ids of this broker that match the filter, and the filter's unknown states. COORDINATOR_LOAD_IN_PROGRESS while some ids are still loading. */
+  /**
+   * The ids of this broker that match the filter, and the filter's unknown states. COORDINATOR_LOAD_IN_PROGRESS while
+   * some ids are still loading.
+   */
   list(filter: TransactionFilter): {
     readonly errorCode: number;
     readonly unknownStates: string[];

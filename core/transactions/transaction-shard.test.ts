@@ -9,15 +9,15 @@ import type { TopicPartition } from './transaction.ts';
 import { TransactionShard } from './transaction-shard.ts';
 
 /**
- * Two producers with one transactional id, a coordinator that crashes and comes back, and partitions that know epochs and markers and nothing else.
- * What is written to the coordinator's log survives a crash; its answer may be lost.
+ * Two producers share a transactional id while the coordinator crashes and restarts. The model partitions track only
+ * epochs and markers. Appends to the coordinator's log survive a crash, but their responses may be lost.
  */
 const ID = 'tx';
 const PARTITIONS = 3;
 
 class MemoryLog implements CoordinatorLog {
   readonly records: CoordinatorRecord[] = [];
-  /** Appends whose answers are held back. */
+  /** Appends whose responses are held back. */
   waiting: (() => void)[] = [];
 
   append(records: readonly CoordinatorRecord[]): Append {
@@ -68,7 +68,7 @@ interface Client {
   readonly name: string;
   readonly version: 0 | 2;
   identity: { producerId: number; producerEpoch: number } | null;
-  /** Of the transaction at hand; its outcome as far as this client knows. */
+  /** The current transaction, and its outcome as far as this client knows. */
   transaction: number;
   readonly outcomes: Map<number, 'commit' | 'abort' | 'asked'>;
   readonly accepted: Map<number, string[]>;
@@ -172,7 +172,7 @@ class World {
     const { shard } = this;
     const { identity, transaction } = client;
     if (identity === null) return;
-    // Who asked for one outcome may only ask for the same again.
+    // A client that requested one outcome may only retry the same.
     const asked = client.outcomes.get(transaction);
     if (asked === undefined) client.outcomes.set(transaction, isCommit ? 'asked' : 'abort');
     const wanted = asked === undefined ? isCommit : asked !== 'abort';

@@ -15,10 +15,12 @@ import {
 } from './transitions.ts';
 
 /**
- * The transactional ids of one partition of `__transaction_state`: keeps their state in memory, and carries out the decisions of `transitions.ts`.
+ * The transactional ids of one partition of `__transaction_state`: keeps their state in memory, and carries out the
+ * decisions of `transitions.ts`.
  *
- * Invariants: state changes only by replaying committed records. Each id has at most one pending decision, also after its client has timed out with
- * COORDINATOR_NOT_AVAILABLE. A prepared transaction is continued until it is complete, if necessary by the next leader. After `close` nothing has an effect.
+ * Invariants: state changes only by replaying committed records. Each id has at most one pending decision, also after
+ * its client has timed out with COORDINATOR_NOT_AVAILABLE. A prepared transaction is continued until it is complete, if
+ * necessary by the next leader. After `close` nothing has an effect.
  */
 export interface TransactionShardParts {
   readonly log: CoordinatorLog;
@@ -118,7 +120,10 @@ export class TransactionShard implements Shard {
     return append;
   }
 
-  /** Writes the markers of a prepared transaction, then its Complete… record. Retries until it has succeeded or the shard is closed. */
+  /**
+   * Writes the markers of a prepared transaction, then its Complete… record. Retries until it has succeeded or the
+   * shard is closed.
+   */
   private async complete(transactionalId: string): Promise<void> {
     const { clock, markers, coordinatorEpoch } = this.parts;
     const prepared = this.transactions.get(transactionalId)!;

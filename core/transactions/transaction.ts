@@ -4,10 +4,11 @@
  *     Empty ──→ Ongoing ──→ PrepareCommit ──→ CompleteCommit ──→ Ongoing, Empty …
  *                  └──────→ PrepareAbort ───→ CompleteAbort ───→ Ongoing, Empty …
  *
- * Once a Prepare… record is committed the outcome is decided, and markers are written to each partition until all have succeeded.
- * Immutable: a change creates a new object, which replaces this one when its record is committed.
+ * Once a Prepare… record is committed the outcome is decided, and markers are written to each partition until all have
+ * succeeded. Immutable: a change creates a new object, which replaces this one when its record is committed.
  *
- * Dead and PrepareEpochFence are transient states of Kafka that are never stored. They are listed because the format has numbers for them.
+ * Dead and PrepareEpochFence are transient states of Kafka that are never stored. They are listed because the format
+ * has numbers for them.
  */
 export const TRANSACTION_STATES = [
   'Empty',
@@ -32,7 +33,10 @@ export interface Transaction {
   readonly transactionalId: string;
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** The epoch before the producer itself requested the current one (KIP-360); −1 if the bump had another reason. Not stored. */
+  /**
+   * The epoch before the producer itself requested the current one (KIP-360); −1 if the bump had another reason. Not
+   * stored.
+   */
   readonly lastProducerEpoch: number;
   /** The producer id before the last change; −1 = none. */
   readonly previousProducerId: number;

@@ -101,7 +101,7 @@ test('version 2: the end raises the epoch, a retry gets the same answer, the oth
   const prepared = ask(open(), end(3, true));
   expect(prepared).toMatchObject({ next: { state: 'PrepareCommit', producerEpoch: 4 }, answer: { producerEpoch: 4 } });
   if (prepared.kind !== 'store') throw new Error();
-  // The markers are on their way: whether it is a retry, or the end of the next transaction, is told when they stand.
+  // While the markers are being written, a retry cannot be distinguished from the end of the next transaction.
   for (const early of [end(3, true), end(3, false), end(4, false)]) {
     expect(codeOf(ask(prepared.next!, early))).toBe(ErrorCode.CONCURRENT_TRANSACTIONS);
   }
@@ -111,7 +111,7 @@ test('version 2: the end raises the epoch, a retry gets the same answer, the oth
   expect(ask(done.next!, end(3, true))).toMatchObject({ kind: 'answer', answer: { errorCode: 0, producerEpoch: 4 } });
   expect(codeOf(ask(done.next!, end(3, false)))).toBe(ErrorCode.INVALID_TXN_STATE);
   expect(codeOf(ask(done.next!, end(2, true)))).toBe(ErrorCode.PRODUCER_FENCED);
-  // The next transaction of the same producer: nothing was begun, so there is nothing to commit; an abort raises the epoch again.
+  // The producer's next transaction is empty, so a commit fails. An abort bumps the epoch again.
   expect(codeOf(ask(done.next!, end(4, true)))).toBe(ErrorCode.INVALID_TXN_STATE);
   expect(ask(done.next!, end(4, false))).toMatchObject({ next: { state: 'PrepareAbort', producerEpoch: 5 } });
 });
@@ -152,7 +152,7 @@ test('an end that nobody asked for: its own producer goes on with the raised epo
   };
   const me = { producerId: 7, producerEpoch: 3 };
   const timeout: TransactionEvent = { type: 'timeout' };
-  // Also of a client that ends transactions as before version 2: it asks for its epoch by InitProducerId (KIP-360).
+  // A client from before version 2 recovers its epoch with InitProducerId (KIP-360).
   for (const lost of [after(timeout), after(init(me)), after(timeout, open({ clientTransactionVersion: 0 }))]) {
     expect(ask(lost, init(me))).toMatchObject({ answer: { errorCode: 0, producerId: 7, producerEpoch: 4 } });
     expect(ask(lost, end(3, false))).toMatchObject({ answer: { errorCode: 0, producerId: 7, producerEpoch: 4 } });

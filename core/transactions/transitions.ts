@@ -59,7 +59,10 @@ export interface DecisionContext {
   readonly isPending: boolean;
   /** An unused producer id, or null: `needsProducerId` requests one. */
   readonly newProducerId: number | null;
-  /** The cluster's transaction.version. With 2, an abort by the coordinator bumps the epoch in the same way as one by the producer. */
+  /**
+   * The cluster's transaction.version. With 2, an abort by the coordinator bumps the epoch in the same way as one by
+   * the producer.
+   */
   readonly transactionVersion: number;
 }
 
@@ -286,8 +289,8 @@ function endWithoutEpochBump(transaction: Transaction, event: EndEvent, context:
 }
 
 /**
- * Version 2: the epoch distinguishes a retry from the end of the next transaction. While an end is pending that is not possible yet: the producer, which may have its next epoch or
- * producer id already, has to retry.
+ * Version 2: the epoch distinguishes a retry from the end of the next transaction. While an end is pending that is not
+ * possible yet: the producer, which may have its next epoch or producer id already, has to retry.
  */
 function endWithEpochBump(transaction: Transaction, event: EndEvent, context: DecisionContext): Decision {
   if (context.isPending || isPrepared(transaction)) return refuse(ErrorCode.CONCURRENT_TRANSACTIONS);
@@ -319,7 +322,7 @@ function isSameOutcome({ state }: Transaction, { isCommit }: EndEvent): boolean 
   return state === (isCommit ? 'CompleteCommit' : 'CompleteAbort');
 }
 
-/** A client of version 2 may abort before its first write has arrived: its epoch is bumped all the same. */
+/** A version 2 client may abort before its first write has arrived. Its epoch is still bumped. */
 function endWithoutPartitions(transaction: Transaction, event: EndEvent, context: DecisionContext): Decision {
   if (event.isCommit) return refuse(ErrorCode.INVALID_TXN_STATE);
   return prepare(transaction, event, context, context.nowMs);

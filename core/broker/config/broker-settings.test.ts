@@ -1,4 +1,4 @@
-// W55: settings of the broker that may be altered have their effect at once, also those that no topic inherits.
+// W55: dynamic broker settings take effect immediately, including those that no topic inherits.
 import { expect, test } from 'vitest';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { Produce } from '../../protocol/messages/00-produce.ts';
@@ -53,7 +53,7 @@ test('max.connections and max.connections.per.ip: the next connection is the fir
     await alter(client, 'max.connections.per.ip', '100');
     await alter(client, 'max.connections.per.ip.overrides', '');
     await alter(client, 'max.connections', '3');
-    // Three are open: the next one waits, as behind Kafka's listener, until there is a place.
+    // Three connections are open. As in Kafka, the next one waits for a free slot.
     let isIn = false;
     const fourth = cluster.connect().then((connection) => {
       isIn = true;
@@ -87,7 +87,7 @@ test('the brokers’ own listener is not held up by clients; they make room for 
     await connect(9094);
     await cluster.wait(10);
     expect(busy.isClosed).toBe(true);
-    // A listener's own limit holds for it too.
+    // A per-listener limit applies too.
     let isIn = false;
     void connect(9094).then(
       () => (isIn = true),
@@ -138,7 +138,7 @@ test('transaction.partition.verification.enable: an old producer is asked for it
       const body = { transactionalId: 'tx', acks: -1, timeoutMs: 1000, topicData };
       return (await client.send(Produce, body, { versionMax: 9 })).responses[0]!.partitionResponses[0]!.errorCode;
     };
-    // What clients of that age try again on.
+    // An error that clients of that version retry.
     expect(await write()).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
     await alter(client, 'transaction.partition.verification.enable', 'false');
     expect(await write()).toBe(ErrorCode.NONE);

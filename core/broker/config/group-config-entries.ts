@@ -4,7 +4,10 @@ import { type ClusterImage, GROUP_RESOURCE } from '../../controller/image.ts';
 import { brokerSynonyms, type ConfigEntry } from './entries.ts';
 import { CONFIG_SOURCE, type Settings } from './settings.ts';
 
-/** The entries of DescribeConfigs for a group: its own settings, with the broker's as synonyms. The group need not exist. */
+/**
+ * The entries of DescribeConfigs for a group: its own settings, with the broker's as synonyms. The group need not
+ * exist.
+ */
 export function groupConfigEntries(settings: Settings, image: ClusterImage, groupId: string): ConfigEntry[] {
   const own = image.configsOf(GROUP_RESOURCE, groupId);
   return [...GROUP_CONFIGS.values()].map((definition) => {

@@ -1,4 +1,4 @@
-// W54, W55: each setting of a topic has its effect from the moment it is altered, shown one by one; the table must name every setting there is.
+// W54, W55: each topic setting takes effect as soon as it is altered. The table must cover every setting.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { TOPIC_CONFIGS } from '../../log/log-config.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
@@ -17,7 +17,10 @@ const HOUR_MS = 3_600_000;
 const QUICK_ROLL = { 'segment.ms': '10', 'file.delete.delay.ms': '1' };
 const COMPACTED = { 'cleanup.policy': 'compact', ...QUICK_ROLL };
 
-/** A topic of its own, what is done with it, and what is seen: before and after the alteration the same steps, with different ends. */
+/**
+ * A topic for one test, with actions and observations. The same steps run before and after the change, and must give
+ * different results.
+ */
 class Subject {
   readonly cluster: SimTestCluster;
   readonly client: RpcClient;
@@ -72,7 +75,7 @@ class Subject {
     return topics[0]!.partitions[0]!.offset;
   }
 
-  /** Sizes of its files whose names end so. */
+  /** The sizes of its files with that suffix. */
   files(ending: string): number[] {
     const found: number[] = [];
     for (const [path, inode] of this.cluster.world.process('broker').disk.files()) {
@@ -81,7 +84,7 @@ class Subject {
     return found;
   }
 
-  /** `count` records of one key, far enough from each other that the segment rolls; then time for the cleaner. */
+  /** Writes `count` records with one key, spaced so that the segment rolls, and then lets the cleaner run. */
   async history(count: number, record: Partial<RecordInput> = {}): Promise<number> {
     for (let i = 0; i < count; i++) {
       await this.send(record);
@@ -117,7 +120,7 @@ const WORDS = Array.from({ length: 4000 }, () => {
 const text = { value: WORDS };
 const large = { value: Buffer.alloc(300_000) };
 
-/** Bytes of the same text under a level, beside those under the codec's default. */
+/** Compares the compressed size at a level with that at the codec's default. */
 function level(codec: string, to: string, isSmaller: boolean): Row {
   let byDefault: number | null = null;
   return {
@@ -146,7 +149,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   'delete.retention.ms': {
     configs: { ...COMPACTED, 'min.cleanable.dirty.ratio': '0.01' },
     to: '0',
-    // A tombstone lives on, or goes at the second cleaning.
+    // A tombstone survives, or is removed by the second pass.
     look: async (s) => {
       await s.history(2, { key: 'gone', value: null });
       await s.history(2, { key: 'other' });
@@ -292,7 +295,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   'segment.jitter.ms': {
     configs: { 'segment.ms': String(HOUR_MS / 10) },
     to: String(HOUR_MS / 10),
-    // Within less than segment.ms after a roll: only chance rolls so early.
+    // Less than segment.ms after a roll, only jitter can cause another.
     look: async (s) => {
       await s.cluster.wait(HOUR_MS / 9);
       await s.send();
@@ -320,8 +323,8 @@ const ROWS: Readonly<Record<string, Row>> = {
 };
 
 /**
- * Accepted, and without a difference to be seen here: on one node, without tiered storage. min.insync.replicas counts at most a partition's replicas (KIP-966);
- * the lz4 library has one level; preallocate is a hint to the file system.
+ * Accepted, but with no observable effect on one node without tiered storage. min.insync.replicas is capped at the
+ * replica count (KIP-966), the lz4 library has one level, and preallocate is a hint to the file system.
  */
 const WITHOUT_EFFECT = [
   'compression.lz4.level',

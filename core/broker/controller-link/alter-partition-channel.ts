@@ -7,8 +7,9 @@ import type { ControllerGateway } from './controller-gateway.ts';
 /**
  * Sends ISR changes to the controller (KIP-497): those that arrive during a request are batched into the next one.
  *
- * Invariant: each partition has at most one pending change, so the queue is bounded by the number of partitions that this broker leads. A request that fails is
- * reported as NETWORK_EXCEPTION or NOT_CONTROLLER; the partition decides whether to retry.
+ * Invariant: each partition has at most one pending change, so the queue is bounded by the number of partitions that
+ * this broker leads. A request that fails is reported as NETWORK_EXCEPTION or NOT_CONTROLLER; the partition decides
+ * whether to retry.
  */
 export interface InSyncReplicaChange {
   readonly topicId: string;

@@ -26,7 +26,10 @@ export interface ControllerGatewayParts {
   readonly leader: () => LeaderAndEpoch;
   /** This node's controller is the active one. */
   readonly isActiveHere: () => boolean;
-  /** Handles a request frame with this node's controller, and returns the response frame without its size. Without a caller the request is this node's own. */
+  /**
+   * Handles a request frame with this node's controller, and returns the response frame without its size. Without a
+   * caller the request is this node's own.
+   */
   readonly handleHere: (frame: Buffer, caller?: Caller) => Promise<Buffer>;
   readonly links: NodeLinks;
   /** controller.socket.timeout.ms: how long a request may take, retries included. */
@@ -82,8 +85,8 @@ export class ControllerGateway {
   }
 
   /**
-   * Forwards a client's request as received (header and body, without the size); the bytes must stay valid. Resolves with the response frame, or null when no
-   * controller has responded in time.
+   * Forwards a client's request as received (header and body, without the size); the bytes must stay valid. Resolves
+   * with the response frame, or null when no controller has responded in time.
    */
   async forward(frame: Buffer, api: AnyApi, caller: Caller, timeoutMs = this.parts.timeoutMs): Promise<Buffer | null> {
     const { clock } = this.parts;

@@ -6,7 +6,7 @@ import { brokerConfig } from '../config/testing.ts';
 import { ControlledPartition } from '../testing-partition.ts';
 import { MetadataApplier } from './metadata-applier.ts';
 
-/** Broker 1 holds `__consumer_offsets` with three partitions; the test says who leads them. */
+/** Broker 1 hosts `__consumer_offsets` with three partitions. The test sets their leaders. */
 function open(topicName: string) {
   const { ports } = new SimWorld({ seed: 1 }).process('broker');
   const image = new ClusterImage();

@@ -139,7 +139,10 @@ export class MetadataApplier {
     return this.lastConfig.config;
   }
 
-  /** Starts the coordinator for partitions that this broker leads in a new epoch, and stops it for those that it no longer leads. */
+  /**
+   * Starts the coordinator for partitions that this broker leads in a new epoch, and stops it for those that it no
+   * longer leads.
+   */
   private coordinate(topic: TopicImage): void {
     const coordinator = this.coordinatorOf(topic.name);
     for (const { partition: index } of topic.partitions) {

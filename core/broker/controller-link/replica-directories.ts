@@ -71,8 +71,8 @@ export class ReplicaDirectories {
   }
 
   /**
-   * Reports replicas that are candidates for leader and have no log here, for example after a disk was replaced. Call it
-   * while the broker is fenced and before logs are created: an empty leader would make the other replicas truncate.
+   * Reports replicas that are candidates for leader and have no log here, for example after a disk was replaced. Call
+   * it while the broker is fenced and before logs are created: an empty leader would make the other replicas truncate.
    */
   async reportLost(timeoutMs: number): Promise<void> {
     const { image, nodeId, logManager } = this;

@@ -15,7 +15,9 @@ const SEGMENT_BYTES_MIN = TOPIC_CONFIGS.get('segment.bytes')!.min!;
 
 /** Creates topics through the active controller. */
 export interface TopicCreator {
-  /** Resolves with a result for each topic, in order. Rejects when the controller cannot be reached, or its log fails. */
+  /**
+   * Resolves with a result for each topic, in order. Rejects when the controller cannot be reached, or its log fails.
+   */
   createTopics(
     topics: readonly TopicToCreate[],
     defaults: TopicDefaults,
@@ -38,7 +40,10 @@ export class TopicCreation {
   /** Internal topics with a pending creation. */
   private readonly underWay = new Map<string, Promise<boolean>>();
   private readonly onProblem: (message: string) => void;
-  /** The last logged reason why an internal topic could not be created: clients retry often, and the same reason is logged once. */
+  /**
+   * The last logged reason why an internal topic could not be created: clients retry often, and the same reason is
+   * logged once.
+   */
   private readonly told = new Map<string, string>();
 
   constructor(

@@ -6,8 +6,8 @@ import type { BrokerServices } from '../services.ts';
 /**
  * Errors and leader hints for partitions that this broker does not lead.
  *
- * A broker without a replica returns NOT_LEADER_OR_FOLLOWER, so that the client refreshes its metadata; UNKNOWN_TOPIC_OR_PARTITION would mean that the partition
- * does not exist in the cluster.
+ * A broker without a replica returns NOT_LEADER_OR_FOLLOWER, so that the client refreshes its metadata;
+ * UNKNOWN_TOPIC_OR_PARTITION would mean that the partition does not exist in the cluster.
  */
 export interface CurrentLeader {
   /** −1 if there is no leader. */

@@ -8,7 +8,8 @@ import type { EndPoint } from '../config/listeners.ts';
 import type { RequestCall } from '../requests/request-call.ts';
 
 /**
- * The sender of a fetch: a follower, or a consumer, which since v11 may read from followers and be redirected to one in its rack (KIP-392).
+ * The sender of a fetch: a follower, or a consumer, which since v11 may read from followers and be redirected to one in
+ * its rack (KIP-392).
  */
 export type FetchOrigin =
   | { readonly kind: 'follower'; readonly brokerId: number; readonly brokerEpoch: number }

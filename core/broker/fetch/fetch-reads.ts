@@ -27,7 +27,10 @@ export interface ItemRead extends PartitionRead {
 export interface Reads {
   readonly reads: readonly ItemRead[];
   readonly bytes: number;
-  /** There is an error, a diverging epoch, a preferred replica, or a new high watermark for a follower: the response must not wait. */
+  /**
+   * There is an error, a diverging epoch, a preferred replica, or a new high watermark for a follower: the response
+   * must not wait.
+   */
   readonly hasNews: boolean;
 }
 

@@ -58,7 +58,7 @@ test('who reads a partition is told at once that it moved, and has its next reco
       await clients.get(1)!.send(AlterPartitionReassignments, { timeoutMs: 1000, topics });
       expect(await parked).toMatchObject({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER });
       expect((await parked).tookMs).toBeLessThan(1500);
-      // The new leader may hear of it a moment after the old one: that is an error, at once, and no wait.
+      // The new leader may learn of the move slightly after the old one. That must be an immediate error, not a wait.
       let next = fetch(to, end);
       for (let i = 0; i < 50; i++) {
         await cluster.wait(20);

@@ -39,7 +39,7 @@ interface Held {
   partitions: readonly { topicId: string; partitions: readonly number[] }[];
 }
 
-/** One heartbeat of a well-behaved member: it holds what it is told, and says so. */
+/** One heartbeat of a well-behaved member, which owns and reports what it was assigned. */
 async function beat(
   client: RpcClient,
   groupId: string,
@@ -78,7 +78,7 @@ async function scenario(seed: number): Promise<string> {
         expect(countOf(a) + countOf(b)).toBeLessThanOrEqual(5);
       }
       expect([countOf(a), countOf(b)].sort()).toEqual([2, 3]);
-      // A kill: both go on where they were.
+      // After a kill, both members keep their assignments.
       await cluster.restart();
       client = await connect(cluster, 'g');
       const { epoch } = a;
@@ -92,7 +92,7 @@ async function scenario(seed: number): Promise<string> {
         await cluster.wait(5000);
       }
       expect(countOf(a) + countOf(b)).toBe(7);
-      // One falls silent: its session ends, and all is the other's.
+      // One member stops heartbeating. Its session expires, and the other gets all partitions.
       for (let i = 0; i < 12; i++) {
         await cluster.wait(5000);
         a = await beat(client, 'g', 'a', a, ['t', 'u']);
@@ -107,7 +107,7 @@ async function scenario(seed: number): Promise<string> {
       const described = await client.send(ConsumerGroupDescribe, { groupIds, includeAuthorizedOperations: false });
       expect(described.groups[0]).toMatchObject({ groupState: 'Stable', members: [{ memberId: 'a' }] });
       expect(described.groups[0]!.members[0]!.assignment.topicPartitions.map((each) => each.topicName)).toEqual(['t']);
-      // And when the last one has gone silent too, nobody is left.
+      // When the last member's session expires, the group is empty.
       await cluster.wait(60_000);
       const empty = await client.send(ConsumerGroupDescribe, { groupIds, includeAuthorizedOperations: false });
       expect(empty.groups[0]).toMatchObject({ groupState: 'Empty', members: [] });

@@ -1,4 +1,4 @@
-// Every API, asked by somebody without rights, and again with exactly those that the table in core/docs/apis.md names for it.
+// Sends every API without any ACL, and then with exactly those listed in core/docs/apis.md.
 import { expect, test } from 'vitest';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { CreateTopics } from '../../protocol/messages/19-create-topics.ts';
@@ -18,7 +18,7 @@ const REFUSALS: ReadonlySet<number> = new Set([
   ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
 ]);
 
-/** Values by the name of the field; other texts are the name of a topic that exists. */
+/** Sample values by field name. All other strings are the name of an existing topic. */
 const VALUES: Readonly<Record<string, unknown>> = {
   groupId: 'secret-group',
   groups: 'secret-group',
@@ -51,7 +51,7 @@ const VALUES: Readonly<Record<string, unknown>> = {
   sessionId: 0,
 };
 
-/** Names one thing in every list. */
+/** Puts one element in every array. */
 function sampleValue(name: string, { shape, defaultValue }: AnyField, topicId: string): unknown {
   if (shape.kind === 'array') {
     const { element } = shape;
@@ -77,7 +77,7 @@ function codesIn(answer: unknown): number[] {
 
 async function ask(from: RpcClient, api: AnyApi, version: number, topicId: string): Promise<unknown> {
   const body = sampleOf(api.request.fields as Fields, topicId);
-  // As clients do it: one of both.
+  // Like real clients, send either the name or the id.
   if (api.name === 'DeleteTopics') body.topics = [{ name: 'secret', topicId: 'AAAAAAAAAAAAAAAAAAAAAA' }];
   if (api.name === 'Metadata') body.topics = [{ name: 'secret', topicId: 'AAAAAAAAAAAAAAAAAAAAAA' }];
   return from.send(api, body as never, { versionMax: version, timeoutMs: 60_000 });
@@ -88,7 +88,7 @@ async function makeTopic({ admin }: GuardedBroker): Promise<string> {
   return (await admin.send(CreateTopics, { topics: [topic] })).topics[0]!.topicId;
 }
 
-/** Answered to everybody, as in Kafka; what they tell names no resource. */
+/** Open to all clients, as in Kafka. The responses reveal no resource. */
 const OPEN = [
   'ApiVersions',
   'ExpireDelegationToken',
@@ -117,7 +117,7 @@ test('somebody without rights is told nothing that is not for everybody', async 
         const answer = await ask(broker.client, api, version, topicId);
         const told = `${api.name} v${version}: ${JSON.stringify(answer)}`;
         const answered = codesIn(answer).filter((code) => !REFUSALS.has(code));
-        // Beside a refusal of all that was named, the answer as a whole may be without an error.
+        // If every item is rejected, the top-level error code may still be NONE.
         expect(
           answered.filter((code) => code !== ErrorCode.NONE && code !== ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED),
           told,

@@ -3,8 +3,8 @@ import { EndTxn } from '../../protocol/messages/26-end-txn.ts';
 import { handlerOf } from '../dispatch/handler.ts';
 
 /**
- * EndTxn 0–5: commits or aborts a transaction. The response is sent once the decision is committed; the markers follow. v2 adds PRODUCER_FENCED; v5 bumps the epoch
- * and returns it, also for a retry (KIP-890).
+ * EndTxn 0–5: commits or aborts a transaction. The response is sent once the decision is committed; the markers follow.
+ * v2 adds PRODUCER_FENCED; v5 bumps the epoch and returns it, also for a retry (KIP-890).
  */
 const FENCED_SINCE = 2;
 const RAISES_EPOCH_SINCE = 5;

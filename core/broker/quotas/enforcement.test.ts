@@ -1,4 +1,4 @@
-// Quotas as clients feel them, in virtual time.
+// Quota enforcement as clients observe it, in virtual time.
 import { expect, test } from 'vitest';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { Produce } from '../../protocol/messages/00-produce.ts';
@@ -52,7 +52,7 @@ function fetch(client: RpcClient, offset: number) {
   );
 }
 
-/** Bytes a second of virtual time. */
+/** Returns bytes per second of virtual time. */
 async function measure({ ports }: SimTestCluster, durationMs: number, step: () => Promise<number>): Promise<number> {
   const startMs = ports.clock.monotonic();
   let bytes = 0;
@@ -66,7 +66,7 @@ test('W56 a producer is held at its quota; others are not', async () => {
     await create(client, 't');
     await setQuota(client, { 'client-id': 'loud' }, 'producer_byte_rate', 2_000_000);
     let throttled = 0;
-    // Two whole windows: a silent client may use one's allowance at once, and again when that burst has left the window.
+    // Two whole windows: an idle client may burst one window's allowance, and again once that burst has aged out.
     const rate = await measure(cluster, 22_000, async () => {
       const { responses, throttleTimeMs } = await produce(client);
       expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(ErrorCode.NONE);
@@ -103,7 +103,7 @@ test('W40 a fetch over the quota is answered empty, at once, and the connection 
       expect(responses).toEqual([]);
       expect(answeredMs - sentMs).toBeLessThan(100);
       await fetch(client, 1000);
-      // Less the way of the first answer.
+      // Minus the transit time of the first response.
       expect(clock.monotonic() - answeredMs).toBeGreaterThan(throttleTimeMs - 5);
       return 0;
     });
@@ -140,7 +140,7 @@ test('W56 controller_mutation_rate: an overdrawn bucket refuses with 89, or sile
     expect(second.topics[0]!.errorCode).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
     expect(second.throttleTimeMs).toBeGreaterThan(2500);
     expect(second.throttleTimeMs).toBeLessThanOrEqual(3000);
-    // The answer to this one comes after the silence, when the bucket is full enough again.
+    // This request is handled after the throttle time, when the bucket has refilled.
     expect((await create(client, 'b', 5)).topics[0]!.errorCode).toBe(ErrorCode.NONE);
     const old = await create(client, 'c', 1, 5);
     expect([old.topics[0]!.errorCode, old.throttleTimeMs > 0]).toEqual([ErrorCode.NONE, true]);

@@ -13,8 +13,8 @@ import {
  *     2 user + default client-id  5 default user + default client-id    8 default client-id
  *     3 user                      6 default user
  *
- * Levels 1, 2, 4, 5 give each pair its own allowance, 3 and 6 one that all clients of a user share, 7 and 8 one that all users of a client-id share.
- * A client without an id is under levels 3 and 6 only.
+ * Levels 1, 2, 4, 5 give each pair its own allowance, 3 and 6 one that all clients of a user share, 7 and 8 one that
+ * all users of a client-id share. A client without an id is under levels 3 and 6 only.
  *
  * The index is rebuilt when the quotas have changed, so a lookup takes a few map reads, and none without quotas.
  */

@@ -54,7 +54,7 @@ describe('which quota holds', () => {
         ...chosen.map((i): [Entity, string, number] => [LEVELS[i]!, 'producer_byte_rate', i + 1]),
       );
       const limits = new QuotaLimits(quotas, 'producer_byte_rate');
-      // Without an id only the levels of users alone hold.
+      // Without a client id, only the user levels apply.
       const eligible = hasId ? chosen : chosen.filter((i) => !('client-id' in LEVELS[i]!));
       const expected = eligible.length === 0 ? null : Math.max(...eligible) + 1;
       expect(limits.of({ user: 'u', clientId: hasId ? 'c' : '' })?.limit ?? null).toBe(expected);
@@ -147,7 +147,7 @@ describe('windows', () => {
       sum += value;
       nowMs += window.throttleMs(limit, nowMs);
     }
-    // All that was let through, beside a burst of one window.
+    // The total throughput, allowing for a burst of one window.
     expect(sum).toBeLessThanOrEqual((limit * (nowMs + SHAPE.samples * SHAPE.sampleMs)) / 1000 + 1000);
   });
 

@@ -6,7 +6,10 @@ import { MutationQuota } from './mutation-quota.ts';
 import type { QuotaHolder } from './quota-limits.ts';
 import { RateQuota } from './rate-quota.ts';
 
-/** Client quotas, by kind. Limits are read from the metadata each time; the measured rates are those of this broker only. */
+/**
+ * Client quotas, by kind. Limits are read from the metadata each time; the measured rates are those of this broker
+ * only.
+ */
 export class Quotas {
   readonly produce: RateQuota;
   readonly fetch: RateQuota;

@@ -3,7 +3,8 @@
  *
  *     window = (samples − 1) whole samples + the fraction of the current one
  *
- * A young window counts as if its missing samples were empty, so a burst at the start may use the allowance of the whole window at once.
+ * A young window counts as if its missing samples were empty, so a burst at the start may use the allowance of the
+ * whole window at once.
  *
  * Invariant: times never go back; at most `samples + 1` samples are kept, so the memory is constant.
  */

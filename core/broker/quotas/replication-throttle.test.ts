@@ -48,7 +48,7 @@ test('a replica that is not in sync is copied within the rate of its leader, or 
     };
     const aboutMs = (1000 * RECORDS * RECORD_BYTES) / BYTES_PER_SECOND;
     const rate = String(BYTES_PER_SECOND);
-    // A rate alone holds back nobody: the replicas must be named.
+    // A rate alone throttles nothing. The replicas must be listed too.
     expect(await copyMs('a', [[BROKER, '', 'leader.replication.throttled.rate', rate]])).toBeLessThan(aboutMs / 4);
     const byLeader = await copyMs('b', [[TOPIC, 'b', 'leader.replication.throttled.replicas', '0:1']]);
     expect(Math.abs(byLeader - aboutMs)).toBeLessThan(aboutMs / 2);

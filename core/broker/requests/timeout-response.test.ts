@@ -34,7 +34,7 @@ test('where no controller answers, the request is answered in its own shape, and
   });
 });
 
-/** Names one thing in every list that a request may have. */
+/** Puts one element in every array of a request. */
 const SAMPLES: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   CreateTopics: { topics: [{ name: 'a' }] },
   DeleteTopics: { topics: [{ name: 'a' }], topicNames: ['a'] },
@@ -53,7 +53,7 @@ const SAMPLES: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   UpdateFeatures: { featureUpdates: [{ feature: 'a', maxVersionLevel: 1 }] },
 };
 
-/** Their answers count on the order of what was asked, or have one error for all. */
+/** Their responses rely on request order, or have only a top-level error. */
 const NAMELESS = ['CreateAcls', 'DeleteAcls', 'UpdateFeatures'];
 
 test('every API that only the controller answers has such an answer in each of its versions, for each thing that was named', () => {

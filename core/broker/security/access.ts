@@ -2,7 +2,8 @@ import { CLUSTER_NAME } from '../../protocol/acl-codes.ts';
 import type { Authorizer, Need, Requester, Resource } from './authorizer.ts';
 
 /**
- * What one caller may do. `N` are the needs that an API names in its guard: the type keeps a guard from asking for others, so that the table in core/docs/apis.md is true.
+ * What one caller may do. `N` are the needs that an API names in its guard: the type keeps a guard from asking for
+ * others, so that the table in core/docs/apis.md is true.
  */
 export class Access<N extends Need = Need> {
   private readonly authorizer: Authorizer;

@@ -1,4 +1,4 @@
-// Security that is altered while the broker runs, as by `mqlab configs`: certificates and users hold from the next connection on, and nobody is told a secret.
+// Dynamic security settings: certificates and users apply from the next connection, and no secret is revealed.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -33,7 +33,7 @@ beforeAll(async () => {
     listeners: 'SASL_SSL://127.0.0.1:0',
     'log.dirs': join(folder, 'data'),
     'sasl.enabled.mechanisms': 'PLAIN',
-    // For listeners without SASL: who logs in need not show a certificate.
+    // Applies only to listeners without SASL. SASL clients need no certificate.
     'ssl.client.auth': 'required',
     [KEYSTORE]: store('first'),
     [JAAS]: users('alice'),

@@ -1,4 +1,4 @@
-// Access rules in a cluster whose nodes and clients log in: rules hold on every node, also of requests that a broker passes on, and when leaders die.
+// ACLs in a cluster with SASL. They apply on every node, to forwarded requests, and after a failover.
 import { expect, test } from 'vitest';
 import { Admin } from '../../client/admin/admin.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';

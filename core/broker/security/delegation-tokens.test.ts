@@ -1,4 +1,4 @@
-// Delegation tokens (KIP-48) in a cluster: made by who logged in, used by others in their name, renewed and ended by who may.
+// Delegation tokens (KIP-48) in a cluster: creation, use, renewal and expiry.
 import { expect, test } from 'vitest';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { CreateDelegationToken } from '../../protocol/messages/38-create-delegation-token.ts';
@@ -35,7 +35,7 @@ test('a token lets somebody in as its owner, for as long as it holds', async () 
     const byToken = (password = hmac.toString('base64'), username = id): SaslLogin =>
       scramLogin(SCRAM_SHA_256, { username, password }, ports.random, true);
     await wait(1000);
-    // On the other broker, which learnt of it by the metadata.
+    // On the other broker, which learned of the token from the metadata.
     const guest = await connect(byToken(), 2);
     const notByToken = await guest.send(CreateDelegationToken, { renewers: [], maxLifetimeMs: -1 });
     expect(notByToken).toMatchObject({

@@ -1,4 +1,4 @@
-// OAUTHBEARER with tokens that somebody signed: keys from a file and from an address, tokens from an endpoint. All on this machine.
+// OAUTHBEARER with signed tokens: keys from a file and from a URL, and tokens from an endpoint, all on loopback.
 import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';

@@ -1,4 +1,4 @@
-// Requests of which a part is allowed: the rest is refused, nothing is told of it, and what was allowed is done.
+// Partly authorized requests: the allowed part is executed, and the rest is rejected without revealing anything.
 import { expect, test } from 'vitest';
 import { Admin } from '../../client/admin/admin.ts';
 import { Producer } from '../../client/producer/producer.ts';
@@ -69,7 +69,7 @@ test('W53 five topics of which two are allowed: metadata, writes, reads', async 
       Object.fromEntries(responses.map(({ topic, partitions: [first] }) => [topic, first!.errorCode]));
     const first = await fetch(client);
     expect(told(first)).toEqual({ a1: NONE, a2: NONE, b1: REFUSED, b2: REFUSED, none: REFUSED });
-    // A session named its partitions before the rules changed.
+    // The session named its partitions before the ACLs changed.
     const removed = await admin.send(DeleteAcls, {
       filters: [
         {

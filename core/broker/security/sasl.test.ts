@@ -1,4 +1,4 @@
-// Logins in the simulator: by our own client, on one broker and in a cluster whose nodes log in too.
+// SASL authentication in the simulator, on one broker and in a cluster whose nodes authenticate too.
 import { expect, test } from 'vitest';
 import { Admin } from '../../client/admin/admin.ts';
 import { AUTHENTICATION_FAILED } from '../../client/client-error.ts';
@@ -204,7 +204,7 @@ test('old clients send bare messages after a handshake of version 0', async () =
     expect((await answer(handshake())).readInt16BE(8)).toBe(0);
     expect(await answer(bare('\0bob\0two'))).toEqual(Buffer.alloc(4));
     expect((await answer(encodeRequest(Metadata, 1, 2, 'old', { topics: null }))).readInt32BE(4)).toBe(2);
-    // A new login on the same connection, which fails: nothing can be said to it.
+    // A failed re-authentication on the same connection.
     await answer(handshake());
     expect(await answer(bare('\0bob\0no'))).toHaveLength(0);
     expect(isClosed).toBe(true);

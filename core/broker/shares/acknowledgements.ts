@@ -76,7 +76,10 @@ function acknowledgePartition(
   return held.acknowledge(request.memberId, batches);
 }
 
-/** Batches must be ascending, with one type or one for each offset, all types valid, and renewals only in requests that announce them. */
+/**
+ * Batches must be ascending, with one type or one for each offset, all types valid, and renewals only in requests that
+ * announce them.
+ */
 function areValid(batches: readonly AcknowledgementBatch[], typeMax: number, isRenewAck: boolean): boolean {
   let lastEnd = -1;
   for (const { firstOffset, lastOffset, acknowledgeTypes } of batches) {
@@ -90,7 +93,9 @@ function areValid(batches: readonly AcknowledgementBatch[], typeMax: number, isR
   return true;
 }
 
-/** Ends the session of a member: releases its records, and closes the group's share partitions after the last session. */
+/**
+ * Ends the session of a member: releases its records, and closes the group's share partitions after the last session.
+ */
 export function endSession(broker: BrokerServices, groupId: string, memberId: string): void {
   const session = broker.shareSessions.remove(groupId, memberId);
   if (session === undefined) return;

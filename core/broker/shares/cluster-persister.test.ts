@@ -19,7 +19,7 @@ function open(leaders: number[]) {
   const states = leaders.map((leader) => ({ leader }));
   const topics = new Map([['__share_group_state', { partitions: states }]]);
   const asked: string[] = [];
-  /** By broker: the codes of its answers, one for each request; then NONE. */
+  /** By broker: the error codes of its next responses, followed by NONE. */
   const codes = new Map<number, (number | 'lost')[]>();
   const answersOf = (brokerId: number, call: string, partitions: readonly SharePartitionName[]) => {
     asked.push(`${brokerId} ${call} ${partitions.map(({ partition }) => partition)}`);
@@ -41,7 +41,7 @@ function open(leaders: number[]) {
       const partitions = named.flatMap(({ topicId, partitions: each }) =>
         each.map(({ partition }) => ({ topicId, partition })),
       );
-      // Answers by topic, in another order than the question.
+      // Respond by topic, in a different order than the request.
       const answers = answersOf(brokerId, api.name, partitions).reverse();
       return { results: answers.map(({ topicId, ...answer }) => ({ topicId, partitions: [answer] })) } as never;
     },

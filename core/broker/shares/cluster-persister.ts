@@ -16,8 +16,9 @@ import type { BrokerCalls } from '../broker-calls.ts';
 import { flattened, groupedByTopic } from './by-topic.ts';
 
 /**
- * The persister of share partition state. The coordinator of a share partition is the leader of its partition of `__share_group_state`: on this broker it is called directly, on
- * others by APIs 83–87. Creates `__share_group_state` on first use.
+ * The persister of share partition state. The coordinator of a share partition is the leader of its partition of
+ * `__share_group_state`: on this broker it is called directly, on others by APIs 83–87. Creates `__share_group_state`
+ * on first use.
  *
  * Retries a bounded number of times while the coordinator is moving, loading or unreachable. All calls are idempotent.
  */

@@ -12,9 +12,10 @@ import type { BrokerServices } from '../services.ts';
 import { SliceBatches } from './slice-batches.ts';
 
 /**
- * Reads for ShareFetch: acquires records of the share partitions on this broker for a member, and returns them as slices of their segments.
+ * Reads for ShareFetch. It acquires records of this broker's share partitions for a member, and returns them as segment
+ * slices.
  *
- * Invariant: reading and acquiring happen in the same turn, so the records that were read are those that are acquired.
+ * Invariant: reading and acquiring happen in the same tick, so the acquired records are exactly those that were read.
  */
 export interface ShareItem extends SessionPartition {
   readonly partition: number;

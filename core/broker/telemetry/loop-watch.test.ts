@@ -3,7 +3,7 @@ import { SimWorld } from '../../ports/sim/world.ts';
 import { watchLoop } from './loop-watch.ts';
 import { newBrokerMetrics } from './metrics.ts';
 
-/** Shares of each window of ten seconds in which the loop was busy, and of that with a processor. */
+/** For each ten-second window: the fraction in which the loop was busy, and the fraction of that with CPU time. */
 async function linesOf(windows: readonly (readonly [busy: number, ran: number])[]) {
   const world = new SimWorld({ seed: 1 });
   const metrics = newBrokerMetrics();

@@ -10,7 +10,7 @@ import type { BrokerMetrics } from './metrics.ts';
  */
 const WINDOW_MS = 10_000;
 const BUSY = 0.95;
-const ROOM = 0.8;
+const BUSY_RESET = 0.8;
 const LINE_MS_MIN = 600_000;
 /** If the thread was runnable for more than a tenth of the time without a core, other processes are the bottleneck. */
 const RAN_MIN = 0.9;
@@ -34,7 +34,7 @@ export function watchLoop({ clock, use, metrics, onLog }: LoopWatchParts): () =>
     const ran = now.ranMs === null || before.ranMs === null ? 1 : (now.ranMs - before.ranMs) / busyMs;
     before = now;
     metrics.eventLoopBusy = busy;
-    if (busy < ROOM) isAtLimit = false;
+    if (busy < BUSY_RESET) isAtLimit = false;
     if (busy >= BUSY && !isAtLimit) {
       isAtLimit = true;
       if (now.atMs - saidAtMs >= LINE_MS_MIN) {

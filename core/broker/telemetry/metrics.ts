@@ -25,7 +25,10 @@ export interface BrokerMetrics {
   bytesProduced: number;
   batchesProduced: number;
   bytesFetched: number;
-  /** The utilization of the event loop in the last ten seconds, from 0 to 1: at 1 the broker is saturated. Not measured in simulations. */
+  /**
+   * The utilization of the event loop in the last ten seconds, from 0 to 1: at 1 the broker is saturated. Not measured
+   * in simulations.
+   */
   eventLoopBusy: number;
 }
 

@@ -2,8 +2,8 @@ import { ApiVersions } from '../../protocol/messages/18-api-versions.ts';
 import type { Caller } from '../caller.ts';
 
 /**
- * Which client asked which API at which version. It says who has proven an API (core/docs/apis.md is made from it), and costs nothing where nobody wants to know:
- * `BrokerMetrics.tally` is null then.
+ * Which client asked which API at which version. It says who has proven an API (core/docs/apis.md is made from it), and
+ * costs nothing where nobody wants to know: `BrokerMetrics.tally` is null then.
  *
  * Invariant: `onFirst` is called once for each pair of an API's version and a client.
  */

@@ -1,4 +1,4 @@
-/** The smallest cases of what the campaign of the lab `replication` found. */
+/** Minimal cases of the bugs that the `replication` lab found. */
 import { expect, test } from 'vitest';
 import { Admin } from '../../client/admin/admin.ts';
 import { Producer } from '../../client/producer/producer.ts';
@@ -46,7 +46,7 @@ test('a topic that this broker has not heard of yet, and that there is, is no er
     const { ids } = cluster;
     const active = cluster.controller;
     const late = ids.find((id) => id !== active)!;
-    // What happens to the metadata is heard of there a second late.
+    // That node sees metadata changes a second late.
     cluster.slow(active, late, { latencyMs: 400 });
     const admin = new Admin(cluster.ports, { 'bootstrap.servers': `broker-${active}:9092` });
     await admin.createTopics([{ name: 't', partitions: 1, replicationFactor: 3 }]);

@@ -6,12 +6,12 @@ import { CreateTopics } from '../../protocol/messages/19-create-topics.ts';
 import { startNode } from '../../sim-cluster/start-node.ts';
 import { type SimTestCluster, withBroker, withCluster } from '../../sim-cluster/test-cluster.ts';
 
-/** What is wrong when a node starts is refused, and the message names the cause; the others notice nothing. */
+/** A misconfigured node fails to start with a message that names the cause, and other nodes are unaffected. */
 const CLUSTER = { 'initial.broker.registration.timeout.ms': '4000' };
 const STARTED = 'it started';
 const STATE_FILE = '/data/__cluster_metadata-0/quorum-state';
 
-/** How the start of a broker ends that is not of the cluster's making. */
+/** Starts a broker that the test cluster did not create, and returns the outcome. */
 function startOn(process: SimProcess, settings: Readonly<Record<string, string>>): Promise<string> {
   return new Promise((resolve) => {
     process.spawn((ports) =>
@@ -23,7 +23,7 @@ function startOn(process: SimProcess, settings: Readonly<Record<string, string>>
   });
 }
 
-/** The same, of one that says that it belongs to the cluster. */
+/** The same, for a broker with this cluster's id. */
 function join(
   { world, layout }: SimTestCluster,
   host: string,

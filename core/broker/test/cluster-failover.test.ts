@@ -1,4 +1,6 @@
-/** How long a partition takes no writes after its leader died (C46), in virtual time: by whether the active controller died too. */
+/**
+ * How long a partition is unavailable for writes after its leader dies (C46), with and without a controller failover.
+ */
 import { expect, test } from 'vitest';
 import { Admin } from '../../client/admin/admin.ts';
 import { Producer } from '../../client/producer/producer.ts';
@@ -11,7 +13,7 @@ const SETTINGS = {
   'broker.heartbeat.interval.ms': String(HEARTBEAT_MS),
 };
 
-/** Of a partition whose leader dies while nothing is sent: from the kill to the acknowledgement of what is sent after it. */
+/** The time from killing an idle partition's leader to the first acknowledgement. */
 async function gapMs(seed: number, diesWithController: boolean): Promise<number> {
   let gap = 0;
   await withCluster(

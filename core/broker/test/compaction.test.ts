@@ -14,7 +14,7 @@ import { buildBatch, type RecordInput } from '../../protocol/record-batch-builde
 import type { RpcClient } from '../../rpc/rpc-client.ts';
 import { type SimTestCluster, withBroker } from '../../sim-cluster/test-cluster.ts';
 
-/** The settings of a topic's log do what they say, and from the moment they are altered: compaction, retention, rolling, timestamps, compression. */
+/** Topic log settings take effect when they are altered: compaction, retention, rolling, timestamps and compression. */
 const NAMES_MAX = { versionMax: 12 };
 const TOPIC = 2;
 const SET = 0;

@@ -1,4 +1,7 @@
-/** A node of a cluster whose disk takes no more, all of it or a part: others lead within seconds, every record is taken, and the node comes back when it has room. */
+/**
+ * A cluster node whose disk is full or broken. Other brokers take over within seconds, every record is accepted, and
+ * the node rejoins once it has space.
+ */
 import { expect, test } from 'vitest';
 import { Admin } from '../../client/admin/admin.ts';
 import { Producer } from '../../client/producer/producer.ts';
@@ -6,7 +9,7 @@ import type { DiskOperation } from '../../ports/sim/disk.ts';
 import { withCluster } from '../../sim-cluster/test-cluster.ts';
 
 const PARTITIONS = 6;
-/** Far below broker.session.timeout.ms and what it takes to notice that a broker is gone. */
+/** Far below broker.session.timeout.ms, so failover does not depend on session expiry. */
 const TAKEN_OVER_MS_MAX = 5_000;
 const APART = { 'log.dirs': '/data', 'metadata.log.dir': '/meta' };
 

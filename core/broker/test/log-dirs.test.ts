@@ -13,7 +13,10 @@ import { buildBatch } from '../../protocol/record-batch-builder.ts';
 import type { RpcClient } from '../../rpc/rpc-client.ts';
 import { withBroker } from '../../sim-cluster/test-cluster.ts';
 
-/** A broker with several log dirs: one fails while it runs, the metadata log has its own; a broker that leaves its cluster. */
+/**
+ * A broker with several log directories: one fails at run time, the metadata log is separate, and the broker is
+ * unregistered.
+ */
 async function create(client: RpcClient, name: string, numPartitions: number): Promise<void> {
   const { topics } = await client.send(CreateTopics, {
     topics: [{ name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }],

@@ -3,7 +3,7 @@ import { Metadata } from '../../protocol/messages/03-metadata.ts';
 import { CreateTopics } from '../../protocol/messages/19-create-topics.ts';
 import { withCluster } from '../../sim-cluster/test-cluster.ts';
 
-/** Who leads the four partitions of broker 3 a while after it was gone and came back. */
+/** The leaders of broker 3's four partitions some time after it has restarted. */
 async function leadersAfterReturn(percentage: string): Promise<readonly number[]> {
   let found: readonly number[] = [];
   const settings = {

@@ -4,8 +4,9 @@ import { ErrorCode } from '../../protocol/errors.ts';
 import type { Partition } from '../../replica/partition.ts';
 
 /**
- * Appends a batch to a partition that this broker leads. Resolves with NONE once it is committed in the current leader epoch, with NOT_LEADER_OR_FOLLOWER if another epoch begins
- * first, with REQUEST_TIMED_OUT after `timeoutMs`, or with the error of the log.
+ * Appends a batch to a partition that this broker leads. Resolves with NONE once it is committed in the current leader
+ * epoch, with NOT_LEADER_OR_FOLLOWER if another epoch begins first, with REQUEST_TIMED_OUT after `timeoutMs`, or with
+ * the error of the log.
  *
  * `onCommitted` is called when it is committed, also after the timeout.
  */

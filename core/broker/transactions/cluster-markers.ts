@@ -7,7 +7,8 @@ import { BrokerBatches, type BrokerCalls } from '../broker-calls.ts';
 import { type LocalMarkers, mustRetry } from './local-markers.ts';
 
 /**
- * Writes transaction markers to partitions on any broker: locally for those that this broker leads, for others by WriteTxnMarkers, in batches for each broker.
+ * Writes transaction markers to partitions on any broker: locally for those that this broker leads, for others by
+ * WriteTxnMarkers, in batches for each broker.
  *
  * Invariant: each call makes one attempt, at the current leaders; the caller retries the partitions that are left.
  */

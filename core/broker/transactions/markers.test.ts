@@ -38,7 +38,7 @@ function open(leaders: Record<string, number>) {
     clock: ports.clock,
     timeoutMs: 1000,
   });
-  /** By broker: what it is asked, and the code with which it answers; null: it cannot be reached. */
+  /** By broker: the requests received, and the error code to return. Null means unreachable. */
   const asked: string[] = [];
   const codes = new Map<string, number | null>();
   const calls: BrokerCalls = {
@@ -78,7 +78,7 @@ test('markers go to the leaders of their partitions; what is not done is told, w
   topics.set('b', { partitions: [{ leader: 2 }] });
   expect(await settle(markers.write(MARKER, [at('b')]))).toEqual([at('b')]);
   expect(asked.at(-1)).toBe('2: 7 b');
-  // The topic was deleted meanwhile: nobody waits for it.
+  // The topic was deleted in the meantime, so its marker is not needed.
   const last = markers.write(MARKER, [at('b')]);
   topics.delete('b');
   expect(await settle(last)).toEqual([]);
@@ -144,9 +144,9 @@ test('a late marker of version 2 does not end the next transaction; where none i
   expect([write(3), await mark(3, 2)]).toEqual([0, ErrorCode.INVALID_PRODUCER_EPOCH]);
   expect(log.producers.isInTransaction(7, 3)).toBe(true);
   expect(await mark(4, 2)).toBe(0);
-  // Before version 2 an end has the epoch of its transaction.
+  // Before version 2, a marker has the epoch of its transaction.
   expect([write(4), await mark(4, 1)]).toEqual([0, 0]);
   expect(log.producers.isInTransaction(7, 4)).toBe(false);
-  // The last epoch cannot be raised.
+  // The maximum epoch cannot be bumped.
   expect([write(0x7fff), await mark(0x7fff, 2)]).toEqual([0, 0]);
 });

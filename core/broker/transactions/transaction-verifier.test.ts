@@ -41,7 +41,7 @@ function open(coordinator = 2) {
     clock,
     timeoutMs: 1000,
   });
-  /** What the coordinator elsewhere was asked, and its answers: the next one is taken off, and the last one stays. */
+  /** The requests to the remote coordinator, and its queued responses. The last response repeats. */
   const asked: Asked[][] = [];
   const answers: (number | 'lost')[] = [ErrorCode.NONE];
   const calls: BrokerCalls = {
@@ -102,7 +102,7 @@ function open(coordinator = 2) {
       },
     },
   } as unknown as BrokerServices;
-  /** Produces one batch; the answer is why it was refused, or NONE. */
+  /** Produces one batch and returns its error code. */
   const produce = async (apiVersion = 11, sequence = 0, topic = 't') => {
     const records = buildBatch({
       ...PRODUCER,
@@ -126,7 +126,7 @@ function open(coordinator = 2) {
         return held.get(topic)!.append(kept.topicData[0]!.partitionData[0]!.records!, -1, 'client').result.errorCode;
       },
     );
-    // The frame's memory is used again.
+    // The frame's memory is reused.
     if (answer instanceof Promise) records.fill(0);
     return answer;
   };
@@ -211,7 +211,7 @@ test('the end of the last transaction, which the next one waits for, does not sh
       markers.writeOne({ ...marker, producerEpoch, transactionVersion: 2 }, { topic, partition: 0 });
     answers.unshift(ErrorCode.CONCURRENT_TRANSACTIONS);
     const next = write();
-    // With the epoch that the end has raised, and in which the producer writes now.
+    // The marker has the bumped epoch, in which the producer now writes.
     expect(await end(3)).toBe(ErrorCode.NONE);
     expect(await settle(next)).toBe(ErrorCode.NONE);
     expect(await end(4)).toBe(ErrorCode.NONE);

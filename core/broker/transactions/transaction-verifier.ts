@@ -81,7 +81,9 @@ export class TransactionVerifier {
     return { errorCode, pending: beginVerification(write, writer, clock.now()) };
   }
 
-  /** Verifies the partitions, or adds them. Retries for a while when the previous transaction of the id is still ending. */
+  /**
+   * Verifies the partitions, or adds them. Retries for a while when the previous transaction of the id is still ending.
+   */
   async verify(writer: Writer, writes: readonly Write[]): Promise<readonly WritePermission[]> {
     const { clock, retryBackoffMs, retryMsMax } = this.parts;
     const partitions = writes.map(({ partition }) => partition);
@@ -157,7 +159,10 @@ function requestOf({ writer: { transactionalId, producer, addsImplicitly }, part
   return { transactionalId, ...producer, verifyOnly: !addsImplicitly, topics };
 }
 
-/** The transaction version that a request of that version implies: only brokers send v4+, for producers that add implicitly. */
+/**
+ * The transaction version that a request of that version implies: only brokers send v4+, for producers that add
+ * implicitly.
+ */
 export function versionOfAdd(apiVersion: number): number {
   return apiVersion >= MANY_SINCE ? TRANSACTION_VERSION_OF_IMPLICIT_ADD : 0;
 }

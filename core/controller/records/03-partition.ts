@@ -1,6 +1,9 @@
 import { array, int8, int32, message, uuid } from '../../protocol/schema.ts';
 
-/** A new partition with its replicas and leader. v1 adds the directory of each replica (KIP-858); v2 eligible leaders (KIP-966). */
+/**
+ * A new partition with its replicas and leader. v1 adds the directory of each replica (KIP-858); v2 eligible leaders
+ * (KIP-966).
+ */
 export const PartitionRecord = message(
   'PartitionRecord',
   { versions: '0-2', flexible: '0+' },

@@ -48,7 +48,7 @@ test('simple: partitions are shared by as many members as there are too many of 
   expect(shown(simple, { ...two, members: crowd })).toEqual({ m1: 't0 t1', m2: 't0', m3: 't1' });
   const assignable = new Map([['t', new Set([1])]]);
   expect(shown(simple, { ...two, members: crowd, assignable })).toEqual({ m1: 't1', m2: 't1', m3: 't1' });
-  // Who has something keeps it, up to its share.
+  // Members keep their partitions, up to their share.
   const kept = [member('m1', ['t']), member('m2', ['t'], new Map([['t', new Set([0, 1])]]))];
   expect(shown(simple, { ...two, members: kept })).toEqual({ m1: 't1', m2: 't0' });
   // Each topic among its subscribers.
@@ -105,7 +105,7 @@ property.prop([specs, fc.nat(5)])(
         new Set([...partitionsOf(first.get(memberId)!)].map(String)),
       );
     }
-    // One member goes: what the others have they keep, where all subscribe to the same.
+    // With identical subscriptions, the others keep their partitions when a member leaves.
     const left = withTarget.filter((_, i) => i !== goes % spec.members.length);
     if (left.length === 0 || !spec.isHomogeneous) return;
     const after = checkComplete({ ...spec, members: left }, uniform);

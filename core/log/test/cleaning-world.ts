@@ -10,7 +10,7 @@ import { type CleanerSettings, DEFAULT_CLEANER_SETTINGS } from '../log-cleaner.t
 import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log-config.ts';
 import { LogManager } from '../log-manager.ts';
 
-/** For the tests of the cleaner: one compacted log in a simulated broker, whose cleaner runs when the test says so. */
+/** One compacted log in a simulated broker, whose cleaner runs when the test calls it. */
 export interface KeyValue {
   readonly key: string | null;
   readonly value: string | null;
@@ -115,14 +115,14 @@ export class CleaningWorld {
     await this.open(this.process.restart());
   }
 
-  /** Everything was flushed before: a power cut may take nothing that was appended. */
+  /** Flushes first, so that the power failure must not lose any append. */
   async powerCut(): Promise<void> {
     await this.world.settle(this.log.flush());
     this.world.powerCut(['broker']);
     await this.open(this.process.restart());
   }
 
-  /** Cleans, and ends the process in front of the disk's operation number `count` (from 0). False: the cleaner came to its end before. */
+  /** Cleans, and crashes before disk operation number `count` (from 0). Returns false if the cleaner finished first. */
   async cleanUntil(count: number, how: 'kill' | 'powerCut'): Promise<boolean> {
     await this.world.settle(this.log.flush());
     let operations = 0;
@@ -167,7 +167,7 @@ export class CleaningWorld {
     );
   }
 
-  /** What a read_committed consumer makes of it: the last value of each key, null for a tombstone. */
+  /** The state that a read_committed consumer builds: the last value of each key, or null for a tombstone. */
   committed(): Map<string, { offset: number; value: string | null }> {
     const { log } = this;
     const bound = log.lastStableOffset;

@@ -12,7 +12,7 @@ import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log-config.ts';
 import type { LogOptions } from '../log-options.ts';
 import { SegmentHandles } from '../segment-handles.ts';
 
-/** For the tests of this room: a log in a temporary folder, a clock moved by hand, short ways to append and to read everything. */
+/** Test helpers: a log in a temporary directory, a manual clock, and shortcuts for appending and reading. */
 export const T0 = 1_700_000_000_000;
 
 export class ManualClock implements Clock {
@@ -69,7 +69,7 @@ export class TestFolder implements Disposable {
       logStartOffset: 0,
       highWatermark: 0,
       onProblem: (message) => this.problems.push(message),
-      // As few as there can be: what a segment does must not hang on its file staying open.
+      // The smallest limit, so that no test depends on a segment's file staying open.
       handles: new SegmentHandles(this.clock, 1),
       ...options,
     });

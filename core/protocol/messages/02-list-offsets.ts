@@ -1,9 +1,10 @@
 import { api, array, int8, int16, int32, int64, string } from '../schema.ts';
 
 /**
- * ListOffsets: the first offset at or after a time, or one of the special times: −1 latest, −2 earliest, −3 largest timestamp (v7, KIP-734),
- * −4 earliest local (v8, KIP-405), −5 latest tiered (v9, KIP-1005), −6 earliest not yet uploaded (v11, KIP-1023).
- * v2 adds the isolation level; v4 leader epochs (KIP-320); v10 a timeout for tiered lookups (KIP-1075).
+ * ListOffsets: the first offset at or after a time, or one of the special times: −1 latest, −2 earliest, −3 largest
+ * timestamp (v7, KIP-734), −4 earliest local (v8, KIP-405), −5 latest tiered (v9, KIP-1005), −6 earliest not yet
+ * uploaded (v11, KIP-1023). v2 adds the isolation level; v4 leader epochs (KIP-320); v10 a timeout for tiered lookups
+ * (KIP-1075).
  */
 export const ListOffsets = api(
   2,

@@ -1,8 +1,8 @@
 import { api, array, int8, int16, int32, string } from '../schema.ts';
 
 /**
- * FindCoordinator: which broker coordinates a group (key type 0), a transactional id (1), or a share partition (2, v6, KIP-932).
- * v1 adds the key type; v4 many keys in one request (KIP-699); v5 TRANSACTION_ABORTABLE (KIP-890).
+ * FindCoordinator: which broker coordinates a group (key type 0), a transactional id (1), or a share partition (2, v6,
+ * KIP-932). v1 adds the key type; v4 many keys in one request (KIP-699); v5 TRANSACTION_ABORTABLE (KIP-890).
  */
 export const FindCoordinator = api(
   10,

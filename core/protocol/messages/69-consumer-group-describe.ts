@@ -10,7 +10,10 @@ const assignment = {
   topicPartitions: array(topicPartitions),
 };
 
-/** ConsumerGroupDescribe: state, members and assignments of groups of the consumer protocol (KIP-848). v1 adds the member's type (KIP-1099). */
+/**
+ * ConsumerGroupDescribe: state, members and assignments of groups of the consumer protocol (KIP-848). v1 adds the
+ * member's type (KIP-1099).
+ */
 export const ConsumerGroupDescribe = api(
   69,
   'ConsumerGroupDescribe',

@@ -5,7 +5,10 @@ const topicPartitions = {
   partitions: array(int32()),
 };
 
-/** ShareGroupHeartbeat: membership, subscription and assignment in a share group (KIP-932). Member epoch 0 joins, −1 leaves. */
+/**
+ * ShareGroupHeartbeat: membership, subscription and assignment in a share group (KIP-932). Member epoch 0 joins, −1
+ * leaves.
+ */
 export const ShareGroupHeartbeat = api(
   76,
   'ShareGroupHeartbeat',

@@ -25,7 +25,7 @@ test('error codes are unique, and unknown ones count as UNKNOWN_SERVER_ERROR', (
   expect(errorOf(9999).name).toBe('UNKNOWN_SERVER_ERROR');
 });
 
-/** Decodes, or is refused with a WireError; anything else fails the test. */
+/** Decoding must succeed or throw WireError. */
 function tryDecode(message: Message<never>, version: number, bytes: Buffer): unknown {
   try {
     return message.decode(version, bytes);

@@ -1,6 +1,6 @@
 import { SimQuorum } from './sim-quorum.ts';
 
-/** A plan of faults, all of it drawn from the seed: a time of faults, then everything heals and has to work within a bound. */
+/** A seeded fault plan: a period of faults, after which everything heals and must recover within a bound. */
 const FAULTS_MS = 1800;
 const HEALED_MS = 8000;
 
@@ -25,7 +25,7 @@ export async function runPlan(seed: number): Promise<PlanResult> {
   };
   propose();
   cluster.isSlow = random.integer(2) === 0;
-  // What is not on the device yet, a power cut loses: slow devices make that more.
+  // Slow disks leave more unflushed data for a power failure to lose.
   if (random.integer(2) === 0) for (const { process } of cluster.all) process.disk.flushLatencyMs = [1, 40];
   const faultEveryMs = [60, 300][random.integer(2)]!;
   const fault = (): void => {
@@ -91,7 +91,7 @@ function injectFault(cluster: SimQuorum, kind: number, integer: (bound: number) 
     }
     case 4:
     case 5: {
-      // The leader, or whoever it is, alone; or one direction of one link.
+      // Isolate the leader or a random node, or cut one direction of one link.
       const target = integer(2) === 0 ? (cluster.leader ?? node) : node;
       for (const other of all) {
         if (other.id === target.id) continue;

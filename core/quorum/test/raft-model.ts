@@ -7,8 +7,9 @@ import type { OffsetAndEpoch, RaftLog } from '../raft-log.ts';
 import { VoterSet } from '../voters.ts';
 
 /**
- * Cores alone, without files, promises and a world: what happens next is drawn anew at every step (a message of any age, a tick, a flush, a crash that
- * loses what was not flushed). Thousands of short histories find what takes a rare order of events; the simulation of whole nodes finds the rest.
+ * A model of bare Raft cores, without files or promises. Each step is drawn at random: deliver any pending message,
+ * tick, flush, or crash and lose unflushed data. Thousands of short histories find rare orderings, and the simulation
+ * of whole nodes finds the rest.
  */
 interface Entry {
   readonly epoch: number;
@@ -46,7 +47,7 @@ export class ModelLog implements RaftLog {
   }
 }
 
-/** How a history goes, each from 0 to 1. */
+/** The probabilities that shape a history, each from 0 to 1. */
 export interface Style {
   /** Messages are taken in any order, and some get lost. */
   readonly disorder: number;
@@ -61,7 +62,7 @@ interface ModelNode {
   election: ElectionState;
   raft: Raft;
   nowMs: number;
-  /** Its lives: messages to an earlier one are lost. */
+  /** The incarnation. Messages to an earlier one are lost. */
   life: number;
   highWatermark: number;
   tokens: Map<number, { readonly from: number; readonly id: number; readonly life: number }>;
@@ -128,7 +129,7 @@ export class RaftModel {
     return this.leaders.size;
   }
 
-  /** One thing happens. */
+  /** Executes one random step. */
   step({ disorder, crashes, flushes, appends }: Style): void {
     const { random } = this;
     const node = this.nodes[random.integer(this.nodes.length)]!;
@@ -143,7 +144,7 @@ export class RaftModel {
     else this.deliver(message!);
   }
 
-  /** What follows once nothing fails any more: everybody is heard and flushed. */
+  /** Stops the faults, and delivers and flushes everything. */
   settle(): void {
     for (const message of this.messages.splice(0)) this.deliver(message);
     for (const node of this.nodes) {
@@ -168,7 +169,7 @@ export class RaftModel {
   private flush(node: ModelNode, isWhole = this.random.integer(2) === 0): void {
     const { log } = node;
     if (log.isSettled) return;
-    // What was appended while the device worked waits for the next flush.
+    // Records appended during an fsync wait for the next one.
     log.flushedOffset += isWhole
       ? log.endOffset - log.flushedOffset
       : this.random.integer(log.endOffset - log.flushedOffset);
@@ -177,7 +178,7 @@ export class RaftModel {
 
   private crash(node: ModelNode): void {
     const { log } = node;
-    // Of what was not flushed some may be there.
+    // Some unflushed records may survive.
     log.entries.length = log.flushedOffset + this.random.integer(log.endOffset - log.flushedOffset + 1);
     log.flushedOffset = log.endOffset;
     node.life++;

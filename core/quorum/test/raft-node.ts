@@ -13,7 +13,7 @@ import type {
 import { VoterSet } from '../voters.ts';
 import { ModelLog } from './raft-model.ts';
 
-/** For the tests of the core's transitions, one at a time: node 1 of three, and what the others say to it. */
+/** Helpers for testing single transitions of the core, as node 1 of three. */
 export const ELECTION_MS = 1000; // With the randomness below: from 1.5 times this on.
 
 export class Node {

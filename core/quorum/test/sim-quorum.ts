@@ -11,8 +11,8 @@ import { DEFAULT_QUORUM_SETTINGS, type QuorumSettings } from '../quorum-settings
 import { Ledger, TestMachine } from './test-machine.ts';
 
 /**
- * A quorum in the simulator: a process a node with its disk, and between them messages that are encoded, decoded, late, lost. After every event the
- * invariants are looked at (`check`), each by its name; what breaks one is thrown.
+ * A quorum in the simulator, with one process and disk per node. Messages are encoded, delayed and lost. `check`
+ * verifies the named invariants after every event.
  */
 export const SIM_SETTINGS: QuorumSettings = {
   ...DEFAULT_QUORUM_SETTINGS,
@@ -36,7 +36,7 @@ interface SimNode {
   life: SimLife;
   quorum: MetadataQuorum;
   machine: TestMachine;
-  /** For what must not fall within a life. */
+  /** Must not decrease within an incarnation. */
   highWatermark: number;
   appliedOffset: number;
   wasClean: boolean;
@@ -87,7 +87,7 @@ export class SimQuorum {
     return this.all.filter(({ process, life }) => process.alive && process.life === life);
   }
 
-  /** The leader that may decide, of the latest epoch. */
+  /** The active leader with the latest epoch. */
   get leader(): SimNode | undefined {
     return this.live
       .filter(({ quorum }) => quorum.isLeader)
@@ -105,7 +105,7 @@ export class SimQuorum {
       clock,
       random,
       files,
-      // Whose name is on the device, as that of an opened log directory.
+      // The root directory's entry is durable, like that of an opened log directory.
       logDir: '/',
       isClean: before?.wasClean ?? false,
       nodeId: id,
@@ -134,7 +134,7 @@ export class SimQuorum {
     process.spawn(() => quorum.start());
   }
 
-  /** A clean end. */
+  /** Shuts a node down cleanly. */
   close(node: SimNode): void {
     node.process.spawn(async () => {
       await node.quorum.close();
@@ -190,7 +190,7 @@ export class SimQuorum {
     };
   }
 
-  /** `action` on the other side, some time later, when the link carries it and the process is there. */
+  /** Runs `action` on the target after a delay, if the link is up and the process is alive. */
   private deliver(from: number, to: number, action: () => void, life = this.nodes.get(to)?.life): void {
     if (life === undefined || this.cuts.has(`${from}>${to}`)) return;
     let delayMs = 0.3 + this.random.float() * 2;

@@ -1,13 +1,13 @@
 import type { LeaderAndEpoch } from '../raft-events.ts';
 import type { CommittedBatch, StateMachine } from '../state-machine.ts';
 
-/** What was committed where, as the first node that applied it had it: the others must have the same. */
+/** The committed batches as the first node applied them. All other nodes must apply the same. */
 export class Ledger {
   private readonly batches = new Map<
     number,
     { readonly lastOffset: number; readonly epoch: number; readonly text: string }
   >();
-  /** Digest of all values up to a batch, by the offset behind it. */
+  /** The digest of all values up to a batch, by its end offset. */
   private readonly digests = new Map<number, number>();
 
   applied(batch: CommittedBatch, digest: number, who: string): void {
@@ -65,7 +65,7 @@ export class TestMachine implements StateMachine {
   }
 
   apply(batch: CommittedBatch): void {
-    // Those of a snapshot stand at its last offset, all of them.
+    // All batches of a snapshot carry its last offset.
     this.isFromSnapshot = this.isFromSnapshot && (this.lastOffset < 0 || batch.baseOffset === this.lastOffset);
     if (!this.isFromSnapshot && batch.baseOffset <= this.lastOffset) {
       throw new Error(`${this.who} applies ${batch.baseOffset} after ${this.lastOffset}`);

@@ -6,7 +6,7 @@ import type { InSyncReplicaChange, InSyncReplicaResult, Leadership, ReplicaConte
 import { Partition } from '../partition.ts';
 import type { PartitionRead } from '../partition-read.ts';
 
-/** For tests: partitions over logs on simulated disks, with a clock, brokers and a controller that the test moves. */
+/** Test helpers: partitions on simulated disks, with a clock, brokers and a controller that the test drives. */
 export const LAG_TIME_MAX_MS = 30_000;
 
 export function leadershipOf(changes: Partial<Leadership> = {}): Leadership {
@@ -37,10 +37,10 @@ export class TestContext implements ReplicaContext {
     [2, 12],
     [3, 13],
   ]);
-  /** Changes of the in-sync replicas that wait for an answer. */
+  /** ISR changes that await a response. */
   readonly asked: Asked[] = [];
   readonly problems: string[] = [];
-  /** What is to be done later; the tests do it. */
+  /** Scheduled tasks, which the tests run. */
   readonly timers: (() => void)[] = [];
 
   constructor(nodeId = 1) {
@@ -68,7 +68,7 @@ export class TestContext implements ReplicaContext {
       }),
   };
 
-  /** The change that waits, taken. */
+  /** Removes and returns the pending change. */
   take(): Asked {
     const asked = this.asked.shift();
     if (asked === undefined) throw new Error('nobody asked for a change of the in-sync replicas');
@@ -80,7 +80,7 @@ export class TestContext implements ReplicaContext {
   }
 }
 
-/** What was promised so far is done. */
+/** Resolves after the pending promises have run. */
 export async function settled(): Promise<void> {
   for (let i = 0; i < 5; i++) await Promise.resolve();
 }
@@ -125,7 +125,7 @@ export interface FollowerRead {
   readonly leaderEpoch?: number;
   readonly lastFetchedEpoch?: number;
   readonly logStartOffset?: number;
-  /** Its fetch has waited here and is looked at again: it says nothing new of the follower. */
+  /** A reread of a parked fetch, which does not update the follower's state. */
   readonly isParked?: boolean;
 }
 

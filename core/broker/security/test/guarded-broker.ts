@@ -11,7 +11,10 @@ import { CreateAcls } from '../../../protocol/messages/30-create-acls.ts';
 import { RpcClient } from '../../../rpc/rpc-client.ts';
 import { BROKER_ADDRESS, type SimTestCluster, withBroker } from '../../../sim-cluster/test-cluster.ts';
 
-/** For tests: a broker with an authorizer, an administrator who may do everything, and a client who may do nothing. Both are ANONYMOUS; their hosts tell them apart. */
+/**
+ * A test broker with an authorizer, an unrestricted administrator, and a client without permissions. Both are
+ * ANONYMOUS, and are distinguished by host.
+ */
 export interface Rule {
   readonly may?: AclOperationName;
   readonly mayNot?: AclOperationName;
@@ -25,7 +28,7 @@ export interface Rule {
 export interface GuardedBroker extends SimTestCluster {
   readonly admin: RpcClient;
   readonly client: RpcClient;
-  /** Rules for the client, unless they say otherwise. */
+  /** Creates ACLs, by default for the client. */
   readonly allow: (...rules: readonly Rule[]) => Promise<void>;
 }
 
@@ -48,7 +51,7 @@ export async function withGuardedBroker(
   settings: Readonly<Record<string, string>>,
   use: (broker: GuardedBroker) => Promise<void>,
 ): Promise<void> {
-  // Without rules everybody may do everything: so the first ones can be made.
+  // Allow everything while there are no ACLs, so that the first ones can be created.
   const open = { 'authorizer.class.name': AUTHORIZER, 'allow.everyone.if.no.acl.found': 'true', ...settings };
   await withBroker(open, async (cluster) => {
     const admin = await new Promise<RpcClient>((resolve, reject) => {
