@@ -9,7 +9,7 @@ import type { SimProcess } from '../ports/sim/process.ts';
 import type { SimRandom } from '../ports/sim/random.ts';
 import type { SimWorld } from '../ports/sim/world.ts';
 import { ErrorCode } from '../protocol/errors.ts';
-import type { InSyncReplicaResult, InSyncReplicaChange } from '../replica/leadership.ts';
+import type { InSyncReplicaChange, InSyncReplicaResult } from '../replica/leadership.ts';
 
 /**
  * A stub controller that never fails. Messages to and from it have random delays, and are lost while a broker is
