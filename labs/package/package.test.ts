@@ -21,6 +21,7 @@ import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { kafkaClasspath } from '../../core/test/foreign/java.ts';
+import { MANUALS, parse, read } from '../docs/test/markdown.ts';
 
 const TOP = resolve(import.meta.dirname, '../..');
 const EXAMPLES = join(TOP, 'core/testing/examples');
@@ -95,17 +96,23 @@ vi.setConfig({ testTimeout: TEST_MS_MAX });
 /** Programs of a page: blocks of js, with what their lines say that they print, and a plain block that follows. */
 function programsOf(page: string): { readonly code: string; readonly printed: readonly string[] }[] {
   const text = readFileSync(join(TOP, page), 'utf8');
-  return [...text.matchAll(/```js(?: run)?\n([\s\S]*?)```\n(?:\n```\n([\s\S]*?)```)?/g)].map(([, code, story]) => {
+  return [...text.matchAll(/```js run\n([\s\S]*?)```\n(?:\n```\n([\s\S]*?)```)?/g)].map(([, code, story]) => {
     const comments = [...code!.matchAll(/^console\.log\(.*\); \/\/ (.*)$/gm)].map((match) => match[1]!);
     return { code: code!, printed: [...comments, ...(story === undefined ? [] : story.trim().split('\n'))] };
   });
 }
 
+const SCRIPTS = MANUALS.flatMap((page) =>
+  parse(read(page))
+    .blocks.filter(({ info }) => info === 'sh run')
+    .map(({ content }, at) => ({ page, at: at + 1, script: content })),
+);
+
 // Most of them wait. Several versions go one after the other: they share the folder.
 describe.each(nodes)('on %s', { concurrent: nodes.length === 1 }, (node) => {
-  test('the programs of the READMEs print what they say', async ({ skip }) => {
+  test('the programs in the manuals print what they say', async ({ skip }) => {
     if (problem !== null) skip(problem);
-    const programs = ['README.md', 'core/docs/testing.md', 'core/docs/client.md'].flatMap(programsOf);
+    const programs = MANUALS.flatMap(programsOf);
     expect(programs.length).toBeGreaterThan(2);
     await Promise.all(
       programs.map(async ({ code, printed }, at) => {
@@ -120,6 +127,12 @@ describe.each(nodes)('on %s', { concurrent: nodes.length === 1 }, (node) => {
         ).toEqual(printed);
       }),
     );
+  });
+
+  test.for(SCRIPTS)('the commands of $page succeed ($at)', async ({ script }, { skip }) => {
+    if (problem !== null) skip(problem);
+    const { code, output, errors } = await run('bash', ['-ec', script], node, mkdtempSync(join(app, 'manual-')));
+    expect(code, `${script}\n${output}\n${errors}`).toBe(0);
   });
 
   test('the command says what it is, runs a lab, and writes where the user is', async ({ skip }) => {
