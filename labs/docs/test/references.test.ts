@@ -40,7 +40,7 @@ function unknownCommands(text: string): string[] {
     const script = /\bnpm run (?:-s )?([a-z][\w:-]*)/.exec(line)?.[1];
     if (script !== undefined && !(script in scripts)) return `npm run ${script}`;
     const unquoted = line.replace(/'[^']*'|"[^"]*"/g, 'X');
-    const words = /(?:^|npx |\$ )mqlab ([a-z][^|&;#<>()]*)/.exec(unquoted)?.[1]!.trim().split(/\s+/);
+    const words = /(?:^|npx |\$ )mqlab ([a-z][^|&;#<>()]*)/.exec(unquoted)?.[1]?.trim().split(/\s+/);
     if (words === undefined || words[0] === 'help') return [];
     const path = [commands.find((each) => each.name() === words[0])];
     if (path[0] === undefined) return `mqlab ${words[0]}`;
