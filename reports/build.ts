@@ -1,15 +1,16 @@
 /**
- * Run data to reports: `<lab>.md`, `bench-<name>.md`, `index.md`, `charts/*.svg`, `data/*.json` and the offline page
- * `index.html`. `renderReports` is pure (a map from path to text); `buildReports` reads and writes.
+ * Renders run data as reports: `<lab>.md`, `bench-<name>.md`, `index.md`, `charts/*.svg`, `data/*.json` and the offline
+ * page `index.html`. `renderReports` returns the files, and `buildReports` also writes them.
  *
- * Invariant: the same runs give the same bytes, whatever their order. When a text cannot be filled, no page is written, and the data of new runs are kept all the same.
- * Files that mqlab did not generate are never read, overwritten or deleted (`generated-files.ts`).
+ * The same runs produce the same bytes in any order. If a template cannot be filled, no report is written, but the data
+ * of new runs is still saved. Files that mqlab did not generate are never overwritten or deleted
+ * (`generated-files.ts`).
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { drawChart, drawWitness } from './charts/draw.ts';
 import { ExistingFileError, isGeneratedFile, withMark, writeReportFiles } from './generated-files.ts';
-import { isLanguage, type Language, languages } from './language/languages.ts';
+import { isLanguage, type Language, languages, perLanguage } from './language/languages.ts';
 import { wordsOf } from './language/words.ts';
 import { checkRunData, readRunData, runDataText, runName, writeRunData } from './load-run-data.ts';
 import { chartPath, repeatedWitnesses, witnessChartName } from './markdown-blocks.ts';
@@ -21,26 +22,26 @@ import { type BenchRunData, benchRunSchema, type LabRunData, labRunSchema, type 
 import { questionProblems } from './study/check-question.ts';
 import type { Question, Questions } from './study/load-questions.ts';
 import { loadReference } from './study/reference.ts';
-import { cardsOf, spokenOf, studyFiles } from './study-site.ts';
+import { cardsOf, studyFiles, summariesOf } from './study-site.ts';
 
 export type RenderOptions = {
-  /** The questions of the study page; default: none, the labs' reports alone. `loadQuestions()` has them. */
+  /** The questions of the study guide, from `loadQuestions()`. Without them, only the reports are rendered. */
   readonly questions?: Questions;
-  /** Is told of each question that has no text yet, and of whatever a text asks for and the runs do not have. */
+  /** Called for each question that has no text yet, and for each problem in a question. */
   readonly onProblem?: (problem: string) => void;
-  /** Language of the templates; default `en`. */
+  /** The language of the Markdown files. Defaults to `en`. */
   readonly language?: string;
-  /** Templates by lab, in place of the text that the run data bring along. */
+  /** Templates by lab name. They override the text in the run data. */
   readonly templates?: Readonly<Record<string, string>>;
   readonly title?: string;
-  /** What runs brokers in the page: `enginePack()` of the labs has it. */
+  /** The engine pack from `enginePack()` in `@mqlab/labs`. Without it, the page has no playground. */
   readonly engine?: Uint8Array | undefined;
 };
 
 export type BuildOptions = RenderOptions & {
-  /** Either a directory of `*.json`… */
+  /** A directory of run data files. */
   readonly runDataDir?: string;
-  /** …or the data themselves; both together are joined, and of one name the latter win. */
+  /** Run data to merge with `runDataDir`. It replaces a stored run of the same name. */
   readonly runs?: readonly RunData[];
   readonly outDir: string;
 };
@@ -50,20 +51,27 @@ function textOf(run: LabRunData, options: RenderOptions): { template: string; or
   const override = options.templates?.[run.lab];
   const template = override ?? run.text[language];
   if (template !== undefined) return { template, origin: `text.${language}.md of lab ${run.lab}` };
-  // Evidence is written in English; with questions in another language it stays so.
+  // In a translated study guide, the lab reports stay in English.
   if (options.questions !== undefined && run.text.en !== undefined)
     return { template: run.text.en, origin: `text.en.md of lab ${run.lab}` };
   const languages = Object.keys(run.text).join(', ') || 'none';
-  throw new Error(`lab ${run.lab} has no text in language "${language}"; languages: ${languages}`);
+  throw new Error(`Lab ${run.lab} has no text in language "${language}"; available: ${languages}`);
 }
 
-/** Labs by their lowest claim, as the claims are numbered. */
+/** Orders labs by their lowest claim id. */
 function labOrder(a: LabRunData, b: LabRunData): number {
   const key = (run: LabRunData) => `${[...run.claims.map((claim) => claim.id)].sort()[0] ?? 'Z'} ${run.lab}`;
   return key(a) < key(b) ? -1 : 1;
 }
 
-/** Every file of the reports, by its path below the output directory. */
+/**
+ * Renders all report files.
+ *
+ * @returns The contents by path, relative to the output directory.
+ * @throws TemplateError if a lab's text cannot be filled.
+ * @example
+ * const html = renderReports([], { questions: loadQuestions() }).get('index.html');
+ */
 export function renderReports(runs: readonly RunData[], options: RenderOptions = {}): Map<string, string> {
   const labs = runs.filter((run): run is LabRunData => run.schema === labRunSchema).sort(labOrder);
   const benches = runs
@@ -95,20 +103,18 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
   const byLab = quotedRuns(labs, options);
   const language = isLanguage(options.language ?? 'en') ? ((options.language ?? 'en') as Language) : 'en';
   const reference = loadReference();
-  const inEach = <T>(make: (each: Language) => T): Record<Language, T> =>
-    Object.fromEntries(languages.map((each) => [each, make(each)])) as Record<Language, T>;
-  const cards = inEach((each) => cardsOf(questions, byLab, each));
+  const cards = perLanguage((each) => cardsOf(questions, byLab, each));
   if (questions.length > 0) {
     for (const [path, text] of studyFiles(questions, reference, byLab, language)) files.set(path, text);
     for (const each of languages) files.set(`anki.${each}.txt`, cards[each]);
   }
   for (const [path, text] of files) if (path.endsWith('.md')) files.set(path, withMark(text));
   const page = {
-    title: options.title ?? (questions.length === 0 ? 'mqlab study reports' : wordsOf(language).title),
+    title: options.title ?? (questions.length === 0 ? 'mqlab reports' : wordsOf(language).title),
     language,
     runs: byLab,
     questions,
-    spoken: inEach((each) => spokenOf(questions, byLab, each)),
+    summaries: perLanguage((each) => summariesOf(questions, byLab, each)),
     reference,
     cards,
     documents,
@@ -119,17 +125,17 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
   return files;
 }
 
-/** Seen before with another client, and not asked for by the lab's text: told in a line, without a picture. */
+/** A counterexample that repeats an earlier one gets no chart, unless the lab's text refers to it. */
 function isUnseen(run: LabRunData, name: string): boolean {
   return repeatedWitnesses(run.witnesses).has(name) && !Object.values(run.text).join().includes(`{{witness:${name}}}`);
 }
 
-/** What the questions quote: the runs at hand, and for other labs what was recorded. */
+/** The runs that questions quote. A local run replaces the recorded run of the same lab. */
 function quotedRuns(labs: readonly LabRunData[], { questions }: RenderOptions): Map<string, LabRunData> {
   return new Map([...(questions?.recorded ?? []), ...labs].map((run) => [run.lab, run]));
 }
 
-/** The questions that have their texts; what is missing or wrong is told. */
+/** Returns the questions that have texts, and reports their problems. */
 function writtenQuestions(labs: readonly LabRunData[], options: RenderOptions): readonly Question[] {
   const { questions: { written, gaps } = { written: [], gaps: [] }, onProblem = () => {} } = options;
   const runs = quotedRuns(labs, options);
@@ -142,10 +148,16 @@ function chartId(report: string, name: string): string {
   return `${report}-${name}`.replace(/[^\w-]/g, '-');
 }
 
-/** Reads, renders and writes; returns the paths written, relative to `outDir`. */
+/**
+ * Reads run data, renders the reports and writes them.
+ *
+ * @returns The paths written, relative to `outDir`.
+ * @throws RunDataError if run data is invalid.
+ * @throws ExistingFileError if a file of the user's would be overwritten.
+ */
 export function buildReports(options: BuildOptions): string[] {
   const byName = new Map<string, RunData>();
-  // The first run of all makes the directory; with no run at hand a directory that is not there is an error.
+  // The first run creates the directory. Without new runs, a missing directory is an error.
   const isFirst = options.runs !== undefined && options.runDataDir !== undefined && !existsSync(options.runDataDir);
   for (const run of options.runDataDir === undefined || isFirst ? [] : ownRunData(options.runDataDir))
     byName.set(runName(run), run);

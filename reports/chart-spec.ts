@@ -1,254 +1,185 @@
 /**
- * Chart specifications: what a run says about a picture, as plain JSON. A spec holds data and names, never colours,
- * sizes or library options: how it is drawn is decided in `charts/`, so every report looks the same and old run data
- * can be drawn anew. Each is declared once, as a shape: the types are what the shapes let through.
+ * Schemas and types of chart specifications. A specification is plain JSON with data and names. It has no colors, sizes
+ * or library options. `charts/` decides those, so all reports look alike and old run data can be drawn again.
  *
- * Invariant: every axis names its quantity and its unit (`unit: ''` where there is none), and every chart says where
- * its numbers are from (`source`).
+ * Every axis names its quantity and unit, and every chart names the source of its numbers.
  */
-import {
-  aBoolean,
-  aCount,
-  aNumber,
-  aString,
-  aWord,
-  listOf,
-  nullable,
-  objectOf,
-  oneOf,
-  pairOf,
-  type TypeOf,
-  taggedBy,
-} from './shape.ts';
+import * as v from 'valibot';
+import { count, nonEmptyArray, number, object, oneOf, string, type TypeOf, text, variant } from './schema.ts';
 
-/** How a figure came to be. Never leave a reader to guess which of the four it is. */
+/** How a value was obtained. */
 export type FigureLabel = TypeOf<typeof figureLabel>;
 export const figureLabel = oneOf('measured', 'derived', 'borrowed', 'given', 'recorded');
 
-/** What a mark says about itself; a renderer turns it into a colour *and* a shape or word. */
+/** The meaning of a mark. Renderers show it with a color and also with a shape or word. */
 export type Tone = TypeOf<typeof tone>;
 export const tone = oneOf('good', 'bad', 'warn', 'neutral', 'accent');
 
 export type Axis = TypeOf<typeof axis>;
-const axis = objectOf(
-  {
-    /** The quantity: `time since start`, `queue depth`. */
-    name: aWord,
-    /** `s`, `ms`, `records`, `records/s`, `MB/s`, `%`; `''` when it has none. */
-    unit: aString,
-  },
-  { scale: oneOf('linear', 'log'), min: aNumber, max: aNumber },
-);
+const axis = object({
+  /** The quantity, such as `queue depth`. */
+  name: text,
+  /** For example `ms`, `records/s` or `%`. Empty if the quantity has no unit. */
+  unit: string,
+  scale: v.optional(oneOf('linear', 'log')),
+  min: v.optional(number),
+  max: v.optional(number),
+});
 
 const chartBase = {
-  title: aWord,
-  /** Where the numbers are from: `measured, local target, 3 brokers`. */
-  source: aWord,
+  title: text,
+  /** Where the numbers come from, such as `measured, local target, 3 brokers`. */
+  source: text,
+  /** One sentence below the chart that says what to look for. */
+  caption: v.optional(string),
 };
-const maybeCaption = {
-  /** One sentence under the picture: what to look at. */
-  caption: aString,
-};
-const names = listOf(aWord, { min: 1 });
-const points = listOf(pairOf(aNumber, aNumber));
+const withAxes = { ...chartBase, x: axis, y: axis };
+const names = nonEmptyArray(text);
+const points = v.array(v.strictTuple([number, number]));
 
-/** A moment on the x axis: a fault, a heal, a consumer added. */
+/** An event on the x axis, such as a fault or an added consumer. */
 export type AxisMark = TypeOf<typeof axisMark>;
-const axisMark = objectOf({ at: aNumber, label: aWord }, { tone });
-const maybeMarks = { ...maybeCaption, marks: listOf(axisMark) };
+const axisMark = object({ at: number, label: text, tone: v.optional(tone) });
+const withMarks = { ...withAxes, marks: v.optional(v.array(axisMark)) };
 
 export type LineSeries = TypeOf<typeof lineSeries>;
-const lineSeries = objectOf(
-  { name: aWord, points },
-  {
-    /** `dashed` for a prediction beside a measurement. */
-    line: oneOf('solid', 'dashed'),
-    /** Holds its value until the next point (queue depth, ISR size). */
-    step: aBoolean,
-  },
-);
+const lineSeries = object({
+  name: text,
+  points,
+  /** Use `dashed` for a prediction that is drawn next to a measurement. */
+  line: v.optional(oneOf('solid', 'dashed')),
+  /** Whether each value holds until the next point, as a queue depth or an ISR size does. */
+  step: v.optional(v.boolean()),
+});
 
 export type LineChart = TypeOf<typeof lineChart>;
-const lineChart = objectOf(
-  { ...chartBase, type: oneOf('line'), x: axis, y: axis, series: listOf(lineSeries) },
-  maybeMarks,
-);
+const lineChart = object({ ...withMarks, type: v.literal('line'), series: v.array(lineSeries) });
 
 export type ScatterSeries = TypeOf<typeof scatterSeries>;
-const scatterSeries = objectOf({ name: aWord, points }, { tone });
+const scatterSeries = object({ name: text, points, tone: v.optional(tone) });
 
-/** Dots: offsets against send order, latency against load. */
 export type ScatterChart = TypeOf<typeof scatterChart>;
-const scatterChart = objectOf(
-  { ...chartBase, type: oneOf('scatter'), x: axis, y: axis, series: listOf(scatterSeries) },
-  maybeMarks,
-);
+const scatterChart = object({ ...withMarks, type: v.literal('scatter'), series: v.array(scatterSeries) });
 
-const valuesByCategory = listOf(nullable(aNumber));
+/** One value per category, or null if it was not measured. */
+const valuesByCategory = v.array(v.nullable(number));
 
 export type BarSeries = TypeOf<typeof barSeries>;
-const barSeries = objectOf(
-  {
-    name: aWord,
-    /** One value a category; null where nothing was measured. */
-    values: valuesByCategory,
-  },
-  {
-    /** Spread over the repetitions, drawn as a whisker. */
-    min: valuesByCategory,
-    max: valuesByCategory,
-  },
-);
+const barSeries = object({
+  name: text,
+  values: valuesByCategory,
+  /** The range over the repetitions, drawn as a whisker. */
+  min: v.optional(valuesByCategory),
+  max: v.optional(valuesByCategory),
+});
 
+/** `x` is the quantity along the categories, such as `acks`. */
 export type BarChart = TypeOf<typeof barChart>;
-const barChart = objectOf(
-  {
-    ...chartBase,
-    type: oneOf('bar'),
-    /** The quantity along the categories (`acks`, `partitions`). */
-    x: axis,
-    y: axis,
-    categories: names,
-    series: listOf(barSeries),
-  },
-  {
-    ...maybeCaption,
-    /** Bars lie down: for long category names. */
-    horizontal: aBoolean,
-  },
-);
+const barChart = object({
+  ...withAxes,
+  type: v.literal('bar'),
+  categories: names,
+  series: v.array(barSeries),
+  /** Use horizontal bars for long category names. */
+  horizontal: v.optional(v.boolean()),
+});
 
 export type HeatCell = TypeOf<typeof heatCell>;
-const heatCell = objectOf(
-  {
-    /** Index into `columns`. */
-    column: aCount,
-    /** Index into `rows`. */
-    row: aCount,
-    /** Number for a scale; null where nothing was measured. */
-    value: nullable(aNumber),
-  },
-  {
-    /** Text in the cell; default: the formatted value. */
-    text: aString,
-    /** With tones the map is categorical (lost / refused / kept) and no scale is drawn. */
-    tone,
-  },
-);
+const heatCell = object({
+  /** Index into `columns`. */
+  column: count,
+  /** Index into `rows`. */
+  row: count,
+  /** Null if it was not measured. */
+  value: v.nullable(number),
+  /** The text in the cell. Defaults to the formatted value. */
+  text: v.optional(string),
+  /** If cells have tones, the map is categorical and no color scale is drawn. */
+  tone: v.optional(tone),
+});
 
 export type HeatMapChart = TypeOf<typeof heatMapChart>;
-const heatMapChart = objectOf(
-  {
-    ...chartBase,
-    type: oneOf('heatmap'),
-    x: axis,
-    y: axis,
-    /** What a cell's value is. */
-    value: axis,
-    columns: names,
-    rows: names,
-    cells: listOf(heatCell),
-  },
-  maybeCaption,
-);
+const heatMapChart = object({
+  ...withAxes,
+  type: v.literal('heatmap'),
+  /** The quantity in the cells. */
+  value: axis,
+  columns: names,
+  rows: names,
+  cells: v.array(heatCell),
+});
 
 export type GanttBar = TypeOf<typeof ganttBar>;
-const ganttBar = objectOf(
-  {
-    /** Index into `rows`. */
-    row: aCount,
-    from: aNumber,
-    until: aNumber,
-    /** Bars of one group share a colour (a consumer in an ownership chart). */
-    group: aWord,
-  },
-  { label: aString },
-);
+const ganttBar = object({
+  /** Index into `rows`. */
+  row: count,
+  from: number,
+  until: number,
+  /** Bars of one group, such as one consumer, share a color. */
+  group: text,
+  label: v.optional(string),
+});
 
-/** Who held what, when: partitions against time, coloured by owner. */
+/** Ownership over time, such as partitions colored by their consumer. `y` names what a row is. */
 export type GanttChart = TypeOf<typeof ganttChart>;
-const ganttChart = objectOf(
-  {
-    ...chartBase,
-    type: oneOf('gantt'),
-    x: axis,
-    /** What a row is: `partition`. */
-    y: axis,
-    rows: names,
-    bars: listOf(ganttBar),
-  },
-  maybeMarks,
-);
+const ganttChart = object({ ...withMarks, type: v.literal('gantt'), rows: names, bars: v.array(ganttBar) });
 
 export type LanePoint = TypeOf<typeof lanePoint>;
-const lanePoint = objectOf(
-  {
-    /** Index into `lanes`. */
-    lane: aCount,
-    at: aNumber,
-    /** Short: it stands inside or beside the dot (`7`, `k1#3`). */
-    label: aString,
-  },
-  { tone },
-);
+const lanePoint = object({
+  /** Index into `lanes`. */
+  lane: count,
+  at: number,
+  /** A short text that is drawn in or next to the dot, such as `7`. */
+  label: string,
+  tone: v.optional(tone),
+});
 
-/** Key lanes: one row a key, partition or worker; numbered dots in the order in which they happened. */
+/** One row per key, partition or worker, with numbered dots in time order. */
 export type LanesChart = TypeOf<typeof lanesChart>;
-const lanesChart = objectOf(
-  { ...chartBase, type: oneOf('lanes'), x: axis, y: axis, lanes: names, points: listOf(lanePoint) },
-  maybeMarks,
-);
+const lanesChart = object({ ...withMarks, type: v.literal('lanes'), lanes: names, points: v.array(lanePoint) });
 
-/** One thing that happened in a run. */
 export type TimelineEvent = TypeOf<typeof timelineEvent>;
-export const timelineEvent = objectOf(
-  {
-    process: aWord,
-    timeMs: aNumber,
-    kind: oneOf(
-      'ok',
-      'fail',
-      'info',
-      'message',
-      'lost-message',
-      'commit',
-      'effect',
-      'fault',
-      'crash',
-      'heal',
-      'violation',
-      'note',
-    ),
-    label: aString,
-  },
-  {
-    /** Makes it a bar: an operation from invoke to completion. */
-    untilMs: aNumber,
-    /** Makes it an arrow to another process, a message, which ends at `untilMs ?? timeMs`. */
-    to: aWord,
-  },
-);
+export const timelineEvent = object({
+  process: text,
+  timeMs: number,
+  kind: oneOf(
+    'ok',
+    'fail',
+    'info',
+    'message',
+    'lost-message',
+    'commit',
+    'effect',
+    'fault',
+    'crash',
+    'heal',
+    'violation',
+    'note',
+  ),
+  label: string,
+  /** If set, the event is drawn as a bar from invocation to completion. */
+  untilMs: v.optional(number),
+  /** If set, the event is drawn as an arrow to this process. The arrow ends at `untilMs ?? timeMs`. */
+  to: v.optional(text),
+});
 
-/** Swim lanes: processes side by side, time running down; operations are bars, messages are arrows. */
+/** A sequence diagram. Time runs down, operations are bars and messages are arrows. */
 export type TimelineChart = TypeOf<typeof timelineChart>;
-const timelineChart = objectOf(
-  {
-    ...chartBase,
-    type: oneOf('timeline'),
-    /** Order of the lanes; every event's process must be one of them. */
-    processes: names,
-    events: listOf(timelineEvent),
-  },
-  maybeCaption,
-);
+const timelineChart = object({
+  ...chartBase,
+  type: v.literal('timeline'),
+  /** The lanes from left to right. The process of every event must be listed. */
+  processes: names,
+  events: v.array(timelineEvent),
+});
 
 export type ChartSpec = TypeOf<typeof chartSpec>;
-export const chartSpec = taggedBy('type', {
-  line: lineChart,
-  scatter: scatterChart,
-  bar: barChart,
-  heatmap: heatMapChart,
-  gantt: ganttChart,
-  lanes: lanesChart,
-  timeline: timelineChart,
-});
+export const chartSpec = variant('type', [
+  lineChart,
+  scatterChart,
+  barChart,
+  heatMapChart,
+  ganttChart,
+  lanesChart,
+  timelineChart,
+]);

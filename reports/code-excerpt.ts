@@ -1,6 +1,5 @@
 /**
- * The piece of code that a report quotes, cut from its source by anchor comments, so that a quote can never differ from
- * what ran:
+ * Extracts quoted code from its source file by marker comments, so that a report always shows the code that ran:
  *
  *     // #excerpt commit-after-effect
  *     …
@@ -8,7 +7,7 @@
  */
 import type { CodeExcerpt } from './run-data.ts';
 
-/** Cuts the excerpt out of a source text; throws with the anchors that are there. */
+/** @throws Error if the excerpt does not exist or is not terminated. */
 export function extractCode(source: string, path: string, anchor: string, language = 'ts'): CodeExcerpt {
   const lines = source.split(/\r?\n/);
   const anchors = lines.flatMap((line) => /#excerpt\s+([\w-]+)/.exec(line)?.[1] ?? []);

@@ -1,16 +1,14 @@
 /**
- * Escaping, one function a destination. Run data holds keys, values and labels of any content (payloads from foreign
- * clients, fuzzed bytes): each goes through one of these on its way into XML, Markdown text, Markdown code or a table.
- *
- * Invariant: the text that a reader sees is the text of the data; nothing in it becomes markup.
+ * One escaping function per output context. Run data can contain any text, such as payloads of third-party clients or
+ * fuzzed bytes. All of it must pass through one of these functions, so that it never becomes markup.
  */
 
-/** Marks that turn the direction of what follows: with them a text can look like another. */
+/** Bidirectional control characters, which can make one text look like another. */
 const directionMarks = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 
 /**
- * What cannot be seen is shown: control characters by their pictures (`␛` for escape, `␍` for a carriage return alone), marks of direction by their
- * numbers. Neither a terminal, nor a browser, nor XML 1.0 gets them to act on.
+ * Makes invisible characters visible, so that no terminal, browser or XML parser acts on them. Control characters
+ * become symbols such as `␛`, and bidirectional controls become their code points.
  */
 function printable(text: string): string {
   return (
@@ -35,7 +33,7 @@ export function escapeXml(text: string): string {
     .replaceAll("'", '&#39;');
 }
 
-/** Plain text inside a Markdown paragraph, list item, heading or table cell; always one line. */
+/** Escapes text for a Markdown paragraph, list item, heading or table cell. The result is one line. */
 export function markdownText(text: string): string {
   return (
     printable(text)
@@ -45,7 +43,7 @@ export function markdownText(text: string): string {
       .replaceAll('<', '&lt;')
       .replaceAll('>', '&gt;')
       .replace(/[\\`*_[\]|~#$]/g, '\\$&')
-      // Code hosts make links of bare addresses.
+      // Code hosts turn bare URLs into links.
       .replace(/:(?=\/\/)/g, '\\:')
       .replace(/\b(www)\./gi, '$1\\.')
       .replace(/(?<=[\w.+-])@(?=[\w-]+\.)/g, '\u2060@')
@@ -54,7 +52,7 @@ export function markdownText(text: string): string {
   );
 }
 
-/** A code span on one line: fenced by one backtick more than the text has in a row. */
+/** A one-line code span. Its delimiter is longer than any run of backticks in the text. */
 export function markdownCode(text: string): string {
   const line = printable(text).replace(/\s+/g, ' ').trim();
   if (line === '') return '';
@@ -64,12 +62,12 @@ export function markdownCode(text: string): string {
   return `${fence}${pad}${line}${pad}${fence}`;
 }
 
-/** A code span inside a table cell, where a bar would end the cell. */
+/** A code span for a table cell, where `|` must be escaped. */
 export function markdownCellCode(text: string): string {
   return markdownCode(text).replaceAll('|', '\\|');
 }
 
-/** A fenced block; the fence is longer than any run of backticks in the text. */
+/** A fenced code block. The fence is longer than any run of backticks in the text. */
 export function markdownFence(text: string, language = ''): string {
   const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map((match) => match[0].length));
   const fence = '`'.repeat(longest + 1);

@@ -1,9 +1,6 @@
 /**
- * Numbers as text. One place decides digits, separators and unit scaling, so that a figure reads the same in prose, in
- * a table and beside its spread.
- *
- * Invariant: three significant digits unless the value is a count; the unit is chosen by the value and a spread uses
- * the unit of its value.
+ * Formats numbers and units, so that a value looks the same in prose and in tables. Fractional values have three
+ * significant digits. The unit is scaled to the value, and a range uses the unit of its value.
  */
 import type { Figure } from './run-data.ts';
 
@@ -50,7 +47,7 @@ function scaleOf(value: number, unit: string): Scaled {
   }
 }
 
-/** `1,234`, `12.3`, `0.0457`: three significant digits, and whole numbers from 100 up. */
+/** For example `1,234`, `12.3` or `0.0457`. Values from 100 are rounded to integers. */
 export function formatNumber(value: number): string {
   if (Number.isInteger(value) && Math.abs(value) < 1e15) return value.toLocaleString('en-US');
   const size = Math.abs(value);
@@ -59,7 +56,7 @@ export function formatNumber(value: number): string {
   return String(Number(value.toPrecision(3)));
 }
 
-/** For axes and bars: `12k`, `1.5M`. */
+/** A short form for axes and bars, such as `12k` or `1.5M`. */
 export function compactNumber(value: number): string {
   const size = Math.abs(value);
   for (const [limit, suffix] of [
@@ -80,13 +77,13 @@ function joined(number: string, unit: string): string {
   return `${number}\u00a0${unit}`;
 }
 
-/** `1,234 records/s`; the space is one that does not break. */
+/** For example `1,234 records/s`, with a non-breaking space. */
 export function formatQuantity(value: number, unit: string): string {
   const scaled = scaleOf(value, unit);
   return joined(formatNumber(value * scaled.factor), scaled.unit);
 }
 
-/** `(1,100–1,300, n = 5)`, or nothing where no spread was measured. */
+/** For example `(1,100–1,300, n = 5)`. Empty if there is no range and no sample count. */
 export function formatSpread(figure: Pick<Figure, 'value' | 'unit' | 'samples' | 'min' | 'max'>): string {
   const { factor } = scaleOf(figure.value, figure.unit);
   const parts: string[] = [];
@@ -101,7 +98,7 @@ export function formatFigure(figure: Figure): string {
   return formatQuantity(figure.value, figure.unit) + (figure.label === 'recorded' ? ' (recorded)' : '');
 }
 
-/** With spread, and with its label unless it was measured: `12 ms (11–14, n = 5)`, `3 TB (derived)`. */
+/** Includes the range, and the label unless it is `measured`: `12 ms (11–14, n = 5)` or `3 TB (derived)`. */
 export function formatFigureFully(figure: Figure): string {
   return [
     formatQuantity(figure.value, figure.unit),
@@ -112,7 +109,7 @@ export function formatFigureFully(figure: Figure): string {
     .join(' ');
 }
 
-/** How much `after` differs from `before`: `−12 %`, `+3.4 %`, `1.8×`. */
+/** The relative change, such as `−12 %`, `+3.4 %` or `2.5×`. */
 export function formatChange(before: Figure, after: Figure): string {
   if (before.unit !== after.unit || before.value === 0) return '–';
   const ratio = after.value / before.value;
@@ -122,7 +119,7 @@ export function formatChange(before: Figure, after: Figure): string {
   return `${sign}${formatNumber(Number(Math.abs(percent).toPrecision(2)))}\u00a0%`;
 }
 
-/** `2026-01-31 12:00 UTC`. */
+/** For example `2026-01-31 12:00 UTC`. */
 export function formatInstant(iso: string): string {
   return `${iso.slice(0, 10)} ${iso.slice(11, 16)} UTC`;
 }

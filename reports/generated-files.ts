@@ -1,9 +1,9 @@
 /**
- * Tells the files that mqlab generated from the user's files in a report directory.
+ * Distinguishes generated files from the user's files in a report directory.
  *
- * Invariant: only a generated file is overwritten or deleted. A file is recognized by its content, so a report
- * directory can be copied, committed or partly deleted. Markdown ends with `MARKDOWN_MARK`. Earlier releases wrote no
- * mark, and their Markdown is recognized by the `index.html` beside it, which contains the same text.
+ * Only a generated file is overwritten or deleted. A file is recognized by its content, so a report directory can be
+ * copied, committed or partly deleted. Markdown ends with `MARKDOWN_MARK`. Earlier releases wrote no mark, and their
+ * Markdown is recognized by the `index.html` next to it, which contains the same text.
  */
 import { existsSync, lstatSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
@@ -24,7 +24,7 @@ const UNMARKED =
 const LETTERS_COMPARED = 30;
 const FILES_SHOWN_MAX = 5;
 
-/** The user's file is in the way. Exit code 2. */
+/** A file of the user's would be overwritten. The exit code is 2. */
 export class ExistingFileError extends Error {
   constructor(paths: readonly string[], remedy: string) {
     const more = paths.length > FILES_SHOWN_MAX ? ` and ${paths.length - FILES_SHOWN_MAX} more` : '';
@@ -43,7 +43,7 @@ export function withMark(markdown: string): string {
 export function mayWrite(path: string, isOwn: (text: string) => boolean): boolean {
   if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return true;
   const target = statSync(path, { throwIfNoEntry: false });
-  // An empty file has nothing to lose. It is what mktemp or a full disk leaves.
+  // An empty file, as left by mktemp or a full disk, is safe to overwrite.
   return target?.isFile() === true && (target.size === 0 || isOwn(readFileSync(path, 'utf8')));
 }
 
@@ -78,7 +78,7 @@ export function checkReportPaths(directory: string, paths: Iterable<string>): vo
   if (taken.length > 0) throw new ExistingFileError(taken, 'Move it away, or use another --out directory.');
 }
 
-/** Writes all files, or none if one of the user's is in the way. */
+/** Writes all files, or none if one of them would overwrite a file of the user's. */
 export function writeReportFiles(directory: string, files: ReadonlyMap<string, string>): void {
   checkReportPaths(directory, files.keys());
   for (const [path, content] of files) {

@@ -1,4 +1,4 @@
-/** The public surface of @mqlab/reports: run data in, reports out. */
+/** The public API of `@mqlab/reports`, which renders run data as reports. */
 export { type BuildOptions, buildReports, type RenderOptions, renderReports } from './build.ts';
 export type * from './chart-spec.ts';
 export { extractCode } from './code-excerpt.ts';

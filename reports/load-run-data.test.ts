@@ -30,7 +30,7 @@ test('good data pass, and survive a file', () => {
     writeRunData(directory, microRun);
     expect(readRunDataDir(directory)).toEqual([microRun, orderingRun]);
     writeFileSync(join(directory, 'broken.json'), '{"schema":');
-    expect(() => readRunDataDir(directory)).toThrow(/broken\.json is not run data:\n {2}- not JSON/);
+    expect(() => readRunDataDir(directory)).toThrow(/broken\.json is not valid run data:\n {2}- not JSON/);
   } finally {
     rmSync(directory, { recursive: true });
   }
@@ -45,7 +45,7 @@ test('a foreign or newer schema is refused', () => {
 
 test('shape: path, expectation and what was there', () => {
   expect(problemsOf((run) => (run.verdicts[1].runs = 'many'))).toEqual([
-    'run.verdicts[1].runs: expected a whole number of at least 0, got "many"',
+    'run.verdicts[1].runs: expected a non-negative integer, got "many"',
   ]);
   expect(problemsOf((run) => (run.figures['p99.after'].value = Number.NaN))).toHaveLength(1);
   expect(problemsOf((run) => (run.figures['p99.after'].label = 'guessed'))[0]).toContain(
@@ -54,9 +54,8 @@ test('shape: path, expectation and what was there', () => {
   expect(problemsOf((run) => (run.figures['p99.after'].sampels = 3))[0]).toContain(
     'unknown property; allowed: value, unit',
   );
-  expect(problemsOf((run) => delete run.machine.cpu)).toEqual([
-    'run.machine.cpu: expected a non-empty string, got nothing',
-  ]);
+  expect(problemsOf((run) => delete run.machine.cpu)).toEqual(['run.machine.cpu: required property is missing']);
+  expect(problemsOf((run) => (run.versions = []))).toEqual(['run.versions: expected an object, got []']);
   expect(problemsOf((run) => (run.lab = '../etc'))[0]).toContain('run.lab: expected lower case letters');
   expect(problemsOf((run) => (run.charts.drain.type = 'pie'))[0]).toContain(
     'run.charts.drain.type: expected one of line',
@@ -76,7 +75,7 @@ test('all problems are told together', () => {
 
 test('references: claims, figures, lanes, sizes', () => {
   expect(problemsOf((run) => (run.verdicts[0].claim = 'C01'))).toEqual([
-    'run.verdicts[0].claim: C01 is not among run.claims',
+    'run.verdicts[0].claim: C01 is not in run.claims',
   ]);
   expect(problemsOf((run) => (run.verdicts[1].claimVerdict = 'refuted'))[0]).toContain(
     'C74 is already confirmed, now refuted',
@@ -85,12 +84,14 @@ test('references: claims, figures, lanes, sizes', () => {
     'no figure named "nope"; figures: throughput.before',
   );
   expect(problemsOf((run) => (run.tables.policies.rows[0][3].figure = 'nope'))[0]).toContain('no figure named "nope"');
-  expect(problemsOf((run) => run.tables.policies.rows[0].pop())[0]).toContain('4 columns, got 3 cells');
+  expect(problemsOf((run) => run.tables.policies.rows[0].pop())[0]).toContain('expected 4 cells, got 3');
   expect(problemsOf((run) => (run.witnesses.order.events[0].process = 'ghost'))[0]).toContain(
     'process "ghost" has no lane',
   );
-  expect(problemsOf((run) => run.charts.throughput.series[0].values.pop())[0]).toContain('4 categories, 3 values');
-  expect(problemsOf((run) => (run.charts.ownership.bars[0].row = 9))[0]).toContain('index 9 of 4');
+  expect(problemsOf((run) => run.charts.throughput.series[0].values.pop())[0]).toContain('expected 4 values, got 3');
+  expect(problemsOf((run) => (run.charts.ownership.bars[0].row = 9))[0]).toContain(
+    'index 9 is out of range for 4 entries',
+  );
 });
 
 test('what is written is checked first', () => {

@@ -1,9 +1,8 @@
 /**
- * Run data files: checked when written and when read. A file that does not hold what `run-data.ts` promises is refused
- * with every problem and its path; nothing downstream checks again.
+ * Reads, validates and writes run data. Data is validated on every read and write, and renderers do not validate it
+ * again.
  *
- * Invariant: what `checkRunData` lets through renders without a missing name. Bytes are stable: the same data gives the
- * same file (two spaces, keys in the order in which the run made them).
+ * Validated data has no dangling references. The same data always produces the same file.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,14 +17,16 @@ import {
   labRunShape,
   type RunData,
 } from './run-data.ts';
-import type { Problems } from './shape.ts';
+import { schemaProblems } from './schema.ts';
 
-/** Thrown for data that cannot be reported; the message lists every problem. */
+type Problems = string[];
+
+/** Invalid run data. The message lists every problem with its path. */
 export class RunDataError extends Error {
   readonly problems: readonly string[];
 
   constructor(origin: string, problems: readonly string[]) {
-    super(`${origin} is not run data:\n${problems.map((problem) => `  - ${problem}`).join('\n')}`);
+    super(`${origin} is not valid run data:\n${problems.map((problem) => `  - ${problem}`).join('\n')}`);
     this.name = 'RunDataError';
     this.problems = problems;
   }
@@ -36,12 +37,17 @@ export function runName(run: RunData): string {
   return run.schema === labRunSchema ? run.lab : `bench-${run.bench}`;
 }
 
-/** Checks shape and references; returns the value as typed run data or throws RunDataError. */
+/**
+ * Validates the schema and the references.
+ *
+ * @param origin Names the data in the error message.
+ * @throws RunDataError if the data is invalid.
+ */
 export function checkRunData(value: unknown, origin = 'run data'): RunData {
   const problems: Problems = [];
   const schema = typeof value === 'object' && value !== null ? (value as { schema?: unknown }).schema : undefined;
-  if (schema === labRunSchema) labRunShape(value, 'run', problems);
-  else if (schema === benchRunSchema) benchRunShape(value, 'run', problems);
+  if (schema === labRunSchema) problems.push(...schemaProblems(labRunShape, value, 'run'));
+  else if (schema === benchRunSchema) problems.push(...schemaProblems(benchRunShape, value, 'run'));
   else
     problems.push(
       `run.schema: expected ${labRunSchema} or ${benchRunSchema}, got ${JSON.stringify(schema) ?? 'nothing'}`,
@@ -61,7 +67,7 @@ function checkReferences(run: RunData, problems: Problems): void {
     table.rows.forEach((row, index) => {
       const path = `run.tables.${name}.rows[${index}]`;
       if (row.length !== table.columns.length)
-        problems.push(`${path}: ${table.columns.length} columns, got ${row.length} cells`);
+        problems.push(`${path}: expected ${table.columns.length} cells, got ${row.length}`);
       for (const cell of row)
         if (typeof cell === 'object' && cell !== null && 'figure' in cell) needFigure(cell.figure, path);
     });
@@ -76,7 +82,7 @@ function checkLab(run: LabRunData, needFigure: (name: string, path: string) => v
   run.verdicts.forEach((row, index) => {
     const path = `run.verdicts[${index}]`;
     if (row.lab !== run.lab) problems.push(`${path}.lab: expected "${run.lab}", got "${row.lab}"`);
-    if (!claimIds.has(row.claim)) problems.push(`${path}.claim: ${row.claim} is not among run.claims`);
+    if (!claimIds.has(row.claim)) problems.push(`${path}.claim: ${row.claim} is not in run.claims`);
     const before = decided.get(row.claim);
     if (before !== undefined && before !== row.claimVerdict)
       problems.push(
@@ -86,7 +92,7 @@ function checkLab(run: LabRunData, needFigure: (name: string, path: string) => v
   });
   for (const [name, witness] of Object.entries(run.witnesses)) {
     const path = `run.witnesses.${name}`;
-    if (!claimIds.has(witness.claim)) problems.push(`${path}.claim: ${witness.claim} is not among run.claims`);
+    if (!claimIds.has(witness.claim)) problems.push(`${path}.claim: ${witness.claim} is not in run.claims`);
     checkEvents(witness.processes, witness.events, path, problems);
   }
   (run.price ?? []).forEach((row, index) => {
@@ -97,7 +103,7 @@ function checkLab(run: LabRunData, needFigure: (name: string, path: string) => v
 
 function checkChart(chart: ChartSpec, path: string, problems: Problems): void {
   const within = (index: number, size: number, where: string) => {
-    if (index >= size) problems.push(`${where}: index ${index} of ${size}`);
+    if (index >= size) problems.push(`${where}: index ${index} is out of range for ${size} entries`);
   };
   switch (chart.type) {
     case 'bar':
@@ -105,7 +111,7 @@ function checkChart(chart: ChartSpec, path: string, problems: Problems): void {
         for (const values of [series.values, series.min, series.max])
           if (values !== undefined && values.length !== chart.categories.length)
             problems.push(
-              `${path}, series ${series.name}: ${chart.categories.length} categories, ${values.length} values`,
+              `${path}, series ${series.name}: expected ${chart.categories.length} values, got ${values.length}`,
             );
       return;
     case 'heatmap':
@@ -158,18 +164,18 @@ export function readRunData(file: string): RunData {
   return parseRunData(readFileSync(file, 'utf8'), file);
 }
 
-/** Every `*.json` of a directory, by file name. */
+/** Reads every `*.json` file of a directory, in order of file name. */
 export function readRunDataDir(directory: string): RunData[] {
   const names = readdirSync(directory).filter((name) => name.endsWith('.json'));
   return names.sort().map((name) => readRunData(join(directory, name)));
 }
 
-/** The file's text; `writeRunData` is the usual road. */
+/** Serializes run data without validating it. */
 export function runDataText(run: LabRunData | BenchRunData): string {
   return `${JSON.stringify(run, null, 2)}\n`;
 }
 
-/** Checks and writes; returns the path `DIRECTORY/NAME.json`. */
+/** Validates and writes run data. Returns the path `DIRECTORY/NAME.json`. */
 export function writeRunData(directory: string, run: RunData): string {
   checkRunData(run, `run data of ${runName(run)}`);
   const name = `${runName(run)}.json`;

@@ -1,9 +1,9 @@
 /**
- * Blocks of Markdown that reports share: tables, verdict boxes, counterexamples, pictures. Each is a pure function of
- * run data and ends without a newline.
+ * The Markdown blocks that reports share: tables, verdict boxes, counterexamples and charts. No block ends with a
+ * newline.
  *
- * Invariant: they read well as plain Markdown; the page recognises the same blocks by their first sign (`verdictSigns`)
- * and adds colour, so colour never carries anything that the word does not say.
+ * The HTML page recognizes a block by its leading sign (`verdictSigns`) and adds color. Color never carries information
+ * that the text lacks.
  */
 import type { ChartSpec, Tone } from './chart-spec.ts';
 import { markdownCellCode, markdownCode, markdownFence, markdownText } from './escape.ts';
@@ -12,6 +12,7 @@ import type {
   ClaimVerdict,
   CodeExcerpt,
   Figure,
+  FixedRun,
   LabRunData,
   RunVerdict,
   Table,
@@ -19,7 +20,7 @@ import type {
   VerdictRow,
   Witness,
 } from './run-data.ts';
-import { tellStory } from './story/tell.ts';
+import { type Narration, narrateStory } from './story/narrate.ts';
 
 export const verdictSigns: Readonly<Record<ClaimVerdict, string>> = {
   confirmed: '✔',
@@ -50,7 +51,7 @@ export function runVerdictText(verdict: RunVerdict): string {
 
 export type Column = { readonly name: string; readonly align?: 'left' | 'right' };
 
-/** A table from cells that are already Markdown. */
+/** The cells must already be escaped. */
 export function markdownTable(columns: readonly Column[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
   return [
@@ -66,7 +67,7 @@ function cellText(cell: TableCell, figures: Readonly<Record<string, Figure>>): s
   if (typeof cell === 'string') return markdownText(cell);
   if ('figure' in cell) {
     const figure = figures[cell.figure];
-    if (figure === undefined) throw new Error(`no figure named ${cell.figure}: run data were not checked`);
+    if (figure === undefined) throw new Error(`no figure named ${cell.figure}: the run data was not validated`);
     return formatFigureFully(figure);
   }
   return `${toneSigns[cell.tone]} ${markdownText(cell.text)}`.trim();
@@ -87,7 +88,7 @@ export function tableBlock(table: Table, figures: Readonly<Record<string, Figure
   return `**${markdownText(table.title)}**\n\n${body}${note}`;
 }
 
-/** Path of a picture, relative to the report. Names of labs hold no dot, so no two pictures share a path. */
+/** The path of a chart, relative to the report. Lab names have no dot, so the path is unique. */
 export function chartPath(report: string, name: string): string {
   return `charts/${report}.${name}.svg`;
 }
@@ -97,22 +98,20 @@ export function chartBlock(report: string, name: string, chart: ChartSpec): stri
   return `![${markdownText(chart.title)}](${chartPath(report, name)})${caption}`;
 }
 
-/** Name of a witness's picture among the charts of its report. */
+/** The chart name of a counterexample's timeline. */
 export function witnessChartName(name: string): string {
   return `witness-${name}`;
 }
 
-/** As a person would tell it, the decisive step in bold; run data without steps have their own lines. */
-function storyLines(witness: Witness): string {
-  const told = tellStory(witness, 'en');
+/** A numbered list with the decisive step in bold. Run data without structured steps has its own lines. */
+export function storyBlock(story: Witness | FixedRun, narration: Narration | undefined): string {
   const lines =
-    told === undefined
-      ? witness.story.map(markdownText)
-      : told.steps.map(({ text, isDecisive }) => (isDecisive ? `**${markdownText(text)}**` : markdownText(text)));
+    narration?.steps.map(({ text, isDecisive }) => (isDecisive ? `**${markdownText(text)}**` : markdownText(text))) ??
+    ('story' in story ? story.story.map(markdownText) : []);
   return lines.map((line, index) => `${index + 1}. ${line}`).join('\n');
 }
 
-/** Names of witnesses that show again, with another client or on another target, what one before them shows. */
+/** Maps each counterexample that repeats an earlier one with another client or target to that earlier one. */
 export function repeatedWitnesses(witnesses: Readonly<Record<string, Witness>>): Map<string, string> {
   const first = new Map<string, string>();
   const repeated = new Map<string, string>();
@@ -125,7 +124,7 @@ export function repeatedWitnesses(witnesses: Readonly<Record<string, Witness>>):
   return repeated;
 }
 
-/** One line: where else it was seen, and how to see it again. */
+/** A list item with the client, target and replay command of a repeated counterexample. */
 export function alsoSeenLine({ client, target, replay }: Witness): string {
   return `- Also seen with ${markdownText(client)} on the ${markdownText(target)} target: ${markdownCode(replay)}`;
 }
@@ -137,12 +136,12 @@ export function witnessBlock(report: string, name: string, witness: Witness): st
   const count = (amount: number, one: string) => `${amount} ${one}${amount === 1 ? '' : 's'}`;
   return [
     `**${markdownText(witness.title)}** (${witness.claim}, ${witness.variant}, ${markdownText(witness.target)} target, ${markdownText(witness.client)})`,
-    storyLines(witness),
+    storyBlock(witness, narrateStory(witness, 'en')),
     `✘ **${markdownText(witness.finding.checker)}**: ${markdownText(witness.finding.detail)}`,
     `![${markdownText(`Timeline: ${witness.title}`)}](${chartPath(report, witnessChartName(name))})`,
-    `The plan (${count(operations, 'operation')}, ${count(faults, 'fault')}${shrunk}), seed ${markdownCode(witness.seed)}:`,
+    `Plan (${count(operations, 'operation')}, ${count(faults, 'fault')}${shrunk}), seed ${markdownCode(witness.seed)}:`,
     markdownFence(witness.plan.map((step) => `${step.kind === 'fault' ? '!' : ' '} ${step.text}`).join('\n'), 'text'),
-    'Replay it:',
+    'Replay:',
     markdownFence(witness.replay, 'sh'),
   ].join('\n\n');
 }
@@ -169,19 +168,19 @@ function unique(values: readonly string[]): string[] {
   return [...new Set(values)];
 }
 
-/** The box of one claim: verdict first, then the words of the claim, scope, runs and the command. */
+/** The box of one claim: its verdict, text, scope, runs and replay commands. */
 export function verdictBox(run: LabRunData, claimId: string): string {
   const claim = run.claims.find((entry) => entry.id === claimId);
   const rows = run.verdicts.filter((row) => row.claim === claimId);
   const first = rows[0];
   if (claim === undefined || first === undefined)
-    throw new Error(`no verdict on ${claimId}: run data were not checked`);
+    throw new Error(`no verdict on ${claimId}: the run data was not validated`);
   const hasScenarios = rows.some((row) => row.scenario !== undefined);
   const table = markdownTable(
     [
       { name: 'Variant' },
       ...(hasScenarios ? [{ name: 'Scenario' }] : []),
-      { name: 'Found' },
+      { name: 'Result' },
       { name: 'Expected' },
       { name: 'Runs', align: 'right' },
       { name: 'Target' },
@@ -244,7 +243,7 @@ export function claimSummary(rows: readonly VerdictRow[]): string {
   return rows.some(({ measurement }) => measurement?.basis === 'recorded') ? `${text} (recorded)` : text;
 }
 
-/** Which "sometimes" goals the runs reached: a line for each row that has goals, rows that say the same together. */
+/** The coverage goals that the runs reached. Rows with equal results share a line. */
 function exercisedLines(rows: readonly VerdictRow[]): string[] {
   const lines = new Map<string, string[]>();
   for (const row of rows)
@@ -252,10 +251,10 @@ function exercisedLines(rows: readonly VerdictRow[]): string[] {
       const text = exercisedText(row);
       lines.set(text, [...(lines.get(text) ?? []), `${row.variant}, ${markdownText(row.target)}`]);
     }
-  return [...lines].map(([text, where]) => `**Exercised** (${unique(where).join('; ')}): ${text}`);
+  return [...lines].map(([text, where]) => `**Coverage goals** (${unique(where).join('; ')}): ${text}`);
 }
 
-/** The commands, each once, below a comment that says which rows it replays. */
+/** Lists each replay command once, with a comment that says which rows it replays. */
 function replayLines(rows: readonly VerdictRow[]): string {
   const commands = unique(rows.map((row) => row.replay));
   if (commands.length === 1) return commands[0] ?? '';

@@ -1,126 +1,233 @@
 /**
- * What a placeholder of a lab's template turns into. Inline ones become words; pictures, tables, witnesses, code and
- * verdict boxes are blocks and stand alone on their line.
+ * Fills the placeholders of a template from run data. An inline placeholder becomes Markdown. A block placeholder must
+ * be alone on its line and becomes a `Piece`, which is rendered as Markdown or as HTML.
  *
- * Invariant: a name that the run data do not hold is a problem that says the name and the allowed ones. What was placed
- * is remembered, so that the report can add what the template forgot.
+ * `runKinds` defines the placeholders that all templates have. Lab texts add theirs below, and questions add theirs in
+ * `study/fill.ts`. An unknown name is reported together with the allowed names.
  */
+import type { ChartSpec } from './chart-spec.ts';
 import { markdownText } from './escape.ts';
 import { formatFigure, formatFigureFully, formatNumber, formatSpread } from './format.ts';
-import { chartBlock, codeBlock, tableBlock, verdictBox, witnessBlock } from './markdown-blocks.ts';
-import type { LabRunData } from './run-data.ts';
-import { lintDigits, parseTemplate, replacePlaceholders, type SectionName, TemplateError } from './template.ts';
+import { type Words, wordsOf } from './language/words.ts';
+import { chartBlock, codeBlock, storyBlock, tableBlock, verdictBox, witnessBlock } from './markdown-blocks.ts';
+import type { CodeExcerpt, Figure, FixedRun, LabRunData, Table, Witness } from './run-data.ts';
+import type { Narration } from './story/narrate.ts';
+import {
+  type Line,
+  lintDigits,
+  namesIn,
+  parseTemplate,
+  replacePlaceholders,
+  type SectionName,
+  TemplateError,
+} from './template.ts';
 
-export type FilledTemplate = {
-  /** Markdown of each section that the template has. */
-  readonly sections: ReadonlyMap<SectionName, string>;
-  /** `chart:drain`, `witness:order`, `table:…` that stand in the text. */
-  readonly placed: ReadonlySet<string>;
+export type Piece =
+  | { readonly kind: 'text'; readonly markdown: string }
+  | {
+      readonly kind: 'story';
+      readonly lab: string;
+      readonly name: string;
+      readonly story: Witness | FixedRun;
+      readonly narration: Narration | undefined;
+    }
+  | { readonly kind: 'chart'; readonly lab: string; readonly name: string; readonly chart: ChartSpec }
+  | {
+      readonly kind: 'table';
+      readonly lab: string;
+      readonly name: string;
+      readonly table: Table;
+      readonly figures: LabRunData['figures'];
+    }
+  | { readonly kind: 'code'; readonly code: CodeExcerpt }
+  /** The run has no result for the placeholder. */
+  | { readonly kind: 'absent'; readonly why: string };
+
+/** Placeholder resolvers by kind. A resolver throws `PlaceholderError` for a name that it cannot resolve. */
+export type Kinds = {
+  readonly inline: Readonly<Record<string, (name: string, form: string | undefined, isAlone: boolean) => string>>;
+  readonly block: Readonly<Record<string, (name: string) => Piece>>;
 };
 
-type Filled = string | { readonly problem: string };
+/** Maps a name in a placeholder to a run and a name within it. `run` is undefined if the lab has not been run. */
+export type Locate = (name: string) => { readonly lab: string; readonly name: string; readonly run?: LabRunData };
 
-function named<T>(
-  entries: Readonly<Record<string, T>>,
-  kind: string,
-  name: string,
-  use: (entry: T, name: string) => Filled,
-): Filled {
-  const entry = Object.hasOwn(entries, name) ? entries[name] : undefined;
-  if (entry !== undefined) return use(entry, name);
-  return { problem: `no ${kind} named "${name}"; allowed: ${Object.keys(entries).join(', ') || 'none in this run'}` };
+export class PlaceholderError extends Error {}
+
+export function entryOf<T>(entries: Readonly<Record<string, T>> | undefined, kind: string, name: string): T {
+  if (entries !== undefined && Object.hasOwn(entries, name)) return entries[name]!;
+  throw new PlaceholderError(`no ${kind} named "${name}"; allowed: ${Object.keys(entries ?? {}).join(', ') || 'none'}`);
 }
 
-const blockKinds = ['chart', 'table', 'witness', 'code'];
-const kinds = ['figure', 'verdict', 'claim', 'runs', 'version', 'setting', 'given', ...blockKinds];
+export function claimsOf(run: LabRunData): Record<string, string> {
+  return Object.fromEntries(run.claims.map(({ id, text }) => [id, text]));
+}
 
-function fillOne(run: LabRunData, kind: string, name: string, form: string | undefined, alone: boolean): Filled {
-  if (blockKinds.includes(kind) && !alone) return { problem: 'a block stands alone on its line' };
-  if (form !== undefined && kind !== 'figure') return { problem: `|${form} is for figures only` };
-  if ((kind === 'figure' || kind === 'chart') && Object.hasOwn(run.notMeasured ?? {}, name))
-    return alone ? `_Not measured: ${markdownText(run.notMeasured![name]!)}._` : '(not measured)';
-  const claims = Object.fromEntries(run.claims.map((claim) => [claim.id, claim]));
-  const rows = run.verdicts.filter((row) => row.claim === name);
-  const judged = Object.fromEntries(run.verdicts.map((row) => [row.claim, row]));
-  switch (kind) {
-    case 'figure':
-      return named(run.figures, 'figure', name, (figure) => {
-        switch (form) {
-          case undefined:
-            return formatFigure(figure);
-          case 'full':
-            return formatFigureFully(figure);
-          case 'spread':
-            return formatSpread(figure);
-          case 'value':
-            return formatNumber(figure.value);
-          default:
-            return { problem: `unknown form |${form}; forms: full, spread, value` };
-        }
-      });
-    case 'verdict':
-      // A claim of the lab that this run's targets do not bear on.
-      if (rows.length === 0 && Object.hasOwn(claims, name)) return '**not judged in this run**';
-      return named(judged, 'verdict', name, (row) => (alone ? verdictBox(run, name) : `**${row.claimVerdict}**`));
-    case 'runs':
-      return named(judged, 'verdict', name, () => formatNumber(rows.reduce((sum, row) => sum + row.runs, 0)));
-    case 'claim':
-      return named(claims, 'claim', name, (claim) => markdownText(claim.text));
-    case 'version':
-      return named(run.versions, 'version', name, markdownText);
-    case 'setting':
-      return named(run.settings, 'setting', name, markdownText);
-    case 'given':
-      return name === '' ? { problem: 'nothing given' } : markdownText(name);
+const FIGURE_FORMS: Readonly<Record<string, (figure: Figure) => string>> = {
+  full: formatFigureFully,
+  spread: formatSpread,
+  value: ({ value }) => formatNumber(value),
+};
+
+/** Wraps a block resolver, so that it yields a note if the lab has not been run. */
+export function runBlock(locate: Locate, words: Words, resolve: (run: LabRunData, name: string) => Piece) {
+  return (reference: string): Piece => {
+    const { lab, name, run } = locate(reference);
+    return run === undefined ? { kind: 'absent', why: words.labNotRun(lab) } : resolve(run, name);
+  };
+}
+
+export function runKinds(locate: Locate, words: Words): Kinds {
+  const inline =
+    (resolve: (run: LabRunData, name: string, form: string | undefined) => string) =>
+    (reference: string, form: string | undefined): string => {
+      const { name, run } = locate(reference);
+      return run === undefined ? '…' : resolve(run, name, form);
+    };
+  const isSkipped = (run: LabRunData, name: string): boolean => Object.hasOwn(run.notMeasured ?? {}, name);
+  return {
+    inline: {
+      figure: inline((run, name, form) => {
+        if (isSkipped(run, name)) return `(${words.notMeasured})`;
+        const format = form === undefined ? formatFigure : entryOf(FIGURE_FORMS, 'form', form);
+        return words.units(format(entryOf(run.figures, 'figure', name)));
+      }),
+      runs: inline((run, name) => {
+        const runs: Record<string, number> = {};
+        for (const row of run.verdicts) runs[row.claim] = (runs[row.claim] ?? 0) + row.runs;
+        return formatNumber(entryOf(runs, 'verdict', name));
+      }),
+      version: inline((run, name) => markdownText(entryOf(run.versions, 'version', name))),
+      setting: inline((run, name) => markdownText(entryOf(run.settings, 'setting', name))),
+      given: (value) => {
+        if (value === '') throw new PlaceholderError('the value is missing');
+        return markdownText(value);
+      },
+    },
+    block: {
+      chart: runBlock(locate, words, (run, name) =>
+        isSkipped(run, name)
+          ? { kind: 'absent', why: words.labeled(words.capitalize(words.notMeasured), `${run.notMeasured![name]}.`) }
+          : { kind: 'chart', lab: run.lab, name, chart: entryOf(run.charts, 'chart', name) },
+      ),
+      table: runBlock(locate, words, ({ lab, tables, figures }, name) => {
+        return { kind: 'table', lab, name, table: entryOf(tables, 'table', name), figures };
+      }),
+      code: runBlock(locate, words, (run, name) => ({ kind: 'code', code: entryOf(run.code, 'code', name) })),
+    },
+  };
+}
+
+/** Fills the placeholders in `lines`. Consecutive lines of text become one piece. */
+export function fillPlaceholders(lines: readonly Line[], { inline, block }: Kinds, problems: string[]): Piece[] {
+  const pieces: Piece[] = [];
+  let pending: string[] = [];
+  const flush = (): void => {
+    const markdown = pending.join('\n').trim();
+    if (markdown !== '') pieces.push({ kind: 'text', markdown });
+    pending = [];
+  };
+  for (const { number, text } of lines) {
+    const isAlone = /^\{\{[^{}]*\}\}$/.test(text.trim());
+    const resolve = (kind: string, name: string, form: string | undefined): string => {
+      entryOf({ ...inline, ...block }, 'placeholder', kind);
+      if (form !== undefined && kind !== 'figure') throw new PlaceholderError(`|${form} applies only to {{figure:…}}`);
+      if (Object.hasOwn(inline, kind)) return inline[kind]!(name, form, isAlone);
+      if (!isAlone) throw new PlaceholderError('a block placeholder must be alone on its line');
+      flush();
+      pieces.push(block[kind]!(name));
+      return '';
+    };
+    const fill = (...placeholder: Parameters<typeof resolve>) => {
+      try {
+        return resolve(...placeholder);
+      } catch (error) {
+        if (error instanceof PlaceholderError) return { problem: error.message };
+        throw error;
+      }
+    };
+    // Filling may flush, which replaces `pending`.
+    const filled = replacePlaceholders(text, number, fill, problems);
+    pending.push(filled);
+  }
+  flush();
+  return pieces;
+}
+
+export function pieceMarkdown(piece: Piece): string {
+  switch (piece.kind) {
+    case 'text':
+      return piece.markdown;
+    case 'absent':
+      return `*${markdownText(piece.why)}*`;
+    case 'story': {
+      const { story, narration } = piece;
+      const steps = storyBlock(story, narration);
+      if (narration === undefined) return steps;
+      return `${steps}\n\n${narration.held ? '✔' : '✘'} **${markdownText(narration.outcome)}**`;
+    }
     case 'chart':
-      return named(run.charts, 'chart', name, (chart) => chartBlock(run.lab, name, chart));
+      return chartBlock(piece.lab, piece.name, piece.chart);
     case 'table':
-      return named(run.tables, 'table', name, (table) => tableBlock(table, run.figures));
-    case 'witness':
-      if (run.witnessesAbsent?.includes(name))
-        return '_This run has no counterexample here: see which targets it was made on._';
-      return named(run.witnesses, 'witness', name, (witness) => witnessBlock(run.lab, name, witness));
+      return tableBlock(piece.table, piece.figures);
     case 'code':
-      return named(run.code ?? {}, 'code', name, codeBlock);
-    default:
-      return { problem: `unknown kind "${kind}"; kinds: ${kinds.join(', ')}` };
+      return codeBlock(piece.code);
   }
 }
 
-/** Checks a template without keeping the result: every problem as a line of text, none when it is well. */
+/** The placeholders of a lab's text. Names refer to the lab's own run. */
+function labKinds(run: LabRunData): Kinds {
+  const words = wordsOf('en');
+  const { inline, block } = runKinds((name) => ({ lab: run.lab, name, run }), words);
+  return {
+    inline: {
+      ...inline,
+      claim: (id) => markdownText(entryOf(claimsOf(run), 'claim', id)),
+      verdict: (id, _form, isAlone) => {
+        entryOf(claimsOf(run), 'claim', id);
+        const row = run.verdicts.find(({ claim }) => claim === id);
+        // The claim does not apply to the targets of this run.
+        if (row === undefined) return '**not tested in this run**';
+        return isAlone ? verdictBox(run, id) : `**${row.claimVerdict}**`;
+      },
+    },
+    block: {
+      ...block,
+      witness: (name) =>
+        run.witnessesAbsent?.includes(name)
+          ? { kind: 'absent', why: words.noCounterexample }
+          : { kind: 'text', markdown: witnessBlock(run.lab, name, entryOf(run.witnesses, 'witness', name)) },
+    },
+  };
+}
+
+function fillLabText(run: LabRunData, text: string, problems: string[]): Map<SectionName, string> {
+  const sections = [...parseTemplate(text, problems).values()];
+  lintDigits(text, problems);
+  const fill = (lines: readonly Line[]) => fillPlaceholders(lines, labKinds(run), problems).map(pieceMarkdown);
+  return new Map(sections.map(({ name, lines }) => [name, fill(lines).join('\n\n')]));
+}
+
+/** Checks a lab's text against a run. Returns one line per problem. */
 export function templateProblems(run: LabRunData, text: string): string[] {
   const problems: string[] = [];
-  fill(run, text, problems);
+  fillLabText(run, text, problems);
   return problems;
 }
 
-/** Fills a template from run data; throws TemplateError with every problem. */
-export function fillTemplate(run: LabRunData, text: string, origin: string): FilledTemplate {
+/**
+ * Fills a lab's text from a run.
+ *
+ * @returns The Markdown of each section, and the placeholders that the text uses, such as `chart:drain`.
+ * @throws TemplateError with all problems of the text.
+ */
+export function fillTemplate(
+  run: LabRunData,
+  text: string,
+  origin: string,
+): { readonly sections: ReadonlyMap<SectionName, string>; readonly placed: ReadonlySet<string> } {
   const problems: string[] = [];
-  const filled = fill(run, text, problems);
+  const sections = fillLabText(run, text, problems);
   if (problems.length > 0) throw new TemplateError(origin, problems);
-  return filled;
-}
-
-function fill(run: LabRunData, text: string, problems: string[]): FilledTemplate {
-  const template = parseTemplate(text, problems);
-  lintDigits(text, problems);
-  const placed = new Set<string>();
-  const sections = new Map<SectionName, string>();
-  for (const section of template.values()) {
-    const lines = section.lines.map((line, index) => {
-      const alone = /^\{\{[^{}]*\}\}$/.test(line.trim());
-      return replacePlaceholders(
-        line,
-        section.line + 1 + index,
-        (kind, name, form) => {
-          placed.add(`${kind}:${name}`);
-          return fillOne(run, kind, name, form, alone);
-        },
-        problems,
-      );
-    });
-    sections.set(section.name, lines.join('\n').trim());
-  }
-  return { sections, placed };
+  return { sections, placed: new Set(namesIn(text)) };
 }

@@ -1,4 +1,4 @@
-/** The page of one benchmark run: results in groups with their spread, then charts, tables and the environment. */
+/** Renders the report of a benchmark run: its results by group, then charts, tables and the environment. */
 import type { ChartSpec } from './chart-spec.ts';
 import { markdownFence, markdownText } from './escape.ts';
 import { formatNumber, formatQuantity, formatSpread } from './format.ts';
@@ -12,7 +12,7 @@ export function benchReportName(run: BenchRunData): string {
 
 export function renderBench(run: BenchRunData): string {
   const report = benchReportName(run);
-  // What was asked comes first, what it was made of after it.
+  // The summary table comes first.
   const { summary, ...tables } = run.tables;
   const parts = [
     `# ${markdownText(run.title)}`,
@@ -44,10 +44,10 @@ function resultTable(results: readonly BenchResult[]): string {
     { name: 'Metric' },
     { name: 'System' },
     { name: 'Median', align: 'right' },
-    { name: 'Spread', align: 'right' },
+    { name: 'Range', align: 'right' },
     ...(isCompared
       ? ([
-          { name: 'To Kafka', align: 'right' },
+          { name: 'Ratio to Kafka', align: 'right' },
           { name: 'Pairs', align: 'right' },
         ] as Column[])
       : []),

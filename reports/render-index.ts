@@ -1,8 +1,7 @@
 /**
- * The index: every claim that a run judged, grouped as the claims are, with verdict, evidence and the command; then
- * the reports and benchmark pages. Pure.
+ * Renders the index: every tested claim with its verdict and replay command, then the list of reports.
  *
- * Invariant: a claim that two labs judged has a row for each; where they differ, the summary says which lab says what.
+ * A claim that two labs tested has one row per lab. If they disagree, the summary shows the verdict of each.
  */
 import { markdownCellCode, markdownText } from './escape.ts';
 import { formatNumber } from './format.ts';
@@ -25,16 +24,16 @@ export function renderIndex(labs: readonly LabRunData[], benches: readonly Bench
   const judged = labs.flatMap((run) =>
     judgedClaims(run).map((id): Judged => {
       const claim = run.claims.find((entry) => entry.id === id);
-      if (claim === undefined) throw new Error(`no claim ${id}: run data were not checked`);
+      if (claim === undefined) throw new Error(`no claim ${id}: the run data was not validated`);
       return { claim, run, rows: run.verdicts.filter((row) => row.claim === id) };
     }),
   );
   const parts = [
     '# Claims and verdicts',
-    'What the runs say about what people say: every verdict below comes from a run, and its command replays that run. Green is evidence within its scope, not proof.',
+    'Each verdict comes from a run, which the listed command replays. A verdict is evidence within its stated scope, not proof.',
     summary(judged),
     ...groups(judged).flatMap(([group, entries]) => [`## ${markdownText(group)}`, claimTable(entries)]),
-    labs.length === 0 ? '' : '## Study reports',
+    labs.length === 0 ? '' : '## Lab reports',
     labs.map((run) => `- [${markdownText(run.title)}](${run.lab}.md): ${markdownText(run.question)}`).join('\n'),
     benches.length === 0 ? '' : '## Benchmarks',
     benches.map((run) => `- [${markdownText(run.title)}](${benchReportName(run)}.md)`).join('\n'),
@@ -43,7 +42,7 @@ export function renderIndex(labs: readonly LabRunData[], benches: readonly Bench
 }
 
 function summary(judged: readonly Judged[]): string {
-  if (judged.length === 0) return 'No claim has been judged yet.';
+  if (judged.length === 0) return 'No claim has been tested yet.';
   const order: ClaimVerdict[] = [
     'confirmed',
     'refuted',
@@ -62,13 +61,13 @@ function summary(judged: readonly Judged[]): string {
     const words = having.map((id) => (isDisputed(id) ? `${id} (${labsSaying(judged, id, verdict)})` : id));
     return [[claimVerdictText(verdict), formatNumber(having.length), words.join(', ')]];
   });
-  const table = markdownTable([{ name: 'Verdict' }, { name: 'Claims', align: 'right' }, { name: 'Which' }], rows);
+  const table = markdownTable([{ name: 'Verdict' }, { name: 'Claims', align: 'right' }, { name: 'Ids' }], rows);
   const disputed = ids.filter(isDisputed);
   if (disputed.length === 0) return table;
-  return `${table}\n\nLabs differ on ${disputed.join(', ')}, each within the scope that its report states: such a claim is counted under each of its verdicts.`;
+  return `${table}\n\nLabs differ on ${disputed.join(', ')} because their scopes differ. Such a claim is counted under each of its verdicts.`;
 }
 
-/** The labs by which the claim has this verdict, linked. */
+/** Links to the labs that gave the claim this verdict. */
 function labsSaying(judged: readonly Judged[], id: string, verdict: ClaimVerdict): string {
   return judged
     .filter(({ claim, rows }) => claim.id === id && rows.some((row) => row.claimVerdict === verdict))
@@ -76,7 +75,7 @@ function labsSaying(judged: readonly Judged[], id: string, verdict: ClaimVerdict
     .join(', ');
 }
 
-/** Groups in the order of their lowest claim id; entries by id. */
+/** Groups are ordered by their lowest claim id, and entries by id. */
 function groups(judged: readonly Judged[]): [string, Judged[]][] {
   const byGroup = new Map<string, Judged[]>();
   const sorted = [...judged].sort((a, b) => (a.claim.id < b.claim.id ? -1 : a.claim.id > b.claim.id ? 1 : 0));
@@ -96,16 +95,16 @@ function claimTable(entries: readonly Judged[]): string {
       { name: 'Command' },
     ],
     entries.map(({ claim, run, rows }) => {
-      const telling = rows.find((row) => row.verdict === 'violated') ?? rows[0];
-      if (telling === undefined) throw new Error(`no verdict on ${claim.id}`);
+      const representative = rows.find((row) => row.verdict === 'violated') ?? rows[0];
+      if (representative === undefined) throw new Error(`no verdict on ${claim.id}`);
       return [
         claim.id,
         claimSummary(rows),
         markdownText(shortClaimText(claim.text)),
         `[${run.lab}](${run.lab}.md)`,
         formatNumber(rows.reduce((sum, row) => sum + row.runs, 0)),
-        markdownCellCode(telling.seed),
-        markdownCellCode(telling.replay),
+        markdownCellCode(representative.seed),
+        markdownCellCode(representative.replay),
       ];
     }),
   );

@@ -1,9 +1,8 @@
 /**
- * The study report of one lab: its template's words in nine fixed sections, and between them everything that the run
- * decided. Pure: the same run data and the same template give the same bytes.
+ * Renders the report of a lab in nine fixed sections, from its template and its run data.
  *
- * Invariant: nothing of the run is left out because the template forgot it: counterexamples go to section 3, other
- * charts and tables to the appendix.
+ * Results that the template does not place are still included. Counterexamples go to section 3, and other charts and
+ * tables go to the appendix.
  */
 import { markdownCellCode, markdownCode, markdownText } from './escape.ts';
 import {
@@ -51,14 +50,14 @@ export function renderLab(run: LabRunData, text: LabText): string {
     '## 3 The minimal counterexample',
     prose('counterexample'),
     ...counterexamples(run, placed),
-    '## 4 Why',
+    '## 4 Root cause',
     prose('why'),
     '## 5 The fix',
     prose('fix'),
     fixTable(run),
     '## 6 What the fix does not fix',
     prose('not-fixed'),
-    '## 7 Its price',
+    '## 7 Cost of the fix',
     prose('price'),
     priceTable(run),
     '## 8 Follow-up questions',
@@ -66,7 +65,7 @@ export function renderLab(run: LabRunData, text: LabText): string {
     clientTables(run),
     '## 9 Appendix',
     prose('appendix'),
-    ...leftOver(run, placed),
+    ...unplacedBlocks(run, placed),
     ...environment(run),
     figureTable(run.figures),
     limits(run.limits),
@@ -91,9 +90,7 @@ function summaryLine(run: LabRunData): string {
 function counterexamples(run: LabRunData, placed: ReadonlySet<string>): string[] {
   const names = Object.keys(run.witnesses);
   if (names.length === 0)
-    return [
-      'No run of this lab broke an invariant: there is no counterexample to show. That is evidence for the runs above and no proof.',
-    ];
+    return ['No run of this lab violated an invariant, so there is no counterexample. This is evidence, not proof.'];
   const repeated = repeatedWitnesses(run.witnesses);
   const again = (name: string): string =>
     [...repeated]
@@ -103,7 +100,7 @@ function counterexamples(run: LabRunData, placed: ReadonlySet<string>): string[]
   const blocks = names
     .filter((name) => !placed.has(`witness:${name}`) && !repeated.has(name))
     .flatMap((name) => [witnessBlock(run.lab, name, run.witnesses[name]!), again(name)]);
-  // What the text placed itself was seen elsewhere, too.
+  // Counterexamples that the template placed may also have repeats.
   const placedAgain = names.filter((name) => placed.has(`witness:${name}`)).map(again);
   return [...blocks, ...placedAgain].filter((block) => block !== '');
 }
@@ -119,7 +116,7 @@ function fixTable(run: LabRunData): string {
       { name: 'With the fix' },
       { name: 'Runs', align: 'right' },
       { name: 'Seed' },
-      { name: 'Exercised (runs that reached it)' },
+      { name: 'Coverage goals (runs that reached each)' },
     ],
     rows.map((row) => [
       row.claim,
@@ -131,7 +128,7 @@ function fixTable(run: LabRunData): string {
       exercisedText(row),
     ]),
   );
-  return `**The same plans with the fix, and random plans after them**\n\n${table}`;
+  return `**Results with the fix, for the failing plans and for random plans**\n\n${table}`;
 }
 
 function priceTable(run: LabRunData): string {
@@ -149,7 +146,7 @@ function priceTable(run: LabRunData): string {
       const before = run.figures[row.before];
       const after = run.figures[row.after];
       if (before === undefined || after === undefined)
-        throw new Error('price names no figure: run data were not checked');
+        throw new Error('A cost row refers to an unknown measurement: the run data was not validated');
       return [markdownText(row.metric), side(before), side(after), formatChange(before, after)];
     }),
   );
@@ -165,28 +162,28 @@ function clientTables(run: LabRunData): string {
       markdownCellCode(value),
     ]),
   );
-  return `### Settings of each client\n\n${markdownTable([{ name: 'Client' }, { name: 'Setting' }, { name: 'Value' }], rows)}`;
+  return `### Client settings\n\n${markdownTable([{ name: 'Client' }, { name: 'Setting' }, { name: 'Value' }], rows)}`;
 }
 
-function leftOver(run: LabRunData, placed: ReadonlySet<string>): string[] {
+function unplacedBlocks(run: LabRunData, placed: ReadonlySet<string>): string[] {
   const charts = Object.entries(run.charts).filter(([name]) => !placed.has(`chart:${name}`));
   const tables = Object.entries(run.tables).filter(([name]) => !placed.has(`table:${name}`));
   const blocks = [
     ...charts.map(([name, chart]) => chartBlock(run.lab, name, chart)),
     ...tables.map(([, table]) => tableBlock(table, run.figures)),
   ];
-  return blocks.length === 0 ? [] : ['### More from this run', ...blocks];
+  return blocks.length === 0 ? [] : ['### Other results', ...blocks];
 }
 
-/** Machine, versions and settings: also used by benchmark pages. */
+/** The table of the machine, versions and settings. Benchmark reports also use it. */
 export function environment(run: RunData): string[] {
   const machine = run.machine;
   const rows: [string, string][] = [
     ['Started', formatInstant(run.startedAt)],
-    ...(run.durationMs === undefined ? [] : [['Took', formatQuantity(run.durationMs, 'ms')] as [string, string]]),
-    ['Processor', `${markdownText(machine.cpu)}, ${formatNumber(machine.cores)} cores`],
+    ...(run.durationMs === undefined ? [] : [['Duration', formatQuantity(run.durationMs, 'ms')] as [string, string]]),
+    ['CPU', `${markdownText(machine.cpu)}, ${formatNumber(machine.cores)} cores`],
     ['Memory', formatQuantity(machine.memoryBytes, 'bytes')],
-    ['System', markdownText(machine.kernel)],
+    ['Operating system', markdownText(machine.kernel)],
     ['Node.js', markdownText(machine.node)],
     ...Object.entries(run.versions).map(([name, version]): [string, string] => [
       markdownText(name),
@@ -197,14 +194,14 @@ export function environment(run: RunData): string[] {
       markdownCellCode(value),
     ]),
   ];
-  return ['### Environment', markdownTable([{ name: 'What' }, { name: 'Value' }], rows)];
+  return ['### Environment', markdownTable([{ name: 'Property' }, { name: 'Value' }], rows)];
 }
 
 export function figureTable(figures: Readonly<Record<string, Figure>>): string {
   const entries = Object.entries(figures);
   if (entries.length === 0) return '';
   const table = markdownTable(
-    [{ name: 'Figure' }, { name: 'Value', align: 'right' }, { name: 'Label' }, { name: 'Source' }],
+    [{ name: 'Name' }, { name: 'Value', align: 'right' }, { name: 'Basis' }, { name: 'Source' }],
     entries.map(([name, figure]) => [
       markdownCellCode(name),
       formatFigureFully({ ...figure, label: 'measured' }),
@@ -212,7 +209,7 @@ export function figureTable(figures: Readonly<Record<string, Figure>>): string {
       markdownText(figure.source ?? ''),
     ]),
   );
-  return `### Every figure of this run\n\n${table}`;
+  return `### All measurements\n\n${table}`;
 }
 
 export function limits(sentences: readonly string[]): string {

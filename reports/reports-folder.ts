@@ -1,4 +1,4 @@
 import { join } from 'node:path';
 
-/** Where generated reports go: in a checkout its `reports/out`, from the installed package where the user is. */
+/** The default report directory: `reports/out` in a checkout, or `./mqlab-reports` for the installed package. */
 export const REPORTS_OUT = import.meta.url.endsWith('.ts') ? join(import.meta.dirname, 'out') : 'mqlab-reports';

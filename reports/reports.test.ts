@@ -50,10 +50,10 @@ test('a lab report has its nine sections, boxes first, and every picture', () =>
     '## 1 The question',
     '## 2 Verdicts',
     '## 3 The minimal counterexample',
-    '## 4 Why',
+    '## 4 Root cause',
     '## 5 The fix',
     '## 6 What the fix does not fix',
-    '## 7 Its price',
+    '## 7 Cost of the fix',
     '## 8 Follow-up questions',
     '## 9 Appendix',
   ]);
@@ -88,7 +88,7 @@ test('the summary of the index says which lab says what where labs differ, and o
   expect(line('✔ confirmed')).toBe('| ✔ confirmed | 1 | C74 ([ordering](ordering.md)) |');
   expect(line('◐ conditional')).toBe('| ◐ conditional | 2 | C74 ([backlog](backlog.md)), C75 |');
   expect(line('✘ refuted')).toBe('| ✘ refuted | 1 | C12 |');
-  expect(index).toContain('Labs differ on C74, each');
+  expect(index).toContain('Labs differ on C74 because');
   expect(renderReports([orderingRun]).get('index.md')!).not.toContain('Labs differ');
 });
 
@@ -136,7 +136,7 @@ test('code is cut from its source by anchors', () => {
 });
 
 test('a lab without a text in the language is refused', () => {
-  expect(() => renderReports([orderingRun], { language: 'fi' })).toThrow('no text in language "fi"; languages: en');
+  expect(() => renderReports([orderingRun], { language: 'fi' })).toThrow('no text in language "fi"; available: en');
   expect(microRun.schema).toBe(benchRunSchema);
 });
 

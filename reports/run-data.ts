@@ -1,366 +1,338 @@
 /**
- * Run data: what a lab run or a benchmark run hands over to the reports, as plain JSON (versioned by `schema`).
- * Reports are a pure function of it: everything a reader sees and that a run decided stands here, and every figure is
- * named once in `figures` and quoted by that name from the text. Each part is declared once, as a shape: its type is what the shape lets through.
+ * Schemas and types of run data, the JSON that a lab run or a benchmark run passes to the reports. Reports are a pure
+ * function of run data. Each measurement is stored once in `figures`, and texts refer to it by name.
  *
- * Invariants, checked by `load-run-data.ts`:
- *   - every verdict names a claim of `claims`; the rows of one claim agree on `claimVerdict`;
- *   - every witness, price row and chart names only figures, claims and processes that are there;
- *   - numbers are finite (an absent value is null or left out, never NaN).
- *
- * This file leaves the reading and writing of files to `load-run-data.ts`, and claim texts to whoever runs the lab.
+ * `load-run-data.ts` checks these schemas and the following invariants:
+ *   - Every verdict refers to a claim in `claims`, and all rows of one claim have the same `claimVerdict`.
+ *   - Counterexamples, cost rows, tables and charts refer only to measurements, claims and processes that exist.
  */
+import * as v from 'valibot';
 import { chartSpec, figureLabel, timelineEvent, tone } from './chart-spec.ts';
 import {
-  aCount,
-  aNumber,
-  anInstant,
-  aString,
-  aWord,
-  chosenBy,
-  isSet,
-  listOf,
+  count,
+  expected,
   mapOf,
   matching,
-  nullable,
-  objectOf,
+  nonEmptyArray,
+  number,
+  object,
   oneOf,
+  string,
   type TypeOf,
-} from './shape.ts';
+  text,
+} from './schema.ts';
 
 export const labRunSchema = 'mqlab.lab-run/1';
 export const benchRunSchema = 'mqlab.bench-run/1';
 
-/** Names that a template can quote. */
-const aName = matching(/^[A-Za-z][\w.-]*$/, 'a name of letters, digits, dots, dashes, beginning with a letter');
-const aFileName = matching(/^[a-z][a-z0-9-]*$/, 'lower case letters, digits and dashes');
-const aClaimId = matching(/^C\d{2,3}$/, 'a claim id (C01)');
-const texts = mapOf(aString);
+/** A name that a placeholder can refer to. */
+const name = matching(
+  /^[A-Za-z][\w.-]*$/,
+  'a name that starts with a letter and has only letters, digits, dots, dashes and underscores',
+);
+const fileName = matching(/^[a-z][a-z0-9-]*$/, 'lower case letters, digits and dashes');
+const claimId = matching(/^C\d{2,3}$/, 'a claim id such as C01');
+const strings = mapOf(string);
+const instant = v.message(
+  v.pipe(
+    v.string(),
+    v.check((input) => /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(input) && !Number.isNaN(Date.parse(input))),
+  ),
+  expected('an ISO 8601 timestamp in UTC, such as 2026-01-31T12:00:00.000Z'),
+);
 
-/** Where a run happened. */
 export type Machine = TypeOf<typeof machine>;
-const machine = objectOf({
-  cpu: aWord,
-  cores: aCount,
-  memoryBytes: aCount,
-  /** Operating system and its release: `Linux 6.12.9`. */
-  kernel: aWord,
-  node: aWord,
+const machine = object({
+  cpu: text,
+  cores: count,
+  memoryBytes: count,
+  /** The operating system and its release, such as `Linux 6.12.9`. */
+  kernel: text,
+  node: text,
 });
 
 /**
- * A figure. Units that the renderer scales and formats itself: `ms`, `s`, `us`, `ns`, `bytes`, `bytes/s`, `records/s`,
- * `%` (value 0–100), `ratio` (printed as `1.8×`), `count` (no unit printed). Any other unit is printed as it stands.
+ * A measurement or other named value. The renderer scales and formats these units: `ms`, `s`, `us`, `ns`, `bytes`,
+ * `bytes/s`, `%` (0 to 100), `ratio` (printed as `1.8×`) and `count` (not printed). Other units are printed unchanged.
  */
 export type Figure = TypeOf<typeof figure>;
-const figure = objectOf(
-  { value: aNumber, unit: aString, label: figureLabel },
-  {
-    /** How many measurements stand behind `value` (their median unless `source` says otherwise). */
-    samples: aCount,
-    min: aNumber,
-    max: aNumber,
-    /** For derived: the formula in words; for borrowed and given: from where. */
-    source: aWord,
-  },
-);
+const figure = object({
+  value: number,
+  unit: string,
+  label: figureLabel,
+  /** The number of samples. `value` is their median unless `source` says otherwise. */
+  samples: v.optional(count),
+  min: v.optional(number),
+  max: v.optional(number),
+  /** The formula of a derived value, or the origin of a borrowed or given value. */
+  source: v.optional(text),
+});
 
 export type ClaimKind = TypeOf<typeof claimKind>;
 const claimKind = oneOf('M', 'B', 'F');
 
-/** A claim's words, brought along so that a report needs no list of its own. */
+/** The text of a claim. Run data includes it, so that the reports need no list of claims. */
 export type ClaimText = TypeOf<typeof claimText>;
-const claimText = objectOf({
-  id: aClaimId,
-  /** May hold more than one: `MB`. */
-  kinds: listOf(claimKind, { min: 1 }),
-  /** Heading under which the index lists it: `4 Producer`. */
-  group: aWord,
-  text: aWord,
+const claimText = object({
+  id: claimId,
+  kinds: nonEmptyArray(claimKind),
+  /** The heading under which the index lists the claim, such as `4 Producer`. */
+  group: text,
+  text,
 });
 
-/** What a run found. `measured` means that a measurement gave the expected result. */
+/** The result of a run. `measured` means that a measurement gave the expected result. */
 export type RunVerdict = TypeOf<typeof runVerdict>;
 const runVerdict = oneOf('holds', 'violated', 'legal anomaly', 'inconclusive', 'measured');
 
-/** What becomes of the claim. */
+/** The verdict on a claim. */
 export type ClaimVerdict = TypeOf<typeof claimVerdict>;
 const claimVerdict = oneOf('confirmed', 'refuted', 'outdated', 'conditional', 'not measurable here', 'inconclusive');
 
 const variant = oneOf('before', 'after');
 
-/** A "sometimes" goal: how many of the runs reached it. A fault that never fired while it could harm proves nothing. */
+/** A coverage goal and the number of runs that reached it. A fault that never fired at a harmful time proves nothing. */
 export type ExercisedGoal = TypeOf<typeof exercisedGoal>;
-const exercisedGoal = objectOf({ goal: aWord, reached: aCount, of: aCount });
+const exercisedGoal = object({ goal: text, reached: count, of: count });
 
 /** How a claim was judged from measurements instead of a search. */
 export type Measurement = TypeOf<typeof measurement>;
-const measurement = objectOf({
+const measurement = object({
   outcome: oneOf('as expected', 'differs', 'inconclusive', 'skipped'),
   /** The verdicts that the lab accepts. There are several if the result depends on the hardware. */
-  expected: listOf(claimVerdict),
+  expected: v.array(claimVerdict),
   found: claimVerdict,
   /** `recorded`: at least one value comes from an earlier run. `derived`: computed from the claim's own numbers. */
   basis: oneOf('measured', 'recorded', 'derived'),
   /** The values behind the verdict, or the reason for skipping. */
-  detail: aWord,
+  detail: text,
 });
 
 export type VerdictRow = TypeOf<typeof verdictRow>;
-const verdictRow = objectOf(
-  {
-    lab: aFileName,
-    claim: aClaimId,
-    /** `sim`, `local`, `external`. */
-    target: aWord,
-    /** Client with version: `kafkajs 2.2.4`. */
-    client: aWord,
-    variant,
-    /** What the lab says must come out. */
-    expected: runVerdict,
-    verdict: runVerdict,
-    claimVerdict,
-    /** Where the verdict is true, in one sentence: versions, settings, faults. */
-    scope: aWord,
-    runs: aCount,
-    /** As text: seeds may exceed what a JSON number holds. */
-    seed: aWord,
-    /** The one command that replays it. */
-    replay: aWord,
-    historyHash: aString,
-    /** Version of the broker under test: `mqlab 0.1.0`, `Apache Kafka 4.1.0`. */
-    version: aWord,
-    exercised: listOf(exercisedGoal),
-  },
-  {
-    /** Names of what the checkers found: `LOST-WRITE`, `KEY-ORDER`. */
-    findings: listOf(aWord),
-    /** What was tried, where a claim has several variants of one kind. */
-    scenario: aWord,
-    measurement,
-  },
-);
+const verdictRow = object({
+  lab: fileName,
+  claim: claimId,
+  /** `sim`, `local` or `external`. */
+  target: text,
+  /** The client and its version, such as `kafkajs 2.2.4`. */
+  client: text,
+  variant,
+  expected: runVerdict,
+  verdict: runVerdict,
+  claimVerdict,
+  /** The versions, settings and faults to which the verdict applies, in one sentence. */
+  scope: text,
+  runs: count,
+  /** A string, because a seed may exceed the range of a JSON number. */
+  seed: text,
+  /** The command that replays the run. */
+  replay: text,
+  historyHash: string,
+  /** The broker under test, such as `mqlab 0.1.0` or `Apache Kafka 4.1.0`. */
+  version: text,
+  exercised: v.array(exercisedGoal),
+  /** The anomalies that the checkers found, such as `LOST-WRITE`. */
+  findings: v.optional(v.array(text)),
+  /** Identifies the row if a claim has several scenarios of one variant. */
+  scenario: v.optional(text),
+  measurement: v.optional(measurement),
+});
 
-/**
- * One step of a story, as the recorded history has it: what was done, to which records, and what came of it. The words are made when the page is, in each
- * language (`story/`).
- */
+/** One step of a story, taken from the history. `story/narrate.ts` turns it into a sentence. */
 export type StoryStep = TypeOf<typeof storyStep>;
-const storyStep = objectOf(
-  {
-    /** `p1`, `c2`, `c2/w3`, `kit`. */
-    actor: aWord,
-    /** `send`, `poll`, `effect`, `store`, `commit`, `fault`…: the operation's type; `stored` for the answer to a send that others came between. */
-    kind: aWord,
-    outcome: oneOf('ok', 'fail', 'info'),
-    timeMs: aNumber,
-    /** The operation in a few words: `SET id:v0 seen NX`. */
-    label: aString,
-  },
-  {
-    /** What a store answered: `found`, `none`, `written`, `refused`. */
-    answer: aString,
-    /** Values of the records that it is about. */
-    records: listOf(aString),
-    key: aString,
-    topic: aString,
-    partition: aNumber,
-    offset: aNumber,
-    /** Of a fault: whom it hit. */
-    target: aString,
-    /** Of a fault: what part that one played. */
-    role: aString,
-    /** Without this step nothing would have happened. One in a story of something that broke, none where it held. */
-    decisive: isSet,
-  },
-);
+const storyStep = object({
+  /** For example `p1`, `c2`, `c2/w3` or `kit`. */
+  actor: text,
+  /** The operation type, such as `send` or `fault`. `stored` is an acknowledgement that arrived after other steps. */
+  kind: text,
+  outcome: oneOf('ok', 'fail', 'info'),
+  timeMs: number,
+  /** A short description of the operation, such as `SET id:v0 seen NX`. */
+  label: string,
+  /** The response of a store: `found`, `none`, `written` or `refused`. */
+  answer: v.optional(string),
+  /** The values of the records involved. */
+  records: v.optional(v.array(string)),
+  key: v.optional(string),
+  topic: v.optional(string),
+  partition: v.optional(number),
+  offset: v.optional(number),
+  /** The process that a fault hit. */
+  target: v.optional(string),
+  /** The role of that process, such as leader. */
+  role: v.optional(string),
+  /** Marks the step that caused the violation. A counterexample has one such step, and a passing run has none. */
+  decisive: v.optional(v.literal(true)),
+});
 
 export type PlanOperation = TypeOf<typeof planOperation>;
-const planOperation = objectOf({ kind: oneOf('operation', 'fault'), text: aWord });
+const planOperation = object({ kind: oneOf('operation', 'fault'), text });
 
 /** A shrunk, replayable counterexample. */
 export type Witness = TypeOf<typeof witness>;
-const witness = objectOf(
-  {
-    title: aWord,
-    claim: aClaimId,
-    variant,
-    target: aWord,
-    client: aWord,
-    seed: aWord,
-    replay: aWord,
-    /** The shrunk plan, an operation or a fault a line. */
-    plan: listOf(planOperation),
-    story: listOf(aWord, { min: 1, max: 5 }),
-    /** Lanes from left to right. */
-    processes: listOf(aWord, { min: 1 }),
-    events: listOf(timelineEvent, { min: 1 }),
-    finding: objectOf({ checker: aWord, detail: aString }),
-  },
-  {
-    /** Size before shrinking, if it was shrunk. */
-    shrunkFrom: aCount,
-    /** The same as steps: what a player shows. */
-    steps: listOf(storyStep, { min: 1 }),
-  },
-);
+const witness = object({
+  title: text,
+  claim: claimId,
+  variant,
+  target: text,
+  client: text,
+  seed: text,
+  replay: text,
+  /** The shrunk plan. */
+  plan: v.array(planOperation),
+  story: v.pipe(
+    nonEmptyArray(text),
+    v.maxLength(5, ({ received }) => `expected at most 5 entries, got ${received}`),
+  ),
+  /** The lanes from left to right. */
+  processes: nonEmptyArray(text),
+  events: nonEmptyArray(timelineEvent),
+  finding: object({ checker: text, detail: string }),
+  /** The size of the plan before shrinking. */
+  shrunkFrom: v.optional(count),
+  /** The story as structured steps, for narration and for the player. */
+  steps: v.optional(nonEmptyArray(storyStep)),
+});
 
-/** The plan of a counterexample, run again with the cure: nothing broke. */
-export type Cure = TypeOf<typeof cure>;
-const cure = objectOf(
-  {
-    title: aWord,
-    /** The witness whose plan it is. */
-    of: aName,
-    replay: aWord,
-    steps: listOf(storyStep),
-  },
-  {
-    /** What broke there: the checker's name. */
-    prevented: aWord,
-  },
-);
+/** The plan of a counterexample, run again with the fix and without a violation. */
+export type FixedRun = TypeOf<typeof fixedRun>;
+const fixedRun = object({
+  title: text,
+  /** The name of the counterexample. */
+  of: name,
+  replay: text,
+  steps: v.array(storyStep),
+  /** The anomaly that the counterexample has. */
+  prevented: v.optional(text),
+});
+
+/** @deprecated Use `FixedRun`. */
+export type Cure = FixedRun;
 
 export type TableCell = TypeOf<typeof tableCell>;
-const tableCell = chosenBy((value) => {
-  if (value === null || typeof value === 'string') return nullable(aString);
-  if (typeof value === 'number') return aNumber;
-  const isFigure = typeof value === 'object' && Object.hasOwn(value as object, 'figure');
-  return isFigure ? figureCell : tonedCell;
-});
-const tonedCell = objectOf({ text: aString, tone });
-const figureCell = objectOf({
-  /** Quotes a figure by name; printed with its unit and, when it has one, its spread. */
-  figure: aName,
+const tonedCell = object({ text: string, tone });
+/** Refers to a measurement by name. It is printed with its unit and range. */
+const figureCell = object({ figure: name });
+// Unlike `v.union`, this reports the problems of the one alternative that the value resembles.
+const tableCell = v.lazy((cell) => {
+  if (cell === null || typeof cell === 'string') return v.nullable(string);
+  if (typeof cell === 'number') return number;
+  return typeof cell === 'object' && 'figure' in cell ? figureCell : tonedCell;
 });
 
 export type TableColumn = TypeOf<typeof tableColumn>;
-const tableColumn = objectOf({ name: aWord }, { unit: aString, align: oneOf('left', 'right') });
+const tableColumn = object({ name: text, unit: v.optional(string), align: v.optional(oneOf('left', 'right')) });
 
 export type Table = TypeOf<typeof table>;
-const table = objectOf(
-  { title: aWord, columns: listOf(tableColumn, { min: 1 }), rows: listOf(listOf(tableCell)) },
-  { note: aString },
-);
+const table = object({
+  title: text,
+  columns: nonEmptyArray(tableColumn),
+  rows: v.array(v.array(tableCell)),
+  note: v.optional(string),
+});
 
-/** One line of "its price": both sides are names of figures. */
+/** One row of the cost table. `before` and `after` are names of measurements. */
 export type PriceRow = TypeOf<typeof priceRow>;
-const priceRow = objectOf({ metric: aWord, before: aName, after: aName });
+const priceRow = object({ metric: text, before: name, after: name });
 
-/** A client as it was used: shown with the settings that matter, its own defaults included. */
+/** A client with its relevant settings, including those left at their defaults. */
 export type ClientSettings = TypeOf<typeof clientSettings>;
-const clientSettings = objectOf({ name: aWord, version: aWord, settings: texts });
+const clientSettings = object({ name: text, version: text, settings: strings });
 
-/** The piece of code that decides it: quoted as `{{code:NAME}}`. */
+/** Source code that a text quotes with `{{code:NAME}}`. */
 export type CodeExcerpt = TypeOf<typeof codeExcerpt>;
-const codeExcerpt = objectOf({ path: aWord, language: aString, text: aString });
+const codeExcerpt = object({ path: text, language: string, text: string });
 
 export type HistoryOperation = TypeOf<typeof historyOperation>;
-const historyOperation = objectOf({
-  process: aWord,
+const historyOperation = object({
+  process: text,
   type: oneOf('invoke', 'ok', 'fail', 'info'),
-  timeMs: aNumber,
-  /** `send`, `poll`, `commit`, `effect`… */
-  operation: aWord,
-  value: aString,
+  timeMs: number,
+  /** For example `send`, `poll` or `commit`. */
+  operation: text,
+  value: string,
 });
 
+/** Part of a history. `note` says which run and which part. */
 export type HistoryExcerpt = TypeOf<typeof historyExcerpt>;
-const historyExcerpt = objectOf({
-  /** Which run, which part. */
-  note: aString,
-  total: aCount,
-  operations: listOf(historyOperation),
-});
+const historyExcerpt = object({ note: string, total: count, operations: v.array(historyOperation) });
 
 const runBase = {
   machine,
-  /** `mqlab`, and every client and peer system, by name. */
-  versions: texts,
-  /** ISO 8601, UTC. */
-  startedAt: anInstant,
-  /** Profile, targets, sizes: whatever must be the same for the same result. */
-  settings: texts,
-  figures: mapOf(figure, aName),
-  charts: mapOf(chartSpec, aName),
-  /** One called `summary` stands first in the page of a benchmark. */
-  tables: mapOf(table, aName),
-  /** What this run cannot show, a sentence each. */
-  limits: listOf(aWord),
+  /** The versions of `mqlab` and of every client and peer system, by name. */
+  versions: strings,
+  startedAt: instant,
+  durationMs: v.optional(number),
+  /** The profile, targets and sizes needed to reproduce the result. */
+  settings: strings,
+  figures: mapOf(figure, name),
+  charts: mapOf(chartSpec, name),
+  /** A table named `summary` comes first in a benchmark report. */
+  tables: mapOf(table, name),
+  /** What this run cannot show, one sentence per entry. */
+  limits: v.array(text),
 };
 
 export type LabRunData = TypeOf<typeof labRunShape>;
-export const labRunShape = objectOf(
-  {
-    ...runBase,
-    schema: oneOf(labRunSchema),
-    /** File name of the report: lower case, digits and dashes (`duplicate-write`). */
-    lab: aFileName,
-    title: aWord,
-    /** The interview question. */
-    question: aWord,
-    claims: listOf(claimText),
-    verdicts: listOf(verdictRow),
-    witnesses: mapOf(witness, aName),
-    /** The lab's words: its Markdown template by language (`en`), so that the data file alone makes the report. */
-    text: texts,
-  },
-  {
-    durationMs: aNumber,
-    /** Scenarios of the lab without a witness in this run: another target, another client, or nothing was broken. A text may name them all the same. */
-    witnessesAbsent: listOf(aName),
-    /** Measurements and charts that this run skipped, each with the reason. A text may still name them. */
-    notMeasured: mapOf(aWord, aName),
-    /** By the scenario that cures. */
-    cures: mapOf(cure, aName),
-    price: listOf(priceRow),
-    clients: listOf(clientSettings),
-    code: mapOf(codeExcerpt, aName),
-    history: historyExcerpt,
-  },
-);
+export const labRunShape = object({
+  ...runBase,
+  schema: v.literal(labRunSchema),
+  /** The name of the lab and of its report file. */
+  lab: fileName,
+  title: text,
+  /** The interview question. */
+  question: text,
+  claims: v.array(claimText),
+  verdicts: v.array(verdictRow),
+  witnesses: mapOf(witness, name),
+  /** The lab's Markdown template by language, so that the data file alone is enough to render the report. */
+  text: strings,
+  /** Scenarios that have no counterexample in this run. A text may still refer to them. */
+  witnessesAbsent: v.optional(v.array(name)),
+  /** Measurements and charts that this run skipped, each with the reason. A text may still refer to them. */
+  notMeasured: v.optional(mapOf(text, name)),
+  /** Runs with the fix, by scenario. */
+  cures: v.optional(mapOf(fixedRun, name)),
+  price: v.optional(v.array(priceRow)),
+  clients: v.optional(v.array(clientSettings)),
+  code: v.optional(mapOf(codeExcerpt, name)),
+  history: v.optional(historyExcerpt),
+});
 
-/** One benchmark result: a metric of a workload (or of a micro-benchmark) on a system. */
+/** One metric of one workload on one system. */
 export type BenchResult = TypeOf<typeof benchResult>;
-const benchResult = objectOf(
-  {
-    /** Heading under which results stand together: `record batch`, `log`, a workload's family. */
-    group: aWord,
-    workload: aWord,
-    metric: aWord,
-    /** As for figures. */
-    unit: aString,
-    betterIs: oneOf('higher', 'lower'),
-    system: aWord,
-    version: aWord,
-    median: aNumber,
-    min: aNumber,
-    max: aNumber,
-    samples: aCount,
-  },
-  {
-    /** Interleaved pairs with Kafka, in a comparison. */
-    pairs: aCount,
-    ratioToKafka: aNumber,
-  },
-);
+const benchResult = object({
+  /** The heading under which the result is listed. */
+  group: text,
+  workload: text,
+  metric: text,
+  /** As in `Figure`. */
+  unit: string,
+  betterIs: oneOf('higher', 'lower'),
+  system: text,
+  version: text,
+  median: number,
+  min: number,
+  max: number,
+  samples: count,
+  /** In a comparison, the number of runs that were interleaved with runs of Kafka. */
+  pairs: v.optional(count),
+  ratioToKafka: v.optional(number),
+});
 
 export type BenchRunData = TypeOf<typeof benchRunShape>;
-export const benchRunShape = objectOf(
-  {
-    ...runBase,
-    schema: oneOf(benchRunSchema),
-    kind: oneOf('micro', 'compare', 'load'),
-    /** File name of the page: `micro`, `compare`. */
-    bench: aFileName,
-    title: aWord,
-    /** What was asked and how it was measured: Markdown without typed results. */
-    about: aString,
-    /** The one command that runs it again. */
-    replay: aWord,
-    results: listOf(benchResult),
-  },
-  { durationMs: aNumber },
-);
+export const benchRunShape = object({
+  ...runBase,
+  schema: v.literal(benchRunSchema),
+  kind: oneOf('micro', 'compare', 'load'),
+  /** The report is named `bench-NAME.md`. */
+  bench: fileName,
+  title: text,
+  /** What was measured and how, in Markdown. It must not contain results. */
+  about: string,
+  /** The command that repeats the run. */
+  replay: text,
+  results: v.array(benchResult),
+});
 
 export type RunData = LabRunData | BenchRunData;

@@ -1,6 +1,6 @@
 /**
- * A small static server for a directory of reports, on the loopback address only. GET and HEAD; anything that is not a
- * file inside the directory (also by way of a symbolic link) is 404.
+ * A static file server for a report directory. It listens only on loopback and supports GET and HEAD. A path that
+ * resolves outside the directory, including through a symbolic link, gets 404.
  */
 import { createReadStream, realpathSync, statSync } from 'node:fs';
 import { createServer, type Server, type ServerResponse } from 'node:http';
@@ -25,7 +25,7 @@ function fileOf(root: string, requestUrl: string): string | undefined {
     if (statSync(file).isDirectory()) file = realpathSync(join(file, 'index.html'));
     return file.startsWith(root + sep) && statSync(file).isFile() ? file : undefined;
   } catch {
-    return undefined; // malformed or not there
+    return undefined; // The path is malformed or does not exist.
   }
 }
 
@@ -34,13 +34,14 @@ function refuse(response: ServerResponse, status: number, text: string): void {
   response.end(`${text}\n`);
 }
 
-/** Serves `directory`; port 0 picks a free one. Rejects when the port is taken or the directory is not there. */
+/** Serves `directory`. Port 0 selects a free port. Fails if the port is in use or the directory does not exist. */
 export function serveReports(options: { readonly directory: string; readonly port?: number }): Promise<ReportServer> {
   const root = realpathSync(options.directory);
   const server: Server = createServer((request, response) => {
-    if (request.method !== 'GET' && request.method !== 'HEAD') return refuse(response, 405, 'only GET and HEAD');
+    if (request.method !== 'GET' && request.method !== 'HEAD')
+      return refuse(response, 405, 'Only GET and HEAD are allowed');
     const file = fileOf(root, request.url ?? '/');
-    if (file === undefined) return refuse(response, 404, 'not found');
+    if (file === undefined) return refuse(response, 404, 'Not found');
     response.writeHead(200, {
       'content-type': contentTypes[extname(file)] ?? 'application/octet-stream',
       'content-length': statSync(file).size,

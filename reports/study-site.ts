@@ -1,24 +1,20 @@
-/**
- * Everything that the questions become: a Markdown file each, the index with the map, the glossary, Anki's cards, and what the page needs to know of them. Pure but for
- * the texts that `load-questions.ts` and `reference.ts` read.
- */
+/** Renders the study guide's files: one Markdown file per question, the index, the glossary and the Anki decks. */
 import { drawChart } from './charts/draw.ts';
 import { markdownText } from './escape.ts';
 import type { Language } from './language/languages.ts';
 import { wordsOf } from './language/words.ts';
 import { chartPath, markdownTable } from './markdown-blocks.ts';
 import { blocksHtml, firstSentence, plain } from './page/inline-markdown.ts';
-import { followUpsOf, piecesOf } from './page/question-html.ts';
-import type { Spoken } from './page/spoken.ts';
-import type { PartName } from './question-text.ts';
+import { followUpsOf } from './page/question-html.ts';
 import type { LabRunData } from './run-data.ts';
 import { ankiText, type Card } from './study/anki.ts';
-import type { Sources } from './study/fill.ts';
+import { fillPart, proseOf, type Sources } from './study/fill.ts';
 import { labelled, labelsOf } from './study/labels.ts';
-import type { Question } from './study/load-questions.ts';
+import type { Question, Summary } from './study/load-questions.ts';
 import { questionMarkdown } from './study/question-markdown.ts';
 import { isRecorded } from './study/recorded.ts';
 import type { Reference } from './study/reference.ts';
+import type { PartName } from './template.ts';
 
 type Runs = ReadonlyMap<string, LabRunData>;
 
@@ -26,21 +22,18 @@ function sourcesOf(question: Question, questions: readonly Question[], runs: Run
   return { language, question, runs, questions };
 }
 
-/** What is said aloud of each question, as Markdown. */
-export function spokenOf(questions: readonly Question[], runs: Runs, language: Language): Spoken[] {
+/** The summary of each question. */
+export function summariesOf(questions: readonly Question[], runs: Runs, language: Language): Summary[] {
   return questions.map((question) => {
     const sources = sourcesOf(question, questions, runs, language);
-    const part = (name: PartName): string =>
-      piecesOf(question, sources, name)
-        .flatMap((piece) => (piece.kind === 'text' ? [piece.markdown] : []))
-        .join('\n\n');
+    const part = (name: PartName): string => proseOf(fillPart(sources, name));
     return { question, title: question.texts[language].title, answer: part('answer'), verdict: part('verdict') };
   });
 }
 
-/** Questions and follow-ups as one deck. */
+/** The Anki deck, with one card per question and per follow-up. */
 export function cardsOf(questions: readonly Question[], runs: Runs, language: Language): string {
-  const cards = spokenOf(questions, runs, language).flatMap(({ question, title, answer }): Card[] => [
+  const cards = summariesOf(questions, runs, language).flatMap(({ question, title, answer }): Card[] => [
     { id: question.id, front: plain(title), back: blocksHtml(answer, language), tag: question.id },
     ...followUpsOf(question, sourcesOf(question, questions, runs, language)).map((follow, at) => ({
       id: `${question.id}.${at + 1}`,
@@ -49,14 +42,14 @@ export function cardsOf(questions: readonly Question[], runs: Runs, language: La
       tag: question.id,
     })),
   ]);
-  // Links lead to other parts of the page, which a card does not have.
+  // Remove links, because they point into the page.
   return ankiText(
     cards.map((card) => ({ ...card, back: card.back.replace(/<a [^>]*>|<\/a>/g, '') })),
     language,
   );
 }
 
-/** The Markdown files of the study, by path: a question each, `index.md`, `terms.md`, and charts in another language than the runs'. */
+/** The study guide's files by path: the questions, `index.md`, `terms.md`, and translated charts. */
 export function studyFiles(
   questions: readonly Question[],
   reference: Reference,
@@ -70,7 +63,7 @@ export function studyFiles(
     if (language === 'en') continue;
     const labels = labelsOf(question.texts[language]);
     for (const part of question.texts[language].parts.keys()) {
-      for (const piece of piecesOf(question, sources, part)) {
+      for (const piece of fillPart(sources, part)) {
         if (piece.kind !== 'chart') continue;
         const name = `${piece.name}.${language}`;
         files.set(
@@ -80,7 +73,10 @@ export function studyFiles(
       }
     }
   }
-  files.set('index.md', indexMarkdown(spokenOf(questions, runs, language), reference, labsWithReport(runs), language));
+  files.set(
+    'index.md',
+    indexMarkdown(summariesOf(questions, runs, language), reference, labsWithReport(runs), language),
+  );
   files.set('terms.md', termsMarkdown(reference, language));
   return files;
 }
@@ -90,14 +86,14 @@ function labsWithReport(runs: Runs): string[] {
 }
 
 function indexMarkdown(
-  spoken: readonly Spoken[],
+  summaries: readonly Summary[],
   reference: Reference,
   labs: readonly string[],
   language: Language,
 ): string {
   const words = wordsOf(language);
   const list = (group: Question['group']): string =>
-    spoken
+    summaries
       .filter(({ question }) => question.group === group)
       .map(
         ({ question, title, answer, verdict }, at) =>
@@ -105,10 +101,10 @@ function indexMarkdown(
       )
       .join('\n');
   const { title, lead, dangers } = reference.maps[language];
-  const rows = dangers.map(({ place, harm, what, cure, question }) => {
-    const found = spoken.find((each) => each.question.id === question);
-    const word = words.harms[harm];
-    return [place, found === undefined ? word : `[${word}](${found.question.name}.md)`, what, cure];
+  const rows = dangers.map(({ place, anomaly, what, fix, question }) => {
+    const found = summaries.find((each) => each.question.id === question);
+    const word = words.anomalies[anomaly];
+    return [place, found === undefined ? word : `[${word}](${found.question.name}.md)`, what, fix];
   });
   const depth = list('depth');
   const parts = [
@@ -141,3 +137,6 @@ function termsMarkdown({ terms }: Reference, language: Language): string {
     rows,
   )}\n`;
 }
+
+/** @deprecated Use `summariesOf`. */
+export const spokenOf = summariesOf;

@@ -24,14 +24,14 @@ test('an unknown figure is named, with the allowed ones and its line', () => {
 
 test.each([
   ['{{chart:nope}}', 'no chart named "nope"; allowed: throughput, price'],
-  ['{{verdict:C99}}', 'no verdict named "C99"; allowed: C74, C75, C12'],
+  ['{{verdict:C99}}', 'no claim named "C99"; allowed: C74, C75, C12'],
   ['{{witness:nope}}', 'no witness named "nope"; allowed: order'],
   ['{{table:nope}}', 'no table named "nope"; allowed: policies'],
   ['{{code:nope}}', 'no code named "nope"; allowed: before'],
   ['{{figure:constructor}}', 'no figure named "constructor"'],
-  ['{{sparkline:x}}', 'unknown kind "sparkline"'],
-  ['{{figure:p99.after|huge}}', 'unknown form |huge; forms: full, spread, value'],
-  ['see {{chart:drain}} here', 'a block stands alone on its line'],
+  ['{{sparkline:x}}', 'no placeholder named "sparkline"; allowed: figure, '],
+  ['{{figure:p99.after|huge}}', 'no form named "huge"; allowed: full, spread, value'],
+  ['see {{chart:drain}} here', 'must be alone on its line'],
   ['{{ figure p99 }}', 'is not a placeholder'],
 ])('%s is refused', (text, message) => {
   expect(problemsOf(`${orderingText}\n${text}\n`).join('\n')).toContain(message);
@@ -52,11 +52,9 @@ test('sections: missing, empty, unknown, twice', () => {
   expect(problemsOf(orderingText.replace('## {{section:why}}', '### Why'))).toEqual(['section "why" is missing']);
   expect(problemsOf('## {{section:short-answer}}\n').join('\n')).toContain('section "short-answer" is empty');
   expect(problemsOf(`${orderingText}\n## {{section:extra}}\n`).join('\n')).toContain(
-    'unknown section "extra"; sections: short-answer,',
+    'unknown section "extra"; allowed: short-answer,',
   );
-  expect(problemsOf(`${orderingText}\n## {{section:why}}\ntext\n`).join('\n')).toContain(
-    'section "why" is there twice',
-  );
+  expect(problemsOf(`${orderingText}\n## {{section:why}}\ntext\n`).join('\n')).toContain('duplicate section "why"');
 });
 
 test.each([

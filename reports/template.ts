@@ -1,28 +1,52 @@
 /**
- * A lab's words: a Markdown template (`text.en.md` beside the lab's code) cut into sections, checked, and filled in from
- * run data. `README.md` lists the sections and placeholders for authors.
+ * The syntax of templates, which is the same for lab texts and for questions. A template is Markdown with one `##`
+ * heading per section and `{{kind:name}}` placeholders. `placeholders.ts` fills them in.
  *
- * Invariants: a placeholder that names nothing fails with its name and the allowed ones; no digit of a result is ever
- * typed (`lintDigits`). All problems of a template are reported together, with line numbers.
- *
- * Leaves to others: what a placeholder turns into (`placeholders.ts`), and the order of the report (`render-lab.ts`).
+ * Parsers append to a list of problems instead of throwing, so an author sees all problems at once, with line numbers.
  */
 
-/** Sections of a template, in the order of the report. Required ones must be there and must not be empty. */
+/** The sections of a lab's text in report order. A required section must be present and must not be empty. */
 export const templateSections = {
-  'short-answer': { required: true, about: 'what to say in 30 seconds' },
-  'long-answer': { required: true, about: 'what to say in three minutes' },
-  verdicts: { required: false, about: 'words before the verdict boxes' },
-  counterexample: { required: false, about: 'words before the minimal counterexample' },
-  why: { required: true, about: 'the invariant, where it broke, the code that decides it' },
-  fix: { required: true, about: 'the fix, and the same plan again' },
-  'not-fixed': { required: true, about: 'what the fix does not fix' },
-  price: { required: true, about: 'what the fix costs' },
-  'follow-ups': { required: true, about: 'follow-up questions with answers' },
-  appendix: { required: false, about: 'words before the environment and the history' },
-} as const;
+  'short-answer': { required: true },
+  'long-answer': { required: true },
+  verdicts: { required: false },
+  counterexample: { required: false },
+  why: { required: true },
+  fix: { required: true },
+  'not-fixed': { required: true },
+  price: { required: true },
+  'follow-ups': { required: true },
+  appendix: { required: false },
+};
+
+/** The sections of a question in page order. The names are English in every language. */
+export const questionParts = {
+  answer: { required: true },
+  verdict: { required: true },
+  'people say': { required: true },
+  break: { required: true },
+  fix: { required: true },
+  code: { required: true },
+  next: { required: true },
+  cost: { required: true },
+  wanted: { required: true },
+  evidence: { required: false },
+  search: { required: false },
+  cast: { required: false },
+  try: { required: false },
+  labels: { required: false },
+};
 
 export type SectionName = keyof typeof templateSections;
+export type PartName = keyof typeof questionParts;
+type SectionRules<Name extends string> = Readonly<Record<Name, { readonly required: boolean }>>;
+
+export type Line = { readonly number: number; readonly text: string };
+export type Section<Name> = { readonly name: Name; readonly line: number; readonly lines: readonly Line[] };
+export type QuestionText = { readonly title: string; readonly parts: ReadonlyMap<PartName, Section<PartName>> };
+
+/** The name of the `fix` section in earlier releases. It is still accepted. */
+export const OLD_FIX_NAME = 'cure';
 
 export class TemplateError extends Error {
   readonly problems: readonly string[];
@@ -34,52 +58,122 @@ export class TemplateError extends Error {
   }
 }
 
-export type Section = { readonly name: SectionName; readonly line: number; readonly lines: readonly string[] };
-export type Template = ReadonlyMap<SectionName, Section>;
-
-const sectionHeading = /^##\s+\{\{section:([^}]*)\}\}\s*$/;
-
-function isSectionName(name: string): name is SectionName {
-  return Object.hasOwn(templateSections, name);
+/** Splits a text into lines and marks those that belong to a fenced code block. */
+function linesOf(text: string): (Line & { readonly isCode: boolean })[] {
+  let fence: string | undefined;
+  return text
+    .replace(/^\ufeff/, '')
+    .split(/\r?\n/)
+    .map((line, index) => {
+      const marks = /^\s*(`{3,}|~{3,})/.exec(line)?.[1];
+      const isCode = marks !== undefined || fence !== undefined;
+      if (fence === undefined) fence = marks;
+      else if (marks?.startsWith(fence)) fence = undefined;
+      return { number: index + 1, text: line, isCode };
+    });
 }
 
-/** Cuts a template into its sections; problems go to the list. */
-export function parseTemplate(text: string, problems: string[]): Template {
-  const sections = new Map<SectionName, { name: SectionName; line: number; lines: string[] }>();
-  let current: { name: SectionName; line: number; lines: string[] } | undefined;
-  text.split(/\r?\n/).forEach((line, index) => {
-    const number = index + 1;
-    const name = sectionHeading.exec(line)?.[1]?.trim();
-    if (name !== undefined) {
-      if (!isSectionName(name)) {
-        problems.push(
-          `line ${number}: unknown section "${name}"; sections: ${Object.keys(templateSections).join(', ')}`,
-        );
-        current = undefined;
-        return;
-      }
-      if (sections.has(name)) problems.push(`line ${number}: section "${name}" is there twice`);
-      current = { name, line: number, lines: [] };
-      sections.set(name, current);
-    } else if (current !== undefined) {
-      if (/^#{1,2}\s/.test(line))
-        problems.push(`line ${number}: a section's own headings begin at ###: "${line.trim()}"`);
-      current.lines.push(line);
-    } else if (line.trim() !== '' && sections.size === 0)
-      problems.push(`line ${number}: text before the first "## {{section:…}}"`);
-  });
-  for (const [name, { required }] of Object.entries(templateSections) as [SectionName, { required: boolean }][]) {
-    const section = sections.get(name);
-    if (required && section === undefined) problems.push(`section "${name}" is missing`);
-    else if (required && section?.lines.every((line) => line.trim() === ''))
-      problems.push(`line ${section.line}: section "${name}" is empty`);
+/** Splits a text at its `## NAME` or `## {{section:NAME}}` headings. `titles` are the `#` headings. */
+function parseSections<Name extends string>(source: string, rules: SectionRules<Name>, problems: string[]) {
+  const titles: Line[] = [];
+  const sections = new Map<Name, Section<Name>>();
+  let lines: Line[] | undefined;
+  for (const { number, text, isCode } of linesOf(source)) {
+    const [, level, heading = ''] = (isCode ? null : /^(#{1,2})\s+(.+?)\s*$/.exec(text)) ?? [];
+    if (level === '#') titles.push({ number, text: heading });
+    else if (level === '##') {
+      const written = /^\{\{section:\s*(.*?)\s*\}\}$/.exec(heading)?.[1] ?? heading.toLowerCase();
+      const name = (written === OLD_FIX_NAME ? 'fix' : written) as Name;
+      lines = [];
+      if (sections.has(name)) problems.push(`line ${number}: duplicate section "${name}"`);
+      if (Object.hasOwn(rules, name)) sections.set(name, { name, line: number, lines });
+      else problems.push(`line ${number}: unknown section "${name}"; allowed: ${Object.keys(rules).join(', ')}`);
+    } else if (lines !== undefined) lines.push({ number, text });
+    else if (text.trim() !== '') problems.push(`line ${number}: text before the first section`);
   }
+  return { titles, sections };
+}
+
+/** Reports required sections that are missing or empty, except those in `omitted`. Returns the other required ones. */
+export function checkRequired<Name extends string>(
+  sections: ReadonlyMap<Name, Section<Name>>,
+  rules: SectionRules<Name>,
+  problems: string[],
+  omitted: readonly Name[] = [],
+): Section<Name>[] {
+  return (Object.keys(rules) as Name[]).flatMap((name) => {
+    if (!rules[name].required || omitted.includes(name)) return [];
+    const section = sections.get(name);
+    if (section === undefined) problems.push(`section "${name}" is missing`);
+    else if (isBlank(section.lines)) problems.push(`line ${section.line}: section "${name}" is empty`);
+    else return [section];
+    return [];
+  });
+}
+
+/** Parses a lab's text. */
+export function parseTemplate(text: string, problems: string[]): ReadonlyMap<SectionName, Section<SectionName>> {
+  const { titles, sections } = parseSections(text, templateSections, problems);
+  for (const { number } of titles) problems.push(`line ${number}: headings inside a section must start with ###`);
+  checkRequired(sections, templateSections, problems);
   return sections;
+}
+
+/** Parses a question's text. `study/check-question.ts` checks the contents of its sections. */
+export function parseQuestionText(text: string, problems: string[]): QuestionText {
+  const { titles, sections } = parseSections(text, questionParts, problems);
+  if (titles.length === 0) problems.push('line 1: the title is missing; expected "# QUESTION"');
+  for (const { number } of titles.slice(1)) problems.push(`line ${number}: a question can have only one title`);
+  // Callers of earlier releases look the section up by its old name.
+  if (sections.has('fix')) sections.set(OLD_FIX_NAME as PartName, sections.get('fix')!);
+  return { title: titles[0]?.text ?? '', parts: sections };
+}
+
+export function isBlank(lines: readonly Line[]): boolean {
+  return lines.every(({ text }) => text.trim() === '');
+}
+
+/** Groups lines by their `###` heading. Lines before the first heading form a group without one. */
+export function splitAtHeadings(lines: readonly Line[]): { heading?: Line; lines: Line[] }[] {
+  const groups: { heading?: Line; lines: Line[] }[] = [{ lines: [] }];
+  for (const line of lines) {
+    const text = /^###\s+(.+?)\s*$/.exec(line.text)?.[1];
+    if (text === undefined) groups.at(-1)!.lines.push(line);
+    else groups.push({ heading: { number: line.number, text }, lines: [] });
+  }
+  return groups.filter((group) => group.heading !== undefined || !isBlank(group.lines));
+}
+
+/** Splits lines at blank lines. */
+export function paragraphsOf(lines: readonly Line[]): Line[][] {
+  const paragraphs: Line[][] = [[]];
+  for (const line of lines) {
+    if (line.text.trim() === '') paragraphs.push([]);
+    else paragraphs.at(-1)!.push(line);
+  }
+  return paragraphs.filter((paragraph) => paragraph.length > 0);
+}
+
+/** Parses a section that consists of `- KEY = VALUE` lines. */
+export function pairsOf(text: QuestionText, name: PartName, problems: string[]): [key: string, value: string][] {
+  return (text.parts.get(name)?.lines ?? []).flatMap(({ number, text: line }): [string, string][] => {
+    const [, key, value] = /^\s*[-*]\s+(.+?)\s+=\s+(.+?)\s*$/.exec(line) ?? [];
+    if (key !== undefined && value !== undefined) return [[key, value]];
+    if (line.trim() !== '') problems.push(`line ${number}: expected "- KEY = VALUE" in section "${name}"`);
+    return [];
+  });
 }
 
 const placeholder = /\{\{\s*([a-z-]+):([^}|]*)(?:\|([a-z]+))?\s*\}\}/g;
 
-/** Replaces each placeholder of a line; anything else in double braces is a problem. */
+/** Returns the placeholders of a text as `kind:name` or `kind:name|form`, except `given`. */
+export function namesIn(source: string): string[] {
+  return [...source.matchAll(placeholder)]
+    .filter(([, kind]) => kind !== 'given')
+    .map(([whole]) => whole.slice(2, -2).trim());
+}
+
+/** Replaces the placeholders in a line. Anything else in double braces is reported as a problem. */
 export function replacePlaceholders(
   line: string,
   number: number,
@@ -93,32 +187,23 @@ export function replacePlaceholders(
     return '';
   });
   for (const stray of line.replace(placeholder, '').matchAll(/\{\{[^}]*(?:\}\})?/g))
-    problems.push(`line ${number}: "${stray[0]}" is not a placeholder; write {{kind:name}}`);
+    problems.push(`line ${number}: "${stray[0]}" is not a placeholder; expected {{kind:name}}`);
   return filled;
 }
 
 const bareNumberSpan = /^[\s~≈<>=+−-]*\p{Nd}[\p{Nd}., _]*\s*[\p{L}%µ/×]*$/u;
+const DIGIT_ADVICE = 'use {{figure:…}} for a result or {{given:…}} for a constant';
 
 /**
- * Refuses typed digits. Digits may stand in code (not a code span that is nothing but a number), in placeholders, in
- * claim ids, in heading and list numbers and in link targets. A constant from the question is `{{given:1,000}}`.
+ * Reports hard-coded numbers, so that every result in a text comes from a run. Digits are allowed in code,
+ * placeholders, claim ids, heading and list numbers, and link targets. A code span that is only a number is reported.
  */
 export function lintDigits(text: string, problems: string[]): void {
-  let fence: string | undefined;
-  text.split(/\r?\n/).forEach((line, index) => {
-    const fenceHere = /^\s*(`{3,}|~{3,})/.exec(line)?.[1];
-    if (fenceHere !== undefined) {
-      if (fence === undefined) fence = fenceHere;
-      else if (fenceHere.startsWith(fence)) fence = undefined;
-      return;
-    }
-    if (fence !== undefined) return;
-    const where = `line ${index + 1}`;
+  for (const { number, text: line } of linesOf(text).filter(({ isCode }) => !isCode)) {
     const rest = line
       .replace(placeholder, ' ')
       .replace(/(`+)(.+?)\1(?!`)/g, (span, _ticks: string, content: string) => {
-        if (bareNumberSpan.test(content))
-          problems.push(`${where}: ${span} is a number in a code span; quote a {{figure:…}} or write {{given:…}}`);
+        if (bareNumberSpan.test(content)) problems.push(`line ${number}: hard-coded number ${span}; ${DIGIT_ADVICE}`);
         return ' ';
       })
       .replace(/\]\([^)]*\)/g, ']')
@@ -126,11 +211,8 @@ export function lintDigits(text: string, problems: string[]): void {
       .replace(/^\s*\d+[.)]\s/, '')
       .replace(/\bC\d{2,3}\b/g, ' ');
     const digit = /\p{Nd}/u.exec(rest);
-    if (digit !== null) {
-      const context = rest.slice(Math.max(0, digit.index - 20), digit.index + 20).trim();
-      problems.push(
-        `${where}: typed digit in "${context}"; quote a {{figure:…}}, or {{given:…}} for a constant of the question`,
-      );
-    }
-  });
+    if (digit === null) continue;
+    const context = rest.slice(Math.max(0, digit.index - 20), digit.index + 20).trim();
+    problems.push(`line ${number}: hard-coded number in "${context}"; ${DIGIT_ADVICE}`);
+  }
 }

@@ -7,7 +7,7 @@ import { isLoopback } from '@mqlab/core/ports/loopback.ts';
 import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
 import type { Command } from 'commander';
 
-/** `mqlab console`: a page for any Kafka cluster. stdout gets one line, `ready URL`; what is changed is said on stderr. */
+/** `mqlab console` prints one line to stdout, `ready URL`. It logs changes to the cluster to stderr. */
 interface Flags extends ClientFlags {
   readonly port: string;
   readonly host: string;
@@ -22,16 +22,22 @@ const TOKEN_CHARACTERS_MIN = 16;
 export function consoleCommand(): Command {
   return command({
     name: 'console',
-    about: 'see a cluster in the browser: lag, groups, topics, messages, warnings',
+    about: 'Serve a web console for a Kafka cluster: lag, groups, topics, messages and warnings',
     flags: [
       ...serverFlags(),
-      flag('--port <n>', 'of the page; 0 picks a free one').default('8090'),
-      flag('--host <address>', 'where the page is served: others than this machine need the token').default(
+      flag('--port <n>', 'The HTTP port, or 0 for any free port').default('8090'),
+      flag('--host <address>', 'The address to listen on. A non-loopback address requires a token').default(
         '127.0.0.1',
       ),
-      flag('--token <text>', 'what a browser must know (made where --host is not this machine)'),
-      flag('--interval <seconds>', 'between two looks at the cluster, at least').default('1'),
-      flag('--allow-changes', 'reset offsets, create, alter and delete, send a record: each asked for twice'),
+      flag(
+        '--token <text>',
+        'The access token that clients must present (default: a random token if --host is not loopback)',
+      ),
+      flag('--interval <seconds>', 'The minimum time between polls of the cluster').default('1'),
+      flag(
+        '--allow-changes',
+        'Allow changes after a preview: reset offsets, manage topics, delete groups, produce records',
+      ),
     ],
   }).action(run);
 }
@@ -40,7 +46,9 @@ async function run(flags: Flags): Promise<void> {
   const port = wholeNumber('--port', flags.port, 0, 65_535);
   const intervalMs = wholeNumber('--interval', flags.interval, 1, 3600) * 1000;
   if (flags.token !== undefined && !new RegExp(`^[\\w.-]{${TOKEN_CHARACTERS_MIN},}$`).test(flags.token))
-    throw new UsageError(`--token: ${TOKEN_CHARACTERS_MIN} letters, digits, dots and dashes at least are wanted`);
+    throw new UsageError(
+      `--token: expected at least ${TOKEN_CHARACTERS_MIN} letters, digits, dots, dashes or underscores`,
+    );
   const settingsOf = (kind: 'admin' | 'consumer' | 'producer') => clientSettings(kind, flags, {}, SERVER_DEFAULT);
   const { 'group.id': _, ...consumer } = settingsOf('consumer');
   const { newToken, startConsole } = await import('../console/console.ts');

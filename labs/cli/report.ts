@@ -8,33 +8,33 @@ import { Command } from 'commander';
 import { writeReports } from './write-reports.ts';
 
 /**
- * `mqlab report build` renders run data anew; `mqlab report serve` opens the page that is there. It stands here and not in reports/, which knows no brokers: the page has
- * them in it.
+ * `mqlab report build` and `mqlab report serve`. The command is in `labs` because the page embeds the broker, which
+ * `reports` does not depend on.
  */
 export function reportCommand(): Command {
-  const report = new Command('report').description('the study reports');
+  const report = new Command('report').description('Build or serve the study guide and the lab reports');
   report
     .command('build')
-    .description('render the run data under DIR/data again')
-    .option('--out <dir>', 'where reports are', REPORTS_OUT)
-    .option('--lang <language>', 'of the questions: en or zh', 'en')
+    .description('Render the reports from the run data in DIR/data')
+    .option('--out <dir>', 'The report directory', REPORTS_OUT)
+    .option('--lang <language>', 'The language of the study guide: en or zh', 'en')
     .action(async ({ out, lang }: { out: string; lang: string }) => {
       const language = oneOf('--lang', lang, ['en', 'zh']);
       const data = join(out, 'data');
-      if (!existsSync(data)) throw new UsageError(`no run data in ${data}: run \`mqlab lab run --all\` first`);
+      if (!existsSync(data)) throw new UsageError(`No run data in ${data}. Run \`mqlab lab run --all\` first.`);
       const onProblem = (problem: string): void => console.error(problem);
       const files = await writeReports(out, { language, onProblem });
-      console.log(`${files.length} files written; read ${join(out, 'index.html')}`);
+      console.log(`Wrote ${files.length} files. Open ${join(out, 'index.html')}`);
     });
   report
     .command('serve')
-    .description('serve the page on this machine')
-    .option('--out <dir>', 'where reports are', REPORTS_OUT)
-    .option('--port <n>', '0 picks a free one', '8080')
+    .description('Serve the report directory on 127.0.0.1')
+    .option('--out <dir>', 'The report directory', REPORTS_OUT)
+    .option('--port <n>', 'The HTTP port, or 0 for any free port', '8080')
     .action(async ({ out, port }: { out: string; port: string }) => {
       const { serveReports } = await import('@mqlab/reports/index.ts');
       if (!existsSync(join(out, 'index.html')))
-        throw new UsageError(`no page in ${out}: run \`mqlab lab run --all\` first`);
+        throw new UsageError(`No index.html in ${out}. Run \`mqlab lab run --all\` first.`);
       const server = await serveReports({ directory: out, port: wholeNumber('--port', port, 0, 65_535) });
       console.log(`ready ${server.url}`);
       const stop = (): void => void server.close().then(() => process.exit(0));

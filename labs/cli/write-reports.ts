@@ -1,16 +1,19 @@
-/** Writes the reports of a folder anew: the study page with its questions and its brokers, whoever has run something. */
+/**
+ * Writes a report directory, including the study guide and the browser engine. Every command that writes reports uses
+ * this.
+ */
 import { join } from 'node:path';
 import type { RunData } from '@mqlab/reports/run-data.ts';
 
 type Options = {
-  /** What has just run; besides it stands what the folder has. */
+  /** New runs. They are merged with the run data already in the directory. */
   readonly runs?: readonly RunData[];
   readonly language?: string;
-  /** Is told what a text asks for and the runs do not have, and why a page has no brokers. */
+  /** Receives problems in the questions, and the reason if the browser engine cannot be built. */
   readonly onProblem?: (problem: string) => void;
 };
 
-/** Fails before a long run if its report would replace a file of the user's. `reports`: the names of labs. */
+/** Fails before a long run if its report would overwrite a user's file. `reports` holds the names of labs. */
 export async function checkReportDirectory(out: string, reports: readonly string[]): Promise<void> {
   const { checkReportPaths } = await import('@mqlab/reports/generated-files.ts');
   const ofReports = reports.flatMap((name) => [`${name}.md`, `data/${name}.json`]);

@@ -1,10 +1,7 @@
-/** Makes the page's script of `page/`. */
 import { join } from 'node:path';
-import { rolldown } from 'rolldown';
+import { bundleView } from '../kit/bundle-view.ts';
 
-export async function bundlePage(): Promise<string> {
-  const input = join(import.meta.dirname, 'page/main.ts');
-  const bundle = await rolldown({ input, platform: 'browser' });
-  const { output } = await bundle.generate({ format: 'iife', comments: false, minify: true });
-  return output[0].code;
+/** Bundles the console's page script. `modules` receives the path of every bundled module. */
+export function bundlePage(modules = new Set<string>()): Promise<string> {
+  return bundleView(join(import.meta.dirname, 'page/main.tsx'), modules);
 }

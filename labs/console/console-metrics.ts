@@ -1,20 +1,18 @@
 /**
- * What the console has seen, for Prometheus, by the names and labels of the usual exporters, so that their dashboards work: `kafka_exporter` (danielqsj) and `kafka-lag-exporter` (seglo). What neither has
- * begins with `mqlab_`.
+ * Exports the monitor's data to Prometheus. The names and labels are those of `kafka_exporter` (danielqsj) and
+ * `kafka-lag-exporter` (seglo), so that their dashboards work. Other metrics start with `mqlab_`.
  */
 import type { Metric, MetricLabels } from '@mqlab/core/broker/telemetry/prometheus-text.ts';
-import { disksOf, groupsOf } from './make-views.ts';
-import type { ClusterWatch } from './watch/cluster-watch.ts';
-import { warningsOf } from './watch/warnings.ts';
+import type { ClusterMonitor } from '../kit/monitor/cluster-monitor.ts';
 
 type Values = [MetricLabels, number][];
 
-export function consoleMetrics(watch: ClusterWatch): Metric[] {
-  return [...clusterMetrics(watch), ...groupMetrics(watch)];
+export function consoleMetrics(monitor: ClusterMonitor): Metric[] {
+  return [...clusterMetrics(monitor), ...groupMetrics(monitor)];
 }
 
-function clusterMetrics(watch: ClusterWatch): Metric[] {
-  const { facts } = watch;
+function clusterMetrics(monitor: ClusterMonitor): Metric[] {
+  const { facts } = monitor;
   const brokers = (facts.cluster?.brokers ?? []).filter(({ isFenced }) => !isFenced);
   const cluster_name = facts.cluster?.clusterId ?? '';
   const [counts, leaders, replicas, inSync, under, preferred]: Values[] = [[], [], [], [], [], []];
@@ -42,32 +40,32 @@ function clusterMetrics(watch: ClusterWatch): Metric[] {
   const ofPartitions = (name: string, help: string, values: Values | undefined) =>
     gauge(`kafka_topic_partition_${name}`, help, values ?? []);
   return [
-    gauge('kafka_brokers', 'Brokers in service.', [[{}, brokers.length]]),
+    gauge('kafka_brokers', 'The number of brokers that are not fenced.', [[{}, brokers.length]]),
     gauge(
       'kafka_broker_info',
-      'A broker and its address.',
+      'The id and address of a broker.',
       brokers.map(({ nodeId, host, port }) => [{ id: nodeId, address: `${host}:${port}` }, 1]),
     ),
-    gauge('kafka_topic_partitions', 'Partitions of a topic.', counts ?? []),
-    ofPartitions('current_offset', 'Behind the newest record.', ends),
-    ofPartitions('oldest_offset', 'Of the oldest record.', starts),
-    ofPartitions('leader', 'The id of the leader; -1: none.', leaders),
-    ofPartitions('leader_is_preferred', '1: the first replica leads.', preferred),
+    gauge('kafka_topic_partitions', 'The number of partitions of a topic.', counts ?? []),
+    ofPartitions('current_offset', 'The end offset of a partition.', ends),
+    ofPartitions('oldest_offset', 'The log start offset of a partition.', starts),
+    ofPartitions('leader', 'The id of the leader, or -1 if there is none.', leaders),
+    ofPartitions('leader_is_preferred', '1 if the preferred replica is the leader.', preferred),
     ofPartitions('replicas', 'Replicas.', replicas),
-    ofPartitions('in_sync_replica', 'Replicas in sync.', inSync),
-    ofPartitions('under_replicated_partition', '1: a replica is not in sync.', under),
-    gauge('kafka_partition_latest_offset', 'Behind the newest record.', latest ?? []),
-    gauge('kafka_partition_earliest_offset', 'Of the oldest record.', earliest ?? []),
+    ofPartitions('in_sync_replica', 'The size of the ISR.', inSync),
+    ofPartitions('under_replicated_partition', '1 if the partition is under-replicated.', under),
+    gauge('kafka_partition_latest_offset', 'The end offset of a partition.', latest ?? []),
+    gauge('kafka_partition_earliest_offset', 'The log start offset of a partition.', earliest ?? []),
     gauge(
       'mqlab_console_warnings',
-      'What the console warns of, by kind.',
-      warningsOf(facts, groupsOf(watch), disksOf(watch)).map(({ kind, count }) => [{ kind }, count]),
+      'The number of console warnings by kind.',
+      monitor.warnings().map(({ kind, count }) => [{ kind }, count]),
     ),
   ];
 }
 
-function groupMetrics(watch: ClusterWatch): Metric[] {
-  const { facts } = watch;
+function groupMetrics(monitor: ClusterMonitor): Metric[] {
+  const { facts } = monitor;
   const cluster_name = facts.cluster?.clusterId ?? '';
   const [offsets, offsetSums, lags, lagSums, members, drains]: Values[] = [[], [], [], [], [], []];
   const [offsetsOfMembers, lagsOfMembers, ages, maxLags, maxAges, sums, topicSums]: Values[] = [
@@ -79,7 +77,7 @@ function groupMetrics(watch: ClusterWatch): Metric[] {
     [],
     [],
   ];
-  for (const { group, partitions, lag, drainSeconds } of groupsOf(watch)) {
+  for (const { group, partitions, lag, drainSeconds } of monitor.groups()) {
     const memberOf = new Map(facts.groups.get(group)!.members.map((member) => [member.memberId, member]));
     members!.push([{ consumergroup: group }, memberOf.size]);
     const whole = { cluster_name, group };
@@ -116,19 +114,27 @@ function groupMetrics(watch: ClusterWatch): Metric[] {
   const ofGroups = (name: string, help: string, values: Values | undefined) =>
     gauge(`kafka_consumergroup_${name}`, help, values ?? []);
   return [
-    ofGroups('current_offset', 'What a group has committed.', offsets),
+    ofGroups('current_offset', 'The committed offset of a group.', offsets),
     ofGroups('current_offset_sum', 'The sum of the committed offsets of a group in a topic.', offsetSums),
-    ofGroups('lag', 'Records that wait for a group.', lags),
-    ofGroups('lag_sum', 'Records of a topic that wait for a group.', lagSums),
-    ofGroups('members', 'Members of a group.', members),
-    ofGroups('group_offset', 'What a group has committed.', offsetsOfMembers),
-    ofGroups('group_lag', 'Records that wait for a group.', lagsOfMembers),
-    ofGroups('group_lag_seconds', 'How long the oldest of them has waited, as far as the console watched.', ages),
-    ofGroups('group_max_lag', 'Records that wait in the worst partition.', maxLags),
-    ofGroups('group_max_lag_seconds', 'How long the oldest record has waited.', maxAges),
-    ofGroups('group_sum_lag', 'Records that wait in all partitions.', sums),
-    ofGroups('group_topic_sum_lag', 'Records of a topic that wait.', topicSums),
-    gauge('mqlab_consumergroup_drain_seconds', 'Until nothing waits, if all goes on like this.', drains ?? []),
+    ofGroups('lag', 'The lag of a group in a partition, in records.', lags),
+    ofGroups('lag_sum', 'The total lag of a group in a topic.', lagSums),
+    ofGroups('members', 'The number of members of a group.', members),
+    ofGroups('group_offset', 'The committed offset of a group.', offsetsOfMembers),
+    ofGroups('group_lag', 'The lag of a group in a partition, in records.', lagsOfMembers),
+    ofGroups(
+      'group_lag_seconds',
+      'The age of the oldest unconsumed record, limited to the period that the console has observed.',
+      ages,
+    ),
+    ofGroups('group_max_lag', 'The highest lag of a group in any partition.', maxLags),
+    ofGroups('group_max_lag_seconds', 'The highest time lag of a group in any partition.', maxAges),
+    ofGroups('group_sum_lag', 'The total lag of a group.', sums),
+    ofGroups('group_topic_sum_lag', 'The total lag of a group in a topic.', topicSums),
+    gauge(
+      'mqlab_consumergroup_drain_seconds',
+      'The estimated time until the lag is zero, at the current rates.',
+      drains ?? [],
+    ),
   ];
 }
 

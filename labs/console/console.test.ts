@@ -4,11 +4,11 @@ import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { startBroker, type TestKafka } from '@mqlab/core/testing/test-cluster.ts';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { KINDS } from '../kit/monitor/warnings.ts';
 import type { ChangeView } from './changes/changes.ts';
 import { type RunningConsole, startConsole } from './console.ts';
 import type { RecordPage } from './records/find-records.ts';
 import type { GroupView, OverviewView, TopicRow, TopicView, TransactionView } from './views.ts';
-import { KINDS } from './watch/warnings.ts';
 
 /** The console against a broker, by its HTTP interface. Time is what the test says: groups are judged by how they move. */
 const FIRST = Math.floor(Date.now() / 1_000 - 3_600) * 1_000;
@@ -120,10 +120,8 @@ describe('messages', () => {
     await expect(get('/api/record?topic=binary&partition=0&offset=5')).rejects.toThrow('404');
     await expect(get('/api/records?topic=orders&partition=7')).rejects.toThrow('has no partition 7: it has 0 to 1');
     await expect(get('/api/records?topic=nobody')).rejects.toThrow('404');
-    await expect(get('/api/records?topic=orders&from=noon')).rejects.toThrow(
-      'allowed are newest, oldest, offset, time',
-    );
-    await expect(get('/api/records?topic=orders&ofset=1')).rejects.toThrow('ofset: allowed are topic');
+    await expect(get('/api/records?topic=orders&from=noon')).rejects.toThrow('expected newest, oldest, offset or time');
+    await expect(get('/api/records?topic=orders&ofset=1')).rejects.toThrow('Unknown parameter ofset; allowed: topic');
   });
 
   test('nobody’s group has committed anything', async () => {
@@ -229,9 +227,12 @@ describe('changes', () => {
 
   test('what is not allowed is refused by its name', async () => {
     const refusals: [object, string][] = [
-      [{ kind: 'format-disk' }, 'kind format-disk: allowed are create-topic'],
-      [{ kind: 'delete-topic', topic: 'a', force: true }, 'force: delete-topic has topic'],
-      [{ kind: 'create-topic', topic: 'a', partitions: -1 }, 'partitions: a whole number from 0 is wanted'],
+      [{ kind: 'format-disk' }, 'change.kind: expected one of create-topic'],
+      [{ kind: 'delete-topic', topic: 'a', force: true }, 'change.force: unknown property; allowed: kind, topic'],
+      [
+        { kind: 'create-topic', topic: 'a', partitions: -1 },
+        'change.partitions: expected a non-negative integer, got -1',
+      ],
       [{ kind: 'alter-topic', topic: 'orders', settings: { 'retention.sm': '1' } }, 'retention.sm'],
     ];
     for (const [input, said] of refusals) expect((await post('/api/plan', input)).answer.error).toContain(said);
@@ -240,7 +241,7 @@ describe('changes', () => {
   test('a console that was not allowed to changes nothing', async () => {
     const looker = await start(false);
     const { status, answer } = await post('/api/plan', { kind: 'delete-topic', topic: 'orders' }, looker.url);
-    expect([status, answer.error]).toEqual([403, 'this console changes nothing: start it with --allow-changes']);
+    expect([status, answer.error]).toEqual([403, 'The console is read-only. Start it with --allow-changes.']);
     await looker.close();
   });
 });

@@ -1,24 +1,24 @@
-/** `mqlab console`: a local page for any Kafka cluster. It puts the parts together: who asks the cluster, who answers the browser, and what may be changed. */
+/** Starts the console. It connects the cluster monitor, the HTTP server and the change handler. */
 import { randomBytes } from 'node:crypto';
 import { PROMETHEUS_TYPE, prometheusText } from '@mqlab/core/broker/telemetry/prometheus-text.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { isLoopback } from '@mqlab/core/ports/loopback.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { ClusterMonitor } from '../kit/monitor/cluster-monitor.ts';
 import { Changes } from './changes/changes.ts';
 import { ChangeError } from './changes/plans.ts';
 import { recordSender } from './changes/send-record.ts';
 import { consoleMetrics } from './console-metrics.ts';
 import { Query, QueryError, RECORD_FIELDS, recordQueryOf } from './http/query.ts';
-import { type Answer, type ConsoleServer, type Route, serve } from './http/server.ts';
+import { type ConsoleServer, type HttpResponse, type Route, serve } from './http/server.ts';
 import { groupRows, groupView, overviewOf, topicRows, topicView, transactionViews } from './make-views.ts';
 import { pageFiles } from './page-files.ts';
 import { findRecords, readRecord } from './records/find-records.ts';
 import type { Reading } from './records/read-range.ts';
 import { Study } from './study.ts';
-import { ClusterWatch } from './watch/cluster-watch.ts';
 
-/** Settings of clients, by kind: each has some that the others do not know. */
+/** Client configurations by client type, because each type accepts different settings. */
 export interface ClientSettings {
   readonly admin: Readonly<Record<string, string>> & { readonly 'bootstrap.servers': string };
   readonly consumer: Readonly<Record<string, string>>;
@@ -29,21 +29,21 @@ export interface ConsoleOptions {
   readonly clients: ClientSettings;
   readonly host: string;
   readonly port: number;
-  /** Null: whoever is on this machine may look. */
+  /** The access token. If it is null, any local client may connect. */
   readonly token: string | null;
   readonly intervalMs: number;
   readonly allowsChanges: boolean;
-  /** Where reports were written. */
+  /** The report directory, for links to the study guide. */
   readonly reports: string;
   readonly log: (line: string) => void;
-  /** In ms since the epoch; for tests. */
+  /** The clock, in ms since the epoch. Tests replace it. */
   readonly now?: () => number;
 }
 
 export interface RunningConsole {
-  /** With the token, where there is one. */
+  /** Includes the token, if there is one. */
   readonly url: string;
-  readonly watch: ClusterWatch;
+  readonly watch: ClusterMonitor;
   close(): Promise<void>;
 }
 
@@ -55,9 +55,9 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   const { clients, host, port, token, intervalMs, log, now = Date.now } = options;
   const ports = realPorts();
   const admin = new Admin(ports, { 'client.id': 'mqlab-console', ...clients.admin });
-  // Who asks again every second need not insist.
+  // The monitor polls again soon, so it does not retry.
   const watcher = new Admin(ports, { 'client.id': 'mqlab-console', ...clients.admin, retries: '0' });
-  const watch = new ClusterWatch(watcher, { intervalMs, now });
+  const watch = new ClusterMonitor(watcher, { intervalMs, now });
   const study = isLoopback(host) ? new Study(options.reports) : null;
   const sender = recordSender(ports, clients.producer);
   const changes = options.allowsChanges ? new Changes(admin, sender.send, log) : null;
@@ -84,17 +84,17 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
 
 interface Parts {
   readonly admin: Admin;
-  readonly watch: ClusterWatch;
-  /** Null: nothing may be changed. */
+  readonly watch: ClusterMonitor;
+  /** Null if changes are not allowed. */
   readonly changes: Changes | null;
-  /** Null for other machines: it is served to this one. */
+  /** Null if the console listens on a non-loopback address, because the study guide is served only on loopback. */
   readonly study: Study | null;
   readonly reading: Omit<Reading, 'isolation'>;
   readonly servers: string;
   readonly now: () => number;
 }
 
-/** Searches at a time. */
+/** The maximum number of concurrent searches. */
 const READS_MAX = 8;
 
 function routesOf({ admin, watch, changes, study, reading, servers, now }: Parts): Route {
@@ -103,13 +103,14 @@ function routesOf({ admin, watch, changes, study, reading, servers, now }: Parts
     isolation: query.optional('committed') === null ? 'read_uncommitted' : 'read_committed',
   });
   let reads = 0;
-  const inTurn = async (read: () => Promise<Answer>): Promise<Answer> => {
-    if (reads >= READS_MAX) return { status: 503, body: { error: `${READS_MAX} searches are under way: try again` } };
+  const inTurn = async (read: () => Promise<HttpResponse>): Promise<HttpResponse> => {
+    if (reads >= READS_MAX)
+      return { status: 503, body: { error: `${READS_MAX} searches are already running. Try again later.` } };
     reads++;
     return read().finally(() => reads--);
   };
   const name = (url: URL): string => new Query(url, ['name']).text('name');
-  const gets: Readonly<Record<string, (url: URL) => Promise<Answer> | Answer>> = {
+  const gets: Readonly<Record<string, (url: URL) => Promise<HttpResponse> | HttpResponse>> = {
     '/api/overview': () => {
       const more = { servers, allowsChanges: changes !== null, hasStudy: study !== null, now: now() };
       return { body: { ...overviewOf(watch), ...more } };
@@ -127,7 +128,7 @@ function routesOf({ admin, watch, changes, study, reading, servers, now }: Parts
     '/api/record': async (url) => {
       const query = new Query(url, ['topic', 'partition', 'offset']);
       const [partition, offset] = [query.whole('partition', null), query.whole('offset', null)];
-      if (partition === null || offset === null) throw new QueryError('partition and offset are needed');
+      if (partition === null || offset === null) throw new QueryError('partition and offset are required');
       const place = { topic: query.text('topic'), partition, offset };
       const read = () => readRecord(admin, readingOf(query), place, RECORD_BYTES_MAX);
       return inTurn(async () => found(await read(), `record at offset ${offset}`));
@@ -136,16 +137,16 @@ function routesOf({ admin, watch, changes, study, reading, servers, now }: Parts
     '/metrics': () => ({ type: PROMETHEUS_TYPE, body: prometheusText(consoleMetrics(watch)) }),
     '/study': async (url) => {
       const question = new Query(url, ['question']).text('question');
-      if (study === null) return found(null, 'study page for other machines');
+      if (study === null) return found(null, 'study guide (it is available only on a loopback address)');
       return { status: 302, headers: { location: await study.addressOf(question) }, body: '' };
     },
   };
-  const posts: Readonly<Record<string, (allowed: Changes, body: unknown) => Promise<Answer>>> = {
+  const posts: Readonly<Record<string, (allowed: Changes, body: unknown) => Promise<HttpResponse>>> = {
     '/api/plan': async (allowed, body) => ({ body: await allowed.plan(body) }),
     '/api/confirm': async (allowed, body) => {
       const { id, typed = null } = (body ?? {}) as { id?: unknown; typed?: unknown };
       if (typeof id !== 'string' || (typed !== null && typeof typed !== 'string'))
-        throw new ChangeError('id and typed: texts are wanted');
+        throw new ChangeError('id and typed must be strings');
       return { body: await allowed.confirm(id, typed) };
     },
   };
@@ -153,12 +154,12 @@ function routesOf({ admin, watch, changes, study, reading, servers, now }: Parts
     if (method === 'GET') return Object.hasOwn(gets, url.pathname) ? gets[url.pathname]!(url) : undefined;
     if (!Object.hasOwn(posts, url.pathname)) return undefined;
     if (changes !== null) return posts[url.pathname]!(changes, body);
-    return { status: 403, body: { error: 'this console changes nothing: start it with --allow-changes' } };
+    return { status: 403, body: { error: 'The console is read-only. Start it with --allow-changes.' } };
   };
 }
 
-function found(view: unknown, what: string): Answer {
-  return view === null ? { status: 404, body: { error: `there is no ${what}` } } : { body: view };
+function found(view: unknown, what: string): HttpResponse {
+  return view === null ? { status: 404, body: { error: `Not found: ${what}` } } : { body: view };
 }
 
 const NOT_THERE = ['UNKNOWN_TOPIC_OR_PARTITION', 'GROUP_ID_NOT_FOUND'];

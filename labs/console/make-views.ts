@@ -1,10 +1,14 @@
-/** What the watch has seen, as the page wants it. */
+/** Converts the monitor's data to the responses of the console's API. */
 
 import type { Admin, ConfigEntry } from '@mqlab/core/client/admin/admin.ts';
 import { isUnsupported } from '@mqlab/core/client/admin/parts.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
+import type { ClusterMonitor } from '../kit/monitor/cluster-monitor.ts';
+import { type GroupProgress, sumOf } from '../kit/monitor/group-progress.ts';
+import { speedOf, worstOf } from '../kit/monitor/pace.ts';
+import { type DiskOutlook, offlineBrokers, type PartitionState, stateOf } from '../kit/monitor/warnings.ts';
 import type {
   BrokerView,
   GroupRow,
@@ -16,50 +20,29 @@ import type {
   TopicView,
   TransactionView,
 } from './views.ts';
-import { type ClusterWatch, diskName } from './watch/cluster-watch.ts';
-import { type GroupProgress, sumOf } from './watch/group-progress.ts';
-import { speedOf, worstOf } from './watch/pace.ts';
-import { type DiskOutlook, goneBrokers, type PartitionState, stateOf, warningsOf } from './watch/warnings.ts';
 
 const CURVE_POINTS = 60;
 const HANGING_MAX = 50;
-/** A disk's growth is known when it was watched for so long. */
-const DISK_MS_MIN = 5 * 60_000;
-/** Kafka's sources of settings: what is the same everywhere, and what the topic has itself. */
+/** The values of `ConfigSource` in DescribeConfigs for a default and for a topic override. */
 const DEFAULT = 5;
 const OF_TOPIC = 1;
 const STATES: readonly PartitionState[] = ['no-leader', 'under-min-isr', 'behind', 'good'];
 
-export function disksOf(watch: ClusterWatch): DiskOutlook[] {
-  return [...watch.facts.logDirs].flatMap(([broker, dirs]) =>
-    dirs
-      .filter(({ totalBytes, usableBytes }) => totalBytes > 0 && usableBytes >= 0)
-      .map(({ path, totalBytes, usableBytes }) => {
-        const { times, values } = watch.day.read(diskName(broker, path));
-        const ms = (times.at(-1) ?? 0) - (times[0] ?? 0);
-        const perMs = ms < DISK_MS_MIN ? 0 : (values[0]! - values.at(-1)!) / ms;
-        return { broker, path, totalBytes, usableBytes, seconds: perMs <= 0 ? null : usableBytes / perMs / 1000 };
-      }),
-  );
-}
-
-export function groupsOf(watch: ClusterWatch): GroupProgress[] {
-  return [...watch.facts.groups.keys()].map((group) => watch.progress(group));
-}
-
-export function overviewOf(watch: ClusterWatch): Omit<OverviewView, 'servers' | 'allowsChanges' | 'hasStudy' | 'now'> {
-  const { facts } = watch;
-  const disks = disksOf(watch);
-  const speeds = [...facts.topics.keys()].map((name) => speedOf(watch.written.read(name), facts.at));
+export function overviewOf(
+  monitor: ClusterMonitor,
+): Omit<OverviewView, 'servers' | 'allowsChanges' | 'hasStudy' | 'now'> {
+  const { facts } = monitor;
+  const disks = monitor.disks();
+  const speeds = [...facts.topics.keys()].map((name) => speedOf(monitor.written.read(name), facts.at));
   const known = speeds.filter((each) => each !== null);
   return {
     at: facts.at,
     clusterId: facts.cluster?.clusterId ?? null,
     activeController: facts.quorum?.leaderId ?? null,
-    roundMs: Math.round(watch.roundMs),
+    roundMs: Math.round(monitor.roundMs),
     problems: facts.problems,
-    warnings: warningsOf(facts, groupsOf(watch), disks),
-    brokers: brokersOf(watch, disks),
+    warnings: monitor.warnings(),
+    brokers: brokersOf(monitor, disks),
     topics: facts.topics.size,
     partitions: [...facts.topics.values()].reduce((sum, { partitions }) => sum + partitions.length, 0),
     groups: facts.groups.size,
@@ -67,7 +50,7 @@ export function overviewOf(watch: ClusterWatch): Omit<OverviewView, 'servers' | 
   };
 }
 
-function brokersOf({ facts }: ClusterWatch, disks: readonly DiskOutlook[]): BrokerView[] {
+function brokersOf({ facts }: ClusterMonitor, disks: readonly DiskOutlook[]): BrokerView[] {
   const counts = new Map<number, { leads: number; replicas: number; behind: number }>();
   const countOf = (id: number) => {
     let count = counts.get(id);
@@ -84,7 +67,7 @@ function brokersOf({ facts }: ClusterWatch, disks: readonly DiskOutlook[]): Brok
       }
     }
   const known = facts.cluster?.brokers ?? [];
-  const gone = goneBrokers(facts).map(({ id }) => Number(id));
+  const gone = offlineBrokers(facts).map(({ id }) => Number(id));
   const ids = [...new Set([...known.map(({ nodeId }) => nodeId), ...gone])].sort((a, b) => a - b);
   return ids.map((id) => {
     const broker = known.find(({ nodeId }) => nodeId === id);
@@ -108,8 +91,8 @@ function brokersOf({ facts }: ClusterWatch, disks: readonly DiskOutlook[]): Brok
   });
 }
 
-/** Bytes of the leaders' replicas, by `topic-partition`; and of all, by `topic-partition@broker`. */
-function sizesOf({ facts }: ClusterWatch): ReadonlyMap<string, { bytes: number; behind: number }> {
+/** The size and offset lag of each replica, by `topic-partition@broker`. */
+function sizesOf({ facts }: ClusterMonitor): ReadonlyMap<string, { bytes: number; behind: number }> {
   const sizes = new Map<string, { bytes: number; behind: number }>();
   for (const [broker, dirs] of facts.logDirs)
     for (const { replicas } of dirs)
@@ -120,10 +103,10 @@ function sizesOf({ facts }: ClusterWatch): ReadonlyMap<string, { bytes: number; 
 
 type Readers = ReadonlyMap<string, TopicRow['groups']>;
 
-/** Who reads a topic, by its name. */
-function readersOf(watch: ClusterWatch): Readers {
+/** The groups that consume each topic. */
+function readersOf(monitor: ClusterMonitor): Readers {
   const readers = new Map<string, TopicRow['groups'][number][]>();
-  for (const { group, partitions } of groupsOf(watch)) {
+  for (const { group, partitions } of monitor.groups()) {
     for (const [topic, own] of Map.groupBy(partitions, (each) => each.topic)) {
       const row = { group, lag: sumOf(own.map(({ lag }) => lag)) ?? 0, trend: worstOf(own).trend };
       if (readers.has(topic)) readers.get(topic)!.push(row);
@@ -133,13 +116,13 @@ function readersOf(watch: ClusterWatch): Readers {
   return readers;
 }
 
-export function topicRows(watch: ClusterWatch): TopicRow[] {
-  const [sizes, readers] = [sizesOf(watch), readersOf(watch)];
-  return [...watch.facts.topics.keys()].map((name) => topicRow(watch, name, sizes, readers));
+export function topicRows(monitor: ClusterMonitor): TopicRow[] {
+  const [sizes, readers] = [sizesOf(monitor), readersOf(monitor)];
+  return [...monitor.facts.topics.keys()].map((name) => topicRow(monitor, name, sizes, readers));
 }
 
 function topicRow(
-  { facts, written }: ClusterWatch,
+  { facts, written }: ClusterMonitor,
   name: string,
   sizes: ReturnType<typeof sizesOf>,
   readers: Readers,
@@ -167,12 +150,12 @@ function topicRow(
   };
 }
 
-/** Null: there is none. */
-export async function topicView(watch: ClusterWatch, admin: Admin, name: string): Promise<TopicView | null> {
-  const { facts } = watch;
+/** Returns null if it does not exist. */
+export async function topicView(monitor: ClusterMonitor, admin: Admin, name: string): Promise<TopicView | null> {
+  const { facts } = monitor;
   const topic = facts.topics.get(name);
   if (topic === undefined) return null;
-  const sizes = sizesOf(watch);
+  const sizes = sizesOf(monitor);
   const found = await admin.describeConfigsEach([{ type: 'topic', name }], { timeoutMs: 3_000 });
   const settings = found.get(`topic:${name}`);
   const rows = topic.partitions.map((partition): PartitionRow => {
@@ -192,7 +175,7 @@ export async function topicView(watch: ClusterWatch, admin: Admin, name: string)
     };
   });
   return {
-    ...topicRow(watch, name, sizes, readersOf(watch)),
+    ...topicRow(monitor, name, sizes, readersOf(monitor)),
     minInSync: facts.minInSync.get(name) ?? null,
     rows,
     settings: settings === undefined || settings instanceof ClientError ? null : settingsOf(settings),
@@ -210,14 +193,14 @@ function settingsOf(entries: readonly ConfigEntry[]): SettingView[] {
     .sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || (a.name < b.name ? -1 : 1));
 }
 
-export function groupRows(watch: ClusterWatch): GroupRow[] {
-  return [...watch.facts.groups.keys()].map((group) => groupRow(watch, group));
+export function groupRows(monitor: ClusterMonitor): GroupRow[] {
+  return [...monitor.facts.groups.keys()].map((group) => groupRow(monitor, group));
 }
 
-function groupRow(watch: ClusterWatch, group: string): GroupRow {
-  const { type, state, members } = watch.facts.groups.get(group)!;
-  const { lag, trend, drainSeconds, growth, consumed, idleMs, partitions } = watch.progress(group);
-  const { values } = watch.lags.read(group);
+function groupRow(monitor: ClusterMonitor, group: string): GroupRow {
+  const { type, state, members } = monitor.facts.groups.get(group)!;
+  const { lag, trend, drainSeconds, growth, consumed, idleMs, partitions } = monitor.progress(group);
+  const { values } = monitor.lags.read(group);
   const every = Math.max(1, Math.ceil(values.length / CURVE_POINTS));
   return {
     group,
@@ -235,17 +218,17 @@ function groupRow(watch: ClusterWatch, group: string): GroupRow {
   };
 }
 
-/** Null: there is none. */
-export function groupView(watch: ClusterWatch, group: string): GroupView | null {
-  const description = watch.facts.groups.get(group);
+/** Returns null if it does not exist. */
+export function groupView(monitor: ClusterMonitor, group: string): GroupView | null {
+  const description = monitor.facts.groups.get(group);
   if (description === undefined) return null;
-  const progress = watch.progress(group);
-  const near = watch.lags.read(group);
-  const far = watch.day.read(group);
+  const progress = monitor.progress(group);
+  const near = monitor.lags.read(group);
+  const far = monitor.day.read(group);
   const pointsOf = ({ times, values }: typeof near) => times.map((time, at) => [time, values[at]!] as const);
   const first = near.times[0] ?? Number.POSITIVE_INFINITY;
   return {
-    ...groupRow(watch, group),
+    ...groupRow(monitor, group),
     coordinator: description.coordinator,
     assignor: description.assignor,
     produced: progress.produced,
@@ -264,11 +247,11 @@ export function groupView(watch: ClusterWatch, group: string): GroupView | null 
   };
 }
 
-/** Whose transactions hold up readers of committed records, and whether their coordinator still knows them. */
-export async function transactionViews(watch: ClusterWatch, admin: Admin): Promise<TransactionView[]> {
-  const { waiting, at } = watch.facts;
+/** The open transactions that block `read_committed` consumers, with their state at the coordinator. */
+export async function transactionViews(monitor: ClusterMonitor, admin: Admin): Promise<TransactionView[]> {
+  const { waiting, at } = monitor.facts;
   if (waiting.length === 0) return [];
-  // Kafka before 3.0 cannot list transactions. The partitions that wait are still shown.
+  // Kafka before 3.0 cannot list transactions. The blocked partitions are still shown.
   const listed = await admin.listTransactions().catch((error: unknown) => {
     if (isUnsupported(error)) return null;
     throw error;
@@ -296,3 +279,9 @@ export async function transactionViews(watch: ClusterWatch, admin: Admin): Promi
     }),
   );
 }
+
+/** @deprecated Use `monitor.disks()`. */
+export const disksOf = (monitor: ClusterMonitor): DiskOutlook[] => monitor.disks();
+
+/** @deprecated Use `monitor.groups()`. */
+export const groupsOf = (monitor: ClusterMonitor): GroupProgress[] => monitor.groups();

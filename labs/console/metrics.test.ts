@@ -4,8 +4,8 @@ import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { withBroker } from '@mqlab/core/sim-cluster/test-cluster.ts';
 import { expect, test } from 'vitest';
+import { ClusterMonitor } from '../kit/monitor/cluster-monitor.ts';
 import { consoleMetrics } from './console-metrics.ts';
-import { ClusterWatch } from './watch/cluster-watch.ts';
 
 /** Of a broker and of a console that looks at it, in the simulator. */
 async function metricsOf(): Promise<{ readonly broker: string; readonly console: string }> {
@@ -18,7 +18,7 @@ async function metricsOf(): Promise<{ readonly broker: string; readonly console:
     const producer = new Producer(ports, servers);
     for (let at = 0; at < 9; at++) await producer.send({ topic: 'orders', partition: 1, value: Buffer.from('four') });
     await admin.alterConsumerGroupOffsets('a "b"\\', [{ topic: 'orders', partition: 1, offset: 2 }]);
-    const watch = new ClusterWatch(admin, { intervalMs: 1_000, now: () => ports.clock.now() });
+    const watch = new ClusterMonitor(admin, { intervalMs: 1_000, now: () => ports.clock.now() });
     // Its lag is known at once, and how it changes after some seconds.
     for (let second = 0; second < 7; second++) {
       await admin.alterConsumerGroupOffsets('a "b"\\', [{ topic: 'orders', partition: 1, offset: second }]);

@@ -1,10 +1,10 @@
-/** What a browser gets before it asks for data: the page, its styles and its script. In the installed package the script is ready-made, in a checkout it is made of the sources. */
+/** The static files of the console. The installed package has a prebuilt script. A checkout bundles it at startup. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const TOP = fileURLToPath(new URL('../../', import.meta.url));
-/** Of the installed package. */
+/** The path in the installed package. */
 export const SHIPPED_SCRIPT = 'labs/console/page.js';
 const STYLES = ['reports/page/page.css', 'reports/cluster-view/cluster-view.css', 'labs/console/page/console.css'];
 
@@ -24,11 +24,11 @@ const HTML = `<!doctype html>
 <title>mqlab console</title>
 <script src="/console.js" defer></script>
 </head>
-<body><noscript>The console needs JavaScript: what it shows changes every second.</noscript></body>
+<body><noscript>The console requires JavaScript.</noscript></body>
 </html>
 `;
 
-/** By path. */
+/** Returns the files by URL path. */
 export async function pageFiles(): Promise<ReadonlyMap<string, PageFile>> {
   const styles = STYLES.map((path) => readFileSync(join(TOP, path), 'utf8')).join('\n');
   return new Map([
@@ -41,7 +41,7 @@ export async function pageFiles(): Promise<ReadonlyMap<string, PageFile>> {
 async function script(): Promise<string> {
   const shipped = join(TOP, SHIPPED_SCRIPT);
   if (existsSync(shipped)) return readFileSync(shipped, 'utf8');
-  // By an address that is made here, so that the package does not get a bundler.
+  // The specifier is computed, so that rolldown is not bundled into the package.
   const maker = pathToFileURL(join(TOP, 'labs/console/bundle-page.ts')).href;
   const { bundlePage } = (await import(maker)) as typeof import('./bundle-page.ts');
   return bundlePage();

@@ -2,7 +2,7 @@ import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { startBroker, type TestKafka } from '@mqlab/core/testing/test-cluster.ts';
-import { chromiumPath, launchChromium } from '@mqlab/reports/test/chromium.ts';
+import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type RunningConsole, startConsole } from './console.ts';
@@ -56,10 +56,11 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     await open('groups');
     await page.getByRole('link', { name: HOSTILE }).click();
     await page.getByRole('heading', { name: HOSTILE }).waitFor();
-    await page.getByText('1 record waits').waitFor();
+    await page.getByText('Lag: 1 record').waitFor();
     await open('messages=orders');
     const record = page.locator('.record');
     await record.click();
+    await record.locator('pre').first().waitFor();
     expect(await record.locator('pre').allInnerTexts()).toEqual([HOSTILE, `{\n  "a": "${HOSTILE}"\n}`]);
     await open('topic=orders');
     await page.locator('.chip').first().waitFor();
@@ -68,14 +69,14 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
 
   test('a change is shown before it is done', async () => {
     await open('topics');
-    await page.getByRole('button', { name: 'Create a topic' }).click();
+    await page.getByRole('button', { name: 'Create topic' }).click();
     const dialog = page.getByRole('dialog');
     await dialog.getByLabel('Topic').fill('new');
     await dialog.getByLabel('Settings').fill('retention.ms=60000');
-    await dialog.getByRole('button', { name: 'See what it does' }).click();
+    await dialog.getByRole('button', { name: 'Preview' }).click();
     await dialog.getByRole('cell', { name: '60000' }).waitFor();
     expect(await page.getByRole('link', { name: 'new' }).count()).toBe(0);
-    await dialog.getByRole('button', { name: 'Do it' }).click();
+    await dialog.getByRole('button', { name: 'Apply' }).click();
     await dialog.getByText('Done.').waitFor();
     await dialog.getByRole('button', { name: 'Close' }).click();
     await page.getByRole('link', { name: 'new' }).waitFor();

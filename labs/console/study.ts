@@ -1,7 +1,8 @@
 /**
- * The study page, for warnings to link to: the one that was made of the runs on this machine, or else one made now of what was recorded.
+ * Serves the study guide that warnings link to. It uses the page in the report directory, or renders one from the
+ * recorded runs.
  *
- * Invariant: it has an address of its own. It runs scripts that stand in it, and must not reach the console.
+ * The guide is served from a separate origin, because it runs inline scripts that must not reach the console's API.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +11,7 @@ import { loadQuestions, renderReports } from '@mqlab/reports/index.ts';
 import { type ReportServer, serveReports } from '@mqlab/reports/serve.ts';
 
 const PAGE = 'index.html';
-/** A question that warnings link to. */
+/** Present only in a page that includes the questions. */
 const QUESTION = 'id="piled-up"';
 
 export class Study {
@@ -18,7 +19,7 @@ export class Study {
   #made: string | null = null;
   #server: Promise<ReportServer> | null = null;
 
-  /** `reports`: where reports were written, if they were. */
+  /** @param reports The report directory. It does not have to exist. */
   constructor(reports: string) {
     this.#reports = reports;
   }

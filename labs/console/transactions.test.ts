@@ -6,10 +6,10 @@ import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { RpcClient } from '@mqlab/core/rpc/rpc-client.ts';
 import { startBroker, type TestKafka } from '@mqlab/core/testing/test-cluster.ts';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { ClusterMonitor } from '../kit/monitor/cluster-monitor.ts';
 import { consoleMetrics } from './console-metrics.ts';
 import { overviewOf, transactionViews } from './make-views.ts';
 import { findRecords } from './records/find-records.ts';
-import { ClusterWatch } from './watch/cluster-watch.ts';
 
 /** The highest versions in Kafka 2.7, by API key. It has no client API above 51. */
 const KAFKA_2_7: Readonly<Record<number, number>> = { 1: 12, 2: 5, 3: 9, 9: 7, 10: 3, 15: 5, 16: 4, 32: 3, 35: 2 };
@@ -54,7 +54,7 @@ test('markers and aborted records are not lag, and only readable records make a 
 
   imitateKafka27();
   let now = 0;
-  const watch = new ClusterWatch(admin, { intervalMs: 1000, now: () => now });
+  const watch = new ClusterMonitor(admin, { intervalMs: 1000, now: () => now });
   const after = async (seconds: number) => {
     now += seconds * 1000;
     await watch.round();

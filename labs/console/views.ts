@@ -1,13 +1,13 @@
-/** What the page is told: plain data, and nothing of it is markup. */
-import type { Trend } from './watch/pace.ts';
-import type { PartitionState, Warning } from './watch/warnings.ts';
+/** The response types of the console's API. They are plain data without markup. */
+import type { Trend } from '../kit/monitor/pace.ts';
+import type { PartitionState, Warning } from '../kit/monitor/warnings.ts';
 
 export interface DirView {
   readonly path: string;
   readonly error: string | null;
-  /** Of the replicas in it. */
+  /** The total size of the replicas in the directory. */
   readonly bytes: number;
-  /** Of the disk; null where the broker does not say. */
+  /** The free space on the disk, or null if the broker does not report it. */
   readonly usableBytes: number | null;
   readonly totalBytes: number | null;
   readonly fullInSeconds: number | null;
@@ -17,7 +17,7 @@ export interface BrokerView {
   readonly id: number;
   readonly address: string | null;
   readonly rack: string | null;
-  /** `fenced`: registered and out of service. `gone`: only replicas speak of it. */
+  /** `fenced`: registered but fenced. `gone`: not registered, but assigned replicas. */
   readonly state: 'up' | 'fenced' | 'gone';
   readonly isActiveController: boolean;
   readonly leads: number;
@@ -27,12 +27,12 @@ export interface BrokerView {
 }
 
 export interface OverviewView {
-  /** When the cluster was last heard; 0: never. */
+  /** The time of the last successful poll, or 0 if there was none. */
   readonly at: number;
   readonly now: number;
   readonly servers: string;
   readonly clusterId: string | null;
-  /** Null where nobody says. */
+  /** Null if unknown. */
   readonly activeController: number | null;
   readonly roundMs: number;
   readonly allowsChanges: boolean;
@@ -51,10 +51,10 @@ export interface TopicRow {
   readonly isInternal: boolean;
   readonly partitions: number;
   readonly replicas: number;
-  /** Of its worst partition. */
+  /** The worst state of any partition. */
   readonly state: PartitionState;
   readonly bytes: number | null;
-  /** Offsets between start and end: no more records than that. */
+  /** End offset minus start offset, which is an upper bound on the number of records. */
   readonly records: number | null;
   readonly perSecond: number | null;
   readonly groups: readonly { readonly group: string; readonly lag: number; readonly trend: Trend }[];
@@ -70,7 +70,7 @@ export interface PartitionRow {
     readonly node: number;
     readonly isInSync: boolean;
     readonly bytes: number | null;
-    /** Offsets behind the high watermark. */
+    /** The number of offsets behind the high watermark. */
     readonly behind: number | null;
   }[];
   readonly start: number | null;
@@ -86,7 +86,7 @@ export interface SettingView {
 export interface TopicView extends TopicRow {
   readonly minInSync: number | null;
   readonly rows: readonly PartitionRow[];
-  /** Those that differ from the default; null where they cannot be had. */
+  /** The settings that differ from the default, or null if they could not be fetched. */
   readonly settings: readonly SettingView[] | null;
 }
 
@@ -102,7 +102,7 @@ export interface GroupRow {
   readonly growth: number | null;
   readonly consumed: number | null;
   readonly idleSeconds: number;
-  /** The lag of the last minutes. */
+  /** Recent samples of the lag. */
   readonly curve: readonly number[];
 }
 
@@ -116,7 +116,7 @@ export interface GroupPartitionRow {
   readonly drainSeconds: number | null;
   readonly consumed: number | null;
   readonly produced: number | null;
-  /** How long the oldest waiting record has been there; `isOlder`: longer than anybody watched. */
+  /** The age of the oldest unconsumed record. If `isOlder` is set, the record is older than the console's samples. */
   readonly ageSeconds: number | null;
   readonly isOlder: boolean;
   readonly missed: number;
@@ -135,14 +135,14 @@ export interface GroupView extends GroupRow {
     readonly partitions: readonly string[];
   }[];
   readonly rows: readonly GroupPartitionRow[];
-  /** The lag, each moment of the last minutes and each minute of the last day: [ms since the epoch, records]. */
+  /** `[ms since the epoch, lag]` for each recent poll, and for each minute of the last day. */
   readonly past: readonly (readonly [number, number])[];
 }
 
 export interface TransactionView {
   readonly topic: string;
   readonly partition: number;
-  /** Readers of committed records wait here. */
+  /** `read_committed` consumers cannot read past this offset. */
   readonly lastStableOffset: number;
   readonly records: number;
   readonly seconds: number;

@@ -112,7 +112,7 @@ for (const path of DATA) {
   cpSync(join(TOP, 'node_modules', path), join(folder(join(made, 'packages', dirname(path))), basename(path)));
 }
 writeFileSync(join(folder(join(made, dirname(SHIPPED))), basename(SHIPPED)), await bundleEngine(modules));
-writeFileSync(join(folder(join(made, dirname(SHIPPED_SCRIPT))), basename(SHIPPED_SCRIPT)), await bundlePage());
+writeFileSync(join(folder(join(made, dirname(SHIPPED_SCRIPT))), basename(SHIPPED_SCRIPT)), await bundlePage(modules));
 writeFileSync(join(made, 'LICENCES.txt'), licencesOf(modules));
 writeTypes(FACE, TOP, made);
 
@@ -138,7 +138,7 @@ function copyFiles(from: string, to: string): void {
 }
 
 function isRead(name: string, path: string): boolean {
-  if (name.endsWith('.test.ts') || name === 'package.json') return false;
+  if (name.endsWith('.test.ts') || name.endsWith('.tsx') || name === 'package.json') return false;
   if (name.endsWith('.ts')) return readFileSync(path, 'utf8').includes('// #excerpt ');
   // READMEs are not read at run time.
   if (name.endsWith('.md')) return !/^[A-Z-]+\.md$/.test(name);

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { chromiumPath, launchChromium } from '@mqlab/reports/test/chromium.ts';
+import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 
 const REPORTS = resolve(import.meta.dirname, '../../reports');
 const [file = '', id = 'consume-once'] = (process.argv[2] ?? join(REPORTS, 'out/index.html')).split('#');

@@ -1,14 +1,16 @@
 /**
- * Who takes part, and what was done to them: nodes and applications that are killed, paused, cut off, without power or with a full disk.
+ * Injects faults into nodes and applications, and tracks their state.
  *
- * Invariant: a deed that changes nothing does nothing (killing the dead, resuming who runs), so any plan can be played. A cut lasts over a life: who is started again is still cut off.
+ * An action that does not apply, such as killing a process that is down, is ignored. This makes every plan valid. A
+ * disconnected process stays disconnected after a restart.
  */
-import type { Happening, NodeSnapshot, ProcessState } from '@mqlab/reports/cluster-view/snapshot.ts';
+import type { NodeSnapshot, ProcessState } from '@mqlab/reports/cluster-view/snapshot.ts';
 import type { Recorder } from '../kit/history/history.ts';
 import type { SimTarget } from '../kit/targets/sim-target.ts';
-import type { Deed } from './plan.ts';
+import type { Action } from './plan.ts';
+import type { PlayEvent } from './snapshot.ts';
 
-/** An application that can be started, and is told of its death. */
+/** An application that can be started. `ended` is called when its process dies. */
 export interface Application {
   readonly name: string;
   start(): void;
@@ -24,7 +26,7 @@ interface Actor {
 export class Actors {
   readonly #target: SimTarget;
   readonly #recorder: Recorder;
-  readonly #tell: (happening: Omit<Happening, 'at'>) => void;
+  readonly #emit: (event: Omit<PlayEvent, 'at'>) => void;
   readonly #applications: ReadonlyMap<string, Application>;
   readonly #actors = new Map<string, Actor>();
   readonly #full = new Set<number>();
@@ -33,23 +35,23 @@ export class Actors {
     target: SimTarget,
     recorder: Recorder,
     applications: readonly Application[],
-    tell: (happening: Omit<Happening, 'at'>) => void,
+    emit: (event: Omit<PlayEvent, 'at'>) => void,
   ) {
     this.#target = target;
     this.#recorder = recorder;
-    this.#tell = tell;
+    this.#emit = emit;
     this.#applications = new Map(applications.map((each) => [each.name, each]));
     for (const name of this.#applications.keys()) this.#actors.set(name, newActor('none'));
     for (const { id } of target.nodes) this.#actors.set(String(id), newActor('up'));
   }
 
-  act(deed: Deed, who: string): void {
+  act(action: Action, who: string): void {
     const application = this.#applications.get(who);
-    if (application === undefined) this.#actOnNode(deed, Number(who));
-    else this.#actOnApplication(deed, application);
+    if (application === undefined) this.#actOnNode(action, Number(who));
+    else this.#actOnApplication(action, application);
   }
 
-  /** Null: it has not been started yet. */
+  /** Returns null if the process has never been started. */
   stateOf(name: string): ProcessState | null {
     const { life, isPaused, isCut } = this.#of(name);
     if (life === 'none') return null;
@@ -69,7 +71,7 @@ export class Actors {
     });
   }
 
-  /** A process whose life is over without anybody's doing: a full disk, or a bug. */
+  /** Records that a process exited without a command, because of a full disk or a bug. */
   noticeEnd(host: string): void {
     const node = this.#target.nodes.find((each) => each.host === host);
     const name = node === undefined ? host : String(node.id);
@@ -77,14 +79,14 @@ export class Actors {
     if (actor?.life !== 'up') return;
     Object.assign(actor, { life: 'down', isPaused: false });
     this.#applications.get(name)?.ended();
-    this.#tell({ kind: 'failed', who: node?.id ?? name });
+    this.#emit({ kind: 'failed', who: node?.id ?? name });
   }
 
   #of(name: string): Actor {
     return this.#actors.get(name)!;
   }
 
-  #actOnNode(deed: Deed, id: number): void {
+  #actOnNode(action: Action, id: number): void {
     const target = this.#target;
     const actor = this.#of(String(id));
     const others = target.nodes.filter((node) => node.id !== id).map((node) => node.id);
@@ -93,7 +95,7 @@ export class Actors {
       Object.assign(actor, { life, isPaused: false });
       void how();
     };
-    switch (deed) {
+    switch (action) {
       case 'kill':
         return end('down', () => target.killBroker(id));
       case 'power-off':
@@ -104,9 +106,9 @@ export class Actors {
         target.startBroker(id).then(
           () => {
             if (this.#target.nodes.find((node) => node.id === id)?.running !== null)
-              this.#tell({ kind: 'started', who: id });
+              this.#emit({ kind: 'started', who: id });
           },
-          () => {}, // told when its life ended
+          () => {}, // `noticeEnd` reports a failed start.
         );
         return;
       case 'pause':
@@ -122,7 +124,7 @@ export class Actors {
         return;
       case 'join':
         actor.isCut = false;
-        // Who is cut off itself stays so.
+        // Other disconnected nodes stay disconnected.
         for (const other of others) if (!this.#of(String(other)).isCut) target.healNodes(id, other);
         return;
       case 'fill-disk':
@@ -136,12 +138,12 @@ export class Actors {
     }
   }
 
-  #actOnApplication(deed: Deed, application: Application): void {
+  #actOnApplication(action: Action, application: Application): void {
     const target = this.#target;
     const { name } = application;
     const actor = this.#of(name);
     const isUp = actor.life === 'up';
-    switch (deed) {
+    switch (action) {
       case 'start':
         if (isUp) return;
         actor.life = 'up';

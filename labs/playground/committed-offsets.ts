@@ -1,8 +1,8 @@
 /**
- * The group's offsets as the cluster holds them, read from the log of `__consumer_offsets` at its leader.
+ * Reads the group's committed offsets from the leader's log of `__consumer_offsets`.
  *
- * Why: a consumer that died before the answer never learnt that its commit counts, and neither did the history. What stands in this log decides where the next one begins.
- * Invariant: after a change of leader the log is read anew, for its end may be another one now.
+ * The history is not enough, because a consumer can die before it gets the response to a successful commit. After a
+ * leader change the log is read again from the start, since it may have been truncated.
  */
 import type { LogView } from '@mqlab/core/broker/node-view.ts';
 import { decodeGroupRecord } from '@mqlab/core/groups/records.ts';
@@ -28,7 +28,7 @@ export class CommittedOffsets {
     return this.#offsets;
   }
 
-  /** A broker after a step of its own. */
+  /** Call after each simulator step of a broker. */
   observe(node: SimNode): void {
     const log = node.running
       ?.inspect?.()

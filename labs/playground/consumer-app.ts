@@ -1,29 +1,30 @@
 /**
- * A consumer that pays orders: it polls, writes a row for each order into the database, and commits what it got, before or after that work.
+ * A typical consumer application. It polls, writes one database row per order, and commits before or after processing.
  *
- * Invariant: one order after the other, in the order of the log; an order whose payment gets no answer is tried again until there is one; what is refused holds up the others, unless it is set aside. It knows of no fault: it is an application as many have it.
+ * Orders are processed one at a time in log order. A payment that times out is retried indefinitely. A rejected payment
+ * blocks the partition unless the dead-letter queue is enabled. The application is unaware of injected faults.
  */
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
-import type { InHand, PlaySettings } from '@mqlab/reports/cluster-view/snapshot.ts';
 import { call, Refused } from '../kit/application/calls.ts';
 import type { Recorder, SeenRecord } from '../kit/history/history.ts';
 import type { Target } from '../kit/targets/target.ts';
 import { DATABASE, type Payment } from './database.ts';
 import { TOPIC } from './producer-app.ts';
+import type { InFlight, PlaySettings } from './snapshot.ts';
 
 export const GROUP = 'payments';
 const POLL_MS = 500;
 const RECORDS_MAX = 3;
 const AGAIN_MS = 100;
 const ANSWER_MS_MAX = 1000;
-/** Between two tries to pay what was refused, and how many there are before it is set aside. */
+/** The backoff after a rejected payment, and the number of attempts before the order goes to the dead-letter queue. */
 const REFUSED_MS = 400;
 const TRIES_MAX = 3;
 
-/** Shorter than Kafka's (45 s and 3 s), so that a dead consumer is missed soon. */
+/** Shorter than Kafka's defaults (45 s and 3 s), so that a dead consumer is detected quickly. */
 const TIMES = {
   'session.timeout.ms': 1000,
   'heartbeat.interval.ms': 200,
@@ -36,7 +37,7 @@ export class ConsumerApp {
   readonly #target: Target;
   readonly #recorder: Recorder;
   readonly #settings: () => PlaySettings;
-  readonly #inHand = new Map<string, InHand>();
+  readonly #inHand = new Map<string, InFlight>();
   #partitions: readonly number[] = [];
 
   constructor(name: string, target: Target, recorder: Recorder, settings: () => PlaySettings) {
@@ -46,7 +47,7 @@ export class ConsumerApp {
     this.#settings = settings;
   }
 
-  get inHand(): readonly InHand[] {
+  get inHand(): readonly InFlight[] {
     return [...this.#inHand.values()];
   }
 
@@ -133,7 +134,9 @@ export class ConsumerApp {
     this.#inHand.delete(value);
   }
 
-  /** What comes after the last record of each partition. Refused: somebody else has the partition now. */
+  /**
+   * Commits the offset after the last record of each partition. A failure, such as after a rebalance, is only recorded.
+   */
   async #commit(consumer: Consumer<string, string>, records: readonly SeenRecord[]): Promise<void> {
     const next = new Map(records.map(({ partition, offset }) => [partition, offset + 1]));
     const offsets = [...next].map(([partition, offset]) => ({ topic: TOPIC, partition, offset }));

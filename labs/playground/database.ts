@@ -1,17 +1,18 @@
 /**
- * The database: a table of payments that outlives every fault, reached over the network.
+ * The payments database. It is reached over the simulated network and survives every fault.
  *
- * Invariant: an effect is noted in the very step that writes its row, so their order in the history is their order in the table. With the order's number unique a second row is refused, and that is
- * an answer like any other: the order is paid.
+ * An effect is recorded in the same step that writes its row, so the history has the order of the table. With the
+ * unique constraint, a duplicate is rejected with a normal response, and the order counts as paid.
  */
-import type { PlaySettings, RowSnapshot } from '@mqlab/reports/cluster-view/snapshot.ts';
+
 import { serve } from '../kit/application/calls.ts';
 import type { Recorder } from '../kit/history/history.ts';
 import type { Target } from '../kit/targets/target.ts';
 import { TOPIC } from './producer-app.ts';
+import type { PlaySettings, RowSnapshot } from './snapshot.ts';
 
 export const DATABASE = 'database';
-/** Whose orders nobody can be paid for. */
+/** The customer whose payments always fail. */
 export const BROKE = 'broke';
 
 export interface Payment {

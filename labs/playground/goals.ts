@@ -1,18 +1,19 @@
 /**
- * The goals of the challenges, by name: each is decided by what the checkers found and the history says, never by how somebody got there.
+ * The goals of the challenges. Each depends only on the checkers' findings and the history, so any solution counts.
  *
- * Invariant: a goal that was reached stays so only while its finding stands: a record that comes back was not lost.
+ * A goal is met only while its finding holds. For example, a record that reappears is no longer lost.
  */
-import type { Harm, PlaySettings } from '@mqlab/reports/cluster-view/snapshot.ts';
+import type { Harm } from '@mqlab/reports/cluster-view/snapshot.ts';
 import { BROKERS } from './plan.ts';
 import type { Session } from './session.ts';
+import type { PlaySettings } from './snapshot.ts';
 
-const PILE = 50;
+const LAG_GOAL = 50;
 const SURVIVED = 10;
 
 type Seen = Pick<Session, 'judgement' | 'history' | 'producer' | 'plan' | 'watch' | 'settings'>;
 
-/** An order with this harm, sent with settings of this kind. */
+/** Matches if an order that was sent with such settings has this anomaly. */
 function harmed(harm: Harm, sentWith: (settings: PlaySettings) => boolean = () => true) {
   return ({ judgement, producer }: Seen): boolean =>
     [...judgement.harmed].some(([value, harms]) => harms.includes(harm) && sentWith(producer.sentWith.get(value)!));
@@ -27,17 +28,17 @@ function everSet({ plan, settings }: Seen, name: keyof PlaySettings, value: stri
 }
 
 const GOALS: Readonly<Record<string, (seen: Seen) => boolean>> = {
-  /** The cluster refuses a write rather than keep it on too few replicas. */
+  /** The cluster rejected a write because the ISR was too small. */
   refused: ({ history }) => history.operations.some(({ error }) => error?.startsWith('NOT_ENOUGH_REPLICAS')),
   'lost-acks-1': harmed('lost', ({ acks }) => acks === '1'),
   'lost-acks-all': harmed('lost', ({ acks }) => acks === 'all'),
-  /** Without an unclean election: nobody allowed one. */
+  /** Unclean leader election was never enabled. */
   'lost-clean': (seen) => harmed('lost', ({ acks }) => acks === 'all')(seen) && !everSet(seen, 'unclean', 'on'),
   'paid-twice': harmed('paid-twice'),
   unpaid: harmed('unpaid'),
   'stored-twice': harmed('stored-twice'),
   overtaken: harmed('overtaken'),
-  /** Each broker died once, orders went on, and every one that was acknowledged is there and paid once. */
+  /** Every broker died at least once, and every acknowledged order is in the log and was paid exactly once. */
   survived: ({ judgement: { counts, harmed: all }, plan }) =>
     all.size === 0 &&
     counts.acknowledged >= SURVIVED &&
@@ -47,8 +48,8 @@ const GOALS: Readonly<Record<string, (seen: Seen) => boolean>> = {
         ({ command }) => (command.do === 'kill' || command.do === 'power-off') && command.who === String(id),
       ),
     ),
-  /** So many waited, and all of them are paid now. */
-  cleared: ({ judgement: { counts }, history }) => counts.paid >= counts.acknowledged && pileMax(history) >= PILE,
+  /** The lag reached `LAG_GOAL`, and all orders are now paid. */
+  cleared: ({ judgement: { counts }, history }) => counts.paid >= counts.acknowledged && lagMax(history) >= LAG_GOAL,
 };
 
 export const GOAL_NAMES: readonly string[] = Object.keys(GOALS);
@@ -57,16 +58,16 @@ export function goalsReached(seen: Seen): string[] {
   return GOAL_NAMES.filter((name) => GOALS[name]!(seen));
 }
 
-/** The most acknowledged orders that waited for their payment at one moment. */
-function pileMax({ operations }: Seen['history']): number {
-  let pile = 0;
+/** The highest number of orders that were acknowledged and unpaid at the same time. */
+function lagMax({ operations }: Seen['history']): number {
+  let lag = 0;
   let max = 0;
   const paid = new Set<string>();
   for (const { data, phase } of operations) {
-    if (data.type === 'send' && phase === 'ok') max = Math.max(max, ++pile);
+    if (data.type === 'send' && phase === 'ok') max = Math.max(max, ++lag);
     else if (data.type === 'effect' && !paid.has(data.value)) {
       paid.add(data.value);
-      pile--;
+      lag--;
     }
   }
   return max;

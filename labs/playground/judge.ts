@@ -1,10 +1,10 @@
 /**
- * What the checkers say of a session at this moment: which orders came to harm, and how many.
+ * Applies the labs' checkers to a session that is still running.
  *
- * Invariant: it judges by the lab's checkers alone. In place of the final read of a finished run stands what the leaders' logs hold now, so a partition without a leader accuses nobody. What a consumer that lives
- * has in its hands is not given up yet.
+ * The leaders' current logs replace the final read of a finished run, so a partition without a leader causes no
+ * finding. A record that a live consumer is still processing is not lost.
  */
-import type { Counts, Harm, RecordSnapshot } from '@mqlab/reports/cluster-view/snapshot.ts';
+import type { Harm, RecordSnapshot } from '@mqlab/reports/cluster-view/snapshot.ts';
 import { applyChecks } from '../kit/checkers/check.ts';
 import { duplicate } from '../kit/checkers/duplicate.ts';
 import { effectCount } from '../kit/checkers/effect-count.ts';
@@ -15,6 +15,7 @@ import { sendOrder } from '../kit/checkers/send-order.ts';
 import type { History, Operation, OperationData } from '../kit/history/history.ts';
 import { GROUP } from './consumer-app.ts';
 import { ORDERS_MAX, TOPIC } from './producer-app.ts';
+import type { Counts } from './snapshot.ts';
 
 const LOG_CHECKS = [lostWrite, duplicate, sendOrder];
 const APPLICATION_CHECKS = [effectCount(), keyOrder];
@@ -34,19 +35,19 @@ export interface Judgement {
   readonly findings: readonly Finding[];
 }
 
-/** What the cluster and its consumers hold at this moment. */
+/** The current state of the cluster and its consumers. */
 export interface Held {
-  /** Of each partition's leader; null without one. */
+  /** The leader's log for each partition, or null if it has no leader. */
   readonly logs: readonly (readonly RecordSnapshot[] | null)[];
-  /** Where the group goes on, by partition. */
+  /** The committed offset by partition. */
   readonly committed: ReadonlyMap<number, number>;
-  /** Orders that a living consumer is at work on. */
+  /** The orders that a live consumer is processing. */
   readonly inHand: ReadonlySet<string>;
 }
 
 export function judge(history: History, { logs, committed, inHand }: Held): Judgement {
   const whole = withNow(history.operations, logs, committed);
-  // What a consumer got and the log has lost since is lost all the same: the next group will not get it.
+  // A record that was consumed and then truncated is still lost, because another group cannot read it.
   const unread = withNow(
     history.operations.filter(({ data }) => data.type === 'send'),
     logs,
@@ -72,7 +73,7 @@ export function judge(history: History, { logs, committed, inHand }: Held): Judg
       const harm = HARMS[name];
       if (harm === undefined || !certain || legal) return false;
       if (harm === 'unpaid' && inHand.has(values[0]!)) return false;
-      // Orders of different customers may pass each other.
+      // Order is guaranteed only per key.
       return harm !== 'overtaken' || keyOf.get(values[0]!) === keyOf.get(values[1]!);
     });
   for (const { name, values } of findings) {
@@ -97,7 +98,7 @@ export function judge(history: History, { logs, committed, inHand }: Held): Judg
   };
 }
 
-/** Operations numbered anew, and at their end what is so now: reads of the leaders' logs, and the offsets that count. */
+/** Renumbers the operations, and appends the leaders' logs as final reads and the committed offsets as commits. */
 function withNow(
   operations: readonly Operation[],
   logs: Held['logs'],

@@ -1,15 +1,15 @@
-/** Who runs the cluster: makes the topic, and changes its settings through the admin client. What the cluster does not take stays as it was. */
+/** Creates and reconfigures the topic with the admin client. A rejected change has no effect. */
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
-import type { PlaySettings } from '@mqlab/reports/cluster-view/snapshot.ts';
 import type { Target } from '../kit/targets/target.ts';
 import { BROKERS } from './plan.ts';
 import { TOPIC } from './producer-app.ts';
+import type { PlaySettings } from './snapshot.ts';
 
 const NAME = 'operator';
 const TIMES = { 'request.timeout.ms': 1000, 'default.api.timeout.ms': 3000 } as const;
 
-/** Settings of the topic, by Kafka's names. */
+/** The Kafka names of the topic settings. */
 const CONFIGS = { minInSync: 'min.insync.replicas', unclean: 'unclean.leader.election.enable' } as const;
 export type TopicSetting = keyof typeof CONFIGS | 'partitions';
 
@@ -18,7 +18,7 @@ function openAdmin(target: Target): Admin {
   return new Admin(ports, { 'bootstrap.servers': bootstrap, ...TIMES });
 }
 
-export async function makeTopic(target: Target, settings: PlaySettings): Promise<void> {
+export async function createTopic(target: Target, settings: PlaySettings): Promise<void> {
   const admin = openAdmin(target);
   const configs = Object.fromEntries(
     Object.entries(CONFIGS).map(([name, config]) => [config, String(settings[name as keyof typeof CONFIGS])]),
@@ -28,7 +28,7 @@ export async function makeTopic(target: Target, settings: PlaySettings): Promise
   await admin.close();
 }
 
-/** `answered`: null when it is so, else the error's name. */
+/** `answered` receives null on success, or the name of the error. */
 export function changeTopic(
   target: Target,
   settings: PlaySettings,
@@ -51,3 +51,6 @@ export function changeTopic(
     await admin.close();
   });
 }
+
+/** @deprecated Use `createTopic`. */
+export const makeTopic = createTopic;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildReports, loadQuestions } from '@mqlab/reports/index.ts';
-import { chromiumPath, launchChromium } from '@mqlab/reports/test/chromium.ts';
+import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 import { orderingRun } from '@mqlab/reports/test/fixture.ts';
 import { lowContrast } from '@mqlab/reports/test/low-contrast.ts';
 import type { Browser, Page } from 'playwright-core';
@@ -40,8 +40,8 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
     return { page, messages };
   }
 
-  const count = (page: Page, name: string): Promise<string> => page.locator(`.on [data-item=${name}] dd`).innerText();
-  const broker = (id: number, deed: string) => `.on .node[data-node="${id}"] button[data-deed="${deed}"]`;
+  const count = (page: Page, name: string): Promise<string> => page.locator(`.on [data-count=${name}] dd`).innerText();
+  const broker = (id: number, action: string) => `.on .node[data-node="${id}"] button[data-action="${action}"]`;
 
   /** Step by step, as a reader who wants to see everything, until it is told. */
   async function until(page: Page, told: RegExp): Promise<void> {
@@ -63,24 +63,24 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
     const { page, messages } = await open('');
     await page.click('.front .try a');
     await page.click('.on .shop .main');
-    await until(page, /order 1 is stored/);
+    await until(page, /acknowledgement for order 1/);
     await page.click(broker(1, 'kill'));
-    await until(page, /Broker 2 leads partition 0/);
+    await until(page, /Broker 2 becomes the leader of partition 0/);
     await page.click('.on .shop .main');
-    await until(page, /order 2 is stored/);
+    await until(page, /acknowledgement for order 2/);
     await page.click(broker(2, 'kill'));
-    await until(page, /Broker 3 leads partition 0/);
+    await until(page, /Broker 3 becomes the leader of partition 0/);
     await page.click('.on .shop .main');
-    await until(page, /Order 3 is refused: NOT_ENOUGH_REPLICAS/);
+    await until(page, /order 3 is rejected: NOT_ENOUGH_REPLICAS/);
     expect(await count(page, 'lost')).toBe('0');
 
     await page.click(broker(3, 'kill'));
     await page.click(broker(1, 'start'));
     await until(page, /Broker 1 is up again/);
     await page.getByLabel('unclean.leader.election.enable').first().check();
-    await until(page, /Broker 1 leads partition 0/);
+    await until(page, /Broker 1 becomes the leader of partition 0/);
     expect(await count(page, 'lost')).toBe('1');
-    expect(await page.locator('.on .verdict').innerText()).toBe('✕ Order 2: acknowledged, and not in the log');
+    expect(await page.locator('.on .verdict').innerText()).toBe('✕ Order 2: acknowledged but not in the log');
     expect(await page.locator('.on .done').innerText()).toContain('Lose an acknowledged order with acks=all');
 
     // The address holds all of it: for a friend, for the other language, and for the command line.
@@ -88,7 +88,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
       `document.querySelector('.on .history code').textContent.endsWith(location.hash.split('play=')[1])`,
     );
     const [, token = ''] = new URL(page.url()).hash.split('play=');
-    expect((await replaySession(token)).lines).toContain('1 lost, 0 doubled, 0 out of order');
+    expect((await replaySession(token)).lines).toContain('1 lost, 0 duplicated, 0 out of order');
     const friend = await open(`#zh.play=${token}`, { viewport: { width: 390, height: 800 }, colorScheme: 'dark' });
     await friend.page.waitForSelector('.on .node');
     expect(await friend.page.locator('.on .verdict').innerText()).toBe('✕ 订单 2：已确认，但日志里没有');
@@ -101,12 +101,12 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
     await page.click('#consume-once a[href="#play=consume-once"]');
     await until(page, /Consumer 1 pays order 1/);
     await page.click('.on .consumer .first');
-    await until(page, /All is quiet/);
+    await until(page, /The cluster is idle/);
     await page.click('.on .consumer .first');
     await until(page, /Consumer 1 pays order 1/);
-    expect(await count(page, 'doubled')).toBe('1');
+    expect(await count(page, 'duplicated')).toBe('1');
     await page.keyboard.press('ArrowLeft');
-    await page.waitForFunction(`document.querySelector('.on [data-item=doubled] dd').innerText === '0'`);
+    await page.waitForFunction(`document.querySelector('.on [data-count=duplicated] dd').innerText === '0'`);
     await page.fill('.on .shop input[type=text]', '<img src=x onerror=alert(1)>');
     await page.click('.on .shop .main');
     await until(page, /order 4/);

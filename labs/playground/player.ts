@@ -1,26 +1,30 @@
 /**
- * Plays sessions for a page: one question after the other, each answered with a snapshot. It can go back, by playing again up to an earlier moment.
+ * The worker program of the playground. It handles requests in order and responds to each with a snapshot.
  *
- * Invariant: going back is no memory of states but the same plan again; it costs what playing it costs. At most `MOMENTS_MAX` moments are kept.
+ * Stepping back replays the plan up to an earlier time, so it costs as much as the run so far. At most `MOMENTS_MAX`
+ * steps can be undone.
  */
-import type { PlaySnapshot } from '@mqlab/reports/cluster-view/snapshot.ts';
+
 import { type Command, type Plan, PlanError } from './plan.ts';
 import { Session } from './session.ts';
+import type { PlaySnapshot } from './snapshot.ts';
 import { takeSnapshot } from './take-snapshot.ts';
 import { parsePlan } from './token.ts';
 
-export type PlayQuestion =
-  /** As the token left it. `from`: where a shorter one that it begins with left it, with the rest of its commands to come. */
+export type PlayRequest =
+  /**
+   * Opens a session at the end of `token`. If `from` is a prefix of it, the session stops there with the rest pending.
+   */
   | { readonly kind: 'open'; readonly token: string; readonly from?: string | null }
   | { readonly kind: 'do'; readonly command: Command }
   | { readonly kind: 'step' }
   | { readonly kind: 'run'; readonly ms: number }
   | { readonly kind: 'back' };
 
-export type PlayAnswer = {
+export type PlayResponse = {
   readonly snapshot: PlaySnapshot | null;
   readonly canGoBack: boolean;
-  /** What was wrong with the question; then everything is as it was. */
+  /** Why the request was rejected. The session is unchanged in that case. */
   readonly error?: string;
 };
 
@@ -28,11 +32,11 @@ const MOMENTS_MAX = 100;
 
 export class Player {
   #session: Session | null = null;
-  /** Where the reader was before each step: newest last. */
+  /** The plan before each step, newest last. */
   #moments: Plan[] = [];
-  #lastKind: PlayQuestion['kind'] | null = null;
+  #lastKind: PlayRequest['kind'] | null = null;
 
-  async answer(question: PlayQuestion): Promise<PlayAnswer> {
+  async answer(question: PlayRequest): Promise<PlayResponse> {
     try {
       await this.#act(question);
       return this.#told();
@@ -42,12 +46,12 @@ export class Player {
     }
   }
 
-  #told(): PlayAnswer {
+  #told(): PlayResponse {
     const snapshot = this.#session === null ? null : takeSnapshot(this.#session);
     return { snapshot, canGoBack: this.#moments.length > 0 };
   }
 
-  async #act(question: PlayQuestion): Promise<void> {
+  async #act(question: PlayRequest): Promise<void> {
     if (question.kind === 'open') {
       const { token, from } = question;
       await this.#go(parsePlan(token), parsePlan(from ?? token).untilMs);
@@ -55,7 +59,7 @@ export class Player {
       return;
     }
     const session = this.#session;
-    if (session === null) throw new PlanError('nothing is open');
+    if (session === null) throw new PlanError('no session is open');
     if (question.kind === 'back') {
       const moment = this.#moments.pop();
       if (moment !== undefined) await this.#go(moment, moment.untilMs);
@@ -66,7 +70,7 @@ export class Player {
     if (question.kind === 'do') await session.do(question.command);
     else if (question.kind === 'run') await session.run(question.ms);
     else await session.step();
-    // Time that runs is one step, however many pieces it comes in.
+    // Consecutive `run` requests count as one step.
     if (question.kind !== 'run' || this.#lastKind !== 'run') this.#moments.push(before);
     if (this.#moments.length > MOMENTS_MAX) this.#moments.shift();
     this.#lastKind = question.kind;
@@ -80,12 +84,12 @@ export class Player {
   }
 }
 
-/** The program's entry: questions are answered in the order in which they came. */
+/** The program's entry point. */
 export function start({
   post,
 }: {
-  readonly post: (answer: PlayAnswer) => void;
-}): (question: PlayQuestion) => Promise<void> {
+  readonly post: (answer: PlayResponse) => void;
+}): (question: PlayRequest) => Promise<void> {
   const player = new Player();
   let last: Promise<void> = Promise.resolve();
   return (question) => {

@@ -1,14 +1,16 @@
-import { challenges, situations } from '@mqlab/reports/cluster-view/situations.ts';
 import { loadQuestions } from '@mqlab/reports/index.ts';
+import { loadPlayground } from '@mqlab/reports/page/playground-html.ts';
 import { afterEach, expect, test, vi } from 'vitest';
 import { historyHash } from '../kit/history/history-text.ts';
 import { GOAL_NAMES } from './goals.ts';
 import { type Command, PLAN_DEFAULT, type Plan, PlanError } from './plan.ts';
-import { type PlayAnswer, type PlayQuestion, start } from './player.ts';
+import { type PlayRequest, type PlayResponse, start } from './player.ts';
 import { replaySession } from './replay.ts';
 import { Session } from './session.ts';
 import { takeSnapshot } from './take-snapshot.ts';
 import { parsePlan, planToken } from './token.ts';
+
+const { challenges, situations } = loadPlayground();
 
 /** A test that is cut short leaves its simulated world open, and all later ones fail: give a busy machine time. */
 vi.setConfig({ testTimeout: 120_000 });
@@ -52,15 +54,15 @@ test('a token says the whole plan, whatever is in a key', () => {
 
 test.each<readonly [token: string, why: string]>([
   ['mq1.abc', 'it does not begin with play1.'],
-  ['play1.0:explode:1', 'no command "explode"; commands: kill, start,'],
-  ['play1.0:kill:9', 'kill 9: allowed are 1, 2, 3, 101, producer, c1, c2, c3'],
-  ['play1.0:kill:constructor', 'kill constructor: allowed are'],
-  ['play1.acks=2', 'acks=2: allowed are all, 1, 0'],
-  ['play1.colour=red', 'no setting "colour"; settings: acks,'],
-  ['play1.0:send::21', 'count "21": allowed are whole numbers from 1 to 20'],
-  ['play1.-5:kill:1', 'a time "-5": allowed are whole numbers from 0'],
-  ['play1.1000000.1000000', 'it lasts longer than 1800000 ms'],
-  ['play1.0:send:a%:1', 'a key "a%" that is damaged'],
+  ['play1.0:explode:1', 'unknown command "explode"; allowed: kill, start,'],
+  ['play1.0:kill:9', 'cannot kill 9; allowed: 1, 2, 3, 101, producer, c1, c2, c3'],
+  ['play1.0:kill:constructor', 'cannot kill constructor; allowed:'],
+  ['play1.acks=2', 'acks=2; allowed: all, 1, 0'],
+  ['play1.colour=red', 'unknown setting "colour"; allowed: acks,'],
+  ['play1.0:send::21', 'count "21": expected an integer from 1 to 20'],
+  ['play1.-5:kill:1', 'delay "-5": expected an integer from 0'],
+  ['play1.1000000.1000000', 'the session is longer than 1800000 ms'],
+  ['play1.0:send:a%:1', 'the key "a%" is not correctly escaped'],
   [`play1${'.0:kill:1'.repeat(401)}`, 'more than 400 commands'],
 ])('refused: %$', (token, why) => {
   expect(() => parsePlan(token)).toThrow(PlanError);
@@ -154,9 +156,9 @@ test('an order that nobody can pay holds up the others, until it is set aside', 
 });
 
 test('a player answers in order, goes back, watches the rest of a plan, and says what is wrong', async () => {
-  const answers: PlayAnswer[] = [];
+  const answers: PlayResponse[] = [];
   const receive = start({ post: (answer) => answers.push(answer) });
-  const questions: PlayQuestion[] = [
+  const questions: PlayRequest[] = [
     { kind: 'open', token: 'play1.0:send::1.400:kill:c1.500', from: 'play1.0:send::1' },
     { kind: 'run', ms: 500 },
     { kind: 'do', command: { do: 'start', who: 'c1' } },
@@ -180,11 +182,11 @@ test('a player answers in order, goes back, watches the rest of a plan, and says
   expect(answers.map(({ error }) => error?.slice(0, 20))).toEqual([
     ...[undefined, undefined, undefined, undefined],
     'start nobody: allowe',
-    'no setting "nonsense',
+    'unknown setting "nonsense',
   ]);
 });
 
-test('any deed at any time: a full disk, a dead controller, settings that nobody takes', async () => {
+test('any action at any time: a full disk, a dead controller, settings that nobody takes', async () => {
   const session = await begin();
   const deeds = [
     'fill-disk 1',
@@ -197,7 +199,7 @@ test('any deed at any time: a full disk, a dead controller, settings that nobody
     'free-disk 1',
     'join 2',
   ];
-  for (const deed of [
+  for (const action of [
     ...deeds,
     'start 1',
     'start 2',
@@ -207,7 +209,7 @@ test('any deed at any time: a full disk, a dead controller, settings that nobody
     'start c3',
     'resume c1',
   ]) {
-    const [name, who] = deed.split(' ') as ['kill', string];
+    const [name, who] = action.split(' ') as ['kill', string];
     await session.do({ do: 'send', key: null, count: 1 });
     await session.do({ do: name, who });
     await session.run(400);
@@ -217,5 +219,5 @@ test('any deed at any time: a full disk, a dead controller, settings that nobody
   await session.run(8000);
   expect(takeSnapshot(session).happenings.map(({ kind }) => kind)).toContain('not-set');
   expect(session.settings.partitions).toBe(1);
-  await expect(session.do({ do: 'kill', who: 'nobody' })).rejects.toThrow('allowed are');
+  await expect(session.do({ do: 'kill', who: 'nobody' })).rejects.toThrow('cannot kill nobody; allowed:');
 });

@@ -1,23 +1,23 @@
 /**
- * The shop: an application that sends orders, each once, without waiting for the answer to the one before.
+ * The producer application. It sends each order once and does not wait for earlier acknowledgements.
  *
- * Invariant: orders are numbered from 1 over all its lives, and a number is one record that was sent once; whatever is there twice, the client or the cluster made. Without a key
- * the customers take turns. A change of settings is a new producer in the same process: what the old one has on its way it still delivers.
+ * Orders are numbered from 1 across restarts, so any duplicate comes from the client or the cluster. Without a key, the
+ * customers take turns. A settings change creates a new producer, and the old one still delivers its pending records.
  */
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { Timer } from '@mqlab/core/ports/clock.ts';
-import type { InHand, PlaySettings } from '@mqlab/reports/cluster-view/snapshot.ts';
 import type { Recorder } from '../kit/history/history.ts';
 import type { AppProcess, Target } from '../kit/targets/target.ts';
 import { PRODUCER } from './plan.ts';
+import type { InFlight, PlaySettings } from './snapshot.ts';
 
 export const TOPIC = 'orders';
 export const ORDERS_MAX = 1500;
-/** With two partitions and with three they do not all share one. */
+/** These keys hash to more than one partition with both two and three partitions. */
 const CUSTOMERS = ['amy', 'ben', 'eve'] as const;
 
-/** Shorter than Kafka's, so that nobody waits for two minutes: 30 s and 120 s there. */
+/** Shorter than Kafka's defaults (30 s per request and 120 s per delivery), so that the reader does not wait. */
 const TIMES = { 'request.timeout.ms': 1000, 'delivery.timeout.ms': 3000, 'max.block.ms': 3000 } as const;
 
 export class ProducerApp {
@@ -25,7 +25,7 @@ export class ProducerApp {
   readonly #target: Target;
   readonly #recorder: Recorder;
   readonly #settings: () => PlaySettings;
-  readonly #waiting = new Map<string, InHand>();
+  readonly #waiting = new Map<string, InFlight>();
   /** The settings that each order was sent with. */
   readonly sentWith = new Map<string, PlaySettings>();
   #app: AppProcess | null = null;
@@ -39,7 +39,7 @@ export class ProducerApp {
     this.#settings = settings;
   }
 
-  get waiting(): readonly InHand[] {
+  get waiting(): readonly InFlight[] {
     return [...this.#waiting.values()];
   }
 
@@ -56,7 +56,7 @@ export class ProducerApp {
     this.configure();
   }
 
-  /** Its process died: nobody waits for the answers any more. */
+  /** Called when the process has died. */
   ended(): void {
     this.#producer = null;
     this.#app = null;
@@ -71,13 +71,13 @@ export class ProducerApp {
       this.#producer = new Producer<string, string>(ports, {
         'bootstrap.servers': this.#app!.bootstrap,
         acks,
-        // As Kafka's client has it: idempotence needs acks=all, and is off without it.
+        // As in Kafka's client, idempotence requires acks=all.
         'enable.idempotence': idempotence && acks === 'all',
         'linger.ms': 0,
         'metadata.max.age.ms': 300,
         ...TIMES,
       });
-      // It knows the leaders before its first order.
+      // Fetch the metadata before the first order.
       const looked = this.#producer.partitionsFor(TOPIC).catch(ignoreClientError);
       return Promise.all([looked, old?.close()]).then(() => {});
     });
@@ -89,7 +89,7 @@ export class ProducerApp {
     });
   }
 
-  /** 0 ends it. */
+  /** 0 stops sending. */
   stream(everyMs: number): void {
     const app = this.#app;
     app?.spawn(({ clock }) => {
@@ -121,7 +121,7 @@ export class ProducerApp {
       (error: unknown) => {
         if (!(error instanceof ClientError)) throw error;
         this.#waiting.delete(value);
-        // Given up after many tries: the last answer says why.
+        // After a delivery timeout, the cause is the error of the last attempt.
         const { kind } = error.cause instanceof ClientError ? error.cause : error;
         this.#recorder[error.outcome === 'failed' ? 'fail' : 'info'](call, kind);
       },

@@ -1,8 +1,4 @@
-/**
- * Plays a session again from its token, for the command line: what was done, what the checkers found, and the hash of the history.
- *
- * Invariant: the hash is the one that the page shows for the same token.
- */
+/** Replays a session token for the command line. Prints the commands, the findings and the history hash. */
 
 import type { Finding } from '../kit/checkers/finding.ts';
 import { clientTitle } from '../kit/drivers/versions.ts';
@@ -14,14 +10,14 @@ import { parsePlan, planToken } from './token.ts';
 
 export interface ReplayedSession {
   readonly lines: readonly string[];
-  /** One for each checker that found something; one that says `holds` where none did. */
+  /** One line per checker with a finding, or a single `holds` line. */
   readonly verdicts: readonly VerdictLine[];
   readonly historyText: string;
 }
 
-const FINDINGS_TOLD = 20;
+const FINDINGS_SHOWN = 20;
 
-/** Throws a PlanError where the token is none. */
+/** @throws PlanError if the token is invalid. */
 export async function replaySession(token: string): Promise<ReplayedSession> {
   const plan = parsePlan(token);
   const session = await Session.replay(plan);
@@ -29,15 +25,15 @@ export async function replaySession(token: string): Promise<ReplayedSession> {
   await session.close();
   const { counts, findings } = judgement;
   const hash = historyHash(history);
-  const told = findings.slice(0, FINDINGS_TOLD).map(({ story }) => `  ✗ ${story}`);
+  const told = findings.slice(0, FINDINGS_SHOWN).map(({ story }) => `  ✗ ${story}`);
   const more = findings.length - told.length;
   return {
     lines: [
       ...plan.commands.map(({ atMs, command }) => `${String(atMs).padStart(7)} ms  ${commandText(command)}`),
-      `${String(plan.untilMs).padStart(7)} ms  the end`,
+      `${String(plan.untilMs).padStart(7)} ms  end`,
       '',
-      `${counts.sent} orders sent, ${counts.acknowledged} acknowledged, ${counts.refused} refused, ${counts.paid} paid`,
-      `${counts.lost} lost, ${counts.doubled} doubled, ${counts.overtaken} out of order`,
+      `${counts.sent} orders sent, ${counts.acknowledged} acknowledged, ${counts.refused} rejected, ${counts.paid} paid`,
+      `${counts.lost} lost, ${counts.doubled} duplicated, ${counts.overtaken} out of order`,
       ...told,
       ...(more > 0 ? [`  and ${more} more`] : []),
       `history ${hash}`,
@@ -56,7 +52,7 @@ function verdictsOf(findings: readonly Finding[], token: string, hash: string, s
     target: 'sim',
     client: clientTitle('mqlab'),
     variant: 'before',
-    // Nobody expects anything: the reader tries.
+    // A session has no expected result.
     expected: verdict,
     verdict,
     runs: 1,
@@ -76,10 +72,10 @@ function commandText(command: Command): string {
   switch (command.do) {
     case 'send': {
       const orders = `${command.count} ${command.count === 1 ? 'order' : 'orders'}`;
-      return `send ${orders}${command.key === null ? '' : ` of ${JSON.stringify(command.key)}`}`;
+      return `send ${orders}${command.key === null ? '' : ` with key ${JSON.stringify(command.key)}`}`;
     }
     case 'stream':
-      return command.everyMs === 0 ? 'end the stream of orders' : `send an order every ${command.everyMs} ms`;
+      return command.everyMs === 0 ? 'stop sending orders' : `send an order every ${command.everyMs} ms`;
     case 'set':
       return `set ${command.name} to ${command.value}`;
     case 'kill':
@@ -88,16 +84,16 @@ function commandText(command: Command): string {
     case 'resume':
       return `${command.do} ${nameOf(command.who)}`;
     case 'cut':
-      return `cut ${nameOf(command.who)} off`;
+      return `disconnect ${nameOf(command.who)}`;
     case 'join':
-      return `connect ${nameOf(command.who)} again`;
+      return `reconnect ${nameOf(command.who)}`;
     case 'power-off':
-      return `cut the power of ${nameOf(command.who)}`;
+      return `cut the power to ${nameOf(command.who)}`;
     case 'fill-disk':
       return `fill the disk of ${nameOf(command.who)}`;
     case 'free-disk':
-      return `make room on the disk of ${nameOf(command.who)}`;
+      return `free disk space on ${nameOf(command.who)}`;
     case 'lose-answer':
-      return 'lose the next answer to the producer';
+      return 'drop the next Produce response';
   }
 }

@@ -1,22 +1,22 @@
 /**
- * A session of the playground: three brokers, a controller, a producer, consumers and a database in one simulated world, where time stands still until somebody lets it run.
+ * A playground session: three brokers, a controller, a producer, consumers and a database in one simulation. Time
+ * advances only on request.
  *
- * Invariant: a command strikes between two events, at a whole virtual millisecond, when everything due by then has happened. So the plan (what it began with, commands and their moments) gives the same
- * history in any number of steps, in Node and in a browser. Orders, commands and time are bounded: a full session takes no more.
+ * A command runs at a whole simulated millisecond, after all events that are due by then. The plan therefore produces
+ * the same history for any sequence of steps, in Node and in a browser. The numbers of orders and commands and the
+ * duration are bounded.
  */
 
 import { type RunOptions, SimRunError } from '@mqlab/core/ports/sim/world.ts';
-import type { Happening, PlaySettings } from '@mqlab/reports/cluster-view/snapshot.ts';
 import { type History, Recorder } from '../kit/history/history.ts';
 import { openSimTarget, SimTarget } from '../kit/targets/sim-target.ts';
 import { Actors } from './actors.ts';
-import { ClusterWatch } from './cluster-watch.ts';
 import { CommittedOffsets } from './committed-offsets.ts';
 import { ConsumerApp, GROUP } from './consumer-app.ts';
 import { Database } from './database.ts';
+import { eventOf } from './events.ts';
 import { type Judgement, judge } from './judge.ts';
-import { LostAnswers } from './lost-answers.ts';
-import { makeTopic } from './operator.ts';
+import { createTopic } from './operator.ts';
 import {
   BROKERS,
   COMMANDS_MAX,
@@ -30,12 +30,14 @@ import {
   TIME_MS_MAX,
 } from './plan.ts';
 import { ProducerApp, TOPIC } from './producer-app.ts';
+import { ReplicaTracker } from './replica-tracker.ts';
+import { ResponseDropper } from './response-dropper.ts';
 import { SettingsInForce } from './settings-in-force.ts';
-import { toldOf } from './told.ts';
+import type { PlayEvent, PlaySettings } from './snapshot.ts';
 
-/** One way, between any two: slow enough to be seen. */
+/** The one-way network latency. It is high enough to be visible. */
 const LATENCY_MS = [8, 12] as const;
-/** Shorter than Kafka's defaults, so that nobody waits long; the order of events is the same. */
+/** The timeouts are shorter than Kafka's defaults, so that the reader does not wait. */
 const BROKER_SETTINGS: Readonly<Record<string, string>> = {
   'broker.session.timeout.ms': '1000',
   'broker.heartbeat.interval.ms': '200',
@@ -49,15 +51,15 @@ const BROKER_SETTINGS: Readonly<Record<string, string>> = {
   'auto.leader.rebalance.enable': 'false',
   'auto.create.topics.enable': 'false',
 };
-/** A step ends when something was told, or after this long without anything. */
+/** A step ends at the next event, or after this much time. */
 const STEP_MS_MAX = 3000;
-const CALM_MS_MAX = 20_000;
+const STARTUP_MS_MAX = 20_000;
 const OPERATIONS_MAX = 40_000;
-const HAPPENINGS_KEPT = 300;
+const EVENTS_KEPT = 300;
 
 export class Session {
-  readonly happenings: Happening[] = [];
-  readonly watch: ClusterWatch;
+  readonly happenings: PlayEvent[] = [];
+  readonly watch: ReplicaTracker;
   readonly committed = new CommittedOffsets(GROUP, TOPIC);
   readonly actors: Actors;
   readonly producer: ProducerApp;
@@ -65,20 +67,20 @@ export class Session {
   readonly database: Database;
   readonly #target: SimTarget;
   readonly #recorder: Recorder;
-  readonly #lostAnswers: LostAnswers;
+  readonly #responseDropper: ResponseDropper;
   readonly #start: Plan;
   readonly #done: PlannedCommand[] = [];
   #upcoming: readonly PlannedCommand[];
   readonly #settings: SettingsInForce;
-  /** The session's time 0 on the world's clock. */
+  /** The simulator time at which the session starts. */
   #originMs = 0;
   #timeMs = 0;
   #happeningCount = 0;
-  /** Operations of the history that were told. */
+  /** The number of history operations that have been converted to events. */
   #told = 0;
   #judged: { readonly at: number; readonly judgement: Judgement } | null = null;
 
-  /** At the plan's beginning, with its commands to come. */
+  /** Opens a session at the start of the plan, with all its commands pending. */
   static async open(plan: Plan): Promise<Session> {
     const target = await openSimTarget({
       seed: plan.seed,
@@ -88,13 +90,13 @@ export class Session {
       latencyMs: LATENCY_MS,
       powerCutTakes: 'everything',
     });
-    if (!(target instanceof SimTarget)) throw new Error('the playground runs in the simulator');
+    if (!(target instanceof SimTarget)) throw new Error('The playground requires the sim target');
     const session = new Session(target, plan);
     await session.#begin();
     return session;
   }
 
-  /** As the plan left it. */
+  /** Opens a session and runs the whole plan. */
   static async replay(plan: Plan): Promise<Session> {
     const session = await Session.open(plan);
     await session.run(plan.untilMs);
@@ -107,15 +109,15 @@ export class Session {
     this.#upcoming = plan.commands;
     const recorder = new Recorder(() => target.clock.monotonic() - this.#originMs, OPERATIONS_MAX);
     this.#recorder = recorder;
-    const tell = (happening: Omit<Happening, 'at'>): void => this.#tell(happening);
-    this.#settings = new SettingsInForce(target, plan.settings, tell, () => this.producer.configure());
+    const emit = (event: Omit<PlayEvent, 'at'>): void => this.#emit(event);
+    this.#settings = new SettingsInForce(target, plan.settings, emit, () => this.producer.configure());
     const settings = (): PlaySettings => this.settings;
-    this.watch = new ClusterWatch(TOPIC, target.nodes, tell);
+    this.watch = new ReplicaTracker(TOPIC, target.nodes, emit);
     this.database = new Database(target, recorder, settings);
     this.producer = new ProducerApp(target, recorder, settings);
     this.consumers = CONSUMERS.map((name) => new ConsumerApp(name, target, recorder, settings));
-    this.actors = new Actors(target, recorder, [this.producer, ...this.consumers], tell);
-    this.#lostAnswers = new LostAnswers(target.world.network, PRODUCER);
+    this.actors = new Actors(target, recorder, [this.producer, ...this.consumers], emit);
+    this.#responseDropper = new ResponseDropper(target.world.network, PRODUCER);
     const byProcess = new Map(target.nodes.map((node) => [node.process, node]));
     target.world.observer = (life) => {
       const node = life === null ? undefined : byProcess.get(life.process);
@@ -124,7 +126,7 @@ export class Session {
         this.watch.observe(node);
         this.committed.observe(node);
       }
-      this.#tellHistory();
+      this.#emitFromHistory();
     };
   }
 
@@ -136,7 +138,7 @@ export class Session {
     return this.#settings.now;
   }
 
-  /** Settings as they were asked for; the cluster may still be at it. */
+  /** The requested settings, including those that the cluster has not applied yet. */
   get wanted(): PlaySettings {
     return this.#settings.wanted;
   }
@@ -145,22 +147,22 @@ export class Session {
     return this.#recorder;
   }
 
-  /** All that was told, also what is no longer kept. */
+  /** The total number of events, including those no longer kept. */
   get happeningCount(): number {
     return this.#happeningCount;
   }
 
-  /** Commands of the plan that are still to come. */
+  /** The number of pending commands. */
   get upcoming(): number {
     return this.#upcoming.length;
   }
 
-  /** Everything up to this moment, and nothing of what was to come. */
+  /** The plan up to now, without the pending commands. */
   get plan(): Plan {
     return { ...this.#start, commands: [...this.#done], untilMs: this.#timeMs };
   }
 
-  /** The same with what is still to come. */
+  /** The plan including the pending commands. */
   get wholePlan(): Plan {
     return { ...this.#start, commands: [...this.#done, ...this.#upcoming], untilMs: this.#timeMs };
   }
@@ -171,7 +173,7 @@ export class Session {
     return isFull || overflowed || this.#done.length >= COMMANDS_MAX || this.#timeMs >= TIME_MS_MAX;
   }
 
-  /** The active controller's id; null when there is none now. */
+  /** The id of the active controller, or null if there is none. */
   get controller(): number | null {
     const leads = this.#target.nodes.find(
       (node) => node.isController && node.isReachable && node.running?.inspect?.().metadata?.isLeader === true,
@@ -179,7 +181,7 @@ export class Session {
     return leads?.id ?? null;
   }
 
-  /** What the checkers say now. */
+  /** The checkers' findings at this time. */
   get judgement(): Judgement {
     if (this.#judged?.at !== this.#happeningCount) {
       const inHand = new Set(this.consumers.flatMap((consumer) => consumer.inHand.map(({ value }) => value)));
@@ -190,19 +192,19 @@ export class Session {
     return this.#judged.judgement;
   }
 
-  /** Lets `ms` pass. Commands of the plan strike when their moment comes. */
+  /** Advances time by `ms` and runs the commands that become due. */
   async run(ms: number): Promise<void> {
-    if (!Number.isInteger(ms) || ms < 0) throw new PlanError(`run ${ms}: allowed are whole milliseconds`);
+    if (!Number.isInteger(ms) || ms < 0) throw new PlanError(`run ${ms}: expected a non-negative integer`);
     const until = Math.min(this.#timeMs + ms, TIME_MS_MAX);
     for (let next = this.#upcoming[0]; next !== undefined && next.atMs <= until; next = this.#upcoming[0]) {
       await this.#passTo(next.atMs);
       this.#upcoming = this.#upcoming.slice(1);
-      await this.#strike(next.command);
+      await this.#execute(next.command);
     }
     await this.#passTo(until);
   }
 
-  /** Until something happens that a reader wants to see, or the plan's next command strikes. */
+  /** Advances to the next event or the next pending command. */
   async step(): Promise<void> {
     const before = this.#happeningCount;
     const due = this.#upcoming[0]?.atMs ?? Number.POSITIVE_INFINITY;
@@ -212,24 +214,24 @@ export class Session {
     await this.run(Math.min(last, Math.max(this.#timeMs, now)) - this.#timeMs);
   }
 
-  /** A command of the reader's, now. What the plan had to come is over. */
+  /** Runs a command now and discards the pending commands. */
   async do(command: Command): Promise<void> {
     checkCommand(command);
-    if (this.isFull) throw new PlanError('this session is full: start anew');
+    if (this.isFull) throw new PlanError('This session has reached its limit. Start over.');
     this.#upcoming = [];
-    await this.#strike(command);
+    await this.#execute(command);
   }
 
   close(): Promise<void> {
     return this.#target.close();
   }
 
-  /** The topic is there, every replica in sync, every consumer at its place: the calm in which a session begins. */
+  /** Creates the topic, and waits until the ISR is full and all partitions are assigned. */
   async #begin(): Promise<void> {
     const { world } = this.#target;
-    await this.#target.run(() => makeTopic(this.#target, this.settings));
+    await this.#target.run(() => createTopic(this.#target, this.settings));
     for (const name of [PRODUCER, ...CONSUMERS.slice(0, this.#start.consumers)]) this.actors.act('start', name);
-    await this.#pass({ until: () => this.#isCalm(), untilTimeMs: world.timeMs + CALM_MS_MAX });
+    await this.#pass({ until: () => this.#isReady(), untilTimeMs: world.timeMs + STARTUP_MS_MAX });
     this.#originMs = Math.ceil(world.timeMs);
     await this.#pass({ untilTimeMs: this.#originMs });
     this.#recorder.operations.length = 0;
@@ -238,7 +240,7 @@ export class Session {
     this.#told = 0;
   }
 
-  #isCalm(): boolean {
+  #isReady(): boolean {
     const { partitions } = this.settings;
     const assigned = this.consumers.reduce((sum, consumer) => sum + consumer.partitions.length, 0);
     return this.watch.isWhole(partitions, BROKERS.length) && assigned === (this.#start.consumers > 0 ? partitions : 0);
@@ -249,7 +251,7 @@ export class Session {
     this.#timeMs = timeMs;
   }
 
-  /** A process that fails of itself has crashed, as it would anywhere, and the others go on. */
+  /** Runs the simulation. An uncaught error crashes only its own process. */
   async #pass(options: RunOptions): Promise<void> {
     for (;;) {
       try {
@@ -262,10 +264,10 @@ export class Session {
     }
   }
 
-  /** Does it, and lets happen what follows in the same moment. */
-  async #strike(command: Command): Promise<void> {
+  /** Runs a command and the events that it causes at the same time. */
+  async #execute(command: Command): Promise<void> {
     this.#done.push({ atMs: this.#timeMs, command });
-    this.#tell({ kind: 'command', text: command.do, ...('who' in command ? { who: command.who } : {}) });
+    this.#emit({ kind: 'command', text: command.do, ...('who' in command ? { who: command.who } : {}) });
     this.#act(command);
     this.watch.elect();
     await this.#passTo(this.#timeMs);
@@ -278,7 +280,7 @@ export class Session {
       case 'stream':
         return this.producer.stream(command.everyMs);
       case 'lose-answer':
-        return this.#lostAnswers.loseNext();
+        return this.#responseDropper.loseNext();
       case 'set':
         return this.#settings.ask(command.name, command.value);
       default:
@@ -286,22 +288,22 @@ export class Session {
     }
   }
 
-  #tellHistory(): void {
+  #emitFromHistory(): void {
     const { operations } = this.#recorder;
     for (; this.#told < operations.length; this.#told++) {
-      const happening = toldOf(operations[this.#told]!);
-      if (happening !== null) this.#keep(happening);
+      const event = eventOf(operations[this.#told]!);
+      if (event !== null) this.#keep(event);
     }
   }
 
-  #tell(happening: Omit<Happening, 'at'>): void {
-    this.#tellHistory();
-    this.#keep({ at: Math.round(this.#target.clock.monotonic() - this.#originMs), ...happening });
+  #emit(event: Omit<PlayEvent, 'at'>): void {
+    this.#emitFromHistory();
+    this.#keep({ at: Math.round(this.#target.clock.monotonic() - this.#originMs), ...event });
   }
 
-  #keep(happening: Happening): void {
+  #keep(event: PlayEvent): void {
     this.#happeningCount++;
-    this.happenings.push(happening);
-    if (this.happenings.length > 2 * HAPPENINGS_KEPT) this.happenings.splice(0, HAPPENINGS_KEPT);
+    this.happenings.push(event);
+    if (this.happenings.length > 2 * EVENTS_KEPT) this.happenings.splice(0, EVENTS_KEPT);
   }
 }

@@ -1,31 +1,31 @@
 /**
- * The settings of a session: those that hold, and those that were asked for.
- *
- * Invariant: what is the topic's holds when the cluster has taken it, and not before; applications take theirs at once.
+ * The effective and the requested settings of a session. A topic setting takes effect when the cluster has applied it.
+ * An application setting takes effect immediately.
  */
-import type { Happening, PlaySettings } from '@mqlab/reports/cluster-view/snapshot.ts';
+
 import type { Target } from '../kit/targets/target.ts';
 import { changeTopic } from './operator.ts';
 import { settingText, withSetting } from './plan.ts';
+import type { PlayEvent, PlaySettings } from './snapshot.ts';
 
 export class SettingsInForce {
   readonly #target: Target;
-  readonly #tell: (happening: Omit<Happening, 'at'>) => void;
-  /** The producer takes its own with a new client. */
+  readonly #emit: (event: Omit<PlayEvent, 'at'>) => void;
+  /** Recreates the producer with the new settings. */
   readonly #onProducer: () => void;
-  /** Not answered yet. */
+  /** Changes that the cluster has not responded to yet. */
   readonly #asked = new Map<keyof PlaySettings, string>();
   #now: PlaySettings;
 
   constructor(
     target: Target,
     first: PlaySettings,
-    tell: (happening: Omit<Happening, 'at'>) => void,
+    emit: (event: Omit<PlayEvent, 'at'>) => void,
     onProducer: () => void,
   ) {
     this.#target = target;
     this.#now = first;
-    this.#tell = tell;
+    this.#emit = emit;
     this.#onProducer = onProducer;
   }
 
@@ -37,7 +37,7 @@ export class SettingsInForce {
     return [...this.#asked].reduce((wanted, [name, value]) => withSetting(wanted, name, value), this.#now);
   }
 
-  /** `value` as it stands in a token. */
+  /** Requests a change. `value` is in token syntax. */
   ask(name: keyof PlaySettings, value: string): void {
     const next = withSetting(this.#now, name, value);
     if (settingText(next, name) === settingText(this.wanted, name)) return;
@@ -49,7 +49,7 @@ export class SettingsInForce {
         changeTopic(this.#target, next, name, (refusal) => {
           if (this.#asked.get(name) === value) this.#asked.delete(name);
           if (refusal === null) this.#take(name, value);
-          else this.#tell({ kind: 'not-set', text: `${name}=${value}`, values: [refusal] });
+          else this.#emit({ kind: 'not-set', text: `${name}=${value}`, values: [refusal] });
         });
         return;
       default:
@@ -60,6 +60,6 @@ export class SettingsInForce {
 
   #take(name: keyof PlaySettings, value: string): void {
     this.#now = withSetting(this.#now, name, value);
-    this.#tell({ kind: 'setting', text: `${name}=${value}` });
+    this.#emit({ kind: 'setting', text: `${name}=${value}` });
   }
 }

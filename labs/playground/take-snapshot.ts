@@ -1,13 +1,14 @@
-/** A session as plain data for the view. It looks and changes nothing. */
-import type { GroupSnapshot, PartitionSnapshot, PlaySnapshot } from '@mqlab/reports/cluster-view/snapshot.ts';
+/** Converts a session to plain data for the view, without changing it. */
+import type { GroupSnapshot, PartitionSnapshot } from '@mqlab/reports/cluster-view/snapshot.ts';
 import { GROUP } from './consumer-app.ts';
 import { goalsReached } from './goals.ts';
 import { PRODUCER } from './plan.ts';
 import type { Session } from './session.ts';
+import type { PlaySnapshot } from './snapshot.ts';
 import { planToken } from './token.ts';
 
 const ROWS_SHOWN = 60;
-const HAPPENINGS_SHOWN = 60;
+const EVENTS_SHOWN = 60;
 
 export function takeSnapshot(session: Session): PlaySnapshot {
   const { producer, consumers, actors, database, judgement } = session;
@@ -32,7 +33,7 @@ export function takeSnapshot(session: Session): PlaySnapshot {
     rowCount: database.rows.length,
     counts: judgement.counts,
     harmed: Object.fromEntries(judgement.harmed),
-    happenings: session.happenings.slice(-HAPPENINGS_SHOWN),
+    happenings: session.happenings.slice(-EVENTS_SHOWN),
     happeningCount: session.happeningCount,
     reached: goalsReached(session),
     upcoming: session.upcoming,

@@ -1,17 +1,18 @@
 /**
- * A plan in a short string that can stand in a link and on a command line:
+ * Encodes a plan as a token that is safe in a URL and on a command line:
  *
  *     play1.acks=1.consumers=2.300:send:ann:3.40:kill:1.2000
- *     format │ what differs from the default │ ms since the last one : command … │ ms until the end
+ *     format . non-default settings . delay in ms : command … . ms until the end
  *
- * Invariant: letters, digits and `.:=-_` alone, whatever the keys: other characters are `_` and two hexadecimal digits for each of their bytes. A token that is read and written again is the same.
+ * A token has only letters, digits and `.:=-_`. Any other byte of a key is written as `_` and two hex digits. Parsing
+ * and encoding a token returns the same token.
  */
 import {
+  type Action,
   COMMANDS_MAX,
   CONSUMERS,
   type Command,
   checkCommand,
-  type Deed,
   PLAN_DEFAULT,
   type Plan,
   PlanError,
@@ -47,9 +48,9 @@ export function planToken({ seed, settings, consumers, commands, untilMs }: Plan
 
 export function parsePlan(token: string): Plan {
   if (token.length > CHARACTERS_MAX)
-    throw new PlanError(`not a token of the playground: longer than ${CHARACTERS_MAX} characters`);
+    throw new PlanError(`invalid playground token: longer than ${CHARACTERS_MAX} characters`);
   const [format, ...parts] = token.trim().split('.');
-  if (format !== FORMAT) throw new PlanError(`not a token of the playground: it does not begin with ${FORMAT}.`);
+  if (format !== FORMAT) throw new PlanError(`invalid playground token: it must start with ${FORMAT}`);
   let { seed, settings, consumers } = PLAN_DEFAULT;
   const commands: PlannedCommand[] = [];
   let atMs = 0;
@@ -57,14 +58,14 @@ export function parsePlan(token: string): Plan {
     const [name = '', value] = part.split('=');
     if (value === undefined) {
       const [wait = '', ...words] = part.split(':');
-      atMs += wholeOf(wait, 'a time', 0, TIME_MS_MAX);
-      if (atMs > TIME_MS_MAX) throw new PlanError(`it lasts longer than ${TIME_MS_MAX} ms`);
+      atMs += wholeOf(wait, 'delay', 0, TIME_MS_MAX);
+      if (atMs > TIME_MS_MAX) throw new PlanError(`the session is longer than ${TIME_MS_MAX} ms`);
       if (words.length > 0) commands.push({ atMs, command: commandOf(words) });
     } else if (name === 'seed') seed = wholeOf(value, name, 0, SEED_MAX);
     else if (name === 'consumers') consumers = wholeOf(value, name, 0, CONSUMERS.length);
     else settings = withSetting(settings, name, value);
   }
-  if (commands.length > COMMANDS_MAX) throw new PlanError(`it has more than ${COMMANDS_MAX} commands`);
+  if (commands.length > COMMANDS_MAX) throw new PlanError(`the session has more than ${COMMANDS_MAX} commands`);
   return { seed, settings, consumers, commands, untilMs: atMs };
 }
 
@@ -91,11 +92,11 @@ function commandOf([name = '', ...given]: readonly string[]): Command {
           count: wholeOf(given[1] ?? '', 'count', 1, SEND_COUNT_MAX),
         };
       case 'stream':
-        return { do: name, everyMs: wholeOf(given[0] ?? '', 'stream: every', 0, STREAM_MS_MAX) };
+        return { do: name, everyMs: wholeOf(given[0] ?? '', 'stream interval', 0, STREAM_MS_MAX) };
       case 'set':
         return { do: name, name: given[0] as keyof typeof SETTINGS_DEFAULT, value: given[1] ?? '' };
       default:
-        return { do: name as Deed, who: given[0] ?? '' };
+        return { do: name as Action, who: given[0] ?? '' };
     }
   })();
   checkCommand(command);
@@ -104,7 +105,7 @@ function commandOf([name = '', ...given]: readonly string[]): Command {
 
 function wholeOf(text: string, name: string, min: number, max: number): number {
   if (!/^\d{1,15}$/.test(text) || +text < min || +text > max)
-    throw new PlanError(`${name} "${text}": allowed are whole numbers from ${min} to ${max}`);
+    throw new PlanError(`${name} "${text}": expected an integer from ${min} to ${max}`);
   return +text;
 }
 
@@ -115,6 +116,6 @@ function escaped(text: string): string {
 }
 
 function unescaped(text: string): string {
-  if (!/^(?:[A-Za-z0-9-]|_[0-9a-f]{2})*$/.test(text)) throw new PlanError(`a key "${text}" that is damaged`);
+  if (!/^(?:[A-Za-z0-9-]|_[0-9a-f]{2})*$/.test(text)) throw new PlanError(`the key "${text}" is not correctly escaped`);
   return text.replace(/(?:_[0-9a-f]{2})+/g, (bytes) => Buffer.from(bytes.replaceAll('_', ''), 'hex').toString());
 }

@@ -1,4 +1,4 @@
-/** Bars over categories, upright or lying, with the spread of each as a whisker and its value printed. */
+/** Draws vertical or horizontal bar charts. Each bar shows its value, and its range as a whisker. */
 import type { BarChart } from '../chart-spec.ts';
 import { compactNumber } from '../format.ts';
 import { axisLook, bottomLabels, type Option, plot, type RenderApi, valueAxis } from './echarts-plot.ts';
@@ -7,7 +7,7 @@ import { chartWidth, color, fontFamily, fontSize, seriesColor } from './theme.ts
 
 const barSpacing = { barGap: '20%', barCategoryGap: '36%' };
 
-/** Whisker and printed value of each bar of one series, drawn over the bars. */
+/** The whiskers and value labels of one series. */
 function whiskers(chart: BarChart, seriesIndex: number): Option {
   const series = chart.series[seriesIndex];
   if (series === undefined) return {};

@@ -1,4 +1,4 @@
-/** One chart specification to one SVG file. `id` must be unique among the charts of a page; it names clip paths. */
+/** Draws a chart as an SVG file. `id` names its clip paths and must be unique within a page. */
 import type { ChartSpec } from '../chart-spec.ts';
 import type { Witness } from '../run-data.ts';
 import { drawBar } from './bar-chart.ts';

@@ -1,9 +1,9 @@
 /**
- * The plot area of a chart by echarts' server-side SVG rendering, and what its axes look like. Title, legend and source
- * are the frame's (`svg.ts`), so that all charts share them.
+ * Draws the plot area and axes with the server-side SVG renderer of echarts. `svg.ts` adds the title, legend and
+ * source.
  *
- * Invariant: deterministic. echarts numbers its instances and writes hover styles; both are taken out, and clip paths
- * get the chart's own id. An instance is disposed at once: its timer would keep the process alive.
+ * The output is deterministic. The instance numbers and hover styles of echarts are removed, and clip paths get the
+ * chart's id. Each instance is disposed immediately, because its timer would keep the process alive.
  */
 import * as echarts from 'echarts';
 import type { Axis } from '../chart-spec.ts';
@@ -65,7 +65,7 @@ export function valueAxis(axis: Axis, place: 'x' | 'y'): Option {
   };
 }
 
-/** Labels of a category axis at the bottom: slanted when they do not fit side by side. */
+/** The labels of a horizontal category axis. They are rotated if they do not fit side by side. */
 export function bottomLabels(
   names: readonly string[],
   slot: number,
@@ -78,7 +78,7 @@ export function bottomLabels(
   return { axisLabel: isSlanted ? { ...look, rotate: 35 } : look, height };
 }
 
-/** What echarts hands to the function that draws an item of a custom series. */
+/** The API that echarts passes to the `renderItem` function of a custom series. */
 export type RenderApi = {
   value(index: number): number;
   coord(point: readonly number[]): [number, number];

@@ -1,4 +1,4 @@
-/** Heat maps: a value a cell on a scale of six steps, or an outcome a cell by its tone and word. */
+/** Draws heat maps. A cell shows either a value on a six-step color scale, or an outcome with a tone and a word. */
 import type { HeatMapChart } from '../chart-spec.ts';
 import { compactNumber } from '../format.ts';
 import { axisLook, bottomLabels, type Option, plot, type RenderApi } from './echarts-plot.ts';

@@ -1,4 +1,4 @@
-/** Line and scatter: points against two value axes, with lettered marks on the x axis. */
+/** Draws line and scatter charts, with lettered marks on the x axis. */
 import type { AxisMark, LineChart, ScatterChart } from '../chart-spec.ts';
 import { type Option, plot, valueAxis } from './echarts-plot.ts';
 import { framed, type LegendEntry, markColor, markLetter, markLevels, swatch } from './svg.ts';
@@ -38,7 +38,7 @@ function grid(chart: LineChart | ScatterChart): Option {
   return { left: 64, right: 28, top, bottom: 52, outerBoundsMode: 'none' };
 }
 
-/** What the x axis covers, about. */
+/** The approximate range of the x axis. */
 function spanOf(chart: LineChart | ScatterChart): number {
   const values = chart.series.flatMap((series) => series.points.map(([x]) => x));
   for (const mark of chart.marks ?? []) values.push(mark.at);

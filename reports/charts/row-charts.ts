@@ -1,8 +1,4 @@
-/**
- * Charts whose rows are things and whose x axis is a quantity: gantt (who held what, when) and lanes (numbered dots in
- * the order in which they happened). Drawn directly: labels must stay inside their bar or dot, which a chart library
- * does not promise.
- */
+/** Draws Gantt charts and lane charts. They do not use echarts, because labels must stay inside their bar or dot. */
 import type { Axis, AxisMark, GanttChart, LanesChart, Tone } from '../chart-spec.ts';
 import { compactNumber } from '../format.ts';
 import {
@@ -29,7 +25,7 @@ type Rows = {
   readonly drawn: string;
 };
 
-/** Row names, grid, x axis and marks; bars and dots are drawn upon it. */
+/** Draws the row names, the grid, the x axis and the marks. */
 function rowGrid(
   names: readonly string[],
   yAxis: Axis,
@@ -121,9 +117,9 @@ export function drawGantt(chart: GanttChart): string {
 }
 
 const toneWords: Readonly<Record<Tone, string>> = {
-  good: 'as it should be',
+  good: 'as expected',
   bad: 'violation',
-  warn: 'repeated or late',
+  warn: 'duplicate or late',
   neutral: 'other',
   accent: 'event',
 };

@@ -1,8 +1,7 @@
 /**
- * A small SVG writer: elements with escaped text and rounded numbers, text measured by estimate and cut or wrapped to
- * fit, and the frame that all charts share (title, legend, marks' key, body, source).
+ * A small SVG writer with text measurement, truncation and wrapping, and the frame that all charts share.
  *
- * Invariant: no caller's string reaches the output unescaped, and the same input gives the same bytes.
+ * Every string from a caller is escaped, and the same input produces the same bytes.
  */
 import type { Axis, AxisMark } from '../chart-spec.ts';
 import { escapeXml } from '../escape.ts';
@@ -26,22 +25,22 @@ export function text(x: number, y: number, content: string, attributes: Attribut
   return element('text', { x, y, 'font-size': fontSize, fill: color.text, ...attributes }, escapeXml(content));
 }
 
-/** A hover text for the group of elements. */
+/** Wraps elements in a group with a tooltip. */
 export function titled(title: string, content: string): string {
   return `<g><title>${escapeXml(shortened(title))}</title>${content}</g>`;
 }
 
-/** No chart shows more of one text than this. Whatever is longer (a user's value) is cut here before anybody measures it, so measuring is linear. */
+/** Longer text, such as a record value, is truncated before it is measured. This keeps the layout time linear. */
 const charactersMax = 500;
 
 function shortened(content: string): string {
-  // A pair of surrogates is not cut in two.
+  // Do not split a surrogate pair.
   return content.length <= charactersMax
     ? content
     : `${content.slice(0, charactersMax).replace(/[\ud800-\udbff]$/, '')}…`;
 }
 
-/** Width in units of the font's size. */
+/** The width in em. */
 function characterWidth(character: string): number {
   if (/[ilj.,:;|'!() ]/.test(character)) return 0.36;
   if (/[A-ZmwMW@%→]/.test(character)) return 0.74;
@@ -49,14 +48,14 @@ function characterWidth(character: string): number {
   return /[0-9]/.test(character) ? 0.64 : 0.6;
 }
 
-/** Estimated width; errs on the wide side so that a fallback font still fits. */
+/** Estimates the width generously, so that a fallback font also fits. */
 export function textWidth(content: string, size: number = fontSize): number {
   let units = 0;
   for (const character of shortened(content)) units += characterWidth(character);
   return units * size;
 }
 
-/** How many characters from the front fit. */
+/** The number of leading characters that fit. */
 function fitting(characters: readonly string[], widthMax: number, size: number): number {
   let width = 0;
   const over = characters.findIndex((character) => (width += characterWidth(character) * size) > widthMax);
@@ -71,7 +70,7 @@ export function cut(content: string, widthMax: number, size: number = fontSize):
   return `${characters.slice(0, kept).join('').trimEnd()}…`;
 }
 
-/** Cut in the middle: names of partitions and plans differ at their end. */
+/** Truncates in the middle, because names of partitions and plans differ at the end. */
 export function cutMiddle(content: string, widthMax: number, size: number = fontSize): string {
   if (content.length <= charactersMax && textWidth(content, size) <= widthMax) return content;
   const room = widthMax - textWidth('…', size);
@@ -85,7 +84,7 @@ export function cutMiddle(content: string, widthMax: number, size: number = font
   return `${start}…${end}`;
 }
 
-/** Lines that fit; the last one is cut when `linesMax` do not suffice. Chinese may break anywhere. */
+/** Wraps text and truncates it after `linesMax` lines. Chinese text can break at any character. */
 export function wrap(content: string, widthMax: number, linesMax: number, size: number = fontSize): string[] {
   const words = shortened(content).match(/[\u2e80-\uffef][，。：；、！？）」”]*|[^\s\u2e80-\uffef]+|\s+/g) ?? [];
   const lines: string[] = [];
@@ -107,7 +106,7 @@ export function axisTitle(axis: Axis): string {
   return axis.unit === '' ? axis.name : `${axis.name} (${axis.unit})`;
 }
 
-/** About `count` round values from `min` to `max`, both included in the range that they span. */
+/** Returns about `count` round values that cover the range from `min` to `max`. */
 export function niceTicks(min: number, max: number, count = 6): number[] {
   const span = max > min ? max - min : Math.abs(max) || 1;
   const raw = span / count;
@@ -128,7 +127,7 @@ export function swatch(fill: string, options: { readonly line?: boolean; readonl
   return element('path', { d: 'M0 7H14', stroke: fill, 'stroke-width': 2.5, 'stroke-dasharray': dash, fill: 'none' });
 }
 
-/** How many rows up each mark's letter goes so that close ones do not lie on each other; `span` is the axis's range. */
+/** The number of rows by which each mark's letter is raised to avoid overlap. `span` is the range of the axis. */
 export function markLevels(marks: readonly AxisMark[], span: number): number[] {
   const levels = marks.map(() => 0);
   const order = marks.map((_, index) => index).sort((a, b) => (marks[a]?.at ?? 0) - (marks[b]?.at ?? 0));
@@ -141,7 +140,7 @@ export function markLevels(marks: readonly AxisMark[], span: number): number[] {
   return levels;
 }
 
-/** The letter that stands for a mark in the picture. */
+/** The letter that identifies a mark in the chart. */
 export function markLetter(index: number): string {
   return index < 26
     ? String.fromCharCode(65 + index)
@@ -178,11 +177,11 @@ export type Frame = {
   readonly markUnit?: string;
   readonly width?: number;
   readonly bodyHeight: number;
-  /** Drawn with its origin at the frame's left edge below the legend. */
+  /** Its origin is at the left edge of the frame, below the legend. */
   readonly body: string;
 };
 
-/** The whole SVG file: title, legend, body, key of the marks, source. */
+/** Assembles the SVG file: the title, legend, body, key of the marks, and source. */
 export function framed(frame: Frame): string {
   const width = frame.width ?? chartWidth();
   const parts: string[] = [];
@@ -237,7 +236,7 @@ export function framed(frame: Frame): string {
   return `<svg xmlns="http://www.w3.org/2000/svg" class="chart" viewBox="0 0 ${rounded(width)} ${rounded(y)}" width="${rounded(width)}" height="${rounded(y)}" role="img" aria-label="${escapeXml(frame.title)}" font-family="${fontFamily}">${style}${parts.join('')}</svg>\n`;
 }
 
-/** The round letter of a mark. */
+/** The circled letter of a mark. */
 export function markBadge(x: number, y: number, index: number, mark: AxisMark): string {
   return (
     element('circle', { cx: x, cy: y, r: 8, fill: markColor(mark) }) +

@@ -1,10 +1,10 @@
 /**
- * Colours and type of all charts. A chart is drawn in the light colours as plain attributes, which every viewer
- * understands; the dark colours replace them by style rules that select on the attribute (`[fill="#1f2933"]`). So one
- * SVG file serves both, in a page as in an `<img>`.
+ * The colors and fonts of all charts. A chart has the light colors as plain attributes, which every viewer supports.
+ * Style rules with attribute selectors (`[fill="#1f2933"]`) replace them in dark mode. One SVG file therefore works in
+ * both modes, inline or in an `<img>`.
  *
- * Invariant: a colour of the left column is used for one role only, for the rules go by its value. Series colours are
- * mid-tones, the same in both: at least 3:1 against either background, and white text on them has 4.5:1.
+ * Each light color must have only one role, because the rules select by value. Series colors are the same in both
+ * modes. They have a contrast of at least 3:1 against either background, and 4.5:1 against white text.
  */
 import type { Tone } from '../chart-spec.ts';
 
@@ -36,7 +36,7 @@ export const seriesColors = [
   '#ae578d',
 ] as const;
 
-/** Pale to deep: the steps of a numeric heat map. */
+/** The color scale of a numeric heat map, from light to dark. */
 export const scaleColors = ['#e3eefa', '#bcd7f3', '#8dbbe8', '#5a9bd8', '#2c75b7', '#145a9c'] as const;
 
 const darkOf: Readonly<Record<string, string>> = {
@@ -61,7 +61,7 @@ const darkOf: Readonly<Record<string, string>> = {
   [scaleColors[5]]: '#86bdec',
 };
 
-/** Style rules that turn the light attributes dark, each selector prefixed (`.chart`, `:root[data-theme=dark] .chart`). */
+/** The style rules for dark mode. Each selector starts with `prefix`. */
 export function darkRules(prefix: string): string {
   return Object.entries(darkOf)
     .map(([light, dark]) => `${prefix} [fill="${light}"]{fill:${dark}}${prefix} [stroke="${light}"]{stroke:${dark}}`)
@@ -108,17 +108,17 @@ export function seriesColor(index: number): string {
 
 export const fontFamily = 'system-ui, -apple-system, Segoe UI, Roboto, Helvetica, Arial, sans-serif';
 export const fontSize = 13;
-/** Widths of charts in their own units; a page scales them. The narrow one is for phones: the same text on less room. */
+/** Chart widths in SVG units. The narrow width is for phones. */
 export const chartWidths = { wide: 720, narrow: 400 } as const;
 
 let width: number = chartWidths.wide;
 
-/** Width of the chart that is being drawn. */
+/** The width of the chart that is being drawn. */
 export function chartWidth(): number {
   return width;
 }
 
-/** Draws for another width. Drawing never waits, so nobody else sees it. */
+/** Draws at another width. The global setting is safe because drawing is synchronous. */
 export function atWidth<T>(wanted: keyof typeof chartWidths, draw: () => T): T {
   const before = width;
   width = chartWidths[wanted];

@@ -1,9 +1,8 @@
 /**
- * Swim lanes: processes side by side, time running down, operations as bars, messages as arrows. Time is drawn by
- * order, not to scale, for a counterexample has bursts and long waits; the left edge gives the time of each row.
+ * Draws sequence diagrams. Time runs down by event order and not to scale, because a counterexample has bursts and long
+ * waits. The left margin shows the time of each row.
  *
- * Invariant: every event has a row of its own, so labels of one lane never lie on each other; kinds differ by shape and
- * not by colour alone.
+ * Every event has a separate row, so labels never overlap. Event kinds differ by shape as well as by color.
  */
 import type { TimelineChart, TimelineEvent } from '../chart-spec.ts';
 import { formatNumber } from '../format.ts';
@@ -48,7 +47,7 @@ const kindWords: Readonly<Record<Kind, string>> = {
   note: 'note',
 };
 
-/** A kind's symbol centred on (x, y). */
+/** The symbol of an event kind, centered on (x, y). */
 function symbol(kind: Kind, x: number, y: number): string {
   const fill = kindColor[kind];
   const path = (d: string, more: Record<string, string | number> = {}) =>
@@ -91,7 +90,7 @@ function symbol(kind: Kind, x: number, y: number): string {
   }
 }
 
-/** Gives each start a row and each later end half a row, in order of time. */
+/** Assigns a row to each start and half a row to each later end, in time order. */
 function place(events: readonly TimelineEvent[]): {
   placed: Placed[];
   height: number;
@@ -156,7 +155,7 @@ export function drawTimeline(chart: TimelineChart): string {
   });
 }
 
-/** Head and life line; dashed from a crash until the process is healed. */
+/** The header and lifeline of a process. The line is dashed from a crash until recovery. */
 function lane(process: string, x: number, laneWidth: number, height: number, placed: readonly Placed[]): string {
   const name = cut(process, laneWidth - 30);
   const parts = [
@@ -186,7 +185,7 @@ function lane(process: string, x: number, laneWidth: number, height: number, pla
   return titled(process, parts.join(''));
 }
 
-/** A symbol on the lane, and a bar when it lasts. */
+/** Draws a symbol, and a bar if the event has a duration. */
 function mark({ event, y, endY }: Placed, x: number): string {
   const parts: string[] = [];
   if (endY > y) {
@@ -209,8 +208,8 @@ function mark({ event, y, endY }: Placed, x: number): string {
 }
 
 /**
- * The label of a symbol stands right of it, that of an arrow above its left end. It keeps to its lane while it fits
- * there; a longer one runs over the next lanes (at the right edge: over those before it), for no other event has its row.
+ * Places a label to the right of a symbol, or above the left end of an arrow. A long label may extend over neighboring
+ * lanes, because no other event shares its row.
  */
 function label(
   { event, y }: Placed,
@@ -244,7 +243,7 @@ function label(
     .join('');
 }
 
-/** A message: from its lane to the other; a lost one stops half way. */
+/** Draws a message. The arrow of a lost message stops halfway. */
 function arrow({ event, y, endY }: Placed, fromX: number, toX: number): string {
   const lost = event.kind === 'lost-message' || event.kind === 'fail';
   const stroke = kindColor[lost ? 'lost-message' : event.kind];

@@ -1,4 +1,4 @@
-/** The languages in which the study page is written. Every text of a reader exists in each of them. */
+/** The languages of the study page and the console. Every text exists in each of them. */
 export const languages = ['en', 'zh'] as const;
 export type Language = (typeof languages)[number];
 
@@ -8,3 +8,8 @@ export function isLanguage(name: string): name is Language {
 
 /** One text in each language. */
 export type Bilingual = Readonly<Record<Language, string>>;
+
+/** Computes one value per language. */
+export function perLanguage<T>(compute: (language: Language) => T): Record<Language, T> {
+  return { en: compute('en'), zh: compute('zh') };
+}

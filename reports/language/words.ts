@@ -1,149 +1,75 @@
-/** The page's own words in each language: headings, buttons, verdicts, and what stands where a run has nothing. */
+/** The strings of the study page's shell: headings, buttons, verdicts, and notes about missing results. */
 import type { ClaimVerdict } from '../run-data.ts';
-import type { Language } from './languages.ts';
+import { defineWords } from './vocabulary.ts';
 
-/** What can happen to a message. */
-export const harms = ['lost', 'doubled', 'overtaken'] as const;
-export type Harm = (typeof harms)[number];
+/** What can go wrong with a message. */
+export const anomalies = ['lost', 'duplicated', 'reordered'] as const;
+export type Anomaly = (typeof anomalies)[number];
 
-export type Words = {
-  readonly verdicts: Readonly<Record<ClaimVerdict, string>>;
-  readonly headings: Readonly<
-    Record<'people say' | 'break' | 'cure' | 'code' | 'next' | 'cost' | 'wanted' | 'evidence', string>
-  >;
-  readonly before: string;
-  readonly after: string;
-  readonly typescript: string;
-  readonly java: string;
-  readonly answerInside: string;
-  readonly labNotRun: (lab: string) => string;
-  readonly nothingBroke: string;
-  readonly anotherQuestion: string;
-  readonly recorded: (date: string, machine: string) => string;
-  readonly watchCure: string;
-  readonly decisive: string;
-  readonly back: string;
-  readonly step: string;
-  readonly play: string;
-  readonly showAll: string;
-  readonly toDecisive: string;
-  /** What a reader may change in a story that runs in the page. */
-  readonly change: string;
-  readonly way: string;
-  readonly asItBroke: string;
-  readonly withCure: string;
-  readonly moment: string;
-  readonly atOnce: string;
-  readonly afterStep: (text: string) => string;
-  readonly sameCommand: string;
-  /** Where a consumer group is, by partition. */
-  readonly groupAt: (offsets: readonly string[]) => string;
-  readonly allQuestions: string;
-  readonly before_: string;
-  readonly next_: string;
-  readonly evidenceSummary: (verdicts: string, clients: string, runs: string) => string;
-  /** The front page and what it leads to. */
-  readonly title: string;
-  readonly lead: string;
-  readonly depth: string;
-  readonly search: string;
-  readonly nothingFound: string;
-  readonly quiz: string;
-  readonly quizLead: string;
-  readonly quizShow: string;
-  readonly quizAnswers: readonly [again: string, nearly: string, known: string];
-  readonly quizDone: string;
-  readonly quizProgress: string;
-  readonly sheet: string;
-  readonly print: string;
-  readonly anki: string;
-  readonly terms: string;
-  readonly claims: string;
-  readonly reports: string;
-  readonly otherLanguage: string;
-  readonly theme: readonly [system: string, light: string, dark: string];
-  readonly skip: string;
-  readonly harms: Readonly<Record<Harm, string>>;
-  readonly mapColumns: readonly string[];
-  readonly source: (date: string, machine: string) => string;
-  /** A figure's unit as this language writes it. */
-  readonly units: (text: string) => string;
-};
-
-const en: Words = {
+const en = {
   verdicts: {
     confirmed: 'Holds',
     refuted: 'Wrong',
     conditional: 'Holds only if',
     outdated: 'Outdated',
     'not measurable here': 'Not measured here',
-    inconclusive: 'Not decided here',
-  },
+    inconclusive: 'Inconclusive',
+  } satisfies Record<ClaimVerdict, string>,
   headings: {
-    'people say': 'What people usually say',
-    break: 'See it break',
-    cure: 'The cure',
+    'people say': 'Common claims',
+    break: 'How it fails',
+    fix: 'The fix',
     code: 'The code',
-    next: 'They will ask next',
-    cost: 'What it costs, what it does not cure',
-    wanted: 'What the interviewer is after',
+    next: 'Follow-up questions',
+    cost: 'Cost and limitations',
+    wanted: 'What the interviewer looks for',
     evidence: 'Evidence',
   },
-  before: 'Before',
-  after: 'After',
-  typescript: 'TypeScript, as it ran',
-  java: 'Java, with Spring',
-  answerInside: 'Answer',
-  labNotRun: (lab) => `The lab ${lab} has not run here yet: npx mqlab lab run ${lab}`,
-  nothingBroke: 'Nothing broke in any run.',
+  java: 'Java with Spring',
+  labNotRun: (lab: string) => `The ${lab} lab has not been run on this machine: npx mqlab lab run ${lab}`,
+  notMeasured: 'not measured',
+  noCounterexample: 'This run has no counterexample for this scenario.',
   anotherQuestion: 'another question',
-  recorded: (date, machine) => `recorded on ${date}, ${machine}`,
-  watchCure: 'Watch the same plan again, with the cure',
-  decisive: 'the decisive step',
-  back: 'Back',
-  step: 'Step',
-  play: 'Play',
+  recorded: (date: string, machine: string) => `recorded on ${date}, ${machine}`,
+  watchFix: 'Replay the same plan with the fix',
+  decisive: 'decisive step',
   showAll: 'Show all',
-  toDecisive: 'Decisive step',
   change: 'Change one thing',
-  way: 'What is done',
-  asItBroke: 'What went wrong above',
-  withCure: 'The cure',
-  moment: 'When the fault strikes',
-  atOnce: 'At the very beginning',
-  sameCommand: 'The same run on your command line',
-  afterStep: (text) => `After “${text.replace(/\.$/, '')}”`,
-  groupAt: (offsets) =>
-    offsets.length === 0 ? 'Nothing committed yet' : `Committed up to offset ${offsets.join(', ')}`,
+  withoutFix: 'Without the fix',
+  withFix: 'With the fix',
   allQuestions: 'All questions',
-  before_: 'Before',
-  next_: 'Next',
-  evidenceSummary: (verdicts, clients, runs) =>
-    `${verdicts} verdicts, ${clients} ${clients === '1' ? 'client' : 'clients'}, ${runs} runs. Replay any of them`,
-  title: 'Message queues, answered by running them',
-  lead: 'The questions of an interview, in the order in which they come. Every answer here was run on a real broker until it broke.',
+  previous: 'Previous',
+  next: 'Next',
+  evidenceSummary: (verdicts: string, clients: string, runs: string) =>
+    `${verdicts} verdicts, ${clients} ${clients === '1' ? 'client' : 'clients'}, ${runs} replayable runs`,
+  title: 'Message queue interview questions, tested',
+  lead: 'The questions are in the order of a typical interview. The answers were tested against a running broker with injected faults.',
   depth: 'Kafka in depth',
-  search: 'Search a question or a term',
-  nothingFound: 'Nothing found.',
-  quiz: 'Quiz me',
-  quizLead: 'Say the answer aloud, then look. What was hard comes again.',
+  search: 'Search questions and terms',
+  nothingFound: 'No results.',
+  quiz: 'Quiz',
+  quizLead: 'Answer aloud, then check. Questions that you miss are asked again.',
   quizShow: 'Show the answer',
-  quizAnswers: ['Missed it', 'Nearly', 'Knew it'],
-  quizDone: 'That was all of them. What was hard comes first next time.',
+  quizGrades: ['Missed it', 'Almost', 'Knew it'],
+  quizDone: 'You have answered every question. The next round starts with those you know least.',
   quizProgress: 'left',
-  sheet: 'The sheet: two pages to print',
+  sheet: 'Two-page cheat sheet',
   print: 'Print',
-  anki: 'Cards for Anki',
+  anki: 'Anki flash cards',
   terms: 'Terms',
-  claims: 'Every claim and its verdict',
-  reports: 'What the labs recorded',
-  otherLanguage: '中文',
-  theme: ['Theme: system', 'Theme: light', 'Theme: dark'],
-  skip: 'To the text',
-  harms: { lost: 'lost', doubled: 'doubled', overtaken: 'overtaken' },
-  mapColumns: ['Where', 'Harm', 'What happens', 'What prevents it'],
-  source: (date, machine) => `Figures from runs of ${date} on ${machine}.`,
-  units: (text) => text,
+  claims: 'All claims and verdicts',
+  reports: 'Lab reports',
+  themes: ['Theme: system', 'Theme: light', 'Theme: dark'],
+  skip: 'Skip to content',
+  mapColumns: ['Where', 'Anomaly', 'What happens', 'How to prevent it'],
+  source: (date: string, machine: string) => `Results measured on ${date} on ${machine}.`,
+  /** Translates the units and labels in a formatted measurement. */
+  units: (text: string) => text,
+  /** Joins the names of the records in a story step. */
+  and: (names: readonly string[]) =>
+    names.length < 2 ? (names[0] ?? 'nothing') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`,
+  /** Capitalizes and punctuates a story step. */
+  sentence: (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?:]$/.test(text) ? '' : '.'}`,
 };
 
 const zhUnits: readonly (readonly [RegExp, string])[] = [
@@ -156,80 +82,75 @@ const zhUnits: readonly (readonly [RegExp, string])[] = [
   [/\(given\)/g, '（给定）'],
 ];
 
-const zh: Words = {
+const zh: typeof en = {
   verdicts: {
     confirmed: '成立',
     refuted: '不成立',
     conditional: '有条件成立',
     outdated: '已过时',
     'not measurable here': '本机未测',
-    inconclusive: '本次未定论',
+    inconclusive: '暂无结论',
   },
   headings: {
-    'people say': '大家通常怎么说',
-    break: '看它怎么出错',
-    cure: '正确做法',
+    'people say': '常见说法',
+    break: '问题是怎么发生的',
+    fix: '正确做法',
     code: '代码',
-    next: '接下来会追问',
-    cost: '代价，以及它解决不了什么',
+    next: '常见追问',
+    cost: '代价与局限',
     wanted: '面试官想听什么',
     evidence: '证据',
   },
-  before: '改之前',
-  after: '改之后',
-  typescript: 'TypeScript（实际运行的代码）',
   java: 'Java（Spring）',
-  answerInside: '答案',
   labNotRun: (lab) => `实验 ${lab} 还没有在本机运行：npx mqlab lab run ${lab}`,
-  nothingBroke: '所有运行都没有出错。',
+  notMeasured: '本机未测',
+  noCounterexample: '本次运行没有这个场景的反例。',
   anotherQuestion: '另一个问题',
-  recorded: (date, machine) => `${date} 录制于 ${machine}`,
-  watchCure: '用正确做法把同样的过程再走一遍',
+  recorded: (date, machine) => `${date} 记录于 ${machine}`,
+  watchFix: '用正确做法重放同样的过程',
   decisive: '关键一步',
-  back: '上一步',
-  step: '下一步',
-  play: '播放',
   showAll: '全部显示',
-  toDecisive: '关键一步',
   change: '换个条件再跑',
-  way: '怎么做',
-  asItBroke: '上面出错的做法',
-  withCure: '正确做法',
-  moment: '故障什么时候发生',
-  atOnce: '一开始就发生',
-  sameCommand: '在命令行里重放这一次运行',
-  afterStep: (text) => `在“${text.replace(/。$/, '')}”之后`,
-  groupAt: (offsets) => (offsets.length === 0 ? '还没有提交 offset' : `已提交到 offset ${offsets.join('、')}`),
+  withoutFix: '原来的做法',
+  withFix: '正确做法',
   allQuestions: '全部问题',
-  before_: '上一题',
-  next_: '下一题',
+  previous: '上一题',
+  next: '下一题',
   evidenceSummary: (verdicts, clients, runs) => `${verdicts} 条结论，${clients} 种客户端，${runs} 次运行，都可以重放`,
   title: '消息队列面试题：每个答案都跑过',
-  lead: '按面试时的提问顺序排列。这里的每个答案都在真实的 broker 上运行过，一直跑到它出错为止。',
+  lead: '按面试时的提问顺序排列。答案都在运行中的 broker 上通过故障注入验证过。',
   depth: '深入 Kafka',
   search: '搜索问题或术语',
   nothingFound: '没有找到。',
   quiz: '自测',
-  quizLead: '先大声说出答案，再看。答得不好的会再次出现。',
+  quizLead: '先把答案说出来，再对照。没答好的题会再次出现。',
   quizShow: '看答案',
-  quizAnswers: ['不会', '差一点', '会了'],
-  quizDone: '全部答完了。下次先考答得不好的。',
-  quizProgress: '题剩余',
-  sheet: '速记：打印成两页',
+  quizGrades: ['不会', '差一点', '会了'],
+  quizDone: '全部答完了。下一轮先考最不熟的题。',
+  quizProgress: '题待答',
+  sheet: '两页速记',
   print: '打印',
   anki: 'Anki 卡片',
   terms: '术语',
   claims: '所有说法和结论',
-  reports: '实验记录（英文）',
-  otherLanguage: 'English',
-  theme: ['主题：跟随系统', '主题：浅色', '主题：深色'],
+  reports: '实验报告（英文）',
+  themes: ['主题：跟随系统', '主题：浅色', '主题：深色'],
   skip: '跳到正文',
-  harms: { lost: '丢失', doubled: '重复', overtaken: '乱序' },
   mapColumns: ['位置', '后果', '发生了什么', '怎么避免'],
-  source: (date, machine) => `数据来自 ${date} 在 ${machine} 上的运行。`,
+  source: (date, machine) => `数据于 ${date} 在 ${machine} 上测得。`,
   units: (text) => zhUnits.reduce((result, [pattern, word]) => result.replace(pattern, word), text),
+  and: (names) => (names.length < 2 ? (names[0] ?? '空') : `${names.slice(0, -1).join('、')}和${names.at(-1)}`),
+  sentence: (text) => {
+    // Separate Latin words from Chinese characters with a space.
+    const line = text
+      .replace(/(\p{Script=Han})([A-Za-z0-9])/gu, '$1 $2')
+      .replace(/([A-Za-z0-9])(\p{Script=Han})/gu, '$1 $2');
+    return /[。！？：.]$/.test(line) ? line : `${line}。`;
+  },
 };
 
-export function wordsOf(language: Language): Words {
-  return { en, zh }[language];
-}
+export const wordsOf = defineWords({ en, zh });
+export type Words = ReturnType<typeof wordsOf>;
+
+/** @deprecated Use `anomalies`. */
+export const harms = ['lost', 'doubled', 'overtaken'] as const;

@@ -1,16 +1,15 @@
-/** The front page in one language: the questions as cards, the map of dangers, and the ways to learn them by heart. And the glossary. */
+/** Renders the front page, the glossary and the cheat sheet in one language. */
 import { escapeXml } from '../escape.ts';
 import type { Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
 import type { LabRunData } from '../run-data.ts';
-import type { Question } from '../study/load-questions.ts';
+import type { Question, Summary } from '../study/load-questions.ts';
 import type { Danger, Reference } from '../study/reference.ts';
 import { anchor, blocksHtml, firstSentence, lineHtml, plain, toneOf } from './inline-markdown.ts';
 import { playCard } from './playground-html.ts';
-import type { Spoken } from './spoken.ts';
 
 export function frontHtml(
-  spoken: readonly Spoken[],
+  summaries: readonly Summary[],
   reference: Reference,
   runs: readonly LabRunData[],
   language: Language,
@@ -18,7 +17,7 @@ export function frontHtml(
 ): string {
   const words = wordsOf(language);
   const cards = (group: Question['group']): string =>
-    spoken
+    summaries
       .filter(({ question }) => question.group === group)
       .map((each) => card(each, language))
       .join('\n');
@@ -34,7 +33,7 @@ ${cards('first')}
 ${isPlayed ? playCard(language) : ''}
 </ol>
 ${depth === '' ? '' : `<h2>${escapeXml(words.depth)}</h2>\n<ol class="cards more">\n${depth}\n</ol>`}
-${mapHtml(reference, spoken, language)}
+${mapHtml(reference, summaries, language)}
 <ul class="tools">
 <li class="scripted"><button type="button" data-go="quiz">${escapeXml(words.quiz)}</button></li>
 ${to('sheet', words.sheet)}
@@ -46,24 +45,24 @@ ${newest === undefined ? '' : `<p class="note">${escapeXml(words.source(newest.s
 </section>`;
 }
 
-function card({ question, title, answer, verdict }: Spoken, language: Language): string {
+function card({ question, title, answer, verdict }: Summary, language: Language): string {
   return `<li><a href="#${anchor(question.id, language)}"><strong>${escapeXml(plain(title))}</strong></a>
 <p>${lineHtml(firstSentence(answer), language)}</p>
 <p class="v ${toneOf(verdict, language)}">${escapeXml(plain(verdict))}</p></li>`;
 }
 
-const signs = { lost: '✕', doubled: '2×', overtaken: '⇄' } as const;
+const signs = { lost: '✕', duplicated: '2×', reordered: '⇄' } as const;
 
-/** From the producer to the database: a place a row, with what happens there. */
-function mapHtml({ maps }: Reference, spoken: readonly Spoken[], language: Language): string {
+/** The map has one row per place between the producer and the database. */
+function mapHtml({ maps }: Reference, summaries: readonly Summary[], language: Language): string {
   const words = wordsOf(language);
   const { title, lead, dangers } = maps[language];
   const places = [...new Set(dangers.map(({ place }) => place))];
-  const dangerHtml = ({ harm, what, cure, question }: Danger): string => {
-    const isWritten = spoken.some((each) => each.question.id === question);
-    const sign = `<span class="harm ${harm}">${signs[harm]} ${escapeXml(words.harms[harm])}</span>`;
-    const told = lineHtml(what, language);
-    return `<li>${isWritten ? `<a href="#${anchor(question, language)}">${sign}</a>` : sign} <span>${told} <b>${lineHtml(cure, language)}</b></span></li>`;
+  const dangerHtml = ({ anomaly, what, fix, question }: Danger): string => {
+    const isWritten = summaries.some((each) => each.question.id === question);
+    const sign = `<span class="anomaly ${anomaly}">${signs[anomaly]} ${escapeXml(words.anomalies[anomaly])}</span>`;
+    const event = lineHtml(what, language);
+    return `<li>${isWritten ? `<a href="#${anchor(question, language)}">${sign}</a>` : sign} <span>${event} <b>${lineHtml(fix, language)}</b></span></li>`;
   };
   const rows = places.map(
     (place) =>
@@ -90,16 +89,16 @@ export function termsHtml({ terms }: Reference, language: Language): string {
 </section>`;
 }
 
-/** Everything to say, on two pages of paper. */
-export function sheetHtml(spoken: readonly Spoken[], reference: Reference, language: Language): string {
+/** The cheat sheet, which prints on two pages. */
+export function sheetHtml(summaries: readonly Summary[], reference: Reference, language: Language): string {
   const words = wordsOf(language);
-  const answers = spoken.map(
+  const answers = summaries.map(
     ({ title, answer, verdict }) =>
       `<section><h2>${escapeXml(plain(title))}</h2>${blocksHtml(answer, language)}<p class="v ${toneOf(verdict, language)}">${escapeXml(plain(verdict))}</p></section>`,
   );
   const dangers = reference.maps[language].dangers.map(
-    ({ place, harm, cure }) =>
-      `<li>${escapeXml(place)}, ${escapeXml(words.harms[harm])}: ${lineHtml(cure, language)}</li>`,
+    ({ place, anomaly, fix }) =>
+      `<li>${escapeXml(place)}, ${escapeXml(words.anomalies[anomaly])}: ${lineHtml(fix, language)}</li>`,
   );
   return `<section class="view sheet" id="${anchor('sheet', language)}" lang="${language}">
 <p class="crumb"><a href="#${anchor('questions', language)}">${escapeXml(words.allQuestions)}</a> <button type="button" class="scripted" data-do="print">${escapeXml(words.print)}</button></p>

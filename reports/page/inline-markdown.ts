@@ -1,6 +1,6 @@
 /**
- * Markdown of the questions to HTML: what `study/fill.ts` made, so nothing in it is markup of a user's. Links between questions and reports become anchors of the page,
- * and a verdict gets the colour of what it says.
+ * Converts the filled Markdown of questions to HTML. Raw HTML is disabled. Links to questions and reports become
+ * anchors, and verdicts get a color.
  */
 import MarkdownIt from 'markdown-it';
 import { escapeXml } from '../escape.ts';
@@ -19,12 +19,12 @@ const tones: Readonly<Record<ClaimVerdict, Tone>> = {
   inconclusive: 'open',
 };
 
-/** The page holds every text in each language; English has the plain anchors. */
+/** The anchor of a section in a language. English anchors have no prefix. */
 export function anchor(id: string, language: Language): string {
   return language === 'en' ? id : `${language}.${id}`;
 }
 
-/** What the first verdict of a text says. */
+/** The tone of the first verdict in a text. */
 export function toneOf(markdown: string, language: Language): Tone {
   const verdicts = Object.entries(wordsOf(language).verdicts) as [ClaimVerdict, string][];
   const first = /\*\*([^*]+)\*\*/.exec(markdown)?.[1];
@@ -63,7 +63,7 @@ export function lineHtml(markdown: string, language: Language): string {
   return parsers[language].renderInline(markdown.replace(/\s*\n\s*/g, ' '));
 }
 
-/** The text alone: for search and for what has no markup. */
+/** Strips the Markdown syntax. */
 export function plain(markdown: string): string {
   return markdown
     .replace(/\[([^\]]*)\]\([^)]*\)/g, '$1')
@@ -73,7 +73,7 @@ export function plain(markdown: string): string {
     .trim();
 }
 
-/** The first sentence answers by itself: a card shows no more. */
+/** The first sentence of an answer, which a question's card shows. */
 export function firstSentence(markdown: string): string {
   const line = markdown.replace(/\s+/g, ' ').trim();
   return /^.*?(?:[.!?](?=\s|$)|[。！？])/.exec(line)?.[0] ?? line;

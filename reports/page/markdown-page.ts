@@ -1,9 +1,8 @@
 /**
- * Markdown reports to HTML fragments of the one page: markdown-it with `html: false`, so that markup in a payload is
- * text. What the Markdown says by sign and word (a verdict box, a cell's tone) gets a class here; pictures are put
- * inline; links between reports become anchors.
+ * Converts a Markdown report to an HTML fragment of the page. Raw HTML is disabled, so markup in a payload stays text.
+ * Verdict boxes and table cells get CSS classes, and links between reports become anchors.
  *
- * Invariant: the fragment loads nothing: the only images are charts of this build, and their SVG is written into it.
+ * The fragment loads no resources. Its only images are the charts of this build, which are inlined.
  */
 import MarkdownIt from 'markdown-it';
 import { escapeXml } from '../escape.ts';
@@ -12,7 +11,7 @@ import { toneSigns, verdictSigns } from '../markdown-blocks.ts';
 type Token = ReturnType<InstanceType<typeof MarkdownIt>['parse']>[number];
 
 export type PageDocument = {
-  /** Anchor of the document and prefix of its headings' anchors: the file name without `.md`. */
+  /** The file name without `.md`. It is the document's anchor and the prefix of its heading anchors. */
   readonly id: string;
   readonly markdown: string;
 };
@@ -50,7 +49,7 @@ function plainText(token: Token | undefined): string {
     .join('');
 }
 
-/** The anchor that a link of a report means inside the page; undefined for the world outside. */
+/** The anchor for a link between reports, or undefined for an external link. */
 function anchorOf(documentId: string, href: string): string | undefined {
   const match = /^(?:([\w-]+)\.md)?(?:#(.+))?$/.exec(href);
   if (match === null || href === '') return undefined;
@@ -59,8 +58,8 @@ function anchorOf(documentId: string, href: string): string | undefined {
 }
 
 /**
- * SVG as a file to SVG in a page: the page's own style sheet does the dark colours. On a narrow screen a picture scrolls
- * in its frame rather than shrink its text below reading: to four fifths of its drawn size at the least.
+ * Prepares an SVG file for inlining. The page's style sheet provides the dark colors. To stay legible on a narrow
+ * screen, a chart shrinks to at most 80% and then scrolls.
  */
 function inlined(svg: string): string {
   const width = Number(/ width="([\d.]+)"/.exec(svg)?.[1] ?? 0);
@@ -70,7 +69,7 @@ function inlined(svg: string): string {
     .trim();
 }
 
-/** A command wraps between its words, not inside `--target`. */
+/** Prevents line breaks inside flags such as `--target`. */
 function wordsKept(code: string): string {
   return code
     .split(' ')

@@ -12,9 +12,9 @@ import { buildReports } from '../build.ts';
 import { wordsMax } from '../study/check-question.ts';
 import { countWords } from '../study/count-words.ts';
 import { loadQuestions } from '../study/load-questions.ts';
-import { chromiumPath, launchChromium } from '../test/chromium.ts';
 import { hostileRun, microRun, orderingRun } from '../test/fixture.ts';
 import { lowContrast } from '../test/low-contrast.ts';
+import { chromiumPath, launchChromium } from './chromium.ts';
 import { plain } from './inline-markdown.ts';
 
 const questions = loadQuestions();
@@ -123,7 +123,7 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
   });
 
   test.each([
-    ['en', '', 'To the text'],
+    ['en', '', 'Skip to content'],
     ['zh', 'zh.', '跳到正文'],
   ] as const)('%s: the link past the header stays with the question', async (language, prefix, words) => {
     const { page } = await open();

@@ -1,27 +1,32 @@
 /**
- * The one offline page: the questions in every language, the map, the glossary, the sheet, the labs' reports as evidence, and the brokers that play it. Everything is
- * inside the file and a content security policy forbids it to load anything, so it may be mailed, archived and opened from a disk. Codecs of Kafka's messages are
- * compiled where they run: that is why it may evaluate.
+ * Renders the offline page: the study guide in every language, the reports, and the engine pack. The file is
+ * self-contained, and its content security policy blocks all network access. The policy allows `eval`, because the
+ * protocol codecs and the view bundle are compiled at run time.
  *
- * Invariant: it reads whole without a script, one part after another, reports folded. The script shows one part at a time and adds search, player and quiz.
+ * Without JavaScript, the page reads as one long document. The scripts show one section at a time, and add search, the
+ * story player and the quiz.
  */
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { darkRules } from '../charts/theme.ts';
+import { PLAYGROUND_DIRECTORY } from '../content.ts';
 import { escapeXml } from '../escape.ts';
 import { type Language, languages } from '../language/languages.ts';
 import { type Words, wordsOf } from '../language/words.ts';
 import type { LabRunData } from '../run-data.ts';
-import type { Question } from '../study/load-questions.ts';
+import type { Question, Summary } from '../study/load-questions.ts';
 import type { Reference } from '../study/reference.ts';
 import { frontHtml, sheetHtml, termsHtml } from './front-html.ts';
 import { anchor } from './inline-markdown.ts';
 import { type PageDocument, renderFragment } from './markdown-page.ts';
 import { playgroundHtml } from './playground-html.ts';
 import { questionHtml } from './question-html.ts';
-import type { Spoken } from './spoken.ts';
 
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
-const styleSheets = ['page.css', 'story.css', 'report.css', '../cluster-view/cluster-view.css'].map(read).join('\n');
+const styleSheets = [
+  ...['page.css', 'story.css', 'report.css', '../cluster-view/cluster-view.css'].map(read),
+  readFileSync(join(PLAYGROUND_DIRECTORY, 'playground.css'), 'utf8'),
+].join('\n');
 const scripts = ['views.js', 'search.js', 'engine.js', 'player.js', 'playground.js', 'quiz.js']
   .map((name) => read(`script/${name}`))
   .join('\n');
@@ -31,15 +36,17 @@ export type Page = {
   readonly language: Language;
   readonly runs: ReadonlyMap<string, LabRunData>;
   readonly questions: readonly Question[];
-  readonly spoken: Readonly<Record<Language, readonly Spoken[]>>;
+  readonly summaries: Readonly<Record<Language, readonly Summary[]>>;
   readonly reference: Reference;
-  /** Anki's files, by language. */
+  /** The Anki decks by language. */
   readonly cards: Readonly<Record<Language, string>>;
-  /** The claims first, then the labs' and benchmarks' reports. */
+  /** The index of claims, then the lab and benchmark reports. */
   readonly documents: readonly PageDocument[];
-  /** SVG by the path that the Markdown uses. */
+  /** SVG files by the path that the Markdown uses. */
   readonly charts: ReadonlyMap<string, string>;
-  /** What runs brokers in the page, packed (`script/engine.js` unpacks it). Without it stories are read and not run. */
+  /**
+   * The engine pack, which `script/engine.js` unpacks. Without it, the page has no playground and stories are static.
+   */
   readonly engine?: Uint8Array | undefined;
 };
 
@@ -50,7 +57,7 @@ function darkStyle(): string {
   ].join('\n');
 }
 
-/** Reports are evidence: folded until somebody asks for one. */
+/** A report is collapsed until the reader opens it. */
 function reportHtml(document: PageDocument, charts: Page['charts'], language: Language, home: string): string {
   const { html, headings } = renderFragment(document, charts);
   const title = headings[0]?.text ?? document.id;
@@ -59,7 +66,7 @@ function reportHtml(document: PageDocument, charts: Page['charts'], language: La
 }
 
 function studyHtml(page: Page, language: Language): string {
-  const { questions, runs, spoken, reference, engine } = page;
+  const { questions, runs, summaries, reference, engine } = page;
   const isPlayed = engine !== undefined;
   if (questions.length === 0) return '';
   const articles = questions.map((question, at) => {
@@ -76,10 +83,10 @@ function studyHtml(page: Page, language: Language): string {
     );
   });
   return [
-    frontHtml(spoken[language], reference, [...runs.values()], language, isPlayed),
+    frontHtml(summaries[language], reference, [...runs.values()], language, isPlayed),
     ...articles,
-    ...(isPlayed ? [playgroundHtml(spoken[language], language)] : []),
-    sheetHtml(spoken[language], reference, language),
+    ...(isPlayed ? [playgroundHtml(summaries[language], language)] : []),
+    sheetHtml(summaries[language], reference, language),
     termsHtml(reference, language),
   ].join('\n');
 }
@@ -97,13 +104,13 @@ function headerHtml(language: Language, home: string): string {
 <a class="skip" href="#main">${escapeXml(words.skip)}</a>
 <a class="brand" href="#${home}">mqlab</a>
 ${home === 'claims' ? '' : studyTools(language, words)}
-<button type="button" class="scripted" data-do="theme" data-words="${escapeXml(words.theme.join('|'))}" title="${escapeXml(words.theme[0])}" aria-label="${escapeXml(words.theme[0])}">◐</button>
+<button type="button" class="scripted" data-do="theme" data-words="${escapeXml(words.themes.join('|'))}" title="${escapeXml(words.themes[0]!)}" aria-label="${escapeXml(words.themes[0]!)}">◐</button>
 </div>`;
 }
 
 function quizHtml(language: Language): string {
   const words = wordsOf(language);
-  const answers = words.quizAnswers.map(
+  const answers = words.quizGrades.map(
     (label, at) => `<button type="button" data-grade="${at}">${escapeXml(label)} <kbd>${at + 1}</kbd></button>`,
   );
   return `<section class="view quiz scripted" id="${anchor('quiz', language)}" lang="${language}" data-done="${escapeXml(words.quizDone)}" data-left="${escapeXml(words.quizProgress)}">

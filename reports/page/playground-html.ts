@@ -1,61 +1,85 @@
-/** The playground's part of the page, in one language: its place, the challenges, and a situation for each question. What moves there is `cluster-view/`. */
-import { type Challenge, challenges, type Situation, situations } from '../cluster-view/situations.ts';
-import { clusterWordsOf } from '../cluster-view/words.ts';
+/**
+ * Renders the static part of the playground: its container, the challenges, and one situation per question. The text
+ * and the tokens come from `content.json` in the playground's directory.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { PLAYGROUND_DIRECTORY } from '../content.ts';
 import { escapeXml } from '../escape.ts';
-import type { Language } from '../language/languages.ts';
+import type { Bilingual, Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
+import type { Summary } from '../study/load-questions.ts';
 import { anchor, plain } from './inline-markdown.ts';
-import type { Spoken } from './spoken.ts';
 
-const address = (name: string, language: Language): string => `${anchor('play', language)}=${name}`;
+/** A prepared session for the question with this id. `say` describes its state and what to try. */
+export type Situation = { readonly question: string; readonly token: string; readonly say: Bilingual };
 
-export function playgroundHtml(spoken: readonly Spoken[], language: Language): string {
-  const words = clusterWordsOf(language);
-  const written = situations.flatMap((situation) => {
-    const title = spoken.find(({ question }) => question.id === situation.question)?.title;
-    return title === undefined ? [] : [situationHtml(situation, plain(title), language)];
+/** `token` is the starting point, and `way` is a session that reaches the goal. */
+export type Challenge = {
+  readonly goal: string;
+  readonly title: Bilingual;
+  readonly hint: Bilingual;
+  readonly token: string;
+  readonly way: string;
+};
+
+export type PlaygroundContent = {
+  readonly strings: Readonly<Record<string, Bilingual>>;
+  readonly situations: readonly Situation[];
+  readonly challenges: readonly Challenge[];
+};
+
+let content: PlaygroundContent | undefined;
+
+export function loadPlayground(): PlaygroundContent {
+  content ??= JSON.parse(readFileSync(join(PLAYGROUND_DIRECTORY, 'content.json'), 'utf8')) as PlaygroundContent;
+  return content;
+}
+
+const stringHtml = (name: string, language: Language): string => escapeXml(loadPlayground().strings[name]![language]);
+
+export function playgroundHtml(summaries: readonly Summary[], language: Language): string {
+  const { situations, challenges } = loadPlayground();
+  const string = (name: string): string => stringHtml(name, language);
+  const situationItems = situations.flatMap(({ question, say }) => {
+    const title = summaries.find((summary) => summary.question.id === question)?.title;
+    if (title === undefined) return [];
+    return `<li><a href="#${anchor('play', language)}=${question}">${escapeXml(plain(title))}</a> <span>${escapeXml(say[language])}</span></li>`;
+  });
+  const challengeItems = challenges.map(({ goal, title, hint }) => {
+    const button = (name: string): string =>
+      `<button type="button" data-play="${name}" aria-label="${wordsOf(language).labeled(string(name), escapeXml(title[language]))}">${string(name)}</button>`;
+    return `<li data-goal="${goal}"><strong>${escapeXml(title[language])}</strong>
+<details><summary>${string('hint')}</summary><p>${escapeXml(hint[language])}</p></details>
+<p class="buttons">${button('start')} ${button('demo')}</p></li>`;
   });
   return `<section class="view playground scripted" id="${anchor('play', language)}" lang="${language}">
 <p class="crumb"><a href="#${anchor('questions', language)}">${escapeXml(wordsOf(language).allQuestions)}</a></p>
-<h1 tabindex="-1">${escapeXml(words.title)}</h1>
-<p class="lead situation">${escapeXml(words.lead)}</p>
-<div class="place"><p class="note">${escapeXml(words.starting)}</p></div>
-<h2>${escapeXml(words.challenges)}</h2>
-<p>${escapeXml(words.challengesLead)}</p>
+<h1 tabindex="-1">${string('title')}</h1>
+<p class="lead situation">${string('lead')}</p>
+<div class="result"></div>
+<div class="place"><p class="note starting">${string('starting')}</p></div>
+<h2>${string('challenges')}</h2>
+<p>${string('challengesLead')}</p>
 <ol class="challenges">
-${challenges.map((challenge) => challengeHtml(challenge, language)).join('\n')}
+${challengeItems.join('\n')}
 </ol>
-<h2>${escapeXml(words.situations)}</h2>
-<p>${escapeXml(words.situationsLead)}</p>
+<h2>${string('situations')}</h2>
+<p>${string('situationsLead')}</p>
 <ul class="situations">
-${written.join('\n')}
+${situationItems.join('\n')}
 </ul>
 </section>`;
 }
 
-function challengeHtml({ goal, title, hint, token, way }: Challenge, language: Language): string {
-  const words = clusterWordsOf(language);
-  const button = (label: string, attribute: string): string =>
-    `<button type="button" ${attribute} aria-label="${escapeXml(words.of(label, title[language]))}">${escapeXml(label)}</button>`;
-  return `<li data-goal="${goal}"><strong>${escapeXml(title[language])}</strong>
-<details><summary>${escapeXml(words.hint)}</summary><p>${escapeXml(hint[language])}</p></details>
-<p class="buttons">${button(words.begin, `data-play="${escapeXml(token)}"`)} ${button(words.watch, `data-play="${escapeXml(token)}" data-watch="${escapeXml(way)}"`)}</p></li>`;
-}
-
-function situationHtml({ question, token, say }: Situation, title: string, language: Language): string {
-  const href = `#${address(question, language)}`;
-  return `<li data-situation="${question}" data-token="${escapeXml(token)}"><a href="${href}">${escapeXml(title)}</a> <span>${escapeXml(say[language])}</span></li>`;
-}
-
-/** From a question to its situation. */
+/** The link from a question to its situation, or an empty string if it has none. */
 export function playLink(question: string, language: Language): string {
-  if (!situations.some((situation) => situation.question === question)) return '';
-  return `<p class="scripted"><a class="button" href="#${address(question, language)}">${escapeXml(clusterWordsOf(language).playThis)}</a></p>`;
+  if (!loadPlayground().situations.some((situation) => situation.question === question)) return '';
+  return `<p class="scripted"><a class="button" href="#${anchor('play', language)}=${question}">${stringHtml('link', language)}</a></p>`;
 }
 
-/** On the front page, after the questions' cards. */
+/** The playground's card on the front page. */
 export function playCard(language: Language): string {
-  const { title, invitation } = clusterWordsOf(language);
-  return `<li class="try scripted"><a href="#${anchor('play', language)}"><strong>${escapeXml(title)}</strong></a>
-<p>${escapeXml(invitation)}</p></li>`;
+  return `<li class="try scripted"><a href="#${anchor('play', language)}"><strong>${stringHtml('title', language)}</strong></a>
+<p>${stringHtml('card', language)}</p></li>`;
 }

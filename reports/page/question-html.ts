@@ -1,30 +1,27 @@
-/**
- * A question's page, in one language, from top to bottom: the answer to say, what people say, see it break, the cure, the code, what comes next, what it costs, what the
- * interviewer is after; evidence folded. The parts are those of `study/question-text.ts`.
- */
+/** Renders a question as HTML in one language. `template.ts` defines its sections. */
 import type { ChartSpec } from '../chart-spec.ts';
 import { drawChart } from '../charts/draw.ts';
 import { atWidth } from '../charts/theme.ts';
 import { escapeXml } from '../escape.ts';
 import { formatNumber } from '../format.ts';
 import { type Words, wordsOf } from '../language/words.ts';
-import { type PartName, paragraphsOf, splitAtHeadings } from '../question-text.ts';
+import type { Piece } from '../placeholders.ts';
 import type { LabRunData, VerdictRow } from '../run-data.ts';
 import { storyHtml } from '../story/story-html.ts';
 import { storyRunOf } from '../story/story-run.ts';
-import { castOf, tellStory } from '../story/tell.ts';
-import { fillLines, type Piece, type Sources } from '../study/fill.ts';
+import { codeSides, fillLines, fillPart, partLines, proseOf, type Sources } from '../study/fill.ts';
 import { labelled, labelsOf } from '../study/labels.ts';
 import type { Question } from '../study/load-questions.ts';
 import { labsOf } from '../study/question-markdown.ts';
 import { isRecorded } from '../study/recorded.ts';
+import { type PartName, paragraphsOf, splitAtHeadings } from '../template.ts';
 import { anchor, blocksHtml, lineHtml, plain, toneOf } from './inline-markdown.ts';
 import { playLink } from './playground-html.ts';
 import { tableHtml } from './table-html.ts';
 
 export type QuestionPlace = {
   readonly number: number;
-  /** The page has brokers that play it. */
+  /** Whether the page has the playground. */
   readonly isPlayed?: boolean;
   readonly before?: Question;
   readonly after?: Question;
@@ -34,7 +31,7 @@ export function questionHtml(question: Question, sources: Sources, place: Questi
   const { language } = sources;
   const words = wordsOf(language);
   const text = question.texts[language];
-  const part = (name: PartName): string => piecesHtml(piecesOf(question, sources, name), sources);
+  const part = (name: PartName): string => piecesHtml(fillPart(sources, name), sources);
   const headed = (name: keyof Words['headings'], body: string): string =>
     body === ''
       ? ''
@@ -48,16 +45,16 @@ export function questionHtml(question: Question, sources: Sources, place: Questi
 <h1 tabindex="-1">${escapeXml(plain(text.title))}</h1>
 <div class="say">${part('answer')}</div>
 <div class="holds">${part('verdict')}</div>
-${headed('people say', sayings(question, sources))}
+${headed('people say', claimsHtml(sources))}
 ${headed('break', part('break'))}
-${headed('cure', cureHtml(question, sources))}
+${headed('fix', fixHtml(sources))}
 ${place.isPlayed === true ? playLink(question.id, language) : ''}
-${headed('code', codeHtml(question, sources))}
+${headed('code', codeHtml(sources))}
 ${headed('next', followUps(question, sources))}
 ${headed('cost', part('cost'))}
 ${headed('wanted', part('wanted'))}
 ${evidence(question, sources)}
-<nav class="turn" aria-label="${escapeXml(words.allQuestions)}">${link(place.before, words.before_)}${link(place.after, words.next_)}</nav>
+<nav class="turn" aria-label="${escapeXml(words.allQuestions)}">${link(place.before, words.previous)}${link(place.after, words.next)}</nav>
 </article>`;
 }
 
@@ -69,9 +66,8 @@ function searchWords(question: Question): string {
     .trim();
 }
 
-export function piecesOf(question: Question, sources: Sources, name: PartName): Piece[] {
-  return fillLines(question.texts[sources.language].parts.get(name)?.lines ?? [], sources, []);
-}
+/** @deprecated Use `fillPart`. */
+export const piecesOf = (_: Question, sources: Sources, name: PartName): Piece[] => fillPart(sources, name);
 
 function piecesHtml(pieces: readonly Piece[], sources: Sources): string {
   return pieces.map((piece) => pieceHtml(piece, sources)).join('\n');
@@ -86,8 +82,9 @@ function pieceHtml(piece: Piece, sources: Sources): string {
     case 'absent':
       return `<p class="absent">${escapeXml(piece.why)}</p>`;
     case 'story': {
-      const told = tellStory(piece.story, language, castOf(text));
-      if (told !== undefined) return storyHtml(told, language, storyRunOf(piece, told, text, wordsOf(language)));
+      const { narration } = piece;
+      if (narration !== undefined)
+        return storyHtml(narration, language, storyRunOf(piece, narration, text, wordsOf(language)));
       const lines = 'story' in piece.story ? piece.story.story : [];
       return `<ol>${lines.map((line) => `<li>${escapeXml(line)}</li>`).join('')}</ol>`;
     }
@@ -96,13 +93,13 @@ function pieceHtml(piece: Piece, sources: Sources): string {
       return chartHtml(`${language}-${question.id}-${piece.lab}-${piece.name}`.replace(/[^\w-]/g, '-'), chart);
     }
     case 'table':
-      return tableHtml(labelled(piece.table, labelsOf(text)), sources.runs.get(piece.lab)?.figures ?? {});
+      return tableHtml(labelled(piece.table, labelsOf(text)), piece.figures);
     case 'code':
       return `<pre><code>${escapeXml(piece.code.text)}</code></pre>`;
   }
 }
 
-/** Drawn twice: a phone shows the narrow one. */
+/** Draws a chart at both widths. The style sheet shows the narrow one on phones. */
 function chartHtml(id: string, chart: ChartSpec): string {
   const drawn = (['wide', 'narrow'] as const).map((width) => {
     const svg = atWidth(width, () => drawChart(`${id}-${width}`, chart));
@@ -114,29 +111,23 @@ function chartHtml(id: string, chart: ChartSpec): string {
   return `<div class="picture">${drawn.join('\n')}</div>`;
 }
 
-/** The cure in words; its story is there for who wants to see it. */
-function cureHtml(question: Question, sources: Sources): string {
-  const { watchCure } = wordsOf(sources.language);
-  return piecesOf(question, sources, 'cure')
+/** The story of the fix is collapsed. */
+function fixHtml(sources: Sources): string {
+  const summary = `<summary>${escapeXml(wordsOf(sources.language).watchFix)}</summary>`;
+  return fillPart(sources, 'fix')
     .map((piece) => {
       const html = pieceHtml(piece, sources);
-      return piece.kind === 'story'
-        ? `<details class="watch"><summary>${escapeXml(watchCure)}</summary>${html}</details>`
-        : html;
+      return piece.kind === 'story' ? `<details class="watch">${summary}${html}</details>` : html;
     })
     .join('\n');
 }
 
-/** What people say, each with its verdict. */
-function sayings(question: Question, sources: Sources): string {
-  const lines = question.texts[sources.language].parts.get('people say')?.lines ?? [];
+/** Each quoted claim with its verdict. */
+function claimsHtml(sources: Sources): string {
   const groups: string[][] = [];
-  for (const paragraph of paragraphsOf(lines)) {
-    const filled = fillLines(paragraph, sources, []).flatMap((piece) =>
-      piece.kind === 'text' ? [piece.markdown] : [],
-    );
+  for (const paragraph of paragraphsOf(partLines(sources, 'people say'))) {
     if (paragraph[0]!.text.startsWith('>')) groups.push([]);
-    groups.at(-1)?.push(filled.join('\n'));
+    groups.at(-1)?.push(proseOf(fillLines(paragraph, sources)));
   }
   return groups
     .map(([quote = '', ...why]) => {
@@ -146,44 +137,23 @@ function sayings(question: Question, sources: Sources): string {
     .join('\n');
 }
 
-function codeHtml(question: Question, sources: Sources): string {
-  const words = wordsOf(sources.language);
-  const sides = splitAtHeadings(question.texts[sources.language].parts.get('code')?.lines ?? []);
-  if (sides.length === 0) return '';
-  const html = sides.map(({ heading, lines }) => {
-    const filled = fillLines(lines, sources, []);
-    const isJava = (piece: Piece): boolean => piece.kind === 'code' && piece.code.language === 'java';
-    const java = filled.filter(isJava);
-    const side = heading?.text.toLowerCase();
-    const title = side === 'before' ? words.before : side === 'after' ? words.after : (heading?.text ?? '');
-    const folded =
-      java.length === 0
-        ? ''
-        : `<details><summary>${escapeXml(words.java)}</summary>${piecesHtml(java, sources)}</details>`;
-    return `<div class="side ${side === 'after' ? 'good' : side === 'before' ? 'bad' : ''}"><h3>${escapeXml(title)}</h3>${piecesHtml(
-      filled.filter((piece) => !isJava(piece)),
-      sources,
-    )}${folded}</div>`;
+function codeHtml(sources: Sources): string {
+  const summary = `<summary>${escapeXml(wordsOf(sources.language).java)}</summary>`;
+  const sides = codeSides(sources).map(({ side, title = '', pieces, java }) => {
+    const tone = side === 'after' ? 'good' : side === 'before' ? 'bad' : '';
+    const collapsed = java.length === 0 ? '' : `<details>${summary}${piecesHtml(java, sources)}</details>`;
+    return `<div class="side ${tone}"><h3>${escapeXml(title)}</h3>${piecesHtml(pieces, sources)}${collapsed}</div>`;
   });
-  return `<div class="sides">${html.join('\n')}</div>`;
+  return sides.length === 0 ? '' : `<div class="sides">${sides.join('\n')}</div>`;
 }
 
 export type FollowUp = { readonly question: string; readonly answer: string };
 
-/** Follow-ups as Markdown: the page, the quiz and the cards all have them from here. */
+/** The follow-up questions as Markdown, for the page, the quiz and the flash cards. */
 export function followUpsOf(question: Question, sources: Sources): FollowUp[] {
   return splitAtHeadings(question.texts[sources.language].parts.get('next')?.lines ?? []).flatMap(
     ({ heading, lines }) =>
-      heading === undefined
-        ? []
-        : [
-            {
-              question: heading.text,
-              answer: fillLines(lines, sources, [])
-                .flatMap((piece) => (piece.kind === 'text' ? [piece.markdown] : []))
-                .join('\n\n'),
-            },
-          ],
+      heading === undefined ? [] : [{ question: heading.text, answer: proseOf(fillLines(lines, sources)) }],
   );
 }
 
@@ -196,7 +166,7 @@ function followUps(question: Question, sources: Sources): string {
     .join('\n');
 }
 
-/** Folded: what was judged, by which labs, how often, and the command that plays it again. */
+/** A collapsed list of the tested claims, with their labs, run counts and replay commands. */
 function evidence(question: Question, sources: Sources): string {
   const { language, runs } = sources;
   const words = wordsOf(language);
@@ -207,7 +177,7 @@ function evidence(question: Question, sources: Sources): string {
   const clients = new Set(rows.map(({ client }) => client.split(' ')[0]));
   const summary = words.evidenceSummary(formatNumber(rows.length), formatNumber(clients.size), formatNumber(count));
   return `<details class="evidence"><summary>${escapeXml(words.headings.evidence)}: ${escapeXml(summary)}</summary>
-${piecesHtml(piecesOf(question, sources, 'evidence'), sources)}
+${piecesHtml(fillPart(sources, 'evidence'), sources)}
 ${found.map((run) => labEvidence(run, words)).join('\n')}
 </details>`;
 }
@@ -217,12 +187,12 @@ function labEvidence(run: LabRunData, words: Words): string {
     const rows = run.verdicts.filter((row) => row.claim === claim.id);
     return rows.length === 0 ? [] : [{ claim, rows }];
   });
-  const telling = (rows: readonly VerdictRow[]): VerdictRow =>
+  const representative = (rows: readonly VerdictRow[]): VerdictRow =>
     rows.find((row) => row.verdict === 'violated') ?? rows[0]!;
   const items = claims.map(({ claim, rows }) => {
     const also = [...new Set(rows.map(({ client, target }) => `${client} (${target})`))].join(', ');
     return `<dt>${escapeXml(words.verdicts[rows[0]!.claimVerdict])}: <span lang="en">${escapeXml(claim.text)}</span></dt>
-<dd lang="en">${escapeXml(rows[0]!.scope)}. ${escapeXml(also)}.<pre class="command"><code>${escapeXml(telling(rows).replay)}</code></pre></dd>`;
+<dd lang="en">${escapeXml(rows[0]!.scope)}. ${escapeXml(also)}.<pre class="command"><code>${escapeXml(representative(rows).replay)}</code></pre></dd>`;
   });
   const when = words.recorded(run.startedAt.slice(0, 10), run.machine.cpu);
   const name = isRecorded(run)

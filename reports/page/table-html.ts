@@ -1,4 +1,4 @@
-/** A table of run data as HTML: a cell's tone is a word and a colour. */
+/** Renders a table as HTML. A cell's tone is shown with a sign and a color. */
 import { escapeXml } from '../escape.ts';
 import { formatFigureFully, formatNumber } from '../format.ts';
 import { toneSigns } from '../markdown-blocks.ts';

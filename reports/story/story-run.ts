@@ -1,63 +1,59 @@
-/**
- * What a page knows of a story besides its words, so that brokers in the page can run it: the replay token, how it is told, and what a reader may change.
- *
- * The ways to choose from are the question's part `try` (`- SCENARIO = words`), or else the one that breaks and its cure.
- */
-
+/** The data that the page needs to run a story again in the browser: its replay token, its names, and the choices. */
 import type { Words } from '../language/words.ts';
-import type { Line, QuestionText } from '../question-text.ts';
-import type { Cure, Witness } from '../run-data.ts';
-import { type Cast, castOf, type ToldStory } from './tell.ts';
+import type { FixedRun, Witness } from '../run-data.ts';
+import { type PartName, pairsOf, type QuestionText } from '../template.ts';
+import { type Cast, castOf, type Narration } from './narrate.ts';
 
-/** A scenario of the lab, and what it does in the reader's words. */
-export type Way = readonly [scenario: string, words: string];
+/** A scenario that the reader can select, and its label. */
+export type Choice = readonly [scenario: string, label: string];
 
 export type StoryRun = {
   readonly token: string;
   readonly scenario: string;
   readonly cast: Cast;
-  /** The records that the story is about, by their values. */
+  /** The values of the records that the story follows. */
   readonly records: readonly string[];
-  /** What the cure prevents: the checker's name. */
+  /** The anomaly that the fix prevents. */
   readonly prevented: string;
-  /** Scenarios that take the same plan. */
-  readonly ways: readonly Way[];
+  /** Scenarios that accept the same plan. */
+  readonly ways: readonly Choice[];
 };
 
 const STORY = /\{\{\s*story:([\w-]+)\/([\w-]+)\s*\}\}/;
 
-export function waysOf(text: QuestionText, lab: string, words: Words, problems: string[] = []): readonly Way[] {
-  const written = (text.parts.get('try')?.lines ?? []).flatMap(({ number, text: line }): Way[] => {
-    if (line.trim() === '') return [];
-    const [, scenario, said] = /^\s*[-*]\s+([\w-]+)\s+=\s+(.+?)\s*$/.exec(line) ?? [];
-    if (scenario !== undefined && said !== undefined) return [[scenario, said]];
-    problems.push(`line ${number}: write "- SCENARIO = what is done"`);
-    return [];
-  });
-  if (written.length > 0) return written;
-  const storyIn = (lines: readonly Line[]): string | undefined => {
-    const [, ofLab, scenario] = lines.map((line) => STORY.exec(line.text)).find((found) => found !== null) ?? [];
-    return ofLab === lab ? scenario : undefined;
+/** Returns the choices in the question's `try` section. The default is the failing scenario and its fix. */
+export function choicesOf(text: QuestionText, lab: string, words: Words, problems: string[] = []): readonly Choice[] {
+  const listed = pairsOf(text, 'try', problems);
+  for (const [scenario] of listed)
+    if (!/^[\w-]+$/.test(scenario)) problems.push(`section "try": "${scenario}" is not a scenario id`);
+  if (listed.length > 0) return listed;
+  const scenarioIn = (part: PartName): string | undefined => {
+    const [, storyLab, scenario] =
+      STORY.exec(
+        text.parts
+          .get(part)
+          ?.lines.map((line) => line.text)
+          .join('\n') ?? '',
+      ) ?? [];
+    return storyLab === lab ? scenario : undefined;
   };
-  const broken = storyIn(text.parts.get('break')?.lines ?? []);
-  const cure = storyIn(text.parts.get('cure')?.lines ?? []);
-  return broken === undefined || cure === undefined
-    ? []
-    : [
-        [broken, words.asItBroke],
-        [cure, words.withCure],
-      ];
+  const [failing, fixed] = [scenarioIn('break'), scenarioIn('fix')];
+  if (failing === undefined || fixed === undefined) return [];
+  return [
+    [failing, words.withoutFix],
+    [fixed, words.withFix],
+  ];
 }
 
-/** Undefined where nothing in the page could run it. */
+/** Returns undefined if the story cannot be run in the browser. */
 export function storyRunOf(
-  { lab, name, story }: { readonly lab: string; readonly name: string; readonly story: Witness | Cure },
-  { records }: ToldStory,
+  { lab, name, story }: { readonly lab: string; readonly name: string; readonly story: Witness | FixedRun },
+  { records }: Narration,
   text: QuestionText,
   words: Words,
 ): StoryRun | undefined {
   const token = /mq1\.[\w-]+/.exec(story.replay)?.[0];
-  // Records of the user's own are not in the page.
+  // The page does not include the user's own input records.
   if (token === undefined || story.replay.includes(' --input ')) return undefined;
   return {
     token,
@@ -65,6 +61,9 @@ export function storyRunOf(
     cast: castOf(text),
     records: Object.keys(records),
     prevented: 'finding' in story ? story.finding.checker : (story.prevented ?? ''),
-    ways: waysOf(text, lab, words),
+    ways: choicesOf(text, lab, words),
   };
 }
+
+/** @deprecated Use `choicesOf`. */
+export const waysOf = choicesOf;

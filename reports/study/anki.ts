@@ -1,13 +1,13 @@
 /**
- * The questions and their follow-ups as cards for Anki, in its text format: header lines `#key:value`, then a note a line, fields parted by tabs. A note keeps its id over
- * builds, so importing again updates it and keeps what has been learnt.
+ * Writes flash cards in Anki's text import format: `#key:value` headers, then one tab-separated note per line. Note ids
+ * are stable, so a new import updates the notes and keeps the learning progress.
  */
 import { escapeXml } from '../escape.ts';
 import type { Language } from '../language/languages.ts';
 
 export type Card = { readonly id: string; readonly front: string; readonly back: string; readonly tag: string };
 
-/** `front` is text, `back` HTML. */
+/** `front` is plain text, and `back` is HTML. */
 export function ankiText(cards: readonly Card[], language: Language): string {
   const header = [
     '#separator:tab',
@@ -24,7 +24,7 @@ export function ankiText(cards: readonly Card[], language: Language): string {
   return `${[...header, ...notes].join('\n')}\n`;
 }
 
-/** A field with quotes is quoted, its own quotes doubled; breaks of lines and tabs mean nothing in HTML. */
+/** Quotes a field as in CSV. Whitespace is collapsed, which is safe in HTML. */
 function field(text: string): string {
   const line = text.replace(/\s+/g, ' ').trim();
   return line.includes('"') ? `"${line.replaceAll('"', '""')}"` : line;

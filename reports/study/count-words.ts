@@ -1,7 +1,4 @@
-/**
- * How long a text is, in words of English. Chinese is written without spaces: five of its characters are said in the time of three English
- * words, and count as such.
- */
+/** Counts words. Five Chinese characters count as three words, because they take about as long to say. */
 const chinese = /[\p{Script=Han}]/gu;
 const wordsPerCharacter = 3 / 5;
 

@@ -1,17 +1,16 @@
 /**
- * The words of charts and tables in another language than that of the run, which speaks English. A question's text brings them in its part
- * `labels`, a line each: `- look up, then insert = 先查后插`. A `#` stands for any number: `- # of # runs = # 次中的 # 次`.
+ * Translates the labels of charts and tables, which are English in run data. A question's `labels` section has one line
+ * per label, such as `- look up, then insert = 先查后插`. A `#` matches any number.
  *
- * Invariant: values, names of settings and units that all share stay as they are; every other text of a placed chart needs its line, or
- * `missingLabels` names it.
+ * Numbers, setting names and common units need no translation. `missingLabels` reports every other untranslated label.
  */
 import type { ChartSpec } from '../chart-spec.ts';
-import type { QuestionText } from '../question-text.ts';
 import type { Table } from '../run-data.ts';
+import { pairsOf, type QuestionText } from '../template.ts';
 
 export type Labels = ReadonlyMap<string, string>;
 
-/** Properties of chart specifications and tables that are words for a reader. */
+/** The properties of charts and tables that hold text for the reader. */
 const wordProperties = new Set([
   'title',
   'caption',
@@ -45,7 +44,7 @@ const sharedUnits = new Set([
   'bytes/s',
 ]);
 
-/** Chinese for words that many charts share. */
+/** Translations of labels that many charts share. */
 const common: Labels = new Map([
   ['records/s', '条/秒'],
   ['records', '条'],
@@ -64,27 +63,20 @@ const common: Labels = new Map([
   ['broker', 'broker'],
   ['runs', '次运行'],
   ['lost', '丢失'],
+  ['duplicated', '重复'],
   ['repeated', '重复'],
   ['once', '恰好一次'],
 ]);
 
-/** `acks=1`, `p99`, `kafkajs 2.2.4`: the same in every language. */
+/** Whether a label is the same in every language, such as `acks=1` or `p99`. */
 function isShared(text: string): boolean {
   if (!/\p{L}/u.test(text) || sharedUnits.has(text)) return true;
   return /^[\w./:@+-]*[=._:\d][\w./:=@+-]*$/.test(text);
 }
 
-/** A text without the part speaks the run's language. */
+/** A text without a `labels` section translates nothing. */
 export function labelsOf(text: QuestionText, problems: string[] = []): Labels {
-  const part = text.parts.get('labels');
-  const labels = new Map<string, string>(part === undefined ? [] : common);
-  for (const { number, text: line } of part?.lines ?? []) {
-    if (line.trim() === '') continue;
-    const [, from, to] = /^\s*[-*]\s+(.+?)\s+=\s+(.+?)\s*$/.exec(line) ?? [];
-    if (from === undefined || to === undefined) problems.push(`line ${number}: write "- words of the chart = 中文"`);
-    else labels.set(from, to);
-  }
-  return labels;
+  return new Map([...(text.parts.has('labels') ? common : []), ...pairsOf(text, 'labels', problems)]);
 }
 
 function mapped<T>(value: T, change: (text: string) => string, isWord: boolean): T {
@@ -98,7 +90,7 @@ function mapped<T>(value: T, change: (text: string) => string, isWord: boolean):
 
 const number = /\p{Nd}[\p{Nd}.,]*(?<![.,])/gu;
 
-/** The text in the other language, or undefined; numbers go where the other language wants them, in their order. */
+/** Returns the translation, or undefined if there is none. Numbers fill its `#` signs in order. */
 function translated(text: string, labels: Labels): string | undefined {
   const whole = labels.get(text);
   if (whole !== undefined) return whole;
@@ -111,7 +103,7 @@ export function labelled<T extends ChartSpec | Table>(spec: T, labels: Labels): 
   return mapped(spec, (text) => translated(text.trim(), labels) ?? text, false);
 }
 
-/** Words of a chart or table that the labels do not have. */
+/** The labels of a chart or table that have no translation. */
 export function missingLabels(spec: ChartSpec | Table, labels: Labels): string[] {
   const missing = new Set<string>();
   mapped(

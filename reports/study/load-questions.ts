@@ -1,16 +1,16 @@
 /**
- * The questions as they are written: a folder each below `questions/`, with a text in every language and the Java that it quotes.
- * `contents.json` lists them in the order in which they are asked; one whose texts are not there yet is a gap and not an error.
+ * Loads the questions. Each is a directory with one text per language and optional Java examples. `contents.json` lists
+ * them in order. A listed question without texts is a gap and not an error.
  *
- * Invariant: reads files and nothing else; what is wrong inside a text is kept with it, for `check-question.ts` to say.
+ * Problems in a text are stored with it, and `check-question.ts` reports them.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { extractCode } from '../code-excerpt.ts';
-import { QUESTIONS_DIRECTORY } from '../content-paths.ts';
-import { type Language, languages } from '../language/languages.ts';
-import { type PartName, parseQuestionText, type QuestionText } from '../question-text.ts';
+import { QUESTIONS_DIRECTORY } from '../content.ts';
+import { type Language, languages, perLanguage } from '../language/languages.ts';
 import type { CodeExcerpt, LabRunData } from '../run-data.ts';
+import { OLD_FIX_NAME, type PartName, parseQuestionText, type QuestionText } from '../template.ts';
 import { loadRecorded } from './recorded.ts';
 
 export type WrittenText = QuestionText & {
@@ -20,13 +20,13 @@ export type WrittenText = QuestionText & {
 };
 
 export type Question = {
-  /** Its folder: `04-consume-once`. */
+  /** The directory name, such as `04-consume-once`. */
   readonly name: string;
-  /** Its anchor on the page, and how other texts name it: `consume-once`. */
+  /** The anchor on the page and the name in `{{question:…}}`, such as `consume-once`. */
   readonly id: string;
-  /** `first`: the questions that are asked first; `depth`: Kafka in depth. */
+  /** The group on the front page: the basic questions, or Kafka in depth. */
   readonly group: 'first' | 'depth';
-  /** Parts that make no sense for this question. */
+  /** Required sections that this question omits. */
   readonly without: readonly PartName[];
   readonly texts: Readonly<Record<Language, WrittenText>>;
   /** Java excerpts by name. */
@@ -35,10 +35,18 @@ export type Question = {
 
 export type Questions = {
   readonly written: readonly Question[];
-  /** What the questions quote of labs, for those that have not run here. */
+  /** Recorded results for labs that have not been run on this machine. */
   readonly recorded: readonly LabRunData[];
-  /** What is listed and has no text yet: `05-lost: text.zh.md`. */
+  /** Listed questions with missing texts, such as `05-lost: text.zh.md`. */
   readonly gaps: readonly string[];
+};
+
+/** The title, answer and verdict of a question as Markdown, for cards, the index and the cheat sheet. */
+export type Summary = {
+  readonly question: Question;
+  readonly title: string;
+  readonly answer: string;
+  readonly verdict: string;
 };
 
 type Entry = { readonly name: string; readonly group: Question['group']; readonly without?: readonly PartName[] };
@@ -46,47 +54,47 @@ type Entry = { readonly name: string; readonly group: Question['group']; readonl
 /** @deprecated Use `QUESTIONS_DIRECTORY`. */
 export const questionsFolder = QUESTIONS_DIRECTORY;
 
-export function loadQuestions(folder: string = QUESTIONS_DIRECTORY): Questions {
-  const entries = JSON.parse(readFileSync(join(folder, 'contents.json'), 'utf8')) as readonly Entry[];
-  const unlisted = readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && existsSync(join(folder, entry.name, 'text.en.md')))
+export function loadQuestions(directory: string = QUESTIONS_DIRECTORY): Questions {
+  const entries = JSON.parse(readFileSync(join(directory, 'contents.json'), 'utf8')) as readonly Entry[];
+  const unlisted = readdirSync(directory, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && existsSync(join(directory, entry.name, 'text.en.md')))
     .filter(({ name }) => !entries.some((entry) => entry.name === name));
   if (unlisted.length > 0)
     throw new Error(`contents.json does not list ${unlisted.map(({ name }) => name).join(', ')}`);
   const written: Question[] = [];
   const gaps: string[] = [];
   for (const { name, group, without = [] } of entries) {
-    const missing = languages.filter((language) => !existsSync(join(folder, name, `text.${language}.md`)));
+    const missing = languages.filter((language) => !existsSync(join(directory, name, `text.${language}.md`)));
     if (missing.length > 0) {
       gaps.push(`${name}: ${missing.map((language) => `text.${language}.md`).join(', ')}`);
       continue;
     }
-    const texts = Object.fromEntries(languages.map((language) => [language, readText(folder, name, language)]));
+    const isFix = (part: string): boolean => part === 'fix' || part === OLD_FIX_NAME;
     written.push({
       name,
       id: name.replace(/^\d+-/, ''),
       group,
-      without,
-      texts: texts as Record<Language, WrittenText>,
-      java: readJava(join(folder, name)),
+      without: without.flatMap((part) => (isFix(part) ? ['fix', OLD_FIX_NAME as PartName] : [part])),
+      texts: perLanguage((language) => readText(directory, name, language)),
+      java: readJava(join(directory, name)),
     });
   }
-  return { written, gaps, recorded: loadRecorded(folder) };
+  return { written, gaps, recorded: loadRecorded(directory) };
 }
 
-function readText(folder: string, name: string, language: Language): WrittenText {
+function readText(directory: string, name: string, language: Language): WrittenText {
   const problems: string[] = [];
-  const source = readFileSync(join(folder, name, `text.${language}.md`), 'utf8');
+  const source = readFileSync(join(directory, name, `text.${language}.md`), 'utf8');
   const text = parseQuestionText(source, problems);
   return { ...text, origin: `${name}/text.${language}.md`, source, problems };
 }
 
-function readJava(folder: string): Record<string, CodeExcerpt> {
+function readJava(directory: string): Record<string, CodeExcerpt> {
   const found: Record<string, CodeExcerpt> = {};
-  for (const file of readdirSync(folder).filter((name) => name.endsWith('.java'))) {
-    const source = readFileSync(join(folder, file), 'utf8');
+  for (const file of readdirSync(directory).filter((name) => name.endsWith('.java'))) {
+    const source = readFileSync(join(directory, file), 'utf8');
     for (const [, anchor] of source.matchAll(/#excerpt\s+([\w-]+)/g)) {
-      if (found[anchor!] !== undefined) throw new Error(`${folder}: two Java excerpts are called "${anchor}"`);
+      if (found[anchor!] !== undefined) throw new Error(`${directory}: duplicate Java excerpt "${anchor}"`);
       found[anchor!] = extractCode(source, file, anchor!, 'java');
     }
   }

@@ -28,7 +28,8 @@ describe('what stands beside the questions', () => {
 
   test('the map has the same places, harms and questions in every language', () => {
     const [first, ...others] = languages.map((language) => reference.maps[language].dangers);
-    const shape = (dangers: typeof first): string[] => dangers!.map(({ harm, question }) => `${harm} ${question}`);
+    const shape = (dangers: typeof first): string[] =>
+      dangers!.map(({ anomaly, question }) => `${anomaly} ${question}`);
     for (const other of others) expect(shape(other)).toEqual(shape(first));
   });
 

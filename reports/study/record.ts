@@ -1,17 +1,17 @@
-/** Cuts run data down to what the questions quote of it, and keeps that with them. */
+/** Reduces run data to the results that the questions quote, and stores it with the questions. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LabRunData, VerdictRow } from '../run-data.ts';
-import { namesIn } from './fill.ts';
+import { namesIn } from '../template.ts';
 import type { Question } from './load-questions.ts';
-import { recordedFolder } from './recorded.ts';
+import { RECORDED_DIRECTORY } from './recorded.ts';
 
 function only<T>(entries: Readonly<Record<string, T>> | undefined, names: ReadonlySet<string>): Record<string, T> {
   return Object.fromEntries(Object.entries(entries ?? {}).filter(([name]) => names.has(name)));
 }
 
-/** One row a claim and variant, all runs counted; the one that shows something first. */
-function tellingRows(rows: readonly VerdictRow[]): VerdictRow[] {
+/** One row per claim and variant, with the total number of runs. A violation is preferred as the representative. */
+function representativeRows(rows: readonly VerdictRow[]): VerdictRow[] {
   const groups = new Map<string, VerdictRow[]>();
   for (const row of rows) {
     const key = `${row.claim} ${row.variant}`;
@@ -24,19 +24,15 @@ function tellingRows(rows: readonly VerdictRow[]): VerdictRow[] {
   }));
 }
 
-/** What the questions ask of a run. */
+/** Keeps only the results that the questions refer to. */
 export function cutDown(run: LabRunData, questions: readonly Question[]): LabRunData {
   const names = new Set(
     questions
       .flatMap((question) => namesIn(question.texts.en.source))
-      .flatMap(
-        (name) =>
-          name
-            .split('|')[0]!
-            .match(/^[a-z]+:([a-z0-9-]+)\/(.+)$/)
-            ?.slice(1) ?? [],
-      )
-      .flatMap((part, at, all) => (at % 2 === 1 && all[at - 1] === run.lab ? [part] : [])),
+      .flatMap((placeholder) => {
+        const [, lab, name] = /^[a-z]+:([a-z0-9-]+)\/([^|]+)/.exec(placeholder) ?? [];
+        return lab === run.lab ? [name!] : [];
+      }),
   );
   const tables = only(run.tables, names);
   const quoted = Object.values(tables).flatMap((table) =>
@@ -53,7 +49,7 @@ export function cutDown(run: LabRunData, questions: readonly Question[]): LabRun
     ...rest,
     text: {},
     limits: [],
-    verdicts: tellingRows(run.verdicts),
+    verdicts: representativeRows(run.verdicts),
     figures: only(run.figures, new Set([...names, ...quoted])),
     charts: only(run.charts, names),
     tables,
@@ -64,9 +60,9 @@ export function cutDown(run: LabRunData, questions: readonly Question[]): LabRun
   };
 }
 
-/** Writes what the questions quote of these runs; other labs keep what was recorded. */
-export function record(runs: readonly LabRunData[], questions: readonly Question[], folder: string): string[] {
-  const to = join(folder, recordedFolder);
+/** Records these runs and returns the files written. The recordings of other labs are unchanged. */
+export function record(runs: readonly LabRunData[], questions: readonly Question[], directory: string): string[] {
+  const to = join(directory, RECORDED_DIRECTORY);
   mkdirSync(to, { recursive: true });
   return runs.flatMap((run) => {
     const file = join(to, `${run.lab}.json`);

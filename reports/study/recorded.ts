@@ -1,29 +1,32 @@
 /**
- * What the questions quote of a lab, kept with them: a page is whole before every lab has run here, and a test can check every name. It is run data cut down to that, in
- * `questions/recorded/`, with the machine and the day; a run on this machine takes its place.
+ * Loads the recorded runs from the `recorded` subdirectory of the questions. They make the study guide complete before
+ * any lab has been run, and let a test check every placeholder. A local run replaces the recording of its lab.
  *
- * `npm run record` cuts it anew from `reports/out/data` (`record.ts`).
+ * `npm run record` updates them (`record.ts`).
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseRunData } from '../load-run-data.ts';
 import { type LabRunData, labRunSchema } from '../run-data.ts';
 
-export const recordedFolder = 'recorded';
+export const RECORDED_DIRECTORY = 'recorded';
 
-/** Recorded run data bring no text of the lab's own: there is no report of them. */
+/** A recorded run has no template, and therefore no report. */
 export function isRecorded(run: LabRunData): boolean {
   return Object.keys(run.text).length === 0;
 }
 
-export function loadRecorded(folder: string): LabRunData[] {
-  const recorded = join(folder, recordedFolder);
+export function loadRecorded(directory: string): LabRunData[] {
+  const recorded = join(directory, RECORDED_DIRECTORY);
   if (!existsSync(recorded)) return [];
   return readdirSync(recorded)
     .filter((name) => name.endsWith('.json'))
     .sort()
     .flatMap((name) => {
-      const run = parseRunData(readFileSync(join(recorded, name), 'utf8'), `${recordedFolder}/${name}`);
+      const run = parseRunData(readFileSync(join(recorded, name), 'utf8'), `${RECORDED_DIRECTORY}/${name}`);
       return run.schema === labRunSchema ? [run] : [];
     });
 }
+
+/** @deprecated Use `RECORDED_DIRECTORY`. */
+export const recordedFolder = RECORDED_DIRECTORY;

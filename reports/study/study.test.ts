@@ -34,7 +34,7 @@ One key, one partition, one worker.
 
 {{story:ordering/order}}
 
-## cure
+## fix
 
 A queue for each key.
 
@@ -91,7 +91,7 @@ const inEnglish = (problems: readonly string[]): string =>
 test('a whole text has no problems but the words of its charts in the other language', () => {
   const problems = problemsOf();
   expect(inEnglish(problems)).toBe('');
-  expect(problems.join('\n')).toContain('has words without a line in "## labels"');
+  expect(problems.join('\n')).toContain('has labels that are not translated in "## labels"');
 });
 
 test('a question without its texts is a gap, and the reports are made all the same', () => {
@@ -106,16 +106,16 @@ test('a question without its texts is a gap, and the reports are made all the sa
 });
 
 test.each([
-  ['{{figure:ordering/throughput.after}}', '{{figure:ordering/nope}}', 'has no figure "nope"; it has '],
-  ['{{story:ordering/order}}', '{{story:ordering/nope}}', 'has no story "nope"; it has order'],
-  ['{{java:before}}', '{{java:nope}}', 'no Java excerpt "nope"'],
-  ['{{verdict:ordering/C74}}', '{{verdict:ordering/C01}}', 'has no claim "C01"'],
-  ['One key', '17 keys', 'typed digit'],
-  ['## wanted', '## wished', 'unknown part "wished"'],
-  ['That you know where order ends.', '', 'part "wanted" is empty'],
-  ['- Three.', '', 'has 2 lines'],
+  ['{{figure:ordering/throughput.after}}', '{{figure:ordering/nope}}', 'no figure named "nope"; allowed: '],
+  ['{{story:ordering/order}}', '{{story:ordering/nope}}', 'no story named "nope"; allowed: order'],
+  ['{{java:before}}', '{{java:nope}}', 'no Java excerpt named "nope"'],
+  ['{{verdict:ordering/C74}}', '{{verdict:ordering/C01}}', 'no claim named "C01"'],
+  ['One key', '17 keys', 'hard-coded number'],
+  ['## wanted', '## wished', 'unknown section "wished"'],
+  ['That you know where order ends.', '', 'section "wanted" is empty'],
+  ['- Three.', '', 'has 2 list items'],
   [followUp(5), '', 'has 4 follow-ups'],
-  ['> “Use more threads.”', 'Use more threads.', 'begins with what people say'],
+  ['> “Use more threads.”', 'Use more threads.', 'must start with a quote'],
   ['one worker.', `one worker. ${'And more. '.repeat(40)}`, 'at most 75'],
 ])('%s → %s: %s', (from, to, problem) => {
   expect(inEnglish(problemsOf((text) => text.replace(from, to)))).toContain(problem);
@@ -127,6 +127,16 @@ test('what one language asks for and the other does not is a problem of the othe
   );
   expect(problems).toContain('01-order/text.zh.md: {{chart:ordering/drain}} is missing; 01-order/text.en.md has it');
   expect(problems).toContain('01-order/text.zh.md: 4 follow-ups; 01-order/text.en.md has 5');
+});
+
+test('the fix section is also accepted and returned under its old name', () => {
+  const old = question((text) => text.replace('## fix', '## cure'));
+  expect(inEnglish(questionProblems(old, runs))).toBe('');
+  for (const { texts } of [old, question()]) {
+    const parts: ReadonlyMap<string, { lines: unknown }> = texts.en.parts;
+    for (const name of ['fix', 'cure'])
+      expect(JSON.stringify(parts.get(name)?.lines)).toContain('A queue for each key');
+  }
 });
 
 test('five Chinese characters count as three words', () => {

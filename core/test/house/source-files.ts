@@ -19,7 +19,7 @@ export function sourceFiles(): SourceFile[] {
       const path = join(folder, entry.name);
       if (entry.isDirectory()) {
         if (!SKIPPED.has(entry.name)) walk(path);
-      } else if (/\.[cm]?[jt]s$/.test(entry.name)) {
+      } else if (/\.[cm]?[jt]sx?$/.test(entry.name)) {
         found.push({ path: relative(ROOT, path).split(sep).join('/'), text: readFileSync(path, 'utf8') });
       }
     }

@@ -1,7 +1,6 @@
 /** More messages, one of which meets a bug until somebody repairs it: what each way to treat it does, what somebody outside sees, and what becomes of C95. */
 import type { LineChart } from '@mqlab/reports/chart-spec.ts';
 import type { Table } from '@mqlab/reports/run-data.ts';
-import { type Look, lookTable, watchFromOutside } from '../../console/from-outside.ts';
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import { simulateRun } from '../../kit/application/in-simulator.ts';
 import { indexHistory } from '../../kit/checkers/index-history.ts';
@@ -10,6 +9,7 @@ import type { History } from '../../kit/history/history.ts';
 import type { FigureContext, LabFigures, SimulateContext } from '../../kit/lab.ts';
 import { ORDERS } from './app/retry-topics.ts';
 import { ordersOf } from './checks.ts';
+import { type Look, lookTable, watchFromOutside } from './monitor.ts';
 import { failingOf, type PoisonPlan } from './plan.ts';
 import { GROUP, runPoison } from './run.ts';
 import { WAYS } from './scenarios.ts';

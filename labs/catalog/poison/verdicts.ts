@@ -1,6 +1,7 @@
 /** Judges C95 from what a monitor sees while a simulated consumer is stalled. */
-import type { Look } from '../../console/from-outside.ts';
+
 import { type MeasuredClaim, verdictIf } from '../../kit/measured-claim.ts';
+import type { Look } from './monitor.ts';
 
 export interface Values {
   readonly stalled: Pick<Look, 'brokersUp' | 'replicasBehind' | 'members' | 'state' | 'trend' | 'warnings' | 'lag'>;

@@ -1,18 +1,19 @@
 /**
- * Changes to the cluster, each asked for twice: first what it would do, then that it be done.
+ * Applies changes to the cluster in two steps: a preview, then a confirmation.
  *
- * Invariant: nothing is changed but by `confirm`, once, within minutes of the plan, and with the plan that was shown. Each one is said in the log: what, and what came of it.
+ * Only `confirm` changes anything. It applies exactly the previewed plan, at most once, within five minutes. Each
+ * change and its outcome are logged.
  */
 import { randomUUID } from 'node:crypto';
 import type { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { ChangeError, type ChangeInput, type Planned, planOf, type Sender } from './plans.ts';
 
-/** What the page shows before it asks again. */
+/** The preview of a change. */
 export interface ChangeView {
   readonly id: string;
   readonly kind: ChangeInput['kind'];
   readonly subject: string;
-  /** Deletions have the subject typed. */
+  /** Whether the change is irreversible. If so, the user must type the subject to confirm it. */
   readonly isLasting: boolean;
   readonly rows: Planned['rows'];
 }
@@ -42,7 +43,7 @@ export class Changes {
     this.#now = now;
   }
 
-  /** Throws ChangeError for what is not allowed. */
+  /** @throws ChangeError if the input is invalid. */
   async plan(input: unknown): Promise<ChangeView> {
     const planned = await planOf(this.#admin, this.#send, input);
     for (const [id, { at }] of this.#plans)
@@ -56,10 +57,10 @@ export class Changes {
   async confirm(id: string, typed: string | null): Promise<ChangeNote> {
     const found = this.#plans.get(id);
     if (found === undefined || this.#now() - found.at > PLAN_MS_MAX)
-      throw new ChangeError('this plan is too old, or done already: plan it anew');
+      throw new ChangeError('The preview has expired or was already applied. Preview the change again.');
     const { planned } = found;
     if (planned.isLasting && typed !== planned.subject)
-      throw new ChangeError(`${planned.said} is confirmed by its name, ${planned.subject}`);
+      throw new ChangeError(`To ${planned.said}, type its name: ${planned.subject}`);
     this.#plans.delete(id);
     let error: string | null = null;
     let result = '';
@@ -72,7 +73,7 @@ export class Changes {
     const note: ChangeNote = { at: this.#now(), said, error };
     this.notes.unshift(note);
     this.notes.length = Math.min(this.notes.length, NOTES_MAX);
-    this.#log(`change: ${said}${error === null ? '' : `; it failed: ${error}`}`);
+    this.#log(`change: ${said}${error === null ? '' : `; failed: ${error}`}`);
     return note;
   }
 }

@@ -1,9 +1,14 @@
-/** What can be changed, and what each change would do: checked by the brokers where they can check without doing it. */
+/**
+ * The changes that the console supports, and their previews. The brokers validate a change if they have a dry run for
+ * it.
+ */
 import { timeOf } from '@mqlab/core/cli/values/datetime.ts';
 import type { Admin, ConfigChange } from '@mqlab/core/client/admin/admin.ts';
 import { planReset, type ResetTarget, resetGroup } from '@mqlab/core/client/admin/group-reset.ts';
+import { count, mapOf, object, schemaProblems, string, type TypeOf, variant } from '@mqlab/reports/schema.ts';
+import * as v from 'valibot';
 
-/** The page, or whoever calls, asked for something that there is not: the message names it. */
+/** An invalid change request. */
 export class ChangeError extends Error {
   constructor(message: string) {
     super(message);
@@ -11,46 +16,47 @@ export class ChangeError extends Error {
   }
 }
 
-export type ChangeInput =
-  | {
-      readonly kind: 'create-topic';
-      readonly topic: string;
-      readonly partitions?: number;
-      readonly replicas?: number;
-      readonly settings?: Readonly<Record<string, string>>;
-    }
-  | { readonly kind: 'delete-topic'; readonly topic: string }
-  /** Null takes a setting of the topic's own away. */
-  | {
-      readonly kind: 'alter-topic';
-      readonly topic: string;
-      readonly settings: Readonly<Record<string, string | null>>;
-    }
-  | {
-      readonly kind: 'reset-offsets';
-      readonly group: string;
-      /** Left out: all that it has committed. */
-      readonly topic?: string;
-      /** `earliest`, `latest`, an offset, `+n` or `-n`, or a time in ISO 8601. */
-      readonly to: string;
-    }
-  | { readonly kind: 'delete-group'; readonly group: string }
-  | {
-      readonly kind: 'send-record';
-      readonly topic: string;
-      readonly partition?: number;
-      readonly key?: string;
-      readonly value: string;
-    };
+const optionalCount = v.optional(count);
+
+const changeInput = variant('kind', [
+  object({
+    kind: v.literal('create-topic'),
+    topic: string,
+    partitions: optionalCount,
+    replicas: optionalCount,
+    settings: v.optional(mapOf(string)),
+  }),
+  object({ kind: v.literal('delete-topic'), topic: string }),
+  // A null value removes the topic's override.
+  object({ kind: v.literal('alter-topic'), topic: string, settings: mapOf(v.nullable(string)) }),
+  object({
+    kind: v.literal('reset-offsets'),
+    group: string,
+    /** Defaults to all partitions for which the group has committed offsets. */
+    topic: v.optional(string),
+    /** `earliest`, `latest`, an offset, `+n`, `-n`, or an ISO 8601 time. */
+    to: string,
+  }),
+  object({ kind: v.literal('delete-group'), group: string }),
+  object({
+    kind: v.literal('send-record'),
+    topic: string,
+    partition: optionalCount,
+    key: v.optional(string),
+    value: string,
+  }),
+]);
+
+export type ChangeInput = TypeOf<typeof changeInput>;
 
 export interface Planned {
   readonly kind: ChangeInput['kind'];
   readonly subject: string;
   readonly isLasting: boolean;
-  /** For the log. */
+  /** A description for the log. */
   readonly said: string;
   readonly rows: readonly { readonly name: string; readonly before: string | null; readonly after: string | null }[];
-  /** Resolves with what there is to say of the outcome. */
+  /** Applies the change. Resolves with details of the outcome, if there are any. */
   readonly run: () => Promise<string | undefined>;
 }
 
@@ -59,18 +65,11 @@ export type Sender = (record: { topic: string; partition?: number; key: string |
   readonly offset: number;
 }>;
 
-const FIELDS: Readonly<Record<ChangeInput['kind'], Readonly<Record<string, 'text' | 'count' | 'settings'>>>> = {
-  'create-topic': { topic: 'text', 'partitions?': 'count', 'replicas?': 'count', 'settings?': 'settings' },
-  'delete-topic': { topic: 'text' },
-  'alter-topic': { topic: 'text', settings: 'settings' },
-  'reset-offsets': { group: 'text', 'topic?': 'text', to: 'text' },
-  'delete-group': { group: 'text' },
-  'send-record': { topic: 'text', 'partition?': 'count', 'key?': 'text', value: 'text' },
-};
-
-/** Throws ChangeError, or what the brokers say against it. */
+/** Validates a change and prepares its preview. Rejects with `ChangeError` or with the broker's error. */
 export async function planOf(admin: Admin, send: Sender, given: unknown): Promise<Planned> {
-  const input = checked(given);
+  const problems = schemaProblems(changeInput, given, 'change');
+  if (problems.length > 0) throw new ChangeError(problems.join('; '));
+  const input = given as ChangeInput;
   switch (input.kind) {
     case 'create-topic':
       return createTopic(admin, input);
@@ -124,7 +123,7 @@ async function alterTopic(admin: Admin, { kind, topic, settings }: Input<'alter-
     ([name, value]): ConfigChange =>
       value === null ? { name, operation: 'delete' } : { name, operation: 'set', value },
   );
-  if (changes.length === 0) throw new ChangeError('settings: none is named');
+  if (changes.length === 0) throw new ChangeError('settings: at least one setting is required');
   const resource = { type: 'topic', name: topic, changes } as const;
   await admin.incrementalAlterConfigs([resource], { validateOnly: true });
   const before = new Map(
@@ -172,7 +171,9 @@ function resetTarget(to: string): ResetTarget {
 async function deleteGroup(admin: Admin, { kind, group }: Input<'delete-group'>): Promise<Planned> {
   const [described] = await admin.describeGroups([group]);
   if (described!.members.length > 0)
-    throw new ChangeError(`group ${group} has ${described!.members.length} members: it can be deleted without any`);
+    throw new ChangeError(
+      `Group ${group} has ${described!.members.length} members. Only an empty group can be deleted.`,
+    );
   return {
     kind,
     subject: group,
@@ -186,9 +187,9 @@ async function deleteGroup(admin: Admin, { kind, group }: Input<'delete-group'>)
 async function sendRecord(admin: Admin, send: Sender, input: Input<'send-record'>): Promise<Planned> {
   const { kind, topic, partition, key, value } = input;
   const [described] = await admin.describeTopics([topic]);
-  const count = described!.partitions.length;
-  if (partition !== undefined && partition >= count)
-    throw new ChangeError(`partition ${partition}: topic ${topic} has 0 to ${count - 1}`);
+  const total = described!.partitions.length;
+  if (partition !== undefined && partition >= total)
+    throw new ChangeError(`partition ${partition}: topic ${topic} has partitions 0 to ${total - 1}`);
   return {
     kind,
     subject: topic,
@@ -204,29 +205,4 @@ async function sendRecord(admin: Admin, send: Sender, input: Input<'send-record'
       return `partition ${sent.partition}, offset ${sent.offset}`;
     },
   };
-}
-
-function checked(given: unknown): ChangeInput {
-  if (typeof given !== 'object' || given === null || Array.isArray(given)) throw new ChangeError('an object is wanted');
-  const { kind, ...fields } = given as Record<string, unknown>;
-  const allowed = typeof kind === 'string' && Object.hasOwn(FIELDS, kind) ? FIELDS[kind as ChangeInput['kind']] : null;
-  if (allowed === null) throw new ChangeError(`kind ${String(kind)}: allowed are ${Object.keys(FIELDS).join(', ')}`);
-  const names = Object.keys(allowed).map((name) => name.replace('?', ''));
-  const unknown = Object.keys(fields).find((name) => !names.includes(name));
-  if (unknown !== undefined) throw new ChangeError(`${unknown}: ${kind} has ${names.join(', ')}`);
-  for (const [name, type] of Object.entries(allowed)) {
-    const value = fields[name.replace('?', '')];
-    if (value === undefined && name.endsWith('?')) continue;
-    if (!isOf(type, value)) throw new ChangeError(`${name.replace('?', '')}: ${WANTED[type]} is wanted`);
-  }
-  return given as ChangeInput;
-}
-
-const WANTED = { text: 'a text', count: 'a whole number from 0', settings: 'an object of names and texts' } as const;
-
-function isOf(type: keyof typeof WANTED, value: unknown): boolean {
-  if (type === 'text') return typeof value === 'string';
-  if (type === 'count') return Number.isSafeInteger(value) && (value as number) >= 0;
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
-  return Object.values(value).every((each) => each === null || typeof each === 'string');
 }

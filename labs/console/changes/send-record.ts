@@ -1,4 +1,7 @@
-/** Sends single records, each by a producer of its own: one that stayed would go on asking for its topics, and so create again those that were deleted. */
+/**
+ * Sends each record with a new producer. A long-lived producer would keep requesting metadata for its topics, which
+ * could auto-create a deleted topic again.
+ */
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { RealPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { Sender } from './plans.ts';

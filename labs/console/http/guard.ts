@@ -1,8 +1,8 @@
 /**
- * Who may speak to the console. A page of somebody else in the same browser may not, whatever name it has for this address; nor may another machine without the token.
+ * Access control for the console's HTTP server.
  *
- * Invariant: without a token only names of this machine are answered to, so a foreign name that leads here (DNS rebinding) gets nothing; with one, nobody gets anything but by it. Requests that another page
- * sends are refused in both cases.
+ * Without a token, only requests for a local host name are accepted, which prevents DNS rebinding. With a token, every
+ * request must present it. Cross-origin requests are rejected in both cases.
  */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
@@ -14,7 +14,7 @@ export interface GuardedRequest {
   readonly headers: IncomingHttpHeaders;
 }
 
-/** `enter`: the address held the token; the page goes on with a cookie and without it. */
+/** `enter` means that the URL had the token. The browser gets a cookie and is redirected to a URL without the token. */
 export type Admission =
   | { readonly kind: 'in' }
   | { readonly kind: 'enter'; readonly cookie: string }
@@ -27,13 +27,13 @@ export function admit({ method, url, headers }: GuardedRequest, token: string | 
   if (token === null && !isOwnName(host))
     return refused(403, `Host ${host}: this console accepts only localhost. Use --token to allow other host names.`);
   if (!isOwnOrigin(headers, token))
-    return refused(403, `Origin ${headers.origin}: only the console's own page may ask`);
+    return refused(403, `Origin ${headers.origin}: cross-origin requests are not allowed`);
   const site = headers['sec-fetch-site'];
   const isVisit = method === 'GET' && headers['sec-fetch-mode'] === 'navigate' && !url.pathname.startsWith('/api/');
   if (site !== undefined && site !== 'same-origin' && site !== 'none' && !isVisit)
-    return refused(403, "only the console's own page may ask");
+    return refused(403, 'Cross-site requests are not allowed');
   if (method !== 'GET' && method !== 'HEAD' && headers['content-type'] !== 'application/json')
-    return refused(415, 'application/json is wanted');
+    return refused(415, 'Content-Type must be application/json');
   return token === null ? { kind: 'in' } : byToken(url, headers, token);
 }
 
@@ -60,10 +60,13 @@ function byToken(url: URL, headers: IncomingHttpHeaders, token: string): Admissi
   const secure = firstValue(headers['x-forwarded-proto']) === 'https' ? '; Secure' : '';
   if (url.pathname === '/' && isSame(url.searchParams.get('token') ?? undefined, token))
     return { kind: 'enter', cookie: `${COOKIE}=${token}; HttpOnly; SameSite=Strict; Path=/${secure}` };
-  return refused(401, 'the token is wanted: open the address that the console printed, or send Authorization: Bearer');
+  return refused(
+    401,
+    'A token is required. Open the URL that the console printed, or send Authorization: Bearer TOKEN.',
+  );
 }
 
-/** In the same time whatever was given. */
+/** Compares in constant time. */
 function isSame(given: string | undefined, token: string): boolean {
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
   return given !== undefined && timingSafeEqual(digest(given), digest(token));
@@ -73,7 +76,7 @@ function refused(status: number, text: string): Admission {
   return { kind: 'refused', status, text };
 }
 
-/** Nothing from elsewhere, nothing inline, in nobody's frame. */
+/** Forbids external resources, inline code and framing. */
 export const SAFE_HEADERS: Readonly<Record<string, string>> = {
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; connect-src 'self'; form-action 'none'; base-uri 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'",

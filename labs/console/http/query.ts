@@ -1,4 +1,6 @@
-/** What an address asks for, checked: an unknown name or value is refused with what is allowed. */
+/**
+ * Parses query parameters. An unknown name or an invalid value is rejected with a message that says what is allowed.
+ */
 import { RECORDS_MAX, type RecordQuery } from '../records/find-records.ts';
 
 export class QueryError extends Error {
@@ -11,16 +13,17 @@ export class QueryError extends Error {
 export class Query {
   readonly #given: URLSearchParams;
 
-  /** Throws QueryError for what is not in `allowed`. */
+  /** @throws QueryError if a parameter is not in `allowed`. */
   constructor(url: URL, allowed: readonly string[]) {
     this.#given = url.searchParams;
     const unknown = [...this.#given.keys()].find((name) => !allowed.includes(name));
-    if (unknown !== undefined) throw new QueryError(`${unknown}: allowed are ${allowed.join(', ') || 'none'}`);
+    if (unknown !== undefined)
+      throw new QueryError(`Unknown parameter ${unknown}; allowed: ${allowed.join(', ') || 'none'}`);
   }
 
   text(name: string): string {
     const value = this.#given.get(name);
-    if (value === null || value === '') throw new QueryError(`${name} is needed`);
+    if (value === null || value === '') throw new QueryError(`${name} is required`);
     return value;
   }
 
@@ -34,7 +37,7 @@ export class Query {
     const number = Number(value);
     if (/^\d+$/.test(value) && number <= max) return number;
     throw new QueryError(
-      `${name} ${value}: a whole number from 0${max < Number.MAX_SAFE_INTEGER ? ` to ${max}` : ''} is wanted`,
+      `${name} ${value}: expected an integer from 0${max < Number.MAX_SAFE_INTEGER ? ` to ${max}` : ''}`,
     );
   }
 }
@@ -46,7 +49,7 @@ export const RECORD_FIELDS = ['topic', 'partition', 'from', 'at', 'next', 'key',
 
 export function recordQueryOf(query: Query): RecordQuery {
   const next = query.optional('next');
-  if (next !== null && !NEXT.test(next)) throw new QueryError(`next ${next}: allowed is PARTITION:OFFSET,…`);
+  if (next !== null && !NEXT.test(next)) throw new QueryError(`next ${next}: expected PARTITION:OFFSET,…`);
   return {
     topic: query.text('topic'),
     partition: query.whole('partition', null),
@@ -67,9 +70,9 @@ function fromOf(query: Query): RecordQuery['from'] {
     case 'offset':
       return { kind, offset: query.whole('at', 0)! };
     case 'time':
-      // Milliseconds: what a place calls noon is the page's to know.
+      // Milliseconds since the epoch. The page converts from local time.
       return { kind, time: query.whole('at', 0)! };
     default:
-      throw new QueryError(`from ${kind}: allowed are newest, oldest, offset, time`);
+      throw new QueryError(`from ${kind}: expected newest, oldest, offset or time`);
   }
 }

@@ -1,23 +1,23 @@
 /**
- * The console by HTTP: the page, what it asks for, and metrics.
+ * The console's HTTP server.
  *
- * Invariant: every request passes the guard first; what comes from the cluster leaves as JSON, plain text or an attachment, never as markup.
+ * Every request passes `admit` first. Data from the cluster is sent as JSON or plain text, never as markup.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { PageFile } from '../page-files.ts';
 import { admit, SAFE_HEADERS } from './guard.ts';
 
-export interface Answer {
+export interface HttpResponse {
   readonly status?: number;
   readonly type?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Anything but text and bytes goes as JSON. */
+  /** Anything other than a string or a Buffer is sent as JSON. */
   readonly body: unknown;
 }
 
-/** Undefined: there is no such path. */
-export type Route = (url: URL, method: string, body: unknown) => Promise<Answer> | Answer | undefined;
+/** Returns undefined for an unknown path. */
+export type Route = (url: URL, method: string, body: unknown) => Promise<HttpResponse> | HttpResponse | undefined;
 
 export interface ServerOptions {
   readonly host: string;
@@ -25,7 +25,7 @@ export interface ServerOptions {
   readonly token: string | null;
   readonly files: ReadonlyMap<string, PageFile>;
   readonly route: Route;
-  /** The user's to mend, by status; everything else is the cluster's. */
+  /** Maps an error to an HTTP status. */
   readonly statusOf: (error: unknown) => number;
 }
 
@@ -36,7 +36,7 @@ export interface ConsoleServer {
 
 const BODY_BYTES_MAX = 1 << 20;
 
-/** Rejects where the port is taken. */
+/** Rejects if the port is in use. */
 export async function serve(options: ServerOptions): Promise<ConsoleServer> {
   const server = createServer((request, response) => {
     answer(request, options).then(
@@ -68,10 +68,10 @@ function listening(server: Server, { host, port }: ServerOptions): Promise<numbe
   });
 }
 
-async function answer(request: IncomingMessage, { token, files, route }: ServerOptions): Promise<Answer> {
+async function answer(request: IncomingMessage, { token, files, route }: ServerOptions): Promise<HttpResponse> {
   const method = request.method ?? 'GET';
   const path = request.url ?? '/';
-  if (!URL.canParse(path, 'http://console')) return { status: 400, body: { error: 'this is no address' } };
+  if (!URL.canParse(path, 'http://console')) return { status: 400, body: { error: 'Invalid URL' } };
   const url = new URL(path, 'http://console');
   const admission = admit({ method, url, headers: request.headers }, token);
   if (admission.kind === 'refused') return { status: admission.status, body: { error: admission.text } };
@@ -80,9 +80,9 @@ async function answer(request: IncomingMessage, { token, files, route }: ServerO
   const file = files.get(url.pathname);
   const isRead = method === 'GET' || method === 'HEAD';
   if (file !== undefined && isRead) return file;
-  if (!isRead && method !== 'POST') return { status: 405, body: { error: 'allowed are GET, HEAD and POST' } };
+  if (!isRead && method !== 'POST') return { status: 405, body: { error: 'Only GET, HEAD and POST are allowed' } };
   const found = route(url, isRead ? 'GET' : 'POST', isRead ? undefined : await bodyOf(request));
-  return (await found) ?? { status: 404, body: { error: `there is no ${url.pathname}` } };
+  return (await found) ?? { status: 404, body: { error: `Not found: ${url.pathname}` } };
 }
 
 async function bodyOf(request: IncomingMessage): Promise<unknown> {
@@ -90,13 +90,17 @@ async function bodyOf(request: IncomingMessage): Promise<unknown> {
   let bytes = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > BODY_BYTES_MAX) throw new SyntaxError(`a request has ${BODY_BYTES_MAX} bytes at most`);
+    if (bytes > BODY_BYTES_MAX) throw new SyntaxError(`The request body exceeds ${BODY_BYTES_MAX} bytes`);
     chunks.push(chunk);
   }
   return JSON.parse(Buffer.concat(chunks).toString('utf8'));
 }
 
-function send(request: IncomingMessage, response: ServerResponse, { status = 200, type, headers, body }: Answer): void {
+function send(
+  request: IncomingMessage,
+  response: ServerResponse,
+  { status = 200, type, headers, body }: HttpResponse,
+): void {
   const isReady = typeof body === 'string' || Buffer.isBuffer(body);
   const bytes = isReady ? Buffer.from(body) : Buffer.from(JSON.stringify(body));
   response.writeHead(status, {

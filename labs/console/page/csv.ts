@@ -1,12 +1,11 @@
 /**
- * Rows as a file for spreadsheets.
- *
- * Invariant: a cell is what it was, and no formula: who opens the file has nothing calculated or fetched by a topic's name. So what a spreadsheet would take for one gets an apostrophe in front.
+ * Formats rows as CSV. A cell that a spreadsheet would evaluate as a formula gets a leading apostrophe, which prevents
+ * CSV injection through names from the cluster.
  */
 export type Cell = string | number | null;
 
 const FORMULA = /^[=+\-@\t\r\n＝＋－＠]/;
-/** So that spreadsheets read it as UTF-8. */
+/** Makes spreadsheets read the file as UTF-8. */
 const BYTE_ORDER_MARK = '\ufeff';
 
 export function csvOf(titles: readonly string[], rows: readonly (readonly Cell[])[]): string {

@@ -1,5 +1,5 @@
-/** Counts, sizes and times as people read them. Nothing known is a dash. */
-import type { Words } from './vocabulary.ts';
+/** Formats counts, sizes and times. An unknown value is shown as a dash. */
+import type { Words } from './words.ts';
 
 const DASH = '–';
 const whole = new Intl.NumberFormat('en');
@@ -30,14 +30,14 @@ const UNITS = [
 
 export function durationText(seconds: number | null, words: Words): string {
   if (seconds === null) return DASH;
-  // Two of the larger unit, or it says too little.
+  // Use a larger unit only from a value of 2, because "1 h" is too coarse.
   const [unit, size] = UNITS.find(([, each]) => seconds >= 2 * each) ?? (['seconds', 1] as const);
   const amount = unit === 'seconds' && seconds < 10 ? Math.ceil(seconds) : Math.round(seconds / size);
   const unitText = words.units[unit];
   return `${whole.format(amount)}${unitText.startsWith(' ') ? unitText : `\u00a0${unitText}`}`;
 }
 
-/** Of this place, to the millisecond. */
+/** Formats a timestamp in local time with milliseconds. */
 export function timeText(ms: number): string {
   const at = new Date(ms);
   if (Number.isNaN(at.getTime())) return String(ms);

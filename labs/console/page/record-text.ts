@@ -1,10 +1,11 @@
-/** Keys and values laid out to be read. */
+/** Formats record keys and values for display. */
 export const HEX_COLUMNS = 16;
 
 /**
- * JSON with line ends, every number and text as it was written: a number of twenty digits is not what JSON.parse makes of it. Other text as it is.
+ * Indents JSON and returns other text unchanged. It preserves each token, because `JSON.parse` would round large
+ * numbers.
  */
-export function laidOut(text: string): string {
+export function prettyJson(text: string): string {
   const start = text.trimStart()[0];
   if (start !== '{' && start !== '[') return text;
   try {
@@ -12,7 +13,7 @@ export function laidOut(text: string): string {
   } catch {
     return text;
   }
-  let made = '';
+  let result = '';
   let depth = 0;
   const line = (): string => `\n${'  '.repeat(depth)}`;
   const tokens = text.match(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g) ?? [];
@@ -20,19 +21,19 @@ export function laidOut(text: string): string {
     const isEmpty = /^[}\]]$/.test(token) && /^[{[]$/.test(tokens[at - 1] ?? '');
     if (/^[}\]]$/.test(token)) {
       depth--;
-      made += isEmpty ? token : line() + token;
+      result += isEmpty ? token : line() + token;
     } else if (/^[{[]$/.test(token)) {
       depth++;
-      made += /^[}\]]$/.test(tokens[at + 1] ?? '') ? token : token + line();
-    } else made += token === ',' ? `,${line()}` : token === ':' ? ': ' : token;
+      result += /^[}\]]$/.test(tokens[at + 1] ?? '') ? token : token + line();
+    } else result += token === ',' ? `,${line()}` : token === ':' ? ': ' : token;
   }
-  return made;
+  return result;
 }
 
 export const hexOf = (bytes: Uint8Array): string =>
   [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join(' ');
 
-/** Offset, bytes, and the letters among them. */
+/** Each line has the offset, the bytes in hex, and the printable characters. */
 export function hexDump(bytes: Uint8Array): string {
   const lines: string[] = [];
   for (let at = 0; at < bytes.length; at += HEX_COLUMNS) {
@@ -42,3 +43,6 @@ export function hexDump(bytes: Uint8Array): string {
   }
   return lines.join('\n');
 }
+
+/** @deprecated Use `prettyJson`. */
+export const laidOut = prettyJson;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { csvOf } from './csv.ts';
 import { durationText, sizeText } from './numbers.ts';
-import { hexDump, laidOut } from './record-text.ts';
+import { hexDump, prettyJson } from './record-text.ts';
 import { wordsOf } from './words.ts';
 
 test('a file for spreadsheets has no formula in it, and loses nothing', () => {
@@ -12,10 +12,10 @@ test('a file for spreadsheets has no formula in it, and loses nothing', () => {
 });
 
 test('JSON is laid out as it was written, other text stays', () => {
-  expect(laidOut('{"id":12345678901234567890,"a":[1.50,{}],"b":"x: {,}\\"","c":[]}')).toBe(
+  expect(prettyJson('{"id":12345678901234567890,"a":[1.50,{}],"b":"x: {,}\\"","c":[]}')).toBe(
     '{\n  "id": 12345678901234567890,\n  "a": [\n    1.50,\n    {}\n  ],\n  "b": "x: {,}\\"",\n  "c": []\n}',
   );
-  for (const text of ['{not json', 'plain', '17', '']) expect(laidOut(text)).toBe(text);
+  for (const text of ['{not json', 'plain', '17', '']) expect(prettyJson(text)).toBe(text);
 });
 
 test('bytes are shown with their places and letters', () => {

@@ -1,8 +1,8 @@
 /**
- * Records of a topic by offset, by time, the newest or the oldest, all or those with a key or a text in them.
+ * Searches a topic from an offset, a time, its end or its start, optionally filtered by key or text.
  *
- * Invariant: one page follows another without a gap and without a record twice. Each page goes on at `next`, offsets by partition, where the last one ended: behind the last record that was shown, and
- * where a partition had none that fits, behind what was looked through.
+ * Consecutive pages have no gaps and no duplicates. `next` holds the position of each partition. It is after the last
+ * record shown, or after the scanned range if nothing in it matched.
  */
 import type { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
@@ -14,28 +14,28 @@ import { bytesView, type RecordView } from './record-view.ts';
 
 export interface RecordQuery {
   readonly topic: string;
-  /** Null: all. */
+  /** Null means all partitions. */
   readonly partition: number | null;
-  /** `newest` goes back in time, everything else forward. */
+  /** `newest` searches backward, and the others search forward. */
   readonly from:
     | { readonly kind: 'newest' | 'oldest' }
     | { readonly kind: 'offset'; readonly offset: number }
     | { readonly kind: 'time'; readonly time: number };
-  /** Where the last page ended, by partition. */
+  /** The `next` of the previous page. */
   readonly next: Readonly<Record<string, number>> | null;
-  /** The whole key. */
+  /** Must equal the whole key. */
   readonly key: string | null;
-  /** Somewhere in key, value or a header; small letters and capitals are the same. */
+  /** A case-insensitive substring of the key, the value or a header. */
   readonly text: string | null;
   readonly count: number;
 }
 
 export interface RecordPage {
   readonly records: readonly RecordView[];
-  /** Null: that was all. */
+  /** Null on the last page. */
   readonly next: Readonly<Record<string, number>> | null;
   readonly lookedThrough: number;
-  /** The time was over before enough were found. */
+  /** Whether the time limit was reached before the page was full. */
   readonly isStopped: boolean;
   /** Partitions that could not be searched, for example because they have no leader. */
   readonly skipped: readonly SkippedPartition[];
@@ -102,7 +102,7 @@ class Search {
       this.#lookedThrough++;
       const own = found.get(record.partition)!;
       if (this.#fits(record)) own.push(viewOf(record));
-      // One more than is wanted says that there is more.
+      // One extra record shows that there is another page.
       return own.length <= count;
     });
     const records = [...found.values()].flat().sort(byTime).slice(0, count);
@@ -136,12 +136,12 @@ class Search {
         this.#lookedThrough++;
         const own = read.get(record.partition)!;
         if (this.#fits(record)) own.push(viewOf(record));
-        // Its end is what is wanted.
+        // Only the newest records of the range are needed.
         if (own.length > count * 2) own.splice(0, own.length - count - 1);
         return true;
       });
       for (const { partition, from, until } of ranges) {
-        // What was read in part is read again: the newest records may be those that are missing.
+        // An incomplete range is read again, because its newest records may be missing.
         if (reached.get(partitionKey(topic, partition))! < until) continue;
         found.get(partition)!.unshift(...read.get(partition)!);
         down.set(partition, from);
@@ -200,7 +200,7 @@ function beginnings({ topic, from, next }: RecordQuery, bounds: readonly Bounds[
   });
 }
 
-/** One record whole, or its first `bytesMax`; null where the offset has none. */
+/** Reads one record, truncating each field to `bytesMax`. Returns null if there is no record at the offset. */
 export async function readRecord(
   admin: Admin,
   reading: Reading,

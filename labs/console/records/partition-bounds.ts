@@ -18,7 +18,7 @@ export interface SkippedPartition {
   readonly reason: string;
 }
 
-/** A broker that is down must not hold up the partitions of the others for long. */
+/** Limits how long an offline broker delays the search of the other partitions. */
 const TIMEOUT_MS = 5_000;
 
 /** `partition` null means all partitions. Rejects if the topic or the partition does not exist. */
@@ -33,7 +33,7 @@ export async function boundsOf(
   if (partition !== null && !all.includes(partition))
     throw new ClientError(
       'UNKNOWN_TOPIC_OR_PARTITION',
-      `topic ${topic} has no partition ${partition}: it has 0 to ${all.length - 1}`,
+      `Topic ${topic} has no partition ${partition}; allowed: 0 to ${all.length - 1}`,
     );
   const partitions = partition === null ? all : [partition];
   const specs: OffsetSpec[] = time === null ? ['earliest', 'latest'] : ['earliest', 'latest', time];

@@ -11,19 +11,19 @@ import type { RealPorts } from '@mqlab/core/ports/real/ports.ts';
 
 export interface Range extends TopicPartition {
   readonly from: number;
-  /** Behind the last offset. */
+  /** Exclusive. */
   readonly until: number;
 }
 
 export interface Reading {
   readonly ports: RealPorts;
-  /** Of a consumer, without a group. */
+  /** The consumer configuration, without `group.id`. */
   readonly settings: Readonly<Record<string, string>>;
   readonly isolation: 'read_committed' | 'read_uncommitted';
 }
 
 export interface Budget {
-  /** When reading ends, as `performance.now()`. */
+  /** The deadline on the `performance.now()` clock. */
   readonly untilMs: number;
 }
 
@@ -71,7 +71,7 @@ export class RangeReader {
     while (open.size > 0 && !isTimeUp(reached)) {
       for (const batch of await consumer.pollBatches(POLL_MS)) readBatch(batch, open, reached, see);
       for (const [key, range] of open) {
-        // Behind what has no records at all.
+        // The position also skips offsets that have no record.
         const position = await consumer.position(range);
         reached.set(key, Math.min(Math.max(reached.get(key)!, position), range.until));
         if (reached.get(key)! >= range.until) open.delete(key);
@@ -86,7 +86,7 @@ export class RangeReader {
   }
 }
 
-/** One read with a consumer of its own. */
+/** Reads once with a new consumer. */
 export async function readRanges(
   reading: Reading,
   ranges: readonly Range[],

@@ -1,10 +1,10 @@
-/** A record for people: text as text, everything else as bytes, the long ones cut. Plain data. */
+/** A key, value or header for display. Text is decoded, binary data is Base64, and long data is truncated. */
 export interface BytesView {
-  /** Of the whole. */
+  /** The size before truncation. */
   readonly bytes: number;
-  /** Where they are UTF-8 without control characters other than line ends and tabs. */
+  /** Set if the data is UTF-8 without control characters other than line breaks and tabs. */
   readonly text?: string;
-  /** Where they are not. */
+  /** Set otherwise. */
   readonly base64?: string;
   readonly isCut: boolean;
 }
@@ -14,7 +14,6 @@ export interface RecordView {
   readonly partition: number;
   readonly offset: number;
   readonly timestamp: number;
-  /** Null: there is none. */
   readonly key: BytesView | null;
   readonly value: BytesView | null;
   readonly headers: readonly { readonly name: string; readonly value: BytesView | null }[];
@@ -23,7 +22,7 @@ export interface RecordView {
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
 const NO_TEXT = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f]/;
-/** A character that was cut in two has three bytes left at most. */
+/** Truncation leaves at most three bytes of a multi-byte character. */
 const CHARACTER_BYTES_MAX = 3;
 
 export function bytesView(all: Buffer | null, bytesMax: number): BytesView | null {
@@ -40,7 +39,7 @@ function textOf(bytes: Buffer, isCut: boolean): string | null {
       const text = UTF8.decode(bytes.subarray(0, bytes.length - less));
       return NO_TEXT.test(text) ? null : text;
     } catch {
-      // Perhaps only its last character was cut.
+      // Truncation may have split the last character.
     }
   }
   return null;

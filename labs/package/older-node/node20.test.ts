@@ -65,7 +65,9 @@ test('commands, child processes and worker threads need only the polyfills', { t
     include: ['core', 'labs', 'bench', 'reports'].map((name) => join(TOP, name)),
     exclude: [
       ...['node_modules', '*.test.ts', 'test', 'contract', 'examples'].map((name) => join(TOP, '**', name)),
-      ...['reports/out', 'reports/cluster-view', 'labs/console/page'].map((path) => join(TOP, path)),
+      ...['reports/out', 'reports/cluster-view', 'labs/console/page', 'labs/playground/page'].map((path) =>
+        join(TOP, path),
+      ),
     ],
   };
   expectOnlyCanaryErrors(await compile('programs', sources, NEWER.join('\n')), NEWER);

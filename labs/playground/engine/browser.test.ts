@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { chromiumPath, launchChromium } from '@mqlab/reports/test/chromium.ts';
+import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 import { expect, test } from 'vitest';
 import { enginePack } from './engine.ts';
 import type { Runs } from './test/runs.ts';
@@ -42,8 +42,8 @@ test.skipIf(chromiumPath === undefined)(
       const hashes = await page.evaluate(`new Promise(async (resolve, reject) => {
       const tokens = ${JSON.stringify(known.map(({ token }) => token))};
       const hashes = [];
-      const hear = ({ historyHash, why }) => hashes.push(historyHash ?? why) === tokens.length && resolve(hashes);
-      const lab = await engine.start('lab', { hear, fail: reject });
+      const onMessage = ({ historyHash, why }) => hashes.push(historyHash ?? why) === tokens.length && resolve(hashes);
+      const lab = await engine.start('lab', { onMessage, onError: reject });
       tokens.forEach((token, id) => lab.post({ kind: 'replay', id, token }));
     })`);
       expect(known.map(({ name }, at) => [name, (hashes as string[])[at]])).toEqual(

@@ -1,7 +1,9 @@
 /**
- * Makes the engine: one script with the broker, the client, the labs and the programs that run in the page, the view of a cluster, and the files that they read.
+ * Builds the engine pack: the worker script with the broker, client and labs, the view script, and the files that they
+ * read.
  *
- * As bytes: a line of JSON with the files' paths and lengths, then the files, all of it compressed by gzip. The script is the first of them.
+ * The pack is gzip-compressed. It has one line of JSON with the paths and lengths of the files, followed by their
+ * contents.
  */
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -9,13 +11,16 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { standIns } from '@mqlab/core/ports/browser/stand-ins.ts';
 import { rolldown } from 'rolldown';
+import { bundleView } from '../../kit/bundle-view.ts';
 import { packageFolder } from '../../kit/package-folder.ts';
 import { labNames } from '../../kit/registry.ts';
 import { readManifest } from '../../kit/release.ts';
 
 const TOP = resolve(import.meta.dirname, '../../..');
+/** Files of this project that the worker reads to narrate stories. */
+const OWN_FILES = ['reports/package.json', 'labs/questions/text.phrases.md'];
 const ENTRY = '\0engine';
-/** Of others: versions that a run names, records, SQLite. */
+/** Third-party files: manifests for version numbers, the input records, and SQLite. */
 const CARRIED = [
   'kafkajs/package.json',
   '@platformatic/kafka/package.json',
@@ -23,16 +28,17 @@ const CARRIED = [
   'vega-datasets/data/flights-20k.json',
   'node-sqlite3-wasm/dist/node-sqlite3-wasm.wasm',
 ];
-/** Real processes and foreign clients stay where they can run. */
+/** Native modules, third-party clients and targets with real processes cannot run in a browser. */
 const ABSENT =
   /^(?:koffi|snappy|lz4-napi|rolldown|piscina|commander|ioredis|pg|kafkajs|@platformatic\/kafka|csv-parse|hdr-histogram-js|asn1js|pkijs|node-forge)(?:\/|$)|\/(?:local|external)-target\.ts$/;
 
-/** `modules` gets the paths of all that is in it: others' licences ask for that. */
+/** @param modules Receives the path of every bundled module, for the license list. */
 export async function bundleEngine(modules = new Set<string>()): Promise<Buffer> {
   const files: [path: string, bytes: Buffer][] = [
     ['engine.js', Buffer.from(await bundleScript(modules))],
-    ['view.js', Buffer.from(await bundleView())],
+    ['view.js', Buffer.from(await bundleView(join(TOP, 'labs/playground/page/entry.ts'), modules, 'view'))],
     ['/labs/package.json', Buffer.from(JSON.stringify(readManifest()))],
+    ...OWN_FILES.map((path): [string, Buffer] => [`/${path}`, readFileSync(join(TOP, path))]),
     ...CARRIED.map((path): [string, Buffer] => {
       const [, name = '', rest = ''] = /^((?:@[^/]+\/)?[^/]+)\/(.*)$/.exec(path) ?? [];
       return [`/packages/${path}`, readFileSync(join(packageFolder(name), rest))];
@@ -63,7 +69,7 @@ work({ ${table.join(', ')} });`;
       },
       standIns({ top: TOP, modules: { 'node:sqlite': join(import.meta.dirname, 'sqlite.ts') }, isAbsent }),
     ],
-    // Absent modules have no exports to find, and programs that nobody can start there ask for places that they have not.
+    // Stubbed modules have no exports, and code that never runs in a browser may use `import.meta`.
     onLog: (level, log, handler) => {
       if (log.code !== 'SHIMMED_EXPORT' && log.code !== 'EMPTY_IMPORT_META') handler(level, log);
     },
@@ -73,14 +79,7 @@ work({ ${table.join(', ')} });`;
   return output[0].code;
 }
 
-/** What the page shows of a cluster: a script whose `view` the page takes. */
-async function bundleView(): Promise<string> {
-  const bundle = await rolldown({ cwd: TOP, input: join(TOP, 'reports/cluster-view/entry.ts'), platform: 'browser' });
-  const { output } = await bundle.generate({ format: 'iife', name: 'view', comments: false, minify: true });
-  return output[0].code;
-}
-
-/** Figures are not taken in a browser: labs load them, and what they simulate for them, when they are asked. */
+/** A lab imports its measurement code dynamically. That code is not needed in a browser. */
 function isAbsent(source: string, importer: string, isDynamic: boolean): boolean {
   return ABSENT.test(source) || (isDynamic && /^labs\/catalog\/[\w-]+\/lab\.ts$/.test(importer));
 }

@@ -1,14 +1,14 @@
 /**
- * What the simulated nodes held, moment by moment, while a run was made.
+ * Records the state of the simulated nodes over the course of a run.
  *
- * Invariant: it looks after each event and changes nothing: the history stays the same. Kept are the moments at which something changed, at most `MOMENTS_MAX`.
+ * It only observes, so the history is unchanged. It keeps a snapshot for each change, up to `MOMENTS_MAX`.
  */
 
 import type { SimWorld } from '@mqlab/core/ports/sim/world.ts';
 import type { SimNode } from '@mqlab/core/sim-cluster/sim-node.ts';
 import type { ClusterSnapshot, NodeSnapshot, ProcessState } from '@mqlab/reports/cluster-view/snapshot.ts';
 import type { SimTarget } from '../../kit/targets/sim-target.ts';
-import { ClusterWatch } from '../cluster-watch.ts';
+import { ReplicaTracker } from '../replica-tracker.ts';
 
 const MOMENTS_MAX = 20_000;
 
@@ -19,8 +19,8 @@ export class ClusterTimeline {
   readonly #world: SimWorld;
   readonly #nodes: readonly SimNode[];
   readonly #now: () => number;
-  /** By topic; Kafka's own are not looked at. */
-  readonly #watches = new Map<string, ClusterWatch>();
+  /** By topic. Internal topics are not tracked. */
+  readonly #watches = new Map<string, ReplicaTracker>();
   readonly #moments: { readonly at: number; readonly cluster: Cluster }[] = [];
   #states = '';
   #hasChanged = true;
@@ -29,7 +29,7 @@ export class ClusterTimeline {
     this.#world = world;
     this.#nodes = nodes;
     const began = clock.monotonic();
-    // As a history writes its times.
+    // Rounded like the times in a history.
     this.#now = () => Math.round((clock.monotonic() - began) * 1000) / 1000;
     const byProcess = new Map(nodes.map((node) => [node.process, node]));
     const { observer } = world;
@@ -40,12 +40,12 @@ export class ClusterTimeline {
     for (const node of nodes) this.#look(node);
   }
 
-  /** As it was at this time of the history. */
+  /** Returns the state at this time of the history. */
   at(timeMs: number): Cluster {
     return this.#moments.findLast(({ at }) => at <= timeMs)?.cluster ?? this.#moments[0]?.cluster ?? NOBODY;
   }
 
-  /** The partitions, by name, in which one of these records ever stood; all of them where none did. */
+  /** The partitions that ever held one of these records, or all partitions if none did. */
   logsOf(values: ReadonlySet<string>): ReadonlySet<string> {
     const all = this.#moments.flatMap(({ cluster }) => cluster.partitions);
     const holding = all.filter(({ replicas }) =>
@@ -59,7 +59,7 @@ export class ClusterTimeline {
     if (node !== undefined) {
       for (const { topic } of node.running?.inspect?.().partitions() ?? [])
         if (!topic.startsWith('__') && !this.#watches.has(topic))
-          this.#watches.set(topic, new ClusterWatch(topic, this.#nodes, () => (this.#hasChanged = true)));
+          this.#watches.set(topic, new ReplicaTracker(topic, this.#nodes, () => (this.#hasChanged = true)));
       for (const watch of this.#watches.values()) watch.observe(node);
     }
     const states = this.#nodes.map((each) => this.#stateOf(each)).join();

@@ -1,4 +1,7 @@
-/** SQLite compiled to WebAssembly, with as much of the face of `node:sqlite` as the labs use: where the runtime has none, and in a browser. */
+/**
+ * Implements the part of `node:sqlite` that the labs use on SQLite compiled to WebAssembly. It is used in browsers and
+ * on Node versions without that module.
+ */
 import type * as Wasm from 'node-sqlite3-wasm';
 
 type Value = string | number | bigint | Uint8Array | null;

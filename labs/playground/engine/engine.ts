@@ -1,7 +1,8 @@
 /**
- * The engine that the page carries: ready-made in the installed package; in a checkout made when a source has changed, and kept.
+ * Provides the engine pack that the study page embeds. The installed package has a prebuilt pack. A checkout builds and
+ * caches one whenever a source file has changed.
  *
- * Where it cannot be made the page is written without it, and says less: a reason is told.
+ * If the build fails, the reason is reported and the page is written without the playground.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -10,13 +11,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const TOP = fileURLToPath(new URL('../../../', import.meta.url));
-/** Of the installed package. */
+/** The path in the installed package. */
 export const SHIPPED = 'labs/playground/engine/engine.pack';
 const KEPT = join(TOP, 'node_modules/.cache/mqlab-engine');
 const LOCK_MS_MAX = 60_000;
 const LOOK_MS = 100;
-/** Neither is in it: tests, and what runs made. */
-const SKIPPED = new Set(['node_modules', 'test', 'out', 'sample', 'questions']);
+/** Directories that are not bundled. */
+const SKIPPED = new Set(['node_modules', 'test', 'out', 'sample', 'recorded']);
 
 export async function enginePack(onProblem: (problem: string) => void): Promise<Buffer | undefined> {
   const shipped = join(TOP, SHIPPED);
@@ -24,26 +25,28 @@ export async function enginePack(onProblem: (problem: string) => void): Promise<
   const kept = join(KEPT, `${sourcesHash()}.pack`);
   mkdirSync(KEPT, { recursive: true });
   const lock = `${kept}.lock`;
-  // Who comes while another process makes it waits for that one.
+  // If another process is building the pack, wait for it.
   let isMaker = false;
   while (!existsSync(kept) && !(isMaker = isTaken(lock))) await sleep(LOOK_MS);
   try {
     if (existsSync(kept)) return readFileSync(kept);
-    // By an address that is made here, so that the package does not get a bundler.
+    // The specifier is computed, so that rolldown is not bundled into the package.
     const maker = pathToFileURL(join(TOP, 'labs/playground/engine/bundle.ts')).href;
     const { bundleEngine } = (await import(maker)) as typeof import('./bundle.ts');
     const pack = await bundleEngine();
     keep(kept, pack);
     return pack;
   } catch (error) {
-    onProblem(`the page has no broker in it: ${error instanceof Error ? error.message : String(error)}`);
+    onProblem(
+      `Could not build the browser engine, so the page has no playground: ${error instanceof Error ? error.message : String(error)}`,
+    );
     return undefined;
   } finally {
     if (isMaker) rmSync(lock, { force: true });
   }
 }
 
-/** This process makes it now. A lock is left behind by who was killed. */
+/** Tries to acquire the lock. A stale lock of a killed process is removed. */
 function isTaken(lock: string): boolean {
   try {
     const held = statSync(lock, { throwIfNoEntry: false });
@@ -55,7 +58,7 @@ function isTaken(lock: string): boolean {
   }
 }
 
-/** A reader sees a whole file or none; older ones go. */
+/** Writes the pack atomically and deletes older packs. */
 function keep(kept: string, pack: Buffer): void {
   const temporary = join(KEPT, `${process.pid}.tmp`);
   writeFileSync(temporary, pack);
@@ -64,7 +67,7 @@ function keep(kept: string, pack: Buffer): void {
     if (other.endsWith('.pack') && other !== basename(kept)) rmSync(join(KEPT, other), { force: true });
 }
 
-/** Of names, sizes and times of change. */
+/** Hashes the names, sizes and modification times of the source files. */
 function sourcesHash(): string {
   const hash = createHash('sha256').update(readFileSync(join(TOP, 'package-lock.json')));
   const visit = (folder: string): void => {
@@ -72,12 +75,12 @@ function sourcesHash(): string {
       const path = join(folder, entry.name);
       if (entry.isDirectory()) {
         if (!SKIPPED.has(entry.name)) visit(path);
-      } else if (/\.(ts|json)$/.test(entry.name) && !entry.name.endsWith('.test.ts')) {
+      } else if (/\.(tsx?|json|phrases\.md)$/.test(entry.name) && !entry.name.endsWith('.test.ts')) {
         const { size, mtimeMs } = statSync(path);
         hash.update(`${path}\n${size}\n${mtimeMs}\n`);
       }
     }
   };
-  for (const room of ['core', 'bench', 'labs', 'reports']) visit(join(TOP, room));
+  for (const name of ['core', 'bench', 'labs', 'reports']) visit(join(TOP, name));
   return hash.digest('hex').slice(0, 16);
 }

@@ -1,17 +1,17 @@
 /**
- * Runs of labs in the page: the shipped broker and client, the lab's own application, the same checkers.
+ * The worker program that runs labs, with the same broker, client, application and checkers as the command line.
  *
- * Invariant: a replay token gives the history that it gives on the command line, byte for byte. One run at a time, in the order in which they were asked for.
+ * A replay token produces a byte-identical history in both places. Runs execute one at a time in request order.
  */
 import type { ProgramContext, Receive } from './program.ts';
-import { type PlayedMoment, type PlayedStory, playMoments, playStory, replay, type StoryWish } from './story-run.ts';
+import { type PlayedMoment, type PlayedStory, playMoments, playStory, replay, type StoryRequest } from './story-run.ts';
 
-/** `moments` is answered by one `moment` each, then `done`. */
-export type LabQuestion = { readonly id: number } & (
+/** A `moments` request gets one `moment` response per result, then `done`. */
+export type LabRequest = { readonly id: number } & (
   | { readonly kind: 'replay'; readonly token: string }
-  | { readonly kind: 'story' | 'moments'; readonly wish: StoryWish }
+  | { readonly kind: 'story' | 'moments'; readonly wish: StoryRequest }
 );
-export type LabAnswer = { readonly id: number } & (
+export type LabResponse = { readonly id: number } & (
   | { readonly kind: 'replay'; readonly historyHash: string }
   | { readonly kind: 'story'; readonly story: PlayedStory }
   | { readonly kind: 'moment'; readonly moment: PlayedMoment }
@@ -19,8 +19,8 @@ export type LabAnswer = { readonly id: number } & (
   | { readonly kind: 'failed'; readonly why: string }
 );
 
-export function start({ post, loadLab }: ProgramContext<LabAnswer>): Receive<LabQuestion> {
-  /** Whoever waits is next: what is asked while moments are listed is answered between two of them. */
+export function start({ post, loadLab }: ProgramContext<LabResponse>): Receive<LabRequest> {
+  /** Runs are queued, so other requests are served between the runs of a `moments` request. */
   let last: Promise<unknown> = Promise.resolve();
   const alone = <T>(run: () => Promise<T>): Promise<T> => {
     const done = last.then(run);
@@ -28,10 +28,10 @@ export function start({ post, loadLab }: ProgramContext<LabAnswer>): Receive<Lab
     return done;
   };
   let listing = 0;
-  const list = async (id: number, wish: StoryWish): Promise<void> => {
+  const list = async (id: number, wish: StoryRequest): Promise<void> => {
     const mine = ++listing;
     const moments = playMoments(wish, loadLab);
-    // A newer list is wanted in place of this one.
+    // A newer `moments` request cancels this one.
     while (mine === listing) {
       const { value, done } = await alone(() => moments.next());
       if (done) break;
@@ -39,7 +39,7 @@ export function start({ post, loadLab }: ProgramContext<LabAnswer>): Receive<Lab
     }
     post({ id, kind: 'done' });
   };
-  const answer = async (question: LabQuestion): Promise<void> => {
+  const answer = async (question: LabRequest): Promise<void> => {
     const { id } = question;
     switch (question.kind) {
       case 'moments':

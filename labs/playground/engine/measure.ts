@@ -1,18 +1,17 @@
 /**
- * What the engine costs a reader, measured in a headless Chromium: `node labs/playground/engine/measure.ts [PAGE]`. The page is the one that the last run of labs wrote.
- *
- * Memory is that of the page's process, so Linux alone tells it.
+ * Measures the engine's size, speed and memory in headless Chromium: `node labs/playground/engine/measure.ts [PAGE]`.
+ * The default page is the one from the last lab run. Memory is measured only on Linux.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { chromiumPath, launchChromiumServer } from '@mqlab/reports/test/chromium.ts';
+import { chromiumPath, launchChromiumServer } from '@mqlab/reports/page/chromium.ts';
 import { chromium } from 'playwright-core';
 import { enginePack } from './engine.ts';
 
 const file = resolve(process.argv[2] ?? join(import.meta.dirname, '../../reports/out/index.html'));
-if (chromiumPath === undefined) throw new Error('no Chromium: set CHROMIUM to its path');
-if (!existsSync(file)) throw new Error(`no page ${file}: npm run labs writes it`);
+if (chromiumPath === undefined) throw new Error('Chromium was not found. Set CHROMIUM to its path.');
+if (!existsSync(file)) throw new Error(`${file} does not exist. Run npm run labs first.`);
 const script = readFileSync(new URL('../../../reports/page/script/engine.js', import.meta.url), 'utf8');
 const STORIES = 200;
 const VIRTUAL_MS = 10_000;
@@ -31,14 +30,14 @@ try {
   await page.goto(`${pathToFileURL(file).href}#consume-once`);
   const paint = await page.evaluate(`performance.getEntriesByName('first-contentful-paint')[0].startTime`);
   say('first paint', `${Math.round(paint as number)} ms`);
-  say('memory of the page, nothing played', memory());
-  // A script of its own: the page keeps its engine to itself.
+  say('page memory before any run', memory());
+  // The page does not expose its `engine`, so load that script again.
   await page.addScriptTag({
     content: `${script}
     window.begin = async (program) => {
-      let hear;
-      const { post, end } = await engine.start(program, { hear: (answer) => hear(answer), fail: (why) => hear({ why }) });
-      return { end, ask: (question) => new Promise((resolve) => { hear = resolve; post(question); }) };
+      let onMessage;
+      const { post, end } = await engine.start(program, { onMessage: (answer) => onMessage(answer), onError: (why) => onMessage({ why }) });
+      return { end, ask: (question) => new Promise((resolve) => { onMessage = resolve; post(question); }) };
     };`,
   });
 
@@ -54,7 +53,7 @@ try {
     }
     return (performance.now() - began) / ${STORIES};
   })()`)) as number;
-  say(`a story, of ${STORIES}`, `${Math.round(storyMs)} ms`);
+  say(`time per story (mean of ${STORIES})`, `${Math.round(storyMs)} ms`);
   say(`memory after ${STORIES} stories`, memory());
   await page.evaluate('endStories()');
 
@@ -67,7 +66,7 @@ try {
     await ask({ kind: 'do', command: { do: 'stream', everyMs: ${AN_ORDER_EVERY_MS} } });
     return took;
   })()`)) as number;
-  say('three brokers and a controller are up after', `${Math.round(upMs)} ms`);
+  say('startup of three brokers and a controller', `${Math.round(upMs)} ms`);
   const turns = (VIRTUAL_MINUTES * 60_000) / VIRTUAL_MS;
   const ranMs = (await page.evaluate(`(async () => {
     const began = performance.now();
@@ -75,20 +74,20 @@ try {
     return performance.now() - began;
   })()`)) as number;
   const speed = Math.round((turns * VIRTUAL_MS) / ranMs);
-  say(`with ${1000 / AN_ORDER_EVERY_MS} orders a second`, `${speed} virtual s a second`);
-  say(`memory after ${VIRTUAL_MINUTES} minutes of that`, memory());
+  say(`speed at ${1000 / AN_ORDER_EVERY_MS} orders per second`, `${speed} simulated seconds per second`);
+  say(`memory after ${VIRTUAL_MINUTES} simulated minutes`, memory());
 } finally {
   await browser.close();
   await server.close();
 }
 
-/** Of the largest page process that is ours. */
+/** The memory of the largest renderer process of this browser. */
 function memory(): string {
   const read = (pid: string, name: string): string => {
     try {
       return readFileSync(`/proc/${pid}/${name}`, 'utf8');
     } catch {
-      return ''; // it ended meanwhile, or this is no Linux
+      return ''; // The process has exited, or this is not Linux.
     }
   };
   const number = (text: string, name: string): number => Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(text)?.[1]);

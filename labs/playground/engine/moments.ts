@@ -1,18 +1,21 @@
-/** When a plan's last fault strikes: plans whose faults count steps or milliseconds (`kit/faults/plan.ts`), and those of the lab `design`. */
+/**
+ * Reads and changes the time of a plan's last fault. Supports the plans of `kit/faults/plan.ts`, timed in steps or ms,
+ * and those of the `design` lab.
+ */
 
 interface Struck {
   readonly faults?: readonly { readonly at?: { readonly step?: number; readonly ms?: number } }[];
   readonly mishaps?: readonly { readonly order: number }[];
 }
 
-/** Null: no fault whose moment could change. */
+/** Returns null if the plan has no fault that can be moved. */
 export function momentOf(plan: unknown): number | null {
   const { faults = [], mishaps = [] } = plan as Struck;
   const at = faults.at(-1)?.at;
   return at?.step ?? at?.ms ?? mishaps.at(-1)?.order ?? null;
 }
 
-/** The same plan, with its last fault at another moment. */
+/** Returns the plan with its last fault at another time. */
 export function movedTo(plan: unknown, moment: number): unknown {
   const { faults = [], mishaps = [] } = plan as Struck;
   const fault = faults.at(-1);

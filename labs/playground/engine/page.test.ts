@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { chromiumPath, launchChromium } from '@mqlab/reports/test/chromium.ts';
+import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 import { microRun } from '@mqlab/reports/test/fixture.ts';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -40,7 +40,7 @@ describe.skipIf(chromiumPath === undefined)('a story in the page', () => {
     const { page, story } = await open('consume-once');
     expect(page.workers()).toEqual([]);
     expect(await page.locator('#bench-micro').count()).toBe(1);
-    const [told, outcome, scene] = ['.told', 'figcaption', '.story-scene'].map((part) => story.locator(part)) as [
+    const [told, outcome, scene] = ['.current', 'figcaption', '.story-scene'].map((part) => story.locator(part)) as [
       Locator,
       Locator,
       Locator,
@@ -50,7 +50,7 @@ describe.skipIf(chromiumPath === undefined)('a story in the page', () => {
     await scene.waitFor();
     expect(page.workers()).toHaveLength(1);
     for (let step = 1; step < steps; step++) await page.keyboard.press('ArrowRight');
-    expect(await told.textContent()).toBe('The consumer commits its offset: done up to here.');
+    expect(await told.textContent()).toBe('The consumer commits its offset.');
     expect(await scene.locator('[data-state=down]').count()).toBe(0);
     await story.getByRole('button', { name: 'Decisive step' }).click();
     expect(await told.textContent()).toContain('The consumer crashes.');
@@ -62,7 +62,7 @@ describe.skipIf(chromiumPath === undefined)('a story in the page', () => {
     await story.getByLabel('Id and work in one transaction').check();
     await outcome.getByText('Order 17 was paid once.').waitFor();
     await story.getByLabel('Just do the work').check();
-    await outcome.getByText('The work for order 17 was done twice.').waitFor();
+    await outcome.getByText('Order 17 was processed twice.').waitFor();
     await story.getByLabel('After “The consumer reads order 17”').check();
     await outcome.getByText('Order 17 was paid once.').waitFor();
     expect(problems).toEqual([]);

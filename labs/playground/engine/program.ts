@@ -1,17 +1,17 @@
 /**
- * A program that runs in a worker of the page, over the simulator's ports: an entry module that exports `start`.
+ * A program runs in the page's worker on the simulator's ports. It is a module that exports `start`.
  *
- * Invariant: questions and answers are plain data. A program knows nothing of the page and of workers, so that a test starts it in this process as well.
+ * Messages are plain data. A program does not depend on the page or on the worker API, so tests can start it in Node.
  */
 import type { Lab } from '../../kit/lab.ts';
 
 export interface ProgramContext<Answer> {
-  /** To the page. */
+  /** Sends a message to the page. */
   readonly post: (answer: Answer) => void;
   readonly loadLab: (name: string) => Promise<Lab>;
 }
 
-/** Gets each message of the page in order. What it throws, or rejects with, is told to the page as an error. */
+/** Receives the page's messages in order. An exception or rejection is sent to the page as an error. */
 export type Receive<Question> = (question: Question) => void | Promise<void>;
 
 export interface Program<Question, Answer> {

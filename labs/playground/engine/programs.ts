@@ -1,4 +1,4 @@
-/** The programs that the page can start, by name. Each is loaded when it is asked for. */
+/** The programs that the page can start, by name. Each is loaded on demand. */
 import type { Program } from './program.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: each has messages of its own

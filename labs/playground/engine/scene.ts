@@ -1,12 +1,12 @@
 /**
- * The scene of a story's step: what stood in the cluster, in people's hands and in the stores when the step was done.
- *
- * Invariant: everything shown stands in the history or was seen on the nodes. Pure.
+ * Computes the scene after a story step: the cluster, the records that each process holds, and the stores. Everything
+ * in a scene comes from the history or from the observed nodes.
  */
-import type { ScenePerson, SceneStore, StoryScene } from '@mqlab/reports/cluster-view/scene.ts';
-import type { GroupSnapshot, Harm, InHand, ProcessState } from '@mqlab/reports/cluster-view/snapshot.ts';
+
+import type { GroupSnapshot, Harm, ProcessState } from '@mqlab/reports/cluster-view/snapshot.ts';
 import type { CheckerName, Finding } from '../../kit/checkers/finding.ts';
 import { type History, memberOf, type Operation } from '../../kit/history/history.ts';
+import type { InFlight, SceneProcess, SceneStore, StoryScene } from '../snapshot.ts';
 import type { Cluster } from './cluster-timeline.ts';
 
 const HARMS: Partial<Readonly<Record<CheckerName, Harm>>> = {
@@ -22,7 +22,7 @@ const HARMS: Partial<Readonly<Record<CheckerName, Harm>>> = {
 };
 const ROWS_SHOWN = 24;
 
-interface Held extends InHand {
+interface Held extends InFlight {
   readonly offset: number;
   isWorked: boolean;
   isCommitted: boolean;
@@ -40,7 +40,7 @@ class Person {
   }
 }
 
-/** Follows a history from its beginning; asked for scenes at later and later operations. */
+/** Replays a history from its start. Scenes must be requested in increasing order. */
 export class SceneMaker {
   readonly #history: History;
   readonly #people: ReadonlyMap<string, Person>;
@@ -49,17 +49,17 @@ export class SceneMaker {
   readonly #committed = new Map<string, GroupSnapshot['offsets'][number]>();
   #next = 0;
 
-  /** `people`: processes of the story; what a worker has in hand is its consumer's. */
+  /** @param people The processes of the story. The records of a worker thread belong to its consumer. */
   constructor(history: History, people: readonly string[]) {
     this.#history = history;
     this.#people = new Map(people.filter((id) => !/^node |\//.test(id)).map((id) => [id, new Person(id, history)]));
   }
 
-  /** After the operation at this index; `finding` where the harm is done by now. */
+  /** Returns the scene after the operation at `index`. Pass `finding` if the violation has happened by then. */
   sceneAt(index: number, cluster: Cluster, finding: Finding | null): StoryScene {
     for (; this.#next <= index; this.#next++) this.#follow(this.#history.operations[this.#next]!);
     const people = [...this.#people].map(
-      ([id, { state, isSender, hand }]): ScenePerson => ({
+      ([id, { state, isSender, hand }]): SceneProcess => ({
         id,
         state,
         isSender,
@@ -86,9 +86,9 @@ export class SceneMaker {
   #follow(operation: Operation): void {
     const { data, phase, process, time } = operation;
     const person = this.#people.get(process) ?? this.#people.get(memberOf(process));
-    if (data.type === 'fault') return this.#strike(data.kind, data.detail);
+    if (data.type === 'fault') return this.#applyFault(data.kind, data.detail);
     if (data.type === 'crash') return person === undefined ? undefined : fall(person);
-    // Who does something runs; an answer may reach somebody who has gone.
+    // Starting an operation proves that a process is running. A completion does not.
     if (person !== undefined && phase !== 'info' && operation.invoked === undefined) person.state = 'up';
     if (phase !== 'ok') return;
     switch (data.type) {
@@ -110,7 +110,7 @@ export class SceneMaker {
         putDown(person, (held) => {
           if (held.offset >= offset) return;
           held.isCommitted = true;
-          // What it will not work on any more was skipped, or put aside.
+          // A record that it never processes later was skipped or sent to the dead-letter queue.
           held.isWorked ||= !this.#willWork(memberOf(process), held.value);
         });
         return;
@@ -129,7 +129,7 @@ export class SceneMaker {
     );
   }
 
-  #strike(kind: string, detail: string | undefined): void {
+  #applyFault(kind: string, detail: string | undefined): void {
     const person = detail === undefined ? undefined : this.#people.get(detail);
     if (person === undefined) return;
     if (kind === 'crash-app' || kind === 'stop-app') fall(person);
@@ -143,7 +143,7 @@ function fall(person: Person): void {
   person.hand = [];
 }
 
-/** Done with is what was worked on and committed. */
+/** Updates the held records, and removes those that are both processed and committed. */
 function putDown(person: Person | undefined, mark: (held: Held) => unknown): void {
   if (person === undefined) return;
   person.hand.forEach(mark);

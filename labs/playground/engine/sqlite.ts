@@ -1,4 +1,4 @@
-/** `node:sqlite` in a browser: databases in memory, by SQLite compiled to WebAssembly. */
+/** Replaces `node:sqlite` in a browser with in-memory databases on SQLite compiled to WebAssembly. */
 import * as wasm from 'node-sqlite3-wasm';
 import { CompiledDatabase } from './compiled-sqlite.ts';
 

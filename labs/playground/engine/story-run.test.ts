@@ -1,10 +1,10 @@
 import type { LabRunData } from '@mqlab/reports/run-data.ts';
-import { castOf, tellStory } from '@mqlab/reports/story/tell.ts';
+import { castOf, narrateStory } from '@mqlab/reports/story/narrate.ts';
 import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { beforeAll, expect, test } from 'vitest';
 import { loadLab } from '../../kit/registry.ts';
 import { start } from './lab-program.ts';
-import { playMoments, playStory, replay, type StoryWish } from './story-run.ts';
+import { playMoments, playStory, replay, type StoryRequest } from './story-run.ts';
 
 const { written, recorded } = loadQuestions();
 const question = written.find(({ id }) => id === 'consume-once')!;
@@ -12,8 +12,8 @@ const { witnesses } = [...recorded].find(({ lab }) => lab === 'dedup') as LabRun
 const witness = witnesses['set-nx-first']!;
 const token = /mq1\.[\w-]+/.exec(witness.replay)![0];
 const cast = castOf(question.texts.en);
-const told = tellStory(witness, 'en', cast)!;
-const wish: StoryWish = {
+const told = narrateStory(witness, 'en', cast)!;
+const wish: StoryRequest = {
   ...{ token, language: 'en', cast },
   records: Object.keys(told.records),
   prevented: witness.finding.checker,

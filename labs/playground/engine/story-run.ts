@@ -1,11 +1,12 @@
 /**
- * A story that is run for a reader: the plan of a replay token, with the scenario or the fault's moment that the reader chose, told in the reader's language, with a scene for each step.
+ * Runs the plan of a replay token, optionally with another scenario or fault time, and returns a narration with one
+ * scene per step.
  *
- * Invariant: unchanged, it is the run that the token was made from, byte for byte. What came of it is what the lab's checkers say.
+ * Without changes, the history is byte-identical to the original run. The lab's checkers decide the outcome.
  */
-import type { StoryScene } from '@mqlab/reports/cluster-view/scene.ts';
+
 import type { Language } from '@mqlab/reports/language/languages.ts';
-import { type Cast, type ToldStep, type ToldStory, tellStory } from '@mqlab/reports/story/tell.ts';
+import { type Cast, type NarratedStep, type Narration, narrateStory } from '@mqlab/reports/story/narrate.ts';
 import type { Finding } from '../../kit/checkers/finding.ts';
 import { parseReplayToken, type Replay, tokenOfRun } from '../../kit/engine/replay-token.ts';
 import { certainFinding, type PlanRun, runPlan } from '../../kit/engine/run-plan.ts';
@@ -14,29 +15,30 @@ import { nameInput, sharedInput } from '../../kit/records-file/input.ts';
 import { scenarioOf } from '../../kit/registry.ts';
 import { placedStepsOf } from '../../kit/story/steps.ts';
 import { openSimTarget, SimTarget } from '../../kit/targets/sim-target.ts';
+import type { StoryScene } from '../snapshot.ts';
 import { ClusterTimeline } from './cluster-timeline.ts';
 import { momentOf, movedTo } from './moments.ts';
 import { SceneMaker } from './scene.ts';
 
-export interface StoryWish {
+export interface StoryRequest {
   readonly token: string;
   readonly language: Language;
   readonly cast: Cast;
-  /** Records that the story is about when nothing breaks, and what the cure prevents. */
+  /** The records to follow if the run has no violation. `prevented` is the anomaly that the fix prevents. */
   readonly records: readonly string[];
   readonly prevented: string;
-  /** Default: the token's. */
+  /** Defaults to the token's scenario. */
   readonly scenario?: string;
-  /** The step or the millisecond at which the plan's last fault strikes; default: the plan's. */
+  /** The step or millisecond of the plan's last fault. Defaults to the plan's value. */
   readonly moment?: number;
 }
 
-export type PlayedStep = ToldStep & { readonly scene: StoryScene };
-export type PlayedStory = Omit<ToldStory, 'steps'> & {
+export type PlayedStep = NarratedStep & { readonly scene: StoryScene };
+export type PlayedStory = Omit<Narration, 'steps'> & {
   readonly steps: readonly PlayedStep[];
-  /** When all is over, and what broke is whole again. */
+  /** The scene after all faults have healed. */
   readonly end: StoryScene;
-  /** Replays just this. */
+  /** Replays this run. */
   readonly token: string;
   readonly command: string;
   readonly historyHash: string;
@@ -44,19 +46,19 @@ export type PlayedStory = Omit<ToldStory, 'steps'> & {
 
 type LoadLab = (name: string) => Promise<Lab>;
 
-/** Taken once: there are many records. */
+/** Cached, because hashing the input records is slow. */
 let inputName: string | undefined;
 
-/** The run of a token, as it is or with a wish for another scenario or moment. */
+/** Runs a token, optionally with another scenario or fault time. */
 async function rerun(
-  { token, scenario: wanted, moment }: Pick<StoryWish, 'token' | 'scenario' | 'moment'>,
+  { token, scenario: wanted, moment }: Pick<StoryRequest, 'token' | 'scenario' | 'moment'>,
   loadLab: LoadLab,
   onTarget: (target: SimTarget) => void = () => {},
 ): Promise<{ readonly run: PlanRun; readonly replay: Replay }> {
   const given = parseReplayToken(token);
   const input = await sharedInput();
   inputName ??= nameInput(input);
-  if (inputName !== given.input) throw new Error('the token was made with other input records');
+  if (inputName !== given.input) throw new Error('The token was created with different input records');
   const scenario = scenarioOf(await loadLab(given.lab), wanted ?? given.scenario);
   const plan = moment === undefined ? given.plan : movedTo(given.plan, moment);
   const run = await runPlan(scenario, plan, {
@@ -79,33 +81,33 @@ export async function replay(token: string, loadLab: LoadLab): Promise<PlanRun> 
   return (await rerun({ token }, loadLab)).run;
 }
 
-/** The records of the story never came to anything: the fault struck before they were sent. */
-export class NothingTold extends Error {
+/** The story has no steps, because the fault occurred before its records were sent. */
+export class EmptyStoryError extends Error {
   constructor() {
-    super('nothing happened to the records of this story');
-    this.name = 'NothingTold';
+    super('The run has no steps for the records of this story');
+    this.name = 'EmptyStoryError';
   }
 }
 
-export async function playStory(wish: StoryWish, loadLab: LoadLab): Promise<PlayedStory> {
+export async function playStory(wish: StoryRequest, loadLab: LoadLab): Promise<PlayedStory> {
   let timeline: ClusterTimeline | null = null;
   const { run, replay } = await rerun(wish, loadLab, (target) => {
     timeline = new ClusterTimeline(target);
   });
-  return toldWithScenes(run, tokenOfRun(replay, run.historyHash), timeline!, wish);
+  return narrateWithScenes(run, tokenOfRun(replay, run.historyHash), timeline!, wish);
 }
 
-function toldWithScenes(
+function narrateWithScenes(
   { history, historyHash, outcome, results }: PlanRun,
   token: string,
   timeline: ClusterTimeline,
-  { language, cast, records, prevented }: StoryWish,
+  { language, cast, records, prevented }: StoryRequest,
 ): PlayedStory {
   const finding: Finding | null = outcome.violations.length === 0 ? null : certainFinding({ results });
   const placed = placedStepsOf(history, finding, records);
   const came = finding === null ? { prevented } : { finding: { checker: finding.name, detail: finding.story } };
-  const told = tellStory({ steps: placed.map(({ step }) => step), replay: token, ...came }, language, cast);
-  if (told === undefined) throw new NothingTold();
+  const told = narrateStory({ steps: placed.map(({ step }) => step), replay: token, ...came }, language, cast);
+  if (told === undefined) throw new EmptyStoryError();
   const maker = new SceneMaker(history, Object.keys(told.people));
   const named = (value: string): string => shownAs(value, told.records);
   const isTold = (value: string): boolean => value in told.records;
@@ -121,7 +123,10 @@ function toldWithScenes(
   return { ...told, steps, end, token, command, historyHash };
 }
 
-/** A record has the story's name wherever it is drawn, with a number at its end; one that the story does not speak of keeps the beginning of its own. */
+/**
+ * The display name of a record. A record of the story gets its name with a trailing number. Other records are
+ * abbreviated.
+ */
 function shownAs(value: string, names: Readonly<Record<string, string>>): string {
   const name = names[value];
   if (name === undefined) return Object.keys(names).length === 0 ? value.split(' ', 1)[0]! : `${value.slice(0, 2)}…`;
@@ -137,7 +142,7 @@ function renamed(scene: StoryScene, named: (value: string) => string, isTold: (v
       ...partition,
       replicas: partition.replicas.map((replica) => ({ ...replica, records: all(replica.records ?? []) })),
     })),
-    // Of others nobody follows what becomes of them.
+    // Only the records of the story are tracked.
     people: scene.people.map((person) => ({
       ...person,
       inHand: all(person.inHand.filter(({ value }) => isTold(value))),
@@ -149,25 +154,25 @@ function renamed(scene: StoryScene, named: (value: string) => string, isTold: (v
 
 export interface PlayedMoment {
   readonly moment: number;
-  /** What was told last before the fault struck; empty: nothing. */
+  /** The sentence of the step before the fault. Empty if the fault comes first. */
   readonly after: string;
   readonly held: boolean;
 }
 
-/** Moments that are tried: the steps of a short story. */
+/** The number of fault times to try, which covers a short story. */
 const MOMENTS_MAX = 16;
 
 /**
- * What would have come of it if the last fault had struck at another moment: one for each place in the story, null for a run
- * that says nothing new. Ends when the fault comes too late to strike.
+ * Moves the last fault through the story and yields the outcome at each point. Yields null for a run that adds nothing
+ * new. Stops when the fault is too late to fire.
  */
-export async function* playMoments(wish: StoryWish, loadLab: LoadLab): AsyncGenerator<PlayedMoment | null> {
+export async function* playMoments(wish: StoryRequest, loadLab: LoadLab): AsyncGenerator<PlayedMoment | null> {
   const chosen = momentOf(parseReplayToken(wish.token).plan);
   if (chosen === null) return;
   let last: string | null = null;
   for (let moment = 0; moment < MOMENTS_MAX; moment++) {
     const story = await playStory({ ...wish, moment }, loadLab).catch((error: unknown) => {
-      if (error instanceof NothingTold) return null;
+      if (error instanceof EmptyStoryError) return null;
       throw error;
     });
     const { steps, held } = story ?? { steps: [], held: true };
@@ -178,3 +183,6 @@ export async function* playMoments(wish: StoryWish, loadLab: LoadLab): AsyncGene
     if (struck >= 0) last = after;
   }
 }
+
+/** @deprecated Use `EmptyStoryError`. */
+export const NothingTold = EmptyStoryError;

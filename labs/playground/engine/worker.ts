@@ -1,8 +1,8 @@
 /**
- * The worker's own end: starts the program that the page names, and carries messages.
+ * The worker's entry point. It starts the program that the page names and forwards messages.
  *
- * The page sends one `Start`, then what the program understands; it gets `{ ready: true }` once, `{ answer }` for each message of the program, and `{ error }` with words for
- * whatever went wrong.
+ * The page sends one `Start` message and then the program's requests. It receives `{ ready: true }` once, `{ answer }`
+ * for each message of the program, and `{ error }` for a failure.
  */
 import { carry } from '@mqlab/core/ports/browser/carried-files.ts';
 import type { Lab } from '../../kit/lab.ts';
@@ -11,7 +11,7 @@ import { PROGRAMS } from './programs.ts';
 
 export interface Start {
   readonly program: string;
-  /** By their paths, as in the checkout. */
+  /** File contents by their path in the checkout. */
   readonly files: Readonly<Record<string, Uint8Array>>;
 }
 
@@ -26,16 +26,17 @@ export type LabModules = Readonly<Record<string, () => Promise<{ readonly lab: L
 
 export function work(labs: LabModules): void {
   const scope = globalThis as unknown as WorkerScope;
-  const tell = (error: unknown): void =>
+  const emit = (error: unknown): void =>
     scope.postMessage({ error: error instanceof Error ? (error.stack ?? error.message) : String(error) });
   const loadLab = async (name: string): Promise<Lab> => {
     const load = labs[name];
-    if (load === undefined) throw new Error(`no lab ${name} here; there are ${Object.keys(labs).join(', ')}`);
+    if (load === undefined) throw new Error(`Unknown lab ${name}; available: ${Object.keys(labs).join(', ')}`);
     return (await load()).lab;
   };
   const start = async ({ program, files }: Start): Promise<Receive<unknown>> => {
     const load = PROGRAMS[program];
-    if (load === undefined) throw new Error(`no program ${program}; there are ${Object.keys(PROGRAMS).join(', ')}`);
+    if (load === undefined)
+      throw new Error(`Unknown program ${program}; available: ${Object.keys(PROGRAMS).join(', ')}`);
     carry(files);
     const receive = (await load()).start({ post: (answer) => scope.postMessage({ answer }), loadLab });
     scope.postMessage({ ready: true });
@@ -43,12 +44,12 @@ export function work(labs: LabModules): void {
   };
   scope.onmessage = ({ data }) => {
     const started = start(data as Start);
-    started.catch(tell);
+    started.catch(emit);
     scope.onmessage = ({ data: question }) => {
-      // A program that did not start has said so.
+      // A failed start has already been reported.
       started
         .then(async (receive) => receive(question))
-        .catch((error) => started.then(() => tell(error)).catch(() => {}));
+        .catch((error) => started.then(() => emit(error)).catch(() => {}));
     };
   };
 }

@@ -1,10 +1,11 @@
-// Starts programs of the project in a worker. The broker and all else that they need lies in this page, packed: it is unpacked when something is first started, and the worker is made from text, since a page from a disk may load no other.
+// Starts programs in a worker. The engine pack is embedded in the page and is unpacked on first use. The worker is
+// created from a blob, because a page that was opened from a file cannot load other files.
 // biome-ignore lint/correctness/noUnusedVariables: the page's other scripts start programs by it
 const engine = (() => {
   const packed = document.getElementById('engine');
   let unpacked;
 
-  /** A line with paths and lengths, then the files; the first is the script. */
+  /** The pack has one line of JSON with paths and lengths, followed by the file contents. */
   async function unpack() {
     const text = packed.textContent.trim();
     const bytes = Uint8Array.fromBase64?.(text) ?? Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0));
@@ -19,27 +20,27 @@ const engine = (() => {
   }
 
   return {
-    isThere: packed !== null,
-    /** What `reports/cluster-view/entry.ts` exports. */
+    isAvailable: packed !== null,
+    /** Returns the exports of the view bundle. */
     async view() {
       const { view } = await (unpacked ??= unpack());
       return new Function(`${new TextDecoder().decode(view)}; return view;`)();
     },
-    /** Resolves when the program runs. `hear` gets its messages, `fail` what went wrong, in words. */
-    async start(program, { hear, fail }) {
+    /** Resolves when the program is running. `onMessage` receives its messages, and `onError` receives error texts. */
+    async start(program, { onMessage, onError }) {
       const { url, files } = await (unpacked ??= unpack());
       const worker = new Worker(url, { name: program });
       const end = () => worker.terminate();
       await new Promise((resolve, reject) => {
         worker.onerror = (event) => {
           reject(new Error(event.message));
-          fail(event.message);
+          onError(event.message);
         };
         worker.onmessage = ({ data }) => {
           if (data.ready) return resolve();
-          if ('answer' in data) return hear(data.answer);
+          if ('answer' in data) return onMessage(data.answer);
           reject(new Error(data.error));
-          fail(data.error);
+          onError(data.error);
         };
         worker.postMessage({ program, files });
       });

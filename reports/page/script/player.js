@@ -1,26 +1,27 @@
-// Walks through a story step by step. It knows a list of steps and nothing of where they come from. Where the page has brokers, the first step wakes them: they make the run anew, draw each step, and let the reader change one thing.
+// Steps through a story. If the page has the engine, the first click runs the story again in the worker, which adds a
+// scene per step and the choices.
 (() => {
   let runner;
-  /** A list is filled by a run that is made now, if there is anybody to make it. */
-  async function wake(walker, at) {
+  /** Runs the story in the worker and refills its list of steps. */
+  async function startLivePlayer(stepper, at) {
     const { StoryPlayer, StoryRunner } = await engine.view();
     runner ??= new StoryRunner(engine);
-    const live = new StoryPlayer(walker, runner);
+    const live = new StoryPlayer(stepper, runner);
     await live.begin(at);
     return live;
   }
 
-  /** A browser that cannot run brokers still has the story. */
-  function withoutBrokers(change, error) {
+  /** If the browser cannot run the engine, the static story still works. */
+  function disableChoices(change, error) {
     change.disabled = true;
     change.title = String(error);
   }
 
   function player(story) {
-    const [outcome, controls, told] = ['figcaption', '.player', '.told'].map((part) => story.querySelector(part));
+    const [outcome, controls, current] = ['figcaption', '.player', '.current'].map((part) => story.querySelector(part));
     const [change, decisive] = ['change', 'decisive'].map((name) => controls.querySelector(`[data-do=${name}]`));
     const isDecisive = (step) => step.classList.contains('decisive');
-    const isRun = engine.isThere && story.dataset.run !== undefined;
+    const isRun = engine.isAvailable && story.dataset.run !== undefined;
     let steps = [...story.querySelectorAll('li')];
     let at = steps.length;
     let timer;
@@ -31,7 +32,7 @@
       timer = undefined;
       play.setAttribute('aria-pressed', false);
     };
-    /** At `steps.length` the story is told: everything is there, and what came of it. */
+    /** The position `steps.length` shows all steps and the outcome. */
     const go = (next) => {
       at = Math.max(0, Math.min(steps.length, next));
       steps.forEach((step, index) => {
@@ -41,8 +42,8 @@
         else step.removeAttribute('aria-current');
       });
       outcome.classList.toggle('later', at < steps.length);
-      told.textContent = (steps[at]?.querySelector('.said') ?? outcome).textContent;
-      story.dispatchEvent(new CustomEvent('walked', { detail: at }));
+      current.textContent = (steps[at]?.querySelector('.said') ?? outcome).textContent;
+      story.dispatchEvent(new CustomEvent('step', { detail: at }));
       if (at >= steps.length) stop();
     };
     const reload = (next) => {
@@ -65,7 +66,7 @@
     };
     const act = (name) => {
       if (name !== 'play') stop();
-      if (isRun) live ??= wake({ story, reload }, () => at).catch((error) => withoutBrokers(change, error));
+      if (isRun) live ??= startLivePlayer({ story, reload }, () => at).catch((error) => disableChoices(change, error));
       acts[name]?.();
     };
     controls.hidden = false;

@@ -1,15 +1,15 @@
-// Starts the playground when it is first shown: unpacks the view of a cluster, and the brokers in a worker.
+// Starts the playground when it is first shown.
 (() => {
   const sections = [...document.querySelectorAll('.playground')];
   let playground;
   for (const section of sections)
     section.addEventListener('shown', async () => {
-      playground ??= engine.view().then(({ openPlayground }) => openPlayground({ sections, engine, kept }));
+      playground ??= engine.view().then(({ openPlayground }) => openPlayground({ sections, engine, storage }));
       (await playground).show(section);
     });
   addEventListener('hashchange', async () => {
-    if (!sections.some((section) => section.classList.contains('on'))) (await playground)?.rest();
+    if (!sections.some((section) => section.classList.contains('on'))) (await playground)?.controller.suspend();
   });
-  // The first part was shown before anybody was listening.
+  // The initial section was shown before this listener was added.
   document.querySelector('.playground.on')?.dispatchEvent(new CustomEvent('shown'));
 })();

@@ -1,4 +1,5 @@
-// Asks the questions and follow-ups of the page. What was known moves up a level and comes later; what was missed falls back and comes again in this round. Levels are kept in the browser.
+// The quiz. A known card moves up a level and comes later in the next round. A missed card drops to level 0 and is
+// asked again in this round. Levels are kept in local storage.
 (() => {
   for (const quiz of document.querySelectorAll('.quiz')) {
     const { lang } = quiz;
@@ -19,9 +20,9 @@
       ]);
     const levels = () => {
       try {
-        return JSON.parse(kept.get('quiz') ?? '{}') ?? {};
+        return JSON.parse(storage.get('quiz') ?? '{}') ?? {};
       } catch {
-        return {}; // somebody else's
+        return {}; // Ignore invalid data.
       }
     };
     let queue;
@@ -46,7 +47,7 @@
       const known = levels();
       const level = known[card.key] ?? 0;
       known[card.key] = mark === 0 ? 0 : mark === 1 ? level : level + 1;
-      kept.set('quiz', JSON.stringify(known));
+      storage.set('quiz', JSON.stringify(known));
       if (mark < 2) queue.splice(mark === 0 ? 3 : 8, 0, card);
       turn();
       title.focus({ preventScroll: true });
@@ -55,7 +56,7 @@
     quiz.addEventListener('shown', () => {
       if (queue?.length > 0) return;
       const known = levels();
-      // The least known first; sort keeps the order of the page among equals.
+      // Ask the least known cards first. The sort is stable, so ties keep the page order.
       queue = cards().sort((a, b) => (known[a.key] ?? 0) - (known[b.key] ?? 0));
       turn();
     });
@@ -72,6 +73,6 @@
       event.preventDefault();
     });
   }
-  // The first part was shown before the quiz was listening.
+  // The initial section was shown before this listener was added.
   document.querySelector('.quiz.on')?.dispatchEvent(new CustomEvent('shown'));
 })();

@@ -1,9 +1,10 @@
-// Search over questions, follow-ups, places and terms. Words of either language find a part; it is shown in the reader's own. Chinese needs no spaces: what is typed is looked for as it stands.
+// Searches questions, follow-ups and terms. A query in either language matches, and results are shown in the reader's
+// language. Matching is by substring, so Chinese needs no word segmentation.
 (() => {
   const fold = (text) => text.toLowerCase().normalize('NFKC').replace(/\s+/g, ' ');
   let entries;
 
-  /** Parts that say the same in each language are one entry. */
+  /** The translations of a section form one entry. */
   function collect() {
     const found = new Map();
     const add = (key, lang, title, text, address, weight) => {

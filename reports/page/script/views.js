@@ -1,47 +1,47 @@
-// Shows one part of the page at a time, by its address; switches language and theme. Without this script the page reads as one long text.
+// Shows the section that the URL selects, and switches the language and the theme.
 const root = document.documentElement;
-const kept = {
+const storage = {
   get(name) {
     try {
       return localStorage.getItem(`mqlab-${name}`);
     } catch {
-      return null; // a page from a disk may have no storage
+      return null; // A page that was opened from a file may have no storage.
     }
   },
   set(name, value) {
     try {
       localStorage.setItem(`mqlab-${name}`, value);
     } catch {
-      // kept for this visit only
+      // The value is not persisted.
     }
   },
 };
 
 const views = [...document.querySelectorAll('.view')];
 const language = () => root.dataset.language;
-const anchorOf = (id, wanted = language()) => (wanted === 'en' ? id : `${wanted}.${id}`);
+const anchorOf = (id, lang = language()) => (lang === 'en' ? id : `${lang}.${id}`);
 const idOf = (address) => address.replace(/^zh\./, '');
 
-function speak(wanted) {
-  root.dataset.language = wanted;
-  root.lang = wanted;
-  kept.set('language', wanted);
+function setLanguage(next) {
+  root.dataset.language = next;
+  root.lang = next;
+  storage.set('language', next);
   for (const link of document.querySelectorAll('[data-home]')) link.hash = anchorOf('questions');
 }
 
 function show(isMove) {
-  // What stands behind `=` is the part's own business.
+  // The section itself interprets the part after `=`.
   const [address] = decodeURIComponent(location.hash.slice(1)).split('=');
   const target = document.getElementById(address);
   const first = document.getElementById(anchorOf('questions')) ?? views[0];
   const view = target?.closest('.view') ?? first;
   if (!view) return;
-  if (view.lang && !view.classList.contains('report') && view.lang !== language()) speak(view.lang);
+  if (view.lang && !view.classList.contains('report') && view.lang !== language()) setLanguage(view.lang);
   for (const each of views) each.classList.toggle('on', each === view);
   if (view.classList.contains('report')) view.querySelector(':scope > details').open = true;
   for (let folded = target?.closest('details'); folded; folded = folded.parentElement?.closest('details'))
     folded.open = true;
-  // The other language's button leads to the same part.
+  // The language button links to the same section.
   const part = view.id ? idOf(view.id) : 'questions';
   for (const link of document.querySelectorAll('[data-language].button'))
     link.hash = anchorOf(part, link.dataset.language);
@@ -52,7 +52,7 @@ function show(isMove) {
 }
 
 const themes = ['system', 'light', 'dark'];
-function dress(theme) {
+function setTheme(theme) {
   const at = Math.max(0, themes.indexOf(theme));
   if (at === 0) delete root.dataset.theme;
   else root.dataset.theme = themes[at];
@@ -64,33 +64,33 @@ function dress(theme) {
   return themes[at];
 }
 
-let theme = dress(kept.get('theme'));
+let theme = setTheme(storage.get('theme'));
 document.addEventListener('click', (event) => {
   const button = event.target.closest('button');
   if (button?.dataset.do === 'theme')
-    kept.set('theme', (theme = dress(themes[(themes.indexOf(theme) + 1) % themes.length])));
+    storage.set('theme', (theme = setTheme(themes[(themes.indexOf(theme) + 1) % themes.length])));
   if (button?.dataset.do === 'print') print();
   if (button?.dataset.go) location.hash = anchorOf(button.dataset.go);
 });
 
-// The address stays: it says which part is shown.
+// The skip link must not change the URL, which selects the section.
 for (const link of document.querySelectorAll('.skip'))
   link.addEventListener('click', (event) => {
     event.preventDefault();
     const main = document.getElementById('main');
-    // For this once: a click into the text is to leave the keys' place where it was clicked.
+    // Only until blur. Otherwise a click in the text would move the keyboard focus to the top.
     main.tabIndex = -1;
     main.addEventListener('blur', () => main.removeAttribute('tabindex'), { once: true });
     main.focus({ preventScroll: true });
   });
 
-// The cards are in the page, so that a file that was mailed has them too.
+// The decks are embedded, so that they also work when the page is copied alone.
 for (const link of document.querySelectorAll('[data-anki]')) {
   const cards = document.getElementById(`anki-${link.dataset.anki}`);
   if (cards) link.href = URL.createObjectURL(new Blob([cards.content.textContent], { type: 'text/plain' }));
 }
 
-const chosen = kept.get('language') ?? (navigator.language.startsWith('zh') ? 'zh' : root.dataset.language);
-if (location.hash === '' && document.getElementById(anchorOf('questions', chosen))) speak(chosen);
+const chosen = storage.get('language') ?? (navigator.language.startsWith('zh') ? 'zh' : root.dataset.language);
+if (location.hash === '' && document.getElementById(anchorOf('questions', chosen))) setLanguage(chosen);
 addEventListener('hashchange', () => show(true));
 show(false);

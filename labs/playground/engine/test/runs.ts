@@ -4,8 +4,8 @@
  */
 
 import { wordsOf } from '@mqlab/reports/language/words.ts';
+import { castOf, narrateStory } from '@mqlab/reports/story/narrate.ts';
 import { storyRunOf } from '@mqlab/reports/story/story-run.ts';
-import { castOf, tellStory } from '@mqlab/reports/story/tell.ts';
 import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { replayToken } from '../../../kit/engine/replay-token.ts';
 import { runPlan } from '../../../kit/engine/run-plan.ts';
@@ -54,7 +54,7 @@ for (const { id, texts } of written) {
   const text = texts.en;
   const [, lab = '', name = ''] = /\{\{story:([\w-]+)\/([\w-]+)\}\}/.exec(text.source) ?? [];
   const story = labs.get(lab)?.witnesses[name];
-  const told = story === undefined ? undefined : tellStory(story, 'en', castOf(text));
+  const told = story === undefined ? undefined : narrateStory(story, 'en', castOf(text));
   if (story === undefined || told === undefined) continue;
   const run = storyRunOf({ lab, name, story }, told, text, wordsOf('en'))!;
   const held = new Set<boolean>();

@@ -1,0 +1,3 @@
+/** The entry point of the view bundle. The study page's scripts get these exports from `engine.view()`. */
+export { openPlayground } from './playground-page.tsx';
+export { StoryPlayer, StoryRunner } from './story-player.tsx';

@@ -1,0 +1,55 @@
+/** A story is told whole, in both languages, with the names that a question gives. */
+import { expect, test } from 'vitest';
+import { languages } from '../language/languages.ts';
+import type { StoryStep, Witness } from '../run-data.ts';
+import { orderingRun } from '../test/fixture.ts';
+import { narrateStory } from './narrate.ts';
+
+const value = 'v0 DTW→LAS 1750 mi';
+const step = (actor: string, kind: string, label: string, rest: Partial<StoryStep> = {}): StoryStep => ({
+  actor,
+  kind,
+  label,
+  outcome: 'ok',
+  timeMs: 0,
+  ...rest,
+});
+const steps: readonly StoryStep[] = [
+  step('p1', 'send', 'send', { records: [value] }),
+  step('c1', 'poll', 'poll', { records: [value] }),
+  step('c1', 'store', 'SET id:v0 seen NX', { records: [value], answer: 'written' }),
+  step('kit', 'fault', 'crash-app c1', { target: 'c1', decisive: true }),
+  step('c1', 'poll', 'poll', { records: [value] }),
+  step('c1', 'commit', 'commit 1', { outcome: 'fail' }),
+];
+const witness: Witness = {
+  ...orderingRun.witnesses.order!,
+  finding: { checker: 'EFFECT-LOSS', detail: 'v0 never took effect' },
+  steps,
+};
+
+test('as a person would tell it, with the decisive step', () => {
+  const told = narrateStory(witness, 'en', [
+    ['v0', 'order 17'],
+    ['commit: fail', '{who} is refused'],
+  ])!;
+  expect(told.steps.map(({ text }) => text)).toEqual([
+    'The producer sends order 17.',
+    'The consumer reads order 17.',
+    'The consumer writes the id of order 17 to Redis as a new key.',
+    'The consumer crashes.',
+    'Kafka redelivers order 17 to the consumer.',
+    'The consumer is refused.',
+  ]);
+  expect(told.steps.findIndex(({ isDecisive }) => isDecisive)).toBe(3);
+  expect(told.lanes).toEqual(['the producer', 'the consumer', 'Kafka', 'Redis']);
+  expect(told.steps[2]).toMatchObject({ from: 1, to: 3 });
+  expect(told.outcome).toBe('Order 17 was never processed and will not be redelivered.');
+});
+
+test.each(languages)('%s has a word for every step and every end', (language) => {
+  const told = narrateStory(witness, language)!;
+  expect(told.steps).toHaveLength(steps.length);
+  for (const { text } of told.steps) expect(text).not.toMatch(/[{}]|SET|crash-app/);
+  if (language === 'zh') expect(told.steps[0]!.text).toBe('生产者发送这条消息。');
+});

@@ -1,0 +1,200 @@
+/**
+ * Turns the recorded steps of a run into sentences. The sentences come from the phrase table (`phrases.ts`), and a
+ * question's `cast` section can override them.
+ *
+ * Steps keep their order. The decisive step is never omitted. A step that matches no phrase is shown with its label.
+ */
+import type { Language } from '../language/languages.ts';
+import { wordsOf } from '../language/words.ts';
+import type { FixedRun, StoryStep, Witness } from '../run-data.ts';
+import { pairsOf, type QuestionText } from '../template.ts';
+import { type Phrases, phrasesOf } from './phrases.ts';
+
+/** Lanes for the external systems that processes call. */
+const PLACES = ['kafka', 'redis', 'database', 'work'] as const;
+type Place = (typeof PLACES)[number];
+
+export type NarratedStep = {
+  /** The index of the recorded step. */
+  readonly step: number;
+  readonly text: string;
+  /** The lane indexes of the acting process and of the system that it calls, if there are any. */
+  readonly from?: number;
+  readonly to?: number;
+  readonly isFault: boolean;
+  readonly isDecisive: boolean;
+};
+
+export type Narration = {
+  readonly lanes: readonly string[];
+  readonly steps: readonly NarratedStep[];
+  readonly outcome: string;
+  readonly held: boolean;
+  readonly replay: string;
+  /** The display names of processes by id, and of records by value. */
+  readonly people: Readonly<Record<string, string>>;
+  readonly records: Readonly<Record<string, string>>;
+  readonly places: Readonly<Record<Place, string>>;
+};
+
+/** The part of a counterexample or fixed run that a narration needs. */
+export type Narratable =
+  | Pick<Witness, 'steps' | 'finding' | 'replay'>
+  | Pick<FixedRun, 'steps' | 'prevented' | 'replay'>;
+
+/** A question's overrides, such as `c1 = consumer A`. A `*` in a pattern matches any text. */
+export type Cast = readonly (readonly [pattern: string, words: string])[];
+
+export function castOf(text: QuestionText, problems: string[] = []): Cast {
+  return pairsOf(text, 'cast', problems);
+}
+
+function fits(pattern: string, text: string): boolean {
+  const source = pattern.split('*').map((part) => part.replace(/[.+?^${}()|[\]\\]/g, '\\$&'));
+  return new RegExp(`^${source.join('.*')}$`).test(text);
+}
+
+export function narrateStory(story: Narratable, language: Language, cast: Cast = []): Narration | undefined {
+  const { steps } = story;
+  if (steps === undefined || steps.length === 0) return undefined;
+  const phrases = phrasesOf(language);
+  const { and, sentence } = wordsOf(language);
+  const checker = 'finding' in story ? story.finding.checker : 'held';
+  const own = (text: string): string | undefined => cast.find(([pattern]) => fits(pattern, text))?.[1];
+
+  const records = [...new Set(steps.flatMap((step) => step.records ?? []))];
+  const nameOf = (value: string): string =>
+    own(idOf(value)) ?? defaultName(`record ${records.indexOf(value) + 1}`, records.length === 1, phrases);
+  const people = [
+    ...new Set(steps.flatMap(({ actor, target }) => [actor, ...(isPerson(target) ? [target] : [])])),
+  ].filter((actor) => actor !== 'kit');
+  const isOnly = (id: string): boolean =>
+    people.filter((other) => other[0] === id[0] && !other.includes('/')).length < 2;
+  const whoIs = (id: string): string => own(id) ?? defaultName(id, isOnly(id), phrases);
+
+  const places = PLACES.filter((place) => steps.some((step) => placeOf(step) === place));
+  const lanes = [...people.sort(byRole), ...places];
+  const seen = new Set<string>();
+  const all = steps.map((step, at): NarratedStep => {
+    const who = step.kind === 'fault' && isPerson(step.target) ? step.target : step.actor;
+    const isAgain = step.kind === 'poll' && (step.records ?? []).some((value) => seen.has(value));
+    if (step.kind === 'poll') for (const value of step.records ?? []) seen.add(value);
+    const template =
+      own(labelOf(step)) ??
+      own(step.label) ??
+      own(kindOf(step, isAgain)) ??
+      own(kindOf(step)) ??
+      wordsFor(step, isAgain, phrases);
+    const things: Readonly<Record<string, string>> = {
+      who: whoIs(who),
+      it: and((step.records ?? []).map(nameOf)),
+      target: step.target === undefined ? '' : whoIs(step.target),
+      key: step.key ?? '',
+      offset: String(step.offset ?? ''),
+      partition: String(step.partition ?? ''),
+      label: step.label,
+    };
+    const words = template.replace(/\{(\w+)\}/g, (whole, name: string) => things[name] ?? whole);
+    const text = words === '' ? '' : sentence(words.trim());
+    const from = lanes.indexOf(who);
+    const place = placeOf(step);
+    return {
+      step: at,
+      text,
+      ...(from < 0 ? {} : { from }),
+      ...(place === undefined ? {} : { to: lanes.indexOf(place) }),
+      isFault: step.kind === 'fault' || step.kind === 'crash',
+      isDecisive: step.decisive === true,
+    };
+  });
+  // Omit steps with an empty phrase, and repeats of the previous sentence.
+  const kept = all.filter(
+    ({ text, isDecisive }, at) =>
+      isDecisive || (text !== '' && text !== all.slice(0, at).findLast((each) => each.text !== '')?.text),
+  );
+  const named = Object.fromEntries(PLACES.map((place) => [place, own(place) ?? phrases.names[place]])) as Record<
+    Place,
+    string
+  >;
+  const held = 'finding' in story ? undefined : phrases.outcomes[`held ${story.prevented}`];
+  const outcome = own(checker) ?? held ?? phrases.outcomes[checker] ?? ('finding' in story ? story.finding.detail : '');
+  return {
+    lanes: lanes.map((lane) => (lane in named ? named[lane as Place] : whoIs(lane))),
+    steps: kept,
+    outcome: sentence(outcome.replaceAll('{it}', and(records.map(nameOf))).trim()),
+    held: checker === 'held',
+    replay: story.replay,
+    places: named,
+    people: Object.fromEntries(people.map((id) => [id, whoIs(id)])),
+    records: Object.fromEntries(records.map((value) => [value, nameOf(value)])),
+  };
+}
+
+/** The name of a process (`c1`, `c1/w2`, `node 2`) or of a record (`record 3`) that the cast does not rename. */
+function defaultName(id: string, isOnly: boolean, { names }: Phrases): string {
+  const [, kind = id, number = ''] = /\/(w)(\d+)$/.exec(id) ?? /^([a-z]+) ?(\d+)/.exec(id) ?? [];
+  const name = (isOnly ? names[`only ${kind}`] : undefined) ?? (Object.hasOwn(names, kind) ? names[kind]! : id);
+  return name.replace('{number}', number).replace('{letter}', 'ABCDEFGH'[Number(number) - 1] ?? number);
+}
+
+/** The id of the record `v0 DTW→LAS 1750 mi` is `v0`. */
+function idOf(value: string): string {
+  return value.split(' ', 1)[0] ?? value;
+}
+
+function labelOf({ label, answer }: StoryStep): string {
+  return answer === undefined ? label : `${label}: ${answer}`;
+}
+
+function kindOf(step: StoryStep, isAgain = false): string {
+  const kind = step.kind === 'fault' ? (step.label.split(' ', 1)[0] ?? 'fault') : step.kind;
+  if (isAgain) return `${kind}: again`;
+  return step.outcome === 'ok' ? kind : `${kind}: ${step.outcome}`;
+}
+
+function wordsFor(step: StoryStep, isAgain: boolean, phrases: Phrases): string {
+  const text = labelOf(step);
+  const fitting = phrases.labels.find(([pattern]) => pattern.test(text));
+  if (fitting !== undefined) return text.replace(fitting[0], fitting[1]);
+  return (
+    (isAgain ? phrases.kinds[kindOf(step, true)] : undefined) ??
+    phrases.kinds[kindOf(step)] ??
+    phrases.kinds[kindOf(step).split(':', 1)[0]!] ??
+    '{who}: {label}'
+  );
+}
+
+/** Whether the id is an application process or a node, such as `c1`, `c1/w2` or `node 2`. */
+function isPerson(id: string | undefined): id is string {
+  return id !== undefined && /^([a-z]\d+(\/\w+)?|node \d+)$/.test(id);
+}
+
+function placeOf({ kind, label }: StoryStep): Place | undefined {
+  switch (kind) {
+    case 'send':
+    case 'stored':
+    case 'poll':
+    case 'commit':
+    case 'transaction':
+    case 'seek':
+      return 'kafka';
+    case 'effect':
+      return 'work';
+    case 'store':
+      if (/^(GET|SET|RPUSH|DEL) /.test(label)) return 'redis';
+      return /^(BEGIN|COMMIT|ROLLBACK|SELECT|INSERT|UPDATE|DELETE|insert|move|position|where was I)\b/.test(label)
+        ? 'database'
+        : undefined;
+    default:
+      return undefined;
+  }
+}
+
+/** Orders producers first, then consumers, then brokers. */
+function byRole(a: string, b: string): number {
+  const role = (id: string): number => (id.startsWith('p') ? 0 : /^(node|broker)/.test(id) ? 2 : 1);
+  return role(a) - role(b) || (a < b ? -1 : a > b ? 1 : 0);
+}
+
+/** @deprecated Use `narrateStory`. */
+export const tellStory = narrateStory;
