@@ -53,7 +53,7 @@ test('a token says the whole plan, whatever is in a key', () => {
 });
 
 test.each<readonly [token: string, why: string]>([
-  ['mq1.abc', 'it does not begin with play1.'],
+  ['mq1.abc', 'it must start with play1'],
   ['play1.0:explode:1', 'unknown command "explode"; allowed: kill, start,'],
   ['play1.0:kill:9', 'cannot kill 9; allowed: 1, 2, 3, 101, producer, c1, c2, c3'],
   ['play1.0:kill:constructor', 'cannot kill constructor; allowed:'],
