@@ -118,7 +118,7 @@ describe('messages', () => {
     expect(records[0]!.value).toEqual({ bytes: 4, isCut: false, base64: 'AAEC/w==' });
     expect(await get('/api/record?topic=binary&partition=0&offset=0')).toEqual(records[0]);
     await expect(get('/api/record?topic=binary&partition=0&offset=5')).rejects.toThrow('404');
-    await expect(get('/api/records?topic=orders&partition=7')).rejects.toThrow('has no partition 7: it has 0 to 1');
+    await expect(get('/api/records?topic=orders&partition=7')).rejects.toThrow('has no partition 7; allowed: 0 to 1');
     await expect(get('/api/records?topic=nobody')).rejects.toThrow('404');
     await expect(get('/api/records?topic=orders&from=noon')).rejects.toThrow('expected newest, oldest, offset or time');
     await expect(get('/api/records?topic=orders&ofset=1')).rejects.toThrow('Unknown parameter ofset; allowed: topic');

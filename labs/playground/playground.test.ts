@@ -179,10 +179,10 @@ test('a player answers in order, goes back, watches the rest of a plan, and says
     [500, 0, 'down', true],
     [500, 0, 'down', true],
   ]);
-  expect(answers.map(({ error }) => error?.slice(0, 20))).toEqual([
+  expect(answers.map(({ error }) => error?.slice(0, 26))).toEqual([
     ...[undefined, undefined, undefined, undefined],
-    'start nobody: allowe',
-    'unknown setting "nonsense',
+    'cannot start nobody; allow',
+    'unknown setting "nonsense"',
   ]);
 });
 
