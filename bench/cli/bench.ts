@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { ruled } from '@mqlab/core/cli/kit/flags.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { oneOf } from '@mqlab/core/cli/kit/usage-error.ts';
-import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
+import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
 import { cleanUpOnSignals } from '../cleanup/with-cleanup.ts';
 import { benchCompareCommand, benchInstallCommand } from './compare.ts';

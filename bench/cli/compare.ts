@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { oneOf, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
-import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
+import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
 import { withJsonName } from './json-names.ts';
 import { repeatable } from './repeatable.ts';

@@ -4,7 +4,7 @@ import { ruled } from '@mqlab/core/cli/kit/flags.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
+import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
 import type { MeasuredBy } from '../catalog/capacity/measured-figures.ts';
 import { type CapacityFlags, parseCapacityFlags } from './capacity-inputs.ts';

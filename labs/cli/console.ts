@@ -4,7 +4,7 @@ import { onNpxEnd } from '@mqlab/core/cli/kit/npx-end.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { isLoopback } from '@mqlab/core/ports/loopback.ts';
-import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
+import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import type { Command } from 'commander';
 
 /** `mqlab console` prints one line to stdout, `ready URL`. It logs changes to the cluster to stderr. */

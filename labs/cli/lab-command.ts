@@ -4,7 +4,7 @@ import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { ruled } from '@mqlab/core/cli/kit/flags.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
 import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
-import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
+import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
 import { RUN_RULES, type RunFlags } from './lab-flags.ts';
 import { mutationsCommand } from './lab-mutations.ts';

@@ -1,6 +1,6 @@
 // Generates the pages that repeat what the code defines. `npm run docs` updates them.
 import { commandsOf } from '@mqlab/core/cli/kit/command-set.ts';
-import { REPORTS_OUT } from '@mqlab/reports/reports-folder.ts';
+import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import type { Argument, Command, Option } from 'commander';
 import { expect, test } from 'vitest';
 import { allCommands } from '../../cli/all-commands.ts';
