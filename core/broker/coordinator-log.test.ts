@@ -4,7 +4,7 @@ import { CoordinatorShards } from '../groups/coordinator-shards.ts';
 import { SimWorld } from '../ports/sim/world.ts';
 import { ErrorCode } from '../protocol/errors.ts';
 import { PartitionCoordinatorLog } from './coordinator-log.ts';
-import { ControlledPartition } from './testing-partition.ts';
+import { ControlledPartition } from './test/controlled-partition.ts';
 
 const TIMEOUT_MS = 5000;
 const record = (text: string) => ({ key: Buffer.from(text), value: Buffer.from(text) });

@@ -3,7 +3,7 @@ import { ErrorCode } from '../protocol/errors.ts';
 import { alterPartitions, type PartitionAlteration } from './alter-partition-decisions.ts';
 import type { ClusterImage } from './image.ts';
 import { reassignPartitions } from './reassignment-decisions.ts';
-import { ALWAYS, addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from './testing.ts';
+import { ALWAYS, addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from './test/helpers.ts';
 
 interface Change extends Partial<Omit<PartitionAlteration, 'inSyncReplicas'>> {
   readonly isr?: readonly number[];

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { ErrorCode } from '../protocol/errors.ts';
-import { cluster, idOf, replay } from './testing.ts';
+import { cluster, idOf, replay } from './test/helpers.ts';
 import { createPartitions, createTopics, deleteTopics, type TopicToCreate } from './topic-decisions.ts';
 
 let drawn = 0;

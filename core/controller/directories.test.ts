@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ErrorCode } from '../protocol/errors.ts';
 import { assignReplicasToDirs, failDirectory } from './directory-decisions.ts';
 import { NO_LEADER } from './image.ts';
-import { addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from './testing.ts';
+import { addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from './test/helpers.ts';
 import { createTopics } from './topic-decisions.ts';
 
 const DRAWS = { topicId: () => idOf(7), integer: () => 0 };

@@ -5,8 +5,8 @@ import { factsOf, leaderUpdates } from './broker-facts.ts';
 import { balanceLeaders, electLeaders, electUncleanLeaders } from './election.ts';
 import { NO_LEADER, type PartitionImage } from './image.ts';
 import { directoryIdOf } from './partition-image.ts';
-import { ALWAYS, addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from './testing.ts';
-import { CLUSTER_EVENT, EventfulCluster } from './testing-events.ts';
+import { CLUSTER_EVENT, EventfulCluster } from './test/cluster-events.ts';
+import { ALWAYS, addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from './test/helpers.ts';
 
 test('C44 who goes is followed by the first live in-sync replica, in the order of assignment', () => {
   const image = cluster(4);

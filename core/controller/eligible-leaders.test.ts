@@ -9,7 +9,7 @@ import { fenceBroker, heartbeat } from './heartbeat-decisions.ts';
 import { BROKER_RESOURCE, ClusterImage, TOPIC_RESOURCE } from './image.ts';
 import { LOST_DIRECTORY } from './partition-image.ts';
 import { registerBroker } from './registration-decisions.ts';
-import { addTopic, cluster, idOf, NEVER, replay, rulesWith } from './testing.ts';
+import { addTopic, cluster, idOf, NEVER, replay, rulesWith } from './test/helpers.ts';
 
 /** Three brokers, and a partition with three replicas and min.insync.replicas=2. */
 class Story {

@@ -3,7 +3,7 @@ import { ErrorCode } from '../protocol/errors.ts';
 import { fenceBroker, type Heartbeat, type HeartbeatContext, heartbeat } from './heartbeat-decisions.ts';
 import { Heartbeats } from './heartbeats.ts';
 import { type ClusterImage, NO_LEADER } from './image.ts';
-import { addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from './testing.ts';
+import { addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from './test/helpers.ts';
 
 const CONTEXT: HeartbeatContext = { lowestActiveOffset: 1000, shutdownOffset: null, isContinued: false };
 

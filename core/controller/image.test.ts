@@ -1,8 +1,8 @@
 import { fc, test as property } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
 import { ClusterImage } from './image.ts';
-import { addBroker, addTopic, cluster, idOf, replay } from './testing.ts';
-import { CLUSTER_EVENT, EventfulCluster } from './testing-events.ts';
+import { CLUSTER_EVENT, EventfulCluster } from './test/cluster-events.ts';
+import { addBroker, addTopic, cluster, idOf, replay } from './test/helpers.ts';
 
 /** The whole content of an image. */
 function contents(image: ClusterImage) {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { ErrorCode } from '../protocol/errors.ts';
 import { ClusterImage } from './image.ts';
 import { placeReplicas } from './placement.ts';
-import { addBroker, addTopic, cluster, idOf, replay } from './testing.ts';
+import { addBroker, addTopic, cluster, idOf, replay } from './test/helpers.ts';
 import { createPartitions, createTopics, type TopicToCreate } from './topic-decisions.ts';
 
 /** Seeded random draws. */

@@ -8,7 +8,7 @@ import {
   registerController,
   unregisterBroker,
 } from './registration-decisions.ts';
-import { addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from './testing.ts';
+import { addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from './test/helpers.ts';
 
 const CONTEXT = { clusterId: 'c', nextEpoch: 500, hasSession: false };
 

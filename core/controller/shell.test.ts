@@ -6,7 +6,7 @@ import { type ControllerSettings, IDLE_CONTROLLER } from './controller-settings.
 import { PENDING_DECISIONS_MAX } from './decision-queue.ts';
 import { ClusterImage, NO_LEADER } from './image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
-import { addBroker, addTopic, idOf, leadership, replay, rulesWith } from './testing.ts';
+import { addBroker, addTopic, idOf, leadership, replay, rulesWith } from './test/helpers.ts';
 
 /** The controller in virtual time (terms, timers and sessions), over a log that commits late or never. */
 const SETTINGS: ControllerSettings = { ...IDLE_CONTROLLER, brokerSessionTimeoutMs: 9000 };

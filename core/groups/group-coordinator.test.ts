@@ -6,7 +6,7 @@ import { ErrorCode } from '../protocol/errors.ts';
 import { GroupCoordinator, type GroupCoordinatorConfig, groupPartition } from './group-coordinator.ts';
 import { decodeGroupRecord, groupRecord, offsetRecord } from './records.ts';
 import { NO_STATE_KEEPER } from './share-state-keeper.ts';
-import { GROUP_CONFIG, MemoryLog } from './testing.ts';
+import { GROUP_CONFIG, MemoryLog } from './test/helpers.ts';
 import { NO_TOPICS } from './topic-partitions.ts';
 
 const CONFIG: GroupCoordinatorConfig = {

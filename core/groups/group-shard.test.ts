@@ -5,7 +5,7 @@ import { SimWorld } from '../ports/sim/world.ts';
 import { ErrorCode } from '../protocol/errors.ts';
 import { GroupCoordinator, type GroupCoordinatorConfig } from './group-coordinator.ts';
 import { NO_STATE_KEEPER } from './share-state-keeper.ts';
-import { GROUP_CONFIG, MemoryLog } from './testing.ts';
+import { GROUP_CONFIG, MemoryLog } from './test/helpers.ts';
 import type { TopicsView } from './topic-partitions.ts';
 
 /** Groups on a log whose commits are slow, rejected, or lost with leadership. */

@@ -9,7 +9,7 @@ import {
   type ShareStateKeeper,
   type StateResult,
 } from './share-state-keeper.ts';
-import { GROUP_CONFIG, MemoryLog } from './testing.ts';
+import { GROUP_CONFIG, MemoryLog } from './test/helpers.ts';
 import type { TopicsView } from './topic-partitions.ts';
 
 const TOPIC_ID = Buffer.alloc(16, 't').toString('base64url');

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { sampleOf } from './arbitrary.ts';
 import { ALL_APIS } from './messages/all.ts';
 import { recordsOf } from './record.ts';
 import { CODECS, RecordBatch } from './record-batch.ts';
 import { type BatchOptions, buildBatch, type RecordInput } from './record-batch-builder.ts';
 import { validateRecords } from './record-validation.ts';
 import type { Fields, Message } from './schema.ts';
+import { sampleOf } from './test/arbitrary.ts';
 
 /**
  * Frames and batches as Apache Kafka 4.3.1 writes them.

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { type CommandShape, type Flag, pathOf, shapeOf } from '@mqlab/core/cli/kit/flags.ts';
-import { everyCommand, quietProgram, runHere, runIn } from '@mqlab/core/cli/testing-program.ts';
+import { everyCommand, quietProgram, runHere, runIn } from '@mqlab/core/cli/test/run-program.ts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { allCommands } from './all-commands.ts';
 

@@ -3,7 +3,7 @@ import { ClusterImage } from '../../controller/image.ts';
 import { SimWorld } from '../../ports/sim/world.ts';
 import { Settings } from '../config/settings.ts';
 import { brokerConfig } from '../config/testing.ts';
-import { ControlledPartition } from '../testing-partition.ts';
+import { ControlledPartition } from '../test/controlled-partition.ts';
 import { MetadataApplier } from './metadata-applier.ts';
 
 /** Broker 1 hosts `__consumer_offsets` with three partitions. The test sets their leaders. */

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Admin } from '../../client/admin/admin.ts';
 import { AUTHENTICATION_FAILED } from '../../client/client-error.ts';
-import { forHosts, testAuthority, tlsSettings } from '../../ports/contract/tls-stores.ts';
 import { secured } from '../../ports/network.ts';
 import { realPorts } from '../../ports/real/ports.ts';
+import { forHosts, testAuthority, tlsSettings } from '../../ports/test/tls-stores.ts';
 import { Broker } from '../broker.ts';
 import { brokerConfig } from '../config/testing.ts';
 

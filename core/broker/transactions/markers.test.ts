@@ -9,7 +9,7 @@ import { buildBatch } from '../../protocol/record-batch-builder.ts';
 import { RpcError } from '../../rpc/rpc-error.ts';
 import type { TopicPartition } from '../../transactions/transaction.ts';
 import type { BrokerCalls } from '../broker-calls.ts';
-import { ControlledPartition } from '../testing-partition.ts';
+import { ControlledPartition } from '../test/controlled-partition.ts';
 import { ClusterMarkers } from './cluster-markers.ts';
 import { LocalMarkers } from './local-markers.ts';
 

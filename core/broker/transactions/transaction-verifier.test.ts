@@ -10,7 +10,7 @@ import type { BrokerCalls } from '../broker-calls.ts';
 import { txnOffsetCommitHandler } from '../handlers/28-txn-offset-commit.ts';
 import type { RequestCall } from '../requests/request-call.ts';
 import type { BrokerServices } from '../services.ts';
-import { ControlledPartition } from '../testing-partition.ts';
+import { ControlledPartition } from '../test/controlled-partition.ts';
 import { LocalMarkers } from './local-markers.ts';
 import { withVerifiedWrites } from './produce-verification.ts';
 import { TransactionVerifier } from './transaction-verifier.ts';

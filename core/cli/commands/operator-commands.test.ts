@@ -9,7 +9,7 @@ import { Admin } from '../../client/admin/admin.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { realPorts } from '../../ports/real/ports.ts';
 import { startBroker } from '../../test/foreign/harness.ts';
-import { type RunHere, runHere } from '../testing-program.ts';
+import { type RunHere, runHere } from '../test/run-program.ts';
 
 /** What operators do to a cluster, on one of two brokers. */
 const folder = mkdtempSync(join(tmpdir(), 'mqlab-operators-'));

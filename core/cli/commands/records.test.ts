@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type RunHere, runHere } from '../testing-program.ts';
+import { type RunHere, runHere } from '../test/run-program.ts';
 
 /** Records through `produce`, `consume` and `dump-log`: bytes as they are, every line, and nothing lost without a word. */
 const LAUNCHER = join(import.meta.dirname, '../mqlab.js');

@@ -1,7 +1,7 @@
 import { fc, test as property } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
 import { ClientError } from '../client-error.ts';
-import { withScriptedBroker } from '../testing.ts';
+import { withScriptedBroker } from '../test/scripted-broker.ts';
 import { BatchCallbacks } from './batch-callbacks.ts';
 import { BulkSend, type SentRange } from './bulk-send.ts';
 import { Producer } from './producer.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { ErrorCode } from '../../protocol/errors.ts';
-import { type SeenBatch, withScriptedBrokers } from '../testing.ts';
+import { type SeenBatch, withScriptedBrokers } from '../test/scripted-broker.ts';
 import { Producer } from './producer.ts';
 
 /** What a producer does when the leaders of its partitions move. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../../ports/clock.ts';
 import { ClientError } from '../client-error.ts';
-import { type SeenBatch, withScriptedBroker } from '../testing.ts';
+import { type SeenBatch, withScriptedBroker } from '../test/scripted-broker.ts';
 import { Producer } from './producer.ts';
 import type { RecordMetadata } from './record.ts';
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { messageArbitrary } from '../arbitrary.ts';
 import { ERRORS, ErrorCode, errorOf } from '../errors.ts';
 import type { Message } from '../schema.ts';
+import { messageArbitrary } from '../test/arbitrary.ts';
 import { WireError } from '../wire-error.ts';
 import { ALL_APIS, apiOf } from './all.ts';
 

@@ -1,7 +1,7 @@
 // kafka-acls and Kafka's clients against a broker with an authorizer: rules that one makes, and the other is refused by. `mqlab acls` sees the same.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { AUTHORIZER } from '../../broker/security/test/guarded-broker.ts';
-import { runHere } from '../../cli/testing-program.ts';
+import { runHere } from '../../cli/test/run-program.ts';
 import { createTopic, Wire } from '../behaviours/wire.ts';
 import { disposeClean } from './data-folder.ts';
 import { type ForeignBroker, owned, skipped, startBroker } from './harness.ts';

@@ -53,5 +53,5 @@ export function targetOf(file: SourceFile, specifier: string): string | null {
 }
 
 export function isTest(path: string): boolean {
-  return path.endsWith('.test.ts') || /(^|\/)test\//.test(path) || /\/contract\//.test(path);
+  return path.endsWith('.test.ts') || /(^|\/)test\//.test(path);
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { allCommands } from '@mqlab/labs/cli/all-commands.ts';
 import { describe, expect, test } from 'vitest';
-import { quietProgram } from '../../cli/testing-program.ts';
+import { quietProgram } from '../../cli/test/run-program.ts';
 import { skipped } from '../foreign/harness.ts';
 import { kafkaClasspath } from '../foreign/java.ts';
 import { JavaToolsHost, javaAlone } from '../foreign/java-tools-host.ts';

@@ -1,9 +1,9 @@
 /** What holds breaks when its fix is taken out; where retention passes nobody nothing is said; and the two checks on their smallest histories. */
 import { expect, test } from 'vitest';
 import { applyChecks } from '../../kit/checkers/check.ts';
-import { commit, effect, finalRead, handwritten, polled, record, sent } from '../../kit/checkers/valid-history.ts';
 import type { History, Recorder } from '../../kit/history/history.ts';
 import { simulate, violationsIn } from '../../kit/test/simulated-plans.ts';
+import { commit, effect, finalRead, handwritten, polled, record, sent } from '../../kit/test/valid-history.ts';
 import { consumeAndTell } from './app/handle-gap.ts';
 import { announced, refilled } from './checks.ts';
 import type { ExpiryPlan } from './plan.ts';

@@ -1,9 +1,9 @@
 /** Promises turn when their condition is taken out, and say nothing where nothing was deleted; the checks on their smallest cases. */
 import { expect, test } from 'vitest';
 import { applyChecks, type Check } from '../../kit/checkers/check.ts';
-import { handwritten, record } from '../../kit/checkers/valid-history.ts';
 import type { History, SeenRecord } from '../../kit/history/history.ts';
 import { simulate, violationsIn } from '../../kit/test/simulated-plans.ts';
+import { handwritten, record } from '../../kit/test/valid-history.ts';
 import { changesOf, tableOf } from './app/readers.ts';
 import { DELETED, everyChange, goneAfter, keptFor, lastValues } from './checks.ts';
 import type { StoragePlan } from './plan.ts';

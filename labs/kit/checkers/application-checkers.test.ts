@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { History, Recorder } from '../history/history.ts';
+import { commit, effect, finalRead, handwritten, polled, record, sent } from '../test/valid-history.ts';
 import { APPLICATION_CHECKS } from './all-checks.ts';
 import { applyChecks, type Check } from './check.ts';
 import { exercised, goalsReached } from './exercised.ts';
 import { liveness } from './liveness.ts';
 import { refused } from './refused.ts';
-import { commit, effect, finalRead, handwritten, polled, record, sent } from './valid-history.ts';
 
 function found(history: History, checks: readonly Check[] = APPLICATION_CHECKS): string[] {
   return applyChecks(checks, history)

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { History } from '../history/history.ts';
+import { finalRead, handwritten, polled, record, sent } from '../test/valid-history.ts';
 import { LOG_CHECKS } from './all-checks.ts';
 import { applyChecks } from './check.ts';
 import type { CheckerName, CheckResult } from './finding.ts';
-import { finalRead, handwritten, polled, record, sent } from './valid-history.ts';
 
 function results(history: History): Map<CheckerName, CheckResult> {
   return new Map(applyChecks(LOG_CHECKS, history).map((result) => [result.checker, result]));

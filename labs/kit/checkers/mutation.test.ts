@@ -2,11 +2,11 @@
 import { fc, test } from '@fast-check/vitest';
 import { expect, test as plainTest } from 'vitest';
 import type { History, Operation, OperationData, SeenRecord } from '../history/history.ts';
+import { handwritten, playFaultlessly, record, rewrite, validHistory, withData } from '../test/valid-history.ts';
 import { APPLICATION_CHECKS, LOG_CHECKS } from './all-checks.ts';
 import { applyChecks } from './check.ts';
 import type { CheckerName } from './finding.ts';
 import { liveness } from './liveness.ts';
-import { handwritten, playFaultlessly, record, rewrite, validHistory, withData } from './valid-history.ts';
 
 const CHECKS = [...LOG_CHECKS, ...APPLICATION_CHECKS, liveness({ drainMsMax: 1_000_000 })];
 

@@ -4,8 +4,8 @@ import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { forHosts, testAuthority, tlsSettings, wish } from '../../contract/tls-stores.ts';
 import { type Connection, type Listener, secured } from '../../network.ts';
+import { forHosts, testAuthority, tlsSettings, wish } from '../../test/tls-stores.ts';
 import type { TlsSettings } from '../../tls.ts';
 import { realNetwork } from '../network.ts';
 

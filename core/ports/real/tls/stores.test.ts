@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { testAuthority, tlsSettings } from '../../contract/tls-stores.ts';
+import { testAuthority, tlsSettings } from '../../test/tls-stores.ts';
 import type { TlsStore } from '../../tls.ts';
 import { readIdentity, readTrusted } from './stores.ts';
 import { subjectOf } from './x500-name.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { forHosts, testAuthority, tlsSettings } from '../../contract/tls-stores.ts';
 import { secured } from '../../network.ts';
+import { forHosts, testAuthority, tlsSettings } from '../../test/tls-stores.ts';
 import type { TlsSettings } from '../../tls.ts';
 import { realNetwork } from '../network.ts';
 import { clientOptions, settingsProblem } from './contexts.ts';

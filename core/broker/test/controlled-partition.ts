@@ -1,9 +1,9 @@
-import { type AppendOrigin, rejected } from '../log/append-result.ts';
-import { Log } from '../log/log.ts';
-import { DEFAULT_LOG_CONFIG } from '../log/log-config.ts';
-import type { Ports } from '../ports/ports.ts';
-import { ErrorCode } from '../protocol/errors.ts';
-import type { Partition } from '../replica/partition.ts';
+import { type AppendOrigin, rejected } from '../../log/append-result.ts';
+import { Log } from '../../log/log.ts';
+import { DEFAULT_LOG_CONFIG } from '../../log/log-config.ts';
+import type { Ports } from '../../ports/ports.ts';
+import { ErrorCode } from '../../protocol/errors.ts';
+import type { Partition } from '../../replica/partition.ts';
 
 /** A test partition with its own log. The test controls its commits and leadership. */
 export class ControlledPartition {

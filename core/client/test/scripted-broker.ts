@@ -1,17 +1,17 @@
-import type { Ports } from '../ports/ports.ts';
-import { runAs } from '../ports/sim/run-as.ts';
-import { SimWorld } from '../ports/sim/world.ts';
-import { readRequestHeader, requestHeaderVersion } from '../protocol/header.ts';
-import { Produce } from '../protocol/messages/00-produce.ts';
-import { Metadata } from '../protocol/messages/03-metadata.ts';
-import { ApiVersions } from '../protocol/messages/18-api-versions.ts';
-import { InitProducerId } from '../protocol/messages/22-init-producer-id.ts';
-import { Reader } from '../protocol/reader.ts';
-import { recordsOf } from '../protocol/record.ts';
-import { RecordBatch } from '../protocol/record-batch.ts';
-import type { RequestOf, ResponseInput } from '../protocol/schema.ts';
-import { type AnyApi, encodeResponse } from '../rpc/request-codec.ts';
-import { type Reply, ServerConnection } from '../rpc/server-connection.ts';
+import type { Ports } from '../../ports/ports.ts';
+import { runAs } from '../../ports/sim/run-as.ts';
+import { SimWorld } from '../../ports/sim/world.ts';
+import { readRequestHeader, requestHeaderVersion } from '../../protocol/header.ts';
+import { Produce } from '../../protocol/messages/00-produce.ts';
+import { Metadata } from '../../protocol/messages/03-metadata.ts';
+import { ApiVersions } from '../../protocol/messages/18-api-versions.ts';
+import { InitProducerId } from '../../protocol/messages/22-init-producer-id.ts';
+import { Reader } from '../../protocol/reader.ts';
+import { recordsOf } from '../../protocol/record.ts';
+import { RecordBatch } from '../../protocol/record-batch.ts';
+import type { RequestOf, ResponseInput } from '../../protocol/schema.ts';
+import { type AnyApi, encodeResponse } from '../../rpc/request-codec.ts';
+import { type Reply, ServerConnection } from '../../rpc/server-connection.ts';
 
 /**
  * Scripted brokers for producer tests. A script decides each Produce response, which lets a test trigger errors that

@@ -1,16 +1,16 @@
 import fc from 'fast-check';
-import { alterPartitions } from './alter-partition-decisions.ts';
-import { type UncleanAllowed, uncleanAllowed } from './broker-facts.ts';
-import { alterConfigs } from './config-decisions.ts';
-import type { Decision } from './decision.ts';
-import { assignDirectories, failDirectory } from './directory-decisions.ts';
-import { balanceLeaders, electLeaders, electUncleanLeaders } from './election.ts';
-import { fenceBroker, heartbeat } from './heartbeat-decisions.ts';
-import { ClusterImage } from './image.ts';
-import { reassignPartitions } from './reassignment-decisions.ts';
-import { registerBroker, registerController, unregisterBroker } from './registration-decisions.ts';
-import { idOf, replay, rulesWith } from './testing.ts';
-import { createPartitions, createTopics, deleteTopics } from './topic-decisions.ts';
+import { alterPartitions } from '../alter-partition-decisions.ts';
+import { type UncleanAllowed, uncleanAllowed } from '../broker-facts.ts';
+import { alterConfigs } from '../config-decisions.ts';
+import type { Decision } from '../decision.ts';
+import { assignDirectories, failDirectory } from '../directory-decisions.ts';
+import { balanceLeaders, electLeaders, electUncleanLeaders } from '../election.ts';
+import { fenceBroker, heartbeat } from '../heartbeat-decisions.ts';
+import { ClusterImage } from '../image.ts';
+import { reassignPartitions } from '../reassignment-decisions.ts';
+import { registerBroker, registerController, unregisterBroker } from '../registration-decisions.ts';
+import { createPartitions, createTopics, deleteTopics } from '../topic-decisions.ts';
+import { idOf, replay, rulesWith } from './helpers.ts';
 
 /**
  * For property tests: the events that can happen in a cluster with five brokers, two log directories each, and three

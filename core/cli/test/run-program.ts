@@ -1,6 +1,6 @@
 import { Command } from 'commander';
-import { coreCommands } from './core-commands.ts';
-import { type CommandSet, commandsOf } from './kit/command-set.ts';
+import { coreCommands } from '../core-commands.ts';
+import { type CommandSet, commandsOf } from '../kit/command-set.ts';
 
 /**
  * Builds the program for inspection: it prints nothing and never exits the process. With `name`, it has only that

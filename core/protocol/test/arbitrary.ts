@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { type AnyField, type Fields, includes, isField, type Message, type PrimitiveName } from './schema.ts';
+import { type AnyField, type Fields, includes, isField, type Message, type PrimitiveName } from '../schema.ts';
 
 /**
  * Generates arbitrary messages from their schema, for tests.

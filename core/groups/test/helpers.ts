@@ -1,14 +1,14 @@
-import type { SimWorld } from '../ports/sim/world.ts';
-import { ErrorCode } from '../protocol/errors.ts';
+import type { SimWorld } from '../../ports/sim/world.ts';
+import { ErrorCode } from '../../protocol/errors.ts';
 import {
   type Append,
   COMMITTED_AT_ONCE,
   type CoordinatorLog,
   refusedAppend,
   type TransactionalProducer,
-} from './coordinator-log.ts';
-import type { GroupConfig } from './group-config.ts';
-import type { CoordinatorRecord } from './records.ts';
+} from '../coordinator-log.ts';
+import type { GroupConfig } from '../group-config.ts';
+import type { CoordinatorRecord } from '../records.ts';
 
 /** A default group config for tests. */
 export const GROUP_CONFIG: GroupConfig = {

@@ -1,11 +1,11 @@
-import type { BrokerConfigRules } from './config-decisions.ts';
-import { ClusterImage } from './image.ts';
+import type { BrokerConfigRules } from '../config-decisions.ts';
+import { ClusterImage } from '../image.ts';
 import {
   decodeMetadataRecord,
   encodeMetadataRecord,
   type MetadataRecord,
   type NewMetadataRecord,
-} from './records/metadata-record.ts';
+} from '../records/metadata-record.ts';
 
 /** Test helpers that build cluster images. Records are encoded and decoded as they are in the log. */
 export function idOf(n: number): string {
