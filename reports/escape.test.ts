@@ -1,4 +1,4 @@
-/** Escaping against the parser itself: whatever the text, the reader sees that text and no markup. */
+/** Tests escaping with the Markdown parser. Any input must render as that text, without markup. */
 import { fc, test } from '@fast-check/vitest';
 import MarkdownIt from 'markdown-it';
 import { expect, test as vitest } from 'vitest';
@@ -39,7 +39,7 @@ const nasty = fc
   )
   .map((parts) => parts.join(''));
 
-/** What is left of a text on one line. */
+/** The text with its whitespace collapsed. */
 const oneLine = (text: string) =>
   text
     .replace(/\r\n/g, '\n')
@@ -51,7 +51,7 @@ const oneLine = (text: string) =>
     .replace(/\s+/g, ' ')
     .trim();
 
-/** Texts of the leaves, or undefined when anything but text and the allowed code span is there. */
+/** The rendered text, or undefined if there is any markup other than the allowed code span. */
 function seen(markdown: string, leaf: 'text' | 'code_inline'): string | undefined {
   const tokens = parser.parse(markdown, {});
   const inline = tokens.filter((token) => token.type === 'inline');

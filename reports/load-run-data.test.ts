@@ -1,4 +1,4 @@
-/** The loader: every problem with its path, nothing half right let through. */
+/** Tests the validation of run data and its error messages. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

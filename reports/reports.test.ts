@@ -1,4 +1,4 @@
-/** What a build promises: the same bytes, escaped payloads, nothing left out, refusal by name. */
+/** Tests that a build is deterministic, complete and escaped, and that its errors name the cause. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ test('builds every file of the reports', () => {
       'index.md',
       'ordering.md',
     ]);
-    // from the written data alone the same reports come again, and a picture that is gone is removed
+    // The stored data reproduces the reports, and an obsolete chart is removed.
     const { drain: _gone, ...charts } = orderingRun.charts;
     const text = { en: orderingRun.text.en!.replace('{{chart:drain}}', '') };
     buildReports({ runs: [{ ...orderingRun, charts, text }, microRun], outDir });
@@ -98,7 +98,7 @@ test('hostile text stays text in Markdown, SVG and HTML', () => {
     if (path.endsWith('.svg')) {
       expect(content, path).not.toMatch(/<script|<img/i);
     } else if (path.endsWith('.md')) {
-      // code keeps the text as it is; outside it nothing may look like a tag or a link
+      // Code is verbatim. Nothing outside code may look like a tag or a link.
       const prose = content.replace(/^( *>? *)(`{3,})[\s\S]*?^\1\2$/gm, '').replace(/(`+)(?:(?!\1).)+?\1(?!`)/g, '');
       expect(prose, path).not.toMatch(/<script|<img|[^\\]\]\(javascript/i);
     } else if (path === 'index.html') {

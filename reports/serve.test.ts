@@ -1,4 +1,4 @@
-/** The report server: files of its directory and nothing else. */
+/** The report server must serve only files in its directory. */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { serveReports } from './serve.ts';
 
-/** A request as written, for `fetch` would tidy the path. */
+/** Sends a raw request, because `fetch` would normalize the path. */
 function raw(port: number, path: string): Promise<string> {
   return new Promise((resolve, reject) => {
     let answer = '';

@@ -1,4 +1,4 @@
-/** Templates: unknown names and typed results are refused, by name and line. */
+/** Tests the errors for unknown names and hard-coded numbers in templates. */
 import { expect, test } from 'vitest';
 import { templateProblems } from './placeholders.ts';
 import { lintDigits } from './template.ts';

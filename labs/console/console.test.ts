@@ -10,7 +10,7 @@ import { type RunningConsole, startConsole } from './console.ts';
 import type { RecordPage } from './records/find-records.ts';
 import type { GroupView, OverviewView, TopicRow, TopicView, TransactionView } from './views.ts';
 
-/** The console against a broker, by its HTTP interface. Time is what the test says: groups are judged by how they move. */
+/** Tests the console's HTTP API against a broker. The tests control the clock, because trends depend on time. */
 const FIRST = Math.floor(Date.now() / 1_000 - 3_600) * 1_000;
 const HOSTILE = '<img src=x onerror=alert(1)>';
 
@@ -28,7 +28,7 @@ const start = (allowsChanges: boolean) => {
     host: '127.0.0.1',
     port: 0,
     token: null,
-    // The test makes the rounds.
+    // The tests poll explicitly.
     intervalMs: 3_600_000,
     allowsChanges,
     reports: 'nowhere',
@@ -50,7 +50,7 @@ async function post(path: string, body: unknown, url = console.url) {
   return { status: response.status, answer: (await response.json()) as { id: string; error: string | null } };
 }
 
-/** A second later. */
+/** Advances the clock and polls. */
 async function round(seconds = 1): Promise<void> {
   now += seconds * 1_000;
   await console.watch.round();
@@ -210,7 +210,7 @@ describe('changes', () => {
     expect(rows.map(({ end }) => end)).toEqual([0, 1]);
     expect((await change({ kind: 'delete-topic', topic: 'new' })).done.status).toBe(400);
     expect((await change({ kind: 'delete-topic', topic: 'new' }, 'new')).done.answer).toMatchObject({ error: null });
-    // A producer that remembered it would ask for it along with the next topic, and so create it again.
+    // A cached producer would request metadata for the deleted topic, and so create it again.
     await change({ kind: 'send-record', topic: 'slow', key: 'k', value: 'v' });
     expect(await admin.listTopics()).not.toContain('new');
     expect(logged).toContain('change: create topic new');

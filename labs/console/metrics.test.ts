@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { ClusterMonitor } from '../kit/monitor/cluster-monitor.ts';
 import { consoleMetrics } from './console-metrics.ts';
 
-/** Of a broker and of a console that looks at it, in the simulator. */
+/** The metrics of a simulated broker and of a console that monitors it. */
 async function metricsOf(): Promise<{ readonly broker: string; readonly console: string }> {
   let metrics = { broker: '', console: '' };
   await withBroker({}, async (cluster) => {
@@ -19,7 +19,7 @@ async function metricsOf(): Promise<{ readonly broker: string; readonly console:
     for (let at = 0; at < 9; at++) await producer.send({ topic: 'orders', partition: 1, value: Buffer.from('four') });
     await admin.alterConsumerGroupOffsets('a "b"\\', [{ topic: 'orders', partition: 1, offset: 2 }]);
     const watch = new ClusterMonitor(admin, { intervalMs: 1_000, now: () => ports.clock.now() });
-    // Its lag is known at once, and how it changes after some seconds.
+    // The lag is known immediately, but its trend needs a few seconds.
     for (let second = 0; second < 7; second++) {
       await admin.alterConsumerGroupOffsets('a "b"\\', [{ topic: 'orders', partition: 1, offset: second }]);
       await wait(1_000);

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type RunningConsole, startConsole } from './console.ts';
 import type { TopicRow } from './views.ts';
 
-/** The page in a browser: it works, and what the cluster names stays text. */
+/** Tests the page in a browser. Names from the cluster must stay text. */
 const HOSTILE = '<img src=x onerror=alert(1)>';
 
 describe.skipIf(chromiumPath === undefined)('the page', () => {
@@ -38,7 +38,7 @@ describe.skipIf(chromiumPath === undefined)('the page', () => {
     const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, locale: 'en' });
     page = await context.newPage();
     page.on('pageerror', (error) => wrong.push(error.message));
-    // Whatever the content policy refuses is told here.
+    // Violations of the content security policy are logged as errors.
     page.on('console', (message) => void (message.type() === 'error' && wrong.push(message.text())));
     page.on('dialog', (dialog) => wrong.push(`a dialog: ${dialog.message()}`));
   });

@@ -1,4 +1,4 @@
-/** The playground as a reader has it: the page from a disk, without a server, in a real browser. Skipped, saying so, where no Chromium is found. */
+/** Tests the playground in a page that is opened from a file. Skipped if Chromium is not found. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -43,7 +43,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
   const count = (page: Page, name: string): Promise<string> => page.locator(`.on [data-count=${name}] dd`).innerText();
   const broker = (id: number, action: string) => `.on .node[data-node="${id}"] button[data-action="${action}"]`;
 
-  /** Step by step, as a reader who wants to see everything, until it is told. */
+  /** Steps until the current sentence matches. */
   async function until(page: Page, told: RegExp): Promise<void> {
     await page.waitForSelector('.on .sentence');
     const seen = (await page.evaluate(`(async () => {
@@ -83,7 +83,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
     expect(await page.locator('.on .verdict').innerText()).toBe('✕ Order 2: acknowledged but not in the log');
     expect(await page.locator('.on .done').innerText()).toContain('Lose an acknowledged order with acks=all');
 
-    // The address holds all of it: for a friend, for the other language, and for the command line.
+    // The URL reproduces the session in another browser, in the other language, and on the command line.
     await page.waitForFunction(
       `document.querySelector('.on .history code').textContent.endsWith(location.hash.split('play=')[1])`,
     );

@@ -36,44 +36,44 @@ export class Player {
   #moments: Plan[] = [];
   #lastKind: PlayRequest['kind'] | null = null;
 
-  async answer(question: PlayRequest): Promise<PlayResponse> {
+  async answer(request: PlayRequest): Promise<PlayResponse> {
     try {
-      await this.#act(question);
-      return this.#told();
+      await this.#act(request);
+      return this.#response();
     } catch (error) {
-      if (error instanceof PlanError) return { ...this.#told(), error: error.message };
+      if (error instanceof PlanError) return { ...this.#response(), error: error.message };
       throw error;
     }
   }
 
-  #told(): PlayResponse {
+  #response(): PlayResponse {
     const snapshot = this.#session === null ? null : takeSnapshot(this.#session);
     return { snapshot, canGoBack: this.#moments.length > 0 };
   }
 
-  async #act(question: PlayRequest): Promise<void> {
-    if (question.kind === 'open') {
-      const { token, from } = question;
+  async #act(request: PlayRequest): Promise<void> {
+    if (request.kind === 'open') {
+      const { token, from } = request;
       await this.#go(parsePlan(token), parsePlan(from ?? token).untilMs);
       this.#moments = [];
       return;
     }
     const session = this.#session;
     if (session === null) throw new PlanError('no session is open');
-    if (question.kind === 'back') {
+    if (request.kind === 'back') {
       const moment = this.#moments.pop();
       if (moment !== undefined) await this.#go(moment, moment.untilMs);
       this.#lastKind = null;
       return;
     }
     const before = session.wholePlan;
-    if (question.kind === 'do') await session.do(question.command);
-    else if (question.kind === 'run') await session.run(question.ms);
+    if (request.kind === 'do') await session.do(request.command);
+    else if (request.kind === 'run') await session.run(request.ms);
     else await session.step();
     // Consecutive `run` requests count as one step.
-    if (question.kind !== 'run' || this.#lastKind !== 'run') this.#moments.push(before);
+    if (request.kind !== 'run' || this.#lastKind !== 'run') this.#moments.push(before);
     if (this.#moments.length > MOMENTS_MAX) this.#moments.shift();
-    this.#lastKind = question.kind;
+    this.#lastKind = request.kind;
   }
 
   async #go(plan: Plan, untilMs: number): Promise<void> {
@@ -88,12 +88,12 @@ export class Player {
 export function start({
   post,
 }: {
-  readonly post: (answer: PlayResponse) => void;
-}): (question: PlayRequest) => Promise<void> {
+  readonly post: (response: PlayResponse) => void;
+}): (request: PlayRequest) => Promise<void> {
   const player = new Player();
   let last: Promise<void> = Promise.resolve();
-  return (question) => {
-    const next = last.then(async () => post(await player.answer(question)));
+  return (request) => {
+    const next = last.then(async () => post(await player.answer(request)));
     last = next.catch(() => {});
     return next;
   };

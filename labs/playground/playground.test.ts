@@ -12,7 +12,7 @@ import { parsePlan, planToken } from './token.ts';
 
 const { challenges, situations } = loadPlayground();
 
-/** A test that is cut short leaves its simulated world open, and all later ones fail: give a busy machine time. */
+/** A test that times out leaves its simulation open and fails all later tests, so the timeout is generous. */
 vi.setConfig({ testTimeout: 120_000 });
 
 const open: Session[] = [];

@@ -25,8 +25,8 @@ export async function replaySession(token: string): Promise<ReplayedSession> {
   await session.close();
   const { counts, findings } = judgement;
   const hash = historyHash(history);
-  const told = findings.slice(0, FINDINGS_SHOWN).map(({ story }) => `  ✗ ${story}`);
-  const more = findings.length - told.length;
+  const shown = findings.slice(0, FINDINGS_SHOWN).map(({ story }) => `  ✗ ${story}`);
+  const more = findings.length - shown.length;
   return {
     lines: [
       ...plan.commands.map(({ atMs, command }) => `${String(atMs).padStart(7)} ms  ${commandText(command)}`),
@@ -34,7 +34,7 @@ export async function replaySession(token: string): Promise<ReplayedSession> {
       '',
       `${counts.sent} orders sent, ${counts.acknowledged} acknowledged, ${counts.refused} rejected, ${counts.paid} paid`,
       `${counts.lost} lost, ${counts.doubled} duplicated, ${counts.overtaken} out of order`,
-      ...told,
+      ...shown,
       ...(more > 0 ? [`  and ${more} more`] : []),
       `history ${hash}`,
     ],

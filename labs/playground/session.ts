@@ -77,7 +77,7 @@ export class Session {
   #timeMs = 0;
   #happeningCount = 0;
   /** The number of history operations that have been converted to events. */
-  #told = 0;
+  #emitted = 0;
   #judged: { readonly at: number; readonly judgement: Judgement } | null = null;
 
   /** Opens a session at the start of the plan, with all its commands pending. */
@@ -237,7 +237,7 @@ export class Session {
     this.#recorder.operations.length = 0;
     this.happenings.length = 0;
     this.#happeningCount = 0;
-    this.#told = 0;
+    this.#emitted = 0;
   }
 
   #isReady(): boolean {
@@ -290,8 +290,8 @@ export class Session {
 
   #emitFromHistory(): void {
     const { operations } = this.#recorder;
-    for (; this.#told < operations.length; this.#told++) {
-      const event = eventOf(operations[this.#told]!);
+    for (; this.#emitted < operations.length; this.#emitted++) {
+      const event = eventOf(operations[this.#emitted]!);
       if (event !== null) this.#keep(event);
     }
   }

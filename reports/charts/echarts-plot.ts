@@ -72,9 +72,9 @@ export function bottomLabels(
 ): { readonly axisLabel: Option; readonly height: number } {
   const widest = names.reduce((most, name) => Math.max(most, textWidth(name)), 0);
   const isSlanted = widest > slot - 8 && names.length > 1;
-  const room = isSlanted ? 105 : slot - 8;
-  const height = isSlanted ? 12 + Math.min(widest, room) * 0.6 : 20;
-  const look = { color: color.text, fontSize, interval: 0, formatter: (name: string) => cutMiddle(name, room) };
+  const available = isSlanted ? 105 : slot - 8;
+  const height = isSlanted ? 12 + Math.min(widest, available) * 0.6 : 20;
+  const look = { color: color.text, fontSize, interval: 0, formatter: (name: string) => cutMiddle(name, available) };
   return { axisLabel: isSlanted ? { ...look, rotate: 35 } : look, height };
 }
 

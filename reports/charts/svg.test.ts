@@ -1,4 +1,4 @@
-/** Text in charts: measured in linear time however long it is, cut so that it fits, and wrapped in every language. */
+/** Tests the measurement, truncation and wrapping of text in charts. */
 import { expect, test } from 'vitest';
 import type { TimelineChart } from '../chart-spec.ts';
 import { drawChart } from './draw.ts';
@@ -38,7 +38,7 @@ test('a chart of long values from users is drawn at once, and stays small', () =
   };
   const began = performance.now();
   const svg = drawChart('long', chart);
-  // Seconds on any machine when it is linear; minutes when each cut measures the whole text again.
+  // A linear algorithm takes seconds at most. A quadratic one takes minutes.
   expect(performance.now() - began).toBeLessThan(5000);
   expect(svg.length).toBeLessThan(400_000);
 });

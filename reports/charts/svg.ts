@@ -73,14 +73,14 @@ export function cut(content: string, widthMax: number, size: number = fontSize):
 /** Truncates in the middle, because names of partitions and plans differ at the end. */
 export function cutMiddle(content: string, widthMax: number, size: number = fontSize): string {
   if (content.length <= charactersMax && textWidth(content, size) <= widthMax) return content;
-  const room = widthMax - textWidth('…', size);
+  const available = widthMax - textWidth('…', size);
   const head = [...content.slice(0, charactersMax)];
   const tail = [...content.slice(-charactersMax)].reverse();
   const end = tail
-    .slice(0, fitting(tail, room * 0.4, size))
+    .slice(0, fitting(tail, available * 0.4, size))
     .reverse()
     .join('');
-  const start = head.slice(0, Math.max(1, fitting(head, room - textWidth(end, size), size))).join('');
+  const start = head.slice(0, Math.max(1, fitting(head, available - textWidth(end, size), size))).join('');
   return `${start}…${end}`;
 }
 

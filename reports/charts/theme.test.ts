@@ -1,4 +1,4 @@
-/** Colours of charts can be read on either background, and text on them too. */
+/** Chart colors must have enough contrast in both themes. */
 import { expect, test } from 'vitest';
 import { color, darkRules, scaleColors, seriesColors } from './theme.ts';
 

@@ -223,8 +223,8 @@ function label(
   const linesMax = isArrow ? 1 : 2;
   const fits = !wrap(event.label, own, linesMax, 12).at(-1)?.endsWith('…');
   const goesLeft = !fits && !isArrow && x - gutter > right - x;
-  const room = goesLeft ? x - gutter - 30 : right - x;
-  const lines = wrap(event.label, fits ? own : Math.max(own, room), linesMax, 12);
+  const available = goesLeft ? x - gutter - 30 : right - x;
+  const lines = wrap(event.label, fits ? own : Math.max(own, available), linesMax, 12);
   const top = isArrow ? y - 5 : lines.length === 1 ? y + 4 : y - 2.5;
   const isLoud = event.kind === 'violation';
   return lines

@@ -1,6 +1,6 @@
 /**
- * The offline page in a real browser: from a disk, with no request, no console message, links that lead somewhere, no
- * sideways scrolling on a phone, and enough contrast in light and dark. Skipped, saying so, where no Chromium is found.
+ * Tests the offline page in a browser: no requests, no console messages, valid links, no horizontal scrolling on a
+ * phone, and enough contrast. Skipped if Chromium is not found.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -64,8 +64,7 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     page.evaluate(
       `[...document.querySelectorAll(${JSON.stringify(selector)})].filter((e) => e.checkVisibility()).map((e) => e.textContent.trim())`,
     );
-  /** Words before anything is unfolded, as a reader sees them. */
-  /** Without what stands in pictures. */
+  /** The number of words that are visible before anything is expanded, excluding charts. */
   const visibleWords = async (page: Page): Promise<number> =>
     countWords(
       String(
@@ -141,7 +140,7 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     for (const { id } of written) {
       await page.goto(`${url}#${language === 'en' ? id : `zh.${id}`}`);
       const words = await visibleWords(page);
-      // With names of lanes, buttons and the way to the next question.
+      // Allow for lane names, buttons and navigation.
       expect(words, id).toBeLessThanOrEqual(wordsMax.page + 60);
       all += words;
     }
@@ -242,7 +241,7 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
 
   test('without a script it reads whole, in one language, and the other has an address', async () => {
     const { page } = await open({ script: false });
-    // The page's own eyes need a script; the locator's do not.
+    // `page.evaluate` needs JavaScript, but locators do not.
     const isShown = (selector: string): Promise<boolean> => page.locator(selector).first().isVisible();
     expect(await isShown('#consume-once .say')).toBe(true);
     expect(await isShown('#consume-once .story li')).toBe(true);

@@ -1,4 +1,4 @@
-/** A story is told whole, in both languages, with the names that a question gives. */
+/** Tests the narration of stories in both languages. */
 import { expect, test } from 'vitest';
 import { languages } from '../language/languages.ts';
 import type { StoryStep, Witness } from '../run-data.ts';

@@ -1,6 +1,6 @@
 /**
  * Writes flash cards in Anki's text import format: `#key:value` headers, then one tab-separated note per line. Note ids
- * are stable, so a new import updates the notes and keeps the learning progress.
+ * are stable, so a new import updates existing notes and keeps the learning progress.
  */
 import { escapeXml } from '../escape.ts';
 import type { Language } from '../language/languages.ts';

@@ -1,4 +1,4 @@
-/** A question's text: its parts, its names, its lengths, both languages. Every written question is checked against the runs in `questions.test.ts`. */
+/** Tests the parsing and validation of questions. `labs/questions/questions.test.ts` validates the real ones. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,7 +1,4 @@
-/**
- * Fixture run data for tests: shaped like real runs, with invented values that say so. Never shown to a reader of
- * reports.
- */
+/** Run data for tests. It has the structure of real runs and invented values, and it never appears in real reports. */
 import type { BenchRunData, Figure, LabRunData, VerdictRow } from '../run-data.ts';
 import { benchRunSchema, labRunSchema } from '../run-data.ts';
 
@@ -512,7 +509,7 @@ export const microRun: BenchRunData = {
 export const hostile =
   '<script>window.pwned=1</script>"\'&<img src=x onerror=alert(1)>](javascript:alert(1)) `|` **b**';
 
-/** The ordering run with hostile text in every place that a foreign client or a payload can reach. */
+/** The ordering run with markup in every field that a third-party client or a payload can control. */
 export function hostileRun(): LabRunData {
   const witness = orderingRun.witnesses.order!;
   return {

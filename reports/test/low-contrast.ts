@@ -1,6 +1,6 @@
 /**
- * Runs in the page: the texts whose contrast to what lies behind them is below 4.5 (3 for large ones). Written as text,
- * for this file's types know no browser.
+ * A script that returns the texts with a contrast below 4.5, or below 3 for large text. It is a string, because this
+ * file has no DOM types.
  */
 export const lowContrast = `(() => {
   // Drawn and read back, for a style may name a colour in many ways.

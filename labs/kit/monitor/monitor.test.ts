@@ -8,12 +8,15 @@ import { warningsOf } from './warnings.ts';
 const SECOND = 1_000;
 
 interface Played {
-  /** Offsets by second: committed, and the end of the log. */
+  /** The committed offset and the end offset as functions of time. */
   readonly committed: (second: number) => number;
   readonly end: (second: number) => number;
 }
 
-/** What a group looks like after `seconds` of being watched, a partition for each play; all are read by one member unless `members` says otherwise. */
+/**
+ * The progress of a group after `seconds`, with one partition per entry of `plays`. By default, one member owns all of
+ * them.
+ */
 function watched(seconds: number, plays: readonly Played[], { members = ['m'] as readonly string[], start = 0 } = {}) {
   const offsets = {
     positions: new History({ slots: 120, seriesMax: 100 }),
@@ -63,7 +66,7 @@ function watched(seconds: number, plays: readonly Played[], { members = ['m'] as
   return progressOf('g', facts, offsets);
 }
 
-/** Commits every five seconds what was read by then. */
+/** A consumer that commits every five seconds. */
 const inSteps = (perSecond: number) => (second: number) => Math.floor(second / 5) * 5 * perSecond;
 
 describe('what becomes of a lag', () => {
@@ -122,7 +125,7 @@ describe('the past', () => {
     const history = new History({ slots: 60, seriesMax: 50 });
     for (let moment = 0; moment < 5_000; moment++) {
       history.begin(moment);
-      // Groups come and go: a new name every ten moments.
+      // A new group appears every ten samples.
       for (let at = 0; at < 40; at++) history.note(`group ${Math.floor(moment / 10) + at}`, moment);
       expect(history.size).toBeLessThanOrEqual(50);
     }

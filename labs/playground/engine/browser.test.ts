@@ -1,4 +1,4 @@
-/** One history everywhere: every lab that runs in the simulator gives in a real browser, from a file, what it gives on the command line. */
+/** Every lab that runs in the simulator must produce the same history in a browser as on the command line. */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

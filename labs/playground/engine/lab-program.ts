@@ -39,20 +39,20 @@ export function start({ post, loadLab }: ProgramContext<LabResponse>): Receive<L
     }
     post({ id, kind: 'done' });
   };
-  const answer = async (question: LabRequest): Promise<void> => {
-    const { id } = question;
-    switch (question.kind) {
+  const answer = async (request: LabRequest): Promise<void> => {
+    const { id } = request;
+    switch (request.kind) {
       case 'moments':
-        return list(id, question.wish);
+        return list(id, request.wish);
       case 'story':
-        return post({ id, kind: 'story', story: await alone(() => playStory(question.wish, loadLab)) });
+        return post({ id, kind: 'story', story: await alone(() => playStory(request.wish, loadLab)) });
       case 'replay':
         return post({
           id,
           kind: 'replay',
-          historyHash: (await alone(() => replay(question.token, loadLab))).historyHash,
+          historyHash: (await alone(() => replay(request.token, loadLab))).historyHash,
         });
     }
   };
-  return (question) => answer(question).catch((error) => post({ id: question.id, kind: 'failed', why: String(error) }));
+  return (request) => answer(request).catch((error) => post({ id: request.id, kind: 'failed', why: String(error) }));
 }

@@ -1,4 +1,4 @@
-/** The study page as a reader has it: a file, no server, no network, and a story that is played, changed, and comes out otherwise. */
+/** Tests the live story player in a page that is opened from a file, without a network. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ describe.skipIf(chromiumPath === undefined)('a story in the page', () => {
   let browser: Browser;
 
   beforeAll(async () => {
-    // As a benchmark writes it: the study page stays whole.
+    // A benchmark run must also write the complete study guide.
     [browser] = await Promise.all([launchChromium(), writeReports(outDir, { runs: [microRun] })]);
   }, 120_000);
 

@@ -5,15 +5,15 @@
  */
 import type { Lab } from '../../kit/lab.ts';
 
-export interface ProgramContext<Answer> {
+export interface ProgramContext<Response> {
   /** Sends a message to the page. */
-  readonly post: (answer: Answer) => void;
+  readonly post: (response: Response) => void;
   readonly loadLab: (name: string) => Promise<Lab>;
 }
 
 /** Receives the page's messages in order. An exception or rejection is sent to the page as an error. */
-export type Receive<Question> = (question: Question) => void | Promise<void>;
+export type Receive<Request> = (request: Request) => void | Promise<void>;
 
-export interface Program<Question, Answer> {
-  readonly start: (context: ProgramContext<Answer>) => Receive<Question>;
+export interface Program<Request, Response> {
+  readonly start: (context: ProgramContext<Response>) => Receive<Request>;
 }

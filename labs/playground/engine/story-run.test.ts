@@ -19,7 +19,7 @@ const wish: StoryRequest = {
   prevented: witness.finding.checker,
 };
 
-// Many modules, once.
+// Loading these modules is slow, so do it once.
 beforeAll(() => Promise.all([loadLab('dedup'), import('@mqlab/core/sim-cluster/start-node.ts')]));
 
 test('a story that is run is the one that was recorded, with a scene for each step', async () => {

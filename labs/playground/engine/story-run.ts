@@ -105,22 +105,22 @@ function narrateWithScenes(
 ): PlayedStory {
   const finding: Finding | null = outcome.violations.length === 0 ? null : certainFinding({ results });
   const placed = placedStepsOf(history, finding, records);
-  const came = finding === null ? { prevented } : { finding: { checker: finding.name, detail: finding.story } };
-  const told = narrateStory({ steps: placed.map(({ step }) => step), replay: token, ...came }, language, cast);
-  if (told === undefined) throw new EmptyStoryError();
-  const maker = new SceneMaker(history, Object.keys(told.people));
-  const named = (value: string): string => shownAs(value, told.records);
-  const isTold = (value: string): boolean => value in told.records;
-  const logs = timeline.logsOf(new Set(Object.keys(told.records)));
+  const result = finding === null ? { prevented } : { finding: { checker: finding.name, detail: finding.story } };
+  const narration = narrateStory({ steps: placed.map(({ step }) => step), replay: token, ...result }, language, cast);
+  if (narration === undefined) throw new EmptyStoryError();
+  const maker = new SceneMaker(history, Object.keys(narration.people));
+  const named = (value: string): string => shownAs(value, narration.records);
+  const isInStory = (value: string): boolean => value in narration.records;
+  const logs = timeline.logsOf(new Set(Object.keys(narration.records)));
   const sceneAt = (index: number, finding: Finding | null): StoryScene => {
     const { nodes, partitions } = timeline.at(history.operations[index]!.time);
     const shown = partitions.filter(({ topic, partition }) => logs.has(`${topic}-${partition}`));
-    return renamed(maker.sceneAt(index, { nodes, partitions: shown }, finding), named, isTold);
+    return renamed(maker.sceneAt(index, { nodes, partitions: shown }, finding), named, isInStory);
   };
-  const steps = told.steps.map((step): PlayedStep => ({ ...step, scene: sceneAt(placed[step.step]!.at, null) }));
+  const steps = narration.steps.map((step): PlayedStep => ({ ...step, scene: sceneAt(placed[step.step]!.at, null) }));
   const end = sceneAt(history.operations.length - 1, finding);
   const command = `npx mqlab lab run ${parseReplayToken(token).lab} --replay ${token}`;
-  return { ...told, steps, end, token, command, historyHash };
+  return { ...narration, steps, end, token, command, historyHash };
 }
 
 /**
@@ -133,7 +133,11 @@ function shownAs(value: string, names: Readonly<Record<string, string>>): string
   return /\d$/.test(name) ? name : `${name} · ${Object.keys(names).indexOf(value) + 1}`;
 }
 
-function renamed(scene: StoryScene, named: (value: string) => string, isTold: (value: string) => boolean): StoryScene {
+function renamed(
+  scene: StoryScene,
+  named: (value: string) => string,
+  isInStory: (value: string) => boolean,
+): StoryScene {
   const all = <Each extends { readonly value: string }>(records: readonly Each[]): Each[] =>
     records.map((record) => ({ ...record, value: named(record.value) }));
   return {
@@ -145,7 +149,7 @@ function renamed(scene: StoryScene, named: (value: string) => string, isTold: (v
     // Only the records of the story are tracked.
     people: scene.people.map((person) => ({
       ...person,
-      inHand: all(person.inHand.filter(({ value }) => isTold(value))),
+      inHand: all(person.inHand.filter(({ value }) => isInStory(value))),
     })),
     stores: scene.stores.map((store) => ({ ...store, rows: all(store.rows) })),
     harmed: Object.fromEntries(Object.entries(scene.harmed).map(([value, harms]) => [named(value), harms])),
@@ -176,11 +180,11 @@ export async function* playMoments(wish: StoryRequest, loadLab: LoadLab): AsyncG
       throw error;
     });
     const { steps, held } = story ?? { steps: [], held: true };
-    const struck = steps.findLastIndex(({ isFault }) => isFault);
-    if (struck < 0 && moment > chosen) return;
-    const after = steps[struck - 1]?.text ?? '';
-    yield struck < 0 || after === last ? null : { moment, after, held };
-    if (struck >= 0) last = after;
+    const faultIndex = steps.findLastIndex(({ isFault }) => isFault);
+    if (faultIndex < 0 && moment > chosen) return;
+    const after = steps[faultIndex - 1]?.text ?? '';
+    yield faultIndex < 0 || after === last ? null : { moment, after, held };
+    if (faultIndex >= 0) last = after;
   }
 }
 

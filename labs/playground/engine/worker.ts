@@ -15,18 +15,18 @@ export interface Start {
   readonly files: Readonly<Record<string, Uint8Array>>;
 }
 
-export type Told<Answer> = { readonly ready: true } | { readonly answer: Answer } | { readonly error: string };
+export type WorkerMessage<Answer> = { readonly ready: true } | { readonly answer: Answer } | { readonly error: string };
 
 interface WorkerScope {
   onmessage: ((event: { readonly data: unknown }) => void) | null;
-  postMessage(message: Told<unknown>): void;
+  postMessage(message: WorkerMessage<unknown>): void;
 }
 
 export type LabModules = Readonly<Record<string, () => Promise<{ readonly lab: Lab }>>>;
 
 export function work(labs: LabModules): void {
   const scope = globalThis as unknown as WorkerScope;
-  const emit = (error: unknown): void =>
+  const report = (error: unknown): void =>
     scope.postMessage({ error: error instanceof Error ? (error.stack ?? error.message) : String(error) });
   const loadLab = async (name: string): Promise<Lab> => {
     const load = labs[name];
@@ -44,12 +44,12 @@ export function work(labs: LabModules): void {
   };
   scope.onmessage = ({ data }) => {
     const started = start(data as Start);
-    started.catch(emit);
+    started.catch(report);
     scope.onmessage = ({ data: question }) => {
       // A failed start has already been reported.
       started
         .then(async (receive) => receive(question))
-        .catch((error) => started.then(() => emit(error)).catch(() => {}));
+        .catch((error) => started.then(() => report(error)).catch(() => {}));
     };
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Prints, as JSON, a run of each lab that runs in the simulator (its name, replay token and history's hash), and which ways that questions offer do not play. A process of its own: it loads every lab,
- * quicker than a test runner does.
+ * Prints JSON with one simulator run per lab (name, replay token and history hash), and the story choices that fail to
+ * run. It is a separate process, because that loads all labs faster than the test runner.
  */
 
 import { wordsOf } from '@mqlab/reports/language/words.ts';
@@ -24,7 +24,7 @@ export interface KnownHistory {
 
 export interface Runs {
   readonly histories: readonly KnownHistory[];
-  /** How many ways were tried, and what went wrong. */
+  /** The number of choices that were run. */
   readonly ways: number;
   readonly problems: readonly string[];
 }
@@ -34,7 +34,7 @@ const known: KnownHistory[] = [];
 for (const name of labNames()) {
   const { scenarios } = await loadLab(name);
   const simulated = scenarios.filter((scenario) => scenario.targets.includes('sim'));
-  // What breaks something says more than what holds.
+  // Prefer a scenario with a violation, which exercises more code.
   const scenario = simulated.find((each) => each.expected === 'violated') ?? simulated[0];
   if (scenario === undefined) continue;
   const plan = planOf(scenario.plan, SEED);
@@ -50,7 +50,7 @@ const labs = new Map(recorded.map((run) => [run.lab, run]));
 const problems: string[] = [];
 let ways = 0;
 for (const { id, texts } of written) {
-  // Both languages offer the same.
+  // Both languages have the same choices.
   const text = texts.en;
   const [, lab = '', name = ''] = /\{\{story:([\w-]+)\/([\w-]+)\}\}/.exec(text.source) ?? [];
   const story = labs.get(lab)?.witnesses[name];

@@ -1,12 +1,13 @@
-/** Every question that is written, against what was recorded of the labs: no name is unknown, no part or language is missing, nothing is too long. */
+/** Validates every question against the recorded runs. */
+
+import { languages } from '@mqlab/reports/language/languages.ts';
+import { ankiText } from '@mqlab/reports/study/anki.ts';
+import { questionProblems, wordsMax } from '@mqlab/reports/study/check-question.ts';
+import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
+import { labsOf, visibleWords } from '@mqlab/reports/study/question-markdown.ts';
+import { loadReference } from '@mqlab/reports/study/reference.ts';
+import { cardsOf, studyFiles } from '@mqlab/reports/study-site.ts';
 import { describe, expect, test } from 'vitest';
-import { languages } from '../language/languages.ts';
-import { cardsOf, studyFiles } from '../study-site.ts';
-import { ankiText } from './anki.ts';
-import { questionProblems, wordsMax } from './check-question.ts';
-import { loadQuestions } from './load-questions.ts';
-import { labsOf, visibleWords } from './question-markdown.ts';
-import { loadReference } from './reference.ts';
 
 const { written, gaps, recorded } = loadQuestions();
 const runs = new Map(recorded.map((run) => [run.lab, run]));
@@ -14,7 +15,7 @@ if (gaps.length > 0) console.log(`questions without a text yet:\n${gaps.join('\n
 
 test.each(written.map((question) => [question.name, question] as const))('%s', (_, question) => {
   expect(questionProblems(question, runs, written)).toEqual([]);
-  // `npm run record` keeps what a new text quotes.
+  // If this fails for a new text, run `npm run record`.
   expect(labsOf(question).filter((lab) => !runs.has(lab) && question.texts.en.source.includes(`:${lab}/`))).toEqual([]);
 });
 
@@ -61,7 +62,7 @@ test.each(languages)('%s: Anki reads the cards', (language) => {
   expect(notes.length).toBeGreaterThanOrEqual(written.length * 6);
   for (const note of notes) {
     expect(note).toHaveLength(4);
-    // A quote inside a field is doubled, and the field stands in quotes.
+    // A field that contains quotes is quoted, and its quotes are escaped.
     for (const field of note) if (field.includes('"')) expect(field).toMatch(/^"(?:[^"]|"")*"$/);
   }
   expect(new Set(notes.map(([id]) => id)).size).toBe(notes.length);
