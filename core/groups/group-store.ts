@@ -26,8 +26,7 @@ export interface GroupStoreParts<R> {
 }
 
 /**
- * An empty group of another kind whose id the new group takes: the records that delete it are stored in the same batch,
- * before those of the new one.
+ * An empty group of another kind whose id is reused. Its tombstones precede the new group's records in the same batch.
  */
 export interface ReplacedGroup {
   readonly records: readonly CoordinatorRecord[];

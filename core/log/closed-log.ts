@@ -77,9 +77,7 @@ export function closedLog(files: Files, log: ClosingLog, topicId: string | null)
   }
 }
 
-/**
- * For a log that the next start must load from its directory: only the sizes, which show later whether data is missing.
- */
+/** Summarizes only the sizes of a log that must be loaded at startup. They reveal missing data. */
 export function closedSizes(log: ClosingLog, topicId: string | null): ClosedLog {
   const segments = log.segments.map(({ sealed }) => ({ ...sealed, changedAt: NEVER }));
   return { topicId, changedAt: NEVER, endOffset: log.logEndOffset, epochs: [], producers: [], segments };

@@ -159,8 +159,7 @@ function lostTail(
 }
 
 /**
- * Where a log continues that lost flushed records at its end. The only replica skips their offsets; others fetch them
- * again.
+ * The new end offset of a log that lost flushed records. The only replica skips their offsets, and others refetch them.
  */
 function endOffsetAfterLoss({ isOnlyReplica, recoveryPoint, onProblem }: LoadOptions, logEndOffset: number): number {
   if (logEndOffset >= recoveryPoint) return logEndOffset;

@@ -187,10 +187,7 @@ export class Raft {
     return this.settings.electionTimeoutMs * (1 + this.random());
   }
 
-  /**
-   * Random, with a bound that grows: candidates that split the vote should not start their next election at the same
-   * time.
-   */
+  /** A random backoff with a growing bound, so that candidates that split the vote do not collide again. */
   electionBackoffMs(lostElections: number): number {
     const boundMs = ELECTION_BACKOFF_BASE_MS * 2 ** Math.min(lostElections + 1, BACKOFF_DOUBLINGS_MAX);
     return this.random() * Math.min(boundMs, this.settings.electionBackoffMaxMs);

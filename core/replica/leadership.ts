@@ -15,10 +15,7 @@ export interface Leadership {
   readonly removingReplicas: readonly number[];
 }
 
-/**
- * The ISR that a leader requests. Broker epochs distinguish a restarted broker from its previous run (KIP-903); −1:
- * unknown.
- */
+/** The ISR that a leader requests. Broker epochs identify incarnations (KIP-903), and are −1 if unknown. */
 export interface InSyncReplicaChange {
   readonly topicId: string;
   readonly topic: string;

@@ -12,9 +12,6 @@ export interface Marker {
 
 /** Writes markers to partitions on this and other brokers. */
 export interface MarkerWriter {
-  /**
-   * Resolves with the partitions that have to be retried. Deleted partitions count as done. In any order. Never
-   * rejects.
-   */
+  /** Resolves with the partitions to retry, in any order. Deleted partitions count as done. Never rejects. */
   write(marker: Marker, partitions: readonly TopicPartition[]): Promise<readonly TopicPartition[]>;
 }

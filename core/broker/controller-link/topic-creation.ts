@@ -40,10 +40,7 @@ export class TopicCreation {
   /** Internal topics with a pending creation. */
   private readonly underWay = new Map<string, Promise<boolean>>();
   private readonly onProblem: (message: string) => void;
-  /**
-   * The last logged reason why an internal topic could not be created: clients retry often, and the same reason is
-   * logged once.
-   */
+  /** The last logged failure of each internal topic. Clients retry often, so each reason is logged once. */
   private readonly told = new Map<string, string>();
 
   constructor(

@@ -159,10 +159,7 @@ function requestOf({ writer: { transactionalId, producer, addsImplicitly }, part
   return { transactionalId, ...producer, verifyOnly: !addsImplicitly, topics };
 }
 
-/**
- * The transaction version that a request of that version implies: only brokers send v4+, for producers that add
- * implicitly.
- */
+/** The transaction version that a request version implies. Only brokers send v4+, for implicit adds. */
 export function versionOfAdd(apiVersion: number): number {
   return apiVersion >= MANY_SINCE ? TRANSACTION_VERSION_OF_IMPLICIT_ADD : 0;
 }
