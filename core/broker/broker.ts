@@ -1,5 +1,6 @@
 import { newId } from '../controller/controller.ts';
 import { ClusterImage } from '../controller/image.ts';
+import type { FaultSource } from '../faults/fault-source.ts';
 import type { LogDirectory } from '../log/log-directory.ts';
 import { clusterIdOf, confirmClusterId, type LogDirs, openLogDirs, previousBrokerEpochOf } from '../log/log-dirs.ts';
 import { LogManager } from '../log/log-manager.ts';
@@ -48,6 +49,8 @@ export interface BrokerOptions {
   readonly onFatal?: (error: unknown) => void;
   /** Called after the default `onFatal` has shut the node down. The process can then exit. */
   readonly onEnded?: () => void;
+  /** Fault rules for the requests of clients, usually a `FaultEngine`. Several brokers can share one. */
+  readonly faults?: FaultSource | undefined;
 }
 
 export class Broker {
