@@ -1,15 +1,15 @@
 /**
- * The cluster under test: three brokers, and a controller of its own that no fault hits.
+ * The cluster under test: three brokers, and a dedicated controller that no fault hits.
  *
- * Why a controller of its own: with controllers inside the brokers a leader that is alone has no quorum, cannot leave its followers out of the in-sync replicas, and acknowledges nothing with
- * acks=all. With three controllers of their own, as in production, it can. One stands for them here.
+ * With combined nodes, an isolated leader would lose the quorum, could not shrink its ISR, and would acknowledge
+ * nothing with acks=all. With dedicated controllers, as in production, it can.
  */
 export const BROKERS = 3;
 export const CONTROLLERS = 1;
 export const SESSION_MS = 1000;
 export const LAG_MS = 600;
 
-/** Times are shorter than anybody's in production: that shortens runs, and changes no order of events. */
+/** Timeouts are shorter than in production, which does not change the order of events. */
 export const BROKER_SETTINGS: Readonly<Record<string, string>> = {
   'replica.lag.time.max.ms': String(LAG_MS),
   'broker.session.timeout.ms': String(SESSION_MS),

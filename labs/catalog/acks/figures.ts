@@ -1,4 +1,4 @@
-/** The lab's figures: maps and pictures from the simulator, the price from a real cluster of processes. */
+/** The lab's measurements: heat maps and charts from the simulator, and costs from a real cluster. */
 import { judgeMeasured } from '../../kit/figures.ts';
 import type { FigureContext, LabFigures, SimulateContext } from '../../kit/lab.ts';
 import { type Answers, observeAnswers } from './figures/answers.ts';
@@ -15,7 +15,7 @@ interface Simulated {
   readonly map: SetupsMap;
 }
 
-/** What each acks waits for, replicas over time, setups by faults. */
+/** Simulates what each acks setting waits for, the replicas over time, and each setup under each fault. */
 export async function simulateAcks({ input, seed, profile }: SimulateContext): Promise<Simulated> {
   return {
     answers: await observeAnswers(seed),

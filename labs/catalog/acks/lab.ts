@@ -1,8 +1,8 @@
 /**
- * The lab `acks`: does the broker lose data? (C25 to C30.)
+ * The `acks` lab: can the broker lose data (C25 to C30)?
  *
- * One cluster, and setups of topic and producer that differ in acks, replicas, min.insync.replicas, unclean elections and flushing. Invariant: each loss is found by search and
- * shrunk; the safe setup holds on the same plans and on random ones; what it does not hold against is a scenario of its own.
+ * The setups differ in acks, replicas, min.insync.replicas, unclean leader election and fsync. Each fault that defeats
+ * the safe setup has its own scenario.
  */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';

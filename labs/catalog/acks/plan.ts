@@ -1,7 +1,8 @@
 /**
- * Plans of this lab: a few records, each after a pause, and faults of brokers between them.
+ * Plans with a few records, pauses, and broker faults between them.
  *
- * Plain data. Step n is just before record n, and the last step, with everything that is due later, after the last record. A fault lasts for its duration, or until everything is healed at the end.
+ * Step n is just before record n. Later steps fire after the last record. A fault lasts for its duration or until the
+ * final heal.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
@@ -9,7 +10,7 @@ import type { NodeRef } from '../../kit/faults/node-faults.ts';
 import { describeFault, type Fault, type FaultKind, faultsArbitrary } from '../../kit/faults/plan.ts';
 
 export interface PlannedSend {
-  /** Before the record is sent: time in which in-sync replicas change and leaders are elected. */
+  /** The pause before the record, in which the ISR can change and leaders are elected. */
   readonly pauseMs: number;
 }
 
@@ -22,14 +23,14 @@ export interface AcksPlan {
 export interface FaultGroup {
   readonly kinds: readonly FaultKind[];
   readonly nodes: readonly NodeRef[];
-  /** Other ends of cut and slowed links. */
+  /** The other ends of cut and delayed links. */
   readonly peers?: readonly NodeRef[];
   readonly countMin?: number;
   readonly countMax?: number;
-  /** The steps that they are due at. */
+  /** The range of steps at which they fire. */
   readonly stepMin?: number;
   readonly stepMax?: number;
-  /** Not over before the others have gone on without. */
+  /** Lasts until the other nodes have failed over. */
   readonly isLong?: boolean;
 }
 
@@ -43,7 +44,7 @@ export interface PlanLimits {
 /** Longer than replica.lag.time.max.ms and than a broker's session: see `cluster.ts`. */
 export const LONG_MS = 1500;
 const SENDS_MAX = 4;
-/** Over before anybody has noticed; not over before the others have gone on without. */
+/** One duration ends before it is detected, and the other after the failover. */
 const DURATIONS_MS = [400, 3000] as const;
 const LATENCIES_MS = [100, 400] as const;
 
@@ -70,7 +71,7 @@ function groupArbitrary(group: FaultGroup, sendsMax: number): fc.Arbitrary<reado
   }).map((faults) => faults.map((fault) => ({ ...fault, at: { step: stepOf(fault, sendsMax) + stepMin } })));
 }
 
-/** Durations and latencies come as numbers of the few that make a difference: so shrinking is short. */
+/** Durations and latencies are indexes into a few meaningful values, which keeps shrinking short. */
 function completed(fault: Fault, isLong: boolean): Fault {
   const { durationMs, latencyMs } = fault;
   return {
@@ -96,12 +97,12 @@ export function describePlan({ sends, faults }: AcksPlan): readonly PlanOperatio
   return lines;
 }
 
-/** What is due later than after the last record is due after it. */
+/** A step beyond the last record fires after it. */
 function stepOf({ at }: Fault, last: number): number {
   return 'step' in at ? Math.min(at.step, last) : -1;
 }
 
-/** The faults, each at a step that comes. */
+/** The faults, each at a step that occurs. */
 export function faultsOf({ sends, faults }: AcksPlan): readonly Fault[] {
   return faults.map((fault) => ({ ...fault, at: { step: stepOf(fault, sends.length) } }));
 }

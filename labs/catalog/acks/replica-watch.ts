@@ -1,7 +1,7 @@
 /**
- * What the replicas of a partition hold, seen from outside in the simulator: who leads, who is in sync, high watermark and log end, from one change to the next.
+ * Records the leader, ISR, high watermark and log end offset of a partition's replicas at each change.
  *
- * Invariant: looking changes nothing: nothing is sent, so a run is the same watched or not. Real processes cannot be looked into: there nothing is noted.
+ * It inspects the simulated nodes directly, so it does not affect the run. On real processes it records nothing.
  */
 import type { LogView, NodeView } from '@mqlab/core/broker/node-view.ts';
 import type { Timer } from '@mqlab/core/ports/clock.ts';
@@ -12,7 +12,7 @@ export interface ReplicaState {
   /** On the target's monotonic clock. */
   readonly atMs: number;
   readonly node: number;
-  /** Null: its process is down. */
+  /** Null if its process is down. */
   readonly view: Pick<LogView, 'isLeader' | 'leaderEpoch' | 'logEndOffset' | 'highWatermark'> | null;
   readonly inSyncReplicas: readonly number[];
 }
@@ -34,7 +34,7 @@ export class ReplicaWatch {
   readonly #now = new Map<number, ReplicaState>();
   #timer: Timer | null = null;
 
-  /** Changes are noted in the recorder too, for timelines. */
+  /** Changes are also recorded in the history, for timelines. */
   constructor(target: Target, topic: string, recorder: Recorder | null = null) {
     this.#target = target;
     this.#topic = topic;
@@ -42,12 +42,12 @@ export class ReplicaWatch {
     if (target.kind === 'sim') this.#tick();
   }
 
-  /** The latest of each node. */
+  /** The latest state of each node. */
   get now(): ReadonlyMap<number, ReplicaState> {
     return this.#now;
   }
 
-  /** As the leader of the highest epoch knows it; null when nobody leads. */
+  /** The state of the leader with the highest epoch, or null if there is none. */
   get leader(): ReplicaState | null {
     const leaders = [...this.#now.values()].filter(({ view }) => view?.isLeader === true);
     return leaders.reduce<ReplicaState | null>(

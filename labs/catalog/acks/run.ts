@@ -1,8 +1,8 @@
 /**
- * One run: records to one or several topics over the same faults, everything healed, a last record, and every topic read whole by a fresh client.
+ * One run: sends records to one or more topics under faults, heals, sends a last record, and reads every topic.
  *
- * Invariant: topics differ in their setup alone: same brokers in the same order, same records at the same times, same faults. A send is not waited for longer than
- * a moment, so that a partition that refuses does not delay the faults; all have ended before the last record is sent.
+ * The topics differ only in their setup. A send is awaited only briefly, so that a partition that rejects writes does
+ * not delay the faults.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { finalRead, healAll } from '../../kit/application/finish-run.ts';
@@ -23,22 +23,22 @@ export const GOALS = {
   behind: 'a record was acknowledged that no follower had',
 } as const;
 
-/** For an answer, before the next thing happens: time for followers to leave the in-sync replicas. */
+/** The wait for a response, long enough for followers to leave the ISR. */
 const ANSWER_MS = { sim: 2 * LAG_MS, local: 4 * LAG_MS, external: 4 * LAG_MS } as const;
-/** Until brokers know what the controller has just decided: faults ask them who is in sync. */
+/** The time for brokers to learn the controller's decision. Faults query them for the ISR. */
 const HEARSAY_MS = 20;
-/** After the last record, for elections. */
+/** The time for elections after the last record. */
 const SETTLE_MS = 1.3 * SESSION_MS;
-/** For what waits to be acknowledged, and for replicas to be in sync again. */
+/** The time for pending sends to complete and for the ISR to recover. */
 const RECOVERY_MS_MAX = 60_000;
 const ASK_MS = 100;
 
 export interface RunOptions {
-  /** For an answer, before the next thing happens. */
+  /** The wait for a response before the next step. */
   readonly answerMs?: number;
-  /** After the last record, before everything is healed. */
+  /** The wait between the last record and the heal. */
   readonly settleMs?: number;
-  /** Default: yes. Looking takes time, and goals need it. */
+  /** Default: true. Watching takes time, but the goals need it. */
   readonly isWatched?: boolean;
 }
 
@@ -100,7 +100,7 @@ export async function runAcks(
   return { watches: new Map(writers.flatMap(({ setup, watch }) => (watch === null ? [] : [[setup.topic, watch]]))) };
 }
 
-/** The user's cluster numbers its brokers in its own way. */
+/** An external cluster has its own broker ids. */
 function onNodesOf({ nodes }: Target, setup: Setup): Setup {
   const brokers = nodes.filter(({ isBroker }) => isBroker);
   return { ...setup, replicas: setup.replicas.map((number) => brokers[number - 1]!.id) };
@@ -127,7 +127,7 @@ class Writer {
     return this.#sent > 0;
   }
 
-  /** Resolves when it is answered, or after a moment. A value is unique: among several topics it names its own. */
+  /** Resolves on the response or after a short wait. With several topics, the value includes the topic name. */
   async send({ key, value: text }: PlannedFlight, isOneOfMany: boolean, answerMs: number): Promise<void> {
     const { target, recorder } = this.#context;
     const { topic } = this.setup;
@@ -175,7 +175,7 @@ class Writer {
   }
 }
 
-/** Until each partition has a leader and all its replicas in sync. */
+/** Waits until each partition has a leader and a full ISR. */
 async function settled({ target }: RunContext, setups: readonly Setup[], msMax: number): Promise<void> {
   const { clock } = target;
   const began = clock.monotonic();
@@ -189,7 +189,7 @@ async function settled({ target }: RunContext, setups: readonly Setup[], msMax: 
   }
 }
 
-/** What comes after: with it a read that returned it says that what is missing before it is lost, and not late. */
+/** Once this last record is read, any missing earlier record is lost and not merely late. */
 async function sendLast({ target, recorder, client }: RunContext, setups: readonly Setup[]): Promise<void> {
   const producer = await target.app('p2').client(client).producer({ acks: -1, lingerMs: 0 });
   for (const { topic } of setups) {

@@ -1,8 +1,8 @@
 /**
- * The scenarios: a setup of topic and producer, and the faults that it is put to.
+ * Each scenario is a topic and producer setup with its faults.
  *
- * Invariant: `before` setups are found to lose by search; `after` ones hold over the same plans and many more. A loss that a setting makes legal breaks the promise that
- * what is below the high watermark stays: that one invariant is not watched there, all others are.
+ * If a setting allows loss, the scenario does not check the invariant that committed records stay. It checks all
+ * others.
  */
 import type { Check } from '../../kit/checkers/check.ts';
 import { duplicate } from '../../kit/checkers/duplicate.ts';
@@ -44,7 +44,7 @@ export function scenarioOf({ setup, limits, ...parts }: Parts, variant: Variant)
 
 const DEFAULTS: Setup = { topic: TOPIC, replicas: ALL_REPLICAS, acks: -1 };
 
-/** The leader dies, and its followers lag or are cut off. */
+/** The leader fails while its followers lag or are isolated. */
 const LEADER_DIES: PlanLimits = {
   groups: [
     { kinds: ['cut-nodes', 'slow-link'], nodes: ['leader'], peers: ['followers'], isLong: true },
@@ -65,7 +65,7 @@ const LAST_IN_SYNC: PlanLimits = {
   pausesMs: [0, 20],
 };
 const ONE_POWER_CUT: PlanLimits = { groups: [{ kinds: ['power-cut'], nodes: ['leader'] }], pausesMs: [0, 20] };
-/** One replica is out of sync, and then the others die. */
+/** One replica is out of sync, and then the others fail. */
 const IN_SYNC_DIE: PlanLimits = {
   groups: [
     { kinds: ['cut-nodes'], nodes: [3], peers: ['leader'], stepMax: 0, isLong: true },
@@ -84,7 +84,7 @@ const POWER_CUTS_IN_TURN: PlanLimits = {
   ],
   pausesMs: [0, 20, LONG_MS],
 };
-/** Anything may die, stand still, be slow or cut off; power is there. */
+/** Any fault except a power loss. */
 const NO_POWER_CUT: PlanLimits = {
   groups: [
     {
@@ -108,7 +108,7 @@ function lastStanding(kinds: FaultGroup['kinds']): PlanLimits {
     pausesMs: [0, 20],
   };
 }
-/** What commands can do to brokers that nobody here started: the followers stand still, and then the leader is killed. */
+/** The faults available on an external cluster: the followers are paused, and then the leader is killed. */
 const LEADER_DIES_AHEAD: PlanLimits = {
   groups: [
     { kinds: ['pause-broker'], nodes: ['followers'], stepMax: 0 },

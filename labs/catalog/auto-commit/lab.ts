@@ -1,7 +1,9 @@
 /**
- * The lab `auto-commit` (C61, C62, C67): who commits, when, and what that does to records that are still in hand when a consumer ends.
+ * The `auto-commit` lab (C61, C62, C67): when offsets are committed, and what happens to unprocessed records when a
+ * consumer stops.
  *
- * Scenarios search the moments of one application at a time; the truth table shows every client library in its own words on real processes.
+ * The scenarios search crash points of one application. The truth table compares the client libraries on real
+ * processes.
  */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
@@ -68,7 +70,7 @@ export const lab: Lab = {
     'app/hand-over.ts': ['hand-over', 'commit-finished'],
     'app/commit-calls.ts': ['commit-in-batch', 'commit-each', 'async-only', 'async-then-sync'],
   }),
-  // Loaded when they are taken: a worker of a campaign needs none of it.
+  // Measurements are imported on demand, because campaign workers do not need them.
   waitsLong: true,
   observe: async (context) => (await import('./figures/figures.ts')).observeCommits(context),
   figures: async (context) => (await import('./figures/figures.ts')).autoCommitFigures(context),

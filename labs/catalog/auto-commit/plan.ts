@@ -1,8 +1,8 @@
 /**
- * Plans of this lab: a few departures with the work that each takes, how many a poll returns, and what happens to the consumer.
+ * Plans with a few records, their processing times, the poll size, and consumer faults.
  *
- * A fault's step counts what happened so far: a poll that returned records, an effect, a commit call and its answer, a commit that the broker stored; so a plan says the
- * same on virtual and on real time. Shrinks to fewer records, less work, fewer and earlier faults.
+ * A step is a non-empty poll, an effect, a commit call, its response, or a stored commit. A plan therefore means the
+ * same in simulated and real time.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
@@ -11,7 +11,7 @@ import { smallerPlans } from '../../kit/engine/smaller-plans.ts';
 import { type Fault, type FaultKind, faultsArbitrary, type PlannedRecord } from '../../kit/faults/plan.ts';
 
 export interface WorkRecord extends PlannedRecord {
-  /** Units of work: a second each in the simulator. */
+  /** Units of work, one second each in the simulator. */
   readonly units: number;
 }
 
@@ -28,13 +28,13 @@ export interface PlanLimits {
   readonly stepMax?: number;
   readonly recordsMin?: number;
   readonly recordsMax?: number;
-  /** Every record takes so much work: on real processes a run must say something. */
+  /** A fixed processing time, so that each run on real processes is meaningful. */
   readonly units?: number;
 }
 
 const RECORDS_MAX = 4;
 const KEYS_MAX = 2;
-/** Quicker and slower than the interval between two auto commits. */
+/** Shorter and longer than the auto-commit interval. */
 const UNITS = [1, 4, 8] as const;
 const STEP_MAX = 10;
 
@@ -51,7 +51,7 @@ export function planArbitrary(limits: PlanLimits): fc.Arbitrary<CommitPlan> {
   });
 }
 
-/** Fewer records with as much work as it takes: a shorter plan may need a slower record than the longer one had. */
+/** Removes records and adjusts the work, because a shorter plan may need a slower record. */
 export function* smallerCommitPlans(plan: CommitPlan): Generator<unknown> {
   for (let count = 1; count < plan.records.length; count++) {
     for (const units of UNITS) {

@@ -1,8 +1,8 @@
 /**
- * One run: departures into a topic, a consumer application that works on them, faults, and at the end the topic read afresh.
+ * One run: fills a topic, runs the consumer under faults, and reads the topic again.
  *
- * Invariant: the application knows nothing of the run: it polls, works and commits as it does anywhere. Commits in the history are what the broker stored. In the
- * simulator the client has its own defaults (auto commit every 5 s): a unit of work is a second there, since time costs nothing.
+ * The commits in the history are those that the broker stored. In the simulator, the client keeps its default interval
+ * of 5 s.
  */
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { type CommitWatch, watchCommits } from '../../kit/application/commit-watch.ts';
@@ -31,7 +31,7 @@ export const GOALS = {
 export interface RunPace extends Pace {
   readonly unitMs: number;
   readonly restartMs: number;
-  /** Left out: the client's own defaults. */
+  /** Omitted settings keep the client's defaults. */
   readonly client: Pick<ConsumerSettings, 'autoCommitIntervalMs' | 'sessionTimeoutMs' | 'heartbeatIntervalMs'>;
   readonly quietMsMax: number;
 }
@@ -41,7 +41,7 @@ export const PACES: Readonly<Record<RunContext['target']['kind'], RunPace>> = {
     unitMs: 1000,
     pollMs: 1000,
     restartMs: 100,
-    // Auto commit is the default one; a shorter session only brings the next life sooner.
+    // Default auto-commit. The short session timeout only speeds up the restart.
     client: { sessionTimeoutMs: 2000, heartbeatIntervalMs: 600 },
     quietMsMax: 120_000,
   },
@@ -63,7 +63,7 @@ export const PACES: Readonly<Record<RunContext['target']['kind'], RunPace>> = {
 export const DRAIN_MS_MAX = 240_000;
 const LOOK_UNITS = 1 / 6;
 
-/** `driven` runs on any client; `calling` needs the two commit calls of the own one. */
+/** `driven` runs on any client. `calling` needs commitSync and commitAsync of the mqlab client. */
 export type Application =
   | {
       readonly kind: 'driven';
@@ -123,7 +123,7 @@ export async function runAutoCommit(plan: CommitPlan, application: Application, 
   const flights = flightsOf(plan.records, context.input);
   for (const [at, { value }] of flights.entries()) workMs.set(value, plan.records[at]!.units * pace.unitMs);
   const records = flights.map((flight) => ({ topic: TOPIC, partition: 0, ...flight }));
-  // A look-up makes the offsets topic, so that it is there before anybody watches it.
+  // An offset fetch creates the offsets topic before it is watched.
   const ends = await fillTopic(context, TOPIC, 1, records, (admin) => admin.committed(GROUP, TOPIC));
   const end = ends.get(0)!;
   const watch = await watchStored(context, (offset) => {
@@ -134,7 +134,7 @@ export async function runAutoCommit(plan: CommitPlan, application: Application, 
   });
 
   members.start('c1');
-  /** All is done with, as far as this application will ever know. */
+  /** The application has finished everything that it will ever receive. */
   const isDone = (): boolean => {
     const [life] = members.lives;
     if (life === undefined || life.isStopping || inHand.of(life).size > 0) return false;
@@ -145,9 +145,9 @@ export async function runAutoCommit(plan: CommitPlan, application: Application, 
   await finalRead(target, recorder, [TOPIC], { client });
 }
 
-/** Commits of the group, whoever asked for them. */
+/** Records all commits of the group. */
 function watchStored({ target, recorder }: RunContext, onCommit: (offset: number) => void): Promise<CommitWatch> {
-  // A host of its own: no fault of the plan touches it.
+  // A separate host, which no fault affects.
   const { ports } = target.app('broker log');
   return watchCommits(ports, target.bootstrap, ({ group, topic, partition, offset }) => {
     if (group !== GROUP || topic !== TOPIC) return;
@@ -169,12 +169,12 @@ function openDriven(
     fromBeginning: true,
     maxPollRecords: pollRecordsMax,
     ...session,
-    // On is every client's default: only off is said.
+    // Auto-commit is every client's default, so only disabling it is explicit.
     ...(autoCommit ? (autoCommitIntervalMs === undefined ? {} : { autoCommitIntervalMs }) : { autoCommit: false }),
   });
 }
 
-/** The own client itself: in the simulator alone, where a process takes its connections with it. */
+/** Uses the mqlab consumer directly. Simulator only, where a crash closes its connections. */
 function openCalling(
   { pollRecordsMax }: CommitPlan,
   { target, recorder }: RunContext,

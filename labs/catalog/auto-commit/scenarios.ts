@@ -1,8 +1,10 @@
 /**
- * The scenarios: ways to consume that differ in who commits, and when.
+ * Consumer patterns that differ in what commits, and when. Each pair differs in one thing:
  *
- * One variable a pair: `leave-mid-batch` and `finish-batch` differ in the way out of the loop, `hand-over` and `commit-finished` in what is committed,
- * `commit-in-batch` and `commit-each` in the offsets given, `async-only` and `async-then-sync` in the last commit.
+ * - `leave-mid-batch` and `finish-batch`: how the loop exits.
+ * - `hand-over` and `commit-finished`: what is committed.
+ * - `commit-in-batch` and `commit-each`: the offsets passed.
+ * - `async-only` and `async-then-sync`: the final commit.
  */
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import { type Check, only } from '../../kit/checkers/check.ts';
@@ -21,7 +23,7 @@ import { type Application, DRAIN_MS_MAX, GOALS, runAutoCommit } from './run.ts';
 
 const LOSS = only(effectCount(), 'EFFECT-LOSS');
 const REPEAT = only(effectCount(), 'EFFECT-DUPLICATE');
-/** Nothing lost, nothing committed too early, no commit goes back, everything is done in the end. Repeats are allowed: at least once. */
+/** At-least-once: no loss, no early commit, no commit that moves back, and eventual progress. */
 const AT_LEAST_ONCE: readonly Check[] = [LOSS, commitOrder(), conservation(), liveness({ drainMsMax: DRAIN_MS_MAX })];
 
 export const APPLICATIONS = {
@@ -68,7 +70,10 @@ const OUTAGES: PlanLimits = {
   stepMax: 5,
 };
 
-/** On real processes: the first of several slow records is in work, the others wait, and the commit has been stored. */
+/**
+ * On real processes, the fault fires while the first of several slow records is being processed and the commit is
+ * stored.
+ */
 const ON_REAL_PROCESSES: PlanLimits = {
   kinds: ['crash-app'],
   faultsMax: 1,

@@ -1,8 +1,6 @@
 /**
- * The lab's figures: drain curves in virtual time and on real processes beside their prediction, the limit that processors set, what larger polls help, and what
- * the cure costs.
- *
- * Invariant: what is predicted is `derived`, what was run is `measured`; virtual time is called virtual time.
+ * The lab's measurements: drain curves with their predictions, the CPU limit, the effect of larger polls, and the cost
+ * of the fix.
  */
 
 import { availableParallelism } from 'node:os';
@@ -39,7 +37,7 @@ const LAYOUT_NAMES: Readonly<Record<DrainLayout, string>> = {
   'by-key': 'ten partitions by key, ten consumers, deduplicated',
 };
 
-/** Hours of virtual time. */
+/** Hours of simulated time. */
 const SIM = {
   workMs: 800,
   awayMs: 3 * HOUR_MS,
@@ -54,7 +52,7 @@ const ROUNDS_MAX = 5;
 
 type Drains = Readonly<Record<DrainLayout, DrainCurve>>;
 
-/** Hours of backlog in virtual time, the order of keys, and polls. */
+/** Simulates hours of backlog, per-key order and poll sizes. */
 export async function simulateBacklog(context: SimulateContext): Promise<Out> {
   const out: Out = { figures: {}, charts: {}, tables: {} };
   const inSim = async <T>(body: (target: Target) => Promise<T>): Promise<T> => {
@@ -71,7 +69,7 @@ export async function simulateBacklog(context: SimulateContext): Promise<Out> {
 }
 
 export async function takeFigures(context: FigureContext): Promise<LabFigures> {
-  // The words need the figures of both, whatever was asked for; rows are of the targets that were.
+  // The report needs the results of both targets. Verdicts are only for the requested ones.
   const { figures, charts, tables } = context.simulated as Out;
   const verdicts = await measureLocal(context, { figures, charts, tables });
   const price: PriceRow[] = [];
@@ -150,7 +148,7 @@ async function drainAll(
   return drains as Drains;
 }
 
-/** How long a wait of this length takes here: timers are late. */
+/** The actual duration of a sleep of this length, because timers fire late. */
 async function waitMeasured(target: Target, ms: number): Promise<number> {
   const rounds = 60;
   const began = target.clock.monotonic();
@@ -256,7 +254,7 @@ function thin(points: readonly (readonly [number, number])[]): readonly (readonl
   return points.filter((_, at) => at % every === 0 || at === points.length - 1);
 }
 
-/** Work of a record and number of records, of a consumer that hardly works and of one that does. */
+/** The processing time and record count for light and heavy work. */
 const POLL_LOADS = [
   { load: 'light', workMs: 0, records: 1000 },
   { load: 'heavy', workMs: 8, records: 60 },
@@ -308,7 +306,7 @@ const CPU_RECORDS = 160;
 const CPU_RECORD_MS = 4;
 const CPU_ROUNDS_TRIED = 1000;
 
-/** One consumer and ten, with work that needs a processor. */
+/** Compares one consumer with ten on CPU-bound work. */
 async function processorBound(context: FigureContext, target: Target, figures: Record<string, Figure>): Promise<void> {
   const pool = new Piscina<number, string>({
     filename: new URL('./figures/cpu-work.ts', import.meta.url).href,
@@ -316,7 +314,7 @@ async function processorBound(context: FigureContext, target: Target, figures: R
     maxThreads: Math.max(2, Math.min(10, availableParallelism())),
   });
   try {
-    // Every thread warm first, then the best of some: what a record costs when nothing else runs.
+    // Warm up every thread, then take the fastest sample as the cost of a record.
     await Promise.all(Array.from({ length: 40 }, () => pool.run(CPU_ROUNDS_TRIED)));
     let leastMs = Number.POSITIVE_INFINITY;
     for (let attempt = 0; attempt < 5; attempt++) {

@@ -1,7 +1,7 @@
 /**
- * The lab `backlog` (C76, C77): millions of messages behind for hours, and what a temporary topic with ten times the partitions does about it.
+ * The `backlog` lab (C76, C77): draining hours of backlog through a temporary topic with more partitions.
  *
- * Invariant: speed is decided by figures (measured beside predicted), order, loss and repeats by search; the verdict of C76 needs both.
+ * Measurements decide the speed, and scenarios decide order, loss and duplicates. The verdict of C76 needs both.
  */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';

@@ -1,7 +1,7 @@
 /**
- * A plan of the lab: the records that make the backlog, those that arrive after the old layout is back, and which process is killed when.
+ * A plan has the backlog, the records that arrive after the switch back, and the crashes.
  *
- * Invariant: plain data. Each record says how long its work takes: real work is never equally long, and that is what turns a spread key into disorder.
+ * Each record has its own processing time. Unequal times are what reorders a key that spans partitions.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
@@ -9,9 +9,9 @@ import { describeFault, type Fault, faultsArbitrary } from '../../kit/faults/pla
 import type { InputRecord } from '../../kit/records-file/input.ts';
 
 export interface BacklogRecord {
-  /** Number of the key among the plan's keys. */
+  /** An index into the plan's keys. */
   readonly key: number;
-  /** How long its work takes, in units (`WORK_UNIT_MS`). */
+  /** The processing time, in units of `WORK_UNIT_MS`. */
   readonly work: number;
 }
 
@@ -27,7 +27,7 @@ export interface PlanLimits {
   readonly lateMin: number;
   readonly lateMax: number;
   readonly keysMax: number;
-  /** Units of work of a record. */
+  /** The maximum units of work per record. */
   readonly workMax: number;
   /** Processes that may be killed. */
   readonly killed: readonly string[];

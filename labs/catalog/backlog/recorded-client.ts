@@ -1,7 +1,7 @@
 /**
- * A client whose sends, polls, commits and assignments are written into the history as they happen.
+ * Wraps a client and records its sends, polls, commits and assignments in the history.
  *
- * Invariant: it passes everything through unchanged. A call that the process does not live to see the end of stays open: nobody knows what became of it.
+ * A call that a crash interrupts stays open, with an unknown outcome.
  */
 import type { ClientDriver, ConsumerDriver, ProducerDriver } from '../../kit/drivers/driver.ts';
 import type { Recorder } from '../../kit/history/history.ts';
@@ -9,7 +9,7 @@ import type { Recorder } from '../../kit/history/history.ts';
 export interface Watch {
   readonly recorder: Recorder;
   readonly process: string;
-  /** Records were polled and the process has not come back for more, or it has. */
+  /** Reports whether the process holds polled records. */
   readonly onHolding?: (isHolding: boolean) => void;
 }
 

@@ -1,8 +1,8 @@
 /**
- * One run of the lab: a backlog is produced, a temporary topic is made, a dispatcher and consumers drain it while processes are killed, the old layout is
- * restored, late records arrive, everything is worked off and read once more.
+ * One run: produces a backlog, drains it through a temporary topic under crashes, switches back, and processes late
+ * records.
  *
- * Invariant: it writes what happened and judges nothing. `drained` is noted only when both topics have no lag left for their groups.
+ * `drained` is recorded only when both topics have no lag.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { finalRead, healAll } from '../../kit/application/finish-run.ts';
@@ -22,7 +22,7 @@ export type Dispatch = (
   to: { readonly topic: string; readonly partitions: number },
 ) => Promise<void>;
 
-/** The application under test, in its parts. */
+/** The parts of the application under test. */
 export interface Strategy {
   readonly dispatch: Dispatch;
   readonly repeats: 'applied' | 'dropped';
@@ -36,18 +36,18 @@ const LAYOUT: Layout = {
   temporary: { topic: TEMPORARY, group: 'billing-drain' },
 };
 const SOURCE_PARTITIONS = 1;
-/** Few, so that a plan takes milliseconds; the ten times of the claim are for the figures. */
+/** Few, so that a plan takes milliseconds. The measurements use ten. */
 export const TEMPORARY_PARTITIONS = 4;
 export const DISPATCHER = 'd1';
 export const WORKERS: readonly string[] = ['w1', 'w2'];
 export const OLD_CONSUMER = 'c1';
 
 export const SESSION_MS = { sim: 200, local: 1500, external: 6000 } as const;
-/** Real processes take longer to react, so their work is made longer too: the same plan has the same races. */
+/** Real processes react more slowly, so their work is longer and a plan has the same races. */
 const WORK_UNIT_MS = { sim: 8, local: 50, external: 50 } as const;
 const POLL_MS = 20;
 const CHECK_MS = { sim: 10, local: 20, external: 20 } as const;
-/** Small, so that a dispatcher has several rounds to be killed in. */
+/** Small, so that the dispatcher has several rounds in which it can be killed. */
 const POLL_RECORDS = 2;
 const DRAIN_MS_MAX = 30_000;
 const RESTART_MS = 20;
@@ -136,7 +136,7 @@ export async function runDrain(plan: BacklogPlan, context: RunContext, strategy:
   noteGoals(context, backlog, late);
   await members.stopFaults();
   await healAll(target, recorder);
-  // Nothing is left in the temporary topic: its consumers were stopped when that was so.
+  // Set when the temporary topic is drained and its consumers have stopped.
   let isDrained = false;
   const draining = untilNoLag({ admin, wait, checkMs }, LAYOUT.source).then(() => {
     isDrained = true;
@@ -149,7 +149,7 @@ export async function runDrain(plan: BacklogPlan, context: RunContext, strategy:
   await admin.close();
 }
 
-/** What an application process is given of its life. */
+/** The environment of one incarnation of an application process. */
 function environmentOf(life: Life, { recorder, client }: RunContext): Environment {
   const onHolding = (isHolding: boolean): void => {
     life.isBusy = isHolding;
@@ -164,7 +164,7 @@ function environmentOf(life: Life, { recorder, client }: RunContext): Environmen
   };
 }
 
-/** What makes a plan able to show anything, as it happened. */
+/** Records the goals that the plan reached. */
 function noteGoals({ recorder }: RunContext, backlog: readonly Flight[], late: readonly Flight[]): void {
   const keys = new Set(backlog.map(({ key }) => key));
   if (keys.size < backlog.length) recorder.reach('one key twice in the backlog');

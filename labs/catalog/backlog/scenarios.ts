@@ -1,7 +1,7 @@
 /**
- * The lab's scenarios: four ways in which the temporary topic goes wrong, and the one application that goes right under the same plans.
+ * Four ways in which draining through a temporary topic fails, and the fix.
  *
- * Invariant: a `before` differs from the cure in one part, so what is violated is that part's doing.
+ * Each `before` scenario differs from the fix in one part.
  */
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import type { Check } from '../../kit/checkers/check.ts';
@@ -21,9 +21,9 @@ import { DISPATCHER, runDrain, type Strategy, WORKERS } from './run-drain.ts';
 
 export const CURE: Strategy = { dispatch: dispatchByKey, repeats: 'dropped', cutBack: cutBackWhenDrained };
 
-/** After the last fault: time of the target within which everything must be worked off. */
+/** The time limit for draining after the last fault. */
 const DRAIN_MS_MAX = 20_000;
-/** In order of importance: shrinking keeps the first that is violated. */
+/** In order of importance, because shrinking keeps the first violation. */
 export const CURE_CHECKS: readonly Check[] = [
   keyOrder,
   effectCount(),
@@ -45,7 +45,7 @@ const STILL: PlanLimits = {
 };
 export const ORDER_PLANS: PlanLimits = STILL;
 export const KILL_PLANS: PlanLimits = { ...STILL, killed: [DISPATCHER], killsMin: 1, killsMax: 2 };
-/** More records than keys, so that a key meets itself. */
+/** More records than keys, so that a key repeats. */
 export const CURE_PLANS: PlanLimits = {
   ...STILL,
   backlogMin: 3,
@@ -70,12 +70,12 @@ type Parts = Omit<OwnParts<BacklogPlan>, 'claims'> & {
   readonly claims?: readonly string[];
 };
 
-/** On real processes the smallest plan may race the other way; some more plans are tried then. */
+/** On real processes the smallest plan may race the other way, so a few more plans are tried. */
 const BEFORE_RUNS: Scenario['runs'] = { quick: { local: 8 }, full: { local: 20 } };
-/** On real processes: the counterexamples of repeats and of the early return again. */
+/** On real processes, reruns the counterexamples for duplicates and for the early switch back. */
 const AFTER_RUNS: Scenario['runs'] = { quick: { local: 2 }, full: { local: 10 } };
 
-/** A scenario of this lab from what is its own; tests make mutants with it. */
+/** Creates a scenario of this lab. Tests also use it to build broken variants. */
 export function drainScenario({ variant, strategy, plans, ...parts }: Parts): Scenario<BacklogPlan> {
   return scenario(variant, {
     claims: ['C76'],

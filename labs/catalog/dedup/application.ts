@@ -1,15 +1,14 @@
 /**
- * The consumer application: one loop, the same for every way to consume. Poll, handle each record, then commit: at least once.
+ * The at-least-once loop that all strategies share: poll, process each record, commit.
  *
- * Invariant: it commits what it has handled, never more. A commit that is refused is let be: the partition has another owner by then, who goes on from the
- * last one that was accepted.
+ * A rejected commit is ignored, because the partition has a new owner that resumes from the last accepted commit.
  */
 import { nextOffsets } from '../../kit/application/next-offsets.ts';
 import type { ConsumerDriver } from '../../kit/drivers/driver.ts';
 import type { Stores, Strategy } from './strategies/strategy.ts';
 import { readFlight } from './strategies/strategy.ts';
 
-/** At most this much waiting in one poll. */
+/** The poll timeout. */
 const POLL_MS = 50;
 
 // #excerpt loop

@@ -1,10 +1,10 @@
-/** What this lab checks beyond the kit's own: the last writer of a key. */
+/** This lab's own checker. */
 import { type Check, oneCheck } from '../../kit/checkers/check.ts';
 import type { SendCall } from '../../kit/checkers/index-history.ts';
 
 /**
- * KEY-ORDER for a store that keeps one value a key: what stands there at the end is the value that was sent last with this key. A value that was sent again keeps
- * the place of its first send: a resend makes nothing newer. What is read at the end is in `effects-read`: a count of one says that it stands there.
+ * KEY-ORDER for a store with one value per key: the final value must be the last one sent. A resend keeps the position
+ * of its first send.
  */
 export const lastWriter: Check = oneCheck('KEY-ORDER', (index, findings) => {
   const reading = index.calls.findLast((call) => call.data.type === 'effects-read' && call.outcome === 'ok');

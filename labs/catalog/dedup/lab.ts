@@ -1,8 +1,8 @@
 /**
- * The lab `dedup`: how to consume idempotently (C70–C73).
+ * The `dedup` lab: how to make a consumer idempotent (C70 to C73).
  *
- * Real consumers of a real group get records again because they crashed before their commit, or stood still past their session; ways to consume
- * differ in what a store then holds. Invariant: what a claim's verdict says stands in its scenarios: each `before` is violated, each `after` holds.
+ * Consumers in a real group get redeliveries after a crash or a long pause. The strategies differ in what the store
+ * then contains.
  */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { CLIENT_NAMES } from '../../kit/drivers/driver.ts';

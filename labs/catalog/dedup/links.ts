@@ -1,8 +1,8 @@
 /**
- * A consumer's stores and its client: each call is a request that faults may strike before and after, and everything is recorded.
+ * Wraps a consumer's stores and client, so that each call has fault points before and after it and is recorded.
  *
- * Invariant: the application's calls go through unchanged. A request that was sent takes effect even when the consumer dies or stands still meanwhile. An `effect` is
- * recorded in the step that makes it, inside a transaction in the step that commits it.
+ * A request that was sent takes effect even if the consumer then crashes or pauses. An effect in a transaction is
+ * recorded at its commit.
  */
 import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
 import type { Life } from '../../kit/application/members.ts';
@@ -29,13 +29,13 @@ import {
 import { type Flight, readFlight, type Stores } from './strategies/strategy.ts';
 import { INSERT_PROCESSED } from './strategies/unique-constraint.ts';
 
-/** Of a consumer process: records polled and not committed, and how far it has come with the one that it works on. */
+/** A consumer's uncommitted records, and its progress on the current one. */
 export interface InHand {
   flights: readonly Flight[];
   progress: Progress;
 }
 
-/** What is counted as the effect: `departures` in the database, `redis` keys, or `notices` outside the database. */
+/** What counts as the effect: `departures` rows, `redis` keys, or `notices` outside the database. */
 export type EffectKind = 'departures' | 'redis' | 'notices';
 
 const EFFECTS_IN_DATABASE: ReadonlySet<string> = new Set([
@@ -50,11 +50,11 @@ export interface LinkSettings {
   readonly life: Life;
   readonly inHand: InHand;
   readonly recorder: Recorder;
-  /** The stores' clock, and a request's way to them: the answer takes as long. */
+  /** The clock of the stores, and the one-way latency to them. */
   readonly clock: Clock;
   readonly storeMs: number;
   readonly effect: EffectKind;
-  /** The record's value by the flight's id. */
+  /** Returns the record's value for a flight id. */
   readonly recordOf: (id: string) => string;
   readonly generation: () => number;
 }
@@ -84,7 +84,7 @@ function effectCall({ life, inHand, recorder, recordOf, generation }: LinkSettin
   return recorder.invoke(life.name, { type: 'effect', key, value: recordOf(id), generation: generation() });
 }
 
-/** A statement in a few words. */
+/** A short description of a statement. */
 function statementText(sql: string, id: unknown): string {
   const words = /^(SELECT .* FROM|INSERT INTO|UPDATE|DELETE FROM) (\w+)/.exec(sql);
   const verb = words === null ? sql : `${words[1]!.replace(/^SELECT .* FROM/, 'SELECT FROM')} ${words[2]}`;
@@ -240,7 +240,7 @@ export function linkRedis(session: KeyValueSession, settings: LinkSettings): Key
       }
     });
   };
-  /** `id:v0` is about v0; `latest:ABQ` about what is written there. */
+  /** Extracts the record id from a key such as `id:v0`, or else from the value. */
   const idOf = (key: string, value: string): string =>
     EFFECTS_IN_REDIS.test(key) ? (value.split(' ')[0] ?? '') : key.slice(key.indexOf(':') + 1);
 
@@ -336,7 +336,7 @@ export function linkConsumer(consumer: ConsumerDriver, settings: ConsumerLink): 
   };
 }
 
-/** Everything that the application gets. */
+/** Builds the stores that the application sees. */
 export function linkStores(database: DatabaseSession, redis: KeyValueSession, settings: LinkSettings): Stores {
   return {
     database: linkDatabase(database, settings),

@@ -1,8 +1,8 @@
 /**
- * Plans of this lab: a few departures, faults that strike a consumer between two of its steps, and how slow the store is.
+ * Plans with a few records, consumer faults and the latency of the store.
  *
- * Invariant: plain data. A fault's step counts the steps of the consumer that it names, over all its lives: before each request, after the
- * request took effect and before its answer, before and after each commit.
+ * A fault's step counts that consumer's steps across all incarnations. There are steps before and after each request
+ * and each commit.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
@@ -19,15 +19,15 @@ import {
 export interface DedupPlan {
   readonly records: readonly PlannedRecord[];
   readonly faults: readonly Fault[];
-  /** A request's way to the store; the answer takes as long. */
+  /** The one-way latency to the store. */
   readonly storeMs: number;
-  /** Records of one poll. */
+  /** Records per poll. */
   readonly pollRecords: number;
 }
 
 export interface PlanLimits {
   readonly kinds: readonly FaultKind[];
-  /** Consumers that faults may strike. */
+  /** The consumers that faults may hit. */
   readonly apps?: readonly string[];
   readonly recordsMax?: number;
   readonly keysMax?: number;
@@ -37,9 +37,9 @@ export interface PlanLimits {
   readonly durationMs?: { readonly min: number; readonly max: number };
 }
 
-/** Three sessions: the partition moves, and its new owner is done, before the pause ends. */
+/** Three session timeouts, so that the new owner finishes before the pause ends. */
 export const LONG_PAUSE_MS = 300;
-/** Shorter than a session, about as long, and longer: all happen. */
+/** Covers durations below, near and above the session timeout. */
 const ANY_MS = { min: 1, max: 400 };
 
 export function planArbitrary(limits: PlanLimits): fc.Arbitrary<DedupPlan> {

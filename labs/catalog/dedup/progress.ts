@@ -1,5 +1,5 @@
-/** How far a consumer has come with the record in hand, and what stands where by then: the moments at which a fault may strike it. */
-/** What stands where, of the record in hand: the columns of the state table. */
+/** Tracks a consumer's progress on the current record, to name the state at the time of a fault. */
+/** The possible states, which are the columns of the state table. */
 export const MOMENTS = [
   'nothing done',
   'checked',
@@ -14,7 +14,7 @@ export type Moment = (typeof MOMENTS)[number];
 export interface Progress {
   checked: boolean;
   open: boolean;
-  /** `lease`: it says that somebody is at work, not that the work is done. */
+  /** `lease` means that the record is being processed, not that it is done. */
   id: boolean | 'lease';
   effect: boolean;
   committed: boolean;
@@ -24,7 +24,7 @@ export function noProgress(): Progress {
   return { checked: false, open: false, id: false, effect: false, committed: false };
 }
 
-/** `usesId`: the way to consume writes an id of its own beside the effect. */
+/** `usesId` is true if the strategy writes an id in addition to the effect. */
 export function momentOf({ checked, open, id, effect, committed }: Progress, usesId: boolean): Moment {
   if (committed) return 'offset committed';
   if (open) return 'transaction open';

@@ -1,9 +1,8 @@
 /**
- * One run: departures into a topic, a consumer that makes their effects in a store, a second one when the first stands still, faults between any two
- * steps; at the end the stores and the topic are read afresh.
+ * One run: a consumer writes the effects of records to a store under faults, and a second one starts if it pauses. The
+ * stores and the topic are read at the end.
  *
- * Invariant: redelivery is the broker's own doing. A crash restarts the consumer, which waits for its old session to end; a pause outlasts the
- * session (or not), and the second consumer gets the partition while the first still holds its records. The stores outlive every consumer.
+ * The broker causes every redelivery, after a restart or a rebalance. The stores outlive every consumer.
  */
 
 import { finalRead } from '../../kit/application/finish-run.ts';
@@ -25,9 +24,9 @@ import { type Flight, readFlight, type Strategy } from './strategies/strategy.ts
 export const TOPIC = 'flights';
 export const GROUP = 'departures';
 
-/** Small sessions, so that a run is short: a member that says nothing for this long is removed. */
+/** A short session timeout keeps runs short. */
 export const SESSION_MS = { sim: 100, local: 500, external: 6000 } as const;
-/** Virtual time in which everything must be drained; on real processes it is real time. */
+/** The time limit for draining. */
 export const DRAIN_MS_MAX = 20_000;
 const LOOK_MS = 10;
 const CONSUMERS = ['c1', 'c2'] as const;
@@ -35,7 +34,7 @@ const CONSUMERS = ['c1', 'c2'] as const;
 export interface RunSettings {
   readonly strategy: Strategy;
   readonly effect: EffectKind;
-  /** The way to consume writes an id beside the effect. */
+  /** The strategy writes an id in addition to the effect. */
   readonly usesId: boolean;
 }
 
@@ -74,7 +73,7 @@ async function runWith(
   };
   for (const flight of flights) await send(flight);
 
-  /** By consumer, over all its lives. */
+  /** By consumer, across all its incarnations. */
   const inHand = new Map(CONSUMERS.map((name): [string, InHand] => [name, { flights: [], progress: noProgress() }]));
   const delivered = new Set<string>();
   let committed = 0;
@@ -141,7 +140,7 @@ async function runWith(
     names: CONSUMERS,
     faults: plan.faults,
     main,
-    // Pauses and downtimes of the plan are made for the simulator's sessions.
+    // The plan's durations are sized for the simulator's session timeout.
     slower: sessionTimeoutMs / SESSION_MS.sim,
     lookMs: LOOK_MS,
     standbyOf: (name) => (name === 'c1' ? 'c2' : 'c1'),
@@ -149,7 +148,7 @@ async function runWith(
     on: {
       'crash-app': noteMoment,
       'pause-app': noteMoment,
-      // The producing application does not trust its first send, and sends the same departure again.
+      // The producing application sends the same record again.
       redeliver: ({ name }) => {
         const id = inHand.get(name)!.flights[0]?.id;
         const flight = flights.find((one) => readFlight(one).id === id);
@@ -181,7 +180,7 @@ interface Sessions {
   readonly redis: KeyValueSession;
 }
 
-/** The consumers' connections to the stores: they end with the process that opened them, and nothing of a run reaches a store that is closed. */
+/** The consumers' connections to the stores. They close with their process. */
 class Connections {
   readonly #stores: OpenStores;
   readonly #open = new Map<Life, Sessions>();
@@ -194,7 +193,7 @@ class Connections {
     const [database, redis] = await Promise.all([this.#stores.database.connect(), this.#stores.redis.connect()]);
     const sessions = { database, redis };
     this.#open.set(life, sessions);
-    // Killed while it connected.
+    // It was killed while connecting.
     if (!life.isCurrent) this.close(life);
     await life.goOn();
     return sessions;

@@ -1,8 +1,7 @@
 /**
- * The scenarios: each way to consume, under the faults that are made for it.
+ * Each strategy under the faults that target it.
  *
- * Invariant: a `before` is tried with the faults that a claim's doubt is about; an `after` with all of them: a crash between any two steps, a
- * second consumer on the same record, and a record that was sent twice. Without those having fired nothing is said.
+ * An `after` scenario faces all faults: a crash at any step, a second consumer on the same record, and a resent record.
  */
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import { type Check, only } from '../../kit/checkers/check.ts';
@@ -40,7 +39,7 @@ const GOALS_OF_CRASHES = ['fault:crash-app', 'redelivered'];
 const GOALS_OF_PAUSES = ['fault:pause-app', 'two at once'];
 const GOALS_OF_ALL = ['fault:crash-app', 'fault:pause-app', 'fault:redeliver', 'redelivered', 'two at once'];
 
-/** On real processes a few runs must say something: one fault each, which always fires. */
+/** Real processes have few runs, so each gets one fault that always fires. */
 export const ON_REAL_PROCESSES = '-on-real-processes';
 const ONE_CRASH: PlanLimits = { kinds: ['crash-app'], recordsMax: 1, faultsMax: 1, stepMax: 3 };
 const ONE_PAUSE: PlanLimits = {
@@ -50,7 +49,7 @@ const ONE_PAUSE: PlanLimits = {
   durationMs: { min: LONG_PAUSE_MS, max: LONG_PAUSE_MS },
 };
 
-/** The relay works after the commit of the offset. */
+/** The relay runs after the offset commit. */
 const CRASH_OF_RELAY = 'crash: offset committed';
 const STEPS_MAX: Readonly<Record<string, number>> = { unique: 18, outbox: 30 };
 
@@ -68,7 +67,7 @@ export interface Way {
   readonly usesId?: boolean;
 }
 
-/** How the effects of each way are recorded, and whether it writes an id of its own. */
+/** How each strategy's effects are recorded, and whether it writes an id. */
 export const WAYS: Readonly<Record<string, Way>> = {
   insert: { strategy: INSERT },
   'look-up-then-insert': { strategy: LOOK_UP_THEN_INSERT },
@@ -98,7 +97,7 @@ function scenarioOf(variant: Variant, parts: OwnParts<DedupPlan>, limits: PlanLi
   const settings = runSettingsOf(WAYS[parts.id.replace(ON_REAL_PROCESSES, '')]!);
   return scenario(variant, {
     broker: QUICK_GROUPS,
-    // A `before` ends with its first violation; an `after` on real processes has one fault that always fires.
+    // A `before` scenario stops at its first violation.
     runs: { quick: { local: variant === 'before' ? 8 : 1 } },
     ...parts,
     plan: planArbitrary(limits),
@@ -113,7 +112,7 @@ function before(parts: Parts, limits: PlanLimits, checks: readonly Check[] = ONC
 }
 
 function after(parts: Parts, checks: readonly Check[] = ONCE_AND_MORE): Scenario<DedupPlan> {
-  // Faults reach every step of two records: an outbox has many.
+  // Faults must reach every step of two records, and an outbox has many steps.
   const stepMax = STEPS_MAX[parts.id] ?? 12;
   const exercised = parts.id === 'outbox' ? [...GOALS_OF_ALL, CRASH_OF_RELAY] : GOALS_OF_ALL;
   return scenarioOf('after', { ...parts, checks, exercised }, { ...EVERYTHING, stepMax });

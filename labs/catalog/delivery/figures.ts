@@ -1,4 +1,4 @@
-/** The lab's figures: what a crash does at each moment, from the simulator; the price of a transaction, from a real broker process. */
+/** The lab's measurements: crash outcomes from the simulator, and the cost of a transaction from a real broker. */
 import type { FigureContext, LabFigures } from '../../kit/lab.ts';
 import { momentTable } from './moments.ts';
 import { measurePrice } from './price.ts';

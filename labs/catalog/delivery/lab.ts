@@ -1,8 +1,7 @@
 /**
- * The lab `delivery`: at most once, at least once, exactly once (C37, C66, C68).
+ * The `delivery` lab: at-most-once, at-least-once and exactly-once (C37, C66, C68).
  *
- * The same departures, the same crashes at every step; ways to consume that differ in what is written first, and in whether two writes are one. Invariant: each guarantee is tried from both
- * sides: what it promises holds, what it does not promise is found broken.
+ * Each guarantee is tested both ways: what it promises must hold, and what it does not promise must fail.
  */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { CLIENT_NAMES } from '../../kit/drivers/driver.ts';
@@ -57,7 +56,7 @@ export const lab: Lab = {
     },
   ],
   text: { en: new URL('./text.en.md', import.meta.url) },
-  // Loaded when they are taken: a worker of a campaign needs none of it.
+  // Measurements are imported on demand, because campaign workers do not need them.
   figures: async (context) => (await import('./figures.ts')).deliveryFigures(context),
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {

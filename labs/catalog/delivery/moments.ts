@@ -1,7 +1,7 @@
 /**
- * Commit and effect in swim lanes, and what a crash does in each gap: every way is killed once at each of its steps, with one record in its hand.
+ * Crashes each pattern once at each of its steps, and charts the outcomes.
  *
- * Invariant: a cell shows the worst that its runs showed; the moment of a kill is read from the history up to it: whether the effect was there, and the offset.
+ * The state at the crash is read from the history. A cell shows the worst outcome for that state.
  */
 
 import type { ChartSpec, HeatCell, LanePoint } from '@mqlab/reports/chart-spec.ts';
@@ -23,7 +23,7 @@ const OUTCOMES = ['holds', 'twice', 'lost'] as const;
 type Outcome = (typeof OUTCOMES)[number];
 const TONES = { holds: 'good', twice: 'warn', lost: 'bad' } as const;
 const STEPS_MAX = 40;
-/** On their way: nothing has arrived yet. */
+/** The fault fires before the request arrives. */
 const IN_FLIGHT_MS = 0;
 
 export async function momentTable(context: FigureContext): Promise<{
@@ -48,9 +48,9 @@ export async function momentTable(context: FigureContext): Promise<{
       };
       const made = await runPlan(scenario, plan, { target: 'sim', client: 'mqlab', seed, input, options });
       const fired = made.history.operations.findIndex(({ data }) => data.type === 'fault');
-      // Every step has been struck.
+      // Every step has been tried.
       if (fired < 0) break;
-      // Nothing was in its hand.
+      // It held no record.
       if (!made.goals.includes('fault:crash-app')) continue;
       runs++;
       const moment = momentOf(made.history, fired, WAYS[name].effect === 'topic');
@@ -114,7 +114,7 @@ function momentOf({ operations }: History, fired: number, isTopic: boolean): Mom
       if (data.action === 'commit') hasEffect ||= isTopic;
     }
   }
-  // An effect that left the transaction is an effect.
+  // An effect outside the transaction counts even while the transaction is open.
   if (isOpen && !hasEffect) return 'tx open';
   if (hasEffect) return hasOffset ? 'both' : 'effect only';
   return hasOffset ? 'offset only' : 'fetched';
@@ -127,7 +127,7 @@ const LANES: readonly (readonly [WayName, Moment, string])[] = [
   ['offset-in-database', 'tx open', 'database'],
 ];
 
-/** Two lanes a way: its commits and its effects, in the order in which they happened, with the kill between. */
+/** Two lanes per pattern, for its commits and its effects. */
 function swimLanes(kept: ReadonlyMap<string, History>): ChartSpec {
   const lanes: string[] = [];
   const points: LanePoint[] = [];

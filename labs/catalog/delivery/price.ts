@@ -1,9 +1,8 @@
 /**
- * What exactly once costs a consumer: the same loop over the same departures, which writes a record for each and then commits, or does both in a transaction; by how many records it takes at a time.
- * And the database: the result alone, or with the offset, in a file with an fsync per commit.
+ * Measures the cost of exactly-once by batch size: produce then commit, or both in a transaction. For the database, it
+ * compares two transactions with one, with an fsync per commit.
  *
- * Invariant: the ways take turns, so that what else the machine does hits all alike. A consumer of one partition is a closed loop by nature: the next records wait for it. What is measured
- * is the time from one poll that returned to the next.
+ * Rounds are interleaved, and the loop is closed. The time is from one poll to the next.
  */
 
 import { join } from 'node:path';
@@ -79,7 +78,7 @@ export async function measurePrice(context: FigureContext): Promise<{
 
 class Enough extends Error {}
 
-/** The way's own loop, until it has been through its records; how long each turn took. */
+/** Runs the pattern's loop over its records, and times each iteration. */
 async function takeRound(
   { way, size, records }: Cell,
   driver: ClientDriver,

@@ -1,8 +1,7 @@
 /**
- * One run: departures into a topic, a consumer that makes their effects and is struck by faults, and at the end everything read afresh: the mailbox, the database or
- * the topic of results, whichever the effect is.
+ * One run: a consumer processes records under faults. The mailbox, database or result topic is read at the end.
  *
- * Invariant: mailbox and database outlive every consumer, and what they hold at the end decides; the history tells how it came about.
+ * The mailbox and the database outlive every consumer, and their final contents decide the verdict.
  */
 
 import { finalRead } from '../../kit/application/finish-run.ts';
@@ -18,15 +17,15 @@ import type { DeliveryPlan } from './plan.ts';
 import { LinkedDatabase } from './stores.ts';
 import type { EffectPlace, Way } from './ways.ts';
 
-/** Small sessions, so that a run is short: a member that says nothing for this long is removed. */
+/** A short session timeout keeps runs short. */
 export const SESSION_MS = { sim: 100, local: 500, external: 6000 } as const;
-/** Virtual time; on real processes it is real time. */
+/** The time limit for draining. */
 export const DRAIN_MS_MAX = 10_000;
 
 export interface Circumstances {
-  /** Whoever filled the source did it so, and its offsets have gaps. */
+  /** The source was written in transactions, so its offsets have gaps. */
   readonly inTransactions?: boolean;
-  /** How long the consumer may take once nothing strikes it any more. */
+  /** The time limit after the last fault. */
   readonly drainMsMax?: number;
 }
 
@@ -83,7 +82,7 @@ export async function runDelivery(
     inFlightMs: plan.inFlightMs,
     main,
     slower: SESSION_MS[target.kind] / SESSION_MS.sim,
-    // A second one is there for faults that make the first stand still.
+    // A second consumer starts when the first is paused.
     standbyOf: (name) => (name === 'c1' ? 'c2' : null),
     ended: (life) => database?.disconnect(life),
   });
@@ -108,7 +107,7 @@ function effectOf({ key, value, topic, partition }: SeenRecord, generation: numb
   return { type: 'effect', key, value, generation, topic, partition };
 }
 
-/** How often each departure has its effect, in the world that counts. */
+/** The number of effects of each record, in the store that the pattern uses. */
 function countsOf(
   effect: EffectPlace,
   mails: ReadonlyMap<string, number>,

@@ -1,8 +1,4 @@
-/**
- * The scenarios: each way to consume under crashes at every step, and the database's ways also under a second consumer.
- *
- * Invariant: a guarantee is tried from both sides. What it promises holds, what it does not promise is found broken; and both with the same code.
- */
+/** Each pattern under crashes at every step. The database patterns also face a second consumer. */
 import { QUICK_TRANSACTIONS } from '../../kit/application/group-settings.ts';
 import { only } from '../../kit/checkers/check.ts';
 import { effectCount } from '../../kit/checkers/effect-count.ts';
@@ -25,7 +21,7 @@ const CRASHES: PlanLimits = { kinds: ['crash-app'] };
 const MORE_CRASHES: PlanLimits = { kinds: ['crash-app'], faultsMax: 3, stepMax: 24 };
 const PAUSES: PlanLimits = { kinds: ['pause-app'], faultsMax: 1 };
 const BOTH: PlanLimits = { kinds: ['crash-app', 'pause-app'], faultsMax: 3, stepMax: 24 };
-/** On real processes one run must say something: one fault, which always fires. */
+/** Real processes have few runs, so each gets one fault that always fires. */
 const ONE_CRASH: PlanLimits = { kinds: ['crash-app'], recordsMax: 1, faultsMax: 1, stepMax: 3 };
 
 export type Parts = OwnParts<DeliveryPlan> & {
@@ -49,7 +45,7 @@ export function scenarioOf({ way, limits, circumstances, ...parts }: Parts, vari
 const before = (parts: Parts): Scenario<DeliveryPlan> => scenarioOf(parts, 'before');
 const after = (parts: Parts): Scenario<DeliveryPlan> => scenarioOf(parts, 'after');
 
-/** What is promised, and what was found: the guarantees themselves take fewer runs, the cures more. */
+/** The basic guarantees need fewer runs than the fixes. */
 const GUARANTEE_RUNS = { quick: { sim: 200, local: 1 } } as const;
 const CURE_RUNS = { quick: { sim: 400, local: 1 } } as const;
 const EVERYWHERE = { targets: ['sim', 'local'], clients: CLIENT_NAMES } as const;
@@ -169,7 +165,7 @@ export const OFFSET_EQUAL: Parts = {
   checks: [LIVE],
   limits: { kinds: ['crash-app'], faultsMax: 0 },
   exercised: [],
-  // What stands still for that long does so for ever: nothing else happens.
+  // A consumer that is stuck for this long is stuck forever, because nothing else happens.
   circumstances: { inTransactions: true, drainMsMax: 500 },
   witnessTitle: 'A transaction marker takes an offset too, so the consumer waits for a record that never comes',
 };

@@ -1,7 +1,7 @@
 /**
- * The target database (SQLite, embedded) as a consumer's life uses it: every statement is a step where faults strike, and everything is recorded.
+ * The embedded SQLite database of one consumer incarnation. Every statement is a fault point and is recorded.
  *
- * Invariant: an effect is recorded in the step that commits it. A life that ends takes its open transaction with it: rolled back.
+ * An effect is recorded at its commit. A crash rolls back the open transaction.
  */
 
 import type { Life } from '../../kit/application/members.ts';
@@ -24,7 +24,7 @@ export class LinkedDatabase {
     this.#server = new EmbeddedDatabase(tables);
   }
 
-  /** What the database says is next, as committed. */
+  /** The committed position in the database. */
   position(): number {
     return this.#position;
   }

@@ -1,4 +1,4 @@
-/** The ways to consume that this lab compares: which code, where its effect shows, and what it opens. */
+/** The consumer patterns of this lab: their code, where their effect is stored, and which clients they open. */
 
 import type { Application } from './app/application.ts';
 import { offsetApart, offsetEqual, offsetInDatabase, offsetOverwritten } from './app/database.ts';

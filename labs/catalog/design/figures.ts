@@ -1,7 +1,7 @@
 /**
- * What each step costs: orders a second that one shop gets acknowledged, one after the other, with real files on this machine.
+ * Measures the cost of each design step, in sequentially acknowledged orders per second on real files.
  *
- * Invariant: the queues are those of `steps/`, in one process, and take turns. Machines call each other directly, so the network's time is not in it.
+ * All machines run in one process and call each other directly, so network latency is not included.
  */
 
 import { mkdirSync } from 'node:fs';
@@ -21,7 +21,7 @@ import { DESIGNS } from './scenarios.ts';
 const MEASURED = ['array', 'file', 'flush', 'partitions', 'copies', 'numbers'] as const;
 const ROUNDS = { quick: 3, full: 9 } as const;
 const ROUND_MS = 40;
-/** The log of a step with copies is searched from its start for each order: kept short. */
+/** The replicated steps scan their log for each order, so keep it short. */
 const ORDERS_MAX = 20_000;
 
 export async function designFigures({ profile, input }: FigureContext): Promise<LabFigures> {
@@ -82,7 +82,7 @@ async function rateOf({ open, elect }: Design, input: FigureContext['input']): P
   }
 }
 
-/** The same files, by names within a folder. */
+/** The same file port, with paths relative to a directory. */
 function filesIn(files: Files, folder: string): Files {
   const at = (path: string): string => join(folder, path);
   return {

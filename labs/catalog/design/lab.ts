@@ -1,7 +1,8 @@
 /**
- * The lab `design`: a message queue designed as in an interview (C97), from an array to copies that agree. Each queue is broken by the mishap that the next one cures.
+ * The `design` lab (C97): builds a message queue step by step, from an array to replication. Each step fixes the fault
+ * that breaks the previous one.
  *
- * Invariant: the queues of `steps/` are whole: they run over the broker's own ports, in the simulator and on real files.
+ * The queues in `steps/` use the broker's ports, so they run in the simulator and on real files.
  */
 import type { Lab } from '../../kit/lab.ts';
 import { quotedCode } from '../../kit/quoted-code.ts';

@@ -1,7 +1,7 @@
 /**
- * A file of lines, each a JSON value: all that the queues of this lab write down.
+ * A file with one JSON value per line, which is the only storage of these queues.
  *
- * Invariant: a line that a power cut tore, and whatever follows it, is cut off when the file is opened: `flush` had not answered for it.
+ * On opening, a line torn by a power loss is truncated with everything after it. `flush` had not completed for it.
  */
 import type { File, Files } from '@mqlab/core/ports/files.ts';
 
@@ -16,7 +16,7 @@ export class Lines<Line> {
     this.#file = files.open(path, 'create');
   }
 
-  /** Every whole line from the start on. */
+  /** Reads all complete lines. */
   read(): Line[] {
     const bytes = Buffer.alloc(this.#file.size);
     this.#file.readInto(bytes, 0);
@@ -38,7 +38,7 @@ export class Lines<Line> {
     this.#file.append([Buffer.from(`${JSON.stringify(line)}\n`)]);
   }
 
-  /** On the device: the lines, and that there is such a file. */
+  /** Fsyncs the lines and the directory entry. */
   async flush(): Promise<void> {
     await this.#file.flush();
     if (!this.#isNew) return;

@@ -1,4 +1,4 @@
-/** Plans of this lab: orders that a shop sends one after another, and what befalls machines, answers and workers meanwhile. Plain data. */
+/** Plans with sequential orders, and faults of machines, responses and workers. */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 import { type PlannedRecord, recordsArbitrary } from '../../kit/faults/plan.ts';
@@ -17,9 +17,9 @@ export type MishapKind = (typeof MISHAPS)[number];
 
 export interface Mishap {
   readonly kind: MishapKind;
-  /** While this order is sent, or worked on, counted from zero. */
+  /** The zero-based order during whose send or processing the fault fires. */
   readonly order: number;
-  /** After the sending began; not of what happens to workers. */
+  /** The delay after the send starts. Not used for worker faults. */
   readonly afterMs: number;
 }
 
@@ -55,7 +55,7 @@ export function planArbitrary({ kinds, mishapsMax, ordersMin = 1 }: PlanLimits):
     }));
 }
 
-/** Two of three machines keep what two have: a second disk that is lost is one too many for any queue of three. */
+/** Three machines tolerate only one lost disk, so a plan has at most one. */
 function onceOnly({ kind }: Mishap, at: number, all: readonly Mishap[]): boolean {
   return kind !== 'lose-machine' || all.findIndex((one) => one.kind === kind) === at;
 }

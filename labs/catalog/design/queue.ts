@@ -1,15 +1,15 @@
 /**
- * What every queue of this lab is to those who use it, and the machine that it runs on. The queues themselves are in `steps/`, one a file, in the order of an interview.
+ * The interfaces of a queue and its machine. The queues are in `steps/`, one per file.
  *
- * Invariant: a queue reaches disk, clock and other machines only through its `Machine`, so a fault that takes the machine takes all of it.
+ * A queue reaches disk, clock and network only through its `Machine`, so a machine fault affects all of it.
  */
 import type { Files } from '@mqlab/core/ports/files.ts';
 
 export interface Order {
-  /** What must stay in order among itself: the customer. */
+  /** The ordering key: the customer. */
   readonly key: string;
   readonly value: string;
-  /** Who sent it, and its how many-eth it is: the same when it is sent again. */
+  /** The producer id and sequence number, which a retry keeps. */
   readonly producer: string;
   readonly sequence: number;
 }
@@ -23,13 +23,13 @@ export interface Handed extends Place {
   readonly order: Order;
 }
 
-/** One machine's queue. What it throws reaches the caller as a refusal. */
+/** The queue on one machine. An exception reaches the caller as an error response. */
 export interface Queue {
-  /** The order is taken once this is answered. */
+  /** The order is acknowledged when this returns. */
   send(order: Order): Place | Promise<Place>;
   /** The next order for a consumer, or null when there is none. */
   take(consumer: number): Handed | null;
-  /** The consumer has done its work on it. A queue without this forgets an order as soon as it is taken. */
+  /** Acknowledges processing. A queue without this method deletes an order when it is delivered. */
   done?(consumer: number, place: Place): void | Promise<void>;
   /** All orders again, from the first. */
   read?(): readonly Handed[];
@@ -38,12 +38,12 @@ export interface Queue {
 export interface Machine {
   readonly name: string;
   readonly files: Files;
-  /** The queue is set up: what is not on this disk has never been. */
+  /** True on the first start, when an empty disk does not mean lost data. */
   readonly isFirstStart: boolean;
-  /** The other machines of the queue. A call may fail although it happened. */
+  /** The other machines of the queue. A call may fail although it was executed. */
   readonly others: readonly string[];
   call<Answer>(machine: string, method: string, argument: unknown): Promise<Answer>;
 }
 
-/** Opens the queue over what its machine has on disk: at the first start, and after every end. */
+/** Opens the queue from its machine's disk, at every start. */
 export type OpenQueue = (machine: Machine) => Queue | Promise<Queue>;

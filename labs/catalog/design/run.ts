@@ -1,8 +1,8 @@
 /**
- * One run: a queue of one or three machines, a shop that sends orders, workers that do them, and the plan's mishaps.
+ * One run: a queue on one or three machines, a shop that sends orders, workers, and faults.
  *
- * Invariant: the shop does not wait for one customer's answer before it sends the next one's order and, where there is somebody to turn to, it sends again until it is answered. A run ends when all is whole again
- * and the workers find nothing more to do: what was acknowledged and has had no effect by then is lost.
+ * The shop sends for different customers concurrently, and retries if the queue is replicated. An acknowledged order
+ * without an effect at the end is lost.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { call, serve } from '../../kit/application/calls.ts';
@@ -22,11 +22,11 @@ const WORK_MS = 1;
 const SLOW_WORK_MS = 30;
 const LOOK_MS = 3;
 const RESTART_MS = 5;
-/** A machine that is replaced, stands still or is cut off is missed by the watcher. */
+/** Long enough for the watcher to notice a machine that is replaced, paused or isolated. */
 const AWAY_MS = 70;
 const TRIES_MAX = 40;
 const RETRY_MS = 10;
-/** Looks without an order after which a worker takes the queue for empty. */
+/** The number of empty polls after which a worker considers the queue drained. */
 const EMPTY_LOOKS = 10;
 const DRAIN_MS_MAX = 5_000;
 const ANSWER_MS_MAX = 10;
@@ -35,9 +35,9 @@ const at = (host: string) => ({ host, answerMsMax: ANSWER_MS_MAX });
 export interface Design {
   readonly open: OpenQueue;
   readonly workers: number;
-  /** Three machines and somebody who watches them, in place of one. */
+  /** Runs three machines and a watcher instead of one machine. */
   readonly elect?: Elect;
-  /** Orders are forgotten when they are taken: workers come when all are sent. */
+  /** Orders are deleted on delivery, so the workers start after all are sent. */
   readonly forgets?: boolean;
 }
 
@@ -56,7 +56,7 @@ class Run {
   readonly #machines: readonly string[];
   readonly #watcher: Watcher;
   readonly #pending = new Set<Promise<void>>();
-  /** Looks in a row in which each worker found nothing. */
+  /** Consecutive empty polls of each worker. */
   readonly #emptyLooks: number[] = [];
   readonly #leaderOf = new Map<string, string>();
   readonly #befallen = new Set<Mishap>();
@@ -131,12 +131,12 @@ class Run {
     app.spawn(async (ports) => serve(ports, await this.#design.open(machine)));
   }
 
-  /** Whom the watcher names. */
+  /** The leader according to the watcher. */
   #leader(): string {
     return this.#design.elect === undefined ? this.#machines[0]! : (this.#watcher.leader ?? this.#machines[0]!);
   }
 
-  /** A customer stays with the machine that took the last order, and asks who leads when it does not answer. */
+  /** A customer keeps using the last machine, and looks up the leader when it does not respond. */
   #leaderFor(key: string): string {
     const known = this.#leaderOf.get(key) ?? this.#leader();
     this.#leaderOf.set(key, known);
@@ -162,7 +162,7 @@ class Run {
     }
   }
 
-  /** A worker's life, and after a crash the next. */
+  /** Runs a worker, and restarts it after a crash. */
   #work(worker: number): void {
     const name = `worker-${worker + 1}`;
     const app = this.#target.app(name);
@@ -196,7 +196,7 @@ class Run {
     });
   }
 
-  /** What the plan has for this order's work, once. */
+  /** The plan's fault for processing this order. It fires once. */
   #befalls({ sequence }: Order): Mishap | undefined {
     const mishap = this.#plan.mishaps.find(
       (one) => isOfWork(one.kind) && one.order === sequence && !this.#befallen.has(one),
@@ -222,9 +222,9 @@ class Run {
     const { clock, world } = this.#target;
     const name = this.#leader();
     const process = world.process(name);
-    // One at a time: who is away cannot be hit.
+    // Only one fault at a time per machine.
     if (!process.alive || process.paused) return;
-    // An order that is stored and has had no effect can be lost as well as one that is on its way.
+    // Both a stored but unprocessed order and one in flight can be lost.
     this.#note(kind, kind === 'lose-answer' ? this.#isSending() : true);
     if (kind === 'lose-answer') return this.#loseAnswer();
     if (kind === 'pause') {

@@ -1,7 +1,7 @@
 /**
- * The scenarios: each queue is broken by the mishap that the next one cures, and the next one holds against it and against all that were cured before.
+ * Each queue fails under one fault. The next queue survives that fault and all earlier ones.
  *
- * Invariant: every queue is as its file has it; nothing is switched on or off for a scenario but the number of workers.
+ * Scenarios use the queues unchanged, and vary only the number of workers.
  */
 import { type Check, oneCheck, only } from '../../kit/checkers/check.ts';
 import { duplicate } from '../../kit/checkers/duplicate.ts';
@@ -21,7 +21,7 @@ import { copies, electLongest } from './steps/6-copies.ts';
 import { electByEpoch, epochs } from './steps/7-epochs.ts';
 import { numbers } from './steps/8-numbers.ts';
 
-/** Every mishap is over in less time than the shop tries. */
+/** Every fault ends before the shop stops retrying. */
 const ANSWERED = oneCheck('LIVENESS', (index, findings) => {
   for (const { start, end, outcome, data } of index.sends) {
     if (outcome === 'ok') continue;
@@ -30,7 +30,7 @@ const ANSWERED = oneCheck('LIVENESS', (index, findings) => {
 });
 const LOSS = only(effectCount({ topics: [TOPIC] }), 'EFFECT-LOSS');
 
-/** In the order of an interview. */
+/** In the order of the design steps. */
 export const DESIGNS = {
   array: { open: array, workers: 1, forgets: true },
   file: { open: file, workers: 1, forgets: true },
@@ -48,7 +48,7 @@ interface Step {
   readonly broken: keyof typeof DESIGNS;
   readonly cured: keyof typeof DESIGNS;
   readonly limits: PlanLimits;
-  /** What the cure also stands. */
+  /** Further faults that the fix must survive. */
   readonly also?: readonly MishapKind[];
   readonly checks: readonly Check[];
   readonly cureChecks?: readonly Check[];

@@ -1,13 +1,13 @@
 /**
- * Who leads: a process that asks the leader every few milliseconds whether it still does, and has another one elected when it gets no answer.
+ * The watcher polls the leader every few milliseconds, and starts an election if it does not respond.
  *
- * No fault hits it. A real queue's watcher is a group of machines that agree by the same means (Raft; in Kafka the controllers' quorum).
+ * No fault hits it. In Kafka, this role belongs to the KRaft controller quorum.
  */
 import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
 import type { Machine } from './queue.ts';
 
 export type Call = Machine['call'];
-/** Resolves with the new leader; `epoch` is higher at each call. */
+/** Resolves with the new leader. `epoch` increases with each call. */
 export type Elect = (machines: readonly string[], call: Call, epoch: number) => Promise<string>;
 
 const LOOK_MS = 5;
@@ -32,7 +32,7 @@ export class Watcher {
       }
       if (missed < MISSED_MAX) continue;
       const elected = await elect(machines, call, ++this.#epoch).catch(() => null);
-      // No majority now: the next look tries again.
+      // There is no majority. The next poll tries again.
       if (elected === null) continue;
       if (elected !== this.leader) this.#onElected(elected);
       this.leader = elected;
@@ -40,7 +40,7 @@ export class Watcher {
   }
 }
 
-/** The answers of those that answer. */
+/** The responses of the machines that respond. */
 export async function answersOf<Answer>(
   machines: readonly string[],
   ask: (name: string) => Promise<Answer>,

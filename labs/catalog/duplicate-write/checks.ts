@@ -1,14 +1,14 @@
 /**
- * DUPLICATE as a reader of committed records sees it, and what the relay owes besides: everything that was in its outbox stands in the log. A cure for duplicates that sends nothing would hold
- * too.
+ * Checks for duplicates as a read_committed consumer sees them, and that every outbox record is in the log. Otherwise a
+ * relay that sends nothing would pass.
  */
 import { type Check, oneCheck } from '../../kit/checkers/check.ts';
 import type { Place } from '../../kit/checkers/finding.ts';
 import { placeText } from '../../kit/checkers/index-history.ts';
 
-/** End of the notes that say what the outbox held. */
+/** The suffix of the history entries that list the outbox. */
 export const IN_OUTBOX = 'was in the outbox';
-/** Beginning of the notes that say what the broker stored. */
+/** The prefix of the history entries that list the stored batches. */
 export const KEEPS = 'keeps';
 
 export const complete: Check = oneCheck('LOST-WRITE', (index, findings) => {
@@ -24,8 +24,8 @@ export const complete: Check = oneCheck('LOST-WRITE', (index, findings) => {
 });
 
 /**
- * One value at two offsets of what was read at the end. The kit's DUPLICATE takes an acknowledged send for a place in the log, which inside a transaction it is only once that is committed: a value
- * is sent again in the next transaction when the first was aborted.
+ * One value at two offsets in the final read. The kit's DUPLICATE would also count acknowledged sends of aborted
+ * transactions.
  */
 export const readTwice: Check = oneCheck('DUPLICATE', (index, findings) => {
   const places = new Map<string, { readonly at: Place[]; readonly reads: number[] }>();
@@ -48,7 +48,7 @@ export const readTwice: Check = oneCheck('DUPLICATE', (index, findings) => {
   }
 });
 
-/** The same check with the stored batches for evidence, whose headers say why: in place of the reading that found them. */
+/** The same check, with the stored batches as evidence. Their headers explain the duplicate. */
 export function withHeaders(check: Check): Check {
   return {
     names: check.names,

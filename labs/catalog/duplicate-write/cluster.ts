@@ -1,7 +1,7 @@
 /**
- * The cluster in which a leader dies: three brokers, and a controller of its own that no fault hits.
+ * The cluster for leader failures: three brokers, and a dedicated controller that no fault hits.
  *
- * Sessions are shorter than Kafka's defaults, so that a dead leader is replaced sooner; no order of events depends on it.
+ * Short session timeouts speed up the failover without changing the order of events.
  */
 import type { Target } from '../../kit/targets/target.ts';
 
@@ -14,10 +14,10 @@ export const CLUSTER_SETTINGS: Readonly<Record<string, string>> = {
   'replica.fetch.backoff.ms': '100',
   'auto.leader.rebalance.enable': 'false',
 };
-/** Of the topic. */
+/** The replicas and settings of the topic. */
 export const SHAPE = { replicas: BROKERS, configs: { 'min.insync.replicas': '2' } } as const;
 
-/** The only broker's name in histories and pictures, and the beginning of each one's where there are several. */
+/** The name of the only broker in histories and charts, or the prefix of each broker's name. */
 export const BROKER = 'broker';
 
 export function brokerName({ nodes }: Target, id: number | null): string {

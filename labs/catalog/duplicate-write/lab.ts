@@ -1,8 +1,8 @@
 /**
- * The lab `duplicate-write`: why a record that was sent once stands in the log twice (C31, C32, C33).
+ * The `duplicate-write` lab: why a record that was sent once is in the log twice (C31, C32, C33).
  *
- * One outbox, one relay; answers that are lost, brokers and processes that die, applications that do not wait. Invariant: each way is found to duplicate by search, and each cure holds under the faults
- * of what it cures and still delivers everything.
+ * An outbox relay faces lost responses, crashes and application timeouts. Each fix must prevent duplicates and still
+ * deliver everything.
  */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
@@ -64,7 +64,7 @@ export const lab: Lab = {
   ],
   measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
-  // Loaded when they are taken: a worker of a campaign needs none of it.
+  // Measurements are imported on demand, because campaign workers do not need them.
   observe: async (context) => (await import('./figures/client-table.ts')).askClients(context),
   figures: async (context) => (await import('./figures/figures.ts')).duplicateFigures(context),
   clients: CLIENTS,

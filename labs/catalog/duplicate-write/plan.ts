@@ -1,8 +1,7 @@
 /**
- * Plans of this lab: a few departures in an outbox, and faults between any two steps of the process that sends them.
+ * Plans with a few outbox records, and faults between the steps of the relay.
  *
- * Plain data. A step counts what the process does, over all its lives: before a request leaves, while it is on its way, before a mark is written. A fault of the broker is counted by the
- * steps of the process too: it strikes while that one waits.
+ * Steps are before and during each request, and before each mark. Broker faults also fire at the relay's steps.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
@@ -19,7 +18,7 @@ import {
 export interface DuplicatePlan {
   readonly records: readonly PlannedRecord[];
   readonly faults: readonly Fault[];
-  /** How far a request has come when a fault strikes it: there and back takes about half a millisecond. */
+  /** How long a request has been in flight when a fault hits. A round trip takes about 0.5 ms. */
   readonly inFlightMs: number;
 }
 
@@ -30,11 +29,11 @@ export interface PlanLimits {
   readonly faultsMax?: number;
   readonly stepMin?: number;
   readonly stepMax?: number;
-  /** A broker that dies is the leader, one of several: it is away until another one has answered. */
+  /** The killed broker is the leader of a cluster, and stays down until a new leader has responded. */
   readonly isCluster?: boolean;
 }
 
-/** Long enough for another to send everything. */
+/** Long enough for a second instance to send everything. */
 const PAUSE_MS = 300;
 const RESTART_MS_MAX = 50;
 export const PROCESS = 'p1';
@@ -54,7 +53,7 @@ export function planArbitrary(limits: PlanLimits): fc.Arbitrary<DuplicatePlan> {
   });
 }
 
-/** Smaller plans within the same limits: a record less, or one of several faults alone at whatever step. */
+/** Smaller plans within the limits: one record fewer, or a single fault at any step. */
 export function smallerWithin({
   recordsMin = 1,
   stepMin = 0,

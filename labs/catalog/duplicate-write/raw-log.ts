@@ -1,7 +1,8 @@
 /**
- * A topic as the brokers hold it: how far it is replicated, and the header of every stored batch, with the producer's id, epoch and sequence that no client shows.
+ * Reads a topic's replication state and stored batch headers, including the producer id, epoch and sequence that
+ * clients hide.
  *
- * Invariant: asked over connections of its own, which no fault touches; no answer is kept. A broker that is away, or is not the leader, is passed over.
+ * It uses separate connections that no fault affects, and skips brokers that are down or not the leader.
  */
 import { addressOf } from '@mqlab/core/client/client-config.ts';
 import type { ClientPorts } from '@mqlab/core/client/connections.ts';
@@ -16,7 +17,7 @@ import { RpcError } from '@mqlab/core/rpc/rpc-error.ts';
 
 const LATEST = -1;
 const FETCH_BYTES = 1 << 20;
-/** The last version that names topics. */
+/** The last version that uses topic names. */
 const FETCH_VERSION_MAX = 12;
 const CONNECT_MS_MAX = 5000;
 
@@ -27,9 +28,9 @@ export interface StoredBatch {
   readonly epoch: number;
   readonly sequence: number;
   readonly isTransactional: boolean;
-  /** How a transaction ended, in a batch that says only that. */
+  /** The transaction result, for a control batch. */
   readonly end: 'commit' | 'abort' | null;
-  /** Of its records; none of a control batch. */
+  /** Empty for a control batch. */
   readonly values: readonly string[];
 }
 
@@ -47,7 +48,7 @@ export class RawLog {
     this.#partitions = partitions;
   }
 
-  /** Records below the high watermarks, in all: every in-sync replica has them. */
+  /** The total number of records below the high watermarks. */
   async replicated(): Promise<number> {
     let total = 0;
     for (let partitionIndex = 0; partitionIndex < this.#partitions; partitionIndex++) {
@@ -117,7 +118,7 @@ export class RawLog {
     this.#clients.clear();
   }
 
-  /** The first answer that is not null, from whichever broker has one. */
+  /** The first non-null response from any broker. */
   async #ask<T>(question: (client: RpcClient) => Promise<T | null>, otherwise: T): Promise<T> {
     for (const address of this.#addresses) {
       const known = this.#clients.get(address);
@@ -126,7 +127,7 @@ export class RawLog {
         const answer = await question(client);
         if (answer !== null) return answer;
       } catch (error) {
-        // It is away: the next one.
+        // This broker is down, so try the next.
         if (!(error instanceof RpcError)) throw error;
       }
     }

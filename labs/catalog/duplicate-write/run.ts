@@ -1,9 +1,8 @@
 /**
- * One run: an outbox of departures, a process that sends them and is struck by faults, and at the end the log as it is stored: every batch with its producer's id, epoch and sequence, then every
- * record read afresh.
+ * One run: a relay sends an outbox under faults. The stored batches and the records are read at the end.
  *
- * Invariant: the outbox and its marks outlive every process, as a database does. A broker is killed as C31 says: when every in-sync replica has the record and nobody has heard of it. Of several
- * brokers it is the leader, and it stays away until another one has answered.
+ * The outbox outlives every process. As in C31, a broker is killed after the ISR has the record and before the response
+ * arrives.
  */
 
 import { sleep } from '@mqlab/core/ports/clock.ts';
@@ -25,17 +24,17 @@ import { type DuplicatePlan, PROCESS } from './plan.ts';
 import { RawLog, type StoredBatch } from './raw-log.ts';
 import type { Way } from './ways.ts';
 
-/** How long the application waits for an acknowledgement: less than a client needs to try again. */
+/** The application's own timeout, which is shorter than a client's retry. */
 export const PATIENCE_MS = { sim: 50, local: 60, external: 60 } as const;
 export const DRAIN_MS_MAX = 20_000;
-/** Durations of the plan last so much longer on real processes: another must have the time to do its part. */
+/** The plan's durations are this many times longer on real processes. */
 const SLOWER = { sim: 1, local: 2, external: 4 } as const;
 const WAIT_MS = { sim: [5000, 5000], local: [6000, 6000], external: [20_000, 20_000] } as const;
-/** The same with several brokers, where somebody has to be elected. */
+/** The same for a cluster, which needs time for an election. */
 const CLUSTER_WAIT_MS = { sim: [20_000, 20_000], local: [30_000, 30_000], external: [90_000, 60_000] } as const;
 const LOOKS_MAX = 40;
 const LOOK_MS = 1;
-/** For followers to have the record. */
+/** The maximum number of checks that the followers have the record. */
 const CLUSTER_LOOKS_MAX = 2000;
 const READ_MS = 50;
 const STANDBY = 'p2';
@@ -102,7 +101,7 @@ class DuplicateRun {
     await this.#whenWhole();
     const keeper = this.#isCluster ? brokerName(target, await leaderOf(target, TOPIC, 0)) : BROKER;
     for (const batch of await this.#log.batches()) this.#noteStored(batch, keeper);
-    // The reader is not what is under test.
+    // The reader is not under test.
     await finalRead(target, recorder, [TOPIC], { client: 'mqlab', ...this.#isolation });
     for (const { value } of this.#records)
       recorder.note('kit', { type: 'store', text: `${shortOf(value)} ${IN_OUTBOX}`, value });
@@ -117,7 +116,7 @@ class DuplicateRun {
     return this.#context.target.nodes.length > 1;
   }
 
-  /** With several brokers: every replica is in sync. */
+  /** Waits for a full ISR in a cluster. */
   async #whenWhole(): Promise<void> {
     if (this.#isCluster) await whenInSync(this.#context.target, TOPIC, 0);
   }
@@ -130,7 +129,7 @@ class DuplicateRun {
     return this.#context.recorder.inFlight(({ process, data }) => process === name && data.type === 'send');
   }
 
-  /** The application, with its clients opened and linked. */
+  /** Runs the application with wrapped clients. */
   async #live(life: Life): Promise<void> {
     life.isBusy = true;
     const { recorder, client, target } = this.#context;
@@ -166,18 +165,18 @@ class DuplicateRun {
     };
     try {
       await this.#way.main({ ...application, producer, transactional, group } as Application);
-      // Whatever is still under way belongs to this run.
+      // Requests that are still in flight belong to this run.
       await producer?.flush();
       this.#isFinished = true;
     } catch (error) {
-      // Another one has the id: it is at work, and this one is not needed any more.
+      // Another instance has fenced this one, so it is not restarted.
       if (!(error instanceof Exit) || !FENCED.has(error.message)) throw error;
       this.#reach(GOALS.fenced);
     }
     life.isBusy = false;
   }
 
-  /** The kit's link, but for one thing: on real processes a fault strikes before the answer can be there, without a timer's millisecond between. */
+  /** Like the kit's wrapper, but on real processes the fault fires without a timer, before the response can arrive. */
   #linkProducer(producer: ProducerDriver, life: Life): ProducerDriver {
     const { recorder, target } = this.#context;
     const inFlightMs = target.kind === 'sim' ? this.#plan.inFlightMs : 0;
@@ -185,7 +184,7 @@ class DuplicateRun {
       send: async (record) => {
         await life.step();
         const answer = sendRecorded(producer, recorder, life.name, record);
-        // Nobody looks at it when a fault strikes here.
+        // Nothing awaits it if a fault fires here.
         answer.catch(() => {});
         if (inFlightMs > 0) await sleep(target.clock, inFlightMs);
         await life.step();
@@ -234,14 +233,14 @@ class DuplicateRun {
     return last;
   }
 
-  /** The answer to what is under way is lost; noted when the log has the record by then. */
+  /** Drops the pending response, and records the goal if the log already has the record. */
   async #dropAnswer(life: Life): Promise<void> {
     const isSending = this.#isSending(life);
     this.#context.target.dropNextResponse(life.name);
     if (isSending) await this.#awaitUnheard(life);
   }
 
-  /** The broker dies between the record's replication and its answer. */
+  /** Kills the broker between replication and the response. */
   async #killBroker(life: Life, { durationMs = 1 }: Fault): Promise<void> {
     const { target, recorder } = this.#context;
     if (this.#isCluster) return this.#killLeader(life);
@@ -256,7 +255,7 @@ class DuplicateRun {
     recorder.note(BROKER, { type: 'store', text: IS_BACK });
   }
 
-  /** The same with the leader of several: its answers go nowhere until it is dead, however long killing it takes. */
+  /** The same for the leader of a cluster. Its responses are blocked until it is dead. */
   async #killLeader(life: Life): Promise<void> {
     const { target, recorder } = this.#context;
     const leader = await leaderOf(target, TOPIC, 0);
@@ -290,7 +289,7 @@ class DuplicateRun {
     }
   }
 
-  /** Whether both processes had a send under way or done. */
+  /** Records whether both processes have sent. */
   #noteBoth(): void {
     const { operations } = this.#context.recorder;
     const senders = new Set(operations.flatMap(({ data, process }) => (data.type === 'send' ? [process] : [])));
@@ -306,12 +305,12 @@ class DuplicateRun {
   }
 }
 
-/** `v0` of `v0 JFK→LAX 2475 mi`. */
+/** Returns `v0` for `v0 JFK→LAX 2475 mi`. */
 export function shortOf(value: string): string {
   return value.split(' ', 1)[0]!;
 }
 
-/** Who wrote a batch, as its header says. */
+/** The producer fields of a batch header. */
 export function headerText({ producerId, epoch, sequence }: StoredBatch): string {
   if (producerId < 0) return 'no id';
   return `id ${producerId}, epoch ${epoch}${sequence < 0 ? '' : `, seq ${sequence}`}`;

@@ -1,8 +1,4 @@
-/**
- * The scenarios: the same outbox sent in several ways, and each cure under the faults of what it cures.
- *
- * Invariant: a `before` and its `after` differ in the producer's settings or in the application's code, never in the faults' kinds. Every cure must also deliver everything.
- */
+/** The same outbox sent in several ways. A `before` scenario and its fix have the same kinds of faults. */
 import { QUICK_TRANSACTIONS } from '../../kit/application/group-settings.ts';
 import type { Check } from '../../kit/checkers/check.ts';
 import { duplicate } from '../../kit/checkers/duplicate.ts';
@@ -21,11 +17,11 @@ import { WAYS, type WayName } from './ways.ts';
 
 const DELIVERED: readonly Check[] = [complete, lostWrite, liveness({ drainMsMax: DRAIN_MS_MAX })];
 
-/** From the second record on: the first one has opened connection and session. */
+/** Faults start at the second record, after the first has opened the connection and session. */
 const LATER = { recordsMin: 2, recordsMax: 4, faultsMax: 2, stepMin: 4, stepMax: 10 } as const;
 const SOME_DROP: PlanLimits = { ...LATER, kinds: ['drop-response'] };
 const SOME_KILL: PlanLimits = { ...LATER, kinds: ['kill-broker'], faultsMax: 1, isCluster: true };
-/** On real processes one run must say something: the second record, on its way. */
+/** Real processes have few runs, so the fault always hits the second record in flight. */
 const SECOND = { recordsMin: 2, recordsMax: 2, faultsMax: 1, stepMin: 4, stepMax: 4 } as const;
 const DROP: PlanLimits = { ...SECOND, kinds: ['drop-response'] };
 const KILL: PlanLimits = { ...SECOND, kinds: ['kill-broker'], isCluster: true };
@@ -49,7 +45,7 @@ export function scenarioOf(
   { way, limits, exercised = [], ...parts }: Parts,
   variant: Variant,
 ): Scenario<DuplicatePlan> {
-  // What an aborted transaction wrote stands in the log, and nobody who reads committed sees it.
+  // Records of an aborted transaction are in the log, but read_committed consumers do not see them.
   const once = withHeaders(WAYS[way].isTransactional ? readTwice : duplicate);
   return scenario(variant, {
     checks: variant === 'before' ? [once] : [once, ...DELIVERED],
@@ -72,7 +68,7 @@ const CLUSTER = {
   controllers: CONTROLLERS,
   broker: { ...QUICK_TRANSACTIONS, ...CLUSTER_SETTINGS },
 } as const;
-/** What a fault asks of a target; a process that stands still is also one whose link is cut. */
+/** The target abilities that each fault needs. A pause also cuts the link. */
 const NEEDED: Partial<Readonly<Record<FaultKind, readonly Ability[]>>> = {
   'drop-response': ['drop-response'],
   'kill-broker': ['kill-broker', 'cut-link'],

@@ -1,4 +1,4 @@
-/** The ways to send that this lab compares: which code, which client settings, which topic. */
+/** The send patterns of this lab: their code, client settings and topic. */
 import type { ClientName, ProducerSettings } from '../../kit/drivers/driver.ts';
 import type { Application } from './app/application.ts';
 import { relayFromLog } from './app/read-back.ts';
@@ -8,33 +8,33 @@ import { blindTransactions, relayWithPosition } from './app/transactions.ts';
 export interface Way {
   readonly main: (application: Application) => Promise<void>;
   readonly isTransactional: boolean;
-  /** Of the producer; what is not named is the client's default. */
+  /** The producer settings. Omitted ones keep the client's defaults. */
   readonly settings: (client: ClientName) => ProducerSettings;
   readonly partitions: number;
-  /** The application names partition 0; otherwise the record has no key and the client chooses. */
+  /** The application sets partition 0. Otherwise the record has no key and the client chooses. */
   readonly namesPartition: boolean;
 }
 
-/** What each client does when it is told nothing; the own client as Kafka's Java client was before 3.0. */
+/** Each client's defaults, or the Java client's defaults before 3.0 for the mqlab client. */
 export function withoutIdempotence(client: ClientName): ProducerSettings {
   return client === 'mqlab' ? { acks: 1, idempotence: false, lingerMs: 0 } : {};
 }
 
 function idempotent(client: ClientName): ProducerSettings {
-  // The own client is idempotent by itself, as Kafka's is since 3.0.
+  // The mqlab client is idempotent by default, like the Java client since 3.0.
   return client === 'mqlab' ? { lingerMs: 0 } : { idempotence: true };
 }
 
-/** Acknowledged by all in-sync replicas, and still not idempotent: what C31 asks for. */
+/** acks=all without idempotence, as in C31. */
 function allWithoutIdempotence(client: ClientName): ProducerSettings {
   return client === 'mqlab' ? { acks: -1, idempotence: false, lingerMs: 0 } : { acks: -1, idempotence: false };
 }
 
-/** The client itself gives up early. */
+/** A short delivery timeout. */
 function quickToGiveUp(client: ClientName): ProducerSettings {
   return { ...idempotent(client), requestTimeoutMs: GIVE_UP_MS, deliveryTimeoutMs: GIVE_UP_MS };
 }
-/** Less than the client's pause before it tries again. */
+/** Shorter than the client's retry backoff. */
 export const GIVE_UP_MS = 30;
 
 const ONE = { partitions: 1, namesPartition: true, isTransactional: false, main: relay } as const;

@@ -1,4 +1,4 @@
-/** The lab's figures: the picture of the last stable offset from the simulator, the price from a real broker process. */
+/** The lab's measurements: the last stable offset from the simulator, and costs from a real broker. */
 import type { FigureContext, LabFigures } from '../../kit/lab.ts';
 import { measurePrice } from './price.ts';
 import { stableOffset } from './stable-offset.ts';

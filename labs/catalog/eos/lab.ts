@@ -1,8 +1,8 @@
 /**
- * The lab `eos`: read, process, write with transactions (C34, and C33 where it stops).
+ * The `eos` lab: consume-transform-produce with transactions (C34, and the limit of C33).
  *
- * One sound setup, and scenarios that each take one decision out of it: the transaction, the reader's isolation, the step back after an abort, the fence against a second
- * processor, the stable id, the raised epoch. Invariant: each of them is found broken by search, and the sound one holds under all faults together.
+ * Each `before` scenario removes one part of the correct setup: the transaction, read_committed, the seek after an
+ * abort, zombie fencing, the stable id or the epoch bump.
  */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
@@ -61,7 +61,7 @@ export const lab: Lab = {
     },
   ],
   text: { en: new URL('./text.en.md', import.meta.url) },
-  // Loaded when they are taken: a worker of a campaign needs none of it.
+  // Measurements are imported on demand, because campaign workers do not need them.
   figures: async (context) => (await import('./figures.ts')).eosFigures(context),
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {

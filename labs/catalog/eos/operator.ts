@@ -1,8 +1,6 @@
 /**
- * An operator's tools, as requests: which transactions are open for too long, end one by taking its id over; and a request of an earlier transaction that
- * comes late, over a connection of its own.
- *
- * Invariant: nothing here knows more than the wire tells. Versions are the highest that both sides have, unless a caller wants an older one.
+ * Raw requests for an operator: find and abort hanging transactions, and send a delayed commit over a separate
+ * connection.
  */
 import { addressOf } from '@mqlab/core/client/client-config.ts';
 import type { ClientPorts } from '@mqlab/core/client/connections.ts';
@@ -15,14 +13,14 @@ import { DescribeTransactions } from '@mqlab/core/protocol/messages/65-describe-
 import { ListTransactions } from '@mqlab/core/protocol/messages/66-list-transactions.ts';
 import { RpcClient } from '@mqlab/core/rpc/rpc-client.ts';
 
-/** Who a transactional id is, as its coordinator knows it. */
+/** The state of a transactional id at its coordinator. */
 export interface KnownTransaction {
   readonly transactionalId: string;
   readonly producerId: number;
   readonly producerEpoch: number;
 }
 
-/** Before KIP-890 an end left the epoch as it was: version 4 says that it is meant so. */
+/** Before KIP-890, EndTxn did not bump the epoch. Version 4 selects that behavior. */
 const END_BEFORE_KIP_890 = 4;
 
 const TRANSACTION_KEY = 1;
@@ -62,7 +60,7 @@ export class Operator {
     return { transactionalId, producerId: state.producerId, producerEpoch: state.producerEpoch };
   }
 
-  /** Ids whose transaction has been open for longer than this. */
+  /** The ids whose transaction has been open for longer than `ms`. */
   async openFor(ms: number): Promise<readonly string[]> {
     const request = { stateFilters: ['Ongoing'], producerIdFilters: [], durationFilter: ms };
     const ids: string[] = [];
@@ -73,7 +71,7 @@ export class Operator {
     return ids;
   }
 
-  /** Takes the id over, which aborts what is open under it: Kafka's fenceProducers. */
+  /** Initializes the id, which aborts its open transaction, like Kafka's fenceProducers. */
   async abort(transactionalId: string): Promise<void> {
     await this.#atCoordinator(transactionalId, (client) =>
       client.send(InitProducerId, {
@@ -85,7 +83,7 @@ export class Operator {
     );
   }
 
-  /** The late commit. Resolves with Kafka's name for the answer. */
+  /** Sends the delayed commit. Resolves with the name of the error code. */
   async commitLate(transaction: KnownTransaction, isBeforeKip890: boolean): Promise<string> {
     const { errorCode } = await this.#atCoordinator(transaction.transactionalId, (client) =>
       client.send(
@@ -111,7 +109,7 @@ export class Operator {
       });
       return topics[0]?.partitions[0]?.offset ?? -1;
     };
-    // In this order: what is stable now is below what is there a moment later.
+    // Read the last stable offset first, so that it cannot exceed the high watermark.
     const lastStable = await latest(1);
     return { highWatermark: await latest(0), lastStable };
   }

@@ -1,7 +1,8 @@
 /**
- * Plans of this lab: a few departures, and faults between any two steps of the application, or while a request is on its way.
+ * Plans with a few records, and faults between steps or during requests.
  *
- * Plain data. A step counts what the process that the fault names does, over all its lives: a poll that returned, before each request, and while it is under way.
+ * A fault's step counts that process's steps across all incarnations: a non-empty poll, and before and during each
+ * request.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
@@ -19,7 +20,7 @@ export interface EosPlan {
   readonly records: readonly PlannedRecord[];
   readonly faults: readonly Fault[];
   readonly pollRecords: number;
-  /** How far a request has come when a fault strikes it: there and back takes about half a millisecond. */
+  /** How long a request has been in flight when a fault hits. A round trip takes about 0.5 ms. */
   readonly inFlightMs: number;
 }
 
@@ -34,7 +35,7 @@ export interface PlanLimits {
   readonly stepMax?: number;
 }
 
-/** Longer than a session. */
+/** Longer than the session timeout. */
 const PAUSE_MS = 300;
 const RESTART_MS_MAX = 50;
 

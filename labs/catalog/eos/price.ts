@@ -1,8 +1,8 @@
 /**
- * What transactions cost, by their size: the same records in the same batches by an idempotent producer, and each batch as a transaction, at a real broker process.
+ * Measures the cost of transactions by size, against an idempotent producer with the same batches on a real broker.
  *
- * Invariant: the two ways and all sizes take turns, so that what else the machine does hits all alike. Throughput is what one producer reaches that ends a batch before it begins the next;
- * latency is taken at half of that rate, from the time at which a record was due to the time at which its batch was acknowledged or its transaction committed.
+ * Rounds are interleaved. Throughput is that of one producer with sequential batches. Latency is measured at half that
+ * rate, from the intended send time to the acknowledgement or commit.
  */
 
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
@@ -20,7 +20,7 @@ const WAYS = ['plain', 'transaction'] as const;
 type WayName = (typeof WAYS)[number];
 const ROUNDS = { quick: 3, full: 9 } as const;
 const ROUND_MS = { quick: 70, full: 500 } as const;
-/** Of the throughput that was measured with transactions of this size. */
+/** The load for the latency runs, as a share of the transactional throughput. */
 const LOAD = 0.5;
 const TOPIC = 'results';
 const LATE_BATCHES_MAX = 2000;
@@ -89,7 +89,7 @@ function transaction(producer: TransactionalDriver, value: () => string): Batch 
     const sends = Array.from({ length: size }, () =>
       producer.send({ topic: TOPIC, partition: 0, key: null, value: value() }),
     );
-    // A commit delivers what was sent: nobody waits for each record.
+    // The commit flushes the sends, so they are not awaited one by one.
     check([await producer.commit(), ...(await Promise.all(sends))]);
   };
 }
@@ -99,7 +99,7 @@ function check(answers: readonly { readonly outcome: string; readonly error?: st
   if (bad !== undefined) throw new Error(`A send failed although no fault was injected: ${bad.error}`);
 }
 
-/** Records a second, one batch after the other. */
+/** Returns records per second with sequential batches. */
 async function rateOf(batch: Batch, size: number, ms: number): Promise<number> {
   const began = performance.now();
   let records = 0;
@@ -110,7 +110,9 @@ async function rateOf(batch: Batch, size: number, ms: number): Promise<number> {
   return (records / (performance.now() - began)) * 1000;
 }
 
-/** Records are due at an even rate; a batch leaves when its last record is due, or as soon as the one before is done. */
+/**
+ * Records are scheduled at a fixed rate. A batch is sent when its last record is due and the previous batch is done.
+ */
 async function p99At(batch: Batch, size: number, recordsPerS: number, ms: number): Promise<number> {
   const gapMs = 1000 / recordsPerS;
   const batches = Math.min(LATE_BATCHES_MAX, Math.max(3, Math.round(ms / (gapMs * size))));

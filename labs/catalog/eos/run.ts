@@ -1,9 +1,8 @@
 /**
- * One run: departures, an application that reads, processes and writes while faults strike it, a reader of its results that makes their effects, and at the end
- * everything read afresh.
+ * One run: an application consumes, transforms and produces under faults, and a downstream consumer makes the effects.
  *
- * Invariant: an effect is what the reader of the results does, so it depends on what the writer's transactions let be seen and on nothing else. A result carries the number of
- * its attempt: an aborted one and its repetition are two values.
+ * Effects therefore depend only on what the transactions expose. Each result includes its attempt number, so an aborted
+ * result and its retry are distinct values.
  */
 
 import { finalRead } from '../../kit/application/finish-run.ts';
@@ -30,10 +29,10 @@ import type { EosPlan } from './plan.ts';
 import type { EosSetup } from './setup.ts';
 
 export const SESSION_MS = { sim: 100, local: 500, external: 6000 } as const;
-/** Before and after the heal: virtual time; on real processes it is real time. */
+/** The time limits before and after the heal. */
 const WAIT_MS = { sim: [2000, 3000], local: [3000, 3000], external: [20_000, 20_000] } as const;
 export const DRAIN_MS_MAX = 20_000;
-/** How often an operator looks, and from what age on a transaction hangs for them. */
+/** The operator's polling interval, and the age at which a transaction counts as hanging. */
 const OPERATOR_MS = 200;
 
 export const GOALS = {
@@ -56,7 +55,7 @@ class EosRun {
   readonly #effects = new Map<string, number>();
   readonly #mails = new Map<string, number>();
   readonly #ids = new Map<Life, string>();
-  /** Commits that were asked for, the last two: who the producer was by then. */
+  /** The last two commit requests, with the producer's id and epoch at the time. */
   #asked: { readonly transaction: string; readonly known: KnownTransaction }[] = [];
   #operator: Operator | null = null;
   #transactions = 0;
@@ -103,7 +102,7 @@ class EosRun {
     members.start('c1');
     if (this.#setup.operator) this.#watch();
     const isDone = async (): Promise<boolean> => {
-      // A send with an unknown outcome or a lost one: everything that was sent must come out.
+      // Every input record must have its effect.
       if (!flights.every(({ value }) => this.#effects.has(value))) return false;
       const [committed] = await admin.committed(GROUP, SOURCE);
       return (committed?.offset ?? 0) >= flights.length;
@@ -128,7 +127,7 @@ class EosRun {
     this.#context.recorder.reach(goal);
   }
 
-  /** The application, with its clients opened and linked. */
+  /** Runs the application with wrapped clients. */
   async #process(life: Life): Promise<void> {
     const { target, recorder, client } = this.#context;
     const { setup, transactions } = this.#setup;
@@ -162,7 +161,7 @@ class EosRun {
       const plain = await openProducer(life, this.#context, { idempotence: true });
       return readProcessWritePlainly({ ...common, plain });
     }
-    // An id that stands for the process is taken over at its start, before anything is read.
+    // An id that belongs to the process is initialized at startup, before any read.
     if (ids !== 'by-partition') await open();
     const lookBack = setup.looksBack ? await this.#looker(life) : common.lookBack;
     return readProcessWrite({ ...common, producer: open, lookBack }, setup);
@@ -219,7 +218,7 @@ class EosRun {
     };
   }
 
-  /** Who reads the results. No fault strikes it. */
+  /** Starts the downstream consumer, which no fault hits. */
   async #startReader(): Promise<void> {
     const { target, recorder, client } = this.#context;
     const committedOnly = this.#setup.reader === 'read_committed';
@@ -258,7 +257,7 @@ class EosRun {
     return this.#asked.findLast(({ transaction }) => transaction !== life.transaction)?.known ?? null;
   }
 
-  /** The network kept a copy of an earlier commit, or its connection was slow: it arrives now. */
+  /** Delivers a delayed copy of an earlier commit. */
   async #commitLate(life: Life): Promise<void> {
     const { recorder } = this.#context;
     const known = this.#earlierThan(life);
@@ -271,7 +270,7 @@ class EosRun {
     this.#reach(GOALS.late);
   }
 
-  /** An operator who looks for transactions that hang, and ends them. */
+  /** The operator aborts hanging transactions. */
   #watch(): void {
     const { clock } = this.#context.target;
     const { recorder } = this.#context;
@@ -315,7 +314,7 @@ class EosRun {
     if (wasDone) this.#reach(GOALS.unheard);
   }
 
-  /** Whether the log holds results that a reader of committed ones does not get. */
+  /** Records whether the log has aborted results. */
   async #noteAborted(): Promise<void> {
     const { operations } = this.#context.recorder;
     const read = new Set(
@@ -336,7 +335,7 @@ const PARTITIONS = [
   { topic: RESULTS, partition: RECEIPTS },
 ];
 
-/** The departure that a result is about. */
+/** The input record of a result. */
 export function sourceOf(result: string): string {
   return result.slice(result.indexOf(' of ') + ' of '.length);
 }

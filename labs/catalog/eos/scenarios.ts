@@ -1,7 +1,7 @@
 /**
- * The scenarios: the sound setup with one thing taken away from it, and the sound setup under every fault that a missing thing was found with.
+ * The correct setup with one part removed, and the correct setup under all of those faults.
  *
- * Invariant: a `before` and the `after` that cures it differ in one decision. Without the faults having met an open transaction nothing is said.
+ * A verdict requires that the faults hit an open transaction.
  */
 
 import { type BrokerSettings, QUICK_TRANSACTIONS } from '../../kit/application/group-settings.ts';
@@ -18,7 +18,7 @@ import { DRAIN_MS_MAX, GOALS, runEos } from './run.ts';
 import { type EosSetup, SOUND, withSetup } from './setup.ts';
 import { several } from './several/scenario.ts';
 
-/** Kafka looks for transactions that are too old every ten seconds. */
+/** By default, Kafka checks for timed-out transactions every ten seconds. */
 const QUICK_CLEANUP = { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '100' };
 const SHORT_TIMEOUT_MS = 500;
 
@@ -39,7 +39,7 @@ const EVERYTHING: PlanLimits = {
 };
 const PAUSES: PlanLimits = { kinds: ['pause-app'], faultsMax: 1, stepMax: 12 };
 const TAKEOVERS: PlanLimits = { kinds: ['crash-app', 'pause-app'], faultsMax: 2, stepMax: 16 };
-/** Two transactions at least: the commit of the first meets the second. */
+/** At least two transactions, so that the first one's commit can reach the second. */
 const LATE: PlanLimits = {
   kinds: ['late-request'],
   recordsMin: 2,
@@ -55,9 +55,9 @@ const LATE_AND_MORE: PlanLimits = {
   stepMax: 30,
   faultsMax: 3,
 };
-/** Once results are in the open transaction. */
+/** The crash comes after results were written to the open transaction. */
 const KILLED_OPEN: PlanLimits = { kinds: ['crash-app'], recordsMax: 2, faultsMax: 1, stepMin: 3, stepMax: 7 };
-/** On real processes one run must say something. */
+/** Real processes have few runs, so each gets one fault that always fires. */
 const ONE_CRASH: PlanLimits = { kinds: ['crash-app'], recordsMax: 1, faultsMax: 1, stepMin: 4, stepMax: 6 };
 
 export type Parts = Omit<OwnParts<EosPlan>, 'broker'> & {
@@ -118,7 +118,7 @@ export const OWN_WRITES: Parts = {
   claims: ['C34'],
   setup: withSetup({ looksBack: true }, { lookBack: 'read_uncommitted' }),
   checks: [NO_OWN_READS],
-  // No fault is needed: it reads its own writes without any.
+  // It reads its own writes without any fault.
   limits: { ...CRASHES, faultsMin: 0 },
   witnessTitle: 'Inside the transaction, it reads results that may still be aborted',
 };
@@ -178,7 +178,7 @@ export const TRANSACTION: Parts = {
   id: 'transaction',
   title: 'one transaction for results and offsets, with read_committed',
   claims: ['C34'],
-  // It looks back too, and reads committed there: so it sees nothing of its own.
+  // It also reads back, but with read_committed, so it does not see its own open transaction.
   setup: withSetup({ looksBack: true }),
   checks: ALL,
   limits: EVERYTHING,
@@ -248,7 +248,7 @@ export const LATE_END_2_PROCESSES: Parts = {
   exercised: [GOALS.late],
   targets: ['local', 'external'],
 };
-/** What the user's cluster allows: no process is killed there, but work can fail. */
+/** For an external cluster, where processing can fail but no process is killed. */
 export const ABORTED: Parts = {
   ...TRANSACTION,
   id: 'transaction-aborted',

@@ -1,12 +1,12 @@
-/** How a scenario sets the application and what surrounds it up. `SOUND` is right; each `before` changes one thing of it. */
+/** The setup of the application in a scenario. `SOUND` is correct, and each `before` scenario changes one field. */
 import type { Setup } from './app/read-process-write.ts';
 
 export interface EosSetup {
   readonly transactions: boolean;
   readonly setup: Setup;
-  /** Whose the transactional.id is: one for the process, one for the partition that it reads, or a new one at each start. */
+  /** The transactional.id is per process, per input partition, or random at each start. */
   readonly ids: 'by-process' | 'by-partition' | 'random';
-  /** When an id by partition is taken over: before the consumer looks up where to begin, or with the first record. */
+  /** When a per-partition id is initialized: before the consumer fetches its position, or at the first record. */
   readonly takeOver: 'before-position' | 'at-first-record';
   readonly reader: 'read_committed' | 'read_uncommitted';
   readonly lookBack: 'read_committed' | 'read_uncommitted';
@@ -14,9 +14,9 @@ export interface EosSetup {
   /** 1: a client from before KIP-890. */
   readonly transactionVersionMax?: 1;
   readonly transactionTimeoutMs?: number;
-  /** Requests of earlier transactions may come late. */
+  /** Requests of earlier transactions may be delayed. */
   readonly lateRequests: boolean;
-  /** Somebody ends transactions that hang. */
+  /** An operator aborts hanging transactions. */
   readonly operator: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The picture of a partition while transactions come and go: the high watermark rises with every record, the last stable offset waits for the first open
- * transaction. One run in the simulator: a commit, an abort, and a producer that dies with its transaction open.
+ * Charts the high watermark and the last stable offset in one simulator run with a commit, an abort, and a producer
+ * that crashes in a transaction.
  */
 
 import { sleep } from '@mqlab/core/ports/clock.ts';

@@ -1,8 +1,8 @@
 /**
- * What the application owes about records that retention deleted unread: somebody was told, before it went on behind them.
+ * Checks that the application reported every record that retention deleted unread, before it continued.
  *
- * LOST-BY-POLICY is Kafka doing what it was told to, and legal (`conservation`). Going on in silence is the application's doing: here the same name, as a violation. It is never
- * called a loss of the broker's.
+ * The deletion itself is legal. Skipping it silently is the application's fault, and is reported as a LOST-BY-POLICY
+ * violation.
  */
 import { type Check, oneCheck } from '../../kit/checkers/check.ts';
 import { countEffects } from '../../kit/checkers/effects.ts';
@@ -23,7 +23,7 @@ export function announced(topic: string): Check {
       const passed = index.calls.find(
         ({ data, outcome }) => data.type === 'commit' && outcome === 'ok' && here(data) && data.offset > offset,
       );
-      // The consumer has not gone on: it may still tell.
+      // The consumer has not passed the gap, so it may still report it.
       if (passed === undefined) continue;
       const told = index.calls.some(
         ({ data, start }) =>

@@ -1,8 +1,8 @@
 /**
- * The application: a topic, and a producer that writes orders to it. `Setup` names its decisions; scenarios differ in nothing else.
+ * The application: a topic, and a producer that writes orders to it. Scenarios differ only in their `Setup`.
  *
- * Invariant: what a setup does not name is the client's and the broker's default: endless retries within delivery.timeout.ms, idempotence where acks=all allows it, records
- * flushed when the operating system likes.
+ * Settings that a setup omits keep their defaults: unlimited retries within delivery.timeout.ms, idempotence with
+ * acks=all, and no fsync.
  */
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import type { ClientDriver, ProducerDriver } from '../../../kit/drivers/driver.ts';
@@ -13,21 +13,21 @@ export type Acks = 0 | 1 | -1;
 export interface Setup {
   readonly topic: string;
   readonly acks: Acks;
-  /** Brokers of its only partition, the leader first. */
+  /** The replicas of its only partition, leader first. */
   readonly replicas: readonly number[];
   /** Default: 1. */
   readonly minInSync?: number;
   /** Default: off. */
   readonly unclean?: boolean;
-  /** A flush to the device with each record; default: none. */
+  /** An fsync for each record. Default: none. */
   readonly flushes?: boolean;
-  /** Of the whole cluster: eligible.leader.replicas.version=0, as before Kafka 4.1. Default: ELR is enabled. */
+  /** Sets eligible.leader.replicas.version=0 for the cluster, as before Kafka 4.1. */
   readonly withoutElr?: boolean;
-  /** 0: the first refusal is final. Default: the client's. */
+  /** With 0, the first error is final. Default: the client's. */
   readonly retries?: number;
 }
 
-/** A broker without power says nothing: the producer waits so long before it asks again. The default is 30 s. */
+/** A broker without power never responds, so the producer retries after this timeout. The default is 30 s. */
 export const REQUEST_TIMEOUT_MS = 2000;
 
 export const TOPIC = 'orders';
@@ -43,7 +43,7 @@ export const SAFE: Setup = {
 };
 // #end
 
-/** Only for simulated clusters: the feature level holds for every topic. */
+/** Only for simulated clusters, because the feature level applies to every topic. */
 export async function disableElr(app: AppProcess, bootstrap: string): Promise<void> {
   const admin = new Admin(app.ports, { 'bootstrap.servers': bootstrap });
   await admin.updateFeatures([{ name: 'eligible.leader.replicas.version', level: 0, type: 'safe-downgrade' }]);

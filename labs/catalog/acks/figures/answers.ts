@@ -1,7 +1,7 @@
 /**
- * What each acks waits for, seen from outside (C25): a record to a leader whose followers are far away, when its producer goes on, and when each replica has it.
+ * Shows what each acks setting waits for (C25): when a send completes, and when each distant follower has the record.
  *
- * Invariant: the same cluster and links for all three; answers are counted on the wire, between the leader and the producer, while nothing else is under way.
+ * All three settings use the same cluster and links. Responses are counted on the wire while nothing else is in flight.
  */
 
 import { sleep } from '@mqlab/core/ports/clock.ts';
@@ -16,7 +16,7 @@ import { BROKER_SETTINGS, BROKERS, CONTROLLERS } from '../cluster.ts';
 import { ReplicaWatch } from '../replica-watch.ts';
 
 const ALL_ACKS: readonly Acks[] = [0, 1, -1];
-/** Each way, between the leader and its followers. */
+/** The one-way latency between the leader and its followers. */
 const FAR_MS = 40;
 const QUIET_MS = 1000;
 
@@ -30,7 +30,7 @@ interface Observed {
 export interface Answers {
   readonly chart: BarChart;
   readonly figures: Record<string, Figure>;
-  /** As C25 says. */
+  /** The result agrees with C25. */
   readonly isConfirmed: boolean;
 }
 
@@ -53,7 +53,7 @@ async function observeOne(target: Target, acks: Acks): Promise<Observed> {
   await makeTopic(app, target.bootstrap, setup);
   const producer = await openWriter(app.client('mqlab'), setup);
   const send = (value: string) => producer.send({ topic, key: null, value, partition: 0 });
-  // Metadata and connections are there before the record that counts.
+  // Fetch metadata and open connections before the measured record.
   await send('first');
   await sleep(clock, QUIET_MS);
   const watch = new ReplicaWatch(target, topic);

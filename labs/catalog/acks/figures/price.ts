@@ -1,8 +1,9 @@
 /**
- * What acks cost (C30): the same records to one partition of a real cluster with acks 0, 1 and all, at one and three replicas, and with a flush for each.
+ * Measures the cost of acks (C30) on a real cluster: acks=0, 1 and all, with one and three replicas, and with an fsync
+ * per record.
  *
- * Invariant: the cells take turns, so that what else the machine does hits all alike. Throughput is what one producer reaches that keeps a window of records in flight, and counts
- * once the leader has them all; latency is of single records at one rate for all cells, from the time at which each was due.
+ * Throughput is that of one producer with a window of records in flight, until the leader has them all. Latency is
+ * measured at a fixed rate, from the intended send time.
  */
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
@@ -20,7 +21,7 @@ const ROUNDS = { quick: 3, full: 9 } as const;
 /** Rounds are added up to this number while the result is not the expected one. */
 const ROUNDS_MAX = 15;
 const ROUND_MS = { quick: 60, full: 500 } as const;
-/** Records under way in the throughput runs. */
+/** The number of records in flight in the throughput runs. */
 const WINDOW = 200;
 const RECORDS_PER_S = 400;
 const ONE: readonly number[] = [1];
@@ -108,7 +109,7 @@ async function sendOne(cell: Cell, value: string): Promise<void> {
   if (answer.outcome !== 'ok') throw new Error(`A send failed although no fault was injected: ${answer.error}`);
 }
 
-/** Records a second. */
+/** Returns records per second. */
 async function rateOf(cell: Cell, admin: AdminDriver, value: () => string, ms: number): Promise<number> {
   const began = performance.now();
   const until = began + ms;
@@ -116,7 +117,7 @@ async function rateOf(cell: Cell, admin: AdminDriver, value: () => string, ms: n
   do {
     await Promise.all(Array.from({ length: WINDOW }, () => sendOne(cell, value())));
   } while (performance.now() < until);
-  // What was only handed to a socket counts when it has arrived.
+  // With acks=0, wait until the records have arrived.
   while (cell.setup.acks === 0) {
     const [log] = await admin.offsets(cell.setup.topic);
     if (log!.end >= cell.sent) break;
@@ -124,7 +125,7 @@ async function rateOf(cell: Cell, admin: AdminDriver, value: () => string, ms: n
   return ((cell.sent - before) / (performance.now() - began)) * 1000;
 }
 
-/** From when each record was due to when it was acknowledged; with acks=0, handed to the socket. */
+/** From each record's intended send time to its acknowledgement, or to the socket write with acks=0. */
 async function latenciesOf(cell: Cell, value: () => string, ms: number): Promise<number[]> {
   const gapMs = 1000 / RECORDS_PER_S;
   const began = performance.now();

@@ -1,9 +1,9 @@
 /**
- * One plan, two topics: what leader, followers and in-sync replicas do while the followers are cut off and the leader then loses power. With
- * min.insync.replicas=1 the leader acknowledges alone, and loses what it acknowledged; with 2 it refuses.
+ * Charts the leader, followers and ISR of two topics while the followers are isolated and the leader then loses power.
+ * With min.insync.replicas=1, the leader acknowledges alone and loses those records. With 2, it rejects them.
  *
- * Invariant: both topics live through the same run. What a power cut takes is decided by a seed, and for each file by itself: the first seed is taken with which the first topic loses
- * and the second does not. Without ELR the second can lose too: see `last-standing`.
+ * Both topics are in the same run. A seed decides what the power loss discards, and the lab uses the first seed with
+ * which only the first topic loses data.
  */
 
 import type { AxisMark, LineChart } from '@mqlab/reports/chart-spec.ts';

@@ -1,8 +1,8 @@
 /**
- * The maps of loss and of waiting: what becomes of records under each setup and each fault.
+ * Heat maps of loss and of waiting time, for each setup under each fault.
  *
- * Invariant: every cell comes from runs in the simulator. All setups are topics of one cluster, with the same replicas, and the same records and faults at the same times: rows differ in nothing but
- * the setup. A cell of the first map shows in how many runs an acknowledged record was missing at the end; of the second, the longest that a producer waited in any of them.
+ * All setups are topics of one simulated cluster, with the same replicas, records and faults. A cell shows how many
+ * runs lost an acknowledged record, or the longest wait of a producer.
  */
 
 import type { HeatCell, HeatMapChart } from '@mqlab/reports/chart-spec.ts';
@@ -40,7 +40,7 @@ const ROWS: readonly Row[] = [
 interface Column {
   readonly name: string;
   readonly faults: readonly Fault[];
-  /** Between the links and the brokers: followers that are cut off leave the in-sync replicas. */
+  /** Waits between the link fault and the broker fault, so that isolated followers leave the ISR. */
   readonly isLong?: boolean;
 }
 
@@ -55,12 +55,12 @@ const hit = (kind: FaultKind, step: number, node: Fault['node']): Fault => ({
   ...(node === undefined ? {} : { node }),
 });
 const cut = (a: number, b: number): Fault => ({ kind: 'cut-nodes', ...at(CUT), node: a, peer: b });
-/** Records before the links are touched, with them touched, and after the brokers were hit. */
+/** Records are sent before the link fault, during it, and after the broker fault. */
 const CUT = 1;
 const HIT = 3;
 const LAST = HIT - 1;
 const SENDS = 5;
-/** For elections, before everything is healed: a producer that still waits then waits for the heal. */
+/** Leaves time for elections before the heal. A producer that still waits then needs the heal. */
 const OPTIONS = { answerMs: 10, settleMs: 3 * SESSION_MS, isWatched: false } as const;
 const COLUMNS: readonly Column[] = [
   { name: 'leader dies', faults: [hit('kill-broker', HIT, 1)] },
@@ -116,7 +116,7 @@ async function play(plan: AcksPlan, input: readonly InputRecord[], seed: number)
     brokers: BROKERS,
     controllers: CONTROLLERS,
     broker: BROKER_SETTINGS,
-    // The map says what can be lost. How much of it a disk happens to have written is luck, and belongs to the searches.
+    // The map shows what can be lost. The searches cover disks that keep a random part.
     powerCutTakes: 'everything',
   } as const;
   return inSimulator({ seed, ...cluster }, async (target) => {

@@ -1,7 +1,7 @@
 /**
- * The two calls that commit, auto commit off: where each stands in the loop, and with or without offsets.
+ * commitSync and commitAsync with auto-commit off, at different places in the loop.
  *
- * Without offsets both commit the position: behind everything that the last `poll` returned, worked off or not.
+ * Without arguments, both commit the position after the last `poll`, whether or not its records were processed.
  */
 
 import type { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
@@ -9,7 +9,7 @@ import { nextOffset } from '../../../kit/application/next-offsets.ts';
 import type { SeenRecord } from '../../../kit/history/history.ts';
 import type { Pace, Worker } from './worker.ts';
 
-/** The own client, its calls told to the history. */
+/** The mqlab consumer, with its calls recorded in the history. */
 export interface CommittingConsumer {
   poll(timeoutMs: number): Promise<readonly SeenRecord[]>;
   commitSync: Consumer['commitSync'];
@@ -22,7 +22,7 @@ export async function commitInBatch(consumer: CommittingConsumer, worker: Worker
   while (!worker.isStopping) {
     for (const record of await consumer.poll(pollMs)) {
       await worker.work(record);
-      await consumer.commitSync(); // meant: this record
+      await consumer.commitSync(); // intended: only this record
     }
   }
   await consumer.close();

@@ -1,7 +1,7 @@
 /**
- * Records handed to an in-memory queue, so that the loop can go on polling: once with auto commit, once with a commit of what is finished.
+ * Hands records to an in-memory queue so that polling continues, with auto-commit or with commits of processed records.
  *
- * One queue and one worker, so finished is a row without holes; with more workers it needs the contiguous watermark (lab `ordering`).
+ * With one worker, the processed records are contiguous. Several workers need the watermark of the `ordering` lab.
  */
 import { nextOffset } from '../../../kit/application/next-offsets.ts';
 import type { ConsumerDriver } from '../../../kit/drivers/driver.ts';
@@ -33,7 +33,7 @@ class WorkQueue {
     this.#busy = null;
   }
 
-  /** Forgets what nobody has begun; resolves when the record in work is finished. */
+  /** Discards the queued records, and resolves when the current one is finished. */
   async end(): Promise<void> {
     this.#records.length = 0;
     await this.#busy;

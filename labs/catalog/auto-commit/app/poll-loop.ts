@@ -1,7 +1,7 @@
 /**
- * The consumer's loop with auto commit on, in the thread that polls: once as it should be, once with a way out in the middle of a batch.
+ * A poll loop with auto-commit: the correct version, and one that exits in mid-batch.
  *
- * They differ in one line. `poll` and `close` take everything that the last `poll` returned for processed.
+ * `poll` and `close` assume that every record of the last `poll` was processed.
  */
 import type { ConsumerDriver } from '../../../kit/drivers/driver.ts';
 import type { Pace, Worker } from './worker.ts';

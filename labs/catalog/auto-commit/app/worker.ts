@@ -1,19 +1,19 @@
-/** What every application of this lab gets: work that makes a record's effect, and a way to be told to end. */
+/** The environment of this lab's applications: the work for a record, and a shutdown flag. */
 import type { SeenRecord } from '../../../kit/history/history.ts';
 
 export interface Worker {
-  /** SIGTERM came: no new work, then an orderly end. */
+  /** SIGTERM was received. */
   readonly isStopping: boolean;
-  /** Makes the record's effect; resolves when it is made. */
+  /** Processes the record. */
   work(record: SeenRecord): Promise<void>;
 }
 
-/** At most this much waiting in one poll: asked for by the target's pace. */
+/** The poll timeout, which depends on the target. */
 export interface Pace {
   readonly pollMs: number;
 }
 
-/** Adds "everything below this record is done" to what is to be committed. */
+/** Marks this record and all earlier ones as ready to commit. */
 export function noteFinished(finished: Map<string, SeenRecord>, record: SeenRecord): void {
   finished.set(`${record.topic}-${record.partition}`, record);
 }

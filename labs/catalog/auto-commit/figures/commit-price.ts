@@ -1,8 +1,7 @@
 /**
- * What each way to commit costs one consumer: records a second, and how long the call holds the loop up.
+ * Measures each commit pattern: records per second, and how long the call blocks the loop.
  *
- * Invariant: the same records, the same topic, a group of its own for each round; ways take turns, so that a slow minute of the machine hits all alike; the spread
- * over the rounds is part of the figure. A consumer that has nothing else to do: the price is highest here.
+ * Rounds are interleaved, each with a new group. The consumer does no processing, so this is the highest possible cost.
  */
 
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
@@ -23,9 +22,9 @@ export const PRICED_TITLES: Readonly<Record<Priced, string>> = {
 };
 
 export interface PriceSamples {
-  /** Records a second, one a round. */
+  /** Records per second in each round. */
   readonly perSecond: number[];
-  /** Milliseconds that the loop stood still in a commit call; empty for auto commit. */
+  /** The duration of each commit call in ms. Empty for auto-commit. */
   readonly callMs: number[];
 }
 
@@ -93,7 +92,7 @@ async function consume(
   let count = 0;
   while (count < RECORDS[way]) {
     const records = await consumer.poll(1000);
-    // Joining is not what is measured.
+    // Exclude the time to join the group.
     if (began === 0 && records.length > 0) began = performance.now();
     for (const record of records) {
       if (way !== 'sync-record') continue;

@@ -1,4 +1,7 @@
-/** The lab's figures: the truth table, the moment of the first automatic commit, and the price of each way to commit. Taken on real processes. */
+/**
+ * The lab's measurements on real processes: the truth table, the first auto-commit, and the cost of each commit
+ * pattern.
+ */
 
 import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
 import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
@@ -23,12 +26,12 @@ interface Observed {
   readonly first: FirstCommits;
 }
 
-/** Libraries run on real processes only, whatever the scenarios ran on. */
+/** Third-party clients run only on real processes. */
 function kindOf(context: FigureContext): TargetKind {
   return context.targets.find((target) => target !== 'sim') ?? 'local';
 }
 
-/** What waits for the clients' intervals of five seconds. */
+/** The observations that wait for the five-second commit interval. */
 export async function observeCommits(context: FigureContext): Promise<Observed> {
   const target = await context.open(kindOf(context), QUICK_GROUPS);
   let watched = target;
@@ -107,7 +110,7 @@ function figuresOf(
   };
 }
 
-/** Short, so that they stand whole below a column. */
+/** Short enough for a column heading. */
 const COLUMNS = { kill: 'killed', end: 'ended in order' } as const;
 const TONES = { lost: 'bad', repeated: 'warn', held: 'good' } as const;
 

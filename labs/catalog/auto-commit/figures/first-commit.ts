@@ -1,9 +1,8 @@
 /**
- * When does the first automatic commit arrive? Each client with its own defaults, a loop that does nothing with its records, and the broker's own log of offsets as
- * the witness.
+ * Measures when each client first auto-commits with its defaults.
  *
- * Invariant: the time from the moment in which the application got its first record to the one in which its offset was read from `__consumer_offsets`, by one clock, in
- * this process. All clients side by side: they wait, and do not work.
+ * The time runs from the application's first record until its offset is read from `__consumer_offsets`. The clients run
+ * in parallel, because they only wait.
  */
 
 import { spawn } from 'node:child_process';
@@ -19,7 +18,7 @@ export type FirstCommits = Readonly<Partial<Record<ClientName | 'kcat', number>>
 
 const RECORDS = 3;
 const POLL_MS = 100;
-/** Far above every client's default interval: a busy machine. */
+/** Far above every default interval, to allow for a busy machine. */
 const WAIT_MS_MAX = 20_000;
 
 export async function measureFirstCommits(target: Target): Promise<FirstCommits> {
@@ -40,7 +39,7 @@ export async function measureFirstCommits(target: Target): Promise<FirstCommits>
   const committed = new Map<string, number>();
   const groups = new Set(names.map(topicOf));
   const watch = await watchCommits(target.app('first-commit-watch').ports, target.bootstrap, ({ group }) => {
-    // The truth table's groups commit beside these.
+    // The truth table's groups commit to the same topic.
     if (groups.has(group) && !committed.has(group)) committed.set(group, performance.now());
   });
   let isOver = false;
@@ -73,7 +72,7 @@ export async function measureFirstCommits(target: Target): Promise<FirstCommits>
     names.flatMap((name) => {
       const at = committed.get(topicOf(name));
       const since = got.get(topicOf(name));
-      // A commit may be stored before the application got anything: that is the finding, and it is no time.
+      // A commit can be stored before the application receives any record.
       return at === undefined ? [] : [[name, since === undefined ? 0 : at - since]];
     }),
   );

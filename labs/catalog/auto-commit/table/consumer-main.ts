@@ -1,15 +1,15 @@
 /**
- * One consumer process for the truth table: the ways of one client library side by side, each on a topic and in a group of its own, killed as a whole by SIGKILL.
+ * A consumer process for the truth table. It runs all patterns of one library, each with its own topic and group.
  *
- * Tells its parent on stdout, a line each: `polled`, `effect`, `ended`. Work begins when every way has its first records (`go` on stdin), so that one kill
- * strikes all of them alike; `end` on stdin is what SIGTERM would be.
+ * It prints `polled`, `effect` and `ended` lines. Processing starts on `go` from stdin, so that one SIGKILL hits all
+ * patterns alike. `end` on stdin acts as SIGTERM.
  */
 import { createInterface } from 'node:readline';
 import type { ClientName } from '../../../kit/drivers/driver.ts';
 import { type WayWorker, waysOf } from './ways.ts';
 
 export interface Duty {
-  /** Id of the way. */
+  /** The id of the pattern. */
   readonly way: string;
   readonly topic: string;
   readonly group: string;
@@ -52,7 +52,7 @@ for (const { way, topic, group } of settings.duties) {
     work: async ({ offset }) => {
       await go.promise;
       await new Promise((resolve) => setTimeout(resolve, settings.workMs));
-      // An application that has ended is a process that is gone.
+      // An application that has ended behaves like an exited process.
       if (hasEnded) return new Promise(() => {});
       tell({ type: 'effect', topic, offsets: [offset] });
     },

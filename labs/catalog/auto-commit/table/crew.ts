@@ -1,24 +1,24 @@
-/** Who stands in the truth table's consumer processes, and how they are led. */
+/** The interface to the consumer processes of the truth table. */
 import type { ChildProcess } from 'node:child_process';
 import type { Duty } from './consumer-main.ts';
 
-/** One way under one strike: what it told, by offset. */
+/** What one pattern reported under one fault, by offset. */
 export interface Post {
   readonly duty: Duty;
   readonly polled: Set<number>;
   readonly effects: Set<number>;
   hasEnded: boolean;
-  /** Effects when it was struck: some, and not all. */
+  /** The number of effects at the time of the fault. It must be some but not all. */
   atStrike: number;
 }
 
-/** A consumer process and the posts that it holds. */
+/** A consumer process and its patterns. */
 export interface Crew {
   readonly posts: readonly Post[];
   readonly child: ChildProcess;
-  /** Work may begin. */
+  /** Starts processing. */
   go(): void;
-  /** SIGTERM, or what stands for it. */
+  /** Sends SIGTERM or its equivalent. */
   end(): void;
   kill(): void;
 }

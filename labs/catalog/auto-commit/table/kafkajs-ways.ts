@@ -1,4 +1,4 @@
-/** Ways of kafkajs: a handler for each message or each batch, and the library that decides when what is resolved is committed. */
+/** The kafkajs patterns: a handler per message or per batch, with the library committing resolved offsets. */
 import { Kafka, logLevel } from 'kafkajs';
 import type { Way, WaySettings, WayWorker } from './way.ts';
 import { queueOf } from './work-queue.ts';

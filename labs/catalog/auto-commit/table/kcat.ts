@@ -1,7 +1,7 @@
 /**
- * librdkafka, by kcat: `kcat -G group topic | worker`, with auto commit as it is by default. The pipe is the queue; the worker stands in this process.
+ * The librdkafka pattern: `kcat -G group topic | worker` with default auto-commit. The worker runs in this process.
  *
- * Skipped where kcat is not installed. A kill takes kcat and its worker together, as a container's end does.
+ * A kill ends kcat and the worker together, as stopping a container would.
  */
 
 import { spawn } from 'node:child_process';
@@ -61,7 +61,7 @@ export function startKcat(bootstrap: string, post: Post, workMs: number): Crew {
       begin();
     },
     end: () => {
-      // The signal goes to the whole pipeline: the worker ends too.
+      // The signal goes to the whole pipeline, including the worker.
       isGone = true;
       child.kill('SIGTERM');
     },

@@ -1,9 +1,8 @@
 /**
- * The truth table, measured: every way of every client library, killed while it has records in hand, and ended in order while it has.
+ * Measures the truth table: every pattern of every library, killed or shut down in mid-batch.
  *
- * Invariant: a cell comes from a real process, a real broker and what both left behind: the committed offset as the broker keeps it, effects by identity. Lost is what
- * lies below the committed offset and has no effect; repeated is what has one and lies above it, and the next consumer gets it again.
- * A cell whose consumer was not struck in the middle of its work says nothing and stays empty.
+ * A record is lost if it is below the committed offset and has no effect. It is duplicated if it is above and has one.
+ * A cell stays empty if the fault missed the batch.
  */
 
 import { spawn } from 'node:child_process';
@@ -42,11 +41,11 @@ export interface TableRow {
 
 const RECORDS = 24;
 const WORK_MS = 40;
-/** Between two periodic commits, where a way has them. */
+/** The interval of periodic commits. */
 export const INTERVAL_MS = 120;
-/** From the first work to the strike: a few effects, a few intervals. */
+/** The time from the first work to the fault, which covers a few effects and intervals. */
 const STRIKE_MS = 320;
-/** Past librdkafka's default interval of commits, with work left. */
+/** After librdkafka's default commit interval, with work remaining. */
 const KCAT_KILL_MS = 5300;
 const KCAT_WORK_MS = 300;
 const READY_MS_MAX = 60_000;
@@ -140,7 +139,7 @@ function startCrew(bootstrap: string, client: ClientName, strike: Strike, all: R
   });
   killOnExit(child);
   createInterface({ input: child.stdout! }).on('line', (line) => {
-    // What a killed process had written is in the pipe still: it happened.
+    // Lines that a killed process wrote are still in the pipe, and they count.
     const told = JSON.parse(line) as Told;
     const post = all.get(told.topic)!;
     if (told.type === 'ended') post.hasEnded = true;
@@ -156,7 +155,10 @@ function startCrew(bootstrap: string, client: ClientName, strike: Strike, all: R
   };
 }
 
-/** kcat's interval cannot be set from its command line (its flag reaches the topic's setting of that name), so its kill waits for the default one. */
+/**
+ * kcat's flag sets the topic property of the same name and not the commit interval, so the kill waits for the default
+ * interval.
+ */
 function strikeKcat(bootstrap: string, strike: Strike, post: Post): Promise<void> {
   const isKill = strike === 'kill';
   return strikeCrew(

@@ -1,4 +1,4 @@
-/** Ways of the project's own client, which has the Java client's semantics. */
+/** The patterns of the mqlab client, which behaves like the Java client. */
 import { Consumer as OwnConsumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { Way, WaySettings } from './way.ts';

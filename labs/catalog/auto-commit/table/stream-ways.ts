@@ -1,4 +1,4 @@
-/** Ways of @platformatic/kafka: a stream of messages, which commits by itself or by `message.commit()`. */
+/** The @platformatic/kafka patterns: a message stream with auto-commit or `message.commit()`. */
 import { Consumer as StreamConsumer, stringDeserializers } from '@platformatic/kafka';
 import type { Way, WaySettings } from './way.ts';
 

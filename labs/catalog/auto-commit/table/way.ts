@@ -1,4 +1,4 @@
-/** A way to consume: what each gets, and how it tells what it does. `ways.ts` lists them. */
+/** The interface of a consumer pattern. `ways.ts` lists the patterns. */
 
 export interface Seen {
   readonly topic: string;
@@ -7,11 +7,11 @@ export interface Seen {
 }
 
 export interface WayWorker {
-  /** SIGTERM came. */
+  /** SIGTERM was received. */
   readonly isStopping: boolean;
-  /** These are the application's now. */
+  /** Reports that the application has received these records. */
   polled(records: readonly Seen[]): void;
-  /** Resolves when the record's effect is made. */
+  /** Processes the record. */
   work(record: Seen): Promise<void>;
 }
 
@@ -22,5 +22,5 @@ export interface WaySettings {
   readonly intervalMs: number;
 }
 
-/** Runs until it has ended in order; `stopping` calls back when it is told to. */
+/** Runs until a graceful shutdown completes. `stopping` registers a callback for the request. */
 export type Way = (settings: WaySettings, worker: WayWorker, stopping: Promise<void>) => Promise<void>;

@@ -1,8 +1,7 @@
 /**
- * Ways to consume as each client library offers them, in its own words and with its own defaults: rows of the truth table.
+ * The rows of the truth table: the consumer patterns of each library, as its manual shows them.
  *
- * Invariant: nothing between the library and the handler: a way gets a topic, a group and a worker, and uses the library as its manual shows. Only the
- * interval of periodic commits is made shorter where the library has one, or no run would see two of them.
+ * All settings are defaults, except a shorter commit interval so that a run sees several commits.
  */
 import type { ClientName } from '../../../kit/drivers/driver.ts';
 import type { Way } from './way.ts';
@@ -12,7 +11,7 @@ export type { Seen, Way, WaySettings, WayWorker } from './way.ts';
 export interface WayRow {
   readonly id: string;
   readonly client: ClientName;
-  /** Stands whole beside a row of the picture. */
+  /** Short enough for a row heading. */
   readonly short: string;
   readonly title: string;
   readonly settings: string;
@@ -112,7 +111,7 @@ export const WAYS: readonly WayRow[] = [
   },
 ];
 
-/** Loads one library alone: a consumer process starts sooner. */
+/** Loads only one library, so that the consumer process starts sooner. */
 export async function waysOf(client: ClientName): Promise<Readonly<Record<string, Way>>> {
   switch (client) {
     case 'mqlab':

@@ -1,7 +1,7 @@
-/** Records handed over in memory: what the truth table's queues are. */
+/** The in-memory queue of the hand-off patterns. */
 import type { Seen, WayWorker } from './way.ts';
 
-/** A queue with one worker; `settled` resolves when the record in work is done, the rest forgotten. */
+/** A queue with one worker. `settled` discards the queued records and waits for the current one. */
 export function queueOf(worker: WayWorker, onDone: (record: Seen) => void = () => {}) {
   const records: Seen[] = [];
   let busy: Promise<void> = Promise.resolve();

@@ -1,8 +1,7 @@
 /**
- * The ordinary consumer: poll, work on each record, commit. The same code reads the source topic and the temporary one.
+ * A plain at-least-once consumer: poll, process each record, commit. It reads both the source and the temporary topic.
  *
- * Invariant: an offset is committed after everything below it was handed to `handle`: at least once. It works on one record at a time, so its capacity is
- * one over the time that a record takes, and a partition never goes faster than that.
+ * It processes one record at a time, which limits the throughput of a partition.
  */
 import { nextOffsets } from '../../../kit/application/next-offsets.ts';
 import type { PolledRecord } from '../../../kit/drivers/driver.ts';

@@ -1,12 +1,12 @@
 /**
- * The way back to the old layout, and the question that decides it: is everything that was handed on also done?
+ * Switches back to the original layout.
  *
- * The dispatcher reads in the old consumers' own group, so the offsets that it committed are where the old consumers go on: nothing to copy. It must be gone
- * by then: two kinds of member in one group would share the partitions between them.
+ * The dispatcher uses the group of the original consumers, so they resume from its offsets. It must have left by then,
+ * or both would share the partitions.
  */
 import type { AdminDriver } from '../../../kit/drivers/driver.ts';
 
-/** Records below these ends that the group has not committed yet. */
+/** The group's lag relative to these end offsets. */
 async function lagBehind(admin: AdminDriver, group: string, topic: string, ends: Ends): Promise<number> {
   const committed = new Map((await admin.committed(group, topic)).map((at) => [at.partition, at.offset]));
   return ends.reduce((lag, { partition, start, end }) => lag + end - (committed.get(partition) ?? start), 0);
@@ -24,14 +24,14 @@ export interface Layout {
 export interface CutBack {
   readonly admin: AdminDriver;
   readonly wait: (ms: number) => Promise<void>;
-  /** Between the first two looks at a group's lag; later ones are further apart. */
+  /** The first interval between lag checks. Later ones are longer. */
   readonly checkMs: number;
   readonly stopDispatcher: () => Promise<void>;
   readonly stopWorkers: () => Promise<void>;
   readonly startOldConsumers: () => void;
 }
 
-/** AFTER: the old consumers go on when the temporary topic is worked off. Arrivals wait in the source topic meanwhile. */
+/** After: the original consumers resume when the temporary topic is drained. New records wait in the source topic. */
 export async function cutBackWhenDrained(layout: Layout, how: CutBack): Promise<void> {
   // #excerpt when-drained
   await untilNoLag(how, layout.source);
@@ -42,7 +42,7 @@ export async function cutBackWhenDrained(layout: Layout, how: CutBack): Promise<
   // #end
 }
 
-/** BEFORE: the source topic is read to its end, so the old consumers go on at once. */
+/** Before: the original consumers resume as soon as the source topic has been forwarded. */
 export async function cutBackAtOnce(layout: Layout, how: CutBack): Promise<void> {
   // #excerpt at-once
   await untilNoLag(how, layout.source);
@@ -53,7 +53,7 @@ export async function cutBackAtOnce(layout: Layout, how: CutBack): Promise<void>
   // #end
 }
 
-/** Resolves when the group has committed all that the topic holds. */
+/** Resolves when the group has no lag. */
 export async function untilNoLag(
   how: Pick<CutBack, 'admin' | 'wait' | 'checkMs'>,
   { topic, group }: { readonly topic: string; readonly group: string },

@@ -1,17 +1,16 @@
 /**
- * What an application process is given: a client, time, and points at which it may die.
+ * The environment of an application process: a client, a clock and fault points.
  *
- * Invariant: after a crash neither `wait` nor `step` ever settles, as in a process that is gone. In production `client` is a Kafka client, `wait` a timer and
- * `step` nothing at all.
+ * After a crash, `wait` and `step` never settle. In production, `wait` would be a timer and `step` would not exist.
  */
 import type { ClientDriver } from '../../../kit/drivers/driver.ts';
 
 export interface Environment {
   readonly client: ClientDriver;
   wait(ms: number): Promise<void>;
-  /** A point between two actions: the process may be killed here. */
+  /** A fault point at which the process may be killed. */
   step(): Promise<void>;
-  /** The operator asked it to end in an orderly way. */
+  /** A graceful shutdown was requested. */
   readonly isStopping: boolean;
 }
 
@@ -23,11 +22,11 @@ export interface ConsumeSettings {
   readonly maxPollRecords?: number;
   /** How long one poll waits for records. */
   readonly pollMs: number;
-  /** Told which partitions the process was given. */
+  /** Called with the assigned partitions. */
   readonly onAssigned?: (partitions: readonly unknown[]) => void;
 }
 
-/** Settings of a consumer that reads from where its group stands and commits by itself. */
+/** Settings of a consumer that resumes from its group's offsets and commits manually. */
 export function consumerSettings(settings: ConsumeSettings) {
   const { topic, group, sessionTimeoutMs, heartbeatIntervalMs, maxPollRecords, onAssigned } = settings;
   return {
@@ -35,7 +34,7 @@ export function consumerSettings(settings: ConsumeSettings) {
     topics: [topic],
     fromBeginning: true,
     autoCommit: false,
-    // Neighbouring partitions go to different consumers, so that a few busy ones do not meet in one.
+    // Adjacent partitions go to different consumers, which spreads the busy ones.
     assignor: 'roundrobin' as const,
     ...(sessionTimeoutMs === undefined ? {} : { sessionTimeoutMs }),
     ...(heartbeatIntervalMs === undefined ? {} : { heartbeatIntervalMs }),

@@ -1,7 +1,7 @@
 /**
- * BEFORE. A dispatcher that keeps keys together and is in a hurry: it commits what it polled and then forwards it, so that nothing is forwarded twice.
+ * Before: a dispatcher that commits first and then forwards, to avoid duplicates.
  *
- * Nothing is: what was committed and not yet forwarded when it dies is forwarded never. The backlog is shorter, the work is gone.
+ * A crash between the two loses the committed records.
  */
 import { nextOffsets } from '../../../kit/application/next-offsets.ts';
 import { type ConsumeSettings, consumerSettings, type Environment } from './environment.ts';

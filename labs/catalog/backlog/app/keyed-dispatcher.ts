@@ -1,10 +1,9 @@
 /**
- * AFTER. The dispatcher that keeps order and lets repeats be known.
+ * After: a dispatcher that keeps per-key order and makes duplicates detectable.
  *
- * Invariant: a key goes to one partition of the temporary topic (the key's hash decides, over a fixed number of partitions), in the order of the source; each
- * record carries its source partition and offset; an offset is committed after every record below it was acknowledged by all in-sync replicas.
- * So a crash repeats records and never loses or overtakes any, and whoever consumes can tell a repeat. Idempotence covers the client's own retries within a session;
- * a restarted dispatcher is a new session, and there the headers must do it.
+ * It partitions by key, adds the source partition and offset as headers, and commits only after the acknowledgement. A
+ * crash then causes duplicates but no loss or reordering. Idempotence does not survive a restart, so consumers
+ * deduplicate by the headers.
  */
 import { nextOffsets } from '../../../kit/application/next-offsets.ts';
 import { type ConsumeSettings, consumerSettings, type Environment } from './environment.ts';

@@ -1,8 +1,7 @@
 /**
- * Where a record stood in the source topic: its identity, whatever topic it is read from later.
+ * A record's origin is its partition and offset in the source topic.
  *
- * Invariant: a record that was forwarded carries its origin in two headers; a record of the source topic is its own origin. A record that is forwarded
- * twice has one origin.
+ * A forwarded record carries it in two headers, so all its copies have the same origin.
  */
 import type { PolledRecord } from '../../../kit/drivers/driver.ts';
 

@@ -1,8 +1,8 @@
 /**
- * BEFORE. The dispatcher as it is usually told: it does no work, forwards each record to the next partition of the temporary topic in turn, and commits.
+ * Before: the usual dispatcher, which forwards records round-robin and then commits.
  *
- * What it gets right: it commits after the brokers have acknowledged, so nothing is lost. What it gets wrong: two records of one key go to two partitions and from
- * then on race; and a record that is forwarded again after a crash looks like any other.
+ * It loses nothing. But records with one key race in different partitions, and duplicates after a crash cannot be
+ * detected.
  */
 import { nextOffsets } from '../../../kit/application/next-offsets.ts';
 import { type ConsumeSettings, consumerSettings, type Environment } from './environment.ts';

@@ -1,9 +1,8 @@
 /**
- * The store outside Kafka that the work ends up in, as the application sees it: a table of effects, and beside it a table of origins with a unique key on
- * (source partition, source offset), both written in one transaction.
+ * A substitute for the application's database: a table of effects, and a table of origins with a unique key, written in
+ * one transaction.
  *
- * Invariant: `applyOnce` takes effect at most once for each origin, whoever calls it and however often; it outlives every application process.
- * A stand-in for a database: what a real one does in such a transaction, crashes included, is the subject of the lab `dedup`.
+ * `applyOnce` takes effect at most once per origin. The store outlives every application process.
  */
 import type { PolledRecord } from '../../../kit/drivers/driver.ts';
 import { originOf } from './origin.ts';
@@ -21,13 +20,13 @@ export class Store {
     this.#onRepeat = onRepeat;
   }
 
-  /** Takes effect, also the second time. */
+  /** Always takes effect, even for a duplicate. */
   apply(process: string, record: PolledRecord): void {
     this.#onEffect(process, record);
   }
 
   // #excerpt apply-once
-  /** Takes effect unless the record that stood there in the source topic already has. */
+  /** Takes effect unless this origin was already applied. */
   applyOnce(process: string, record: PolledRecord): void {
     const { partition, offset } = originOf(record);
     const origin = `${partition}:${offset}`;

@@ -1,4 +1,4 @@
-/** Work that a processor does and that cannot be waited for: a chain of hashes, in a worker thread, so that consumers of one process can use every core. */
+/** CPU-bound work: a hash chain in a worker thread, so that the consumers of one process can use every core. */
 import { createHash } from 'node:crypto';
 
 export default function hashChain(rounds: number): string {

@@ -1,7 +1,7 @@
 /**
- * What the cure costs where it is paid: a dispatcher forwards a full topic, by turn without headers or by key with them.
+ * Measures the cost of the fix: a dispatcher forwards a topic round-robin without headers, or by key with them.
  *
- * Invariant: same records, same client settings (acks=all, idempotent), nothing else running in between. Latency is from the send of a record to its acknowledgement.
+ * Both use the same records and settings. Latency is from the send to the acknowledgement.
  */
 import { percentile } from '@mqlab/bench/measure/statistics.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';

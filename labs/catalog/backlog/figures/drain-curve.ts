@@ -1,9 +1,8 @@
 /**
- * A drain, measured: consumers were away while records arrived, come back in one of several layouts, and work the backlog off while arrivals go on.
+ * Measures a drain. Records arrive while the consumers are down, and they catch up in one of several layouts.
  *
- * Invariant: backlog = records acknowledged to the producer − records that took effect, sampled on the target's clock; drained is when it is down to what is
- * in the consumers' hands. The prediction knows nothing of the run: backlog / (capacity − arrivals), with the time of one record's work measured beforehand.
- * Runs the application code of the lab as it stands; no faults here.
+ * The backlog is acknowledged records minus processed records. The prediction is backlog / (consume rate − produce
+ * rate), from a processing time that is measured beforehand.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { ClientDriver, PolledRecord } from '../../../kit/drivers/driver.ts';
@@ -20,34 +19,34 @@ export type DrainLayout = 'unchanged' | 'more-consumers' | 'round-robin' | 'by-k
 
 export interface DrainSettings {
   readonly layout: DrainLayout;
-  /** Work on one record, on the target's clock or on a processor. */
+  /** Processes one record, by sleeping or by using the CPU. */
   readonly work: () => Promise<void>;
-  /** How long consumers were away. Records arrive at the same rate throughout. */
+  /** How long the consumers were down. Records arrive at a constant rate throughout. */
   readonly awayMs: number;
   readonly arrivalsPerSecond: number;
-  /** Records sent at once when the consumers went away, in addition. */
+  /** Additional records that are sent at the start of the outage. */
   readonly startRecords: number;
   readonly tickMs: number;
   readonly pollMs: number;
   readonly input: readonly InputRecord[];
-  /** Names topics, so that one broker can serve several drains. */
+  /** Part of the topic names, so that one broker can serve several drains. */
   readonly name: string;
   readonly drainMsMax: number;
 }
 
 export interface DrainCurve {
   readonly layout: DrainLayout;
-  /** Time since the consumers came back, and backlog. */
+  /** The backlog by time since the restart. */
   readonly points: readonly (readonly [ms: number, records: number])[];
   readonly backlog: number;
   readonly drainMs: number;
-  /** Of the temporary topic's partitions, the fullest one's part of all records; 1 without a temporary topic. */
+  /** The fullest temporary partition's share of all records, or 1 without a temporary topic. */
   readonly largestShare: number;
   readonly effects: number;
 }
 
 const CLIENT = 'mqlab';
-/** Few enough to be worked off within max.poll.interval.ms. */
+/** Few enough to process within max.poll.interval.ms. */
 const POLL_RECORDS = 100;
 
 export async function measureDrain(target: Target, settings: DrainSettings): Promise<DrainCurve> {
@@ -135,7 +134,7 @@ export async function measureDrain(target: Target, settings: DrainSettings): Pro
   const backlog = produced - mark;
   let isArriving = true;
   const arriving = (async () => {
-    // Time that joining took is not made up for by a burst.
+    // Do not send a burst to make up for the time spent joining.
     const from = start - round * tickMs;
     const skipped = sent - settings.startRecords - Math.floor((settings.arrivalsPerSecond * round * tickMs) / 1000);
     for (let next = round + 1; isArriving; next++) {
@@ -168,7 +167,7 @@ export async function measureDrain(target: Target, settings: DrainSettings): Pro
   };
 }
 
-/** Counts what is forwarded to each partition. */
+/** Counts the records forwarded to each partition. */
 function counted(client: ClientDriver, topic: string, perPartition: Map<number, number>): ClientDriver {
   return {
     ...client,
@@ -194,8 +193,8 @@ export interface Prediction {
 }
 
 /**
- * backlog / (capacity − arrivals). Where keys decide, the fullest partition is done last: its share of the backlog and of the arrivals against one consumer's
- * capacity.
+ * backlog / (consume rate − produce rate). With dispatch by key, this applies to the fullest partition and one
+ * consumer.
  */
 export function predictDrain(
   curve: Pick<DrainCurve, 'layout' | 'backlog' | 'largestShare'>,

@@ -1,7 +1,7 @@
 /**
- * The same plan dispatched in turn and by key, as lanes: a row a key, a dot an effect, numbered in the order in which the records were sent.
+ * Charts the processing order per key, for round-robin dispatch and for dispatch by key.
  *
- * Invariant: both pictures are of runs in the simulator with one plan and one seed, the first plan of the lab's search that breaks the order.
+ * Both charts use the first plan of the search that breaks the order.
  */
 import type { LanePoint, LanesChart } from '@mqlab/reports/chart-spec.ts';
 import { runPlan } from '../../../kit/engine/run-plan.ts';

@@ -1,8 +1,7 @@
 /**
- * Larger fetches: one consumer that commits after each poll, with more and more records to a poll, once with work and once with hardly any.
+ * Measures one consumer that commits after each poll, with increasing max.poll.records and light or heavy work.
  *
- * Invariant: the same records, the same consumer; only max.poll.records differs. A poll costs a fixed time (its commit is a round trip), so larger polls help
- * exactly as far as that time, and not the work, is what the consumer spends its time on.
+ * Each poll costs one commit round trip, so larger polls help only while that time dominates.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { InputRecord } from '../../../kit/records-file/input.ts';
@@ -19,7 +18,7 @@ export interface PollSizeSettings {
   readonly name: string;
 }
 
-/** Records a second, from the first record to the last commit. */
+/** Returns records per second, from the first record to the last commit. */
 export async function measurePollSize(target: Target, settings: PollSizeSettings): Promise<number> {
   const { maxPollRecords, workMs, records, input, name } = settings;
   const { clock } = target;

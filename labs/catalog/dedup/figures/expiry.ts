@@ -1,8 +1,8 @@
 /**
- * Within what expiry an id in Redis protects: the id is written after the effect, with an expiry; the consumer crashes before its commit and comes back after a while. Whether
- * the record is processed again depends on one comparison: how late it is redelivered, and when the id expires.
+ * Measures how long an id with a TTL prevents duplicates. The consumer writes the id after the effect, crashes before
+ * its commit, and restarts later.
  *
- * Invariant: delays are measured in the run, from the id's taking effect to the next poll of the record, on the simulator's clock.
+ * The delay runs from writing the id to the next poll of the record, in simulated time.
  */
 import type { ScatterChart } from '@mqlab/reports/chart-spec.ts';
 import { runPlan } from '../../../kit/engine/run-plan.ts';
@@ -14,9 +14,9 @@ import { runSettingsOf, SCENARIOS } from '../scenarios.ts';
 import { checkProcessSetFor } from '../strategies/global-id.ts';
 
 const EXPIRIES_MS = [60, 120, 250, 500, 1000];
-/** How long the consumer is down; its old session must end too before the record is redelivered. */
+/** How long the consumer is down. Its old session must also expire before the redelivery. */
 const DOWNTIMES_MS = [1, 150, 350, 700, 1400];
-/** After SET took effect, before its answer: the last moment before the commit. */
+/** After SET took effect and before its response, which is the last step before the commit. */
 const STEP_AFTER_SET = 5;
 
 export interface ExpiryPoint {

@@ -1,4 +1,4 @@
-/** The lab's figures: the state table and the expiry from the simulator, the price from real stores. */
+/** The lab's measurements: the state table and TTL from the simulator, and costs from real stores. */
 
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { measured } from '../../../kit/figures.ts';
@@ -29,7 +29,7 @@ export async function dedupFigures(context: FigureContext): Promise<LabFigures> 
   const count = (value: number, source: string): Figure => measured(value, 'count', source);
   const cellsOf = (outcome: string): number => cells.filter((cell) => cell === outcome).length;
   const delays = points.map(({ delayMs }) => delayMs).sort((a, b) => a - b);
-  // A dot on the wrong side of the line would refute the rule.
+  // A point on the wrong side of the line would refute the rule.
   const offRule = points.filter(({ delayMs, expiryMs, isRepeated }) => isRepeated !== delayMs > expiryMs).length;
   return {
     figures: {

@@ -1,9 +1,7 @@
 /**
- * What each way costs: one consumer that handles record after record, as a partition's consumer does, against a store in a file (SQLite, a flush for each commit) or
- * the real servers that the user named.
+ * Measures the cost of each strategy with one consumer, against SQLite with an fsync per commit or the user's servers.
  *
- * Invariant: rounds of all ways are interleaved, so that what else the machine does hits all alike; every record is new, which is the common case. Time goes from the
- * start of a record to its last answer: a consumer of one partition is a closed loop by nature, and the next record waits for it.
+ * Rounds are interleaved, and every record is new. The loop is closed, as for any consumer of one partition.
  */
 
 import { join } from 'node:path';

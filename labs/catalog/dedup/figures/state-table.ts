@@ -1,8 +1,7 @@
 /**
- * The state table: each way to consume, struck at each of its moments, once by a crash and once by a pause in which a second consumer takes over.
+ * The state table: each strategy with a crash or a pause at each of its steps.
  *
- * Invariant: every cell comes from runs in the simulator: each step of each way is struck once, the run says at which moment that was (what
- * stood where), and a cell shows the worst that happened at it. A moment that a way does not have stays empty.
+ * Each simulator run reports the state at the time of the fault, and a cell shows the worst outcome for that state.
  */
 import type { HeatCell, HeatMapChart } from '@mqlab/reports/chart-spec.ts';
 import { effectCount } from '../../../kit/checkers/effect-count.ts';
@@ -30,7 +29,7 @@ export interface StateTable {
 }
 
 const STEPS_MAX = 40;
-/** Outlasts the session, and the lease of the one way that has a lease. */
+/** Longer than the session timeout and the lease. */
 export const PAUSE_MS = LEASE_MS + 300;
 const WORSE: Readonly<Record<CellOutcome, number>> = { holds: 0, stale: 1, repeated: 1, lost: 2 };
 
@@ -42,7 +41,7 @@ export async function makeStateTable(input: readonly InputRecord[], seed: number
     const known = SCENARIOS.find((scenario) => scenario.id === id)!;
     const scenario = { ...known, checks: isLatest ? [lastWriter] : [effectCount()] };
     const outcomes = { crash: new Map<Moment, CellOutcome>(), pause: new Map<Moment, CellOutcome>() };
-    // A key that keeps the latest value needs a newer one to lose.
+    // A key that holds the latest value needs a second record to lose an update.
     const records = isLatest ? [{ key: 0 }, { key: 0 }] : [{ key: 0 }];
     for (const strike of ['crash', 'pause'] as const) {
       for (let step = 0; step < STEPS_MAX; step++) {
@@ -53,7 +52,7 @@ export async function makeStateTable(input: readonly InputRecord[], seed: number
         const plan: DedupPlan = { records, faults: [fault], storeMs: 1, pollRecords: 1 };
         const made = await runPlan(scenario, plan, { target: 'sim', client: 'mqlab', seed, input, options: {} });
         const goal = made.goals.find((known) => known.startsWith(`${strike}: `));
-        // The way has no such step: all of them have been struck.
+        // The strategy has no more steps.
         if (goal === undefined) break;
         runs++;
         const moment = goal.slice(strike.length + 2) as Moment;
@@ -73,7 +72,7 @@ function outcomeOf(names: readonly string[]): CellOutcome {
   return names.includes('KEY-ORDER') ? 'stale' : 'holds';
 }
 
-/** Short, so that they stand whole below a column. */
+/** Short enough for a column heading. */
 const COLUMNS: Readonly<Record<Moment, string>> = {
   'nothing done': 'nothing',
   checked: 'checked',

@@ -1,11 +1,11 @@
 /**
- * C72: a global id in Redis, checked before processing. The id and the effect stand in two systems, so there is always a moment when one of them
- * is there without the other: which one, is all that the order of the steps decides.
+ * C72: a global id in Redis, checked before processing. The id and the effect are in two systems, so one is always
+ * written before the other.
  */
 import { DEPARTURES, departureOf, INSERT_DEPARTURE } from './primary-key.ts';
 import { countDepartures, type Flight, type Stores, type Strategy } from './strategy.ts';
 
-/** How long a consumer may take for one record before another one may try. */
+/** How long a consumer may take for one record before another one may retry it. */
 export const LEASE_MS = 400;
 
 // #excerpt check-process-set
@@ -26,7 +26,7 @@ async function checkSetProcess(flight: Flight, { database, redis }: Stores): Pro
 
 // #excerpt set-nx-first
 async function setNxFirst(flight: Flight, { database, redis }: Stores): Promise<void> {
-  // Atomic: of two consumers one wins. But the winner may die before it does what it won.
+  // Atomic: only one consumer wins. But the winner may crash before it writes the effect.
   if (!(await redis.set(`id:${flight.id}`, 'seen', { onlyIfAbsent: true }))) return;
   await database.query(INSERT_DEPARTURE, departureOf(flight));
 }
@@ -36,7 +36,7 @@ async function setNxFirst(flight: Flight, { database, redis }: Stores): Promise<
 async function setNxAfter(flight: Flight, { database, redis }: Stores): Promise<void> {
   if ((await redis.get(`id:${flight.id}`)) !== null) return;
   await database.query(INSERT_DEPARTURE, departureOf(flight));
-  // False: another consumer was faster. The row above is there by then.
+  // Returns false if another consumer was faster, but the row above is already written.
   await redis.set(`id:${flight.id}`, 'done', { onlyIfAbsent: true });
 }
 // #end
@@ -62,7 +62,7 @@ export const CHECK_SET_PROCESS = strategy('check-set-process', 'GET, SET, proces
 export const SET_NX_FIRST = strategy('set-nx-first', 'SET NX, process', setNxFirst);
 export const SET_NX_AFTER = strategy('set-nx-after', 'GET, process, SET NX', setNxAfter);
 export const SET_NX_LEASE = strategy('set-nx-lease', 'SET NX lease, process', setNxLease);
-/** For the expiry figure: processed first, remembered for `expireMs`. */
+/** For the TTL chart: processes first, and keeps the id for `expireMs`. */
 export function checkProcessSetFor(expireMs: number): Strategy {
   return strategy(
     `check-process-set-${expireMs}`,

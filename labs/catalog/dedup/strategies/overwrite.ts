@@ -1,6 +1,6 @@
 /**
- * C71: idempotent because the write is: Redis SET. A key for each flight; a key for the latest flight of each airport; and that one again,
- * guarded by the source's own version.
+ * C71: naturally idempotent writes with Redis SET. The variants use a key per flight, a key per airport, and a key per
+ * airport with a version check.
  */
 import type { Flight, Readers, Stores, Strategy } from './strategy.ts';
 
@@ -18,12 +18,13 @@ async function setLatest(flight: Flight, { redis }: Stores): Promise<void> {
 
 // #excerpt set-latest-if-newer
 async function setLatestIfNewer(flight: Flight, { redis }: Stores): Promise<void> {
-  // A short Lua script in Redis compares and sets in one step. The version is the source's: an offset would change on a resend.
+  // A Lua script compares and sets atomically. The version comes from the source, because an offset changes on a
+  // resend.
   await redis.setIfNewer(`newest:${flight.airport}`, flight.sequence, flight.id);
 }
 // #end
 
-/** What stands at each airport's key at the end. */
+/** The final value of each airport's key. */
 async function latest(
   prefix: string,
   { redis }: Readers,

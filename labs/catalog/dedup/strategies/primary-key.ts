@@ -1,15 +1,15 @@
 /**
- * C70: idempotent by the record's own key. Four ways to write one departure a flight: a plain insert, look up and then decide, one atomic upsert of
- * what the row *is*, and one atomic upsert that *adds*.
+ * C70: idempotence by the record's key. The variants are a plain insert, look-up-then-insert, an overwriting upsert and
+ * an incrementing upsert.
  */
 import { countDepartures, countIds, type Flight, type Stores, type Strategy } from './strategy.ts';
 
-/** A row number is the table's key, as often: the flight is a column like others. */
+/** The flight is an ordinary column, without a unique constraint. */
 export const DEPARTURES =
   'CREATE TABLE departures (flight TEXT NOT NULL, airport TEXT NOT NULL, miles INTEGER NOT NULL)';
-/** Finds a flight without reading all rows. It is not unique: it refuses nothing. */
+/** Speeds up the lookup. The index is not unique. */
 const INDEX_OF_FLIGHTS = 'CREATE INDEX departures_of_flight ON departures (flight)';
-/** The flight is the table's key. */
+/** The flight is the primary key. */
 export const DEPARTURES_BY_FLIGHT =
   'CREATE TABLE departures (flight TEXT PRIMARY KEY, airport TEXT NOT NULL, miles INTEGER NOT NULL)';
 export const BOARDS = 'CREATE TABLE boards (airport TEXT PRIMARY KEY, miles INTEGER NOT NULL, flights TEXT NOT NULL)';
@@ -32,7 +32,7 @@ export const UPDATE_DEPARTURE = 'UPDATE departures SET airport = $2, miles = $3 
 // #excerpt look-up-then-insert
 async function lookUpThenInsert(flight: Flight, { database }: Stores): Promise<void> {
   const { rows } = await database.query(LOOK_UP_DEPARTURE, [flight.id]);
-  // Between the answer above and the request below another consumer may do the same.
+  // Another consumer can run the same lookup before this insert.
   if (rows.length === 0) await database.query(INSERT_DEPARTURE, departureOf(flight));
   else await database.query(UPDATE_DEPARTURE, departureOf(flight));
 }
@@ -44,7 +44,7 @@ export const UPSERT_DEPARTURE =
 
 // #excerpt upsert
 async function upsert(flight: Flight, { database }: Stores): Promise<void> {
-  // One statement, and `flight` is the table's primary key: the database decides between insert and update.
+  // One statement: `flight` is the primary key, so the database decides between insert and update.
   await database.query(UPSERT_DEPARTURE, departureOf(flight));
 }
 // #end
@@ -55,7 +55,7 @@ export const UPSERT_ADD =
 
 // #excerpt upsert-add
 async function upsertAdd(flight: Flight, { database }: Stores): Promise<void> {
-  // As atomic as the other upsert, but it adds: twice is not the same as once.
+  // Atomic like the other upsert, but an increment is not idempotent.
   await database.query(UPSERT_ADD, departureOf(flight));
 }
 // #end

@@ -1,23 +1,22 @@
 /**
- * A way to consume: what the application does with one record, on which tables, and how its effects are counted at the end.
+ * A strategy defines how the application processes one record, its tables, and how its effects are counted.
  *
- * Invariant: the handler is the code under test and nothing else: it knows no faults, no history and no target. Counting reads the store
- * with a fresh connection, by identity.
+ * The handler knows nothing about faults, histories or targets. Counting uses a new connection.
  */
 import type { SeenRecord } from '../../../kit/history/history.ts';
 import type { Database, DatabaseSession, KeyValueSession, KeyValueStore } from '../../../kit/stores/store.ts';
 
-/** A departure as the source sends it: `v0 ABQ→DAL 580 mi`. The id is global and never used twice. */
+/** A departure, such as `v0 ABQ→DAL 580 mi`. The id is globally unique. */
 export interface Flight {
   readonly id: string;
-  /** Rises with every flight: the source's own version, which a resend does not change. */
+  /** The source's version number, which increases with every flight and is unchanged by a resend. */
   readonly sequence: number;
   readonly airport: string;
   readonly miles: number;
   readonly text: string;
 }
 
-/** What the application has at hand. */
+/** The stores that the application can use. */
 export interface Stores {
   readonly database: Database;
   readonly redis: KeyValueStore;
@@ -26,7 +25,7 @@ export interface Stores {
 
 export type Handler = (flight: Flight, stores: Stores) => Promise<void>;
 
-/** Connections that no fault touches, to read the stores at the end. */
+/** Connections for the final read, which no fault affects. */
 export interface Readers {
   readonly database: DatabaseSession;
   readonly redis: KeyValueSession;
@@ -34,13 +33,13 @@ export interface Readers {
 
 export interface Strategy {
   readonly id: string;
-  /** As the state table's row says it. */
+  /** The row heading in the state table. */
   readonly title: string;
   readonly tables: readonly string[];
   readonly handle: Handler;
-  /** Runs after each poll's records were handled and committed, and after an empty poll. */
+  /** Runs after each poll has been processed and committed, including empty polls. */
   readonly afterPoll?: (stores: Stores) => Promise<void>;
-  /** How often each flight's effect stands in the store. */
+  /** Counts the effects of each flight in the store. */
   readonly effects: (
     readers: Readers,
     flights: readonly Flight[],

@@ -1,6 +1,6 @@
 /**
- * C73: a unique constraint of the database. It holds when the id is inserted in the transaction that makes the effect; apart from it, the
- * constraint is a global id like any other. What lies outside the database needs an outbox, and even that delivers at least once.
+ * C73: a unique constraint. It works only if the id is inserted in the same transaction as the effect. Side effects
+ * outside the database need an outbox, which is at-least-once.
  */
 import { DEPARTURES, departureOf, INSERT_DEPARTURE } from './primary-key.ts';
 import { countDepartures, countIds, type Flight, type Readers, type Stores, type Strategy } from './strategy.ts';
@@ -8,14 +8,14 @@ import { countDepartures, countIds, type Flight, type Readers, type Stores, type
 export const PROCESSED = 'CREATE TABLE processed (flight TEXT PRIMARY KEY)';
 export const OUTBOX = 'CREATE TABLE outbox (flight TEXT PRIMARY KEY, sequence INTEGER NOT NULL)';
 
-/** No row is inserted, and `changes` is 0, when the constraint refuses the id. */
+/** If the id exists, no row is inserted and `changes` is 0. */
 export const INSERT_PROCESSED = 'INSERT INTO processed (flight) VALUES ($1) ON CONFLICT (flight) DO NOTHING';
 
 // #excerpt unique-apart
 async function uniqueApart(flight: Flight, { database }: Stores): Promise<void> {
   const { changes } = await database.query(INSERT_PROCESSED, [flight.id]);
   if (changes === 0) return;
-  // The id is committed. If this process ends here, nobody will ever make the effect.
+  // The id is committed. If the process crashes here, the effect is never written.
   await database.query(INSERT_DEPARTURE, departureOf(flight));
 }
 // #end
@@ -38,7 +38,7 @@ async function inboxThenOutside(flight: Flight, { database, redis }: Stores): Pr
     await transaction.query(INSERT_DEPARTURE, departureOf(flight));
     return true;
   });
-  // An e-mail, a payment, a call of another system: no transaction of this database covers it.
+  // An e-mail, a payment or a remote call is not covered by the database transaction.
   if (isNew) await redis.append('notices', flight.id);
 }
 // #end
@@ -57,7 +57,7 @@ async function inboxAndOutbox(flight: Flight, { database }: Stores): Promise<voi
   });
 }
 
-/** Sends what the outbox holds, and forgets it only once it was sent: at least once. */
+/** Sends the outbox and deletes each row after sending it, which is at-least-once. */
 async function relay({ database, redis }: Stores): Promise<void> {
   for (;;) {
     const { rows } = await database.query(NEXT_IN_OUTBOX);

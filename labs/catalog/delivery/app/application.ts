@@ -6,7 +6,7 @@ export const RESULTS = 'notices';
 export const GROUP = 'notifier';
 export const POLL_MS = 50;
 
-/** An effect outside Kafka that cannot be taken back. */
+/** A side effect outside Kafka that cannot be undone. */
 export interface Mailbox {
   send(record: SeenRecord): Promise<void>;
 }

@@ -1,7 +1,8 @@
 /**
- * The result goes to a database, and the offset with it. The group's offset is not used: at its start the consumer asks the database where it was.
+ * Stores the result and the offset in a database. At startup, the consumer reads its position from there and not from
+ * the group.
  *
- * The consumer is assigned by hand here, so nothing but the database stops a second one; that is what the comparison in the update is for.
+ * Partitions are assigned manually, so only the offset check in the update fences a second consumer.
  */
 import { Exit } from '../../../kit/application/members.ts';
 import { type Application, POLL_MS, SOURCE, type Sql } from './application.ts';
@@ -13,7 +14,7 @@ export const TABLES = [
 ];
 export const INSERT_RESULT = 'INSERT INTO results (departure, text) VALUES ($1, $2)';
 export const SELECT_POSITION = 'SELECT next FROM positions WHERE partition = 0';
-/** Not `next = $2`: offsets have gaps, where transactions end and where compaction was. */
+/** Not `next = $2`, because transaction markers and compaction leave gaps in the offsets. */
 export const MOVE_IF_NOT_PAST = 'UPDATE positions SET next = $1 WHERE partition = 0 AND next <= $2';
 export const MOVE_IF_EQUAL = 'UPDATE positions SET next = $1 WHERE partition = 0 AND next = $2';
 export const MOVE = 'UPDATE positions SET next = $1 WHERE partition = 0';
@@ -31,7 +32,7 @@ export async function offsetInDatabase(application: Application): Promise<never>
     for (const { offset, key, value } of await consumer.poll(POLL_MS)) {
       await database.transaction(async (sql: Sql) => {
         const moved = await sql.query(MOVE_IF_NOT_PAST, offset + 1, offset);
-        // Somebody else was here: this consumer has been replaced and does not know it yet.
+        // Another consumer has advanced the offset, so this one has been replaced.
         if (moved.changes === 0) throw new Exit('replaced');
         await sql.query(INSERT_RESULT, key ?? '', value);
       });
@@ -40,7 +41,7 @@ export async function offsetInDatabase(application: Application): Promise<never>
 }
 // #end
 
-/** The same, sure that the next offset is the last one plus one. */
+/** The same, but it assumes that offsets have no gaps. */
 // #excerpt offset-equal
 export async function offsetEqual(application: Application): Promise<never> {
   const { consumer, database } = application;
@@ -57,7 +58,7 @@ export async function offsetEqual(application: Application): Promise<never> {
 }
 // #end
 
-/** The same without the comparison. */
+/** The same without the offset check. */
 // #excerpt offset-overwritten
 export async function offsetOverwritten(application: Application): Promise<never> {
   const { consumer, database } = application;
@@ -73,7 +74,7 @@ export async function offsetOverwritten(application: Application): Promise<never
 }
 // #end
 
-/** The same database, and two transactions. */
+/** The same database, with two transactions. */
 // #excerpt offset-apart
 export async function offsetApart(application: Application): Promise<never> {
   const { consumer, database } = application;

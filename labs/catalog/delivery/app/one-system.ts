@@ -1,6 +1,4 @@
-/**
- * The two ways that need nothing but a consumer: the offset first, or the effect first. Each is right for somebody: at most once, at least once.
- */
+/** At-most-once (commit first) and at-least-once (process first), which need only a consumer. */
 import { must } from '../../../kit/application/members.ts';
 import { nextOffsets } from '../../../kit/application/next-offsets.ts';
 import { type Application, POLL_MS, RESULTS } from './application.ts';
@@ -25,7 +23,7 @@ export async function processFirst({ consumer, mailbox }: Application): Promise<
 }
 // #end
 
-/** The effect is a record, written by an idempotent producer, and the offset is committed behind it: still two steps. */
+/** An idempotent producer writes the result, and the offset is committed afterwards. These are still two steps. */
 // #excerpt copy
 export async function copy({ consumer, producer }: Application): Promise<never> {
   for (;;) {

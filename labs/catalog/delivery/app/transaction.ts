@@ -1,7 +1,8 @@
 /**
- * Read, process, write in a Kafka transaction: the result and the offset appear together or not at all. What is not a record is not in it.
+ * Consume-transform-produce in a Kafka transaction, which commits the result and the offset atomically.
  *
- * Any error ends the process: its successor has the same transactional.id, and `initTransactions` aborts what was left open.
+ * Any error exits the process. The next instance has the same transactional.id, and `initTransactions` aborts the open
+ * transaction.
  */
 import { must } from '../../../kit/application/members.ts';
 import { nextOffsets } from '../../../kit/application/next-offsets.ts';
@@ -36,7 +37,7 @@ export async function transactionWithMail({ consumer, transactional, mailbox }: 
 }
 // #end
 
-/** The result in a transaction, the offset committed after it: a transaction that does not cover both. */
+/** The result is in a transaction, but the offset is committed after it. */
 // #excerpt transaction-apart
 export async function transactionApart({ consumer, transactional }: Application): Promise<never> {
   for (;;) {

@@ -1,4 +1,4 @@
-/** An array, and how far it has been read. */
+/** An in-memory array with a read position. */
 import type { OpenQueue, Order } from '../queue.ts';
 
 // #excerpt array

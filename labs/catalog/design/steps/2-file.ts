@@ -1,4 +1,4 @@
-/** Every order is a line of a file before it is acknowledged. A process that ends leaves the file. */
+/** Each order is appended to a file before it is acknowledged, so it survives a process crash. */
 import { Lines } from '../lines.ts';
 import type { OpenQueue, Order } from '../queue.ts';
 

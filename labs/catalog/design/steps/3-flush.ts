@@ -1,4 +1,4 @@
-/** The device has the order before it is acknowledged, and nobody reads what the device does not have. */
+/** Each order is fsynced before it is acknowledged or delivered. */
 import { Lines } from '../lines.ts';
 import type { OpenQueue, Order } from '../queue.ts';
 

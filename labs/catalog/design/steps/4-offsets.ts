@@ -1,4 +1,4 @@
-/** An order is over when the consumer says so. One that dies with an order in hand gets it again. */
+/** An order is finished only when the consumer acknowledges it. After a consumer crash, it is redelivered. */
 import { Lines } from '../lines.ts';
 import type { OpenQueue, Order } from '../queue.ts';
 

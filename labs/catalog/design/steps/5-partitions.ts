@@ -1,4 +1,4 @@
-/** A log for each consumer; a customer's orders are all in one of them. What is done is one number again. */
+/** One log per consumer, partitioned by customer. Progress is one offset per partition. */
 import { partitionForKey } from '@mqlab/core/client/murmur2.ts';
 import { Lines } from '../lines.ts';
 import type { Machine, OpenQueue, Order } from '../queue.ts';

@@ -1,4 +1,4 @@
-/** Three machines have the log, and an order is acknowledged when two of them do. Somebody who watches names the leader. */
+/** Three machines replicate the log, and an order is acknowledged when two have it. A watcher chooses the leader. */
 import { Lines } from '../lines.ts';
 import type { OpenQueue, Order } from '../queue.ts';
 import { answersOf, type Elect } from '../watcher.ts';
@@ -42,7 +42,7 @@ export const copies: OpenQueue = async ({ files, others, call }) => {
       const done = lines.reduce((last, line) => ('done' in line ? line.done : last), 0);
       const offset = lines.findIndex((line, at) => at >= done && 'order' in line);
       const line = lines[offset];
-      // What only this machine has may be gone tomorrow.
+      // Do not deliver a record that only this machine has.
       if (line === undefined || !('order' in line) || offset >= Math.max(...copied.values())) return null;
       return { partition: 0, offset, order: line.order };
     },

@@ -1,4 +1,7 @@
-/** Each leader has a number. Whoever has promised to follow a later one takes nothing from an earlier one, and two of three must promise. */
+/**
+ * Each leader has an epoch. A machine that voted for a later epoch rejects earlier ones, and a leader needs two of
+ * three votes.
+ */
 import { Lines } from '../lines.ts';
 import type { OpenQueue, Order } from '../queue.ts';
 import { answersOf, type Elect } from '../watcher.ts';
@@ -28,7 +31,7 @@ export function epochs(isSame: (one: Order, other: Order) => boolean = () => fal
     let leads = false;
     const apply = (copy: Copy) => {
       epoch = copy.epoch;
-      // A line of another leader's, and all behind it, gives way.
+      // Truncate from the first line with a different epoch.
       for (const [index, line] of copy.lines.entries()) {
         const at = copy.at + index;
         if (lines[at]?.epoch !== line.epoch) lines.splice(at, lines.length, line);
@@ -79,7 +82,7 @@ export function epochs(isSame: (one: Order, other: Order) => boolean = () => fal
       },
       leads: () => leads,
       async promise(next: number): Promise<Log> {
-        // Who lost the disk has forgotten what it had and promised, and has no vote until a leader has filled it again.
+        // A machine that lost its disk has also lost its votes. It cannot vote until a leader has refilled it.
         if (next <= epoch || (epoch === 0 && remembered.length === 0)) throw new Error('no vote');
         leads = false;
         await write({ epoch: next, at: lines.length, lines: [] });

@@ -1,4 +1,4 @@
-/** Every order has its producer's number: one that is sent again is the one that is there. */
+/** Each order has a producer sequence number, so a retry is recognized. */
 import { epochs } from './7-epochs.ts';
 
 // #excerpt numbers

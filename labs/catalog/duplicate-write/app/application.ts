@@ -10,11 +10,11 @@ export const TOPIC = 'departures';
 /** The name under which the outbox's position is stored in Kafka. */
 export const POSITION = 'outbox';
 
-/** A table in the application's own database: it outlives the process. */
+/** A table in the application's database, which outlives the process. */
 export interface Outbox {
-  /** Everything, in order. */
+  /** All records, in order. */
   readonly all: readonly OutgoingRecord[];
-  /** What is not marked as sent, in order. */
+  /** The records that are not marked as sent, in order. */
   unmarked(): readonly OutgoingRecord[];
   mark(record: OutgoingRecord): Promise<void>;
 }
@@ -23,9 +23,9 @@ export interface Application {
   readonly outbox: Outbox;
   readonly producer: ProducerDriver;
   readonly transactional: TransactionalDriver;
-  /** Only to name the group that the position is stored under: it never polls. */
+  /** Only provides the group under which the position is stored. It never polls. */
   readonly group: ConsumerDriver;
-  /** Whether the send was acknowledged before the application's patience was over. */
+  /** Whether the send was acknowledged within the application's timeout. */
   inTime(answer: Promise<SendAnswer>): Promise<boolean>;
   /** The value of the partition's last record, or null. */
   lastWritten(): Promise<string | null>;

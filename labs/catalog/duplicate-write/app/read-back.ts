@@ -1,4 +1,6 @@
-/** Asks the log instead of its own marks: what stands there was sent, whoever heard of it. Right while one process at a time writes the partition. */
+/**
+ * Reads the log instead of trusting its own marks. This is correct only while a single process writes the partition.
+ */
 import { must } from '../../../kit/application/members.ts';
 import type { Application } from './application.ts';
 

@@ -1,7 +1,8 @@
 /**
- * The usual relay: sends what is not marked as sent, and marks what was acknowledged. Retries belong to the client; the second one does not leave them there.
+ * The usual outbox relay: it sends unmarked records and marks them after the acknowledgement. The second variant also
+ * resends after its own timeout.
  *
- * Between the acknowledgement and the mark lies the gap: who dies in it sends again.
+ * A crash between the acknowledgement and the mark causes a duplicate.
  */
 import { must } from '../../../kit/application/members.ts';
 import type { Application } from './application.ts';
@@ -9,7 +10,7 @@ import type { Application } from './application.ts';
 // #excerpt relay
 export async function relay({ outbox, producer }: Application): Promise<void> {
   for (const record of outbox.unmarked()) {
-    must(await producer.send(record)); // retries are the client's affair
+    must(await producer.send(record)); // the client retries
     await outbox.mark(record);
   }
 }
@@ -19,7 +20,7 @@ export async function relay({ outbox, producer }: Application): Promise<void> {
 export async function impatientRelay({ outbox, producer, inTime }: Application): Promise<void> {
   for (const record of outbox.unmarked()) {
     while (!(await inTime(producer.send(record)))) {
-      // no answer: send it again
+      // no response: send it again
     }
     await outbox.mark(record);
   }

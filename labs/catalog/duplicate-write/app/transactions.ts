@@ -1,7 +1,9 @@
 /**
- * The relay with transactions: each record in one. Without the position they make nothing better; with it, what was sent and how far the outbox is become known together.
+ * A relay with one transaction per record. It prevents duplicates only if the transaction also stores the outbox
+ * position.
  *
- * Opening the producer comes first: it takes the transactional id over, which ends what a predecessor left open and shuts it out. Only then is the position what it will stay.
+ * The producer is opened first, which fences the previous instance and completes its transaction. Only then is the
+ * stored position final.
  */
 import { must } from '../../../kit/application/members.ts';
 import { type Application, TOPIC } from './application.ts';

@@ -1,9 +1,8 @@
 /**
- * What each client does when the answer to a Produce is lost: with its defaults, idempotent, without a key, when the application sends again, and when the process is restarted. On a real broker
- * process, with real connections.
+ * Measures what each client does after a lost Produce response, on a real broker.
  *
- * Invariant: one record is acknowledged first, so that connection, metadata and session are there; then the next answer to that process is lost, with its connection. What counts is what the log
- * holds at the end.
+ * One record is acknowledged first to establish the connection and session. The next response is then dropped with its
+ * connection, and the final log decides the result.
  */
 
 import { sleep } from '@mqlab/core/ports/clock.ts';
@@ -26,11 +25,11 @@ export const QUESTIONS = ['default', 'idempotent', 'keyless', 'again', 'restart'
 export type Question = (typeof QUESTIONS)[number];
 
 export interface ClientAnswer {
-  /** How often the record whose answer was lost stands in the log. */
+  /** The number of copies of the record in the log. */
   readonly copies: number;
-  /** What the application was told of it in the end. */
+  /** The result that the application received. */
   readonly told: string;
-  /** From the send until that. */
+  /** The time from the send to that result. */
   readonly tookMs: number;
 }
 
@@ -42,16 +41,16 @@ export interface ClientRow {
 }
 
 const PARTITIONS = 4;
-/** Tries with growing pauses may take long; a client that says nothing for so long has given no answer. */
+/** Retries with backoff can be slow. After this time, the client is considered stuck. */
 const ANSWER_MS_MAX = 12_000;
-/** Requests still under way when the application has its answer: the client's own retry of the first send. */
+/** The wait for the client's retry of the first send, which may still be in flight. */
 const SETTLE_MS = 1500;
 
 export async function askClients(context: FigureContext): Promise<readonly ClientRow[]> {
   const kind = context.targets.find((target) => target !== 'sim') ?? 'local';
   const target = await context.open(kind, QUICK_TRANSACTIONS);
   try {
-    // Only the own client's link to the user's cluster can lose an answer.
+    // On an external cluster, only the mqlab client's responses can be dropped.
     const clients = CLIENT_NAMES.filter((client) => kind === 'local' || client === 'mqlab');
     const rows = clients.map((client) => askClient(target, client, clientTitle(client), QUESTIONS));
     const older = askClient(target, 'mqlab', `${clientTitle('mqlab')} with the defaults of Kafka before 3.0`, [
@@ -100,7 +99,7 @@ async function ask(
   const began = performance.now();
   let told: string;
   if (question === 'restart') {
-    // Acknowledged, and killed before it noted so.
+    // The record is acknowledged, and the process is killed before it marks it.
     await producer.send(record);
     target.crashApp(name);
     const successor = await target.app(name).client(client).producer(settings);

@@ -1,4 +1,7 @@
-/** The lab's figures: the pictures and what was stored, from the simulator; what each client does, and the price, from real broker processes. */
+/**
+ * The lab's measurements: sequence diagrams and stored batches from the simulator, and client behavior and costs from
+ * real brokers.
+ */
 import type { Figure, Table, TableCell } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured } from '../../../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../../../kit/lab.ts';

@@ -1,8 +1,8 @@
 /**
- * What idempotence costs: the same records by the mqlab client with and without it, acks=all both, at a real broker process.
+ * Measures the cost of idempotence with the mqlab client and acks=all on a real broker.
  *
- * Invariant: pairs, taken in turns, so that what else the machine does hits both alike. Throughput with the client's batches full; latency at an even rate well below it, counted from when a record
- * was due.
+ * Rounds are interleaved. Throughput uses full batches. Latency uses a low fixed rate and is measured from the intended
+ * send time.
  */
 
 import { measureRounds, type Results } from '@mqlab/bench/measure/rounds.ts';
@@ -22,7 +22,7 @@ const PAIRS = { quick: 5, full: 12 } as const;
 const RATE_MS = { quick: 80, full: 1000 } as const;
 const DUE_RECORDS = { quick: 150, full: 3000 } as const;
 const DUE_GAP_MS = 0.5;
-/** Sent before anybody waits. */
+/** The number of records sent before awaiting them. */
 const WAVE = 500;
 
 export interface Price {
@@ -66,7 +66,7 @@ function check(answers: readonly SendAnswer[]): void {
   }
 }
 
-/** Records a second, wave after wave. */
+/** Returns records per second. */
 async function rateOf(send: () => Promise<SendAnswer>, ms: number): Promise<number> {
   const began = performance.now();
   let records = 0;
@@ -77,7 +77,7 @@ async function rateOf(send: () => Promise<SendAnswer>, ms: number): Promise<numb
   return (records / (performance.now() - began)) * 1000;
 }
 
-/** The slowest hundredth, from when each was due: a record that had to wait for its turn counts from there. */
+/** The p99 latency from the intended send time. */
 async function p99Of(send: () => Promise<SendAnswer>, records: number): Promise<number> {
   const took: number[] = [];
   const sent: Promise<void>[] = [];

@@ -1,7 +1,6 @@
 /**
- * The pictures and the table of what was stored: each scenario's smallest plan once more in the simulator, with the wire tapped.
- *
- * Invariant: the code that runs is the scenario's; only the latency of the links is made one number.
+ * Draws the sequence diagrams by running each scenario's smallest plan in the simulator with a wire tap and a fixed
+ * latency.
  */
 
 import type { SimWorld } from '@mqlab/core/ports/sim/world.ts';
@@ -33,7 +32,7 @@ interface Case {
   readonly fault: Omit<Fault, 'app' | 'at'>;
   readonly step: number;
   readonly inFlightMs?: number;
-  /** Three brokers, and the leader is the one that dies. */
+  /** Uses three brokers and kills the leader. */
   readonly isCluster?: boolean;
 }
 
@@ -105,7 +104,7 @@ const CASES: readonly Case[] = [
       'The new instance takes over the transactional id with a higher epoch, which completes the old transaction. The stored position shows its outcome, so nothing is resent.',
     way: 'position',
     records: 1,
-    // The commit has arrived, and its answer is on the way: position read, begin, record and position come before.
+    // The commit has arrived and its response is in flight.
     fault: { kind: 'crash-app', durationMs: 20 },
     step: 7,
     inFlightMs: 1.5 * LATENCY_MS,
@@ -177,7 +176,7 @@ async function play(one: Case, context: FigureContext): Promise<Played> {
   }
 }
 
-/** What the picture shows besides messages: faults, marks, what was read, and what the broker keeps. */
+/** The diagram's other events: faults, marks, reads and stored batches. */
 function eventsOf(recorder: Recorder): TimelineEvent[] {
   return callsOf(recorder.operations).flatMap(({ data, process, start }): TimelineEvent[] => {
     const timeMs = recorder.operations[start]!.time;
@@ -185,7 +184,7 @@ function eventsOf(recorder: Recorder): TimelineEvent[] {
       return [{ process: PROCESS, timeMs, kind: 'fault', label: FAULT_WORDS[data.kind] ?? data.kind }];
     }
     if (data.type === 'crash' && process.startsWith(BROKER)) return [{ process, timeMs, kind: 'crash', label: 'dies' }];
-    // The position is a message too.
+    // The position is already shown as a message.
     if (data.type !== 'store' || data.text.endsWith(IN_OUTBOX) || data.text.startsWith('offset ')) return [];
     return [{ process, timeMs, kind: data.text === IS_BACK ? 'heal' : 'note', label: operationText(data) }];
   });
@@ -198,11 +197,11 @@ const FAULT_WORDS: Readonly<Record<string, string>> = {
 };
 
 function chartOf({ one, brokers, events }: Played): TimelineChart {
-  // What a process does at the moment at which it sends comes before the message.
+  // An action at the time of a send is drawn before the message.
   const kills = events.filter(({ label }) => label === FAULT_WORDS['crash-app']).map(({ timeMs }) => timeMs);
   const reached = events.map((event): TimelineEvent => {
     const { to, timeMs, untilMs = timeMs } = event;
-    // Nobody is there when it arrives.
+    // The recipient is dead when it arrives.
     const isLost = to === PROCESS && kills.some((killedMs) => timeMs <= killedMs && killedMs < untilMs);
     return isLost ? { ...event, kind: 'lost-message' } : event;
   });

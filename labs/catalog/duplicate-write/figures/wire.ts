@@ -1,9 +1,7 @@
 /**
- * What passes between producers and brokers, message by message, in the simulator: Produce with the producer's id, epoch and sequence, and the requests that give and end identities. Between
- * brokers: the batches that followers fetch.
+ * Decodes the messages between producers and brokers in the simulator, and the batches that followers fetch.
  *
- * Invariant: only reads. Every link has one latency here and splits nothing, so that a message arrives when the picture says so. An answer that a fault of the plan made the network lose is told
- * from the fault's own note in the history: the first bytes to that process after it.
+ * It only reads. A response is marked as lost if it is the first one to its process after a drop fault in the history.
  */
 import type { NetworkEvent } from '@mqlab/core/ports/sim/network.ts';
 import type { SimWorld } from '@mqlab/core/ports/sim/world.ts';
@@ -149,7 +147,7 @@ export class Wire {
   }
 }
 
-/** Its records, and who wrote them. */
+/** The records of a batch and their producer. */
 function batchText(batch: RecordBatch): string {
   const values = [...recordsOf(batch)].map(({ value }) => shortOf(value?.toString() ?? ''));
   const who = batch.producerId < 0 ? 'no id' : `id ${batch.producerId}/${batch.producerEpoch}`;
@@ -159,7 +157,7 @@ function batchText(batch: RecordBatch): string {
 
 const SHOWN = [Produce, Fetch, InitProducerId, EndTxn, TxnOffsetCommit];
 
-/** Undefined for requests that the picture does not show. */
+/** Undefined for requests that the diagram does not show. */
 function headerVersionOf(apiKey: number, apiVersion: number): RequestHeaderVersion | undefined {
   const api = SHOWN.find(({ key }) => key === apiKey);
   return api === undefined ? undefined : requestHeaderVersion(api as never, apiVersion);

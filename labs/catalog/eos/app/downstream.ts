@@ -1,4 +1,4 @@
-/** Who reads the results: makes an effect for each notice. It is never struck by a fault; what it sees is what the writer's transactions let it see. */
+/** The downstream consumer, which makes an effect for each notice. No fault hits it. */
 import type { ConsumerDriver } from '../../../kit/drivers/driver.ts';
 import type { SeenRecord } from '../../../kit/history/history.ts';
 import { NOTICES, POLL_MS } from './read-process-write.ts';

@@ -1,7 +1,8 @@
 /**
- * The application: reads departures, writes two results for each (a notice and a receipt, to two partitions), and commits its offsets with them.
+ * The application consumes departures, writes a notice and a receipt to two partitions, and commits its offsets in the
+ * same transaction.
  *
- * `Setup` names its decisions. The defaults are the right ones; each scenario takes one of them away.
+ * The defaults in `Setup` are correct, and each scenario changes one.
  */
 
 import { must } from '../../../kit/application/members.ts';
@@ -17,23 +18,23 @@ export const GROUP = 'processor';
 export const POLL_MS = 50;
 
 export interface Setup {
-  /** Whose offsets the transaction stores: the member's at its generation, or the group's, whoever asks. */
+  /** Whether offsets are sent with the member id and generation, or with the group id only. */
   readonly offsets: 'as-member' | 'group-only';
-  /** What follows an abort: go back to what the group has committed, or take the next records. */
+  /** After an abort, either seek back to the committed offset or continue. */
   readonly afterAbort: 'seek-back' | 'go-on';
-  /** An effect outside Kafka, made while the transaction is open. */
+  /** Sends an e-mail while the transaction is open. */
   readonly mails: boolean;
-  /** Looks at what the results topic already holds before it commits. */
+  /** Reads the result topic before it commits. */
   readonly looksBack: boolean;
 }
 
 export interface Application {
   readonly consumer: ConsumerDriver;
-  /** The transactional producer; opened by the first call, and the same from then on. */
+  /** The transactional producer, opened on the first call. */
   readonly producer: () => Promise<TransactionalDriver>;
   readonly mail: (record: SeenRecord) => Promise<void>;
   readonly lookBack: () => Promise<void>;
-  /** Makes the text of a result: the number of the attempt makes each different. */
+  /** Creates the text of a result. The attempt number makes it unique. */
   readonly stamp: (kind: string, record: SeenRecord) => string;
 }
 
@@ -41,7 +42,10 @@ export interface PlainApplication extends Pick<Application, 'consumer' | 'stamp'
   readonly plain: ProducerDriver;
 }
 
-/** The work itself went wrong (a service was down, a record could not be read): the producer is sound, the transaction is to be thrown away. */
+/**
+ * Processing failed, for example because a service was down. The producer is still usable, and the transaction must be
+ * aborted.
+ */
 export class WorkFailed extends Error {}
 
 // #excerpt read-process-write
@@ -80,7 +84,7 @@ async function process(
   must(await producer.send({ topic: RESULTS, partition: RECEIPTS, key, value: receipt }));
 }
 
-/** An abort takes the offsets back, and not the consumer's position. */
+/** An abort discards the offsets but does not reset the consumer's position. */
 // #excerpt seek-back
 async function seekBack(consumer: ConsumerDriver, records: readonly SeenRecord[]): Promise<void> {
   for (const first of firstOffsets(records)) await consumer.seek(first);
@@ -88,7 +92,7 @@ async function seekBack(consumer: ConsumerDriver, records: readonly SeenRecord[]
 // #end
 
 // #excerpt plain
-/** The same without a transaction: an idempotent producer, and the offset committed behind it. */
+/** The same without a transaction: an idempotent producer, and then an offset commit. */
 export async function readProcessWritePlainly(application: PlainApplication): Promise<never> {
   const { consumer, plain: producer } = application;
   for (;;) {

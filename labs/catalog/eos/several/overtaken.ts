@@ -1,8 +1,8 @@
 /**
- * A client that does not wait for the answer to its first batch, and whose second one comes first: the first was on a connection that broke. Its next transaction is given up before anything
- * of it has arrived, while the last one still ends.
+ * A pipelining client whose second batch arrives before its first, which was on a broken connection. It then aborts its
+ * next transaction while the previous one is still completing.
  *
- * Invariant: it does what such a client must: a batch out of order is sent again behind its predecessor, and so both are written, or the transaction is given up.
+ * Like a correct client, it resends an out-of-order batch after its predecessor or aborts.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { ErrorCode, errorOf } from '@mqlab/core/protocol/errors.ts';
@@ -15,7 +15,7 @@ import { RpcClient } from '@mqlab/core/rpc/rpc-client.ts';
 import type { RunContext } from '../../../kit/lab.ts';
 import { type AppProcess, leaderOf } from '../../../kit/targets/target.ts';
 
-/** With topic names, which v13 has no more. */
+/** The last version that uses topic names. */
 const PRODUCE_VERSION = 12;
 const TRIES_MAX = 100;
 const AGAIN_MS = 20;
@@ -29,7 +29,7 @@ export async function overtaken(app: AppProcess, context: RunContext, topic: str
     const host = address.slice(0, at);
     return RpcClient.connect(ports, { host, port: Number(address.slice(at + 1)) }, { clientId: name });
   };
-  /** Again while it may pass: the last answer. */
+  /** Retries while the error is retriable, and returns the last response. */
   const untilSettled = async (ask: () => Promise<number>): Promise<number> => {
     for (let tries = 1; ; tries++) {
       const errorCode = await ask();

@@ -1,14 +1,14 @@
 /**
- * Plans of several producers at once: short transactions one after the other, without a pause, over partitions that all brokers of a cluster lead.
+ * Plans with several producers that run short, back-to-back transactions across all brokers.
  *
- * Plain data. The next transaction meets the end of the last one everywhere: at its coordinator, at the leaders of its partitions, on the way between them.
+ * Each transaction then overlaps the completion of the previous one, at the coordinator and at the partition leaders.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 import { describeFault, type Fault, faultsArbitrary } from '../../../kit/faults/plan.ts';
 
 export interface ShortTransaction {
-  /** One for each record, in the order of sending; a partition may come twice. */
+  /** The partition of each record, in send order. */
   readonly partitions: readonly number[];
   readonly hasOffsets: boolean;
   readonly end: 'commit' | 'abort';
@@ -17,13 +17,13 @@ export interface ShortTransaction {
 export interface SeveralPlan {
   /** 1: clients from before KIP-890. */
   readonly transactionVersion: 1 | 2;
-  /** Between nodes, each way. */
+  /** The one-way latency between nodes. */
   readonly latencyMs: number;
-  /** Between two records of a transaction: each is a batch of its own then, and the next one is on its way before the first is answered. */
+  /** The pause between the records of a transaction. It puts each in its own batch, with several in flight. */
   readonly pauseMs: number;
   /** The transactions of each producer. */
   readonly producers: readonly (readonly ShortTransaction[])[];
-  /** The partition at which one more producer's second batch comes before its first. */
+  /** The partition at which an additional producer's second batch arrives before its first. */
   readonly overtakenAt: number;
   readonly faults: readonly Fault[];
 }
@@ -48,7 +48,7 @@ export const severalPlans: fc.Arbitrary<SeveralPlan> = fc.constantFrom<1 | 2>(2,
       maxLength: 4,
       size: 'max',
     }),
-    // Before version 2 a late marker cannot be told from one that is due.
+    // Before version 2, a delayed marker cannot be distinguished from a current one.
     faults:
       transactionVersion === 1
         ? fc.constant([])

@@ -1,7 +1,9 @@
 /**
- * One run: each producer writes its transactions as fast as it is let, a reader of committed ones looks on, and markers of transactions that are over come once more.
+ * One run: the producers write transactions at full speed while old markers are delivered again and a read_committed
+ * consumer watches.
  *
- * Invariant: nobody dies, so nothing may be refused. The run is drained when each group's offset is the one that its last committed transaction brought.
+ * Nothing crashes, so no request may fail. The run is drained when each group has the offset of its last committed
+ * transaction.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { errorOf } from '@mqlab/core/protocol/errors.ts';
@@ -91,7 +93,7 @@ class OneProducer {
     this.#plan = plan;
   }
 
-  /** The offset that its last committed transaction with offsets brought; −1 without one. */
+  /** Returns the offset of the last committed transaction that had offsets, or −1. */
   async play(transactions: readonly ShortTransaction[]): Promise<number> {
     const { name } = this.#app;
     const driver = this.#app.client(this.#context.client);
@@ -160,8 +162,8 @@ class OneProducer {
 }
 
 /**
- * To every producer the marker that ended its last transaction comes again: what a coordinator sent twice because the first answer took too long, and the network held back.
- * In transactions version 2 that marker has the epoch in which the producer writes now, or for which it asks just then.
+ * Redelivers the marker of each producer's last transaction, like a coordinator retry that the network delayed. With
+ * transaction.version 2, that marker has the producer's current epoch.
  */
 async function repeatMarkers({ target, recorder }: RunContext): Promise<void> {
   const { ports } = target.app('network');

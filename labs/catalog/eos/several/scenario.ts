@@ -1,4 +1,7 @@
-/** Several producers over several brokers, one short transaction after another: what one producer, or a pause between two transactions, never meets. */
+/**
+ * Several producers on several brokers with back-to-back transactions, which exposes races that a single producer never
+ * meets.
+ */
 import { duplicate } from '../../../kit/checkers/duplicate.ts';
 import { inconsistentOffset } from '../../../kit/checkers/inconsistent-offset.ts';
 import { liveness } from '../../../kit/checkers/liveness.ts';

@@ -1,4 +1,4 @@
-/** What the application has at hand, and the loop that every variant shares. */
+/** The application's environment, and the loop that all variants share. */
 import { must } from '../../../kit/application/members.ts';
 import type { CommitOffset, ConsumerDriver } from '../../../kit/drivers/driver.ts';
 
@@ -8,39 +8,39 @@ export const POLL_MS = 50;
 
 export interface Departure {
   readonly key: string | null;
-  /** Begins with the departure's id. */
+  /** Starts with the record's id. */
   readonly value: string;
 }
 
-/** A row of the system that the departures come from. Its producer notes under which offset the queue took the row. */
+/** A row in the source system. Its producer stores the offset of each row. */
 export interface SourceRow extends Departure {
   readonly offset: number;
   readonly sentAtMs: number;
 }
 
-/** The system that the departures come from. */
+/** The source system of the records. */
 export interface Source {
-  /** Rows that the queue took at offsets from `from` up to, and without, `to`. */
+  /** The rows with offsets from `from` up to but excluding `to`. */
   between(from: number, to: number): Promise<readonly SourceRow[]>;
   since(timeMs: number): Promise<readonly SourceRow[]>;
 }
 
 export interface Bounds {
-  /** What the group has committed. */
+  /** The group's committed offset. */
   readonly committed: number;
-  /** The first offset that the log still holds. */
+  /** The log start offset. */
   readonly start: number;
-  /** The next offset to be written. */
+  /** The log end offset. */
   readonly end: number;
 }
 
 export interface Application {
   readonly consumer: ConsumerDriver;
-  /** Makes the departure's effect. */
+  /** Stores the effect of a record. */
   readonly ledger: { save(departure: Departure): Promise<void>; readonly lastSavedAtMs: number };
   readonly source: Source;
   readonly bounds: () => Promise<Bounds>;
-  /** Somebody is told: offsets from `from` up to, and without, `to` are gone unread. */
+  /** Raises an alert that the offsets from `from` up to but excluding `to` were deleted unread. */
   readonly alarm: (from: number, to: number) => void;
 }
 

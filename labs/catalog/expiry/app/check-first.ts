@@ -1,4 +1,4 @@
-/** Looks once, at the start, whether something is gone; then consumes with auto.offset.reset=earliest. */
+/** Checks for a gap once at startup, and then consumes with auto.offset.reset=earliest. */
 import { type Application, consume } from './application.ts';
 
 // #excerpt check-first
@@ -9,7 +9,7 @@ export async function checkFirst(application: Application): Promise<never> {
 }
 // #end
 
-/** The same, and what the source has of the time since the last effect is taken from there. */
+/** The same, and it backfills everything since the last effect from the source. */
 // #excerpt refill-by-time
 export async function refillByTime(application: Application): Promise<never> {
   const { bounds, alarm, source, ledger } = application;

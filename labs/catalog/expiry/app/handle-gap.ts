@@ -1,7 +1,7 @@
 /**
- * auto.offset.reset=none: the consumer never jumps by itself. A position outside the log is an error, and the application decides.
+ * With auto.offset.reset=none, an offset outside the log is an error that the application handles.
  *
- * Invariant: whoever moves the position over a gap has told of it first, and has taken from the source exactly what lies in it.
+ * Before it seeks past a gap, it raises an alert and backfills exactly that gap from the source.
  */
 
 import { ClientError } from '@mqlab/core/client/client-error.ts';
@@ -35,7 +35,7 @@ async function pollOrGap(consumer: ConsumerDriver): Promise<readonly PolledRecor
 
 async function closeGap({ consumer, bounds, source, ledger, alarm }: Application): Promise<void> {
   const { committed, start, end } = await bounds();
-  // Outside on the other side: the log was cut or the topic made anew. Retention did not do that.
+  // The log was truncated or the topic was re-created. Retention does not cause this.
   if (committed > end) throw new Exit('the committed offset is beyond the log end offset');
   if (start > committed) {
     alarm(committed, start);
@@ -46,7 +46,7 @@ async function closeGap({ consumer, bounds, source, ledger, alarm }: Application
 }
 // #end
 
-/** No source to refill from: tell, and go on with what is left. */
+/** Without a source to backfill from, it alerts and resumes at the log start offset. */
 // #excerpt tell-gap
 export async function consumeAndTell(application: Application): Promise<never> {
   const nothing = { between: async () => [], since: async () => [] };
