@@ -209,7 +209,7 @@ function reportDrains(drains: Drains, kind: 'sim' | 'local', recordMs: number, a
     type: 'line',
     title: isVirtual ? 'Three hours behind: backlog over time' : 'The same with real processes',
     caption:
-      'Solid lines are measured. Dashed lines are predicted: drain time = backlog / (consume rate − produce rate).',
+      'Solid lines are measured. Dashed lines are predicted: drain time is backlog / (consume rate − produce rate).',
     source,
     x: { name: 'time since the consumers restarted', unit },
     y: { name: 'backlog', unit: 'records', min: 0 },

@@ -73,7 +73,7 @@ export async function figures(context: FigureContext): Promise<LabFigures> {
   for (const { cell, perSecond } of cells) all[nameOf(cell)] = medianFigure(perSecond, 'records/s');
   Object.assign(all, speedUps(cells, inputKeys));
 
-  progress('the price of the watermark');
+  progress('the cost of the watermark');
   Object.assign(all, await policyPrice(PAIRS[profile]));
   const recordBytes = input.reduce((sum, { key, value }) => sum + key.length + value.length, 0) / input.length;
   all['queues.bytes'] = {
