@@ -1,5 +1,6 @@
 import { newId } from '../controller/controller.ts';
 import { ClusterImage } from '../controller/image.ts';
+import { withFaults } from '../faults/broker-hook.ts';
 import type { FaultSource } from '../faults/fault-source.ts';
 import type { LogDirectory } from '../log/log-directory.ts';
 import { clusterIdOf, confirmClusterId, type LogDirs, openLogDirs, previousBrokerEpochOf } from '../log/log-dirs.ts';
@@ -9,6 +10,7 @@ import { findMissingData } from '../log/missing-data.ts';
 import { addressText } from '../ports/address.ts';
 import type { Address } from '../ports/network.ts';
 import type { Ports } from '../ports/ports.ts';
+import type { RequestHandler } from '../rpc/server-connection.ts';
 import { brokerMetrics } from './broker-metrics.ts';
 import { BrokerRole } from './broker-role.ts';
 import type { BrokerConfig } from './config/broker-config.ts';
@@ -60,6 +62,7 @@ export class Broker {
   private readonly onLog: (message: string) => void;
   private readonly onFatal: (error: unknown) => void;
   private readonly onEnded: () => void;
+  private readonly faults: FaultSource | undefined;
   private readonly image = new ClusterImage();
   private readonly settings: Settings;
   private readonly sockets: SocketServer;
@@ -89,6 +92,7 @@ export class Broker {
   constructor(options: BrokerOptions) {
     this.ports = options.ports;
     this.config = options.config;
+    this.faults = options.faults;
     this.view = new BrokerView(
       this.config.nodeId,
       () => this.role,
@@ -182,11 +186,14 @@ export class Broker {
   private listenForClients(endPoint: EndPoint): Promise<EndPoint> {
     const { name } = endPoint;
     this.quota ??= this.connectionQuota();
+    const { faults, image, config } = this;
+    const handle: RequestHandler = (frame, from) => this.role!.dispatch.handle(frame, from, name);
     return this.sockets.listenDeferred({
       endPoint,
       advertised: this.config.advertised.get(name),
       whenReady: () => this.whenBrokerReady.wait,
-      handle: (frame, from) => this.role!.dispatch.handle(frame, from, name),
+      handle:
+        faults === undefined ? handle : withFaults(handle, faults, config.nodeId, (id) => image.topicById(id)?.name),
       security: this.securityOf(name),
       quota: this.quota,
     });

@@ -50,6 +50,8 @@ export interface Connection {
    * Queues parts, in order. From here on the connection owns the buffers: the sender does not change them. Ignored after the end.
    */
   send(parts: readonly Part[]): void;
+  /** Like `send`, for bytes that are valid only during the call. Only what the OS does not accept at once is copied. */
+  relay?(bytes: Uint8Array): void;
   /** Bytes queued here and not yet taken by the system. */
   readonly queuedBytes: number;
   /** Stops and resumes `onData` (a chunk that is already being delivered is finished). */
@@ -82,6 +84,12 @@ export interface NetworkMetrics {
 export function secured(network: Network, source: TlsSource): Network {
   if (network.secure === undefined) throw new NetworkError('ETLS', 'there is no TLS in a simulated network');
   return network.secure(source);
+}
+
+/** Sends bytes that are valid only during the call, such as a received chunk. */
+export function relay(connection: Connection, bytes: Uint8Array): void {
+  if (connection.relay === undefined) connection.send([Buffer.from(bytes)]);
+  else connection.relay(bytes);
 }
 
 export class NetworkError extends Error {

@@ -23,7 +23,14 @@ export interface FrameAssemblerOptions {
   readonly frameBytesMin: number;
   readonly frameBytesMax: number;
   readonly ownership: 'borrowed' | 'owned';
+  /**
+   * Offered the start of each frame that spans chunks. If it returns a function, the frame is not gathered or
+   * delivered. That function receives its pieces instead, beginning with `start`. Each is valid only during the call.
+   */
+  readonly stream?: (start: Buffer, frameBytes: number) => FramePieces | null;
 }
+
+export type FramePieces = (piece: Buffer, isLast: boolean) => AfterFrame;
 
 /** Whether the next frame can be delivered immediately. */
 export type AfterFrame = 'continue' | 'stop';
@@ -66,6 +73,8 @@ export class FrameAssembler {
   private readonly sizeField = Buffer.alloc(SIZE_BYTES);
   private sizeFieldBytes = 0;
   private stopped = false;
+  /** Set while a frame is streamed. `wanted` then counts its remaining bytes. */
+  private pieces: FramePieces | null = null;
   /** Copies of the data that arrived while stopped. Normally empty. */
   private readonly waiting: Waiting[] = [];
 
@@ -113,13 +122,16 @@ export class FrameAssembler {
         at = this.readSize(chunk, at);
         if (this.wanted < 0) break;
       }
-      if (this.gatheredBytes === 0 && chunk.length - at >= this.wanted) {
+      if (this.pieces !== null) {
+        at = this.stream(chunk, at, this.pieces);
+      } else if (this.gatheredBytes === 0 && chunk.length - at >= this.wanted) {
         const frame = chunk.subarray(at, at + this.wanted);
         at += this.wanted;
         this.wanted = -1;
         this.deliver(this.options.ownership === 'owned' ? Buffer.from(frame) : frame);
-      } else {
-        at = this.gather(chunk, at);
+      } else if (at < chunk.length) {
+        if (this.gatheredBytes === 0) this.pieces = this.options.stream?.(chunk.subarray(at), this.wanted) ?? null;
+        if (this.pieces === null) at = this.gather(chunk, at);
       }
     }
     return at;
@@ -145,6 +157,18 @@ export class FrameAssembler {
     }
     this.wanted = size;
     return next;
+  }
+
+  private stream(chunk: Buffer, at: number, pieces: FramePieces): number {
+    const piece = chunk.subarray(at, at + this.wanted);
+    this.wanted -= piece.length;
+    const isLast = this.wanted === 0;
+    if (isLast) {
+      this.wanted = -1;
+      this.pieces = null;
+    }
+    if (pieces(piece, isLast) === 'stop') this.stopped = true;
+    return at + piece.length;
   }
 
   private gather(chunk: Buffer, at: number): number {

@@ -1,5 +1,6 @@
 import type { Part } from '../ports/network.ts';
 import { readInt32, writeInt32 } from '../protocol/big-endian.ts';
+import { ErrorCode } from '../protocol/errors.ts';
 import {
   readResponseHeader,
   requestHeaderVersion,
@@ -7,6 +8,7 @@ import {
   writeRequestHeader,
   writeResponseHeader,
 } from '../protocol/header.ts';
+import { ApiVersions } from '../protocol/messages/18-api-versions.ts';
 import { Reader } from '../protocol/reader.ts';
 import type { Api, Fields, RequestInput, ResponseInput, ResponseOf } from '../protocol/schema.ts';
 import { WireError } from '../protocol/wire-error.ts';
@@ -54,6 +56,15 @@ export function encodeResponse<Req extends Fields, Res extends Fields>(
   writeResponseHeader(writer, responseHeaderVersion(api as AnyApi, apiVersion), correlationId);
   api.response.write(writer, apiVersion, body);
   return sealed(writer);
+}
+
+/** The v0 response that tells a client which ApiVersions versions to retry with (KIP-511). */
+export function unsupportedApiVersions(correlationId: number): Part[] {
+  const { key, request } = ApiVersions;
+  return encodeResponse(ApiVersions, 0, correlationId, {
+    errorCode: ErrorCode.UNSUPPORTED_VERSION,
+    apiKeys: [{ apiKey: key, minVersion: request.versionMin, maxVersion: request.versionMax }],
+  });
 }
 
 /** Fills in the size field, which is at the start of the first part. */

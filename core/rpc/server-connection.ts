@@ -40,6 +40,7 @@ export interface ServerConnectionEvents {
 
 /** A raw SASL message has no request header. */
 const LOGIN_BYTES_MIN = 1;
+const READ_AHEAD_BYTES_MAX = 1024 * 1024;
 
 type State = 'reading' | 'parked' | 'muted' | 'held' | 'draining' | 'closed';
 
@@ -58,6 +59,7 @@ export class ServerConnection {
   private readonly assembler: FrameAssembler;
   private state: State = 'reading';
   private isPaused = false;
+  private readsAhead = false;
   private activeAtMs: number;
   private idleTimer: Timer | null = null;
   private muteTimer: Timer | null = null;
@@ -124,6 +126,15 @@ export class ServerConnection {
     return () => this.closeListeners.delete(listener);
   }
 
+  /**
+   * Keeps reading while the current request is parked, because a paused socket does not report that the peer closed.
+   * Reading still stops once `READ_AHEAD_BYTES_MAX` are buffered.
+   */
+  readAhead(): void {
+    this.readsAhead = true;
+    this.updateFlow();
+  }
+
   /** Closes immediately. */
   close(reason: string): void {
     if (this.state === 'closed') return;
@@ -161,6 +172,7 @@ export class ServerConnection {
   private afterParked(settle: () => void): void {
     if (this.state !== 'parked') return;
     this.state = 'reading';
+    this.readsAhead = false;
     this.activeAtMs = this.clock.monotonic();
     this.guarded(settle);
     this.continueReading();
@@ -232,7 +244,7 @@ export class ServerConnection {
 
   private updateFlow(): void {
     if (this.state === 'closed') return;
-    const mustPause = this.state !== 'reading';
+    const mustPause = this.state !== 'reading' && !(this.readsAhead && this.assembler.heldBytes < READ_AHEAD_BYTES_MAX);
     if (mustPause === this.isPaused) return;
     this.isPaused = mustPause;
     if (mustPause) this.connection.pause();

@@ -1,9 +1,8 @@
 import { NotControllerError } from '../../controller/controller.ts';
-import { ErrorCode } from '../../protocol/errors.ts';
 import { type RequestHeader, readRequestHeader, requestHeaderVersion } from '../../protocol/header.ts';
 import { ApiVersions } from '../../protocol/messages/18-api-versions.ts';
 import { Reader } from '../../protocol/reader.ts';
-import { encodeResponse } from '../../rpc/request-codec.ts';
+import { encodeResponse, unsupportedApiVersions } from '../../rpc/request-codec.ts';
 import type { Reply } from '../../rpc/server-connection.ts';
 import type { Caller } from '../caller.ts';
 import { RequestThrottle } from '../quotas/quotas.ts';
@@ -133,14 +132,6 @@ export class Dispatch<Services extends NodeServices> {
     this.node.metrics.requestsRefused++;
     return { kind: 'close', reason };
   }
-}
-
-function unsupportedApiVersions(correlationId: number) {
-  const { key, request } = ApiVersions;
-  return encodeResponse(ApiVersions, 0, correlationId, {
-    errorCode: ErrorCode.UNSUPPORTED_VERSION,
-    apiKeys: [{ apiKey: key, minVersion: request.versionMin, maxVersion: request.versionMax }],
-  });
 }
 
 function withSize(answer: Buffer): Buffer {

@@ -1,5 +1,5 @@
+import { errorResponseWith } from '../../protocol/error-responses.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
-import { errorResponseWith } from '../requests/error-responses.ts';
 import type { BrokerServices } from '../services.ts';
 import type { GatingFeature, Handler } from './handler.ts';
 

@@ -1,5 +1,6 @@
 import { BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from '../../controller/image.ts';
 import { CLUSTER_NAME } from '../../protocol/acl-codes.ts';
+import { problemOf } from '../../protocol/error-responses.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { SaslHandshake } from '../../protocol/messages/17-sasl-handshake.ts';
 import { ApiVersions } from '../../protocol/messages/18-api-versions.ts';
@@ -27,7 +28,6 @@ import { GetTelemetrySubscriptions } from '../../protocol/messages/71-get-teleme
 import { PushTelemetry } from '../../protocol/messages/72-push-telemetry.ts';
 import { ListConfigResources } from '../../protocol/messages/74-list-config-resources.ts';
 import { BROKER_LOGGER_RESOURCE } from '../config/logger-decisions.ts';
-import { problemOf } from '../requests/error-responses.ts';
 import type { Access } from '../security/access.ts';
 import { changed, clusterGuardOf, type Guard, guardOf, openGuardOf } from './guard.ts';
 

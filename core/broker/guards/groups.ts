@@ -1,4 +1,5 @@
 import type { ClusterImage } from '../../controller/image.ts';
+import { problemOf } from '../../protocol/error-responses.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { OffsetCommit } from '../../protocol/messages/08-offset-commit.ts';
 import { OffsetFetch } from '../../protocol/messages/09-offset-fetch.ts';
@@ -13,7 +14,6 @@ import { DeleteGroups } from '../../protocol/messages/42-delete-groups.ts';
 import { OffsetDelete } from '../../protocol/messages/47-offset-delete.ts';
 import { ConsumerGroupHeartbeat } from '../../protocol/messages/68-consumer-group-heartbeat.ts';
 import { ConsumerGroupDescribe } from '../../protocol/messages/69-consumer-group-describe.ts';
-import { problemOf } from '../requests/error-responses.ts';
 import type { Access } from '../security/access.ts';
 import { changed, type Guard, guardOf, refusal } from './guard.ts';
 

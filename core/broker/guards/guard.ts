@@ -1,7 +1,7 @@
+import { errorResponse, type Loose } from '../../protocol/error-responses.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import type { Api, Fields, RequestOf, ResponseInput } from '../../protocol/schema.ts';
 import { type Answer, type Handler, NoResponse } from '../dispatch/handler.ts';
-import { errorResponse, type Loose } from '../requests/error-responses.ts';
 import type { RequestCall } from '../requests/request-call.ts';
 import { Access } from '../security/access.ts';
 import type { Authorizer, Need } from '../security/authorizer.ts';

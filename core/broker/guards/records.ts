@@ -1,4 +1,5 @@
 import { topicNameProblem } from '../../controller/topic-name.ts';
+import { failedWrite, problemOf } from '../../protocol/error-responses.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { Produce } from '../../protocol/messages/00-produce.ts';
 import { Fetch } from '../../protocol/messages/01-fetch.ts';
@@ -9,7 +10,6 @@ import { DescribeProducers } from '../../protocol/messages/61-describe-producers
 import { BATCH_HEADER_BYTES, RecordBatch } from '../../protocol/record-batch.ts';
 import type { RequestOf } from '../../protocol/schema.ts';
 import { NoResponse } from '../dispatch/handler.ts';
-import { failedWrite, problemOf } from '../requests/error-responses.ts';
 import { changed, type Guard, guardOf, refusal } from './guard.ts';
 
 /** Authorization of the produce and fetch APIs. Access to a topic is checked before its existence. */
@@ -52,75 +52,46 @@ export const RECORD_GUARDS: readonly Guard[] = [
     'CLUSTER_ACTION for followers',
   ),
 
-  guardOf(ListOffsets, ['DESCRIBE TOPIC'], (access, request, next) => {
+  guardOf(ListOffsets, ['DESCRIBE TOPIC'], (access, request, next, call) => {
     const { allowed, refused } = access.split('DESCRIBE TOPIC', request.topics, ({ name }) => name);
-    return changed(next({ ...request, topics: allowed }), ({ topics, ...rest }) => ({
-      ...rest,
-      topics: [
-        ...topics,
-        ...refused.map(({ name, partitions }) => ({
-          name,
-          partitions: partitions.map(({ partitionIndex }) => ({
-            partitionIndex,
-            errorCode,
-            timestamp: -1,
-            offset: -1,
-          })),
-        })),
-      ],
-    }));
+    const failed = refusal(ListOffsets, { ...request, topics: [...refused] }, call, errorCode);
+    return changed(next({ ...request, topics: allowed }), withTopicsOf(failed));
   }),
 
-  guardOf(DeleteRecords, ['DELETE TOPIC'], (access, request, next) => {
+  guardOf(DeleteRecords, ['DELETE TOPIC'], (access, request, next, call) => {
     const { allowed, refused } = access.split('DELETE TOPIC', request.topics, ({ name }) => name);
-    return changed(next({ ...request, topics: allowed }), ({ topics, ...rest }) => ({
-      ...rest,
-      topics: [
-        ...topics,
-        ...refused.map(({ name, partitions }) => ({
-          name,
-          partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, lowWatermark: -1, errorCode })),
-        })),
-      ],
-    }));
+    const failed = refusal(DeleteRecords, { ...request, topics: [...refused] }, call, errorCode);
+    return changed(next({ ...request, topics: allowed }), withTopicsOf(failed));
   }),
 
   guardOf(
     OffsetForLeaderEpoch,
     ['CLUSTER_ACTION CLUSTER', 'DESCRIBE TOPIC'],
-    (access, request, next) => {
+    (access, request, next, call) => {
       if (access.mayOnCluster('CLUSTER_ACTION CLUSTER', false)) return next(request);
       const { allowed, refused } = access.split('DESCRIBE TOPIC', request.topics, ({ topic }) => topic);
-      return changed(next({ ...request, topics: allowed }), ({ topics, ...rest }) => ({
-        ...rest,
-        topics: [
-          ...topics,
-          ...refused.map(({ topic, partitions }) => ({
-            topic,
-            partitions: partitions.map(({ partition }) => ({ partition, errorCode, leaderEpoch: -1, endOffset: -1 })),
-          })),
-        ],
-      }));
+      const failed = refusal(OffsetForLeaderEpoch, { ...request, topics: [...refused] }, call, errorCode);
+      return changed(next({ ...request, topics: allowed }), withTopicsOf(failed));
     },
     'either',
   ),
 
-  guardOf(DescribeProducers, ['READ TOPIC'], (access, request, next) => {
+  guardOf(DescribeProducers, ['READ TOPIC'], (access, request, next, call) => {
     const { allowed, refused } = access.split('READ TOPIC', request.topics, ({ name }) =>
       topicNameProblem(name) === null ? name : undefined,
     );
-    return changed(next({ ...request, topics: allowed }), ({ topics, ...rest }) => ({
-      ...rest,
-      topics: [
-        ...topics,
-        ...refused.map(({ name, partitionIndexes }) => ({
-          name,
-          partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, ...TOPIC_REFUSED })),
-        })),
-      ],
-    }));
+    const failed = refusal(DescribeProducers, { ...request, topics: [...refused] }, call, errorCode);
+    return changed(next({ ...request, topics: allowed }), withTopicsOf(failed));
   }),
 ];
+
+/** Returns a function that appends the topics of `failed` to a response. */
+function withTopicsOf<Topic>(failed: { readonly topics?: readonly Topic[] }) {
+  return (served: { readonly topics: readonly Topic[] }) => ({
+    ...served,
+    topics: [...served.topics, ...(failed.topics ?? [])],
+  });
+}
 
 function hasTransactionalBatches({ topicData }: RequestOf<typeof Produce>): boolean {
   return topicData.some(({ partitionData }) =>

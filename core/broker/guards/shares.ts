@@ -1,3 +1,4 @@
+import { problemOf } from '../../protocol/error-responses.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { ShareGroupHeartbeat } from '../../protocol/messages/76-share-group-heartbeat.ts';
 import { ShareGroupDescribe } from '../../protocol/messages/77-share-group-describe.ts';
@@ -11,7 +12,6 @@ import { ReadShareGroupStateSummary } from '../../protocol/messages/87-read-shar
 import { DescribeShareGroupOffsets } from '../../protocol/messages/90-describe-share-group-offsets.ts';
 import { AlterShareGroupOffsets } from '../../protocol/messages/91-alter-share-group-offsets.ts';
 import { DeleteShareGroupOffsets } from '../../protocol/messages/92-delete-share-group-offsets.ts';
-import { problemOf } from '../requests/error-responses.ts';
 import { seenGroup, subscriptionProblem, withOperations } from './groups.ts';
 import { changed, clusterGuardOf, type Guard, guardOf, refusal } from './guard.ts';
 

@@ -1,5 +1,6 @@
 import { CLUSTER_METADATA_TOPIC, isInternalTopic } from '../../controller/topic-name.ts';
 import { CLUSTER_NAME } from '../../protocol/acl-codes.ts';
+import { problemOf } from '../../protocol/error-responses.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { Metadata } from '../../protocol/messages/03-metadata.ts';
 import { CreateTopics } from '../../protocol/messages/19-create-topics.ts';
@@ -8,7 +9,6 @@ import { CreatePartitions } from '../../protocol/messages/37-create-partitions.t
 import { DescribeTopicPartitions } from '../../protocol/messages/75-describe-topic-partitions.ts';
 import type { RequestOf } from '../../protocol/schema.ts';
 import { ZERO_UUID } from '../../protocol/writer.ts';
-import { problemOf } from '../requests/error-responses.ts';
 import type { Access } from '../security/access.ts';
 import type { NodeServices } from '../services.ts';
 import { changed, type Guard, guardOf } from './guard.ts';

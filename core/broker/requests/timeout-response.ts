@@ -1,5 +1,5 @@
+import { errorResponse } from '../../protocol/error-responses.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
-import { errorResponse } from './error-responses.ts';
 
 /** The error response for a forwarded request that timed out. The request may or may not have been applied. */
 export function timeoutResponse(apiKey: number, request: unknown, apiVersion: number): object {

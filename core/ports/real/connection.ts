@@ -86,6 +86,12 @@ export class RealConnection implements Connection {
     else this.#queue.pump();
   }
 
+  relay(bytes: Uint8Array): void {
+    if (this.#state !== 'open') return;
+    const sent = this.#queue.trySend(bytes);
+    if (sent < bytes.byteLength) this.send([Buffer.from(bytes.subarray(sent))]);
+  }
+
   pause(): void {
     this.#paused = true;
     if (this.#state !== 'closed') this.#socket.pause();

@@ -102,6 +102,13 @@ export class SendQueue {
     }
   }
 
+  /** Sends without queuing, unless something is queued already. Returns the bytes that the OS accepted. */
+  trySend(bytes: Uint8Array): number {
+    const sent = this.isEmpty && !this.#closed ? this.#sendNow(bytes) : 0;
+    this.#counters.bytesSentFromMemory += sent;
+    return sent;
+  }
+
   /** Sends as much as the system takes now; goes on by itself when it takes more. */
   pump(): void {
     if (this.#closed || this.#writing || this.#turnPending) return;

@@ -1,37 +1,47 @@
-import { errorOf } from '../../protocol/errors.ts';
-import { Produce } from '../../protocol/messages/00-produce.ts';
-import { Fetch } from '../../protocol/messages/01-fetch.ts';
-import { OffsetCommit } from '../../protocol/messages/08-offset-commit.ts';
-import { FindCoordinator } from '../../protocol/messages/10-find-coordinator.ts';
-import { JoinGroup } from '../../protocol/messages/11-join-group.ts';
-import { CreateTopics } from '../../protocol/messages/19-create-topics.ts';
-import { DeleteTopics } from '../../protocol/messages/20-delete-topics.ts';
-import { InitProducerId } from '../../protocol/messages/22-init-producer-id.ts';
-import { AddPartitionsToTxn } from '../../protocol/messages/24-add-partitions-to-txn.ts';
-import { WriteTxnMarkers } from '../../protocol/messages/27-write-txn-markers.ts';
-import { TxnOffsetCommit } from '../../protocol/messages/28-txn-offset-commit.ts';
-import { CreateAcls } from '../../protocol/messages/30-create-acls.ts';
-import { DeleteAcls } from '../../protocol/messages/31-delete-acls.ts';
-import { AlterConfigs } from '../../protocol/messages/33-alter-configs.ts';
-import { AlterReplicaLogDirs } from '../../protocol/messages/34-alter-replica-log-dirs.ts';
-import { CreatePartitions } from '../../protocol/messages/37-create-partitions.ts';
-import { ElectLeaders } from '../../protocol/messages/43-elect-leaders.ts';
-import { IncrementalAlterConfigs } from '../../protocol/messages/44-incremental-alter-configs.ts';
-import { AlterPartitionReassignments } from '../../protocol/messages/45-alter-partition-reassignments.ts';
-import { ListPartitionReassignments } from '../../protocol/messages/46-list-partition-reassignments.ts';
-import { DescribeClientQuotas } from '../../protocol/messages/48-describe-client-quotas.ts';
-import { AlterClientQuotas } from '../../protocol/messages/49-alter-client-quotas.ts';
-import { DescribeUserScramCredentials } from '../../protocol/messages/50-describe-user-scram-credentials.ts';
-import { AlterUserScramCredentials } from '../../protocol/messages/51-alter-user-scram-credentials.ts';
-import { ConsumerGroupDescribe } from '../../protocol/messages/69-consumer-group-describe.ts';
-import { ShareGroupDescribe } from '../../protocol/messages/77-share-group-describe.ts';
-import { InitializeShareGroupState } from '../../protocol/messages/83-initialize-share-group-state.ts';
-import { ReadShareGroupState } from '../../protocol/messages/84-read-share-group-state.ts';
-import { WriteShareGroupState } from '../../protocol/messages/85-write-share-group-state.ts';
-import { DeleteShareGroupState } from '../../protocol/messages/86-delete-share-group-state.ts';
-import { ReadShareGroupStateSummary } from '../../protocol/messages/87-read-share-group-state-summary.ts';
-import { DescribeShareGroupOffsets } from '../../protocol/messages/90-describe-share-group-offsets.ts';
-import type { Api, Fields, RequestOf, ResponseInput } from '../../protocol/schema.ts';
+import { errorOf } from './errors.ts';
+import { Produce } from './messages/00-produce.ts';
+import { Fetch } from './messages/01-fetch.ts';
+import { ListOffsets } from './messages/02-list-offsets.ts';
+import { OffsetCommit } from './messages/08-offset-commit.ts';
+import { OffsetFetch } from './messages/09-offset-fetch.ts';
+import { FindCoordinator } from './messages/10-find-coordinator.ts';
+import { JoinGroup } from './messages/11-join-group.ts';
+import { DescribeGroups } from './messages/15-describe-groups.ts';
+import { CreateTopics } from './messages/19-create-topics.ts';
+import { DeleteTopics } from './messages/20-delete-topics.ts';
+import { DeleteRecords } from './messages/21-delete-records.ts';
+import { InitProducerId } from './messages/22-init-producer-id.ts';
+import { OffsetForLeaderEpoch } from './messages/23-offset-for-leader-epoch.ts';
+import { AddPartitionsToTxn } from './messages/24-add-partitions-to-txn.ts';
+import { WriteTxnMarkers } from './messages/27-write-txn-markers.ts';
+import { TxnOffsetCommit } from './messages/28-txn-offset-commit.ts';
+import { CreateAcls } from './messages/30-create-acls.ts';
+import { DeleteAcls } from './messages/31-delete-acls.ts';
+import { DescribeConfigs } from './messages/32-describe-configs.ts';
+import { AlterConfigs } from './messages/33-alter-configs.ts';
+import { AlterReplicaLogDirs } from './messages/34-alter-replica-log-dirs.ts';
+import { CreatePartitions } from './messages/37-create-partitions.ts';
+import { DeleteGroups } from './messages/42-delete-groups.ts';
+import { ElectLeaders } from './messages/43-elect-leaders.ts';
+import { IncrementalAlterConfigs } from './messages/44-incremental-alter-configs.ts';
+import { AlterPartitionReassignments } from './messages/45-alter-partition-reassignments.ts';
+import { ListPartitionReassignments } from './messages/46-list-partition-reassignments.ts';
+import { DescribeClientQuotas } from './messages/48-describe-client-quotas.ts';
+import { AlterClientQuotas } from './messages/49-alter-client-quotas.ts';
+import { DescribeUserScramCredentials } from './messages/50-describe-user-scram-credentials.ts';
+import { AlterUserScramCredentials } from './messages/51-alter-user-scram-credentials.ts';
+import { DescribeProducers } from './messages/61-describe-producers.ts';
+import { DescribeTransactions } from './messages/65-describe-transactions.ts';
+import { ConsumerGroupDescribe } from './messages/69-consumer-group-describe.ts';
+import { DescribeTopicPartitions } from './messages/75-describe-topic-partitions.ts';
+import { ShareGroupDescribe } from './messages/77-share-group-describe.ts';
+import { InitializeShareGroupState } from './messages/83-initialize-share-group-state.ts';
+import { ReadShareGroupState } from './messages/84-read-share-group-state.ts';
+import { WriteShareGroupState } from './messages/85-write-share-group-state.ts';
+import { DeleteShareGroupState } from './messages/86-delete-share-group-state.ts';
+import { ReadShareGroupStateSummary } from './messages/87-read-share-group-state-summary.ts';
+import { DescribeShareGroupOffsets } from './messages/90-describe-share-group-offsets.ts';
+import type { Api, Fields, RequestOf, ResponseInput } from './schema.ts';
 
 /**
  * Builds the response to a request that failed as a whole. The error is repeated for each item, as in Kafka's
@@ -83,6 +93,48 @@ refuse(Fetch, ({ sessionId, topics }, { errorCode }, apiVersion) => ({
           topic,
           partitions: partitions.map(({ partition }) => ({ partitionIndex: partition, errorCode, highWatermark: -1 })),
         })),
+}));
+refuse(ListOffsets, ({ topics }, { errorCode }) => ({
+  topics: topics.map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode, timestamp: -1, offset: -1 })),
+  })),
+}));
+refuse(OffsetFetch, ({ topics, groups }, { errorCode }, apiVersion) => ({
+  errorCode,
+  topics: apiVersion < 2 ? failedOffsets(topics, errorCode) : [],
+  groups: groups.map(({ groupId }) => ({ groupId, errorCode })),
+}));
+refuse(DescribeGroups, ({ groups }, problem) => ({ groups: groups.map((groupId) => ({ groupId, ...problem })) }));
+refuse(DeleteGroups, ({ groupsNames }, { errorCode }) => ({
+  results: groupsNames.map((groupId) => ({ groupId, errorCode })),
+}));
+refuse(DeleteRecords, ({ topics }, { errorCode }) => ({
+  topics: topics.map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, lowWatermark: -1, errorCode })),
+  })),
+}));
+refuse(OffsetForLeaderEpoch, ({ topics }, { errorCode }) => ({
+  topics: topics.map(({ topic, partitions }) => ({
+    topic,
+    partitions: partitions.map(({ partition }) => ({ partition, errorCode, leaderEpoch: -1, endOffset: -1 })),
+  })),
+}));
+refuse(DescribeConfigs, ({ resources }, problem) => ({
+  results: resources.map(({ resourceType, resourceName }) => ({ resourceType, resourceName, ...problem })),
+}));
+refuse(DescribeProducers, ({ topics }, problem) => ({
+  topics: topics.map(({ name, partitionIndexes }) => ({
+    name,
+    partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, ...problem })),
+  })),
+}));
+refuse(DescribeTransactions, ({ transactionalIds }, { errorCode }) => ({
+  transactionStates: transactionalIds.map((transactionalId) => ({ transactionalId, errorCode })),
+}));
+refuse(DescribeTopicPartitions, ({ topics }, { errorCode }) => ({
+  topics: topics.map(({ name }) => ({ name, errorCode })),
 }));
 refuse(OffsetCommit, ({ topics }, { errorCode }) => ({
   topics: topics.map(({ name, topicId, partitions }) => ({
@@ -207,6 +259,17 @@ for (const api of [
 /** The result for a partition to which nothing was appended. */
 export function failedWrite<P extends Problem>(index: number, problem: P) {
   return { index, ...problem, baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1, recordErrors: [] };
+}
+
+/** The topics of an OffsetFetch response in which every partition failed. */
+export function failedOffsets(
+  topics: readonly { name: string; topicId?: string; partitionIndexes: readonly number[] }[] | null,
+  errorCode: number,
+) {
+  return (topics ?? []).map(({ partitionIndexes, ...topic }) => ({
+    ...topic,
+    partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, committedOffset: -1, errorCode })),
+  }));
 }
 
 /** The body of the response. */
