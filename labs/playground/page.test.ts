@@ -96,6 +96,25 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
     expect([...messages, ...friend.messages]).toEqual([]);
   });
 
+  test('a solution that is requested while the worker starts is played, and does not count as solved', async () => {
+    const { page, messages } = await open('');
+    await page.evaluate(`{
+      const post = Worker.prototype.postMessage;
+      Worker.prototype.postMessage = function (start) {
+        Worker.prototype.postMessage = post;
+        document.querySelector('.on [data-goal=paid-twice] [data-play=demo]').click();
+        post.call(this, start);
+      };
+      location.hash = 'play';
+    }`);
+    await page.locator('.on .situation').getByText('pay an order twice').waitFor();
+    await page.waitForFunction(`location.hash.startsWith('#play=play1.')`);
+    await page.getByRole('button', { name: 'Real time' }).click();
+    await page.locator('.on .verdict').getByText('Order 1: processed twice').waitFor();
+    expect(await page.locator('.on .solved').count()).toBe(0);
+    expect(messages).toEqual([]);
+  });
+
   test('a question has its own moment; keys, a step back, a customer whose name is markup', async () => {
     const { page, messages } = await open('#consume-once');
     await page.click('#consume-once a[href="#play=consume-once"]');

@@ -56,7 +56,7 @@ export const en = {
     early: '…',
   },
   drainedIn: (time: string) => `${time} left`,
-  states: { good: 'healthy', behind: 'under-replicated', 'under-min-isr': 'below min ISR', 'no-leader': 'no leader' },
+  states: { good: 'OK', behind: 'under-replicated', 'under-min-isr': 'below min ISR', 'no-leader': 'no leader' },
   brokerStates: { up: 'up', fenced: 'fenced', gone: 'offline' },
   units: { seconds: 's', minutes: 'min', hours: 'h', days: 'd' },
   perSecond: '/s',

@@ -129,7 +129,7 @@ class PlaygroundPage {
 }
 
 /** Starts the worker and returns the page. If the worker fails, the error replaces the view. */
-export async function openPlayground(host: PlaygroundHost): Promise<PlaygroundPage> {
+export function openPlayground(host: PlaygroundHost): PlaygroundPage {
   const onError = (message: string): void => {
     for (const section of host.sections) {
       section.querySelector('.starting')?.remove();
@@ -141,13 +141,10 @@ export async function openPlayground(host: PlaygroundHost): Promise<PlaygroundPa
       );
     }
   };
-  const page = new PlaygroundPage(host, (request) => worker?.post(request));
-  const worker = await host.engine
-    .start<PlayRequest, PlayResponse>('playground', {
-      onMessage: (response) => page.controller.receive(response),
-      onError,
-    })
-    .catch(() => null);
+  const onMessage = (response: PlayResponse): void => page.controller.receive(response);
+  const worker = host.engine.start<PlayRequest, PlayResponse>('playground', { onMessage, onError }).catch(() => null);
+  // The reader can start a challenge before the worker is running.
+  const page = new PlaygroundPage(host, (request) => void worker.then((running) => running?.post(request)));
   return page;
 }
 
