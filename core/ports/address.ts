@@ -1,11 +1,11 @@
 import type { Address } from './network.ts';
 
-/** A peer by IPv4 at a socket for IPv6 and IPv4 has its own address, not the mapped one (`::ffff:1.2.3.4`). */
+/** Converts the IPv4-mapped address of a dual-stack socket (`::ffff:1.2.3.4`) to plain IPv4. */
 export function unmapped({ host, port }: Address): Address {
   return { host: host.replace(/^::ffff:(?=\d+\.)/i, ''), port };
 }
 
-/** HOST:PORT as people read it and commands take it: an IPv6 host stands in brackets. */
+/** Formats HOST:PORT, with an IPv6 host in brackets. */
 export function addressText({ host, port }: Address): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }

@@ -1,22 +1,22 @@
 /**
  * The clock port: wall time, monotonic time and timers.
  *
- * Invariant: a timer never fires synchronously inside `setTimer`, and never after `cancel`. In the simulator
- * timers with the same due time fire in the order in which they were set, and time moves only between events: reading it twice in one event gives the same number.
+ * Invariant: a timer never fires synchronously inside `setTimer`, or after `cancel`. In the simulator, timers with the
+ * same due time fire in the order they were set, and time advances only between events.
  */
 export interface Clock {
-  /** Wall time in milliseconds since the epoch, an integer. May step (a simulated clock may be skewed). */
+  /** Wall time in whole milliseconds since the epoch. It can jump, and a simulated clock can be skewed. */
   now(): number;
-  /** Monotonic time in milliseconds, fractional; its zero means nothing. */
+  /** Monotonic time in fractional milliseconds, from an arbitrary origin. */
   monotonic(): number;
   /** Calls `callback` once, `delayMs` (≥ 0, fractional allowed) from now. */
   setTimer(delayMs: number, callback: () => void): Timer;
-  /** Calls `callback` after the events that are already due: the end of this tick, where batches are gathered. */
+  /** Calls `callback` at the end of this tick, after the events that are already due. Used for batching. */
   defer(callback: () => void): void;
 }
 
 export interface Timer {
-  /** Idempotent; also after the timer fired. */
+  /** Safe to call twice, or after the timer has fired. */
   cancel(): void;
 }
 

@@ -1,70 +1,79 @@
 /**
- * The file port. Data operations are synchronous on purpose: they meet the page cache (microseconds), they leave no gap in
- * which another writer of the same partition could run, and a frame can go to its segment straight from the receive buffer.
- * Only `flush`, which waits for the device, is asynchronous.
+ * The file port. Data operations are synchronous on purpose. They only touch the page cache, no other writer of the
+ * partition can interleave, and a frame can go straight from the receive buffer to its segment. Only `flush`, which
+ * waits for the disk, is asynchronous.
  *
- * What is promised:
- * | after            | process crash (kill −9)     | power cut                                                   |
- * |------------------|-----------------------------|-------------------------------------------------------------|
- * | append, writeAt  | kept                        | any prefix or hole of what was written since the last flush |
- * | flush resolved   | kept                        | kept: bytes and length of that file                         |
- * | create, rename, remove | kept                  | kept once `flushDirectory` of the parent resolved           |
+ * Guarantees:
+ * | after                  | process crash (kill -9) | power loss                                                |
+ * |------------------------|-------------------------|-----------------------------------------------------------|
+ * | append, writeAt        | kept                    | any part written since the last flush may be lost         |
+ * | flush resolved         | kept                    | the file's bytes and length are kept                      |
+ * | create, rename, remove | kept                    | kept once `flushDirectory` of the parent has resolved     |
  *
- * Errors: `FilesError` with the system's code (`ENOENT`, `EEXIST`, `ENOSPC`, `EIO`, `EACCES`, `EMFILE`…). A shortage of handles is met here first: holders
- * that joined `onShortage` give some back and the call is tried again. What still fails for want of something that others give back soon `isPassing`: it says
- * nothing about the disk.
+ * Errors are `FilesError` with the OS code (`ENOENT`, `ENOSPC`, `EIO`, `EMFILE` and so on). When descriptors run out,
+ * the `onShortage` listeners release some and the call is retried. A transient error has `isPassing` set, and does not
+ * mean that the disk failed.
  */
 export interface Files {
   /**
    * Opens a file.
-   * - `read`: must exist, only for reading.
-   * - `write`: must exist, reading and writing.
-   * - `create`: reading and writing, made empty when absent, kept as it is when present.
-   * - `createNew`: must not exist.
+   * - `read`: read-only. The file must exist.
+   * - `write`: read-write. The file must exist.
+   * - `create`: read-write. Creates the file if it is missing, and never truncates it.
+   * - `createNew`: read-write. The file must not exist.
    */
   open(path: string, mode: OpenMode): File;
   exists(path: string): boolean;
-  /** The length of a file in bytes; null when there is none. */
+  /** Returns the file's length in bytes, or null if it does not exist. */
   sizeOf(path: string): number | null;
-  /** Names in the folder, sorted by code unit. ENOENT when the folder is absent. */
+  /** Lists a directory, sorted by code unit. Throws ENOENT if it does not exist. */
   list(path: string): DirectoryEntry[];
-  /** Makes the folder and its parents; no error when it exists. */
+  /** Creates a directory and its parents, unless it exists. */
   makeDirectory(path: string): void;
   /** Atomic within one file system; replaces an existing file. */
   rename(from: string, to: string): void;
-  /** Removes a file or a whole folder; no error when absent. The name is gone at once; where disk space is ample, it may be free a moment later. */
+  /**
+   * Removes a file or directory tree, if it exists. The name disappears immediately. If disk space is ample, the space
+   * may be freed slightly later.
+   */
   remove(path: string): void;
-  /** Makes the folder's entries (creations, renames, removals) survive a power cut. */
+  /** Fsyncs a directory, so that its creations, renames and removals survive a power loss. */
   flushDirectory(path: string): Promise<void>;
-  /** Takes the exclusive lock of a file (made when absent), held until `release` or the process's end; null when another process holds it. */
+  /**
+   * Locks a file exclusively, creating it if needed, until `release` or process exit. Returns null if it is already
+   * locked.
+   */
   lock(path: string): FileLock | null;
-  /** Bytes free on the device that holds `path`, or null when unknown. */
+  /** Returns the free bytes of the file system at `path`, or null if unknown. */
   freeBytes(path: string): number | null;
-  /** The size of the device that holds `path` in bytes, or null when unknown. */
+  /** Returns the total bytes of the file system at `path`, or null if unknown. */
   totalBytes(path: string): number | null;
-  /** `path` from the root on. */
+  /** Resolves `path` to an absolute path. */
   absolutePath(path: string): string;
-  /** When a file was last written, in milliseconds since the epoch; null when there is none. `trim` is no writing. */
+  /**
+   * Returns the mtime in milliseconds since the epoch, or null if the file does not exist. `trim` does not change it.
+   */
   modifiedMs?(path: string): number | null;
-  /** Says when a file was last written: for one that takes another's place. */
+  /** Sets the mtime, for a file that replaces another. */
   setModifiedMs?(path: string, modifiedMs: number): void;
   /**
-   * When a file's bytes, length, rights or name were last changed, or a folder's entries; null when there is none. By the system's own clock, in its own unit: no copy takes it
-   * along and nobody sets it, so the same number says that nothing happened since.
+   * Returns the ctime of a file or directory in an unspecified unit, or null if it does not exist. It cannot be set or
+   * copied, so an equal value means that nothing has changed.
    */
   changedAt?(path: string): number | null;
-  /** How many files and connections the process may have open together; null when unknown. */
+  /** Returns the process's limit on open files and connections, or null if unknown. */
   handlesMax?(): number | null;
-  /** Joins those who keep files open that they can do without; returns how to leave. */
+  /** Registers a holder of open files that it can release on demand. Returns a function that unregisters it. */
   onShortage?(giveBack: GiveBack): () => void;
-  /** There are handles left for work that opens several and cannot stop half way. */
+  /** Whether enough descriptors remain for work that opens several files and cannot stop midway. */
   hasRoom?(): boolean;
-  /** For writers that can wait: null while there are handles for them, else resolves when there are again. */
+  /** For writers that can wait: returns null if descriptors are available, or a promise that resolves when they are. */
   whenRoom?(): Promise<void> | null;
 }
 
 /**
- * Closes some files; false when there is none to close. What is not urgent is closed a moment later, so that slices of it on their way to a socket go on.
+ * Closes some files, or returns false if there are none. Unless urgent, closing is delayed so that slices being sent
+ * can finish.
  */
 export type GiveBack = (isUrgent: boolean) => boolean;
 
@@ -79,32 +88,38 @@ export interface FileLock {
   release(): void;
 }
 
-/** An open file. Its owner is the room that opened it; nobody else closes it. */
+/** An open file. Only the module that opened it closes it. */
 export interface File {
   readonly path: string;
   /** The length in bytes as this process sees it. */
   readonly size: number;
-  /** Gathered write at the end: all parts or, on an error, none that counts (the file is cut back). Returns the position of the first byte. The parts may be reused as soon as it returns. */
+  /**
+   * Appends all parts with a vectored write, and returns the position of the first byte. On an error, the file is
+   * truncated back. The parts can be reused after the call.
+   */
   append(parts: readonly Uint8Array[]): number;
-  /** Overwrites in place, may extend the file. */
+  /** Writes at a position, extending the file if needed. */
   writeAt(bytes: Uint8Array, position: number): void;
   /** Fills `target` from `position`; returns the bytes read, fewer only at the end of the file. */
   readInto(target: Uint8Array, position: number): number;
-  /** fdatasync: when it resolves, everything written before the call is on the device. */
+  /** Calls fdatasync. When it resolves, everything written before the call is on disk. */
   flush(): Promise<void>;
-  /** Cuts (or extends with zeros) to `size` bytes. */
+  /** Truncates the file, or extends it with zeros, to `size` bytes. */
   truncate(size: number): void;
-  /** Asks for disk space up to `bytes` from the file's start to be reserved without changing the length; a hint, no error when unsupported or when there is no room. */
+  /**
+   * Preallocates the first `bytes` without changing the length. It is only a hint, and does not fail if unsupported or
+   * the disk is full.
+   */
   reserve(bytes: number): void;
-  /** Gives back what was reserved beyond the length. Bytes are not touched, so slices in flight go on. */
+  /** Releases preallocated space beyond the length. Slices being sent are unaffected. */
   trim(): void;
   /** Idempotent. A FileSlice that is still being sent keeps the underlying descriptor open until it is done. */
   close(): void;
 }
 
 /**
- * Bytes of a file on their way to a socket: `length` bytes from `position`. The real network sends them by sendfile.
- * Who makes a slice promises that the range is neither overwritten nor truncated while it may be in flight.
+ * A range of a file to send to a socket. The real network uses sendfile. The creator must not overwrite or truncate the
+ * range while it may be in flight.
  */
 export class FileSlice {
   readonly file: File;
@@ -118,10 +133,10 @@ export class FileSlice {
   }
 }
 
-/** Handles, memory, an interrupted call: the next try may succeed. */
+/** Transient errors: out of descriptors or memory, or an interrupted call. */
 const PASSING: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOMEM', 'EAGAIN', 'EINTR']);
 
-/** What people should not have to look up. */
+/** Descriptions of common error codes. */
 const WORDS: Readonly<Record<string, string>> = {
   ENOSPC: 'the disk is full',
   EDQUOT: 'the quota of the disk is used up',
@@ -143,7 +158,7 @@ export class FilesError extends Error {
     this.path = path;
   }
 
-  /** A shortage that passes, not a disk that is full or broken. */
+  /** Whether the error is a transient shortage, as opposed to a full or failed disk. */
   get isPassing(): boolean {
     return PASSING.has(this.code);
   }

@@ -2,87 +2,89 @@ import type { FileSlice } from './files.ts';
 import type { TlsSettings, TlsSource } from './tls.ts';
 
 /**
- * The network port: byte streams. Framing belongs to `rpc/`.
+ * The network port: byte streams. `rpc/` does the framing.
  *
- * Invariant: bytes arrive in the order sent, or the connection ends; `onClose` is called exactly once and nothing after it.
+ * Invariant: bytes arrive in order, or the connection closes. `onClose` is called exactly once, and is the last
+ * callback.
  */
 export interface Network {
   /** Port 0 picks a free one. Rejects with `NetworkError` (`EADDRINUSE`, `EACCES`, `EADDRNOTAVAIL`). */
   listen(address: Address, onConnection: (connection: Connection) => void): Promise<Listener>;
   /** Rejects with `NetworkError` (`ECONNREFUSED`, `ETIMEDOUT`, `ENOTFOUND`…). */
   connect(address: Address, timeoutMs: number): Promise<Connection>;
-  /** The same network over TLS; where it is missing there is none. Its `listen` and `connect` reject with `NetworkError` (`ETLS`) for stores that cannot be read. */
+  /**
+   * Returns this network with TLS. Absent if TLS is unsupported. Its `listen` and `connect` reject with `ETLS` if a
+   * store is unreadable.
+   */
   secure?(source: TlsSource): Network;
-  /** Why `secure` could not use these settings: a store that cannot be read; null when it could. */
+  /** Returns the reason why `secure` cannot use these settings, or null if it can. */
   readonly tlsProblem?: (settings: TlsSettings, previous?: TlsSettings) => Promise<string | null>;
-  /** Over TLS: who stands between sees no frames. */
+  /** True for TLS, where a proxy cannot see the frames. */
   readonly isEncrypted?: boolean;
 }
 
 export interface Address {
   readonly host: string;
   readonly port: number;
-  /** Over TLS: to whom the certificate must be made out, where another host passes the bytes on. */
+  /** With TLS through a proxy: the host name that the certificate must match. */
   readonly certifiedHost?: string;
 }
 
 export interface Listener {
-  /** With the real port number. */
+  /** The bound address, with the actual port. */
   readonly address: Address;
-  /** Stops accepting; connections that are open stay open. */
+  /** Stops accepting connections. Open ones stay open. */
   close(): Promise<void>;
 }
 
-/** What is sent: bytes, or a range of a file that never passes through JavaScript when the adapter can avoid it. */
+/** Data to send: bytes, or a file range that bypasses JavaScript where the adapter allows. */
 export type Part = Uint8Array | FileSlice;
 
 export interface Connection {
   readonly remote: Address;
   readonly local: Address;
-  /** Over TLS: to whom the peer's certificate is made out (RFC 2253), or null when it showed none. */
+  /** With TLS, the subject of the peer's certificate (RFC 2253), or null if it presented none. */
   readonly certificateName?: string | null;
   /**
-   * Sets the receiver, once, synchronously in `onConnection` or right after `connect`. `chunk` is valid only during the call: its memory is reused for
-   * the next bytes. What must outlive the call is copied by the receiver.
+   * Sets the receiver. Call it once, synchronously in `onConnection` or right after `connect`. A chunk is valid only
+   * during its callback, so the receiver must copy what it keeps.
    */
   start(receiver: ConnectionReceiver): void;
-  /**
-   * Queues parts, in order. From here on the connection owns the buffers: the sender does not change them. Ignored after the end.
-   */
+  /** Queues parts in order. The caller must not modify the buffers afterwards. Ignored after closing. */
   send(parts: readonly Part[]): void;
   /** Like `send`, for bytes that are valid only during the call. Only what the OS does not accept at once is copied. */
   relay?(bytes: Uint8Array): void;
-  /** Bytes queued here and not yet taken by the system. */
+  /** The queued bytes that the OS has not accepted yet. */
   readonly queuedBytes: number;
-  /** Stops and resumes `onData` (a chunk that is already being delivered is finished). */
+  /** Pauses `onData` after the current chunk, until `resume`. */
   pause(): void;
   resume(): void;
-  /** Sends what is queued, then ends. What arrives from now on is dropped. */
+  /** Closes after sending the queued data. Further incoming data is dropped. */
   end(): void;
-  /** Ends at once, drops what is queued. */
+  /** Closes immediately and drops the queued data. */
   destroy(): void;
 }
 
 export interface ConnectionReceiver {
   onData(chunk: Buffer): void;
-  /** The queue fell to zero after it was not. */
+  /** Called when the send queue becomes empty. */
   onDrain?(): void;
-  /** The stream ended; `error` names the system's code when it was not an orderly end. */
+  /** Called when the connection closes. `error` has the OS code unless the close was orderly. */
   onClose(error?: NetworkError): void;
 }
 
-/** Bytes that the real adapter sent, by way. The simulated one counts copies. */
+/** Bytes sent, by method. The simulator counts file slices as copies. */
 export interface NetworkMetrics {
   readonly bytesReceived: number;
   readonly bytesSentFromMemory: number;
   readonly bytesSentBySendfile: number;
-  /** Bytes of FileSlices that were read and written by ordinary calls: the EAGAIN tail, small slices, or no sendfile here. */
+  /** FileSlice bytes sent with read and write: after EAGAIN, for small slices, or where sendfile is unavailable. */
   readonly bytesSentByCopy: number;
 }
 
-/** Throws NetworkError where this network has no TLS, so that nobody speaks in the clear who meant not to. */
+/** Returns the TLS version of a network. Throws NetworkError if it has none, instead of falling back to plaintext. */
 export function secured(network: Network, source: TlsSource): Network {
-  if (network.secure === undefined) throw new NetworkError('ETLS', 'there is no TLS in a simulated network');
+  if (network.secure === undefined) throw new NetworkError('ETLS', 'TLS is not available in the simulator');
   return network.secure(source);
 }
 

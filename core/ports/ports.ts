@@ -4,7 +4,7 @@ import type { Files } from './files.ts';
 import type { Network } from './network.ts';
 import type { Random } from './random.ts';
 
-/** Everything that is outside the process. Handed to constructors; nobody reaches around it. */
+/** All access to the outside world. Constructors receive the ports, and no code bypasses them. */
 export interface Ports {
   readonly clock: Clock;
   readonly random: Random;

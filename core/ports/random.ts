@@ -1,6 +1,4 @@
-/**
- * The randomness port. Everything that is drawn (ids, jitter, partition choice) is drawn here, so that a seed decides it.
- */
+/** The randomness port. IDs, jitter and partition choices all come from here, so that a seed determines them. */
 export interface Random {
   /** An integer, 0 ≤ x < bound; bound from 1 to 2^32. */
   integer(bound: number): number;

@@ -1,27 +1,27 @@
 import { FilesError, type GiveBack } from './files.ts';
 
 /**
- * What both adapters do when the process has no handle for another file: ask those who keep files open that they can do without, and try again.
+ * Handles descriptor exhaustion for both adapters: asks registered holders to close idle files, then retries.
  *
- * Invariant: `open` ends: each urgent round closes at least one file, or finds none and gives up.
+ * Invariant: `open` terminates, because each urgent round closes at least one file or gives up.
  */
 export class Shortage {
   private readonly holders = new Set<GiveBack>();
 
-  /** Returns how to leave. */
+  /** Registers a holder. Returns a function that unregisters it. */
   join(giveBack: GiveBack): () => void {
     this.holders.add(giveBack);
     return () => void this.holders.delete(giveBack);
   }
 
-  /** True when somebody gave something back, or will in a moment. */
+  /** Returns true if a holder closed a file or is about to. */
   ask(isUrgent: boolean): boolean {
     let isGiven = false;
     for (const giveBack of this.holders) if (giveBack(isUrgent)) isGiven = true;
     return isGiven;
   }
 
-  /** Calls `open` until it gets its handle or nobody has one to give: its last error then. */
+  /** Retries `open` until it succeeds or no holder can close a file. Then throws its last error. */
   open<T>(open: () => T): T {
     for (;;) {
       try {
@@ -33,7 +33,7 @@ export class Shortage {
   }
 }
 
-/** Errors of the port and of the system alike. */
+/** Accepts both FilesError and Node's errors. */
 export function isOutOfHandles(error: unknown): boolean {
   const code = error instanceof FilesError ? error.code : (error as NodeJS.ErrnoException | null)?.code;
   return code === 'EMFILE' || code === 'ENFILE';

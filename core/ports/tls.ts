@@ -1,8 +1,8 @@
 /**
- * What TLS needs, in the words of Kafka's `ssl.*` settings. Stores are named or given as text: the real adapter reads them, and again when they have changed.
+ * A keystore or truststore, from Kafka's `ssl.*` settings. The real adapter reads it, and reloads it when it changes.
  */
 export interface TlsStore {
-  /** Of a file. Null: the certificates, and of a keystore the key, stand in the settings themselves, as PEM. */
+  /** The file's path, or null if the certificates and key are inline PEM. */
   readonly location: string | null;
   readonly password: string | null;
   readonly key: string | null;
@@ -14,19 +14,19 @@ export interface TlsStore {
 export type ClientAuth = 'none' | 'requested' | 'required';
 
 export interface TlsSettings {
-  /** Who this side is; null: nobody, which only a client may be. */
+  /** This side's identity. Only a client may have none. */
   readonly keystore: TlsStore | null;
-  /** Of the key within its store, where it has its own. */
+  /** The password of the key, if it differs from that of the store. */
   readonly keyPassword: string | null;
-  /** Whom this side trusts; null: the authorities that come with the runtime. */
+  /** The trusted CAs, or null for Node's defaults. */
   readonly truststore: TlsStore | null;
-  /** Of a server: whether clients show a certificate. */
+  /** For servers: whether clients must present a certificate. */
   readonly clientAuth: ClientAuth;
-  /** Of a client: the certificate must be made out to the host's name. */
+  /** For clients: whether the server's certificate must match its host name. */
   readonly checksHostname: boolean;
   /** TLSv1.2, TLSv1.3 */
   readonly protocols: readonly string[];
-  /** By the names of IANA or OpenSSL; empty: the runtime's. */
+  /** IANA or OpenSSL names. Empty means Node's defaults. */
   readonly cipherSuites: readonly string[];
   /** The highest version that a client offers (ssl.protocol). */
   readonly clientVersionMax?: 'TLSv1.2';
@@ -38,11 +38,11 @@ export interface TlsSettings {
   readonly allowsSanChange?: boolean;
 }
 
-/** Where the settings come from: looked at for each connection, so that altered ones hold from the next connection on. */
+/** Supplies the settings for each new connection, so that changes apply from the next one. */
 export interface TlsSource {
   settings(): TlsSettings;
-  /** Of a listener: who did not come through the handshake, and why. */
+  /** For listeners: called when a handshake fails. */
   onRefused?(remote: string, reason: string): void;
-  /** A store that was changed cannot be read: the old one goes on. */
+  /** Called when a changed store is unreadable. The old one stays in use. */
   onProblem?(message: string): void;
 }

@@ -1,6 +1,7 @@
 /**
- * For programs that import `broker/testing.ts` or `broker/cluster-testing.ts`: the package's `exports` lead here. The cluster of `test-cluster.ts` with their
- * arguments: the seed is a number, and every method can be taken apart. Nothing is checked or healed: such a test may lose records on purpose.
+ * The released API of `broker/testing.ts` and `broker/cluster-testing.ts`, which the package's `exports` map here. It
+ * wraps `test-cluster.ts` with a numeric seed and methods that can be destructured. It checks no invariants and heals
+ * nothing, because such tests may lose records on purpose.
  */
 import { runAs } from '../ports/sim/run-as.ts';
 import { SimWorld } from '../ports/sim/world.ts';
@@ -37,7 +38,7 @@ async function runBeside(
   return world.hash();
 }
 
-/** Runs `use` as a process beside a broker; returns the world's hash. */
+/** Runs `use` in a client process with one broker. Returns the world's hash. */
 export function withBroker(settings: Settings, use: (cluster: SoleBroker) => Promise<void>, seed = 1): Promise<string> {
   const beside = (cluster: SimTestCluster): Promise<void> =>
     use({ ...cluster, connect: (options) => cluster.connect(undefined, options) });

@@ -1,18 +1,19 @@
 /**
- * What must hold in a cluster after every step, checked from outside on what the nodes hold:
+ * Safety invariants that are checked against the nodes' state after every step:
  *
- * | name | what |
- * |---|---|
- * | ONE-LEADER | a partition has at most one leader in an epoch |
- * | COMMITTED-PREFIX | what is below the high watermark is the same everywhere and for ever, and every later leader has it |
- * | HIGH-WATERMARK | within a life of a node and an epoch the high watermark does not go back; it lies between log start and log end |
- * | ONE-CONTROLLER, METADATA-PREFIX, METADATA-HIGH-WATERMARK | the same of the metadata log; its high watermark does not go back within a life, whatever the epoch |
+ * - ONE-LEADER: a partition has at most one leader per epoch.
+ * - COMMITTED-PREFIX: records below the high watermark are identical on all replicas, never change, and are on every
+ *   later leader.
+ * - HIGH-WATERMARK: it stays between the log start and end, and never decreases within an incarnation and epoch.
+ * - ONE-CONTROLLER, METADATA-PREFIX, METADATA-HIGH-WATERMARK: the same for the metadata log. Its high watermark never
+ *   decreases within an incarnation, even across epochs.
  *
- * Invariant: a check looks and changes nothing, and looks only at the node whose step it was. Each name is told once: the first violation is the story,
- * what follows is its wake.
+ * A check is read-only and inspects only the node that just ran. Each invariant is reported once, because later
+ * violations usually follow from the first.
  *
- * Why so: committed means "below the high watermark of a leader", whoever saw it. Where a scenario makes loss legal (an unclean election, every in-sync replica
- * without power), it says so and COMMITTED-PREFIX is not watched. Compacted logs are left out of the comparison: their cleaners work at their own pace.
+ * "Committed" means below the high watermark of any leader. Scenarios in which loss is expected (an unclean election, a
+ * power loss of the whole ISR) disable COMMITTED-PREFIX. Compacted logs are not compared, because each replica compacts
+ * independently.
  */
 import type { BatchMark, LogView, NodeView } from '../broker/node-view.ts';
 
@@ -33,7 +34,7 @@ export interface InvariantViolation {
   readonly text: string;
 }
 
-/** Committed batches remembered of each log: older ones are taken as agreed. */
+/** The committed batches remembered per log. Older ones are assumed to agree. */
 const BATCHES_KEPT_MAX = 20_000;
 const EPOCHS_KEPT_MAX = 1000;
 
@@ -54,21 +55,21 @@ const OF_METADATA: Names = {
   highWatermark: 'INVARIANT METADATA-HIGH-WATERMARK',
 };
 
-/** A log as the cluster has it: what is committed, and who led it when. */
+/** The cluster-wide view of a log: its committed batches and the leader of each epoch. */
 interface SharedLog {
   readonly name: string;
   readonly names: Names;
   readonly leaders: Map<number, number>;
   /** By base offset. */
   readonly committed: Map<number, BatchMark>;
-  /** Exclusive end of what some leader's high watermark covered, and the epoch of that leader. */
+  /** The highest high watermark of any leader, and that leader's epoch. */
   committedEnd: number;
   committedEpoch: number;
-  /** Its batches may have been rewritten, whatever its cleanup.policy is now. */
+  /** Whether its batches may have been rewritten, regardless of the current cleanup.policy. */
   wasCompacted: boolean;
 }
 
-/** A node's copy in one life. */
+/** A replica, within one incarnation of its node. */
 interface Copy {
   readonly shared: SharedLog;
   life: number;
@@ -76,17 +77,17 @@ interface Copy {
   leaderEpoch: number;
   /** Compared up to here (exclusive). */
   comparedTo: number;
-  /** Epoch in which this copy was last checked as the leader's. */
+  /** The epoch in which this replica was last checked as the leader. */
   ledEpoch: number;
   logEndOffset: number;
   wasLeader: boolean;
 }
 
-/** The copies of a node, each beside its view: walked over at every step. */
+/** A node's replicas and their views, which are scanned after every step. */
 interface NodeCopies {
   views: readonly LogView[];
   copies: readonly Copy[];
-  /** By topic id, then by partition: what a topic's return or a node's next life finds again. */
+  /** By topic ID, then by partition. It persists when a topic reappears or the node restarts. */
   readonly byTopic: Map<string, Copy[]>;
 }
 
@@ -102,7 +103,7 @@ export class ClusterInvariants {
     this.#onViolation = onViolation;
   }
 
-  /** A node as it is now; `life` differs from one of its starts to the next. */
+  /** Checks a node's current state. `life` identifies its incarnation. */
   observe(view: NodeView, life: number): void {
     let node = this.#nodes.get(view.nodeId);
     if (node === undefined) {
@@ -126,7 +127,7 @@ export class ClusterInvariants {
     if (hasChanged(metadata, copy, life)) this.#check(view.nodeId, life, metadata, copy);
   }
 
-  /** A topic that is made again has another id: its log has nothing to do with the old one's. */
+  /** A re-created topic has a new ID, so its log is unrelated to the old one. */
   #copyOf(log: LogView, byTopic: Map<string, Copy[]>, names: Names): Copy {
     let ofTopic = byTopic.get(log.topicId);
     if (ofTopic === undefined) byTopic.set(log.topicId, (ofTopic = []));
@@ -201,7 +202,7 @@ export class ClusterInvariants {
   #checkCommitted(nodeId: number, log: LogView, copy: Copy): void {
     const { shared } = copy;
     const { highWatermark, logEndOffset, leaderEpoch } = log;
-    // A leader begins with everything that was committed under those before it.
+    // A new leader must have everything that earlier leaders committed.
     if (log.isLeader && copy.ledEpoch !== leaderEpoch) {
       copy.ledEpoch = leaderEpoch;
       if (leaderEpoch >= shared.committedEpoch && logEndOffset < shared.committedEnd) {
@@ -212,7 +213,7 @@ export class ClusterInvariants {
         );
       }
     }
-    // What was cut off and fetched again is looked at again.
+    // Recheck anything that was truncated and fetched again.
     const end = Math.min(highWatermark, logEndOffset);
     if (copy.comparedTo > Math.min(copy.logEndOffset, logEndOffset))
       copy.comparedTo = Math.min(copy.comparedTo, logEndOffset);

@@ -1,10 +1,12 @@
 /**
- * A cluster of whole brokers and controllers in a simulated world: started, broken on purpose, healed, and looked at after every step. Labs and the tests of broker and client
- * have the same one.
+ * A cluster of real brokers and controllers in a simulated world, with fault injection and invariant checks. The labs
+ * and the broker and client tests all use it.
  *
- * Invariant: everything that happens follows from the options and the world's seed. Each node is a host of its own: a sole one `broker`, of several `broker-1`, `broker-2`…,
- * controllers of their own `controller-101`…. `onInvariant` is told in the very step in which a node breaks one (`cluster-invariants.ts`).
- * A node without an id is the only one; of several, leaving the id out is an error.
+ * Invariant: the options and the world's seed determine everything. `onInvariant` is called in the step that violates
+ * one (`cluster-invariants.ts`).
+ *
+ * Each node is a separate host: `broker` if alone, otherwise `broker-1`, `broker-2` and so on, and `controller-101` and
+ * up for dedicated controllers. The node ID can be omitted only in a single-node cluster.
  */
 import {
   type ClusterLayout,
@@ -27,16 +29,16 @@ import type { StartNode } from './start-node.ts';
 export interface SimClusterOptions {
   /** Default: 1. */
   readonly brokers?: number;
-  /** Controllers of their own; 0, the default: the brokers are the controllers. */
+  /** The number of dedicated controllers. With 0, the default, brokers are also controllers. */
   readonly controllers?: number;
-  /** Of the brokers in order, from the first again when there are fewer. */
+  /** The racks, assigned to the brokers round-robin. */
   readonly racks?: readonly string[];
   /** The size of each node's disk. */
   readonly diskBytes?: number;
-  /** Of every node: Kafka's property names; the broker's defaults otherwise. */
+  /** Kafka settings for every node. */
   readonly settings?: Readonly<Record<string, string>>;
   readonly onInvariant?: (violation: InvariantViolation) => void;
-  /** What a node tells people. */
+  /** Receives each node's log messages. */
   readonly onLog?: (node: SimNode, message: string) => void;
 }
 
@@ -45,7 +47,7 @@ export type DiskPart = 'logs' | 'metadata' | 'all';
 export type NodeDirection = 'both' | 'a-to-b' | 'b-to-a';
 
 export interface LinkSpeed {
-  /** Added on each way. */
+  /** Added in each direction. */
   readonly latencyMs?: number;
   readonly bytesPerMs?: number;
 }
@@ -53,16 +55,16 @@ export interface LinkSpeed {
 export const BROKER_PORT = 9092;
 const CONTROLLER_PORT = 9093;
 const LOG_DIR = '/data';
-/** For clusters whose metadata lies on another device. */
+/** For clusters that keep their metadata on a separate disk. */
 export const METADATA_LOG_DIR = '/meta';
-/** The metadata lies in the one place or in the other. */
+/** The metadata log is in one of two directories. */
 const FOLDERS: Readonly<Record<DiskPart, readonly string[]>> = {
   all: ['/'],
   logs: [LOG_DIR],
   metadata: [METADATA_LOG_DIR, `${LOG_DIR}/__cluster_metadata-0`],
 };
 const CLUSTER_ID = 'c2ltdWxhdGVkLWNsdXN0ZQ';
-/** What a slowed link needs besides: as fast as others are at best. */
+/** The ratio of a slowed link's maximum latency to its minimum. */
 const LATENCY_SPREAD = 1.5;
 
 export class SimCluster {
@@ -77,7 +79,7 @@ export class SimCluster {
   readonly #filled = new Set<SimNode>();
   readonly #failed = new Map<SimNode, readonly (() => void)[]>();
 
-  /** `startNode`: null where nobody is at home, and only the names are needed. */
+  /** `startNode` is null if only the hosts are needed, without brokers. */
   constructor(world: SimWorld, options: SimClusterOptions, startNode: StartNode | null) {
     this.world = world;
     this.#options = options;
@@ -97,28 +99,28 @@ export class SimCluster {
     return nodeMeant(this.nodes, id);
   }
 
-  /** Resolves when clients can connect, or when the node was ended meanwhile; at once when it runs. */
+  /** Resolves when clients can connect, or when the node is killed first. Does nothing if it is running. */
   start(id?: number): Promise<void> {
     return this.node(id).start();
   }
 
-  /** Together: none is ready before a majority of the controllers is there. */
+  /** Starts all nodes together, because none becomes ready without a majority of the controllers. */
   async startAll(): Promise<void> {
     if (this.nodes.length === 1) return this.nodes[0]!.start();
     await Promise.all(this.nodes.map((node) => node.start()));
   }
 
-  /** SIGKILL: what was written stays, what was in memory is gone. */
+  /** Simulates SIGKILL. Written data survives. */
   kill(id?: number): void {
     this.node(id).kill();
   }
 
-  /** A clean shutdown: the node hands over and ends. */
+  /** Shuts the node down cleanly, transferring leadership first. */
   stop(id?: number): Promise<void> {
     return this.node(id).stop();
   }
 
-  /** Everything not flushed is gone too; for several at one moment. */
+  /** Cuts the power of one or more nodes simultaneously. Unflushed data is lost. */
   powerCut(ids?: number | readonly number[]): void {
     const meant = typeof ids === 'object' ? ids.map((id) => this.node(id)) : [this.node(ids)];
     for (const node of meant) node.ended();
@@ -133,14 +135,14 @@ export class SimCluster {
     this.node(id).process.resume();
   }
 
-  /** Bytes between two nodes stop, without either being told. `a-to-b`: only those on that way. */
+  /** Silently drops traffic between two nodes, in both directions or only `a-to-b`. */
   cut(a: number, b: number, direction: NodeDirection = 'both'): void {
     const [one, other] = [this.node(a).host, this.node(b).host];
     if (direction !== 'b-to-a') this.world.network.cut(one, other, { oneWay: true });
     if (direction !== 'a-to-b') this.world.network.cut(other, one, { oneWay: true });
   }
 
-  /** Both ways between two nodes, until `mend` or `heal`. */
+  /** Slows both directions between two nodes, until `mend` or `heal`. */
   slow(a: number, b: number, { latencyMs, bytesPerMs }: LinkSpeed): void {
     this.world.network.link(this.node(a).host, this.node(b).host, {
       ...(latencyMs === undefined ? {} : { latencyMs: [latencyMs, latencyMs * LATENCY_SPREAD] as const }),
@@ -148,7 +150,7 @@ export class SimCluster {
     });
   }
 
-  /** Ends what `cut` and `slow` did between two nodes. */
+  /** Undoes `cut` and `slow` between two nodes. */
   mend(a: number, b: number): void {
     const [one, other] = [this.node(a).host, this.node(b).host];
     this.world.network.heal(one, other);
@@ -161,7 +163,7 @@ export class SimCluster {
     node.process.setClock(change);
   }
 
-  /** Nothing more fits on the node's disk. */
+  /** Makes the node's disk full. */
   fillDisk(id?: number): void {
     const node = this.node(id);
     const { disk } = node.process;
@@ -169,7 +171,7 @@ export class SimCluster {
     disk.capacityBytes = disk.usedBytes;
   }
 
-  /** A device of the node takes nothing more: that of its logs, that of its metadata (`metadata.log.dir`), or both. */
+  /** Fails writes to the node's log disk, its metadata disk (`metadata.log.dir`), or both. */
   failDisk(id: number, part: DiskPart): void {
     const node = this.node(id);
     const { disk } = node.process;
@@ -178,7 +180,7 @@ export class SimCluster {
     this.#filled.add(node);
   }
 
-  /** Ends what `fillDisk` and `failDisk` did. */
+  /** Undoes `fillDisk` and `failDisk`. */
   freeDisk(id?: number): void {
     const node = this.node(id);
     this.#filled.delete(node);
@@ -197,31 +199,31 @@ export class SimCluster {
     return this.node(id).whileDown(({ files, random }) => damageLog(files, random, LOG_DIR, partition, damage));
   }
 
-  /** A clean shutdown of all nodes at once. The last ones have no quorum to hand over to. */
+  /** Shuts down all nodes at once. The last ones have no quorum for a controlled shutdown. */
   async stopAll(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.stop()));
   }
 
-  /** How many files the node may have open; null: as many as it wants. */
+  /** Limits the node's open files. Null removes the limit. */
   limitHandles(id: number, max: number | null): void {
     this.node(id).process.handlesMax = max;
   }
 
-  /** All links whole, clocks right, disks with room, all nodes running, nothing paused. */
+  /** Removes all network, clock and disk faults, and resumes or restarts every node. */
   async heal(): Promise<void> {
     this.world.network.healAll();
     for (const node of this.#skewed) node.process.setClock({ skewMs: 0, driftPpm: 0 });
     this.#skewed.clear();
     for (const node of this.#filled) {
       this.freeDisk(node.id);
-      // A log dir that met a full disk is offline until its broker starts again.
+      // A log directory that hit a full disk stays offline until its broker restarts.
       node.kill();
     }
     for (const process of this.world.processes) {
       process.handlesMax = null;
       process.resume();
     }
-    // A start that was under way may have met a fault.
+    // A start that was already in progress may have hit a fault.
     if (this.nodes.length > 0) await this.startAll().catch(() => this.startAll());
   }
 
@@ -243,7 +245,7 @@ export class SimCluster {
     });
   }
 
-  /** A node of several says whose it is before it meets the others. */
+  /** In a multi-node cluster, each directory needs the cluster ID before its node starts. */
   #format({ files }: Ports, properties: Readonly<Record<string, string>>, id: number): void {
     const logDirs = properties['log.dirs']!.split(',');
     const dirs = new Set([...logDirs, properties['metadata.log.dir'] ?? logDirs[0]!]);

@@ -1,7 +1,7 @@
 /**
- * A node of a simulated cluster: a process of the world, and the broker that runs in it, life after life over one disk.
+ * A node of a simulated cluster: a process, its persistent disk, and the broker that runs in each incarnation.
  *
- * Invariant: one start at a time; whoever waits for a start goes on when the node is ready, and also when a kill ends that start.
+ * Invariant: one start runs at a time. It resolves when the node is ready, or when it is killed first.
  */
 import type { Broker } from '../broker/broker.ts';
 import type { ClusterNode } from '../local-cluster/cluster-layout.ts';
@@ -15,7 +15,7 @@ export class SimNode {
   readonly isController: boolean;
   readonly host: string;
   readonly port: number;
-  /** Of this node alone, from its next start on. */
+  /** Settings of this node only. They apply from its next start. */
   settings: Readonly<Record<string, string>> = {};
   readonly #world: SimWorld;
   readonly #start: (node: SimNode, ports: Ports, onEnded: () => void) => Promise<Broker>;
@@ -42,12 +42,12 @@ export class SimNode {
     return this.#world.process(this.host);
   }
 
-  /** What runs and is ready. */
+  /** The broker, if it is running and ready. */
   get running(): Broker | null {
     return this.#running;
   }
 
-  /** It would answer. */
+  /** Whether the node would respond to a request. */
   get isReachable(): boolean {
     return this.#running !== null && this.process.alive && !this.process.paused;
   }
@@ -65,7 +65,7 @@ export class SimNode {
     this.process.crash();
   }
 
-  /** A clean shutdown; over at once when the node is killed meanwhile. */
+  /** Shuts down cleanly. Resolves immediately if the node is killed meanwhile. */
   async stop(): Promise<void> {
     if (this.#stopping !== null) return this.#stopping;
     const running = this.#running;
@@ -95,7 +95,7 @@ export class SimNode {
     }
   }
 
-  /** Its life is over, whoever ended it: nobody waits for it any more. */
+  /** Called when the incarnation ends for any reason. Releases all waiters. */
   ended(): void {
     this.#running = null;
     this.#starting?.end();

@@ -4,13 +4,16 @@ import type { Ports } from '../ports/ports.ts';
 
 export interface NodeEvents {
   readonly onLog?: (message: string) => void;
-  /** It ended by itself. */
+  /** Called if the broker exits by itself. */
   readonly onEnded?: () => void;
 }
 
 export type StartNode = typeof startNode;
 
-/** Starts a broker or controller on given ports. `properties` by Kafka's names, listeners included. Resolves when it is ready. */
+/**
+ * Starts a broker or controller on the given ports, and resolves when it is ready. `properties` must include the
+ * listeners.
+ */
 export async function startNode(
   ports: Ports,
   properties: Readonly<Record<string, string>>,

@@ -1,8 +1,9 @@
 /**
- * A simulated cluster for a test, and the process in which the test's own code runs, on a host `client`.
+ * A simulated cluster for tests. The test's code runs in a process on the host `client`.
  *
- * Invariant: first safety, then liveness. The cluster is watched after every step, and what breaks an invariant fails the test in that moment; a test that makes loss legal says so
- * (`mayBreak`). When the test's code is done, everything is healed, and the cluster must become whole (`recover`). One seed gives one history; `withCluster` returns its hash.
+ * Safety invariants are checked after every step, and a violation fails the test unless it is listed in `mayBreak`.
+ * Liveness is checked afterwards: all faults are healed and the cluster must recover. One seed gives one history, whose
+ * hash `withCluster` returns.
  */
 import type { Broker } from '../broker/broker.ts';
 import type { Ports } from '../ports/ports.ts';
@@ -16,20 +17,20 @@ import { hasOfflineLog, whatIsMissing } from './whole-cluster.ts';
 
 export interface TestOptions extends Pick<SimClusterOptions, 'controllers' | 'racks' | 'diskBytes'> {
   readonly seed?: number;
-  /** What the test does on purpose: an unclean election, all replicas in sync without power. */
+  /** Invariants that the test violates on purpose, for example with an unclean election. */
   readonly mayBreak?: readonly InvariantName[];
 }
 
-/** Of a sole broker. */
+/** The address of the broker in a single-node cluster. */
 export const BROKER_ADDRESS = { host: 'broker', port: BROKER_PORT };
 const UNTIL_MS_MAX = 30_000;
 const LINES_SHOWN = 30;
 
-/** What tests take apart is a field, the rest are methods. */
+/** The members that tests destructure are fields. The rest are methods. */
 export class SimTestCluster extends SimCluster {
-  /** Of the process that the test runs in. */
+  /** The ports of the test's process. */
   readonly ports: Ports;
-  /** What the nodes told people: time, node, message. */
+  /** The nodes' log lines: time, node ID and message. */
   readonly logged: string[];
   readonly ids: readonly number[];
 
@@ -48,7 +49,7 @@ export class SimTestCluster extends SimCluster {
     return RpcClient.connect(this.ports, { host, port }, options);
   };
 
-  /** kill −9, and a new life over the same disk. */
+  /** Kills the node and starts it again on the same disk. */
   readonly restart = (id?: number): Promise<void> => {
     this.kill(id);
     return this.start(id);
@@ -64,7 +65,7 @@ export class SimTestCluster extends SimCluster {
     }
   };
 
-  /** What runs there. */
+  /** Returns the running broker. Throws if the node is down. */
   broker(id?: number): Broker {
     const node = this.node(id);
     if (node.running === null) throw new Error(`node ${node.id} is down`);
@@ -78,7 +79,7 @@ export class SimTestCluster extends SimCluster {
     return active.id;
   }
 
-  /** Makes all whole, and waits until the cluster is: every partition has a leader, and all its replicas are in sync and equal. */
+  /** Heals all faults, then waits until every partition has a leader and identical, in-sync replicas. */
   async recover(msMax = UNTIL_MS_MAX): Promise<void> {
     for (const { process } of this.nodes) process.disk.intercept = null;
     await this.heal();
@@ -95,7 +96,7 @@ export class SimTestCluster extends SimCluster {
   }
 }
 
-/** Runs `use` beside a cluster that is ready, and sees that it recovers from it. `settings` of every node, by Kafka's names. */
+/** Runs `use` with a ready cluster, then checks that the cluster recovers. `settings` apply to every node. */
 export async function withCluster(
   brokers: number,
   settings: Readonly<Record<string, string>>,
@@ -124,7 +125,7 @@ export async function withCluster(
   return world.hash();
 }
 
-/** Beside a sole broker. */
+/** Like `withCluster`, with a single broker. */
 export function withBroker(
   settings: Readonly<Record<string, string>>,
   use: (cluster: SimTestCluster) => Promise<void>,

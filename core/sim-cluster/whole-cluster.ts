@@ -1,7 +1,8 @@
 /**
- * Whether a cluster has come back from what was done to it: liveness, where `cluster-invariants.ts` is safety.
+ * The liveness check: whether a cluster has recovered from its faults. `cluster-invariants.ts` checks safety.
  *
- * Looks at what the nodes hold and asks nobody. A partition is meant for the replicas that its leader counts in sync and for whoever has a log of it.
+ * It inspects the nodes' state and sends no requests. A partition's replicas are its ISR and every node that has its
+ * log.
  */
 import type { LogView } from '../broker/node-view.ts';
 import type { SimNode } from './sim-node.ts';
@@ -17,7 +18,7 @@ export function hasOfflineLog({ running }: SimNode): boolean {
   );
 }
 
-/** The first thing that is not as it should be, in a few words; null when all is. */
+/** Describes the first thing that has not recovered, or returns null. */
 export function whatIsMissing(nodes: readonly SimNode[]): string | null {
   const partitions = new Map<string, Copies>();
   let hasController = false;
@@ -41,7 +42,7 @@ export function whatIsMissing(nodes: readonly SimNode[]): string | null {
 
 function whatCopiesMiss(copies: Copies): string | null {
   const leader = [...copies.values()].find(({ isLeader }) => isLeader);
-  if (leader === undefined) return 'nobody leads';
+  if (leader === undefined) return 'no leader';
   const { inSyncReplicas = [], leaderEpoch, logEndOffset } = leader;
   for (const id of inSyncReplicas) if (!copies.has(id)) return `replica ${id} has no log`;
   for (const [id, copy] of copies) {

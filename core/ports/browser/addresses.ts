@@ -1,13 +1,13 @@
-/** `node:url` and `node:module` in a browser: modules have the addresses that they have in the checkout, below `file:///`. */
+/** Browser shims for `node:url` and `node:module`. Module URLs are their checkout paths under `file:///`. */
 const PACKAGES = '/packages';
 
 export const fileURLToPath = (url: string | URL): string => decodeURIComponent(new URL(url).pathname);
 export const pathToFileURL = (path: string): URL => new URL(`file://${path}`);
 
-/** Nothing can be loaded by name that was not bundled; where packages lie is known. */
+/** The returned `require` can resolve package paths, but cannot load anything. */
 export function createRequire(): unknown {
   const require = (name: string): never => {
-    throw new Error(`${name} is not there in a browser`);
+    throw new Error(`${name} is not available in a browser`);
   };
   return Object.assign(require, { resolve: Object.assign(require, { paths: () => [PACKAGES] }) });
 }

@@ -1,7 +1,8 @@
 /**
- * `node:buffer` in a browser: the package `buffer`, with the encoding `base64url`, which it lacks, and the runtime's marks for damaged text.
+ * Browser shim for `node:buffer`: the `buffer` package, plus the `base64url` encoding and Node's handling of invalid
+ * UTF-8.
  *
- * Invariant: what the runtime's Buffer answers, this one answers, for every call that the broker and its client make.
+ * Invariant: it behaves like Node's Buffer for every call that the broker and client make.
  */
 import { Buffer } from 'buffer/index.js';
 
@@ -19,7 +20,7 @@ const { toString: textOf, write } = Buffer.prototype as {
   toString(encoding?: string, start?: number, end?: number): string;
   write(text: string, ...rest: unknown[]): number;
 };
-/** The package marks damaged text differently; the platform does it as the runtime does. */
+/** The package replaces invalid UTF-8 differently from Node. TextDecoder matches Node. */
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 Buffer.prototype.toString = function (encoding: Encoding = 'utf8', start?: number, end?: number): string {
   if (encoding === 'utf8' || encoding === 'utf-8') return utf8.decode(this.subarray(start, end));

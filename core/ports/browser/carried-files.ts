@@ -1,12 +1,12 @@
 /**
- * `node:fs` in a browser: files that a program brought along, to be read. Versions, records and WebAssembly are found where they lie in the checkout; a broker's own
- * files are the simulator's and never come here.
+ * Browser shim for `node:fs`: read-only access to bundled files (versions, records, WebAssembly) by their checkout
+ * paths. A broker's own files live in the simulator instead.
  */
 import { Buffer } from './buffer.ts';
 
 const carried = new Map<string, Uint8Array>();
 
-/** By absolute path. */
+/** Registers bundled files by absolute path. */
 export function carry(files: Readonly<Record<string, Uint8Array>>): void {
   for (const [path, bytes] of Object.entries(files)) carried.set(path, bytes);
 }
@@ -15,7 +15,7 @@ function found(path: unknown): Uint8Array {
   const name = String(path).replace(/^file:\/\//, '');
   const bytes = carried.get(name);
   if (bytes !== undefined) return bytes;
-  throw Object.assign(new Error(`ENOENT: ${name} was not brought into the browser`), { code: 'ENOENT' });
+  throw Object.assign(new Error(`ENOENT: ${name} is not bundled for the browser`), { code: 'ENOENT' });
 }
 
 export function existsSync(path: unknown): boolean {
@@ -32,7 +32,7 @@ export async function readFile(path: unknown, options?: string): Promise<Buffer 
   return readFileSync(path, options);
 }
 
-/** As much of a stream as `for await` needs. */
+/** Implements only what `for await` needs. */
 export function createReadStream(path: unknown): AsyncIterable<Buffer> & { destroy(): void } {
   return {
     destroy: () => {},

@@ -1,4 +1,6 @@
-/** `@node-rs/crc32` in a browser, by the package `crc-32`: checksums without a sign, and a sum may go on from an earlier one. */
+/**
+ * Browser shim for `@node-rs/crc32`, based on `crc-32`. Checksums are unsigned and can continue from a previous value.
+ */
 
 import ieee from 'crc-32/crc32.js';
 import castagnoli from 'crc-32/crc32c.js';

@@ -1,4 +1,7 @@
-/** `node:crypto` in a browser, as far as it computes: hashes, by the package `@noble/hashes`. Keys are not there, and randomness is none: it would escape the simulator's seed. */
+/**
+ * Browser shim for the hashes of `node:crypto`, based on `@noble/hashes`. It has no keys and no real randomness, which
+ * would bypass the simulator's seed.
+ */
 import { sha1 } from '@noble/hashes/legacy.js';
 import { sha256, sha512 } from '@noble/hashes/sha2.js';
 import { Buffer } from './buffer.ts';
@@ -8,11 +11,11 @@ type Text = 'hex' | 'base64' | 'base64url';
 
 function algorithmOf(name: string): (typeof ALGORITHMS)['sha256'] {
   const found = ALGORITHMS[name.toLowerCase() as 'sha256'];
-  if (found === undefined) throw new Error(`no hash ${name} here; there are ${Object.keys(ALGORITHMS).join(', ')}`);
+  if (found === undefined) throw new Error(`unsupported hash ${name}; expected one of ${Object.keys(ALGORITHMS).join(', ')}`);
   return found;
 }
 
-/** The package takes plain arrays of bytes only. */
+/** The package accepts only plain byte arrays. */
 function bytesOf(data: string | Uint8Array): Uint8Array {
   const bytes = typeof data === 'string' ? Buffer.from(data) : data;
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -23,7 +26,7 @@ function shown(digest: Uint8Array, encoding?: Text | 'buffer'): string | Buffer 
   return encoding === undefined || encoding === 'buffer' ? bytes : bytes.toString(encoding);
 }
 
-/** For who asks for a start of their own: always the same, so that a run stays the same. */
+/** Returns the same bytes every time, so that runs stay deterministic. */
 export function randomFillSync<T extends Uint8Array>(bytes: T): T {
   return bytes.fill(0);
 }

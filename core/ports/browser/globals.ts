@@ -1,9 +1,10 @@
 /**
- * What the runtime has in every module and a worker of a browser has not: `Buffer`, `process`, `setImmediate`. The first module of whatever runs there.
+ * Defines the Node globals that a web worker lacks: `Buffer`, `process` and `setImmediate`. Import it before anything
+ * else.
  *
- * Invariant: when a callback of `setImmediate` begins, all microtasks of the one before have run, and its unhandled rejections have been told: the simulator's turns
- * (`sim/turns.ts`) stand on that. A browser tells rejections in a task of its own, behind those that wait already; so each callback is two messages to oneself, one
- * after the other.
+ * Invariant: before a `setImmediate` callback starts, the previous one's microtasks have run and its unhandled
+ * rejections have been reported. `sim/turns.ts` depends on this. Browsers report rejections in a separate task at the
+ * end of the queue, so each callback takes two consecutive messages.
  */
 import { Buffer } from './buffer.ts';
 

@@ -1,8 +1,8 @@
 /**
- * A plugin for rolldown: bundles modules of this project for a browser. What the runtime gives is stood in for by the modules beside this one; what has no place there
- * (sockets, processes, native modules) is an absent module, whose every function says so when it is called.
+ * A rolldown plugin that bundles this project for a browser. Node modules are replaced by the shims in this directory.
+ * Those with no browser equivalent (sockets, processes, native modules) become stubs that throw when called.
  *
- * Invariant: no module of the project knows where it runs.
+ * Invariant: no other module of the project knows where it runs.
  */
 import { createRequire } from 'node:module';
 import { join, relative, sep } from 'node:path';
@@ -23,11 +23,11 @@ const STAND_INS: Readonly<Record<string, string>> = {
 const ABSENT = '\0absent:';
 
 export type StandInOptions = {
-  /** The checkout: modules get their addresses from there. */
+  /** The checkout root, to which module URLs are relative. */
   readonly top: string;
-  /** More modules by name, and where they are. */
+  /** Additional shims: paths by module name. */
   readonly modules?: Readonly<Record<string, string>>;
-  /** What else has no place in a browser. */
+  /** Selects additional modules to stub out. */
   readonly isAbsent?: (source: string, importer: string, isDynamic: boolean) => boolean;
 };
 
@@ -47,7 +47,7 @@ export function standIns({ top, modules = {}, isAbsent = () => false }: StandInO
     },
     transform(code, id) {
       if (id.startsWith('\0') || !/import\.meta\.|__dirname/.test(code)) return null;
-      // What others read beside their modules lies in `packages/`, as in the installed package.
+      // Files of dependencies are under `packages/`, as in the installed package.
       const path = relative(top, id)
         .replaceAll(sep, '/')
         .replace(/^(?:.*\/)?node_modules\//, 'packages/');
@@ -60,11 +60,11 @@ export function standIns({ top, modules = {}, isAbsent = () => false }: StandInO
   };
 }
 
-/** Names are those that the runtime's module has; of others the bundler adds what is asked for. */
+/** A stub exports the names of the Node module. For other modules, the bundler adds the imported names. */
 async function absentModule(name: string): Promise<string> {
   const names = name.startsWith('node:') ? Object.keys(await import(name)) : [];
   const exported = names.filter((each) => each !== 'default').map((each) => `export const ${each} = absent;`);
-  return `function absent() { throw new Error(${JSON.stringify(`${name} is not there in a browser`)}); }
+  return `function absent() { throw new Error(${JSON.stringify(`${name} is not available in a browser`)}); }
 ${exported.join('\n')}
 export default absent;`;
 }

@@ -1,8 +1,8 @@
 /**
- * `node:zlib` in a browser: gzip and deflate by the package `fflate`, Zstandard by `zstd.ts`.
+ * Browser shim for `node:zlib`: gzip and deflate from `fflate`, and Zstandard from `zstd.ts`.
  *
- * Invariant: no more than `maxOutputLength` is unpacked. Compressed bytes are valid, and others than the runtime's: a run in which their length decides differs from
- * the runtime's.
+ * Invariant: output never exceeds `maxOutputLength`. Compressed bytes are valid but differ from Node's, so a run that
+ * depends on their length can diverge from the same run in Node.
  */
 import { type DeflateOptions, deflateSync, Gunzip, gzipSync as gzip, Inflate } from 'fflate';
 import { Buffer } from './buffer.ts';
@@ -12,7 +12,7 @@ export { crc32 } from './crc32.ts';
 export const constants = { ZSTD_c_compressionLevel: 100, ZSTD_CLEVEL_DEFAULT: 3 };
 export { contentOf as zstdDecompressSync, frameOf as zstdCompressSync };
 
-/** Input is handed over in pieces, so that little is unpacked of what grows too long. */
+/** Input is fed in small pieces, so that an oversized output is detected early. */
 const PIECE_BYTES = 16 * 1024;
 type Limit = { readonly maxOutputLength?: number };
 

@@ -1,8 +1,11 @@
-/** Zstandard where the runtime has none: what others compressed is read by the package `fzstd`, and frames are written that are valid and no smaller than their content. */
+/**
+ * A Zstandard fallback for runtimes without one. It decompresses with `fzstd`, and writes valid but uncompressed
+ * frames.
+ */
 import { Decompress } from 'fzstd';
 
 const MAGIC = [0x28, 0xb5, 0x2f, 0xfd];
-/** A frame of one segment whose length takes four bytes. */
+/** A single-segment frame with a four-byte content size. */
 const DESCRIPTOR = 0xa0;
 const BLOCK_BYTES_MAX = 128 * 1024;
 

@@ -1,14 +1,14 @@
 /**
- * The real clock: the system's wall clock, the runtime's monotonic clock and its timers.
+ * The real clock, based on Node's clocks and timers.
  *
- * Invariant: a timer never fires before its due time by `monotonic()`. The runtime measures a timeout from the start of the
- * current turn, so a bare `setTimeout` set late in a long turn fires early by the length of that turn; such a timer is armed again.
+ * Invariant: a timer never fires before its due time on `monotonic()`. Node measures timeouts from the start of the
+ * current turn, so a `setTimeout` set late in a long turn fires early. Such a timer is rearmed.
  */
 import type { Clock, Timer } from '../clock.ts';
 
-/** The longest delay that `setTimeout` takes; longer ones are armed in legs. */
+/** The maximum delay of `setTimeout`. Longer delays are split. */
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
-/** A remainder below this is the rounding of two clocks, not an early timer. */
+/** A smaller remainder is rounding between two clocks, not an early timer. */
 const EARLY_MS_TOLERATED = 0.01;
 
 class RealTimer implements Timer {

@@ -1,8 +1,8 @@
 /**
- * A connection over a socket of node:net or node:tls.
+ * A connection over a node:net or node:tls socket.
  *
- * Invariant: `onClose` comes exactly once, and nothing after it, whatever the peer does and whenever. A peer that has ended its side still
- * gets what was queued for it; then the connection closes. What arrives after `end()` is dropped.
+ * Invariant: `onClose` is called exactly once, and is the last callback. A peer that has half-closed still receives the
+ * queued data. Data that arrives after `end()` is dropped.
  */
 import type net from 'node:net';
 import { addressText } from '../address.ts';
@@ -12,7 +12,7 @@ import { NetworkError } from '../network.ts';
 import { type SendCounters, SendQueue } from './send-queue.ts';
 import type { SendfileCall } from './sendfile.ts';
 
-/** How long a connection that has sent everything waits for its peer to end too. */
+/** How long to wait for the peer to close, after everything was sent. */
 const END_WAIT_MS_MAX = 1000;
 
 export interface Counters extends SendCounters {
@@ -41,7 +41,7 @@ export class RealConnection implements Connection {
     this.#sendfile = sendfile;
   }
 
-  /** `explain`: of an encrypted socket, whose errors have their own words. */
+  /** `explain` translates the errors of a TLS socket. */
   attach(socket: net.Socket, explain?: (error: Error) => NetworkError): void {
     this.#socket = socket;
     this.#isPlain = explain === undefined;
@@ -63,7 +63,7 @@ export class RealConnection implements Connection {
   }
 
   start(receiver: ConnectionReceiver): void {
-    if (this.#receiver !== null) throw new Error('the connection has a receiver');
+    if (this.#receiver !== null) throw new Error('the connection already has a receiver');
     this.#receiver = receiver;
     if (this.#state === 'closed') {
       setImmediate(() => receiver.onClose(this.#error));
@@ -81,7 +81,7 @@ export class RealConnection implements Connection {
       this.#onFailure(error.code);
       return;
     }
-    // Answers to the frames of one chunk leave together, after the chunk.
+    // The responses to all frames of one chunk are sent together, after the chunk.
     if (this.#delivering) this.#queue.markWaited();
     else this.#queue.pump();
   }
@@ -111,7 +111,7 @@ export class RealConnection implements Connection {
       this.#queue.markWaited();
       this.#queue.pump();
     }
-    // A paused socket would never see the peer's end.
+    // A paused socket would never see the peer close.
     if (this.#receiver !== null) this.#socket.resume();
   }
 
@@ -121,7 +121,7 @@ export class RealConnection implements Connection {
     this.#queue.close();
     if (this.#isPlain || this.#socket.writableLength > 0) this.#socket.destroy();
     else {
-      // TLS says goodbye first: without it the peer must take the end for an attack.
+      // TLS must send close_notify first, or the peer treats the close as a truncation attack.
       this.#socket.end();
       setImmediate(() => this.#socket.destroy());
     }
@@ -156,11 +156,12 @@ export class RealConnection implements Connection {
     this.destroy();
   };
 
-  /** Everything was taken by the system. */
+  /** Called once the OS has accepted all data. */
   #finish(): void {
     this.#state = 'ended';
     if (this.#peerEnded) {
-      // At once: a client that has opened its next connection meanwhile may take a late end for that one's (kafkajs does, and sends again what was written).
+      // Close immediately. A client that has already reconnected may attribute a late close to its new connection.
+      // KafkaJS does, and resends records that were written.
       this.#socket.destroy();
       return;
     }

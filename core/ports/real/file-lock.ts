@@ -1,9 +1,11 @@
 /**
- * Exclusive file locks between processes, as Kafka takes them on a data folder's `.lock`.
+ * Exclusive file locks between processes, like Kafka's lock on a log directory's `.lock`.
  *
- * POSIX record locks, so that this broker and a Java one exclude each other. They belong to the process: a second lock by the
- * same process would succeed, hence the registry; and closing any descriptor of the file drops the lock, hence
- * nobody else may open a file that is locked here. Where record locks cannot be reached, a file `<path>.pid` that names the holder serves.
+ * They are POSIX record locks, so this broker and a Java broker exclude each other. Such locks belong to the process. A
+ * second lock by the same process would succeed, so a registry tracks them. Closing any descriptor of the file releases
+ * the lock, so no other code may open a locked file.
+ *
+ * Where record locks are unavailable, a `<path>.pid` file names the holder.
  */
 import fs from 'node:fs';
 import type { FileLock } from '../files.ts';
@@ -11,15 +13,15 @@ import { FilesError } from '../files.ts';
 import { posix } from './posix.ts';
 import { withHandle } from './spare-handles.ts';
 
-/** Device and inode of what this process holds. */
+/** The device and inode of each file that this process has locked. */
 const held = new Set<string>();
 
 type SystemLock = (fd: number, exclusive: boolean) => number;
 
-/** Null when another process, or this one, holds the lock. */
+/** Returns null if any process, including this one, holds the lock. */
 export function lockFile(path: string, system: SystemLock | null = posix()?.lock ?? null): FileLock | null {
   const existing = identify(path);
-  // Asked before opening: closing a second descriptor of the file would drop the lock that this process holds.
+  // Check before opening, because closing a second descriptor would release this process's lock.
   if (existing !== null && held.has(existing)) return null;
   const release = system === null ? holdPidFile(`${path}.pid`) : holdRecordLock(path, system);
   if (release === null) return null;

@@ -1,10 +1,11 @@
 /**
- * The real files: node:fs, synchronous for data, a promise for what waits for the device.
+ * The real file port, based on node:fs. Data operations are synchronous, and fsync is asynchronous.
  *
- * Invariant: the descriptor stays open while the owner has not closed the file, or a flush or a slice in flight still needs it
- * (`retain` and `release`); a number that the system could give to another file is never read or written.
- * Appends are written at the length known here, so a failed one leaves at most bytes beyond it, and these are cut off.
- * Whatever needs a descriptor gets it before connections do (`spare-handles.ts`).
+ * Invariants:
+ * - A descriptor stays open until its owner has closed the file and no flush or slice needs it (`retain`, `release`). A
+ *   descriptor number that the OS may have reused is never accessed.
+ * - Appends write at the length known here. Any bytes left by a failed append are truncated.
+ * - Files get descriptors before connections do (`spare-handles.ts`).
  */
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -18,9 +19,9 @@ import { posix } from './posix.ts';
 import { identityOf, openFiles, type Reopenable, renameOpenFiles } from './rename.ts';
 import { hasRoom, refillSpares, shortage, whenRoom, withHandle } from './spare-handles.ts';
 
-/** Below the system's limit of 1024 buffers in one gathered write. */
+/** Stays below the OS limit of 1024 buffers per vectored write. */
 const GATHER_COUNT_MAX = 512;
-/** Each holds a descriptor while it waits for one of the runtime's few threads. */
+/** Each directory fsync holds a descriptor while it waits for a thread of Node's pool. */
 const FOLDER_FLUSHES_MAX = 4;
 
 const OPEN_FLAGS: Readonly<Record<OpenMode, number>> = {
@@ -34,7 +35,7 @@ export class RealFile implements File, Reopenable {
   readonly path: string;
   #fd: number;
   #size: number;
-  /** Its length when it was opened, or the last flush began. */
+  /** The length when the file was opened or the last flush started. */
   #flushedSize: number;
   #holders = 1;
   #closed = false;
@@ -92,7 +93,7 @@ export class RealFile implements File, Reopenable {
     }
   }
 
-  /** Keeps the descriptor open, also beyond `close`, until as many calls of `release`. */
+  /** Keeps the descriptor open, even after `close`, until a matching `release`. */
   retain(): number {
     if (this.#fd < 0) throw new FilesError('EBADF', this.path, 'retain');
     this.#holders += 1;
@@ -197,7 +198,7 @@ export class RealFile implements File, Reopenable {
     return this.#fd;
   }
 
-  /** After a failed write; if this fails too, the next append overwrites what is left. */
+  /** Truncates after a failed write. If that fails too, the next append overwrites the leftover bytes. */
   #cutBack(fd: number, size: number): void {
     try {
       fs.ftruncateSync(fd, size);
@@ -207,7 +208,7 @@ export class RealFile implements File, Reopenable {
   }
 }
 
-/** Writes all bytes, whatever the system takes at a time; returns the position after them. */
+/** Writes all bytes, retrying partial writes. Returns the position after them. */
 function writeAll(fd: number, bytes: Uint8Array, position: number): number {
   let written = 0;
   while (written < bytes.byteLength) {
@@ -224,7 +225,7 @@ function writeGathered(fd: number, parts: readonly Uint8Array[], position: numbe
     const group = parts.length <= GATHER_COUNT_MAX ? parts : parts.slice(first, first + GATHER_COUNT_MAX);
     let taken = fs.writevSync(fd, group, at);
     at += taken;
-    // Usually the system takes everything; what it left is written part by part.
+    // The write is usually complete. Any remainder is written part by part.
     for (const part of group) {
       if (taken >= part.byteLength) {
         taken -= part.byteLength;
@@ -251,7 +252,7 @@ export function readAll(fd: number, target: Uint8Array, position: number): numbe
 function failure(error: unknown, path: string, operation: string): FilesError {
   if (error instanceof FilesError) return error;
   const code = (error as NodeJS.ErrnoException).code;
-  // A wrong argument is a bug of the caller, not a failure of the system.
+  // An invalid argument is a bug in the caller, not an I/O error.
   if (code === undefined || code.startsWith('ERR_')) throw error;
   return new FilesError(code, path, operation);
 }
@@ -333,10 +334,10 @@ function rename(from: string, to: string): void {
   withLateClose(to, () => attempt(from, 'rename', () => renameOpenFiles(from, to)));
 }
 
-/** What unlink says of a folder. */
+/** The errors of unlink on a directory. */
 const IS_FOLDER: ReadonlySet<string> = new Set(['EISDIR', 'EPERM']);
 
-/** A file goes without a descriptor, so that room can be made where there are none left; a folder must be read. */
+/** Removing a file needs no descriptor, so it works when none are left. A directory must be read first. */
 function remove(path: string): void {
   withLateClose(path, () => attempt(path, 'remove', () => unlink(path)));
 }
@@ -356,14 +357,14 @@ let folderFlushes = 0;
 const waitingFolderFlushes: (() => void)[] = [];
 
 async function flushDirectory(path: string): Promise<void> {
-  // Windows cannot flush a folder; its file system journals the entries by itself.
+  // Windows cannot fsync a directory. Its file system journals directory entries.
   if (!platformHas('directory-fsync')) return;
   if (folderFlushes < FOLDER_FLUSHES_MAX) folderFlushes++;
   else await new Promise<void>((resolve) => waitingFolderFlushes.push(resolve));
   try {
     await flushOpened(path);
   } finally {
-    // The turn goes to who waited longest, or back.
+    // Pass the slot to the longest waiter, or free it.
     const next = waitingFolderFlushes.shift();
     if (next === undefined) folderFlushes--;
     else next();
@@ -396,7 +397,7 @@ function spaceOf(path: string, bytesOf: (stat: fs.StatsFs) => number): number | 
   }
 }
 
-/** The soft limit, which the runtime has raised as far as it may. */
+/** Returns the soft limit, which Node has already raised as far as possible. */
 function handlesMax(): number | null {
   if (!platformHas('proc')) return null;
   try {

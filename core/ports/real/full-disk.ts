@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { type File, type Files, FilesError, type OpenMode } from '../files.ts';
 
 /**
- * A disk that is full while a given file exists: what would make a file longer fails with ENOSPC. For those who test a full disk where they may not mount
- * a small one.
+ * Simulates a full disk while a control file exists: anything that would grow a file fails with ENOSPC. For tests that
+ * cannot mount a small file system.
  *
- * Invariant: everything else is the port that was given, its files included (a file on its way to a socket must be the system's own).
+ * Invariant: the returned files are the wrapped port's own objects, because sendfile needs them.
  */
 export function fullWhile(files: Files, controlFile: string): Files {
   const guard = (path: string, operation: string): void => {

@@ -1,13 +1,16 @@
 /**
- * The only place that touches what node:net keeps private: the handle under a socket. Four uses, each with a way out:
- * a receive buffer that is reused for every read (else: ordinary 'data' events), the descriptor for sendfile (else: copying),
- * the exact count of bytes that wait in the handle (else: the stream's own count), and whose a failed TLS handshake was (else: nobody's name).
+ * The only module that uses the private handle of a node:net socket. Each use has a fallback:
  *
- * One buffer serves every connection of the thread: the system fills it and the callback runs before any other read can start.
+ * - A reusable receive buffer. Fallback: ordinary 'data' events.
+ * - The descriptor for sendfile. Fallback: copying.
+ * - The exact count of unsent bytes. Fallback: the stream's count.
+ * - The peer of a failed TLS handshake. Fallback: no address in the log.
+ *
+ * One buffer serves all connections of a thread, because each read callback runs before the next read starts.
  */
 import net from 'node:net';
 
-/** The receive buffer of a thread, and so the largest chunk. */
+/** The size of the receive buffer, and so of the largest chunk. */
 export const RECEIVE_BYTES_MAX = 1 << 20;
 
 interface Handle {
@@ -17,7 +20,7 @@ interface Handle {
 
 let receiveBuffer: Buffer | undefined;
 
-/** Takes a chunk that is valid during the call; false stops reading. */
+/** Receives a chunk that is valid only during the call. Returning false stops reading. */
 export type OnRead = (chunk: Buffer) => boolean;
 
 /** The option of node:net that reads into the shared buffer. */
@@ -28,7 +31,8 @@ export function onReadOption(onRead: OnRead): net.OnReadOpts {
 }
 
 /**
- * Turns an accepted socket (of a server with `pauseOnConnect`) into one that reads into the shared buffer. It does not read before `resume()`.
+ * Converts a socket accepted with `pauseOnConnect` to one that reads into the shared buffer. It starts reading on
+ * `resume()`.
  */
 export function adoptAccepted(accepted: net.Socket, onRead: OnRead): net.Socket {
   const holder = accepted as unknown as { _handle: Handle | null };
@@ -42,7 +46,7 @@ export function adoptAccepted(accepted: net.Socket, onRead: OnRead): net.Socket 
   }
   const options = { handle, allowHalfOpen: true, manualStart: true, onread: onReadOption(onRead) };
   const socket = new net.Socket(options as unknown as net.SocketConstructorOpts);
-  // The first socket object has given up its handle: it must neither read from it nor close it.
+  // Detach the handle from the original socket, which must neither read from it nor close it.
   holder._handle = null;
   return socket;
 }
@@ -52,14 +56,14 @@ export function descriptorOf(socket: net.Socket): number {
   return (socket as unknown as { _handle: Handle | null })._handle?.fd ?? -1;
 }
 
-/** Bytes written to the socket that the system has not taken. */
+/** Returns the written bytes that the OS has not accepted yet. */
 export function unsentBytes(socket: net.Socket): number {
   if (socket.writableLength === 0) return 0;
   const queued = (socket as unknown as { _handle: Handle | null })._handle?.writeQueueSize;
   return queued === undefined ? socket.writableLength : Math.min(queued, socket.writableLength);
 }
 
-/** The socket that a TLS socket of a server stands on, or undefined. */
+/** Returns the TCP socket under a server's TLS socket, or undefined. */
 export function encryptedSocketOf(socket: net.Socket): net.Socket | undefined {
   return (socket as unknown as { _parent?: net.Socket })._parent;
 }

@@ -1,9 +1,10 @@
 /**
- * Files are removed and replaced without holding up the event loop. The system frees a file's pages and blocks in whichever call lets go of it last, which takes tenths of a second
- * for a segment, and may wait for the device however small the file is. So a descriptor is held while the name goes, and is closed in one of the runtime's threads.
+ * Removes and replaces files without blocking the event loop. The OS frees a file's pages and blocks in the call that
+ * drops its last reference. That takes hundreds of milliseconds for a segment, and can wait for the disk even for a
+ * small file. This module holds a descriptor during the unlink, then closes it in Node's thread pool.
  *
- * Invariants: at most `HELD_MAX` descriptors are held, and none is taken while they or disk space are scarce; what is not held is freed at once, as without this file. One is closed at a
- * time: flushes need the other threads.
+ * Invariants: at most `HELD_MAX` descriptors are held, and none while descriptors or disk space are scarce. Other files
+ * are freed synchronously. Only one close runs at a time, because flushes need the other threads.
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
@@ -11,9 +12,9 @@ import { platformHas } from './platform.ts';
 import { hasRoom, refillSpares, shortage } from './spare-handles.ts';
 
 export const HELD_MAX = 32;
-/** Smaller files leave half of the places to those of this size. */
+/** Half of the slots are reserved for files of at least this size. */
 export const LARGE_BYTES_MIN = 16 * 1024 * 1024;
-/** With less, the next write may need the space of what is removed: a start on a full disk makes room so. */
+/** Below this, the next write may need the space immediately, as when a broker starts on a full disk. */
 const FREE_BYTES_MIN = 1024 * 1024 * 1024;
 
 const held: number[] = [];
@@ -25,13 +26,13 @@ shortage.join(() => {
   return given.length > 0;
 });
 
-/** Runs `remove`, which takes away or replaces the file or the folder at `path`. */
+/** Runs `remove`, which deletes or replaces the file or directory at `path`. */
 export function withLateClose(path: string, remove: () => void): void {
   try {
-    // On Windows a file that is open keeps its folder from going.
+    // On Windows, an open file prevents the deletion of its directory.
     if (platformHas('open-file-renames')) hold(path);
   } catch {
-    // If it matters, `remove` meets it too.
+    // If the error matters, `remove` will throw it too.
   }
   try {
     remove();

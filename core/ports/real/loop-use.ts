@@ -1,9 +1,9 @@
-/** How this thread's event loop spends its time, as the runtime counts it. Both only rise, in milliseconds. */
+/** Cumulative event loop times of this thread, in milliseconds. */
 
 export interface LoopUse {
-  /** At work, not waiting for events. */
+  /** Time spent running instead of waiting for events. */
   readonly busyMs: number;
-  /** On a processor; null where the runtime does not say. */
+  /** CPU time, or null if Node does not report it. */
   readonly ranMs: number | null;
 }
 

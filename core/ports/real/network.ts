@@ -1,9 +1,9 @@
 /**
- * The real network: TCP by node:net, received into one static buffer, sent by gathered writes and sendfile.
+ * The real network port, based on node:net. It receives into one shared buffer, and sends with vectored writes and
+ * sendfile.
  *
- * Invariant: `onClose` comes exactly once, and nothing after it, whatever the peer does and whenever. A peer that has ended its side still
- * gets what was queued for it; then the connection closes. What arrives after `end()` is dropped.
- * When descriptors run out files come first, connections to other nodes second, those that clients open last (`spare-handles.ts`).
+ * When descriptors run out, files have priority, then connections to other nodes, then client connections
+ * (`spare-handles.ts`).
  */
 import net from 'node:net';
 import { addressText } from '../address.ts';
@@ -16,11 +16,11 @@ import { type SendfileCall, sendfileCall } from './sendfile.ts';
 import { giveSpare, refillSpares } from './spare-handles.ts';
 
 export const ACCEPT_BACKLOG = 1024;
-/** The longest delay that the runtime's timers take. */
+/** The maximum delay of `setTimeout`. */
 export const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 export interface RealNetworkOptions {
-  /** `off` copies every FileSlice. Default: `auto`, or what the environment's MQLAB_SENDFILE says. */
+  /** `off` copies every FileSlice. Default: MQLAB_SENDFILE, or `auto`. */
   readonly sendfile?: 'auto' | 'off';
 }
 
@@ -41,7 +41,7 @@ export function realNetwork(options: RealNetworkOptions = {}): RealNetwork {
   };
 }
 
-/** TLS is loaded by who uses it. */
+/** Loads TLS on first use. */
 function securedNetwork(counters: Counters, source: TlsSource): Network {
   const loaded = Promise.all([import('./tls/network.ts'), import('node:tls')]).then(
     ([{ TlsNetwork }, tls]) => new TlsNetwork(tls, counters, source),
@@ -62,7 +62,7 @@ function listen(
   return new Promise((resolve, reject) => {
     const server = net.createServer({ pauseOnConnect: true, noDelay: true, allowHalfOpen: true });
     server.on('connection', (accepted) => {
-      // Files have lent their reserve of descriptors: this connection's goes there, and its client tries again.
+      // The descriptor reserve is depleted. Close this connection to refill it, and let the client retry.
       if (!refillSpares()) {
         accepted.destroy();
         refillSpares();
@@ -75,14 +75,14 @@ function listen(
     server.once('error', (error) => reject(toNetworkError(error)));
     const onListening = (): void => {
       server.removeAllListeners('error');
-      // A failed accept (too many open files) costs that client its connection, not the listener its life.
+      // A failed accept (too many open files) must not crash the listener.
       server.on('error', () => {});
       const port = (server.address() as net.AddressInfo).port;
       resolve({
         address: { host: address.host, port },
         close: () =>
           new Promise((closed) => {
-            // The server's own callback waits for connections that stay open by contract.
+            // The close callback would wait for connections that must stay open.
             server.close();
             setImmediate(closed);
           }),
@@ -98,7 +98,10 @@ function listen(
   });
 }
 
-/** An address in numbers needs no resolver, whose code takes 8 ms of a broker's start. null: it is a name, or an older runtime, which has no such sockets. */
+/**
+ * Binds a numeric address without loading the resolver, which adds 8 ms to a broker's start. Returns null for a host
+ * name, or if Node lacks BoundSocket.
+ */
 function boundTo({ host, port }: Address): net.BoundSocket | null {
   return net.BoundSocket === undefined || net.isIP(host) === 0 ? null : new net.BoundSocket({ host, port });
 }
@@ -122,7 +125,7 @@ function connect(
     const timer = setTimeout(
       () => {
         socket.destroy();
-        reject(new NetworkError('ETIMEDOUT', `connect ${addressText(address)}: no answer in ${timeoutMs} ms`));
+        reject(new NetworkError('ETIMEDOUT', `connect ${addressText(address)}: timed out after ${timeoutMs} ms`));
       },
       Math.min(timeoutMs, TIMEOUT_MS_MAX),
     );

@@ -1,14 +1,17 @@
 /**
- * Before the flush of much, it goes to the device piece by piece. A flush alone queues a whole segment at once, and whatever else needs the device then waits a second behind it:
- * other logs' flushes, and the event loop itself where the file system has to read.
+ * Writes back a large dirty range in pieces before an fsync. An fsync alone queues a whole segment at once. That delays
+ * other disk I/O by up to a second: the flushes of other logs, and reads on the event loop.
  *
- * This promises nothing: the flush that follows does. But the system tells of a failed write only once, so a failure here is that flush's.
+ * Only the fsync guarantees durability. But the OS reports a failed write only once, so a failure here must fail that
+ * flush.
  */
 import { posix } from './posix.ts';
 
 export const PIECE_BYTES = 8 * 1024 * 1024;
 
-/** Resolves with whether all of it was written. null: it is little, or the system has no such call. */
+/**
+ * Resolves to whether the writeback succeeded. Returns null if the range is small or the system lacks sync_file_range.
+ */
 export function writeBackInPieces(fd: number, from: number, to: number): Promise<boolean> | null {
   if (to - from <= 2 * PIECE_BYTES) return null;
   const writeBack = posix()?.writeBackOf?.(fd) ?? null;

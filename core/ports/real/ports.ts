@@ -1,4 +1,4 @@
-/** The ports of a real process. */
+/** The real adapters of all ports. */
 import type { Ports } from '../ports.ts';
 import { realClock } from './clock.ts';
 import { realEnvironment } from './environment.ts';

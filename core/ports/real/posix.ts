@@ -1,8 +1,9 @@
 /**
- * The system calls that the runtime does not offer, or offers only behind a stream, through koffi: sendfile, send, fallocate, sync_file_range and fcntl record locks.
+ * System calls that Node lacks or hides behind a stream, called through koffi: sendfile, send, fallocate,
+ * sync_file_range, posix_fadvise and fcntl locks.
  *
- * `posix()` is null, or lacks a call, wherever koffi cannot load or the platform has no such call: every user of this file has
- * another way. Nothing is loaded before the first question, and a failure to load is never an error.
+ * `posix()` or any single call is null if koffi cannot load or the platform lacks it, so every caller has a fallback.
+ * koffi is loaded on first use, and failing to load it is not an error.
  */
 import { createRequire } from 'node:module';
 import { constants } from 'node:os';
@@ -10,15 +11,18 @@ import { constants } from 'node:os';
 export interface Posix {
   /** Returns the bytes sent (0 at the end of the file), or a negated errno. */
   readonly sendfile: ((socketFd: number, fileFd: number, position: number, length: number) => number) | null;
-  /** Hands bytes to a non-blocking socket; `hasMore`: they wait for what follows at once. Returns the bytes taken or a negated errno. */
+  /** Sends to a non-blocking socket. `hasMore` sets MSG_MORE. Returns the bytes accepted or a negated errno. */
   readonly send: ((socketFd: number, bytes: Uint8Array, hasMore: boolean) => number) | null;
   /** Reserves `bytes` from `position` without changing the file's length. Returns 0 or a negated errno. */
   readonly reserve: ((fd: number, position: number, bytes: number) => number) | null;
-  /** For a file that allows it: writes a range to the device in one of the runtime's threads. Resolves with false when writing failed. */
+  /**
+   * If the file supports it, returns a function that writes a range to disk in the thread pool and resolves to false on
+   * failure.
+   */
   readonly writeBackOf: ((fd: number) => ((position: number, bytes: number) => Promise<boolean>) | null) | null;
   /** Evicts the clean pages of a range from the page cache. 0 bytes means up to the end of the file. */
   readonly evict: ((fd: number, position: number, bytes: number) => void) | null;
-  /** Takes (or drops) the exclusive lock of the whole file without waiting. Returns 0 or a negated errno. */
+  /** Acquires or releases an exclusive whole-file lock without waiting. Returns 0 or a negated errno. */
   readonly lock: ((fd: number, exclusive: boolean) => number) | null;
 }
 
@@ -32,7 +36,7 @@ const POSIX_FADV_DONTNEED = 4;
 const MSG_DONTWAIT = 0x40;
 const MSG_NOSIGNAL = 0x4000;
 const MSG_MORE = 0x8000;
-/** 64-bit Linux: what the structs below are laid out for. */
+/** The struct layouts below are for 64-bit Linux. */
 const LINUX_64 = process.platform === 'linux' && ['x64', 'arm64', 'riscv64', 'loong64'].includes(process.arch);
 const DARWIN = process.platform === 'darwin';
 
@@ -43,7 +47,7 @@ export function posix(): Posix | null {
   return loaded;
 }
 
-/** The name of an errno (`EPIPE`), as the runtime's own errors carry it. */
+/** Returns the name of an errno, such as `EPIPE`, as in Node's errors. */
 export function errnoName(errno: number): string {
   for (const [name, value] of Object.entries(constants.errno)) if (value === errno) return name;
   return `E${errno}`;
@@ -67,7 +71,7 @@ function load(): Posix | null {
   }
 }
 
-/** Its native part is all that is needed here; what the package puts around it, old names and other platforms, takes 6 ms of a broker's start. */
+/** Loads only koffi's native module. Its JavaScript wrapper would add 6 ms to a broker's start. */
 function loadKoffi(): Koffi {
   const require = createRequire(import.meta.url);
   try {
@@ -112,14 +116,14 @@ function loadReserve(koffi: Koffi, libc: Library): Posix['reserve'] {
 function loadWriteBack(libc: Library): Posix['writeBackOf'] {
   const call = libc.func('int sync_file_range(int fd, int64_t offset, int64_t bytes, unsigned int flags)');
   return (fd) => {
-    // Without flags it does nothing, but fails where it is not to be had.
+    // Without flags the call does nothing, but it fails if unsupported.
     if (call(fd, 0, 0, 0) !== 0) return null;
     return (position, bytes) =>
       new Promise((resolve) => {
         try {
           call.async(fd, position, bytes, WRITE_AND_WAIT, (_error: unknown, result: number) => resolve(result === 0));
         } catch {
-          resolve(true); // Too many calls are under way: nothing was tried, and nothing failed.
+          resolve(true); // Too many asynchronous calls are pending. Nothing was attempted, so nothing failed.
         }
       });
   };
@@ -129,7 +133,7 @@ function loadWriteBack(libc: Library): Posix['writeBackOf'] {
  * struct flock:
  * | Linux 64 | l_type i16 @0, l_whence i16 @2, l_start i64 @8, l_len i64 @16, l_pid i32 @24 |
  * | Darwin   | l_start i64 @0, l_len i64 @8, l_pid i32 @16, l_type i16 @20, l_whence i16 @22 |
- * Start and length 0: the whole file, which is what Java's `FileChannel.tryLock` takes.
+ * A start and length of 0 lock the whole file, like Java's `FileChannel.tryLock`.
  */
 function loadLock(koffi: Koffi, libc: Library): Posix['lock'] {
   const call = libc.func('int fcntl(int fd, int cmd, ...)');

@@ -1,6 +1,4 @@
-/**
- * The real randomness: the system's generator, read in blocks so that a draw costs no system call.
- */
+/** The real randomness port. It reads the system generator in blocks, to avoid a system call per draw. */
 import { randomFillSync } from 'node:crypto';
 import type { Random } from '../random.ts';
 
@@ -27,7 +25,7 @@ export function realRandom(): Random {
   return {
     integer(bound) {
       if (!Number.isInteger(bound) || bound < 1 || bound > 2 ** 32) throw new RangeError(`random bound ${bound}`);
-      // Values at and above the largest multiple of the bound would favour small results: draw again.
+      // Reject values at or above the largest multiple of the bound, to avoid modulo bias.
       const limit = 2 ** 32 - (2 ** 32 % bound);
       let value = nextUint32();
       while (value >= limit) value = nextUint32();

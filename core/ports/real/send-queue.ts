@@ -1,10 +1,12 @@
 /**
- * What one connection still has to send, in order: bytes from memory and ranges of files.
+ * The ordered send queue of one connection: buffers and file ranges.
  *
- * Invariant: at most one ordinary write is under way, and send and sendfile are called only when none is: the socket is non-blocking and the
- * runtime owns its readiness, so bytes sent around a waiting write would overtake it. A full socket is waited for by
- * writing the next 64 KiB in the ordinary way; its callback goes on with sendfile. (Spinning on EAGAIN costs two thirds of the rate.)
- * Every slice's descriptor is held from `push` until its last byte was taken or the connection ended.
+ * Invariants:
+ * - At most one stream write is pending, and send and sendfile are called only when none is. Otherwise their bytes
+ *   would overtake that write.
+ * - When the socket is full, the next 64 KiB go through the stream, and its callback resumes sendfile. Spinning on
+ *   EAGAIN would cost two thirds of the throughput.
+ * - A slice's descriptor is held from `push` until its last byte is sent or the connection closes.
  */
 import type net from 'node:net';
 import { FileSlice } from '../files.ts';
@@ -14,19 +16,19 @@ import { descriptorOf, unsentBytes } from './handle.ts';
 import { posix } from './posix.ts';
 import type { SendfileCall } from './sendfile.ts';
 
-/** Slices below this are read and written together with the bytes around them: cheaper than a call of their own. */
+/** Smaller slices are copied into the surrounding write, which is cheaper than a separate call. */
 export const SENDFILE_BYTES_MIN = 32 * 1024;
-/** The piece that is written in the ordinary way when the socket is full. */
+/** The size of the stream write that waits for a full socket. */
 export const TAIL_BYTES = 64 * 1024;
-/** The piece by which a large slice is copied where sendfile is missing. */
+/** The chunk size for copying a large slice without sendfile. */
 export const COPY_BYTES = 256 * 1024;
-/** A connection gives way to the others after this much by sendfile. */
+/** A connection yields to the others after sending this much with sendfile. */
 export const TURN_BYTES_MAX = 4 * 1024 * 1024;
-/** Memory parts up to this sum are joined into one buffer; above it the write is gathered. */
+/** Buffers up to this total are concatenated. Larger totals use a vectored write. */
 const JOIN_BYTES_MAX = 32 * 1024;
-/** Filled and sent within one call: never holds bytes between two. */
+/** Shared scratch space. It is filled and sent within one call. */
 const joinMemory = Buffer.allocUnsafeSlow(JOIN_BYTES_MAX);
-/** Bytes handed to one gathered write. */
+/** The maximum size of one vectored write. */
 const GATHER_BYTES_MAX = 1024 * 1024;
 const GATHER_COUNT_MAX = 256;
 
@@ -49,7 +51,7 @@ interface PendingSlice {
 type Item = Uint8Array | PendingSlice;
 
 export interface SendQueueOwner {
-  /** Nothing is queued any more, after something was. */
+  /** Called when the queue becomes empty. */
   onEmpty(): void;
   onFailure(code: string): void;
 }
@@ -59,7 +61,7 @@ export class SendQueue {
   readonly #owner: SendQueueOwner;
   readonly #counters: SendCounters;
   readonly #sendfile: SendfileCall | null;
-  /** Bytes may go around the stream: nothing encrypts them there. */
+  /** True without TLS, when bytes can bypass the stream. */
   readonly #isPlain: boolean;
   #items: Item[] = [];
   #head = 0;
@@ -83,7 +85,7 @@ export class SendQueue {
     this.#sendfile = sendfile;
   }
 
-  /** Bytes not yet taken by the system. */
+  /** The bytes that the OS has not accepted yet. */
   get bytes(): number {
     if (this.#closed) return 0;
     return this.#bytes + (this.#isPlain ? unsentBytes(this.#socket) : this.#socket.writableLength);
@@ -109,7 +111,7 @@ export class SendQueue {
     return sent;
   }
 
-  /** Sends as much as the system takes now; goes on by itself when it takes more. */
+  /** Sends as much as the OS accepts now, and continues automatically when it accepts more. */
   pump(): void {
     if (this.#closed || this.#writing || this.#turnPending) return;
     let turnBytes = 0;
@@ -140,7 +142,7 @@ export class SendQueue {
     this.#owner.onEmpty();
   }
 
-  /** Something was queued that `pump` did not see yet: `onEmpty` is owed. */
+  /** Records that data was queued without `pump`, so that `onEmpty` will be called. */
   markWaited(): void {
     this.#waited = true;
   }
@@ -166,7 +168,7 @@ export class SendQueue {
     });
   }
 
-  /** True when it must wait for a callback. */
+  /** Returns true if it must wait for a callback. */
   #sendSlice(item: PendingSlice, bytesMax: number): boolean {
     const fd = item.file?.fd ?? -1;
     const socketFd = this.#sendfile === null || item.copied || fd < 0 ? -1 : descriptorOf(this.#socket);
@@ -198,7 +200,7 @@ export class SendQueue {
     return this.#write(chunk.bytes, chunk);
   }
 
-  /** Everything at the head that is not a large slice, in one write. */
+  /** Writes everything before the next large slice in one call. */
   #writeGathered(): boolean {
     let bytes = 0;
     let end = this.#head;
@@ -218,7 +220,7 @@ export class SendQueue {
     return bytes <= JOIN_BYTES_MAX ? this.#writeJoined(end, bytes) : this.#writeEach(end);
   }
 
-  /** Joined in memory that is used again: most of the time the system takes all of it at once, and what it leaves gets memory of its own. */
+  /** Concatenates into the shared scratch buffer. The OS usually accepts it all, and any remainder is copied. */
   #writeJoined(end: number, bytes: number): boolean {
     const joined = joinMemory.subarray(0, bytes);
     let at = 0;
@@ -262,7 +264,7 @@ export class SendQueue {
     return this.#write(last!, null);
   }
 
-  /** Hands bytes to the system. False when it took everything at once, so that the next step may follow; what it does not take waits in the stream. */
+  /** Returns false if the OS accepted everything, so the caller can continue. Any remainder waits in the stream. */
   #write(whole: Uint8Array, chunk: Chunk | null): boolean {
     const sent = this.#sendNow(whole);
     if (sent < whole.byteLength) return this.#stream(sent > 0 ? whole.subarray(sent) : whole, chunk);
@@ -270,7 +272,7 @@ export class SendQueue {
     return false;
   }
 
-  /** The stream keeps `bytes` until the system took them. */
+  /** The stream holds `bytes` until the OS accepts them. */
   #stream(bytes: Uint8Array, chunk: Chunk | null): boolean {
     const socket = this.#socket;
     let waited = false;
@@ -288,7 +290,10 @@ export class SendQueue {
     return true;
   }
 
-  /** Around the stream, which costs as much as the system's own work for a small answer. What fails here fails in the stream too, and is told there. */
+  /**
+   * Bypasses the stream, which costs as much as the system call for a small response. On an error, the stream write
+   * fails too and reports it.
+   */
   #sendNow(bytes: Uint8Array): number {
     if (!this.#isPlain) return 0;
     const send = posix()?.send;
@@ -298,7 +303,7 @@ export class SendQueue {
     return fd < 0 ? 0 : Math.max(0, send(fd, bytes, this.#isSliceNext()));
   }
 
-  /** The head of an answer and its slice leave together. */
+  /** Whether a slice follows, so that a response header can share a packet with it. */
   #isSliceNext(): boolean {
     const next = this.#items[this.#head];
     return next !== undefined && isSlice(next) && this.#sendfile !== null;
@@ -347,7 +352,9 @@ function releaseSlice(item: PendingSlice): void {
   item.file?.release();
 }
 
-/** Buffers for copied pieces, given back when the system has taken the bytes: touching new memory costs more than the copy. */
+/**
+ * A pooled buffer for copied data, returned once the OS accepts it. Faulting in new memory costs more than the copy.
+ */
 interface Chunk {
   readonly whole: Buffer;
   readonly bytes: Buffer;

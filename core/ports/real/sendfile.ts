@@ -1,14 +1,13 @@
 /**
- * One step of sendfile: from the page cache to a non-blocking socket, without a byte in JavaScript.
- * Linux only; `sendfileCall` says whether it exists here. What to do when the socket is full is the send queue's business.
+ * One sendfile call from the page cache to a non-blocking socket, on Linux only. The send queue handles a full socket.
  */
 import { EAGAIN, EINTR, errnoName, posix } from './posix.ts';
 
 export type SendfileResult =
   | { readonly kind: 'sent'; readonly bytes: number }
-  /** The socket takes no more at present. */
+  /** The socket buffer is full. */
   | { readonly kind: 'full' }
-  /** The file's system does not support it: copy. */
+  /** The file system does not support sendfile, so the caller must copy. */
   | { readonly kind: 'unsupported' }
   | { readonly kind: 'failed'; readonly code: string };
 
@@ -24,7 +23,7 @@ export function sendfileCall(): SendfileCall | null {
     for (;;) {
       const result = call(socketFd, fileFd, position, length);
       if (result > 0) return { kind: 'sent', bytes: result };
-      // Shorter than the slice promises: the range was cut, which its maker swore not to do.
+      // The file ended inside the slice, so it was truncated in violation of the FileSlice contract.
       if (result === 0) return { kind: 'failed', code: 'EIO' };
       if (result === -EAGAIN) return FULL;
       if (result === -EINTR) continue;

@@ -1,22 +1,22 @@
 /**
- * Files come before connections when the process runs out of descriptors: a few are kept in reserve, and only files (and connections to other nodes) take them.
+ * Keeps a reserve of descriptors that only files and connections to other nodes can use.
  *
- * Invariant: the reserve is filled up again before a connection is taken, with that connection's own descriptor where there is no other. So however many
- * clients connect, a broker can open its segments, indexes and checkpoints, as long as it has fewer than `SPARES_MAX` in hand at one moment.
+ * Invariant: the reserve is refilled before a connection is accepted, if necessary by closing that connection. However
+ * many clients connect, a broker can therefore open up to `SPARES_MAX` segments, indexes and checkpoints at once.
  *
- * A limit that the whole system has reached, or memory, is others' to give back: that is waited for, briefly, since nothing else happens meanwhile.
+ * A system-wide descriptor or memory shortage depends on other processes, so the call blocks briefly and retries.
  */
 import fs from 'node:fs';
 import { devNull } from 'node:os';
 import { isOutOfHandles, Shortage } from '../shortage.ts';
 
 const SPARES_MAX = 16;
-/** Writers that can wait leave so many to those who cannot. */
+/** Writers that can wait leave this many descriptors for those that cannot. */
 const SPARES_FOR_URGENT = 8;
 const ROOM_POLL_MS = 20;
 const PAUSE_MS = 5;
 const PAUSES_MAX = 50;
-/** After pauses that came to nothing the next failure is told at once. */
+/** After an unsuccessful wait, failures are reported immediately for this long. */
 const PAUSES_AGAIN_MS = 5_000;
 
 const spares: number[] = [];
@@ -24,10 +24,10 @@ let isKept = false;
 let noPauseUntilMs = 0;
 const pauseCell = new Int32Array(new SharedArrayBuffer(4));
 
-/** Of the whole process, as its limit is. */
+/** Process-wide, like the descriptor limit. */
 export const shortage = new Shortage();
 
-/** Runs what needs a descriptor for a file, again where the first try found none. Throws the last error. */
+/** Runs an action that needs a descriptor, and retries if none was available. Throws the last error. */
 export function withHandle<T>(action: () => T): T {
   if (!isKept) keepSpares();
   try {
@@ -58,7 +58,7 @@ function again<T>(action: () => T, first: unknown): T {
   throw error;
 }
 
-/** Nobody else gives anything back, and nothing in this process does while it waits. */
+/** Waiting cannot help with the per-process limit, because the wait blocks this process. */
 function isOwnLimit(error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === 'EMFILE';
 }
@@ -68,13 +68,15 @@ function isWorthAnotherTry(error: unknown): boolean {
   return isOutOfHandles(error) || code === 'ENOMEM' || code === 'EAGAIN' || code === 'EINTR';
 }
 
-/** The process keeps files open from now on. */
+/** Starts keeping the reserve. */
 function keepSpares(): void {
   isKept = true;
   refillSpares();
 }
 
-/** Called when a descriptor was given back, and before a connection is taken. False while some are missing. */
+/**
+ * Called after a descriptor is closed and before a connection is accepted. Returns false if the reserve is not full.
+ */
 export function refillSpares(): boolean {
   if (!isKept) return true;
   try {
@@ -85,7 +87,7 @@ export function refillSpares(): boolean {
   }
 }
 
-/** A connection to another node found no descriptor: it gets one of the reserve. False when there is none. */
+/** Frees a reserved descriptor for a connection to another node. Returns false if there is none. */
 export function giveSpare(): boolean {
   const spare = spares.pop();
   if (spare === undefined) return false;
@@ -97,7 +99,7 @@ export function hasRoom(): boolean {
   return !isKept || spares.length > SPARES_FOR_URGENT || refillSpares();
 }
 
-/** null while writers that can wait may open files. */
+/** Returns null if writers that can wait may open files now. */
 export function whenRoom(): Promise<void> | null {
   if (hasRoom()) return null;
   return new Promise((resolve) => {

@@ -1,9 +1,8 @@
 /**
- * One end of a simulated connection. Each end owns the direction away from it: a queue that the sender still holds, and a flight of
- * segments that its system has taken and that the peer's system has not.
+ * One end of a simulated connection. Each end owns its outgoing direction: a send queue, and the segments in flight.
  *
- * Invariant: segments arrive in the order sent; a stalled one stalls all behind it. The receiver's chunk is scratch memory that is
- * overwritten after the call, so that code which keeps a chunk is found out. After `onClose` nothing is called.
+ * Invariant: segments arrive in order, and a stalled one blocks the rest. A received chunk is overwritten after the
+ * callback, which exposes code that keeps it. `onClose` is the last callback.
  */
 import { FileSlice, FilesError } from '../files.ts';
 import type { Address, Connection, ConnectionReceiver, Part } from '../network.ts';
@@ -14,18 +13,18 @@ import { ProcessEnded, type SimLife } from './process.ts';
 import { EVENT_NETWORK } from './world.ts';
 
 const CHUNK_BYTES_MAX = 64 * 1024;
-/** What the receiver's chunk is filled with after the call. */
+/** The byte that overwrites a chunk after the callback. */
 const POISON = 0xdb;
-/** Between the two pieces of a chunk that arrives split. */
+/** The delay between the two pieces of a split chunk. */
 const SPLIT_GAP_MS = 0.01;
-/** How long an end that has sent everything waits for its peer's end. */
+/** How long to wait for the peer to close, after everything was sent. */
 const END_WAIT_MS_MAX = 1000;
 
 const scratch = Buffer.allocUnsafeSlow(CHUNK_BYTES_MAX);
-/** Not Buffer's own, which looks at an encoding first: it is called for every chunk. */
+/** Avoids Buffer's fill, which checks for an encoding first. This runs for every chunk. */
 const poison = (chunk: Uint8Array): unknown => Uint8Array.prototype.fill.call(chunk, POISON);
 
-/** What travels: bytes, an orderly end, a reset of the receiver, or a fault's break of both ends. */
+/** A segment is data, an orderly close, a reset, or an injected break of both ends. */
 type Segment =
   | { readonly kind: 'bytes'; readonly bytes: readonly Uint8Array[]; readonly length: number }
   | { readonly kind: 'end' | 'reset' | 'break' };
@@ -51,7 +50,7 @@ export class SimConnection implements Connection {
   readonly #id: number;
   readonly #side: 'client' | 'server';
   #receiver: ConnectionReceiver | null = null;
-  /** ending: `end` was called, the queue is not empty; ended: the end is on its way or there. */
+  /** `ending`: `end` was called, but data is still queued. `ended`: the close was sent. */
   #state: 'open' | 'ending' | 'ended' | 'closed' = 'open';
   #paused = false;
   #sendCount = 0;
@@ -70,7 +69,7 @@ export class SimConnection implements Connection {
   #peerEnded = false;
   #deliverEvent: SimEvent | null = null;
   #error: NetworkError | undefined;
-  /** What was in flight is lost, so nothing that is sent from now on may arrive, although this end does not know it yet. */
+  /** Set when data in flight was lost. Nothing sent later may arrive, although this end has not noticed yet. */
   #isBroken = false;
 
   constructor(
@@ -99,7 +98,7 @@ export class SimConnection implements Connection {
   }
 
   start(receiver: ConnectionReceiver): void {
-    if (this.#receiver !== null) throw new Error('the connection has a receiver');
+    if (this.#receiver !== null) throw new Error('the connection already has a receiver');
     this.#receiver = receiver;
     if (this.#state === 'closed') this.#tellClosed();
     else this.#deliverSoon(0);
@@ -150,7 +149,7 @@ export class SimConnection implements Connection {
     this.#state = 'ending';
     this.#queue.push({ segment: { kind: 'end' }, extraMs: 0 });
     this.#transmit();
-    // A paused receiver would never see the peer's end.
+    // A paused receiver would never see the peer close.
     this.#paused = false;
     this.#deliverSoon(0);
   }
@@ -164,9 +163,9 @@ export class SimConnection implements Connection {
     this.#close(undefined);
   }
 
-  // What follows is for the network.
+  // The remaining methods are for SimNetwork.
 
-  /** The link works again, or its host is back: what stalled sets out once more. */
+  /** Resends stalled segments after the link heals or the host returns. */
   retransmit(): void {
     if (this.#stallEvent === null || !this.#network.reaches(this.link)) return;
     this.#network.world.cancel(this.#stallEvent);
@@ -181,7 +180,7 @@ export class SimConnection implements Connection {
     }
   }
 
-  /** Both ends are reset; what is in flight either way is lost. */
+  /** Resets both ends. Data in flight is lost. */
   breakBoth(): void {
     for (const end of [this as SimConnection, this.peer]) {
       end.#isBroken = true;
@@ -219,7 +218,7 @@ export class SimConnection implements Connection {
     });
   }
 
-  /** Bytes from memory are owned from now on; a slice is read now. */
+  /** Takes ownership of a buffer, or reads a slice immediately. */
   #take(part: Part): Uint8Array {
     if (!(part instanceof FileSlice)) {
       this.#network.metrics.bytesSentFromMemory += part.byteLength;
@@ -233,7 +232,7 @@ export class SimConnection implements Connection {
     return bytes;
   }
 
-  /** Moves from the queue into flight what the window allows. */
+  /** Sends as much of the queue as the window allows. */
   #transmit(): void {
     while (this.#queue.length > 0) {
       const { segment, extraMs } = this.#queue[0]!;
@@ -281,7 +280,7 @@ export class SimConnection implements Connection {
     this.#flight.push({ segment, extraMs, event });
   }
 
-  /** The first segment in flight reaches the peer's system. */
+  /** Delivers the first segment in flight to the peer's host. */
   #arrive = (): void => {
     const world = this.#network.world;
     if (this.#stallEvent !== null) return;
@@ -308,7 +307,7 @@ export class SimConnection implements Connection {
     switch (segment.kind) {
       case 'bytes':
         if (this.#state === 'closed') {
-          // Nobody is here: the system answers with a reset.
+          // The peer is gone, so its host responds with a reset.
           this.#fly({ kind: 'reset' }, 0);
           return;
         }
@@ -340,7 +339,7 @@ export class SimConnection implements Connection {
     });
   }
 
-  /** In the event of the arrival itself, unless the process must wait. */
+  /** Delivers within the arrival event, unless the process is paused. */
   #deliverNow(): void {
     if (this.#deliverEvent !== null || this.#receiver === null || !this.life.alive) return;
     if (this.life.process.paused) this.#deliverSoon(0);
@@ -384,7 +383,7 @@ export class SimConnection implements Connection {
     this.peer.#windowOpens();
   }
 
-  /** The peer has read: the news travels back, and what waits in the queue may go. */
+  /** The peer has read data. After the link's latency, the window opens. */
   #windowOpens(): void {
     if (this.#queue.length === 0 || this.#windowEvent !== null || this.#state === 'closed') return;
     const delayMs = this.#network.delayOf(this.peer.link, 0);
@@ -400,7 +399,7 @@ export class SimConnection implements Connection {
   #peerHasEnded(): void {
     switch (this.#state) {
       case 'open':
-        // What is queued still goes; then this end closes.
+        // Send the queued data, then close.
         this.end();
         return;
       case 'ending':
@@ -465,7 +464,7 @@ function lengthOf(part: Part): number {
   return part instanceof FileSlice ? part.length : part.byteLength;
 }
 
-/** The first `length` bytes of the list, and the rest. */
+/** Splits the list after `length` bytes. */
 function split(list: readonly Uint8Array[], length: number): [Uint8Array[], Uint8Array[]] {
   const first: Uint8Array[] = [];
   const rest: Uint8Array[] = [];
@@ -478,7 +477,7 @@ function split(list: readonly Uint8Array[], length: number): [Uint8Array[], Uint
   return [first, rest];
 }
 
-/** Fills `target` from the head of the list and returns what is left of the list. */
+/** Fills `target` from the front of the list, and returns the rest. */
 function fill(target: Buffer, list: Uint8Array[]): Uint8Array[] {
   let at = 0;
   let index = 0;

@@ -1,8 +1,8 @@
 /**
- * A simulated disk: folders, files, a capacity, locks, and what a power cut leaves of them. It outlives its processes.
+ * A simulated disk with directories, files, a capacity, locks and power loss. It outlives its processes.
  *
- * Invariant: entries of folders (creations, renames, removals) are journalled in order. `flushDirectory` makes those that touch
- * a folder durable; a power cut undoes a seeded tail of the rest. The bytes of files have their own rule (`inode.ts`).
+ * Invariant: creations, renames and removals are journaled in order. `flushDirectory` makes those of one directory
+ * durable. A power loss undoes a seeded suffix of the rest. `inode.ts` handles file contents.
  */
 import { createHash } from 'node:crypto';
 import { FilesError } from '../files.ts';
@@ -14,7 +14,7 @@ import type { SimWorld } from './world.ts';
 export interface DirectoryNode {
   readonly kind: 'directory';
   readonly entries: Map<string, DiskNode>;
-  /** The disk's number of the last change of its entries. */
+  /** The disk's change counter when the entries last changed. */
   changedAt: number;
 }
 
@@ -27,10 +27,10 @@ export interface DiskOperation {
   readonly bytes: number;
 }
 
-/** What a fault plan says to an operation. `delayMs` counts for flushes only: the others take no time. */
+/** An injected fault for an operation. `delayMs` applies only to flushes, because other operations take no time. */
 export type DiskVerdict = undefined | { readonly error: string } | { readonly delayMs: number };
 
-/** ENOSPC refuses what needs more room, the others every writing. What was read before can be read. */
+/** ENOSPC rejects writes that need more space. The others reject all writes. Reads still work. */
 export type DiskFailure = 'ENOSPC' | 'EIO' | 'EROFS';
 
 const WRITINGS: ReadonlySet<DiskOperation['kind']> = new Set([
@@ -42,12 +42,12 @@ const WRITINGS: ReadonlySet<DiskOperation['kind']> = new Set([
 ]);
 
 interface FailingFolder {
-  /** With a slash behind it. */
+  /** Ends with a slash. */
   readonly prefix: string;
   readonly code: DiskFailure;
 }
 
-/** Present entry changes of one operation, undone together. */
+/** The directory changes of one operation, which are undone together. */
 interface JournalEntry {
   readonly folders: readonly DirectoryNode[];
   readonly undo: () => void;
@@ -61,10 +61,10 @@ export interface PowerCutReport {
 export class SimDisk {
   readonly name: string;
   readonly root: DirectoryNode = newDirectory();
-  /** Null: no limit. */
+  /** Null means unlimited. */
   capacityBytes: number | null = null;
   flushLatencyMs: readonly [min: number, max: number];
-  /** Asked before every operation. */
+  /** Called before every operation. */
   intercept: ((operation: DiskOperation) => DiskVerdict) | null = null;
   readonly latency: SimRandom;
   readonly #failing = new Set<FailingFolder>();
@@ -79,7 +79,7 @@ export class SimDisk {
     this.latency = world.random(`disk:${name}`);
   }
 
-  /** Everything below `folder` lies on a device that fails from now on, until the returned function is called: one log dir, the metadata's, or with '/' all. */
+  /** Fails writes under `folder` until the returned function is called. Use '/' for the whole disk. */
   fail(folder: string, code: DiskFailure): () => void {
     const names = namesOf(folder);
     const failing: FailingFolder = { prefix: names.length === 0 ? '/' : `/${names.join('/')}/`, code };
@@ -87,7 +87,7 @@ export class SimDisk {
     return () => void this.#failing.delete(failing);
   }
 
-  /** What the plan, or a device that fails, says to an operation. */
+  /** Returns the injected fault for an operation, if any. */
   verdict(operation: DiskOperation): DiskVerdict {
     const { kind, path, bytes } = operation;
     for (const { prefix, code } of this.#failing) {
@@ -117,7 +117,7 @@ export class SimDisk {
     return node;
   }
 
-  /** The folder that holds `path`, and its last name. ENOENT when there is no such folder. */
+  /** Returns the parent directory and base name of `path`. Throws ENOENT if the parent does not exist. */
   parent(path: string, operation: string): { readonly folder: DirectoryNode; readonly name: string } {
     const names = namesOf(path);
     const name = names.at(-1);
@@ -128,7 +128,7 @@ export class SimDisk {
     return { folder, name };
   }
 
-  /** Sets (or with null removes) entries in one journalled operation. */
+  /** Sets entries, or removes those set to null, in one journaled operation. */
   change(changes: readonly (readonly [folder: DirectoryNode, name: string, node: DiskNode | null])[]): void {
     const before = changes.map(([folder, name]) => folder.entries.get(name) ?? null);
     for (const [folder, name, node] of changes) this.#setEntry(folder, name, node);
@@ -148,25 +148,25 @@ export class SimDisk {
     this.changed(folder);
   }
 
-  /** Something about it is another now. */
+  /** Updates the node's change counter. */
   changed(node: DiskNode): void {
     node.changedAt = ++this.#changes;
   }
 
-  /** Counts `delta` more bytes. False when the disk has not got them. */
+  /** Allocates `delta` more bytes. Returns false if the disk is full. */
   charge(delta: number): boolean {
     if (delta > 0 && this.capacityBytes !== null && this.#usedBytes + delta > this.capacityBytes) return false;
     this.#usedBytes += delta;
     return true;
   }
 
-  /** A handle of the file was closed. */
+  /** Called when a handle of the file is closed. */
   released(inode: Inode): void {
     inode.handleCount -= 1;
     if (inode.handleCount === 0 && !inode.linked) this.charge(-inode.allocatedBytes);
   }
 
-  /** Journal entries that touch the folder now; hand them to `directoryFlushed`. */
+  /** Returns the directory's current journal entries, to pass to `directoryFlushed`. */
   beginDirectoryFlush(folder: DirectoryNode): ReadonlySet<object> {
     return new Set(this.#journal.filter((entry) => entry.folders.includes(folder)));
   }
@@ -190,7 +190,7 @@ export class SimDisk {
     for (const [path, holder] of this.#locks) if (holder === life) this.#locks.delete(path);
   }
 
-  /** `takesAll`: nothing that was not flushed is there afterwards; otherwise a part of it, by luck. */
+  /** Loses a random part of the unflushed data, or all of it with `takesAll`. */
   powerCut(random: SimRandom, takesAll = false): PowerCutReport {
     const kept = takesAll ? 0 : random.integer(this.#journal.length + 1);
     const entriesLost = this.#journal.length - kept;
@@ -222,7 +222,7 @@ export class SimDisk {
     return new Map(this.files().map(([path, inode]) => [path, Buffer.from(inode.data.subarray(0, inode.size))]));
   }
 
-  /** Of all paths and bytes. */
+  /** Hashes all paths and contents. */
   hash(): string {
     const hash = createHash('sha256');
     for (const [path, inode] of this.files()) {
@@ -232,7 +232,7 @@ export class SimDisk {
     return hash.digest('hex');
   }
 
-  /** Changes bytes behind everybody's back: bit rot. */
+  /** Overwrites bytes silently, to simulate bit rot. */
   corrupt(path: string, position: number, bytes: Uint8Array): void {
     const node = this.find(path);
     if (node?.kind !== 'file') throw new FilesError('ENOENT', path, 'corrupt');
@@ -253,11 +253,11 @@ export function newDirectory(): DirectoryNode {
   return { kind: 'directory', entries: new Map(), changedAt: 0 };
 }
 
-/** Paths that come again and again, with their names; bounded. */
+/** A bounded cache of split paths. */
 const split = new Map<string, readonly string[]>();
 const SPLIT_MAX = 10_000;
 
-/** `/a/./b//c` and `a/b/c` are one path; `..` goes up. */
+/** Splits a normalized path. `/a/./b//c` equals `a/b/c`, and `..` is resolved. */
 export function namesOf(path: string): readonly string[] {
   let names = split.get(path);
   if (names === undefined) {

@@ -1,15 +1,18 @@
 /**
- * The world's agenda: events ordered by virtual time, then by the order in which they were scheduled. A binary heap.
+ * The simulator's event queue: a binary heap ordered by virtual time, then by scheduling order.
  *
- * Invariant: two events never compare equal (the sequence number decides), so the order does not depend on the heap's shape.
- * Cancelled events stay where they are until they surface; when they are the majority the heap is rebuilt without them.
+ * Invariant: no two events compare equal, so the order does not depend on the heap's shape. Canceled events stay until
+ * they reach the top. If they become the majority, the heap is rebuilt.
  */
 import type { SimLife } from './process.ts';
 
 export interface SimEvent {
   timeMs: number;
   sequence: number;
-  /** Whose event it is: it waits while its process is paused, and never happens once that life has ended. Null: the world's own. */
+  /**
+   * The incarnation that owns the event, or null for the world. The event waits while it is paused, and is dropped once
+   * it ends.
+   */
   readonly life: SimLife | null;
   readonly kind: number;
   readonly callback: () => void;
@@ -50,7 +53,7 @@ export class EventQueue {
     if (this.#cancelledCount >= COMPACT_COUNT_MIN && this.#cancelledCount * 2 > this.#heap.length) this.#compact();
   }
 
-  /** The next event, left in place; cancelled ones on the way are dropped. */
+  /** Returns the next event without removing it. Drops canceled events on the way. */
   peek(): SimEvent | null {
     while (this.#heap.length > 0) {
       const first = this.#heap[0]!;

@@ -1,7 +1,8 @@
 /**
- * The file port of one life of a simulated process, over its disk. Data operations take no virtual time; a flush takes the disk's.
+ * The file port of one incarnation of a simulated process. Only flushes take virtual time.
  *
- * Invariant: no more files are open than `process.handlesMax` allows. A folder that is listed, removed or flushed needs a handle too, for that moment.
+ * Invariant: at most `process.handlesMax` files are open. Listing, removing or flushing a directory briefly needs a
+ * handle too.
  */
 import type { DirectoryEntry, File, FileLock, Files, GiveBack, OpenMode } from '../files.ts';
 import { FilesError } from '../files.ts';
@@ -11,7 +12,7 @@ import { Inode } from './inode.ts';
 import { ProcessEnded, type SimLife } from './process.ts';
 import { EVENT_DISK, type SimWorld } from './world.ts';
 
-/** Writers that can wait leave so many handles to those who cannot. */
+/** Writers that can wait leave this many handles for those that cannot. */
 const HANDLES_FOR_URGENT = 8;
 const ROOM_POLL_MS = 5;
 
@@ -77,7 +78,7 @@ export class SimFiles implements Files {
     });
   }
 
-  /** The process has ended: its descriptors are closed. */
+  /** Closes all descriptors when the process ends. */
   endLife(): void {
     for (const file of [...this.#open]) file.close();
   }
@@ -125,7 +126,7 @@ export class SimFiles implements Files {
     return this.#life.process.ports.clock.now();
   }
 
-  /** Written to, or cut. */
+  /** Records a write or truncation. */
   changed(inode: Inode): void {
     inode.modifiedMs = this.nowMs();
     this.#disk.changed(inode);
@@ -220,7 +221,7 @@ export class SimFiles implements Files {
     return `/${namesOf(path).join('/')}`;
   }
 
-  /** Asks the fault plan, and stops code of an ended life. Returns the delay that the plan wants. */
+  /** Applies injected faults, and throws if the incarnation has ended. Returns the injected delay. */
   check(kind: DiskOperation['kind'], path: string, position: number, bytes: number): number {
     this.#checkAlive();
     const verdict = this.#disk.verdict({ kind, path, position, bytes });
@@ -235,7 +236,7 @@ export class SimFiles implements Files {
     this.#world.trace.bytes(bytes);
   }
 
-  /** `begin` marks what belongs to the flush and returns what makes it durable when the device is done. */
+  /** `begin` captures the data of the flush, and returns the function that makes it durable on completion. */
   flushing(kind: 'flush' | 'flushDirectory', path: string, begin: () => () => void): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#checkAlive();

@@ -1,9 +1,9 @@
 /**
- * The bytes of one simulated file, in two states at once: as processes see it (the page cache), and as the device has it.
+ * The contents of a simulated file, both in the page cache and on disk.
  *
- * Invariant: a layer's undo pages over the present bytes give the content at that layer's start; the oldest layer's start is what is
- * certainly on the device. An append costs no undo, since it changes nothing below the durable length.
- * A flush closes a layer when it is called and drops it when it is done: bytes written in between stay at risk.
+ * Invariant: applying a layer's undo pages to the current bytes gives the contents at the start of that layer. The
+ * start of the oldest layer is durable. An append needs no undo page. A flush closes a layer when it starts and drops
+ * it when it completes, so bytes written in between are still at risk.
  *
  * | layers[0]: durable → first flush call | layers[1]: → second flush call | … | last: → now |
  */
@@ -16,11 +16,11 @@ const EMPTY = Buffer.alloc(0);
 export interface Layer {
   /** The length at the layer's start. */
   readonly baseSize: number;
-  /** By page number: what the page held at the layer's start. */
+  /** The contents of each modified page at the layer's start, by page number. */
   readonly undo: Map<number, Buffer>;
 }
 
-/** What a power cut did to the unflushed pages of a file. */
+/** The effect of a power loss on a file's unflushed pages. */
 export type PowerCutOutcome = 'untouched' | 'lost' | 'kept' | 'prefix' | 'holes';
 
 export class Inode {
@@ -28,12 +28,12 @@ export class Inode {
   data: Buffer = EMPTY;
   size = 0;
   linked = true;
-  /** Disk space taken from the file's start, whatever the length is. */
+  /** The preallocated bytes, independent of the length. */
   reservedBytes = 0;
   handleCount = 0;
-  /** By the wall clock of who wrote last. */
+  /** By the wall clock of the last writer. */
   modifiedMs = 0;
-  /** The disk's number of the last change of anything about it. */
+  /** The disk's change counter when the file last changed. */
   changedAt = 0;
   #layers: Layer[] = [{ baseSize: 0, undo: new Map() }];
 
@@ -63,12 +63,12 @@ export class Inode {
     this.size = size;
   }
 
-  /** What the file takes of the disk. */
+  /** The disk space that the file uses. */
   get allocatedBytes(): number {
     return Math.max(this.size, this.reservedBytes);
   }
 
-  /** Everything written so far belongs to this flush; hand the token to `flushed` when the device has it. */
+  /** Starts a flush of everything written so far. Pass the result to `flushed` on completion. */
   beginFlush(): Layer {
     const layer: Layer = { baseSize: this.size, undo: new Map() };
     this.#layers.push(layer);
@@ -84,7 +84,7 @@ export class Inode {
     return this.size === this.#layers[0]!.baseSize && this.#layers.every((layer) => layer.undo.size === 0);
   }
 
-  /** What is certainly on the device. */
+  /** Returns the contents that are guaranteed to be on disk. */
   durable(): Buffer {
     const layers = this.#layers;
     const longest = layers.reduce((size, layer) => Math.max(size, layer.baseSize), this.size);
@@ -96,7 +96,7 @@ export class Inode {
     return image.subarray(0, layers[0]!.baseSize);
   }
 
-  /** The device's content after a power cut: each unflushed page may be there, be missing, or be torn. */
+  /** Applies a power loss: each unflushed page is kept, lost or torn. */
   powerCut(random: SimRandom, takesAll = false): PowerCutOutcome {
     if (this.isClean) return 'untouched';
     const durable = this.durable();
@@ -120,7 +120,7 @@ export class Inode {
     return outcome;
   }
 
-  /** Pages reached the device in order until one was torn at some byte. */
+  /** Pages reached the disk in order, until one was torn at a random byte. */
   #prefixSurvives(durable: Buffer, random: SimRandom): Buffer {
     const pages = this.#dirtyPages(durable.byteLength);
     const image = this.#imageOver(durable);
@@ -136,7 +136,7 @@ export class Inode {
     return image.subarray(0, shrank ? this.size : end);
   }
 
-  /** Each page for itself: written, not written, or torn between two sectors. Where nothing came to lie, a hole of zeros. */
+  /** Each page is independently kept, lost, or torn at a sector boundary. Unwritten ranges read as zeros. */
   #someSurvive(durable: Buffer, random: SimRandom): Buffer {
     const image = this.#imageOver(durable);
     for (const page of this.#dirtyPages(durable.byteLength)) {
@@ -173,7 +173,7 @@ export class Inode {
     this.#layers = [{ baseSize: this.size, undo: new Map() }];
   }
 
-  /** Keeps the pages of [from, to) as the newest layer's start had them. */
+  /** Saves the pages of [from, to) as they were at the start of the newest layer. */
   #saveForUndo(from: number, to: number): void {
     const { baseSize, undo } = this.#layers[this.#layers.length - 1]!;
     const end = Math.min(to, baseSize);

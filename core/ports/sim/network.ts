@@ -1,9 +1,11 @@
 /**
- * The simulated network between the processes of a world: hosts, directed links, listeners, connections, and faults on all of them.
+ * The simulated network: hosts, directed links, listeners, connections and their faults.
  *
- * A host's name is its process's name (`localhost`, `127.0.0.1` and `0.0.0.0` are the host itself). TCP's promises hold: bytes in order or the connection
- * ends. A cut link drops packets, so connections stall and go on after a heal, or end with ETIMEDOUT; a crashed process's peers see ECONNRESET;
- * a host without power answers nothing. Every link draws its latencies from a stream of its own.
+ * A host has the name of its process, and `localhost`, `127.0.0.1` and `0.0.0.0` mean the host itself. As in TCP, bytes
+ * arrive in order or the connection closes.
+ *
+ * A cut link drops packets, so connections stall until it heals or they fail with ETIMEDOUT. The peers of a crashed
+ * process get ECONNRESET, and a host without power is silent. Each link draws latencies from a separate random stream.
  */
 import type { Address, Connection, Listener, Network, NetworkMetrics } from '../network.ts';
 import { NetworkError } from '../network.ts';
@@ -12,16 +14,16 @@ import { ProcessEnded, type SimLife } from './process.ts';
 import type { SimRandom } from './random.ts';
 import { EVENT_NETWORK, type SimWorld } from './world.ts';
 
-/** Between two tries to reach a host that does not answer. */
+/** The retry interval for an unreachable host. */
 const CONNECT_RETRY_MS = 1000;
 const EPHEMERAL_PORT_MIN = 49_152;
 
 export interface LinkSettings {
-  /** One way. */
+  /** The one-way latency. */
   readonly latencyMs?: readonly [min: number, max: number];
-  /** Null: no limit. */
+  /** Null means unlimited. */
   readonly bytesPerMs?: number | null;
-  /** The chance that a chunk arrives in two pieces, cut anywhere. */
+  /** The probability that a chunk is split in two at a random byte. */
   readonly splitChance?: number;
 }
 
@@ -44,16 +46,16 @@ export interface NetworkEvent {
   readonly timeMs: number;
   /** 0 for a connect. */
   readonly connectionId: number;
-  /** Who opened the connection: requests travel from it, responses to it. */
+  /** Which side of the connection is sending. The client is the side that opened it. */
   readonly side: 'client' | 'server';
-  /** Counts the sends of this side of this connection from 0. */
+  /** The index of this send on this side of the connection, from 0. */
   readonly sequence: number;
   readonly bytes: number;
-  /** A copy of what is sent. */
+  /** Returns a copy of the data. */
   data(): Buffer;
 }
 
-/** `drop-connection-before`: the connection breaks and these bytes do not arrive. `…-after`: they do, and then it breaks. */
+/** `drop-connection-before` breaks the connection before the bytes arrive, and `drop-connection-after` just after. */
 export type NetworkVerdict =
   | 'deliver'
   | 'drop-connection-before'
@@ -63,9 +65,9 @@ export type NetworkVerdict =
 export type NetworkInterceptor = (event: NetworkEvent) => NetworkVerdict;
 
 export interface SimNetworkSettings {
-  /** Bytes that the system takes from a sender before the receiver has read them. */
+  /** The bytes that a sender can have outstanding before the receiver reads them. */
   windowBytes: number;
-  /** How long a sender's bytes may go unanswered before its connection ends with ETIMEDOUT. */
+  /** How long data can go unacknowledged before the connection fails with ETIMEDOUT. */
   retransmitTimeoutMs: number;
 }
 
@@ -99,7 +101,7 @@ export class SimNetwork {
   };
   readonly #defaults: Required<LinkSettings>;
   readonly #hosts = new Map<string, Host>();
-  /** By where they begin, then by where they end. */
+  /** By source host, then by destination host. */
   readonly #links = new Map<string, Map<string, Link>>();
   readonly #ends = new Set<SimConnection>();
   readonly #interceptors = new Set<NetworkInterceptor>();
@@ -130,7 +132,7 @@ export class SimNetwork {
     for (const other of this.#hosts.keys()) if (other !== name) this.cut(name, other);
   }
 
-  /** Puts both directions between two hosts back to the world's latency and bandwidth. */
+  /** Restores the default latency and bandwidth between two hosts. */
   reset(a: string, b: string): void {
     for (const link of [this.linkBetween(a, b), this.linkBetween(b, a)]) {
       link.latencyMs = this.#defaults.latencyMs;
@@ -143,7 +145,7 @@ export class SimNetwork {
     this.#retransmit();
   }
 
-  /** Ends every cut, and puts every link back to the world's latency and bandwidth. */
+  /** Heals every cut, and restores the default latency and bandwidth of every link. */
   healAll(): void {
     for (const links of this.#links.values()) {
       for (const link of links.values()) {
@@ -155,7 +157,7 @@ export class SimNetwork {
     this.#retransmit();
   }
 
-  /** Breaks the connections between two hosts; what is in flight is lost. Returns how many. */
+  /** Resets the connections between two hosts, losing data in flight. Returns their number. */
   break(a: string, b: string): number {
     let count = 0;
     for (const end of [...this.#ends]) {
@@ -166,7 +168,10 @@ export class SimNetwork {
     return count;
   }
 
-  /** Asks `interceptor` at every connect and every send. Returns what removes it. The last verdict that is not `deliver` counts. */
+  /**
+   * Calls `interceptor` for every connect and send. The last verdict other than `deliver` wins. Returns a function that
+   * removes it.
+   */
   intercept(interceptor: NetworkInterceptor): () => void {
     this.#interceptors.add(interceptor);
     return () => this.#interceptors.delete(interceptor);
@@ -179,7 +184,7 @@ export class SimNetwork {
     return count;
   }
 
-  // What follows is for processes and connections.
+  // The remaining methods are for processes and connections.
 
   addHost(name: string): void {
     this.#hosts.set(name, { name, listeners: new Map(), up: true, nextPort: EPHEMERAL_PORT_MIN });
@@ -208,7 +213,7 @@ export class SimNetwork {
     return link;
   }
 
-  /** How long `bytes` that leave now take over the link. */
+  /** Returns the delay of `bytes` sent over the link now. */
   delayOf(link: Link, bytes: number): number {
     const latencyMs = link.random.between(link.latencyMs[0], link.latencyMs[1]);
     if (link.bytesPerMs === null || bytes === 0) return latencyMs;
@@ -233,7 +238,7 @@ export class SimNetwork {
     this.#ends.delete(end);
   }
 
-  /** The process died. On a crash its system tells the peers; without power nobody does. */
+  /** Called when a process dies. Peers get a reset after a crash, but nothing after a power loss. */
   lifeEnded(life: SimLife, how: 'crash' | 'power'): void {
     const host = this.#hosts.get(life.process.name)!;
     for (const [port, listener] of host.listeners) if (listener.life === life) host.listeners.delete(port);
@@ -293,7 +298,7 @@ export class SimNetwork {
       }
       const there = this.linkBetween(from, target.name);
       const back = this.linkBetween(target.name, from);
-      /** Over the link, again and again while it is cut. */
+      /** Crosses the link, retrying while it is cut. */
       const travel = (link: Link, extraMs: number, arrive: () => void) => {
         world.schedule(this.delayOf(link, 0) + extraMs, null, EVENT_NETWORK, () => {
           if (settled || !life.alive) return;
@@ -333,7 +338,7 @@ export class SimNetwork {
     });
   }
 
-  /** Makes both ends; the server's is accepted as an event of its process. */
+  /** Creates both ends. The server accepts its end in an event of its own process. */
   #pair(clientLife: SimLife, listener: SimListener, serverPort: number): SimConnection {
     this.#connectionCount += 1;
     const id = this.#connectionCount;

@@ -1,8 +1,8 @@
 /**
- * A simulated process: a name (also its host's name), a disk that outlives it, and lives, one after another.
+ * A simulated process. It has a name, which is also its host name, a persistent disk, and successive incarnations.
  *
- * Invariant: nothing of an ended life happens any more: its timers, callbacks and promises stay silent, and code that still runs gets
- * `ProcessEnded` from every port. What it wrote stays in the page cache unless the power was cut.
+ * Invariant: the timers, callbacks and promises of an ended incarnation never run. Code that is still running gets
+ * `ProcessEnded` from every port. Its writes stay in the page cache unless power was lost.
  */
 import type { Clock, Timer } from '../clock.ts';
 import type { Ports } from '../ports.ts';
@@ -12,7 +12,7 @@ import { SimFiles } from './files.ts';
 import { SimRandom } from './random.ts';
 import { EVENT_DEFER, EVENT_SPAWN, EVENT_TIMER, type SimWorld } from './world.ts';
 
-/** Thrown at code of a life that has ended; the world ignores it. */
+/** Thrown to code of an ended incarnation. The world ignores it. */
 export class ProcessEnded extends Error {
   constructor(name: string) {
     super(`the simulated process ${name} has ended`);
@@ -20,7 +20,7 @@ export class ProcessEnded extends Error {
   }
 }
 
-/** One life of a process, from start to crash. */
+/** One incarnation of a process, from start to crash. */
 export interface SimLife {
   readonly id: number;
   readonly process: SimProcess;
@@ -34,14 +34,14 @@ interface SimPorts extends Ports {
 export interface ClockSettings {
   /** Added to the wall clock. */
   readonly skewMs?: number;
-  /** How much faster than the world's this clock runs, in parts per million. */
+  /** How much faster than virtual time this clock runs, in parts per million. */
   readonly driftPpm?: number;
 }
 
 export class SimProcess {
   readonly name: string;
   readonly disk: SimDisk;
-  /** How many files it may have open at one moment; null: no limit. */
+  /** The limit on open files, or null for none. */
   handlesMax: number | null = null;
   readonly #world: SimWorld;
   #life: SimLife;
@@ -51,7 +51,7 @@ export class SimProcess {
   #held: SimEvent[] = [];
   #skewMs = 0;
   #rate = 1;
-  /** Where the clock stood when its rate last changed. */
+  /** The clock's reading when its rate last changed. */
   #baseWorldMs = 0;
   #baseMs = 0;
 
@@ -63,7 +63,7 @@ export class SimProcess {
     this.#ports = this.#newPorts(this.#life);
   }
 
-  /** Of the present life. */
+  /** The ports of the current incarnation. */
   get ports(): Ports {
     return this.#ports;
   }
@@ -80,7 +80,7 @@ export class SimProcess {
     return this.#paused;
   }
 
-  /** Runs `body` as an event of this process; what it throws or rejects with is a failure of this process. */
+  /** Runs `body` as an event of this process. An exception or rejection is a failure of the process. */
   spawn(body: (ports: Ports) => void | Promise<void>): void {
     const life = this.#life;
     const ports = this.#ports;
@@ -90,16 +90,14 @@ export class SimProcess {
     });
   }
 
-  /**
-   * kill −9: timers and callbacks die, connections break with their data in flight lost, locks fall, the page cache stays.
-   */
+  /** Simulates SIGKILL. Timers stop, connections reset and locks are released. The page cache survives. */
   crash(): void {
     if (!this.#life.alive) return;
     this.#endLife();
     this.#world.network.lifeEnded(this.#life, 'crash');
   }
 
-  /** Called by `SimWorld.powerCut`. No peer is told: the host is silent until `restart`. */
+  /** Called by `SimWorld.powerCut`. The host is silent until `restart`, and peers get no reset. */
   powerOff(): void {
     const wasAlive = this.#life.alive;
     this.#endLife();
@@ -111,7 +109,7 @@ export class SimProcess {
     );
   }
 
-  /** A new life over the same disk. */
+  /** Starts a new incarnation on the same disk. */
   restart(): Ports {
     if (this.#life.alive) throw new Error(`the simulated process ${this.name} is alive`);
     this.#life = this.#newLife();
@@ -120,12 +118,12 @@ export class SimProcess {
     return this.#ports;
   }
 
-  /** SIGSTOP: its events wait; the system under it still takes bytes into its buffers. */
+  /** Simulates SIGSTOP. Events are held, but the host still buffers incoming bytes. */
   pause(): void {
     this.#paused = true;
   }
 
-  /** SIGCONT: what waited happens now, in order. */
+  /** Simulates SIGCONT. The held events run in order. */
   resume(): void {
     if (!this.#paused) return;
     this.#paused = false;
@@ -145,12 +143,12 @@ export class SimProcess {
     if (settings.driftPpm !== undefined) this.#rate = 1 + settings.driftPpm / 1e6;
   }
 
-  /** What its wall clock shows. */
+  /** Returns the process's wall clock time. */
   now(): number {
     return Math.floor(this.#world.startTimeMs + this.monotonic() + this.#skewMs);
   }
 
-  /** How fast its clock runs; the world's has 1. */
+  /** The clock's speed relative to virtual time. */
   get clockRate(): number {
     return this.#rate;
   }
@@ -183,7 +181,7 @@ export class SimProcess {
   }
 }
 
-/** What one life sees of its process's clock. */
+/** The clock port of one incarnation. */
 class SimClock implements Clock {
   readonly #world: SimWorld;
   readonly #process: SimProcess;

@@ -1,6 +1,6 @@
 /**
- * Seeded randomness. Every use draws from a stream of its own, named from the world's seed, so that a draw added in one
- * place shifts nothing elsewhere: a shrunk plan stays the same plan.
+ * Seeded randomness. Each use has a separate named stream derived from the world's seed. An extra draw in one place
+ * therefore changes nothing elsewhere, which keeps shrunk plans stable.
  */
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
@@ -39,20 +39,20 @@ export class SimRandom implements Random {
     return bytes;
   }
 
-  /** True with the given probability; no draw when it is certain either way. */
+  /** Returns true with the given probability. Draws nothing for 0 and 1. */
   chance(probability: number): boolean {
     if (probability <= 0) return false;
     if (probability >= 1) return true;
     return this.float() < probability;
   }
 
-  /** A float between the two, for latencies. */
+  /** Returns a float from `min` to `max`. */
   between(min: number, max: number): number {
     return max > min ? min + this.float() * (max - min) : min;
   }
 }
 
-/** FNV-1a of the stream's name over the seed, with a final mix: neighbouring seeds must not give neighbouring streams. */
+/** Hashes the stream name and seed with FNV-1a and a final mix, so that adjacent seeds give unrelated streams. */
 export function deriveSeed(seed: number, stream: string): number {
   let hash = Math.imul(seed ^ 0x811c9dc5, 0x9e3779b1) ^ Math.floor(seed / 2 ** 32);
   for (let index = 0; index < stream.length; index += 1) hash = Math.imul(hash ^ stream.charCodeAt(index), 0x01000193);

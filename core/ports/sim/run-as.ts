@@ -2,10 +2,13 @@ import type { Ports } from '../ports.ts';
 import type { SimProcess } from './process.ts';
 import type { SimWorld } from './world.ts';
 
-/** A test or a lab that takes longer than this has come to a standstill. */
+/** A test or lab that takes longer than this is stuck. */
 const VIRTUAL_MS_MAX = 3_600_000;
 
-/** Runs `body` as code of this process, and time with it, until it is done. What it throws goes to the caller, and the process lives on. */
+/**
+ * Runs the world until `body`, running in this process, completes. Its exception goes to the caller and does not crash
+ * the process.
+ */
 export function runAs<T>(
   world: SimWorld,
   process: SimProcess,

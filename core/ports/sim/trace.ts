@@ -1,7 +1,7 @@
 /**
- * A running 64-bit hash of everything that happens in a world: which event, when, in which process, and the bytes that cross a wire or
- * reach a disk. Two runs of one seed must end with the same hash; that is how a leak of real time or randomness shows.
- * Not cryptographic: it guards against accidents, at some ten nanoseconds an event.
+ * A running 64-bit hash of every event's time and process, and of all bytes sent or written. Two runs of one seed must
+ * have the same hash, which exposes any leak of real time or randomness. It is not cryptographic, and costs tens of
+ * nanoseconds per event.
  */
 import { crc32 } from 'node:zlib';
 

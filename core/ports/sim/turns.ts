@@ -1,23 +1,29 @@
 /**
- * The simulator's only contact with the runtime's event loop: runs one step after another so that between two steps every
- * microtask, and every unhandled rejection that follows from it, has been dealt with.
+ * The simulator's only use of the real event loop. It runs steps in sequence, and drains all microtasks and unhandled
+ * rejections between them.
  *
- * `setImmediate` gives exactly that between callbacks of one batch, at two to three million steps a second; awaiting promises cannot, for
- * nobody knows how long a chain of microtasks is. Virtual time has no part in this.
+ * `setImmediate` guarantees this between callbacks, at two to three million steps per second. Awaiting promises cannot,
+ * because a microtask chain has unknown length.
  */
 
-/** Immediates queued at once: amortizes a round of the event loop. Few at first, so that a short run leaves few behind. */
+/**
+ * Immediates are queued in batches, to amortize a turn of the event loop. The first batch is small, so that a short run
+ * wastes few.
+ */
 const BATCH_COUNT_FIRST = 8;
 const BATCH_COUNT_MAX = 128;
 
-/** Listeners of the runtime that are set aside while a world runs: its rejections belong to simulated processes. */
+/**
+ * The process's rejection listeners are detached while a world runs, because rejections then belong to simulated
+ * processes.
+ */
 type RejectionListener = (reason: unknown, promise: Promise<unknown>) => void;
 
 let running = false;
 
 /**
- * Calls `step` until it returns true. A throw of `step` ends the turns and rejects.
- * One world at a time in a thread: a rejection is attributed to the step that it follows.
+ * Calls `step` until it returns true, or rejects if it throws. Only one world can run per thread, because a rejection
+ * is attributed to the preceding step.
  */
 export function takeTurns(step: () => boolean, onRejection: (reason: unknown) => void): Promise<void> {
   if (running) throw new Error('another simulated world is running in this thread');

@@ -1,9 +1,10 @@
 /**
- * A simulated world: processes, a network between them, a disk under each, and virtual time that costs nothing.
+ * A simulated world of processes, disks and a network, in virtual time.
  *
- * Invariant: one event at a time, ordered by virtual time and then by when it was scheduled; all microtasks that follow from an event are
- * done before the next one. Nothing here depends on real time, so one seed gives one history (`hash`).
- * Faults are calls on the world between events or from within events; which faults when is the business of plans.
+ * Invariant: events run one at a time, ordered by virtual time and then by scheduling order. All microtasks of an event
+ * finish before the next. Nothing depends on real time, so one seed gives one history (`hash`).
+ *
+ * Faults are method calls, made between or within events. Plans decide which faults happen when.
  */
 import { SimDisk } from './disk.ts';
 import { EventQueue, type SimEvent } from './event-queue.ts';
@@ -22,18 +23,21 @@ export const EVENT_PLAN = 6;
 
 const START_TIME_MS_DEFAULT = Date.UTC(2026, 0, 1);
 const EVENTS_PER_RUN_MAX = 50_000_000;
-/** More events than this without time moving is a loop. */
+/** More events than this at one instant indicate an infinite loop. */
 const EVENTS_PER_INSTANT_MAX = 1_000_000;
 
 export interface SimWorldOptions {
   readonly seed: number;
-  /** What the wall clocks show at virtual time 0. */
+  /** The wall clock time at virtual time 0. */
   readonly startTimeMs?: number;
-  /** An uncaught error of a process: end the run with it (the default), or record it, crash the process and go on. */
+  /**
+   * What an uncaught error in a process does: `throw` (the default) ends the run, and `record` crashes only that
+   * process.
+   */
   readonly onFailure?: 'throw' | 'record';
   readonly link?: LinkSettings;
   readonly flushLatencyMs?: readonly [min: number, max: number];
-  /** Of what was not flushed, a power cut takes a part, by luck (the default), or everything. */
+  /** How much unflushed data a power loss discards: a random part (the default) or all of it. */
   readonly powerCutTakes?: 'a part' | 'everything';
 }
 
@@ -42,7 +46,7 @@ export interface RunOptions {
   readonly until?: () => boolean;
   /** Virtual time since the start of the world. */
   readonly untilTimeMs?: number;
-  /** More is taken for a loop that never ends: an error. */
+  /** The run fails after this many events, on the assumption of an infinite loop. */
   readonly maxEvents?: number;
 }
 
@@ -76,8 +80,8 @@ export class SimWorld {
   readonly network: SimNetwork;
   readonly trace = new Trace();
   /**
-   * Called after each event and all that followed from it, with the life whose event it was (null: the world's own). For checks of what must always
-   * hold: it may look at everything and must change nothing.
+   * Called after each event and its microtasks, with the incarnation that owned it (null for the world). For invariant
+   * checks, so it must not change anything.
    */
   observer: ((life: SimLife | null) => void) | null = null;
   /** Uncaught errors and unhandled rejections of processes, each of which crashed its process. */
@@ -113,7 +117,7 @@ export class SimWorld {
     return this.#eventCount;
   }
 
-  /** The process of that name, made and started when it is new. `disk`: share another process's disk. */
+  /** Returns the named process, creating and starting it if needed. Pass `disk` to share another process's disk. */
   process(name: string, options: { readonly disk?: SimDisk } = {}): SimProcess {
     let process = this.#processes.get(name);
     if (process === undefined) {
@@ -129,17 +133,17 @@ export class SimWorld {
     return [...this.#processes.values()];
   }
 
-  /** The power fails for these processes at one moment: each loses what it did not flush. They stay off until `restart`. */
+  /** Cuts the power of these processes simultaneously. They lose unflushed data and stay off until `restart`. */
   powerCut(names: readonly string[]): void {
     for (const name of names) this.process(name).powerOff();
   }
 
-  /** A stream of randomness of its own for this use. */
+  /** Returns a separate random stream with this name. */
   random(stream: string): SimRandom {
     return new SimRandom(this.seed, stream);
   }
 
-  /** Everything that has happened, in 16 hexadecimal digits. */
+  /** Returns the hash of the history so far, as 16 hexadecimal digits. */
   hash(): string {
     return this.trace.digest();
   }
@@ -160,7 +164,7 @@ export class SimWorld {
       cancelled: false,
       inQueue: false,
     };
-    // Code of an ended life may still schedule; nothing of it will happen.
+    // An ended incarnation can still schedule events, but they are dropped.
     if (life === null || life.alive) this.#queue.push(event);
     return event;
   }
@@ -169,7 +173,7 @@ export class SimWorld {
     this.#queue.cancel(event);
   }
 
-  /** Lets an event that waited for its paused process happen now. */
+  /** Runs an event that was held while its process was paused. */
   reschedule(event: SimEvent): void {
     if (event.cancelled) return;
     this.#sequence += 1;
@@ -183,7 +187,7 @@ export class SimWorld {
     return this.#lifeCount;
   }
 
-  /** Runs `action` in the name of a life: what it throws is that process's failure. */
+  /** Runs `action` as part of an incarnation. An exception is a failure of that process. */
   enter(life: SimLife, action: () => void): void {
     if (!life.alive) return;
     this.#current = life;
@@ -225,7 +229,7 @@ export class SimWorld {
         return true;
       }
       if (this.#eventCount - eventsBefore >= maxEvents) {
-        throw new SimRunError(`${maxEvents} events and no end at virtual ${this.#timeMs} ms`, this.seed, null);
+        throw new SimRunError(`still running after ${maxEvents} events, at virtual ${this.#timeMs} ms`, this.seed, null);
       }
       this.#happen(this.#queue.pop()!);
       return false;

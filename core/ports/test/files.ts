@@ -1,4 +1,7 @@
-/** The contract of `Files`: operations, error codes, gathered appends, locks. What a crash leaves is tested where it can be caused. */
+/**
+ * The contract of `Files`: operations, error codes, vectored appends and locks. Crash behavior is tested in the
+ * simulator.
+ */
 import { afterEach, expect, test } from 'vitest';
 import { type File, FilesError } from '../files.ts';
 import type { OpenProcessPair, ProcessPair } from './process-pair.ts';
@@ -117,7 +120,7 @@ export function filesContract(open: OpenProcessPair): void {
     await expect(run(() => files.flushDirectory(at('no')))).rejects.toMatchObject({ code: 'ENOENT' });
   });
 
-  test('folders: list sorts by code unit, makeDirectory makes parents and is idempotent', () => {
+  test('directories: list sorts by code unit, makeDirectory creates parents and is idempotent', () => {
     const { files, at } = start();
     files.makeDirectory(at('x/y/z'));
     files.makeDirectory(at('x/y/z'));
@@ -141,7 +144,7 @@ export function filesContract(open: OpenProcessPair): void {
     expect(files.sizeOf(at('q/q'))).toBe(null);
   });
 
-  test('rename replaces a file and moves folders', () => {
+  test('rename replaces a file and moves directories', () => {
     const { files, at } = start();
     write(files.open(at('old'), 'create'), 'old');
     write(files.open(at('new'), 'create'), 'new');
@@ -149,7 +152,7 @@ export function filesContract(open: OpenProcessPair): void {
     files.rename(at('new'), at('old'));
     expect(files.exists(at('new'))).toBe(false);
     expect(read(files.open(at('old'), 'read'))).toBe('new');
-    // Who had the replaced file open still reads it.
+    // An open handle still reads the replaced file.
     expect(contentOf(open)).toBe('old');
     open.close();
     files.makeDirectory(at('t-0'));
@@ -159,7 +162,7 @@ export function filesContract(open: OpenProcessPair): void {
     expect(codeOf(() => files.rename(at('nothing'), at('q')))).toBe('ENOENT');
   });
 
-  test('remove takes files and whole folders, and does not mind what is absent', () => {
+  test('remove deletes files and whole directories, and ignores missing paths', () => {
     const { files, at } = start();
     files.makeDirectory(at('x/y'));
     write(files.open(at('x/y/f'), 'create'), 'f');
@@ -183,12 +186,12 @@ export function filesContract(open: OpenProcessPair): void {
     again!.release();
   });
 
-  test('a file knows when it was last written; giving space back is no writing', async () => {
+  test('modifiedMs tracks writes, and trim does not change it', async () => {
     const { files, at } = start();
     expect(files.modifiedMs!(at('f'))).toBeNull();
     const file = files.open(at('f'), 'create');
     file.append([Buffer.from('abc')]);
-    // A file system's clock runs by ticks.
+    // File system timestamps have coarse resolution.
     expect(Math.abs(files.modifiedMs!(at('f'))! - pair.server.clock.now())).toBeLessThan(5_000);
     files.setModifiedMs!(at('f'), 1_000_000_000_000);
     file.trim();
@@ -198,7 +201,7 @@ export function filesContract(open: OpenProcessPair): void {
     expect(files.modifiedMs!(at('g'))).toBe(1_000_000_000_000);
   });
 
-  test('every change of a file or of what a folder holds can be told, and reading is none', async () => {
+  test('changedAt detects every change to a file or directory, and ignores reads', async () => {
     const { files, at } = start();
     const changedAt = (name: string): number | null => files.changedAt!(at(name));
     expect(changedAt('f')).toBeNull();
@@ -216,7 +219,7 @@ export function filesContract(open: OpenProcessPair): void {
     ];
     for (const [name, change] of changes) {
       const before = changedAt(name);
-      // A file system's clock runs by ticks.
+      // File system timestamps have coarse resolution.
       await new Promise((resolve) => setTimeout(resolve, 10));
       file.readInto(Buffer.alloc(1), 0);
       files.list(at('d'));
@@ -227,11 +230,11 @@ export function filesContract(open: OpenProcessPair): void {
     file.close();
   });
 
-  test('without a handle left, those who keep files open give some back; writers that can wait do', async () => {
+  test('when descriptors run out, holders release idle files and deferrable writers wait', async () => {
     const { files, at, run } = start();
     files.open(at('f'), 'create').close();
     if (!pair.limitHandles(10)) {
-      process.stderr.write('skipped: a limit of handles: prlimit cannot set it here\n');
+      process.stderr.write('skipped: descriptor limit test: prlimit cannot set the limit here\n');
       return;
     }
     const held: File[] = [];
@@ -260,7 +263,7 @@ export function filesContract(open: OpenProcessPair): void {
       await room;
       expect(files.whenRoom!()).toBeNull();
     } finally {
-      // Putting the limit back takes some.
+      // Restoring the limit needs descriptors.
       for (const file of held) file.close();
       pair.limitHandles(null);
     }

@@ -1,4 +1,4 @@
-/** The contract of `Network`: order, slices between buffers, back-pressure, every way to end. */
+/** The contract of `Network`: ordering, file slices between buffers, backpressure, and every way to close. */
 import { createHash } from 'node:crypto';
 import { afterEach, expect, test } from 'vitest';
 import { sleep } from '../clock.ts';
@@ -8,7 +8,7 @@ import type { OpenProcessPair, ProcessPair } from './process-pair.ts';
 
 const CONNECT_MS_MAX = 5000;
 
-/** A receiver that keeps everything. */
+/** A receiver that records everything. */
 class Tap {
   readonly chunks: Buffer[] = [];
   bytes = 0;
@@ -63,7 +63,7 @@ export function networkContract(open: OpenProcessPair): void {
     return pair;
   }
 
-  /** Runs `body` with a fresh connection and closes everything behind it. */
+  /** Runs `body` with a new connection, then closes everything. */
   async function withPair(body: (pair: Pair) => Promise<void>): Promise<void> {
     const pair = startPair();
     await pair.run(async () => {
@@ -102,7 +102,7 @@ export function networkContract(open: OpenProcessPair): void {
       expect(client.local.port).toBe(server.remote.port);
     }));
 
-  test('answers sent from within onData keep their order', () =>
+  test('responses sent from within onData keep their order', () =>
     withPair(async ({ pair, client, server }) => {
       const atClient = new Tap(client);
       server.start({
@@ -205,7 +205,7 @@ export function networkContract(open: OpenProcessPair): void {
       expect(atServer.error).toBeUndefined();
     }));
 
-  test('a client that goes away in the middle of a large answer costs only its connection', () =>
+  test('a client that disconnects during a large response affects only its connection', () =>
     withPair(async ({ pair, listener, client, server }) => {
       const file = pair.server.files.open(`${pair.folder}/data`, 'create');
       file.append([Buffer.alloc(8 << 20, 7)]);
@@ -218,7 +218,7 @@ export function networkContract(open: OpenProcessPair): void {
       await atServer.closed;
       expect(atServer.closes).toBe(1);
       server.send([Buffer.from('ignored')]);
-      // The listener lives.
+      // The listener still works.
       const address = { host: pair.serverHost, port: listener.address.port };
       const next = await pair.client.network.connect(address, CONNECT_MS_MAX);
       next.start({ onData: () => {}, onClose: () => {} });
@@ -235,7 +235,7 @@ export function networkContract(open: OpenProcessPair): void {
       expect(atServer.content.toString()).toBe('early');
     }));
 
-  test('a connection to a port where nobody listens is refused, and one port listens once', async () => {
+  test('connecting to a closed port is refused, and a port can be bound only once', async () => {
     const pair = startPair();
     await pair.run(async () => {
       const { network } = pair.server;
@@ -285,7 +285,7 @@ export function networkContract(open: OpenProcessPair): void {
     }));
 }
 
-/** Lets a little time pass, and does not wait for ever on an end that closed. */
+/** Waits briefly. Throws if the connection closed, so that callers cannot wait forever. */
 async function tick(pair: ProcessPair, tap: Tap): Promise<void> {
   if (tap.closes > 0) throw new Error(`closed early: ${tap.error?.message}`);
   await sleep(pair.server.clock, 1);

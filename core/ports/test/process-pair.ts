@@ -1,5 +1,5 @@
 /**
- * What a contract test stands on: two processes of one adapter and a way to let their promises settle, in real or in virtual time.
+ * The fixture of the contract tests: two processes on one adapter, and a way to await promises in real or virtual time.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -14,12 +14,14 @@ import { forHosts, testAuthority, tlsSettings } from './tls-stores.ts';
 export interface ProcessPair {
   readonly server: Ports;
   readonly client: Ports;
-  /** The name under which the client reaches the server. */
+  /** The host name by which the client reaches the server. */
   readonly serverHost: string;
-  /** An empty folder, on the server's disk. */
+  /** An empty directory on the server's disk. */
   readonly folder: string;
   run<T>(body: () => Promise<T>): Promise<T>;
-  /** The server may have so many more files open than it has now; null: as many as before. False where nobody can say so. */
+  /**
+   * Allows the server only `more` additional open files, or (null) restores the limit. Returns false if unsupported.
+   */
   limitHandles(more: number | null): boolean;
   close(): void;
 }
@@ -78,8 +80,8 @@ export function simProcessPair(seed = 1): ProcessPair {
 }
 
 /**
- * By util-linux's prlimit, of this very process: the limit is one on the numbers of descriptors. Nothing can be started any more once they are used up, so who puts the
- * limit back waits from the beginning until its file is gone.
+ * Limits this process's descriptor numbers with util-linux's prlimit. No process can be spawned once they are
+ * exhausted, so the helper that restores the limit starts first and waits for a file to be deleted.
  */
 function limitOwnHandles(more: number | null): boolean {
   if (process.platform !== 'linux') return false;
@@ -106,8 +108,8 @@ function putLimitBack(): boolean {
       const [, soft, hard] = /^Max open files\s+(\d+)\s+(\d+)/m.exec(fs.readFileSync('/proc/self/limits', 'utf8'))!;
       if (soft === hard) return true;
     } catch {
-      // No descriptor to look with yet.
+      // No descriptor is available yet.
     }
   }
-  throw new Error('the limit of open files was not put back');
+  throw new Error('the open file limit was not restored');
 }

@@ -1,4 +1,4 @@
-/** For tests: an authority, what it signs, and TLS settings out of both. */
+/** Test fixtures: a certificate authority, its certificates, and TLS settings that use them. */
 import { CertificateAuthority, type CertificateWish, type Certified } from '../real/tls/certificates.ts';
 import type { TlsSettings } from '../tls.ts';
 
@@ -15,7 +15,7 @@ export const testAuthority = (name = 'test authority'): CertificateAuthority => 
 
 export const forHosts = (name: string): CertificateWish => wish(name, { hosts: HOSTS });
 
-/** `who` null: shows no certificate. */
+/** If `who` is null, no certificate is presented. */
 export function tlsSettings(
   who: Certified | null,
   trusted: CertificateAuthority,

@@ -22,7 +22,7 @@ import * as pki from 'pkijs';
 export interface Certified {
   /** PKCS #8, PEM. */
   readonly key: string;
-  /** PEM, the authority's behind its own. */
+  /** The PEM certificate, followed by that of the CA. */
   readonly chain: string;
 }
 
@@ -30,7 +30,7 @@ export interface CertificateWish {
   /** The common name. */
   readonly name: string;
   readonly organization?: string;
-  /** Names and addresses of hosts that it is made out to. */
+  /** The subject alternative names: host names and IP addresses. */
   readonly hosts?: readonly string[];
   readonly validFrom: Date;
   readonly days: number;
@@ -47,7 +47,7 @@ const SIGN_CERTIFICATES_AND_CRLS = { valueHex: Uint8Array.of(0x06), unusedBits: 
 const DIGITAL_SIGNATURE = { valueHex: Uint8Array.of(0x80), unusedBits: 7 };
 
 export class CertificateAuthority {
-  /** PEM: what others put into their truststore. */
+  /** The PEM certificate, for truststores. */
   readonly certificate: string;
   readonly key: string;
   readonly #key: KeyObject;
@@ -69,7 +69,7 @@ export class CertificateAuthority {
     return new CertificateAuthority(wish, newKey(), null);
   }
 
-  /** One that was made before, with the same name. */
+  /** Loads an existing CA. `wish` must have its original name. */
   static open(wish: CertificateWish, key: string, certificate: string): CertificateAuthority {
     return new CertificateAuthority(wish, createPrivateKey(key), certificate);
   }

@@ -5,12 +5,13 @@ import type { TlsSettings, TlsSource } from '../../tls.ts';
 import { filesSeen, readIdentity, readTrusted } from './stores.ts';
 
 /**
- * TLS settings as node:tls wants them, made anew when the settings are others or a store's file has changed.
+ * Converts TLS settings to node:tls contexts, and rebuilds them when the settings or a store file change.
  *
- * Invariant: once there is a context there always is one: a store that cannot be read any more is told, and the old content goes on.
+ * Invariant: once a context exists, there always is one. If a store becomes unreadable, the error is reported and the
+ * old context stays in use.
  */
 export const TLS_PROBLEM = 'ETLS';
-/** Files are looked at no more often than this. */
+/** The minimum interval between checks of the store files. */
 const LOOK_MS = 200;
 const VERSIONS: readonly SecureVersion[] = ['TLSv1.2', 'TLSv1.3'];
 
@@ -27,7 +28,7 @@ export class TlsContexts<T> {
     this.#make = make;
   }
 
-  /** Throws NetworkError when there is none yet. */
+  /** Throws NetworkError if no context could be built yet. */
   current(): T {
     const settings = this.#source.settings();
     const made = this.#made;
@@ -53,7 +54,7 @@ export class TlsContexts<T> {
   }
 }
 
-/** Why these settings cannot be used, or null. `previous`: the settings that they replace. */
+/** Returns the reason why the settings are unusable, or null. `previous` holds the settings that they replace. */
 export function settingsProblem(settings: TlsSettings, previous?: TlsSettings): string | null {
   try {
     const { cert } = contextOptions(settings);
@@ -111,7 +112,7 @@ function contextOptions(settings: TlsSettings): ContextOptions {
   const identity = readIdentity(settings);
   const trusted = readTrusted(settings);
   const enabled = VERSIONS.filter((each) => settings.protocols.includes(each));
-  if (enabled.length === 0) throw new Error(`ssl.enabled.protocols: one of ${VERSIONS.join(', ')} is needed`);
+  if (enabled.length === 0) throw new Error(`ssl.enabled.protocols: expected at least one of ${VERSIONS.join(', ')}`);
   const ciphers = ciphersOf(settings.cipherSuites);
   const versions = enabled.filter((version) => hasCipherFor(version, settings.cipherSuites, ciphers));
   if (versions.length === 0) throw new Error(`ssl.cipher.suites: no listed suite works with ${enabled.join(' or ')}`);
@@ -140,7 +141,7 @@ function hasCipherFor(version: SecureVersion, suites: readonly string[], ciphers
   return ciphers.some((cipher) => cipher.startsWith('TLS_') === (version === 'TLSv1.3'));
 }
 
-/** TLS 1.3 has IANA's names in both worlds; those of TLS 1.2 are written otherwise by OpenSSL. */
+/** Converts an IANA suite name to OpenSSL's. The two differ only for TLS 1.2. */
 function opensslName(suite: string): string {
   const match = /^TLS_(.+)_WITH_(.+)_(\d+)_(GCM|CBC)_(SHA\d*)$/.exec(suite);
   if (match !== null) {

@@ -3,13 +3,13 @@ import { readValue, StoreError } from './der.ts';
 import { type StoreEntries, WRONG_PASSWORD } from './pkcs12.ts';
 
 /**
- * Java's own key store, JKS:
+ * Reads Java's JKS keystore format:
  *
  *     FEEDFEED | version i32 = 2 | count i32 | entries | SHA-1 of password, "Mighty Aphrodite" and all before
  *     entry 1: alias utf, date i64, key (i32 length), chain (i32 count): type utf, certificate (i32 length)
  *     entry 2: alias utf, date i64, type utf, certificate (i32 length)
  *
- * A key lies in an EncryptedPrivateKeyInfo of Java's making: salt (20), the key XORed with a chain of SHA-1, check (20).
+ * A key is a Java-specific EncryptedPrivateKeyInfo: salt (20), the key XORed with a SHA-1 chain, checksum (20).
  */
 const MAGIC = 0xfeedfeed;
 const WHITENER = 'Mighty Aphrodite';
@@ -56,7 +56,7 @@ export function readJks(bytes: Buffer, password: string | null, keyPassword: str
       if (keyPassword !== null) keys.push(keyOf(readValue(sealed).at(1).content, letters(keyPassword), sha1));
       for (let length = int(); length > 0; length--) certificates.push(certificate());
     } else if (kind === 2) certificates.push(certificate());
-    else throw new StoreError('it holds an entry of an unknown kind');
+    else throw new StoreError('it has an entry of an unknown type');
     trusted.push(...certificates.slice(first, first + 1));
   }
   return { keys, certificates, trusted };

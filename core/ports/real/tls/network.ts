@@ -1,7 +1,8 @@
 /**
- * Listening and connecting over TLS, by node:tls. What is sent takes the copy path, as the bytes must pass through the cipher.
+ * TLS listeners and connections, based on node:tls. File slices are copied, because they must be encrypted.
  *
- * Invariant: `onConnection` is called after the handshake, and only for who came through it; who does not costs its own socket and nobody else's time.
+ * Invariant: `onConnection` is called only after a successful handshake. A failed or slow handshake does not delay
+ * other clients.
  */
 import { once } from 'node:events';
 import net from 'node:net';
@@ -19,9 +20,9 @@ import { subjectOf } from './x500-name.ts';
 
 type Tls = typeof tls;
 
-/** A handshake that takes longer ends. */
+/** The handshake timeout. */
 const HANDSHAKE_MS_MAX = 10_000;
-/** Handshakes under way at one listener; one more ends the oldest of them. */
+/** The maximum concurrent handshakes per listener. One more closes the oldest. */
 const HANDSHAKES_MAX = 1000;
 const ACCEPT_BACKLOG = 1024;
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
@@ -32,7 +33,7 @@ export class TlsNetwork implements Network {
   readonly #tls: Tls;
   readonly #clients: TlsContexts<tls.ConnectionOptions>;
 
-  /** `module`: loaded by who wants TLS, as it takes a start 12 ms. */
+  /** The caller loads node:tls on demand, because it adds 12 ms to a broker's start. */
   constructor(module: Tls, counters: Counters, source: TlsSource) {
     this.#tls = module;
     this.#counters = counters;
@@ -86,7 +87,7 @@ export class TlsNetwork implements Network {
         reject(error);
       };
       const timer = setTimeout(
-        () => fail(new NetworkError('ETIMEDOUT', `connect ${addressText(address)}: no answer in ${timeoutMs} ms`)),
+        () => fail(new NetworkError('ETIMEDOUT', `connect ${addressText(address)}: timed out after ${timeoutMs} ms`)),
         Math.min(timeoutMs, TIMEOUT_MS_MAX),
       );
       let isConnected = false;
@@ -125,16 +126,16 @@ function certificateNameOf(socket: tls.TLSSocket): string | null {
   return certificate === undefined ? null : subjectOf(certificate.raw);
 }
 
-/** Where a listener's clients go through the handshake. */
+/** Runs the TLS handshakes of one listener. */
 class TlsDoor {
   readonly #source: TlsSource;
   readonly #servers: TlsContexts<tls.Server>;
-  /** Sockets within the handshake and whose they are; the oldest first. */
+  /** The sockets in a handshake and their remote addresses, oldest first. */
   readonly #entering = new Map<net.Socket, string>();
 
   constructor(module: Tls, source: TlsSource, onEntered: (socket: tls.TLSSocket) => void) {
     this.#source = source;
-    // It never listens: sockets are handed to it, so that each has the settings of its time.
+    // These servers never listen. Each socket is passed to the one with the current settings.
     this.#servers = new TlsContexts(source, ({ clientAuth }, options) => {
       const server = module.createServer({
         ...options,
@@ -145,7 +146,7 @@ class TlsDoor {
       if (options.allowPartialTrustChain === true) allowPartialTrustChain(server);
       server.on('secureConnection', (socket) => {
         this.#entering.delete(encryptedSocketOf(socket) ?? socket);
-        // Who ends within the handshake has gone; afterwards answers may still be on their way.
+        // Allow half-open only after the handshake, when responses may still be pending.
         socket.allowHalfOpen = true;
         const problem = clientAuth === 'requested' && certificateNameOf(socket) !== null && socket.authorizationError;
         if (!problem) return onEntered(socket);
@@ -154,14 +155,14 @@ class TlsDoor {
       });
       server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
         const { authorizationError } = socket;
-        // Somebody looked whether the port is open.
+        // A port check that sent nothing.
         const isSilent = error.code === 'ECONNRESET' && (encryptedSocketOf(socket)?.bytesRead ?? 1) === 0;
         if (!isSilent) this.#refuse(socket, String(authorizationError ?? error.code ?? ''), error.message);
         socket.destroy();
       });
       return server;
     });
-    // Stores that cannot be read are told before anybody connects.
+    // Report unreadable stores before any client connects.
     this.#servers.current();
   }
 
@@ -169,12 +170,12 @@ class TlsDoor {
     const [oldest] = this.#entering;
     if (oldest !== undefined && this.#entering.size >= HANDSHAKES_MAX) {
       const [other, remote] = oldest;
-      this.#source.onRefused?.(remote, `${HANDSHAKES_MAX} other TLS handshakes are under way`);
+      this.#source.onRefused?.(remote, `${HANDSHAKES_MAX} other TLS handshakes are in progress`);
       this.#entering.delete(other);
       other.destroy();
     }
     this.#entering.set(socket, socket.remoteAddress ?? '');
-    // What is wrong with its handshake is told later in the same turn.
+    // A handshake error is emitted later in the same turn.
     socket.once('close', () => setImmediate(() => this.#entering.delete(socket)));
     socket.on('error', () => {});
     this.#servers.current().emit('connection', socket);
@@ -196,13 +197,13 @@ function allowPartialTrustChain(server: tls.Server): void {
   shared?.context.setAllowPartialTrustChain?.();
 }
 
-/** A server that ends may be accepted by the next attempt; all else is a refusal. */
+/** A closed connection is retriable. Every other handshake error is an authentication failure. */
 function handshakeError({ code = '', message }: NodeJS.ErrnoException): NetworkError {
   const isLost = code === 'ECONNRESET' || code === 'EPIPE';
   return new NetworkError(isLost ? code : TLS_PROBLEM, handshakeReason('client', code, message));
 }
 
-/** With TLS 1.3 a client hears only after the handshake that its certificate was refused. */
+/** With TLS 1.3, a client learns only after the handshake that its certificate was rejected. */
 function explained(error: NodeJS.ErrnoException): NetworkError {
   const { code = '', message } = error;
   if (!code.startsWith('ERR_SSL') && !code.startsWith('ERR_TLS')) return toNetworkError(error);

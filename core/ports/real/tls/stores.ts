@@ -7,13 +7,14 @@ import { isJks, readJks } from './jks.ts';
 import { readPkcs12, type StoreEntries } from './pkcs12.ts';
 
 /**
- * Key and trust stores, whatever their kind: PEM, PKCS #12 or JKS is told by the bytes, as Java does between the last two.
+ * Reads keystores and truststores. The format (PEM, PKCS #12 or JKS) is detected from the content.
  *
- * Invariant: an identity's chain begins with the certificate of its key. Errors name the store's setting and place, and never what is in it.
+ * Invariant: an identity's chain starts with the certificate of its key. Errors name the store's setting and path, but
+ * never its content.
  */
 export interface Identity {
   readonly key: string;
-  /** PEM, the key's own first. */
+  /** PEM certificates, starting with that of the key. */
   readonly chain: string;
 }
 
@@ -26,10 +27,10 @@ interface Pem {
   readonly text: string;
 }
 
-/** Texts in properties files have lost their line ends, or have blanks for them. */
+/** In properties files, PEM text may have spaces or nothing in place of line breaks. */
 function pemBlocks(text: string): Pem[] {
   return [...text.matchAll(PEM)].map(([whole, kind, body]) => {
-    if (body!.includes(':')) return { kind: kind!, text: whole }; // encrypted in the old way: headers, and lines that count
+    if (body!.includes(':')) return { kind: kind!, text: whole }; // legacy encrypted PEM has headers, so its line breaks matter
     const lines = body!.replace(/\s+/g, '').match(new RegExp(`.{1,${LINE}}`, 'g')) ?? [];
     return { kind: kind!, text: `-----BEGIN ${kind}-----\n${lines.join('\n')}\n-----END ${kind}-----\n` };
   });
@@ -96,13 +97,13 @@ function pemContent(text: string, withKeys: boolean, passphrase: string | null):
   };
 }
 
-/** `what`: the setting, for messages. */
+/** `what` is the setting's name, for error messages. */
 function told<T>(what: string, { location }: TlsStore, read: () => T): T {
   try {
     return read();
   } catch (error) {
     const { code, message, path } = error as NodeJS.ErrnoException;
-    const why = code !== 'ENOENT' ? message : `there is no such file${path === location ? '' : ` as ${path}`}`;
+    const why = code !== 'ENOENT' ? message : `no such file${path === location ? '' : `: ${path}`}`;
     throw new StoreError(`${what}${location === null ? '' : ` ${location}`}: ${why}`);
   }
 }
@@ -130,7 +131,7 @@ export function readIdentity({ keystore, keyPassword }: TlsSettings): Identity |
   });
 }
 
-/** Whom to trust, as PEM; null: those whom the runtime trusts. */
+/** Returns the trusted PEM certificates, or null for Node's default CAs. */
 export function readTrusted({ truststore }: TlsSettings): readonly string[] | null {
   if (truststore === null) return null;
   return told(`ssl.truststore${truststore.location === null ? '' : '.location'}`, truststore, () => {
@@ -141,7 +142,7 @@ export function readTrusted({ truststore }: TlsSettings): readonly string[] | nu
   });
 }
 
-/** Another text when a store's file is another one. */
+/** Returns a fingerprint that changes when a store file does. */
 export function filesSeen({ keystore, truststore }: TlsSettings): string {
   return [keystore?.location, keystore?.keyLocation, truststore?.location]
     .map((path) => {

@@ -1,8 +1,8 @@
 import { type DerValue, readValue, TAG } from './der.ts';
 
 /**
- * A certificate's subject as Java writes it (RFC 2253), since Kafka's rules for principals are written for that: the last part first, known types by their
- * keywords, others by number with the value in hexadecimal.
+ * Formats a certificate's subject as Java does (RFC 2253), because Kafka's principal mapping rules expect that. The
+ * last RDN comes first. Known attribute types use keywords, and others use the OID with a hexadecimal value.
  */
 const KEYWORDS: ReadonlyMap<string, string> = new Map([
   ['2.5.4.3', 'CN'],
@@ -16,10 +16,10 @@ const KEYWORDS: ReadonlyMap<string, string> = new Map([
   ['0.9.2342.19200300.100.1.1', 'UID'],
 ]);
 
-/** Of a certificate in DER. */
+/** Returns the subject of a DER certificate. */
 export function subjectOf(certificate: Buffer): string {
   const fields = readValue(certificate).at(0).values;
-  // The version comes first where it is not 1: [0]. Then serial number, signature, issuer, validity, subject.
+  // The fields are an optional [0] version, then serial number, signature, issuer, validity and subject.
   const subject = fields[fields[0]?.tag === 0xa0 ? 5 : 4]!;
   return subject.values
     .map((set) => set.values.map(partText).join('+'))
