@@ -9,7 +9,7 @@ import {
 import { command, type Flag, flag, refused } from '@mqlab/core/cli/kit/flags.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
-import { tellIfUnreachable } from '@mqlab/core/cli/kit/unreachable.ts';
+import { warnIfUnreachable } from '@mqlab/core/cli/kit/unreachable.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Command } from 'commander';
 import { withCleanup } from '../cleanup/with-cleanup.ts';
@@ -164,7 +164,7 @@ async function produce(flags: ProduceFlags): Promise<void> {
 }
 
 async function watched<T>(settings: { readonly 'bootstrap.servers': string }, run: () => Promise<T>): Promise<T> {
-  const stopWatch = tellIfUnreachable(settings['bootstrap.servers']);
+  const stopWatch = warnIfUnreachable(settings['bootstrap.servers']);
   try {
     return await run();
   } finally {

@@ -324,6 +324,9 @@ export const CLIENT_SETTINGS = {
 } as const;
 
 /** Returns the client types that have a setting of this name. */
-export function clientsThatKnow(name: string): readonly ('producer' | 'consumer' | 'admin')[] {
+export function clientTypesWithSetting(name: string): readonly ('producer' | 'consumer' | 'admin')[] {
   return (['producer', 'consumer', 'admin'] as const).filter((client) => Object.hasOwn(CLIENT_SETTINGS[client], name));
 }
+
+/** @deprecated Use clientTypesWithSetting. */
+export const clientsThatKnow = clientTypesWithSetting;

@@ -64,7 +64,7 @@ export interface Files {
   /** Returns the process's limit on open files and connections, or null if unknown. */
   handlesMax?(): number | null;
   /** Registers a holder of open files that it can release on demand. Returns a function that unregisters it. */
-  onShortage?(giveBack: GiveBack): () => void;
+  onShortage?(giveBack: ReleaseHandles): () => void;
   /** Whether enough descriptors remain for work that opens several files and cannot stop midway. */
   hasRoom?(): boolean;
   /** For writers that can wait: returns null if descriptors are available, or a promise that resolves when they are. */
@@ -75,7 +75,7 @@ export interface Files {
  * Closes some files, or returns false if there are none. Unless urgent, closing is delayed so that slices being sent
  * can finish.
  */
-export type GiveBack = (isUrgent: boolean) => boolean;
+export type ReleaseHandles = (isUrgent: boolean) => boolean;
 
 export type OpenMode = 'read' | 'write' | 'create' | 'createNew';
 
@@ -167,3 +167,6 @@ export class FilesError extends Error {
 export function isPassing(error: unknown): boolean {
   return error instanceof FilesError && error.isPassing;
 }
+
+/** @deprecated Use ReleaseHandles. */
+export type GiveBack = ReleaseHandles;

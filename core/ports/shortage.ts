@@ -1,4 +1,4 @@
-import { FilesError, type GiveBack } from './files.ts';
+import { FilesError, type ReleaseHandles } from './files.ts';
 
 /**
  * Handles descriptor exhaustion for both adapters: asks registered holders to close idle files, then retries.
@@ -6,10 +6,10 @@ import { FilesError, type GiveBack } from './files.ts';
  * Invariant: `open` terminates, because each urgent round closes at least one file or gives up.
  */
 export class Shortage {
-  private readonly holders = new Set<GiveBack>();
+  private readonly holders = new Set<ReleaseHandles>();
 
   /** Registers a holder. Returns a function that unregisters it. */
-  join(giveBack: GiveBack): () => void {
+  join(giveBack: ReleaseHandles): () => void {
     this.holders.add(giveBack);
     return () => void this.holders.delete(giveBack);
   }

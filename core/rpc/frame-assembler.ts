@@ -13,7 +13,7 @@
  * keep views of fetched records), the receiver keeps it.
  */
 import { readInt32 } from '../protocol/big-endian.ts';
-import { giveMemoryBack, takeMemory } from './frame-memory.ts';
+import { releaseMemory, takeMemory } from './frame-memory.ts';
 
 const GROW_BYTES_FIRST = 4 * 1024;
 const GROWTH_OWNED = 8;
@@ -103,7 +103,7 @@ export class FrameAssembler {
       next.from += this.consume(next.memory.subarray(next.from, next.to));
       if (next.from < next.to) return;
       this.waiting.shift();
-      giveMemoryBack(next.memory);
+      releaseMemory(next.memory);
     }
   }
 
@@ -182,7 +182,7 @@ export class FrameAssembler {
       this.wanted = -1;
       this.gatheredBytes = 0;
       this.deliver(frame);
-      if (this.options.ownership === 'borrowed') giveMemoryBack(buffer);
+      if (this.options.ownership === 'borrowed') releaseMemory(buffer);
     }
     return at + taken;
   }
@@ -202,7 +202,7 @@ export class FrameAssembler {
         );
     if (current !== null) {
       current.copy(grown, 0, 0, this.gatheredBytes);
-      if (isBorrowed) giveMemoryBack(current);
+      if (isBorrowed) releaseMemory(current);
     }
     this.gathered = grown;
     return grown;

@@ -1,33 +1,33 @@
 import { expect, test } from 'vitest';
 import { FrameAssembler } from './frame-assembler.ts';
-import { giveMemoryBack, takeMemory } from './frame-memory.ts';
+import { releaseMemory, takeMemory } from './frame-memory.ts';
 
 test('what was given back is taken again', () => {
   const memory = takeMemory(100_000);
   expect(memory.length).toBeGreaterThanOrEqual(100_000);
-  giveMemoryBack(memory);
+  releaseMemory(memory);
   expect(takeMemory(90_000).buffer).toBe(memory.buffer);
 });
 
 test('a wish for more than is needed takes no new memory of that size', () => {
   const kept = Array.from({ length: 12 }, () => takeMemory(1));
   expect(takeMemory(5_000, 100 * 1024 * 1024).length).toBeLessThan(4 * 1024 * 1024);
-  kept.forEach(giveMemoryBack);
+  kept.forEach(releaseMemory);
 });
 
 test('a few bytes do not take a MiB that is at hand', () => {
-  giveMemoryBack(takeMemory(1024 * 1024));
+  releaseMemory(takeMemory(1024 * 1024));
   const kept = Array.from({ length: 10 }, () => takeMemory(100));
   expect(Math.max(...kept.map(({ length }) => length))).toBeLessThanOrEqual(16 * 1024);
 });
 
 test('at most 32 MiB are kept', () => {
   const given = Array.from({ length: 100 }, () => takeMemory(1024 * 1024));
-  given.forEach(giveMemoryBack);
+  given.forEach(releaseMemory);
   const known = new Set(given.map(({ buffer }) => buffer));
   const again = Array.from({ length: 100 }, () => takeMemory(1024 * 1024));
   expect(again.filter(({ buffer }) => known.has(buffer)).length).toBeLessThanOrEqual(32);
-  again.forEach(giveMemoryBack);
+  again.forEach(releaseMemory);
 });
 
 test('a receiver that stops at each frame costs no new memory a chunk', () => {

@@ -25,7 +25,7 @@ export function takeMemory(bytes: number, bytesWished = bytes): Buffer {
 }
 
 /** Returns a buffer from `takeMemory` to the pool. It must no longer be referenced. */
-export function giveMemoryBack(memory: Buffer): void {
+export function releaseMemory(memory: Buffer): void {
   const index = classOf(memory.length);
   if (index >= classes.length || keptBytes + memory.length > KEPT_BYTES_MAX) return;
   keptBytes += memory.length;
@@ -47,3 +47,6 @@ function takeKept(bytes: number): Buffer | null {
 function classOf(bytes: number): number {
   return Math.max(0, 32 - Math.clz32(Math.max(bytes, 1) - 1) - CLASS_SHIFT_MIN);
 }
+
+/** @deprecated Use releaseMemory. */
+export const giveMemoryBack = releaseMemory;

@@ -17,7 +17,7 @@ import {
   planCluster,
   portCount,
 } from '../local-cluster/cluster-layout.ts';
-import { nodeMeant } from '../local-cluster/node-meant.ts';
+import { findNode } from '../local-cluster/find-node.ts';
 import type { Ports } from '../ports/ports.ts';
 import type { ClockSettings } from '../ports/sim/process.ts';
 import type { SimWorld } from '../ports/sim/world.ts';
@@ -96,7 +96,7 @@ export class SimCluster {
   }
 
   node(id?: number): SimNode {
-    return nodeMeant(this.nodes, id);
+    return findNode(this.nodes, id);
   }
 
   /** Resolves when clients can connect, or when the node is killed first. Does nothing if it is running. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { Admin } from '../client/admin/admin.ts';
 import { Producer } from '../client/producer/producer.ts';
+import { recoveryProblem } from './recovery.ts';
 import { type SimTestCluster, type TestOptions, withCluster } from './test-cluster.ts';
-import { whatIsMissing } from './whole-cluster.ts';
 
 const SETTINGS = { 'broker.session.timeout.ms': '2000', 'broker.heartbeat.interval.ms': '500' };
 
@@ -46,16 +46,16 @@ test('what a cluster lacks is said in a few words, until it is whole', async () 
     const admin = new Admin(cluster.ports, { 'bootstrap.servers': cluster.bootstrap });
     await admin.createTopics([{ name: 't', assignments: [[1, 2]] }]);
     const lacks = async (text: string): Promise<void> => {
-      await cluster.until(() => whatIsMissing(cluster.nodes) === text);
+      await cluster.until(() => recoveryProblem(cluster.nodes) === text);
     };
     cluster.kill(2);
-    expect(whatIsMissing(cluster.nodes)).toBe('node 2 is down');
+    expect(recoveryProblem(cluster.nodes)).toBe('node 2 is down');
     await cluster.start(2);
     cluster.cut(1, 2);
     await lacks('t-0: replica 2 is not in sync');
     cluster.fillDisk(2);
     await cluster.recover();
-    expect(whatIsMissing(cluster.nodes)).toBe(null);
+    expect(recoveryProblem(cluster.nodes)).toBe(null);
     await admin.close();
   });
 });

@@ -11,9 +11,9 @@ import { runAs } from '../ports/sim/run-as.ts';
 import { SimWorld } from '../ports/sim/world.ts';
 import { RpcClient, type RpcClientOptions } from '../rpc/rpc-client.ts';
 import type { InvariantName } from './cluster-invariants.ts';
+import { hasOfflineLog, recoveryProblem } from './recovery.ts';
 import { BROKER_PORT, SimCluster, type SimClusterOptions } from './sim-cluster.ts';
 import { startNode } from './start-node.ts';
-import { hasOfflineLog, whatIsMissing } from './whole-cluster.ts';
 
 export interface TestOptions extends Pick<SimClusterOptions, 'controllers' | 'racks' | 'diskBytes'> {
   readonly seed?: number;
@@ -85,7 +85,7 @@ export class SimTestCluster extends SimCluster {
     await this.heal();
     for (const node of this.nodes) if (hasOfflineLog(node)) await this.restart(node.id);
     let missing: string | null = null;
-    const isWhole = (): boolean => (missing = whatIsMissing(this.nodes)) === null;
+    const isWhole = (): boolean => (missing = recoveryProblem(this.nodes)) === null;
     await this.until(isWhole, msMax).catch((error: Error) => {
       throw new Error(`the cluster does not recover: ${missing}: ${error.message}`);
     });

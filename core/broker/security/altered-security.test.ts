@@ -83,7 +83,7 @@ test('a new certificate and a new user, without a new start', async () => {
     isSensitive: true,
     value: null,
   });
-  await expect(alter(KEYSTORE, '/no/such/store.pem')).rejects.toThrow(/store.pem: there is no such file/);
+  await expect(alter(KEYSTORE, '/no/such/store.pem')).rejects.toThrow(/store.pem: no such file/);
   expect(await certificate()).toBe('CN=second');
   await expect(alter(JAAS, 'PlainLoginModule required user_alice="geheim"')).rejects.toThrow(/semicolon/);
   await alice.close();

@@ -5,7 +5,7 @@ import { type ClientFlags, clientSettings, jsonFlag, properties, serverFlags } f
 import { command, flag, refused } from '../kit/flags.ts';
 import { note, write } from '../kit/output.ts';
 import { readProperties } from '../kit/text-file.ts';
-import { tellIfUnreachable } from '../kit/unreachable.ts';
+import { warnIfUnreachable } from '../kit/unreachable.ts';
 import { oneOf, UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { pattern } from '../values/names.ts';
 import { asJson, asLine, deserializersOf, type Format, formatterOf, PROPERTIES } from './consume-format.ts';
@@ -122,7 +122,7 @@ async function run(options: Options): Promise<void> {
     consumer.wakeup();
     topics?.close();
   };
-  const stopWatch = tellIfUnreachable(settings['bootstrap.servers']);
+  const stopWatch = warnIfUnreachable(settings['bootstrap.servers']);
   process.once('SIGINT', stop);
   process.once('SIGTERM', stop);
   process.stdout.once('error', stop); // the reader closed the pipe, as head does

@@ -148,14 +148,14 @@ async function linesOf(file: string, options: Options): Promise<Iterable<DumpedL
 /** Returns the decoder for keys and values, or null if they are not to be printed. */
 async function payloadOf(file: string, options: Options): Promise<RecordDecoder | null> {
   const { keyDecoderClass, valueDecoderClass } = options;
-  const { DECODERS, decoderOfFolder } = await import('../dump/decoders.ts');
+  const { DECODERS, decoderOfDirectory } = await import('../dump/decoders.ts');
   const { textPayload } = await import('../dump/log-file.ts');
   const asked = Object.keys(FLAGS).find((each) => options[each as keyof Options]);
   if (asked !== undefined) return DECODERS[FLAGS[asked]!];
   const isText = keyDecoderClass !== undefined || valueDecoderClass !== undefined;
   if (!isText && !options.printDataLog) return null;
   return (
-    (isText ? null : decoderOfFolder(basename(dirname(resolve(file))))) ??
+    (isText ? null : decoderOfDirectory(basename(dirname(resolve(file))))) ??
     textPayload(
       decoderOf('--key-decoder-class', keyDecoderClass ?? 'StringDecoder'),
       decoderOf('--value-decoder-class', valueDecoderClass ?? 'StringDecoder'),

@@ -6,7 +6,7 @@ import { type ClientFlags, clientSettings, properties, serverFlags } from '../ki
 import { command, flag, refused } from '../kit/flags.ts';
 import { note } from '../kit/output.ts';
 import { readProperties } from '../kit/text-file.ts';
-import { tellIfUnreachable } from '../kit/unreachable.ts';
+import { warnIfUnreachable } from '../kit/unreachable.ts';
 import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { checkFile, lineParser, linesOf, PROPERTIES } from './produce-lines.ts';
 
@@ -122,7 +122,7 @@ async function run(options: Options): Promise<void> {
   const { Producer: ProducerClass } = await import('../../client/producer/producer.ts');
   const { realPorts } = await import('../../ports/real/ports.ts');
   const producer = new ProducerClass(realPorts(), { 'client.id': 'console-producer', ...settings });
-  const stopWatch = tellIfUnreachable(settings['bootstrap.servers']);
+  const stopWatch = warnIfUnreachable(settings['bootstrap.servers']);
   const tally = new Tally();
   try {
     for await (const line of linesOf(options.file)) {

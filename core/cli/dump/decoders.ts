@@ -32,7 +32,10 @@ const TOPICS: Readonly<Record<string, DecoderName>> = {
 };
 
 /** Returns the decoder for a partition directory, or null if it is not of an internal topic. */
-export function decoderOfFolder(folder: string): RecordDecoder | null {
+export function decoderOfDirectory(folder: string): RecordDecoder | null {
   const name = TOPICS[folder.replace(/-\d+$/, '')];
   return name === undefined ? null : DECODERS[name];
 }
+
+/** @deprecated Use decoderOfDirectory. */
+export const decoderOfFolder = decoderOfDirectory;

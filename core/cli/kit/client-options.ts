@@ -1,11 +1,11 @@
 import type { Admin } from '../../client/admin/admin.ts';
-import { addressOf, clientsThatKnow } from '../../client/client-config.ts';
+import { addressOf, clientTypesWithSetting } from '../../client/client-config.ts';
 import { isClientSecuritySetting } from '../../client/security-settings.ts';
 import { isProviderSetting } from '../../security/config-providers.ts';
 import { readCommandConfig, resolveForCommand } from './command-config.ts';
 import { type Flag, flag } from './flags.ts';
 import { note } from './output.ts';
-import { tellIfUnreachable } from './unreachable.ts';
+import { warnIfUnreachable } from './unreachable.ts';
 import { UsageError } from './usage-error.ts';
 
 /** The connection flags that all client commands share, and their conversion to client settings. */
@@ -52,7 +52,7 @@ export function clientSettings(
   if (flags.commandConfig !== undefined) {
     const unknown: string[] = [];
     for (const [name, value] of readCommandConfig(flags.commandConfig)) {
-      const clients = clientsThatKnow(name);
+      const clients = clientTypesWithSetting(name);
       // An unknown security setting is passed on too, so that the client rejects it.
       if (clients.includes(kind) || isClientSecuritySetting(name) || isProviderSetting(name)) settings[name] = value;
       else if (clients.length === 0) unknown.push(name);
@@ -78,7 +78,7 @@ export async function withAdmin<T>(
   const { Admin: AdminClass } = await import('../../client/admin/admin.ts');
   const { realPorts } = await import('../../ports/real/ports.ts');
   const admin = new AdminClass(realPorts(), { 'client.id': `mqlab-${name}`, ...settings });
-  const stopWatch = tellIfUnreachable(settings['bootstrap.servers']);
+  const stopWatch = warnIfUnreachable(settings['bootstrap.servers']);
   try {
     return await action(admin);
   } finally {

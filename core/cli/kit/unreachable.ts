@@ -12,7 +12,7 @@ const PATIENCE_MS = 1_000;
 const CONNECT_MS_MAX = 2_000;
 
 /** Returns a function that cancels the warning. */
-export function tellIfUnreachable(servers: string): () => void {
+export function warnIfUnreachable(servers: string): () => void {
   let isOver = false;
   const timer = setTimeout(async () => {
     const names = servers.split(',').map((server) => server.trim());
@@ -48,3 +48,6 @@ const WORDS: Readonly<Record<string, string>> = {
   ENOTFOUND: 'unknown host',
   EAI_AGAIN: 'unknown host',
 };
+
+/** @deprecated Use warnIfUnreachable. */
+export const tellIfUnreachable = warnIfUnreachable;

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import type { Broker } from '../../broker/broker.ts';
 import { type Metric, PROMETHEUS_TYPE, prometheusText } from '../../broker/telemetry/prometheus-text.ts';
 import { addressText } from '../../ports/address.ts';
-import { isLoopback, isOwnName } from '../../ports/loopback.ts';
+import { isLoopback, isLoopbackName } from '../../ports/loopback.ts';
 import type { RealPorts } from '../../ports/real/ports.ts';
 
 /** Resolves to the URL. Rejects if the port is in use. */
@@ -20,7 +20,7 @@ export function serveMetrics(
       response.writeHead(status, { 'content-type': type, 'x-content-type-options': 'nosniff' });
       response.end(request.method === 'HEAD' ? undefined : body);
     };
-    if (isLoopback(host) && !isOwnName(request.headers.host ?? ''))
+    if (isLoopback(host) && !isLoopbackName(request.headers.host ?? ''))
       return answer(403, 'text/plain', 'The Host header must be localhost\n');
     if (request.method !== 'GET' && request.method !== 'HEAD')
       return answer(405, 'text/plain', 'Method not allowed: use GET or HEAD\n');

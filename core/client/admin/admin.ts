@@ -33,7 +33,7 @@ import { GroupAdmin } from './group-admin.ts';
 import { type ListOffsetsOptions, listOffsetsEach, type OffsetQuery } from './log-ends.ts';
 import type { ItemResults } from './parts.ts';
 import { alterQuotas, describeQuotas, type EntityQuotas, type QuotaEntity, type QuotaFilterPart } from './quotas.ts';
-import { askMetadata, describeTopicsEach, topicsIn } from './topics.ts';
+import { describeTopicsEach, fetchMetadata, topicsIn } from './topics.ts';
 import {
   type ActiveProducer,
   abortTransaction,
@@ -163,7 +163,7 @@ export class Admin extends GroupAdmin {
    * @returns The sorted topic names.
    */
   async listTopics(options: { includeInternal?: boolean } = {}): Promise<readonly string[]> {
-    const topics = await this.askMetadata(null);
+    const topics = await this.fetchMetadata(null);
     return topics
       .filter((topic) => options.includeInternal || !topic.isInternal)
       .map((topic) => topic.name)
@@ -178,7 +178,7 @@ export class Admin extends GroupAdmin {
    * @throws ClientError UNKNOWN_TOPIC_OR_PARTITION if a topic does not exist.
    */
   describeTopics(names: readonly string[] | null = null): Promise<readonly TopicMetadata[]> {
-    return this.askMetadata(names);
+    return this.fetchMetadata(names);
   }
 
   /** Like {@link Admin.describeTopics}, with a result or an error per topic name. */
@@ -199,9 +199,9 @@ export class Admin extends GroupAdmin {
     return describeEligibleLeaders(this.calls, names);
   }
 
-  private async askMetadata(names: readonly string[] | null): Promise<readonly TopicMetadata[]> {
+  private async fetchMetadata(names: readonly string[] | null): Promise<readonly TopicMetadata[]> {
     const found = await this.calls.retrying('metadata', async () => {
-      const topics = topicsIn(this.calls, await askMetadata(this.calls, names));
+      const topics = topicsIn(this.calls, await fetchMetadata(this.calls, names));
       return [...topics.values()].map((topic) => {
         if (topic instanceof ClientError) throw topic;
         return topic;

@@ -7,7 +7,7 @@ import { groupByTopic, keyOf, type TopicPartition } from '../consumer/topic-part
 import type { TopicMetadata } from '../metadata.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import { asPart, type ItemResult, type ItemResults } from './parts.ts';
-import { askMetadata, topicsIn } from './topics.ts';
+import { fetchMetadata, topicsIn } from './topics.ts';
 
 /** Selects an offset of a partition, by name or by timestamp. */
 export type OffsetSpec =
@@ -85,7 +85,7 @@ export async function leadersOf<T extends TopicPartition>(
   },
 ): Promise<readonly (readonly [T, number | ClientError])[]> {
   const names = (): string[] => [...new Set(partitions.map(({ topic }) => topic))];
-  const topics = options.topics ?? topicsIn(calls, await askMetadata(calls, names()));
+  const topics = options.topics ?? topicsIn(calls, await fetchMetadata(calls, names()));
   const waitForLeader = options.waitForLeader ?? options.waitsForLeader ?? false;
   return partitions.map((each) => [each, leaderOf(each, topics.get(each.topic), waitForLeader)]);
 }

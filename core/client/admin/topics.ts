@@ -5,10 +5,10 @@ import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import type { ItemResult, ItemResults } from './parts.ts';
 
 /** Topic metadata requests of the admin client. */
-export type MetadataAnswer = ResponseOf<typeof MetadataApi>;
+export type MetadataResponse = ResponseOf<typeof MetadataApi>;
 
 /** Makes one attempt at any broker. Null means all topics. */
-export async function askMetadata(calls: AdminCalls, names: readonly string[] | null): Promise<MetadataAnswer> {
+export async function fetchMetadata(calls: AdminCalls, names: readonly string[] | null): Promise<MetadataResponse> {
   const topics = names?.map((name) => ({ name })) ?? null;
   const response = await calls.atAny(MetadataApi, { topics, allowAutoTopicCreation: false });
   calls.check(response.errorCode, 'metadata');
@@ -23,11 +23,11 @@ export function describeTopicsEach(
   options: CallOptions,
 ): Promise<ItemResults<TopicMetadata>> {
   return calls.each<TopicMetadata>(names, options, async (left, settle) => {
-    for (const [name, topic] of topicsIn(calls, await askMetadata(calls, left))) settle(name, topic);
+    for (const [name, topic] of topicsIn(calls, await fetchMetadata(calls, left))) settle(name, topic);
   });
 }
 
-export function topicsIn(calls: AdminCalls, { topics }: MetadataAnswer): ItemResults<TopicMetadata> {
+export function topicsIn(calls: AdminCalls, { topics }: MetadataResponse): ItemResults<TopicMetadata> {
   const described = topics.map((topic): [string, ItemResult<TopicMetadata>] => {
     const name = topic.name ?? '';
     return [name, calls.refusal(topic.errorCode, `topic ${name}`) ?? descriptionOf(topic)];
@@ -35,7 +35,7 @@ export function topicsIn(calls: AdminCalls, { topics }: MetadataAnswer): ItemRes
   return new Map(described);
 }
 
-function descriptionOf(topic: MetadataAnswer['topics'][number]): TopicMetadata {
+function descriptionOf(topic: MetadataResponse['topics'][number]): TopicMetadata {
   const partitions = topic.partitions
     .map((each) => ({
       index: each.partitionIndex,
@@ -48,3 +48,9 @@ function descriptionOf(topic: MetadataAnswer['topics'][number]): TopicMetadata {
     .sort((a, b) => a.index - b.index);
   return { name: topic.name ?? '', topicId: topic.topicId, isInternal: topic.isInternal, partitions };
 }
+
+/** @deprecated Use fetchMetadata. */
+export const askMetadata = fetchMetadata;
+
+/** @deprecated Use MetadataResponse. */
+export type MetadataAnswer = MetadataResponse;

@@ -1,13 +1,13 @@
 import { ConsumerGroupHeartbeat } from '../../protocol/messages/68-consumer-group-heartbeat.ts';
 import type { Link } from '../../rpc/link.ts';
 import type { ConsumerConfig } from '../client-config.ts';
-import type { AssignedTopic, HeartbeatAnswer, HeartbeatProtocol } from './epoch-membership.ts';
+import type { AssignedTopic, HeartbeatProtocol, HeartbeatResponse } from './epoch-membership.ts';
 
 /**
  * The state that a member reports in ConsumerGroupHeartbeat (KIP-848): all fields on joining, then only those that
  * changed.
  */
-export interface ConsumerWishes {
+export interface ConsumerMemberState {
   /** Sorted. */
   topics(): readonly string[];
   /** An RE2 pattern for the broker to match, or null. */
@@ -23,17 +23,17 @@ export class ConsumerHeartbeats implements HeartbeatProtocol {
   readonly leaveEpoch: number;
   private readonly groupId: string;
   private readonly config: ConsumerConfig;
-  private readonly wishes: ConsumerWishes;
+  private readonly wishes: ConsumerMemberState;
   private sent = { topics: '', regex: null as string | null, owned: '' };
 
-  constructor(groupId: string, config: ConsumerConfig, wishes: ConsumerWishes) {
+  constructor(groupId: string, config: ConsumerConfig, wishes: ConsumerMemberState) {
     this.groupId = groupId;
     this.config = config;
     this.wishes = wishes;
     this.leaveEpoch = config['group.instance.id'] === null ? LEAVE : LEAVE_FOR_A_WHILE;
   }
 
-  async beat(link: Link, memberId: string, memberEpoch: number, isWhole: boolean): Promise<HeartbeatAnswer> {
+  async beat(link: Link, memberId: string, memberEpoch: number, isWhole: boolean): Promise<HeartbeatResponse> {
     const { config, wishes, groupId } = this;
     const instanceId = config['group.instance.id'];
     if (memberEpoch < 0) {
@@ -65,3 +65,6 @@ export class ConsumerHeartbeats implements HeartbeatProtocol {
     return response;
   }
 }
+
+/** @deprecated Use ConsumerMemberState. */
+export type ConsumerWishes = ConsumerMemberState;

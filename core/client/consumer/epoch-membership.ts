@@ -26,7 +26,7 @@ export interface AssignedTopic {
   readonly partitions: readonly number[];
 }
 
-export interface HeartbeatAnswer {
+export interface HeartbeatResponse {
   readonly errorCode: number;
   readonly errorMessage: string | null;
   readonly memberEpoch: number;
@@ -37,7 +37,7 @@ export interface HeartbeatAnswer {
 
 export interface HeartbeatProtocol {
   /** Sends a heartbeat. With `isWhole`, it includes unchanged fields too. Rejects with RpcError. */
-  beat(link: Link, memberId: string, epoch: number, isWhole: boolean): Promise<HeartbeatAnswer>;
+  beat(link: Link, memberId: string, epoch: number, isWhole: boolean): Promise<HeartbeatResponse>;
   /** The epoch to leave with: -1, or -2 for a static member that will return. */
   readonly leaveEpoch: number;
 }
@@ -170,7 +170,7 @@ export class EpochMembership implements Membership {
   }
 
   /** Returns the milliseconds until the next heartbeat. */
-  private onAnswer(answer: HeartbeatAnswer): number {
+  private onAnswer(answer: HeartbeatResponse): number {
     const { errorCode, memberEpoch, heartbeatIntervalMs, assignment } = answer;
     if (errorCode !== ErrorCode.NONE) return this.onRefusal(errorCode, answer.errorMessage);
     this.failures = 0;
@@ -276,3 +276,6 @@ export class EpochMembership implements Membership {
     this.stop();
   }
 }
+
+/** @deprecated Use HeartbeatResponse. */
+export type HeartbeatAnswer = HeartbeatResponse;

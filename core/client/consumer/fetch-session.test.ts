@@ -1,16 +1,16 @@
 import { fc, test } from '@fast-check/vitest';
 import { expect } from 'vitest';
-import { FetchSession, type FetchWish, SESSION_PARTITIONS_MIN, type TopicWishes } from './fetch-session.ts';
+import { FetchSession, type PartitionFetch, SESSION_PARTITIONS_MIN, type TopicFetch } from './fetch-session.ts';
 
 /** A broker's memory of one session, as KIP-227 has it. */
 class Broker {
   id = 0;
   epoch = 0;
-  readonly fetched = new Map<string, FetchWish>();
+  readonly fetched = new Map<string, PartitionFetch>();
   private ids = 0;
 
   /** The error code, or what it fetches for this request. */
-  take(request: ReturnType<FetchSession['request']>): number | ReadonlyMap<string, FetchWish> {
+  take(request: ReturnType<FetchSession['request']>): number | ReadonlyMap<string, PartitionFetch> {
     const { sessionId, sessionEpoch, topics, forgottenTopicsData } = request;
     if (sessionEpoch > 0) {
       if (sessionId !== this.id) return 70;
@@ -50,7 +50,7 @@ test.prop([fc.array(step, { maxLength: 30 })])(
     const broker = new Broker();
     for (const { wishes, fate } of steps) {
       const byTopic = Map.groupBy(wishes, ({ topicId }) => topicId);
-      const wanted: TopicWishes[] = [...byTopic].map(([topicId, group]) => ({
+      const wanted: TopicFetch[] = [...byTopic].map(([topicId, group]) => ({
         topic: `t${topicId}`,
         topicId,
         partitions: group.map(({ partition, fetchOffset }) => ({

@@ -10,14 +10,14 @@ import { ErrorCode } from '../../protocol/errors.ts';
  *
  * A session uses broker memory and helps only when most partitions are idle, so it is used only for many partitions.
  */
-export interface FetchWish {
+export interface PartitionFetch {
   readonly partition: number;
   readonly fetchOffset: number;
   readonly currentLeaderEpoch: number;
   readonly lastFetchedEpoch: number;
 }
 
-export interface TopicWishes<W extends FetchWish = FetchWish> {
+export interface TopicFetch<W extends PartitionFetch = PartitionFetch> {
   readonly topic: string;
   readonly topicId: string;
   readonly partitions: readonly W[];
@@ -28,7 +28,7 @@ const NO_SESSION_EPOCH = -1;
 const FULL_EPOCH = 0;
 const EPOCH_MAX = 0x7fff_ffff;
 
-interface Known extends FetchWish {
+interface Known extends PartitionFetch {
   readonly topic: string;
   readonly topicId: string;
 }
@@ -41,7 +41,7 @@ export class FetchSession {
   private next = new Map<string, Known>();
 
   /** Builds the session and partition fields of a Fetch request. */
-  request<W extends FetchWish>(wanted: readonly TopicWishes<W>[]) {
+  request<W extends PartitionFetch>(wanted: readonly TopicFetch<W>[]) {
     if (this.epoch === FULL_EPOCH) {
       const count = wanted.reduce((sum, { partitions }) => sum + partitions.length, 0);
       const isFew = count < SESSION_PARTITIONS_MIN;
@@ -74,7 +74,7 @@ export class FetchSession {
     return { sessionId: this.id, sessionEpoch: this.epoch, topics, forgottenTopicsData: [...forgotten.values()] };
   }
 
-  private isNews(key: string, wish: FetchWish): boolean {
+  private isNews(key: string, wish: PartitionFetch): boolean {
     const known = this.known.get(key);
     return (
       known === undefined ||
@@ -113,3 +113,9 @@ export class FetchSession {
     this.known = new Map();
   }
 }
+
+/** @deprecated Use PartitionFetch. */
+export type FetchWish = PartitionFetch;
+
+/** @deprecated Use TopicFetch. */
+export type TopicWishes<W extends PartitionFetch = PartitionFetch> = TopicFetch<W>;

@@ -18,7 +18,7 @@ import type { Transactions } from './transactions.ts';
  * step.
  */
 /** The leader's response for one batch. */
-export interface BatchAnswer {
+export interface BatchResponse {
   readonly errorCode: number;
   readonly baseOffset: number;
   readonly logAppendTimeMs: number;
@@ -106,7 +106,7 @@ export class Deliveries {
     if (this.keepsOrderByMuting) queue.isMuted = true;
   }
 
-  onAnswer(batch: ProducerBatch, answer: BatchAnswer): void {
+  onAnswer(batch: ProducerBatch, answer: BatchResponse): void {
     const code = answer.errorCode;
     if (code === ErrorCode.NONE || code === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
       return this.acknowledge(batch, code === ErrorCode.NONE ? answer.baseOffset : -1, answer.logAppendTimeMs, true);
@@ -239,3 +239,6 @@ export class Deliveries {
     this.onRelease();
   }
 }
+
+/** @deprecated Use BatchResponse. */
+export type BatchAnswer = BatchResponse;

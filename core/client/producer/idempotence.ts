@@ -35,10 +35,6 @@ export class PartitionSequences {
   /** Set when sequences must restart under a new epoch. */
   needsRestart = false;
 
-  get inFlightCount(): number {
-    return this.inFlight.length;
-  }
-
   get hasBatchOnWire(): boolean {
     return this.inFlight.some((batch) => batch.isOnWire);
   }

@@ -9,7 +9,7 @@ import { ClientError, connectionError, type Outcome } from '../client-error.ts';
 import type { ClientPorts, Connections } from '../connections.ts';
 import type { Metadata } from '../metadata.ts';
 import type { Accumulator, PartitionQueue } from './accumulator.ts';
-import { type BatchAnswer, Deliveries } from './deliveries.ts';
+import { type BatchResponse, Deliveries } from './deliveries.ts';
 import type { ProducerIdentity } from './idempotence.ts';
 import type { ProducerBatch } from './producer-batch.ts';
 import { ProducerId } from './producer-id.ts';
@@ -325,7 +325,7 @@ export class Sender implements Turns {
     node.requestsInFlight--;
     if (this.closed) return;
     if (response.throttleTimeMs > 0) node.throttledUntilMs = this.clock.monotonic() + response.throttleTimeMs;
-    const answers = new Map<string, BatchAnswer>();
+    const answers = new Map<string, BatchResponse>();
     for (const topic of response.responses) {
       const name = topic.name !== '' ? topic.name : sent.find((each) => each.topicId === topic.topicId)?.name;
       for (const partition of topic.partitionResponses) {

@@ -1,8 +1,8 @@
 import { fc, test } from '@fast-check/vitest';
 import { expect } from 'vitest';
-import { batchesOf, type OffsetVerdict } from './acknowledgements.ts';
+import { batchesOf, type OffsetAcknowledgement } from './acknowledgements.ts';
 
-const IDS: readonly OffsetVerdict[] = ['gap', 'accept', 'release', 'reject', 'renew'];
+const IDS: readonly OffsetAcknowledgement[] = ['gap', 'accept', 'release', 'reject', 'renew'];
 const verdicts = fc.uniqueArray(fc.tuple(fc.nat(60), fc.constantFrom(...IDS)), { selector: ([offset]) => offset });
 
 test.prop([verdicts])('every offset is said once with its verdict, in as few batches as there are runs', (given) => {

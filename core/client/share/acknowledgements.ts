@@ -14,7 +14,7 @@ const TYPE_IDS = {
 
 /** How a share consumer acknowledges a record: `accept`, `release`, `reject` or `renew`. */
 export type AcknowledgeType = Exclude<keyof typeof TYPE_IDS, 'gap'>;
-export type OffsetVerdict = keyof typeof TYPE_IDS;
+export type OffsetAcknowledgement = keyof typeof TYPE_IDS;
 
 export interface AcknowledgementBatch {
   readonly firstOffset: number;
@@ -23,14 +23,17 @@ export interface AcknowledgementBatch {
 }
 
 /** Merges consecutive offsets with the same type into one batch. */
-export function batchesOf(verdicts: ReadonlyMap<number, OffsetVerdict>): AcknowledgementBatch[] {
+export function batchesOf(acks: ReadonlyMap<number, OffsetAcknowledgement>): AcknowledgementBatch[] {
   const batches: { firstOffset: number; lastOffset: number; acknowledgeTypes: number[] }[] = [];
-  for (const [offset, verdict] of [...verdicts].sort(([a], [b]) => a - b)) {
+  for (const [offset, ack] of [...acks].sort(([a], [b]) => a - b)) {
     const last = batches.at(-1);
-    const id = TYPE_IDS[verdict];
+    const id = TYPE_IDS[ack];
     if (last !== undefined && last.lastOffset === offset - 1 && last.acknowledgeTypes[0] === id)
       last.lastOffset = offset;
     else batches.push({ firstOffset: offset, lastOffset: offset, acknowledgeTypes: [id] });
   }
   return batches;
 }
+
+/** @deprecated Use OffsetAcknowledgement. */
+export type OffsetVerdict = OffsetAcknowledgement;

@@ -14,7 +14,7 @@ import type { AcknowledgeType } from './acknowledgements.ts';
 import { acquiredIn, type ShareRecord } from './acquired-records.ts';
 import { ShareHeartbeats } from './share-heartbeats.ts';
 import { type Acquired, ShareRequests } from './share-requests.ts';
-import type { SharePartition, Verdicts } from './share-session.ts';
+import type { PartitionAcks, SharePartition } from './share-session.ts';
 
 /** The second argument of the {@link ShareConsumer} constructor. */
 export interface ShareConsumerOptions<K, V> {
@@ -107,7 +107,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
       { groupId, memberId },
       {
         onAcquired: (acquired) => this.hold(acquired),
-        onVerdicts: (nodeId, verdicts, error) => this.onVerdicts(nodeId, verdicts, error),
+        onAcknowledgements: (nodeId, acks, error) => this.onAcknowledgements(nodeId, acks, error),
         onProgress: () => this.signal.ring(),
       },
     );
@@ -187,7 +187,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
       this.follow();
       const records = this.takeHeld();
       if (records.length > 0) {
-        void this.requests.deliverVerdicts();
+        void this.requests.sendAcknowledgements();
         return records;
       }
       const againMs = this.requests.fetch(this.assigned);
@@ -226,8 +226,8 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
 
   private hold({ place, nodeId, records: bytes, ranges }: Acquired): void {
     const checksCrc = this.config['check.crcs'];
-    const { records, verdicts, failure } = acquiredIn(place, bytes, ranges, this.deserializers, checksCrc);
-    for (const [offset, verdict] of verdicts) this.requests.note(nodeId, place, offset, verdict);
+    const { records, acks, failure } = acquiredIn(place, bytes, ranges, this.deserializers, checksCrc);
+    for (const [offset, ack] of acks) this.requests.note(nodeId, place, offset, ack);
     if (records.length > 0 || failure !== null) this.held.push({ place, nodeId, records: [...records], failure });
   }
 
@@ -280,8 +280,8 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     this.requests.note(found.nodeId, found.place, record.offset, type);
   }
 
-  private onVerdicts(nodeId: number, { place, offsets }: Verdicts, error: ClientError | null): void {
-    const said = [...offsets].filter(([, verdict]) => verdict !== 'gap').map(([offset]) => offset);
+  private onAcknowledgements(nodeId: number, { place, offsets }: PartitionAcks, error: ClientError | null): void {
+    const said = [...offsets].filter(([, ack]) => ack !== 'gap').map(([offset]) => offset);
     const renewed: ShareRecord<K, V>[] = [];
     for (const offset of said) {
       const id = idOf({ ...place, offset });
@@ -310,7 +310,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     this.checkOpen();
     this.acceptImplicitly();
     this.results = new Map();
-    await this.within(this.requests.deliverVerdicts(), timeoutMs);
+    await this.within(this.requests.sendAcknowledgements(), timeoutMs);
     return this.results;
   }
 
@@ -318,7 +318,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
   commitAsync(): void {
     this.checkOpen();
     this.acceptImplicitly();
-    void this.requests.deliverVerdicts();
+    void this.requests.sendAcknowledgements();
   }
 
   /**
@@ -346,7 +346,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     this.inFlight.clear();
     this.renewing.clear();
     this.assigned = [];
-    await this.requests.deliverVerdicts(true);
+    await this.requests.sendAcknowledgements(true);
     this.held = [];
     await this.membership.leave();
   }

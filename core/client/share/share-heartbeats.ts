@@ -1,6 +1,6 @@
 import { ShareGroupHeartbeat } from '../../protocol/messages/76-share-group-heartbeat.ts';
 import type { Link } from '../../rpc/link.ts';
-import type { HeartbeatAnswer, HeartbeatProtocol } from '../consumer/epoch-membership.ts';
+import type { HeartbeatProtocol, HeartbeatResponse } from '../consumer/epoch-membership.ts';
 
 /** Sends ShareGroupHeartbeat (KIP-932), with the subscribed topics whenever they change. */
 export class ShareHeartbeats implements HeartbeatProtocol {
@@ -17,7 +17,7 @@ export class ShareHeartbeats implements HeartbeatProtocol {
     this.topics = topics;
   }
 
-  async beat(link: Link, memberId: string, memberEpoch: number, isWhole: boolean): Promise<HeartbeatAnswer> {
+  async beat(link: Link, memberId: string, memberEpoch: number, isWhole: boolean): Promise<HeartbeatResponse> {
     const { groupId } = this;
     if (memberEpoch < 0) return link.request(ShareGroupHeartbeat, { groupId, memberId, memberEpoch });
     const topics = this.topics();

@@ -9,9 +9,9 @@ import type { ShareConsumerConfig } from '../client-config.ts';
 import { brokerError, ClientError, connectionError } from '../client-error.ts';
 import type { ClientPorts, Connections } from '../connections.ts';
 import type { Metadata } from '../metadata.ts';
-import type { OffsetVerdict } from './acknowledgements.ts';
+import type { OffsetAcknowledgement } from './acknowledgements.ts';
 import type { AcquiredRange } from './acquired-records.ts';
-import { type SharePartition, ShareSession, type Verdicts } from './share-session.ts';
+import { type PartitionAcks, type SharePartition, ShareSession } from './share-session.ts';
 
 /**
  * A share consumer's ShareFetch and ShareAcknowledge requests to the partition leaders.
@@ -30,7 +30,7 @@ export interface Acquired {
 export interface ShareEvents {
   onAcquired(acquired: Acquired): void;
   /** Called with the result of acknowledgements, or with an error if they were lost. */
-  onVerdicts(nodeId: number, verdicts: Verdicts, error: ClientError | null): void;
+  onAcknowledgements(nodeId: number, acks: PartitionAcks, error: ClientError | null): void;
   /** Called when data arrives or a broker can be fetched from again. */
   onProgress(): void;
 }
@@ -39,7 +39,7 @@ class Node {
   readonly nodeId: number;
   readonly session = new ShareSession();
   /** By partition. */
-  unsent = new Map<string, Verdicts>();
+  unsent = new Map<string, PartitionAcks>();
   tail: Promise<void> = Promise.resolve();
   busyCount = 0;
   retryAtMs = 0;
@@ -48,7 +48,7 @@ class Node {
     this.nodeId = nodeId;
   }
 
-  takeUnsent(): readonly Verdicts[] {
+  takeUnsent(): readonly PartitionAcks[] {
     const taken = [...this.unsent.values()];
     this.unsent = new Map();
     return taken;
@@ -93,11 +93,11 @@ export class ShareRequests {
   }
 
   /** Queues an acknowledgement for the next request to the broker. */
-  note(nodeId: number, place: SharePartition, offset: number, verdict: OffsetVerdict): void {
+  note(nodeId: number, place: SharePartition, offset: number, ack: OffsetAcknowledgement): void {
     const { unsent } = this.nodeOf(nodeId);
-    let verdicts = unsent.get(place.key);
-    if (verdicts === undefined) unsent.set(place.key, (verdicts = { place, offsets: new Map() }));
-    verdicts.offsets.set(offset, verdict);
+    let acks = unsent.get(place.key);
+    if (acks === undefined) unsent.set(place.key, (acks = { place, offsets: new Map() }));
+    acks.offsets.set(offset, ack);
   }
 
   /** Fetches from each leader that has no request in flight. Returns the maximum milliseconds until the next call. */
@@ -123,7 +123,7 @@ export class ShareRequests {
    * Sends all queued acknowledgements. With `isFinal`, also closes the sessions, which releases unacknowledged records.
    * Never rejects.
    */
-  async deliverVerdicts(isFinal = false): Promise<void> {
+  async sendAcknowledgements(isFinal = false): Promise<void> {
     const nodes = [...this.nodes.values()].filter((node) => node.unsent.size > 0 || isFinal);
     await Promise.all(nodes.map((node) => this.inTurn(node, () => this.acknowledgeAt(node, isFinal))));
   }
@@ -149,11 +149,11 @@ export class ShareRequests {
     if ([...node.unsent.values()].some(hasRenewal)) await this.acknowledgeAt(node, false);
     const { config } = this;
     const { session, nodeId } = node;
-    const verdicts = this.sayable(node);
+    const acks = this.sayable(node);
     try {
       const response = await this.linkTo(nodeId).request(ShareFetch, {
         ...this.member,
-        ...session.fetch(partitions, verdicts),
+        ...session.fetch(partitions, acks),
         maxWaitMs: config['fetch.max.wait.ms'],
         minBytes: config['fetch.min.bytes'],
         maxBytes: config['fetch.max.bytes'],
@@ -166,24 +166,24 @@ export class ShareRequests {
       if (response.errorCode !== ErrorCode.NONE)
         throw brokerError(response.errorCode, `share fetch from broker ${nodeId}`, 'failed', response.errorMessage);
       this.failures = 0;
-      this.accept(node, partitions, verdicts, response);
+      this.accept(node, partitions, acks, response);
     } catch (error) {
       const failure = connectionError(error, `share fetch from broker ${nodeId}`);
       if (failure.code < 0) session.restart();
       this.delay(node, failure);
-      this.lose(node, verdicts, failure);
+      this.lose(node, acks, failure);
     }
   }
 
   private accept(
     node: Node,
     partitions: readonly SharePartition[],
-    verdicts: readonly Verdicts[],
+    acks: readonly PartitionAcks[],
     response: FetchAnswer,
   ): void {
     if (response.acquisitionLockTimeoutMs > 0) this.lockTimeoutMs = response.acquisitionLockTimeoutMs;
-    const known = new Map([...verdicts.map(({ place }) => place), ...partitions].map((place) => [idOf(place), place]));
-    const open = new Map(verdicts.map((each) => [each.place.key, each]));
+    const known = new Map([...acks.map(({ place }) => place), ...partitions].map((place) => [idOf(place), place]));
+    const open = new Map(acks.map((each) => [each.place.key, each]));
     for (const { topicId, partitions: answers } of response.responses) {
       for (const answer of answers) {
         const place = known.get(idOf({ topicId, partition: answer.partitionIndex }));
@@ -218,13 +218,13 @@ export class ShareRequests {
 
   private async acknowledgeAt(node: Node, isFinal: boolean): Promise<void> {
     const { session, nodeId } = node;
-    const verdicts = this.sayable(node);
-    if (session.isNew || (verdicts.length === 0 && !isFinal)) return;
+    const acks = this.sayable(node);
+    if (session.isNew || (acks.length === 0 && !isFinal)) return;
     try {
-      const isRenewAck = verdicts.some(hasRenewal);
+      const isRenewAck = acks.some(hasRenewal);
       const response = await this.linkTo(nodeId).request(
         ShareAcknowledge,
-        { ...this.member, ...session.acknowledge(verdicts, isFinal), isRenewAck },
+        { ...this.member, ...session.acknowledge(acks, isFinal), isRenewAck },
         { versionMin: isRenewAck ? RENEW_VERSION : 0 },
       );
       if (isFinal) session.restart();
@@ -239,28 +239,28 @@ export class ShareRequests {
             errors.set(id, brokerError(errorCode, 'acknowledgement', 'failed', errorMessage));
         }
       }
-      for (const each of verdicts) this.tell(node, each, errors.get(idOf(each.place)) ?? null);
+      for (const each of acks) this.tell(node, each, errors.get(idOf(each.place)) ?? null);
     } catch (error) {
       const failure = connectionError(error, `acknowledgement at broker ${nodeId}`);
       if (failure.code < 0) session.restart();
-      this.lose(node, verdicts, failure);
+      this.lose(node, acks, failure);
     }
   }
 
   /** Returns the acknowledgements to send. Without a session they fail, because their locks ended with it. */
-  private sayable(node: Node): readonly Verdicts[] {
-    const verdicts = node.takeUnsent();
-    if (!node.session.isNew) return verdicts;
-    this.lose(node, verdicts, brokerError(ErrorCode.SHARE_SESSION_NOT_FOUND, `broker ${node.nodeId}`));
+  private sayable(node: Node): readonly PartitionAcks[] {
+    const acks = node.takeUnsent();
+    if (!node.session.isNew) return acks;
+    this.lose(node, acks, brokerError(ErrorCode.SHARE_SESSION_NOT_FOUND, `broker ${node.nodeId}`));
     return [];
   }
 
-  private lose(node: Node, verdicts: readonly Verdicts[], error: ClientError): void {
-    for (const each of verdicts) this.tell(node, each, error);
+  private lose(node: Node, acks: readonly PartitionAcks[], error: ClientError): void {
+    for (const each of acks) this.tell(node, each, error);
   }
 
-  private tell(node: Node, verdicts: Verdicts, error: ClientError | null): void {
-    this.events.onVerdicts(node.nodeId, verdicts, error);
+  private tell(node: Node, acks: PartitionAcks, error: ClientError | null): void {
+    this.events.onAcknowledgements(node.nodeId, acks, error);
   }
 
   private delay(node: Node, error: ClientError): void {
@@ -279,7 +279,7 @@ export class ShareRequests {
 
 const EMPTY = Buffer.alloc(0);
 
-function hasRenewal({ offsets }: Verdicts): boolean {
+function hasRenewal({ offsets }: PartitionAcks): boolean {
   return [...offsets.values()].includes('renew');
 }
 

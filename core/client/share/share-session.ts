@@ -1,6 +1,6 @@
 import { ErrorCode } from '../../protocol/errors.ts';
 import type { TopicPartition } from '../consumer/topic-partition.ts';
-import { type AcknowledgementBatch, batchesOf, type OffsetVerdict } from './acknowledgements.ts';
+import { type AcknowledgementBatch, batchesOf, type OffsetAcknowledgement } from './acknowledgements.ts';
 
 /** A partition with its topic ID. */
 export interface SharePartition extends TopicPartition {
@@ -8,9 +8,9 @@ export interface SharePartition extends TopicPartition {
   readonly topicId: string;
 }
 
-export interface Verdicts {
+export interface PartitionAcks {
   readonly place: SharePartition;
-  readonly offsets: Map<number, OffsetVerdict>;
+  readonly offsets: Map<number, OffsetAcknowledgement>;
 }
 
 interface RequestTopic {
@@ -47,7 +47,7 @@ export class ShareSession {
   }
 
   /** Sets the session's partitions, and returns the request fields for that change. */
-  fetch(wanted: readonly SharePartition[], verdicts: readonly Verdicts[]) {
+  fetch(wanted: readonly SharePartition[], acks: readonly PartitionAcks[]) {
     const next = new Map(wanted.map((place) => [place.key, place]));
     const isSame = (place: SharePartition): boolean => this.partitions.get(place.key)?.topicId === place.topicId;
     const added = this.isNew ? wanted : wanted.filter((place) => !isSame(place));
@@ -60,13 +60,13 @@ export class ShareSession {
       forgotten.set(topicId, [...(forgotten.get(topicId) ?? []), partition]);
     return {
       shareSessionEpoch: this.epoch,
-      topics: topicsOf(added, verdicts),
+      topics: topicsOf(added, acks),
       forgottenTopicsData: [...forgotten].map(([topicId, partitions]) => ({ topicId, partitions })),
     };
   }
 
-  acknowledge(verdicts: readonly Verdicts[], isFinal: boolean) {
-    return { shareSessionEpoch: isFinal ? FINAL_EPOCH : this.epoch, topics: topicsOf([], verdicts) };
+  acknowledge(acks: readonly PartitionAcks[], isFinal: boolean) {
+    return { shareSessionEpoch: isFinal ? FINAL_EPOCH : this.epoch, topics: topicsOf([], acks) };
   }
 
   onAnswer(errorCode: number): void {
@@ -80,10 +80,10 @@ export class ShareSession {
   }
 }
 
-function topicsOf(places: readonly SharePartition[], verdicts: readonly Verdicts[]): RequestTopic[] {
+function topicsOf(places: readonly SharePartition[], acks: readonly PartitionAcks[]): RequestTopic[] {
   const said = new Map<string, { place: SharePartition; batches: readonly AcknowledgementBatch[] }>();
   for (const place of places) said.set(place.key, { place, batches: [] });
-  for (const { place, offsets } of verdicts) said.set(place.key, { place, batches: batchesOf(offsets) });
+  for (const { place, offsets } of acks) said.set(place.key, { place, batches: batchesOf(offsets) });
   const topics = new Map<string, RequestTopic>();
   for (const { place, batches } of said.values()) {
     const topic = topics.get(place.topicId) ?? { topicId: place.topicId, partitions: [] };
@@ -92,3 +92,6 @@ function topicsOf(places: readonly SharePartition[], verdicts: readonly Verdicts
   }
   return [...topics.values()];
 }
+
+/** @deprecated Use PartitionAcks. */
+export type Verdicts = PartitionAcks;

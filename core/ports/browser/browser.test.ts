@@ -58,5 +58,5 @@ test('files are those that were brought along', () => {
   carry({ '/labs/a.json': Buffer.from('{}') });
   expect(readFileSync(new URL('file:///labs/a.json'), 'utf8')).toBe('{}');
   expect(existsSync('/labs/b.json')).toBe(false);
-  expect(() => readFileSync('/labs/b.json')).toThrow('/labs/b.json was not brought into the browser');
+  expect(() => readFileSync('/labs/b.json')).toThrow('/labs/b.json is not bundled for the browser');
 });

@@ -4,7 +4,7 @@
  * Invariant: at most `process.handlesMax` files are open. Listing, removing or flushing a directory briefly needs a
  * handle too.
  */
-import type { DirectoryEntry, File, FileLock, Files, GiveBack, OpenMode } from '../files.ts';
+import type { DirectoryEntry, File, FileLock, Files, OpenMode, ReleaseHandles } from '../files.ts';
 import { FilesError } from '../files.ts';
 import { Shortage } from '../shortage.ts';
 import { type DiskOperation, namesOf, newDirectory, type SimDisk, sortedNames } from './disk.ts';
@@ -58,7 +58,7 @@ export class SimFiles implements Files {
     return this.#life.process.handlesMax;
   }
 
-  onShortage(giveBack: GiveBack): () => void {
+  onShortage(giveBack: ReleaseHandles): () => void {
     return this.#shortage.join(giveBack);
   }
 

@@ -1,10 +1,10 @@
 /** Test fixtures: a certificate authority, its certificates, and TLS settings that use them. */
-import { CertificateAuthority, type CertificateWish, type Certified } from '../real/tls/certificates.ts';
+import { CertificateAuthority, type CertificateSpec, type KeyAndChain } from '../real/tls/certificates.ts';
 import type { TlsSettings } from '../tls.ts';
 
 const HOSTS = ['localhost', '127.0.0.1', '::1'];
 
-export const wish = (name: string, more: Partial<CertificateWish> = {}): CertificateWish => ({
+export const wish = (name: string, more: Partial<CertificateSpec> = {}): CertificateSpec => ({
   name,
   validFrom: new Date(Date.now() - 60_000),
   days: 2,
@@ -13,11 +13,11 @@ export const wish = (name: string, more: Partial<CertificateWish> = {}): Certifi
 
 export const testAuthority = (name = 'test authority'): CertificateAuthority => CertificateAuthority.create(wish(name));
 
-export const forHosts = (name: string): CertificateWish => wish(name, { hosts: HOSTS });
+export const forHosts = (name: string): CertificateSpec => wish(name, { hosts: HOSTS });
 
 /** If `who` is null, no certificate is presented. */
 export function tlsSettings(
-  who: Certified | null,
+  who: KeyAndChain | null,
   trusted: CertificateAuthority,
   more: Partial<TlsSettings> = {},
 ): TlsSettings {

@@ -109,7 +109,7 @@ export const KNOWN: readonly Known[] = [
   },
   {
     reason:
-      'Whoever has an older epoch of a transactional id is fenced at once; Kafka first aborts what the present producer has open, and fences that one too.',
+      'A producer with an older epoch is fenced immediately. Kafka first aborts the open transaction of the current producer, and fences it too.',
     flow: /^an older producer while a transaction is open/,
     api: ['InitProducerId', 'EndTxn'],
     what: /older/,

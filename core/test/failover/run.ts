@@ -1,10 +1,12 @@
 /**
- * The leader dies by kill −9, again and again, under load: `npm run failover -- --minutes 2 --times 5 --load own --partitions 6`.
+ * Repeatedly kills the leaders of three real brokers under load, and measures the failover time:
+ * `npm run failover -- --minutes 2 --times 5 --load own --partitions 6`. `--load` also accepts java and librdkafka.
  *
- * Judged after each time: every acknowledged record is there, none twice, each partition in the order of sending; how long a partition was without a
- * leader that takes writes, per kill, told apart by whether the active controller died too; and with Java at hand kafka-dump-log over the three data folders, and
- * whether the replicas are the same. A short table on stdout, everything in a file (`--out`, JSON). Exit 0 when all of it holds: gaps are measured, not judged.
- * A measurement as well as a test, and so no part of `npm test`.
+ * After each round, it checks that every acknowledged record exists exactly once and in order. With Java, it also runs
+ * kafka-dump-log on the data directories and compares the replicas. It exits with 0 if these checks pass.
+ *
+ * Unavailability is measured per kill, separately for kills that include the active controller, but is not judged. A
+ * summary goes to stdout and the details to a JSON file (`--out`). It is not part of `npm test`.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus, release, totalmem, type } from 'node:os';

@@ -1,6 +1,6 @@
-// Real records for the foreign suites: flights from vega-datasets, keyed by their airport of origin.
-// Invariant: a record's bytes are a function of its number alone, so that what comes back can be compared byte for byte, and the
-// number stands in the value (`"n":17`), so that a loss, a duplicate or an exchange of two records has a name.
+// Real records for the third-party client suites: flights from vega-datasets, keyed by origin airport.
+// Invariant: a record's bytes depend only on its number, so results can be compared byte for byte. The value contains
+// the number (`"n":17`), which identifies lost, duplicated and reordered records.
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 

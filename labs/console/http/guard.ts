@@ -6,7 +6,7 @@
  */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
-import { isOwnName } from '@mqlab/core/ports/loopback.ts';
+import { isLoopbackName } from '@mqlab/core/ports/loopback.ts';
 
 export interface GuardedRequest {
   readonly method: string;
@@ -24,7 +24,7 @@ const COOKIE = 'mqlab-console';
 
 export function admit({ method, url, headers }: GuardedRequest, token: string | null): Admission {
   const host = headers.host ?? '';
-  if (token === null && !isOwnName(host))
+  if (token === null && !isLoopbackName(host))
     return refused(403, `Host ${host}: this console accepts only localhost. Use --token to allow other host names.`);
   if (!isOwnOrigin(headers, token))
     return refused(403, `Origin ${headers.origin}: cross-origin requests are not allowed`);

@@ -31,7 +31,7 @@ import {
   type Ability,
   type AppProcess,
   externalAbilities,
-  nodeMeant,
+  findNode,
   type PartitionState,
   type Target,
   type TargetSettings,
@@ -178,7 +178,7 @@ class ExternalTarget implements Target {
 
   async killBroker(id?: number): Promise<void> {
     if (!this.can('kill-broker')) throw new UnsupportedByTarget('external', 'kill-broker');
-    await this.#brokers.kill(nodeMeant(this.nodes, id));
+    await this.#brokers.kill(findNode(this.nodes, id));
   }
 
   async stopBroker(): Promise<void> {
@@ -191,16 +191,16 @@ class ExternalTarget implements Target {
 
   async startBroker(id?: number): Promise<void> {
     if (id === undefined && this.nodes.every((node) => !node.isDown)) return;
-    await this.#brokers.start(nodeMeant(this.nodes, id));
+    await this.#brokers.start(findNode(this.nodes, id));
   }
 
   async pauseBroker(id?: number): Promise<void> {
     if (!this.can('pause-broker')) throw new UnsupportedByTarget('external', 'pause-broker');
-    await this.#brokers.pause(nodeMeant(this.nodes, id));
+    await this.#brokers.pause(findNode(this.nodes, id));
   }
 
   resumeBroker(id?: number): Promise<void> {
-    return this.#brokers.resume(nodeMeant(this.nodes, id));
+    return this.#brokers.resume(findNode(this.nodes, id));
   }
 
   cutNodes(): void {
@@ -267,7 +267,7 @@ class ExternalTarget implements Target {
   }
 
   #addressOf(id: number | undefined): Address | undefined {
-    return id === undefined ? undefined : nodeMeant(this.nodes, id).proxyAddress;
+    return id === undefined ? undefined : findNode(this.nodes, id).proxyAddress;
   }
 
   #linked(name: string, ability: Ability): ExternalApp {

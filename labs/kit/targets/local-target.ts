@@ -24,9 +24,9 @@ import { LocalNetwork } from './local-network.ts';
 import {
   type Ability,
   type AppProcess,
+  findNode,
   type LinkSpeed,
   type NodeDirection,
-  nodeMeant,
   type PartitionState,
   type Target,
   type TargetNode,
@@ -143,7 +143,7 @@ class LocalTarget implements Target {
     this.clock = ports.clock;
     this.#view = new ClusterView(
       ports,
-      (id) => ({ host: '127.0.0.1', port: nodeMeant(nodes, id).port }),
+      (id) => ({ host: '127.0.0.1', port: findNode(nodes, id).port }),
       () => nodes.filter((node) => node.isBroker && node.process.isRunning && !node.isPaused).map((node) => node.id),
     );
   }
@@ -185,13 +185,13 @@ class LocalTarget implements Target {
   }
 
   killBroker(id?: number): Promise<void> {
-    const node = nodeMeant(this.nodes, id);
+    const node = findNode(this.nodes, id);
     node.isPaused = false;
     return node.process.kill();
   }
 
   async stopBroker(id?: number): Promise<void> {
-    await nodeMeant(this.nodes, id).process.stop(STOP_MS_MAX);
+    await findNode(this.nodes, id).process.stop(STOP_MS_MAX);
   }
 
   powerCutBroker(): Promise<void> {
@@ -199,7 +199,7 @@ class LocalTarget implements Target {
   }
 
   async startBroker(id?: number): Promise<void> {
-    await nodeMeant(this.nodes, id).process.start();
+    await findNode(this.nodes, id).process.start();
   }
 
   /** Starts all nodes in parallel, because none is ready without a controller quorum. */
@@ -208,27 +208,27 @@ class LocalTarget implements Target {
   }
 
   pauseBroker(id?: number): void {
-    const node = nodeMeant(this.nodes, id);
+    const node = findNode(this.nodes, id);
     node.isPaused = node.process.isRunning;
     node.process.pause();
   }
 
   resumeBroker(id?: number): void {
-    const node = nodeMeant(this.nodes, id);
+    const node = findNode(this.nodes, id);
     node.isPaused = false;
     node.process.resume();
   }
 
   cutNodes(a: number, b: number, direction: NodeDirection = 'both'): void {
-    this.#network.cut(nodeMeant(this.nodes, a).id, nodeMeant(this.nodes, b).id, direction);
+    this.#network.cut(findNode(this.nodes, a).id, findNode(this.nodes, b).id, direction);
   }
 
   healNodes(a: number, b: number): void {
-    this.#network.heal(nodeMeant(this.nodes, a).id, nodeMeant(this.nodes, b).id);
+    this.#network.heal(findNode(this.nodes, a).id, findNode(this.nodes, b).id);
   }
 
   slowLink(a: number, b: number, speed: LinkSpeed): void {
-    this.#network.slow(nodeMeant(this.nodes, a).id, nodeMeant(this.nodes, b).id, speed);
+    this.#network.slow(findNode(this.nodes, a).id, findNode(this.nodes, b).id, speed);
   }
 
   setClock(): void {
@@ -304,7 +304,7 @@ class LocalTarget implements Target {
   }
 
   #diskOf(id: number): LocalDisk {
-    const { disk } = nodeMeant(this.nodes, id);
+    const { disk } = findNode(this.nodes, id);
     if (disk === null) throw new UnsupportedByTarget('local', 'fill-disk');
     return disk;
   }
@@ -313,7 +313,7 @@ class LocalTarget implements Target {
     const { proxies } = this.#app(app);
     if (id === undefined) return proxies;
     const brokers = this.nodes.filter((node) => node.isBroker);
-    return [proxies[brokers.indexOf(nodeMeant(brokers, id))]!];
+    return [proxies[brokers.indexOf(findNode(brokers, id))]!];
   }
 
   #app(name: string): LocalApp {

@@ -16,7 +16,7 @@ import type { DiskPart, LinkSpeed, NodeDirection } from '@mqlab/core/sim-cluster
 import type { ClientDriver, ClientName } from '../drivers/driver.ts';
 import type { Environment, NodeCommands } from '../environment.ts';
 
-export { nodeMeant } from '@mqlab/core/local-cluster/node-meant.ts';
+export { findNode } from '@mqlab/core/local-cluster/find-node.ts';
 export type { NodeCommands } from '../environment.ts';
 export type { ClockChange, DiskPart, InvariantViolation, LinkSpeed, NodeDirection };
 

@@ -19,14 +19,14 @@ import * as pki from 'pkijs';
  *
  * Keys are P-256 and signatures are ECDSA with SHA-256, which every Kafka client supports.
  */
-export interface Certified {
+export interface KeyAndChain {
   /** PKCS #8, PEM. */
   readonly key: string;
   /** The PEM certificate, followed by that of the CA. */
   readonly chain: string;
 }
 
-export interface CertificateWish {
+export interface CertificateSpec {
   /** The common name. */
   readonly name: string;
   readonly organization?: string;
@@ -53,7 +53,7 @@ export class CertificateAuthority {
   readonly #key: KeyObject;
   readonly #subject: pki.RelativeDistinguishedNames;
 
-  private constructor(wish: CertificateWish, key: KeyObject, certificate: string | null) {
+  private constructor(wish: CertificateSpec, key: KeyObject, certificate: string | null) {
     this.#key = key;
     this.#subject = nameOf(wish);
     this.key = pemOf(key);
@@ -65,16 +65,16 @@ export class CertificateAuthority {
       ]);
   }
 
-  static create(wish: CertificateWish): CertificateAuthority {
+  static create(wish: CertificateSpec): CertificateAuthority {
     return new CertificateAuthority(wish, newKey(), null);
   }
 
   /** Loads an existing CA. `wish` must have its original name. */
-  static open(wish: CertificateWish, key: string, certificate: string): CertificateAuthority {
+  static open(wish: CertificateSpec, key: string, certificate: string): CertificateAuthority {
     return new CertificateAuthority(wish, createPrivateKey(key), certificate);
   }
 
-  issue(wish: CertificateWish): Certified {
+  issue(wish: CertificateSpec): KeyAndChain {
     const key = newKey();
     const altNames = (wish.hosts ?? []).map(hostName);
     const chain = this.#signed(wish, createPublicKey(key), [
@@ -85,7 +85,7 @@ export class CertificateAuthority {
     return { key: pemOf(key), chain: `${chain}${this.certificate}` };
   }
 
-  #signed(wish: CertificateWish, publicKey: KeyObject, extensions: readonly pki.Extension[]): string {
+  #signed(wish: CertificateSpec, publicKey: KeyObject, extensions: readonly pki.Extension[]): string {
     const from = wish.validFrom.getTime();
     const serial = new Uint8Array(randomBytes(SERIAL_BYTES));
     serial[0] = (serial[0]! & 0x7f) | 0x40;
@@ -120,7 +120,7 @@ const keyId = (key: KeyObject): asn1.OctetString =>
   new asn1.OctetString({ valueHex: new Uint8Array(hash('sha1', spkiOf(key), 'buffer')) });
 
 /** One RDN per attribute. By default PKI.js would put all attributes into one multi-valued RDN. */
-function nameOf({ name, organization }: CertificateWish): pki.RelativeDistinguishedNames {
+function nameOf({ name, organization }: CertificateSpec): pki.RelativeDistinguishedNames {
   const rdn = (type: string, value: string): asn1.Set =>
     new asn1.Set({
       value: [new pki.AttributeTypeAndValue({ type, value: new asn1.Utf8String({ value }) }).toSchema()],
@@ -147,3 +147,9 @@ function hostName(host: string): pki.GeneralName {
   const valueHex = new Uint8Array(Buffer.from(bytesFromIP(host), 'latin1'));
   return new pki.GeneralName({ type: IP_ADDRESS, value: new asn1.OctetString({ valueHex }) });
 }
+
+/** @deprecated Use CertificateSpec. */
+export type CertificateWish = CertificateSpec;
+
+/** @deprecated Use KeyAndChain. */
+export type Certified = KeyAndChain;

@@ -64,15 +64,15 @@ test('expired, foreign and missing certificates are refused, each with its cause
     return `${refused[0]} | ${answer}`;
   };
   const old = new Date(Date.now() - 9 * DAY_MS);
-  expect(await told(as('old', { validFrom: old }))).toMatch(/127.0.0.1 the certificate of the client has expired/);
+  expect(await told(as('old', { validFrom: old }))).toMatch(/127.0.0.1 the client certificate has expired/);
   const foreign = tlsSettings(stranger.issue(wish('mallory')), authority);
-  expect(await told(foreign)).toMatch(/not signed by anybody in ssl.truststore/);
+  expect(await told(foreign)).toMatch(/not signed by a CA in ssl.truststore/);
   expect(await told(tlsSettings(null, authority))).toMatch(
-    /shows no certificate, and ssl.client.auth=required.* \| the server wants a certificate of the client/,
+    /presented no certificate, and ssl.client.auth=required.* \| the server requires a client certificate/,
   );
   serverSettings = tlsSettings(broker, authority, { clientAuth: 'requested' });
   expect(await greeting(tlsSettings(null, authority))).toBe('nobody');
-  expect(await told(foreign)).toMatch(/not signed by anybody/);
+  expect(await told(foreign)).toMatch(/not signed by a CA/);
   serverSettings = tlsSettings(broker, authority, { clientAuth: 'required' });
 });
 
@@ -80,17 +80,17 @@ test('a client checks who answers', async () => {
   const alice = authority.issue(wish('alice'));
   await expect(connect(tlsSettings(alice, stranger))).rejects.toMatchObject({
     code: 'ETLS',
-    message: expect.stringContaining('the certificate of the server is not signed by anybody in ssl.truststore'),
+    message: expect.stringContaining('the server certificate is not signed by a CA in ssl.truststore'),
   });
   const before = serverSettings;
   serverSettings = tlsSettings(authority.issue(wish('elsewhere', { hosts: ['elsewhere.test'] })), authority);
-  await expect(connect(tlsSettings(alice, authority))).rejects.toThrow('made out for other hosts');
+  await expect(connect(tlsSettings(alice, authority))).rejects.toThrow('does not match the host name');
   expect(await greeting(tlsSettings(alice, authority, { checksHostname: false }))).toBe('nobody');
   serverSettings = before;
   const plain = await network.listen({ host: HOST, port: 0 }, (connection) =>
     connection.start({ onData: () => connection.send([Buffer.from('what?')]), onClose: () => {} }),
   );
-  await expect(connect(as('alice'), plain.address.port)).rejects.toThrow('the server does not speak TLS there');
+  await expect(connect(as('alice'), plain.address.port)).rejects.toThrow('the listener does not use TLS');
   await plain.close();
 });
 
@@ -108,8 +108,8 @@ test('plain text, half a handshake and a look at the port cost nobody else anyth
   await say(Buffer.alloc(0));
   expect(await greeting(as('alice'))).toBe('CN=alice');
   expect(refused).toEqual([
-    expect.stringContaining('the client does not speak TLS: its security.protocol must be SSL or SASL_SSL'),
-    expect.stringContaining('the client ended the handshake half way'),
+    expect.stringContaining('the client does not use TLS: its security.protocol must be SSL or SASL_SSL'),
+    expect.stringContaining('the client closed the connection during the handshake'),
   ]);
   silent.destroy();
 });

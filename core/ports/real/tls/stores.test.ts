@@ -39,7 +39,7 @@ test.each([
   ['keystore.jks', 'secret2', 'wrong', /the password is incorrect/],
   ['encrypted.pem', null, 'wrong', /needs the correct ssl.key.password/],
   ['truststore.p12', 'secret1', null, /holds no private key/],
-  ['nothing.p12', 'secret1', null, /there is no such file/],
+  ['nothing.p12', 'secret1', null, /no such file/],
   ['../der.ts', null, null, /it is not in PEM, PKCS12 or JKS/],
 ])('%s with %s and %s is refused', (name, password, keyPassword, message) => {
   expect(() => identity(at(name, password), keyPassword)).toThrow(message);

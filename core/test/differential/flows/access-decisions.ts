@@ -1,5 +1,5 @@
-// Access rules themselves: what is taken, found and removed; and what follows from many of them together, by sets drawn from a seed: with a topic's authorized
-// operations an answer tells every decision about it.
+// Creates, describes and deletes ACLs, and compares the decisions that follow from seeded random sets of them. A
+// topic's authorized operations reveal every decision about it in one response.
 import { AclOperation } from '../../../protocol/acl-codes.ts';
 import { Metadata } from '../../../protocol/messages/03-metadata.ts';
 import { DescribeAcls } from '../../../protocol/messages/29-describe-acls.ts';
@@ -94,7 +94,7 @@ function drawnRules(seed: number, names: readonly string[]): Rule[] {
 
 export const accessDecisions: readonly Flow[] = [
   {
-    name: 'access rules',
+    name: 'ACLs',
     versions: each(CreateAcls),
     needsLogin: true,
     steps: (version, name) => {

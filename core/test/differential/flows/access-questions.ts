@@ -1,4 +1,4 @@
-// What the flows of access rules ask each API: once about things that the asker may use and things that he may not, some of which do not exist.
+// The requests of the ACL flows. Each names both allowed and denied resources, some of which do not exist.
 import type { Body } from '../../foreign/wire-probe.ts';
 import type { Vars } from '../flow.ts';
 import { batch, UNKNOWN_ID } from './setup.ts';

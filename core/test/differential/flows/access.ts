@@ -1,5 +1,5 @@
-// Access rules: every API that is not for everybody is asked at each version by somebody who may use some of what he names, and at the newest by users of whom each
-// has one operation alone, so that both brokers must want the same one for the same thing.
+// Authorization of every restricted API. Each version is sent by a user who is allowed some of the named resources. The
+// newest is also sent by users with a single operation each, so both brokers must require the same one.
 
 import { GUARDS } from '../../../broker/guards/all.ts';
 import { HANDLERS } from '../../../broker/handlers/all.ts';

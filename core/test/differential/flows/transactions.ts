@@ -380,7 +380,7 @@ export const transactions: readonly Flow[] = [
       ...begin(),
       init('its own producer, over what it has open', (vars) => who(vars), keep),
       ...begin(),
-      init('anew', () => ({ producerId: -1, producerEpoch: -1 }), keep),
+      init('without a producer ID', () => ({ producerId: -1, producerEpoch: -1 }), keep),
       init('with a short time', short, keep),
       ...begin(),
       completed(id),

@@ -19,7 +19,7 @@ export function hasOfflineLog({ running }: SimNode): boolean {
 }
 
 /** Describes the first thing that has not recovered, or returns null. */
-export function whatIsMissing(nodes: readonly SimNode[]): string | null {
+export function recoveryProblem(nodes: readonly SimNode[]): string | null {
   const partitions = new Map<string, Copies>();
   let hasController = false;
   for (const { id, running } of nodes) {
@@ -55,3 +55,6 @@ function whatCopiesMiss(copies: Copies): string | null {
   }
   return null;
 }
+
+/** @deprecated Use recoveryProblem. */
+export const whatIsMissing = recoveryProblem;
