@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 
-/** Says what it was called with, and that it is ready when it is told to be. */
+/** A fake image that prints its arguments, and signals readiness on request. */
 const IMAGE = `
 const { channel } = require('node:diagnostics_channel');
 const work = () => [__filename, typeof module.exports, process.argv.at(-1)].join(' ');

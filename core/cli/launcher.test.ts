@@ -9,7 +9,7 @@ import { expect, test } from 'vitest';
 const launcher = join(import.meta.dirname, 'mqlab.js');
 const pinned = join(dirname(createRequire(import.meta.url).resolve('node/package.json')), 'bin', 'node');
 
-/** A Node of another version than the pinned one, where the machine has one. */
+/** Returns a Node version other than the pinned one, if the machine has one. */
 function otherNode(): string | null {
   for (const folder of (process.env.PATH ?? '').split(delimiter)) {
     if (folder.includes('node_modules')) continue;
@@ -17,7 +17,7 @@ function otherNode(): string | null {
       const node = join(folder, 'node');
       if (execFileSync(node, ['--version'], { encoding: 'utf8' }).trim() !== process.version) return node;
     } catch {
-      // No node there.
+      // This directory has no node.
     }
   }
   return null;
@@ -78,7 +78,7 @@ test.skipIf(process.platform !== 'linux')('a broker that npx started ends with n
   await ready;
   npx.kill('SIGKILL');
   const broker = Number(lines[0]);
-  // Of one that has ended and that nobody has collected yet this cannot be read.
+  // A zombie process has no readable exe link.
   await expect.poll(() => existsSync(`/proc/${broker}/exe`), { timeout: 10_000 }).toBe(false);
   rmSync(directory, { recursive: true, force: true });
 });

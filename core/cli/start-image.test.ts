@@ -16,7 +16,7 @@ test('an image is fresh while each of its sources has its size and time of chang
 });
 
 test('the maker writes one module that is the broker command, and names what it was made of', () => {
-  // Where native modules are found, as for the real one.
+  // Native modules resolve from here, as for the real image.
   const modules = join(import.meta.dirname, '..', 'node_modules');
   mkdirSync(modules, { recursive: true });
   const folder = mkdtempSync(join(modules, 'start-image-'));
@@ -27,7 +27,7 @@ test('the maker writes one module that is the broker command, and names what it 
     expect(sources.map(([path]) => path)).toContain('broker/handlers/00-produce.ts');
     expect(areUnchanged(sources)).toBe(true);
     const code = readFileSync(join(folder, image), 'utf8');
-    // With them comes fetch: a third of a start, for what a broker asks for later or never.
+    // These modules load fetch, which would add a third to the startup time.
     expect(code).toMatch(/^let node_fs = require\("node:fs"\)/m);
     expect(code).not.toMatch(/^let .* = require\("node:https?"\)/m);
     expect(code).toMatch(/^[\0-\x7f]*$/);

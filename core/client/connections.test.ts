@@ -16,7 +16,7 @@ function open(settings: Readonly<Record<string, unknown>> = {}) {
   return { connections, metadata };
 }
 
-/** As if it were connected. */
+/** Marks a link as connected. */
 function connected(connections: Connections, nodeId: number, openCount = 0): void {
   const link = connections.link(nodeId)!;
   Object.defineProperty(link, 'ready', { value: {} });
@@ -33,7 +33,7 @@ test('of brokers that are connected not always the same one is asked, but none t
   expect([...asked].sort()).toEqual(['b1', 'b2']);
 });
 
-/** As if the last attempt had failed, and the next one may begin. */
+/** Marks a link as failed, with its backoff expired. */
 function down(connections: Connections, nodeId: number): void {
   Object.defineProperty(connections.link(nodeId)!, 'isDown', { value: true });
 }
@@ -107,7 +107,7 @@ test('a leader that an answer named is taken when it is newer and reached somewh
   expect(metadata.partition('t', 0)).toMatchObject({ leader: 2, leaderEpoch: 4 });
   expect(connections.link(2)!.address.host).toBe('b2');
   expect(metadata.brokers.map(({ nodeId }) => nodeId)).toEqual([1, 2]);
-  // An answer of a broker that is behind.
+  // A response from a broker with stale metadata.
   apply(1, 3);
   expect(metadata.partition('t', 0)).toMatchObject({ leader: 2, leaderEpoch: 4 });
   apply(1, 5);

@@ -90,7 +90,7 @@ export const FIXED_SETTINGS: readonly string[] = [
   'ssl.secure.random.implementation',
   'ssl.trustmanager.algorithm',
 ];
-/** Settings of Kerberos, and of the broker. Many client files have some, and Kafka's client does not use them either. */
+/** Kerberos and broker settings. They are common in client files, and are ignored. */
 const UNUSED =
   /^(?:sasl\.kerberos\.|sasl\.oauthbearer\.(?:expected\.|clock\.skew\.|(?:sub|scope)\.claim\.name$|jwks\.endpoint\.re)|ssl\.(?:client\.auth|principal\.mapping\.rules)$|sasl\.(?:enabled\.mechanisms$|mechanism\.)|security\.inter\.broker\.protocol$)/;
 const SECURITY_PREFIX = /^(?:ssl|sasl|security|https|enable\.ssl|enable\.sasl)\./;

@@ -6,7 +6,7 @@
  */
 import net from 'node:net';
 
-/** Below the ephemeral range. There, a client of a killed broker can be given that broker's port, and connect to itself. */
+/** Below the ephemeral range, where a client could get a killed broker's port and connect to itself. */
 const PORT_MIN = 15_000;
 const BLOCKS = 265;
 const PORTS_PER_BLOCK = 64;

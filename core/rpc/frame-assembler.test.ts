@@ -14,7 +14,7 @@ function framed(...bodies: Uint8Array[]): Buffer {
   return Buffer.concat(parts);
 }
 
-/** Copies what it is handed, as a borrowed frame is gone after the call. */
+/** Copies each frame, because a borrowed frame is invalid after the call. */
 function collect(options = OPTIONS, after: (count: number) => AfterFrame = () => 'continue') {
   const frames: string[] = [];
   const assembler = new FrameAssembler(options, (frame) => {
@@ -35,7 +35,7 @@ test('three frames come out whole at every pair of split points', () => {
         [first, second],
         [second, stream.length],
       ]) {
-        // A chunk's memory is used again after the call.
+        // A chunk's memory is reused after the call.
         const chunk = Buffer.from(stream.subarray(from, to));
         assembler.push(chunk);
         chunk.fill(0xee);
@@ -104,7 +104,7 @@ test.each([-1, 0, 1024 * 1024 + 1, 0x7fffffff, -0x80000000])('a size of %i is re
   const size = Buffer.alloc(4);
   size.writeInt32BE(bytes);
   expect(() => collect().assembler.push(size)).toThrow(FrameSizeError);
-  // Also when the size field itself is cut.
+  // This also holds when the size field is split.
   const { assembler } = collect();
   assembler.push(size.subarray(0, 3));
   expect(() => assembler.push(size.subarray(3))).toThrow(FrameSizeError);

@@ -173,7 +173,7 @@ export class FrameAssembler {
 
   private gather(chunk: Buffer, at: number): number {
     const taken = Math.min(this.wanted - this.gatheredBytes, chunk.length - at);
-    const buffer = this.room(this.gatheredBytes + taken);
+    const buffer = this.grow(this.gatheredBytes + taken);
     chunk.copy(buffer, this.gatheredBytes, at, at + taken);
     this.gatheredBytes += taken;
     if (this.gatheredBytes === this.wanted) {
@@ -191,7 +191,7 @@ export class FrameAssembler {
    * Returns the gather buffer, grown to at least `bytes`. Owned frames grow eightfold, up to the declared size, so a
    * large fetch is copied little more than once and leaves few discarded buffers.
    */
-  private room(bytes: number): Buffer {
+  private grow(bytes: number): Buffer {
     const current = this.gathered;
     if (current !== null && current.length >= bytes) return current;
     const isBorrowed = this.options.ownership === 'borrowed';

@@ -44,7 +44,7 @@ function heartbeat({ apiVersion, correlationId }: Request, errorCode: number): R
   return { kind: 'send', parts: encodeResponse(Heartbeat, apiVersion, correlationId, { errorCode }) };
 }
 
-/** A world with a server that answers as `serve` says, and a client process that runs `use`. */
+/** A world with a server that responds through `serve`, and a client process that runs `use`. */
 async function inWorld(serve: Serve, use: (ports: Ports, world: SimWorld) => Promise<void>): Promise<string[]> {
   const world = new SimWorld({ seed: 1 });
   const closed: string[] = [];
@@ -197,7 +197,7 @@ test('an older broker: 35 in version 0, then the version that it has', async () 
   await expect(client!.send(Heartbeat, member('1'))).rejects.toMatchObject({ kind: 'unsupported-version' });
 });
 
-/** A bare connection that writes bytes. */
+/** A raw connection for writing arbitrary bytes. */
 async function raw(ports: Ports): Promise<{ connection: Connection; closed: Promise<void>; received: () => number }> {
   const connection = await ports.network.connect(SERVER, 1000);
   let received = 0;

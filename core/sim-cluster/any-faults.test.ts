@@ -6,8 +6,8 @@ import { recordsOf } from '../protocol/record.ts';
 import { type SimTestCluster, withCluster } from './test-cluster.ts';
 
 /**
- * Whatever is done to a cluster, nothing acknowledged is lost and it comes back: faults of all kinds, drawn from the seed, under a producer with acks=all. MQLAB_SEED replays one plan,
- * MQLAB_PLANS says how many are run.
+ * Under seeded faults of all kinds, no record acknowledged with acks=all is lost, and the cluster recovers. MQLAB_SEED
+ * replays one plan, and MQLAB_PLANS sets the number of plans.
  */
 const SEED = process.env.MQLAB_SEED;
 const PLANS = Number(process.env.MQLAB_PLANS ?? 10);
@@ -18,7 +18,7 @@ const RECOVERY_MS_MAX = 60_000;
 const SETTINGS = {
   'broker.session.timeout.ms': '2000',
   'broker.heartbeat.interval.ms': '500',
-  // So that a power cut may take nothing that was acknowledged.
+  // Fsync every write, so that a power loss cannot lose acknowledged records.
   'log.flush.interval.messages': '1',
 };
 
@@ -28,7 +28,7 @@ const another = ({ ids }: SimTestCluster, id: number): number => ids[(ids.indexO
 
 const KINDS: Readonly<Record<string, Fault>> = {
   kill: (cluster, id) => cluster.kill(id),
-  // Neither ends in time where the disk, or a majority, is away.
+  // Not awaited, because neither completes while the disk or the quorum is unavailable.
   stop: (cluster, id) => void cluster.stop(id),
   start: (cluster, id) => void cluster.start(id).catch(() => {}),
   powerCut: (cluster, id) => cluster.powerCut(id),
@@ -49,7 +49,7 @@ interface Acknowledged {
   readonly value: string;
 }
 
-/** Sends to all partitions again and again, until it is told to end. */
+/** Sends to all partitions until it is stopped. */
 class Writer {
   readonly acknowledged: Acknowledged[] = [];
   private isEnding = false;
@@ -72,7 +72,7 @@ class Writer {
         const { offset } = await producer.send({ topic: 't', partition, value });
         this.acknowledged.push({ partition, offset: Number(offset), value });
       });
-      // Who is cut off for longer than delivery.timeout.ms is told so.
+      // A send fails if the cluster is unreachable for longer than delivery.timeout.ms.
       await Promise.allSettled(sends);
       await wait(random.integer(60));
     }
@@ -118,7 +118,7 @@ async function run(seed: number): Promise<void> {
     const lost = writer.acknowledged.filter(({ partition, offset, value }) => stored[partition]!.get(offset) !== value);
     expect(lost).toEqual([]);
   };
-  // Every second plan has controllers of their own.
+  // Every second plan has dedicated controllers.
   await withCluster(3, SETTINGS, use, { seed, controllers: seed % 2 === 0 ? 3 : 0 }).catch((error: unknown) => {
     const again = `MQLAB_SEED=${seed} npx vitest run --config .vitest.config.ts core/sim-cluster/any-faults`;
     throw new Error(`seed ${seed}: ${faults.join(', ')}; again with ${again}`, { cause: error });

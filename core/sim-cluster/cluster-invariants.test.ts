@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { BatchMark, LogView, NodeView } from '../broker/node-view.ts';
 import { ClusterInvariants } from './cluster-invariants.ts';
 
-/** One partition on one node; batches of one record each, named by what is in them. */
+/** One replica. Each character of `log` is a batch with one record. */
 interface Copy {
   readonly node: number;
   readonly life?: number;
@@ -56,7 +56,7 @@ test('a cluster that does what it should is not spoken of', () => {
       { node: 2, epoch: 3, log: 'a', hw: 0 },
       { ...leader, log: 'abc', hw: 1 },
       { node: 2, epoch: 3, log: 'ab', hw: 1 },
-      // The leader dies; what was not committed is cut off at its return, and replaced.
+      // The leader dies. Its uncommitted records are truncated and replaced when it returns.
       { node: 2, leads: true, epoch: 4, log: 'abX', hw: 1 },
       { node: 1, life: 11, epoch: 4, log: 'ab', hw: 0 },
       { node: 1, life: 11, epoch: 4, log: 'abX', hw: 1 },
@@ -97,7 +97,7 @@ test('a leader without what was committed before it', () => {
   expect(told({ ...leader, log: 'abc', hw: 2 }, { node: 2, leads: true, epoch: 4, log: 'a', hw: 0 })).toEqual([
     'INVARIANT COMMITTED-PREFIX: Node 2 leads t-0 in epoch 4 and ends at 1, though 2 offsets were committed in epoch 3.',
   ]);
-  // Whoever still believes in an older epoch is behind, and no leader.
+  // A node in an older epoch is stale and does not count as a leader.
   expect(told({ ...leader, log: 'abc', hw: 2 }, { node: 2, leads: true, epoch: 2, log: 'a', hw: 0 })).toEqual([]);
 });
 

@@ -33,7 +33,7 @@ export async function eraseDisk(files: Files): Promise<void> {
   await files.flushDirectory('/');
 }
 
-/** Returns the offsets of the segments that were damaged. Throws if the log has no segment of the kind that `damage` needs. */
+/** Returns the offsets of the damaged segments. Throws if the log has no segment that `damage` applies to. */
 export async function damageLog(
   files: Files,
   random: Random,

@@ -6,7 +6,7 @@ import { type SimTestCluster, type TestOptions, withCluster } from './test-clust
 
 const SETTINGS = { 'broker.session.timeout.ms': '2000', 'broker.heartbeat.interval.ms': '500' };
 
-/** The last replica in sync dies, and one leads that lacks an acknowledged record. */
+/** Kills the last in-sync replica, so that one without an acknowledged record becomes the leader. */
 async function electUnclean(cluster: SimTestCluster): Promise<void> {
   const servers = { 'bootstrap.servers': cluster.bootstrap };
   const admin = new Admin(cluster.ports, servers);

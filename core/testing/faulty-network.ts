@@ -49,6 +49,9 @@ export class FaultyNetwork {
     this.#dropped = { apiKey, onDrop };
   }
 
+  /** @deprecated Use `dropNextResponse`. */
+  readonly dropNextAnswer = this.dropNextResponse;
+
   #isCut(port: number | null): boolean {
     return this.#cutPorts === 'all' || (port !== null && this.#cutPorts.includes(port));
   }

@@ -62,7 +62,7 @@ test('a lost answer doubles, kill keeps, a power cut loses what was not flushed,
   expect(await valuesIn(kafka.bootstrapServers, 'orders', 4)).toEqual(['a', 'a', 'b', 'b']);
   await kafka.powerOff();
   await kafka.start();
-  // What was there when the broker last started had been written long before.
+  // Data from before the broker's last start counts as synced.
   expect(await send('c')).toMatchObject({ offset: 2 });
   await producer.close();
 });

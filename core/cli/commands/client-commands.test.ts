@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Producer } from '../../client/producer/producer.ts';
 import { realPorts } from '../../ports/real/ports.ts';
 
-/** `produce`, `consume`, `groups` and `configs` as a script sees them: real processes on a real broker. */
+/** Runs `produce`, `consume`, `groups` and `configs` as real processes against a real broker. */
 const MQLAB = fileURLToPath(new URL('../mqlab.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'mqlab-cli-'));
 let broker: ChildProcess;

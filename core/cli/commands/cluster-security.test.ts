@@ -1,4 +1,4 @@
-// `mqlab cluster --secure`: one step to a cluster that knows its clients and its nodes, and that outlives the death of a leader.
+// `mqlab cluster --secure`: clients and nodes authenticate, and the cluster survives the loss of a leader.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,7 +20,7 @@ afterAll(() => {
   rmSync(data, { recursive: true, force: true });
 });
 
-/** The lines that it prints until it is ready. */
+/** Starts the cluster, and returns its output up to the ready line. */
 function start(...args: string[]): Promise<string[]> {
   const child = spawn(process.execPath, [launcher, 'cluster', '--data', data, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -97,7 +97,7 @@ test('a broker for each core: clients find as many, and are told what one machin
   expect(made.status, made.stderr).toBe(0);
   await expect.poll(() => cluster.log.join('\n')).toContain('The default replication factor is 1');
   expect(await cluster.end('SIGTERM')).toBe(0);
-  // As many partitions as cores, each led by another.
+  // There is one partition per core, each with a different leader.
   const partitionsOf = (id: number): string[] =>
     readdirSync(join(data, `node-${id}`)).filter((name) => name.startsWith('spread-'));
   expect(addresses.map((_, at) => partitionsOf(at + 1).length)).toEqual(addresses.map(() => 1));

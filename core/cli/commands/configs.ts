@@ -200,7 +200,7 @@ async function alterResource(
   told(options, `${resource.type} ${resource.name === '' ? 'default' : resource.name}`, changes);
 }
 
-/** With ELR, min.insync.replicas is always set for the cluster. Where its default value is inherited, it counts as a default. */
+/** ELR always sets min.insync.replicas for the cluster. An inherited value of 1 still counts as a default. */
 function isDefault(resource: ConfigResource, { name, value, source }: ConfigEntry): boolean {
   const isInherited = source === CLUSTER_SOURCE && resource.name !== '';
   return source === DEFAULT_SOURCE || (isInherited && name === 'min.insync.replicas' && value === '1');

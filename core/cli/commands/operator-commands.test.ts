@@ -11,7 +11,7 @@ import { realPorts } from '../../ports/real/ports.ts';
 import { startBroker } from '../../test/foreign/harness.ts';
 import { type RunHere, runHere } from '../test/run-program.ts';
 
-/** What operators do to a cluster, on one of two brokers. */
+/** The admin commands, on a cluster of two brokers. */
 const folder = mkdtempSync(join(tmpdir(), 'mqlab-operators-'));
 let cluster: ChildProcess;
 let server = '';

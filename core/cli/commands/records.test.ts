@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type RunHere, runHere } from '../test/run-program.ts';
 
-/** Records through `produce`, `consume` and `dump-log`: bytes as they are, every line, and nothing lost without a word. */
+/** `produce`, `consume` and `dump-log` preserve record bytes, and never drop a line silently. */
 const LAUNCHER = join(import.meta.dirname, '../mqlab.js');
 const folder = mkdtempSync(join(tmpdir(), 'mqlab-records-'));
 let broker: ChildProcess;
@@ -107,7 +107,7 @@ test('dump-log gives every line to a slow reader, and ends quietly when he leave
   const count = batch.readInt32BE(57);
   const big = join(folder, 'big-0');
   mkdirSync(big);
-  // A base offset is no part of a batch's CRC.
+  // The CRC does not cover the base offset.
   const copies = Array.from({ length: Math.ceil(200_000 / count) }, (_, i) => {
     const copy = Buffer.from(batch);
     copy.writeBigInt64BE(BigInt(i * count), 0);

@@ -20,10 +20,10 @@ const both = [1, 0].map((partition) => ({ topic: 't', partition }));
 test.each<[ResetTarget, number[]]>([
   [{ kind: 'earliest' }, [10, 10]],
   [{ kind: 'latest' }, [50, 50]],
-  // Where nothing is committed, what comes from now on.
+  // A partition without a committed offset resets to the end.
   [{ kind: 'current' }, [30, 50]],
   [{ kind: 'time', timestamp: 5 }, [40, 40]],
-  // Nothing is as young as that.
+  // No record is that recent.
   [{ kind: 'time', timestamp: 6 }, [50, 50]],
   [{ kind: 'offset', offset: 20 }, [20, 20]],
   [{ kind: 'each', offsets: new Map(Object.entries({ 't-0': 11, 't-1': 12 })) }, [11, 12]],

@@ -2,14 +2,14 @@ import { fc, test } from '@fast-check/vitest';
 import { expect } from 'vitest';
 import { FetchSession, type PartitionFetch, SESSION_PARTITIONS_MIN, type TopicFetch } from './fetch-session.ts';
 
-/** A broker's memory of one session, as KIP-227 has it. */
+/** The broker side of one fetch session (KIP-227). */
 class Broker {
   id = 0;
   epoch = 0;
   readonly fetched = new Map<string, PartitionFetch>();
   private ids = 0;
 
-  /** The error code, or what it fetches for this request. */
+  /** Returns the error code, or the partitions that the broker would fetch. */
   take(request: ReturnType<FetchSession['request']>): number | ReadonlyMap<string, PartitionFetch> {
     const { sessionId, sessionEpoch, topics, forgottenTopicsData } = request;
     if (sessionEpoch > 0) {

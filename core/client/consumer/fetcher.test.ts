@@ -11,7 +11,7 @@ import { stringDeserializer } from '../producer/serializers.ts';
 import { Fetcher } from './fetcher.ts';
 import { Subscription } from './subscription.ts';
 
-/** A consumer's fetches of t-0, whose leader is broker 1; the test gives the answers, and knows brokers 1 to 3. */
+/** The fetcher reads t-0 from its leader, broker 1 of 3. The test scripts the responses. */
 type Answer = Readonly<Record<string, unknown>> | 'lost';
 
 function open(settings: Record<string, unknown> = {}) {
@@ -66,7 +66,7 @@ function open(settings: Record<string, unknown> = {}) {
   } as unknown as Metadata;
   const deserializers = { key: stringDeserializer, value: stringDeserializer };
   const fetcher = new Fetcher(ports, config, connections, metadata, subscription, deserializers, () => {});
-  /** One round: asks, and hands out what came. */
+  /** Sends one round of fetches, and returns the values received. */
   const round = async (): Promise<(string | null)[]> => {
     fetcher.sendFetches();
     for (let i = 0; i < 10; i++) await Promise.resolve();
@@ -179,19 +179,19 @@ test('a preferred replica is read from for its lease, and left for the leader wh
   await round();
   expect(await round()).toEqual(['a']);
   expect(nodes()).toEqual([1, 3]);
-  // Broken: the leader says again where to read.
+  // After a connection error, the leader names the preferred replica again.
   answers.push('lost', prefer);
   await round();
   await pass(2000);
   await round();
   expect(nodes()).toEqual([1, 3, 3, 1]);
-  // Behind: the leader knows better, nothing is reset.
+  // The follower is lagging. The fetcher returns to the leader without a reset.
   answers.push({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }, {});
   await round();
   await round();
   expect(nodes()).toEqual([1, 3, 3, 1, 3, 1]);
   expect([state.position, state.reset]).toEqual([1, null]);
-  // The lease is over.
+  // The preferred replica has expired.
   answers.push(prefer);
   await round();
   await pass(5001);

@@ -7,7 +7,7 @@ import type { SubscribedTopics } from './subscribed-topics.ts';
 import type { Subscription } from './subscription.ts';
 
 test('a topic that metadata learns of while its leader joins is not forgotten: the group joins again', async () => {
-  /** What metadata knows: nothing when the leader assigns, everything when it has joined. */
+  /** The metadata is empty when the leader assigns, and complete after the join. */
   const known = new Map<string, number>();
   let isJoining = false;
   let rejoins = 0;

@@ -64,7 +64,7 @@ test('interceptors see each record of a bulk; what a callback throws is told and
     },
   ));
 
-/** Two functions, two bulks, and nobody, in any order. */
+/** Any order of two callbacks, two bulk sends, and sends without a callback. */
 property.prop([fc.array(fc.tuple(fc.nat(4), fc.nat(2)), { maxLength: 40 }), fc.boolean()])(
   'each record of a batch is told of once, with its own offset and timestamp',
   (records, fails) => {

@@ -19,7 +19,7 @@ function drained(sequences: PartitionSequences, ...counts: number[]): ProducerBa
   });
 }
 
-/** One record was acked. */
+/** Returns sequences after one acknowledged record. */
 function begun(): PartitionSequences {
   const sequences = new PartitionSequences();
   sequences.onAcked(drained(sequences, 1)[0]!);
@@ -57,7 +57,7 @@ test('a certain failure closes the gap', () => {
   sequences.onFailedCertainly(first!);
   expect([second!.baseSequence, third!.baseSequence]).toEqual([1, 3]);
   expect(second!.sequenceWasReset).toBe(true);
-  sequences.onOutOfOrder(second!); // what was on the wire had the old number: just again
+  sequences.onOutOfOrder(second!); // the request had the old sequence, so a plain retry is enough
   expect(sequences.needsRestart).toBe(false);
   expect(drained(sequences, 1)[0]!.baseSequence).toBe(5);
 });
@@ -87,7 +87,7 @@ test('an unknown loss holds back new batches until it is clear', () => {
   const [first, second] = drained(sequences, 1, 1);
   sequences.onFailedUnknown(first!);
   expect(sequences.mayDrain(batchOf(1), identity)).toBe(false);
-  sequences.onAcked(second!); // so the first one was there
+  sequences.onAcked(second!); // this proves that the first batch was written
   expect(sequences.needsRestart).toBe(false);
   expect(sequences.mayDrain(batchOf(1), identity)).toBe(true);
   const [third] = drained(sequences, 1);

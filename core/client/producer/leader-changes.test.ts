@@ -3,7 +3,7 @@ import { ErrorCode } from '../../protocol/errors.ts';
 import { type SeenBatch, withScriptedBrokers } from '../test/scripted-broker.ts';
 import { Producer } from './producer.ts';
 
-/** What a producer does when the leaders of its partitions move. */
+/** The producer's behavior during leader changes. */
 const config = { 'bootstrap.servers': 'broker:9092', 'linger.ms': 0 };
 const onePerBatch = { ...config, 'batch.size': 1 };
 const always = () => 'append' as const;
@@ -18,7 +18,7 @@ test('a new leader that an answer names is gone to at once, without metadata and
     const beganMs = ports.clock.monotonic();
     await producer.send({ topic: 't', value: 'b' });
     expect(ports.clock.monotonic() - beganMs).toBeLessThan(50);
-    // The refusal asked for metadata, which still names the first.
+    // The rejection triggered a metadata refresh, which still names the old leader.
     await new Promise<void>((resolve) => ports.clock.setTimer(1000, resolve));
     expect(cluster.metadataRequests).toBeGreaterThan(1);
     await producer.send({ topic: 't', value: 'c' });
@@ -48,7 +48,7 @@ test('while the leader is down metadata is asked for at the pace of retry.backof
     await producer.send({ topic: 't', value: 'a' });
     world.process('broker').crash();
     const sent = producer.send({ topic: 't', value: 'b' });
-    // Attempts to connect are a second apart by now.
+    // The reconnect backoff has grown to one second.
     await wait(5000);
     const askedBefore = cluster.metadataRequests;
     await wait(1000);
@@ -108,7 +108,7 @@ test('a leader that cannot commit any more may be none: after REQUEST_TIMED_OUT 
       const { leader } = cluster;
       cluster.move(2);
       const moved = cluster.leader;
-      // The old one believes to be the leader still.
+      // The old leader has not noticed the change.
       cluster.leader = leader;
       cluster.staleLeader = moved;
       await new Promise<void>((resolve) => ports.clock.setTimer(50, resolve));

@@ -23,7 +23,7 @@ test('sticky: stays until a batch is full, then moves on', () => {
   const first = ask();
   sticky.appended(60, false);
   expect(ask()).toBe(first);
-  sticky.appended(60, false); // enough, but in the middle of a batch
+  sticky.appended(60, false); // enough bytes, but not at a batch boundary
   expect(ask()).toBe(first);
   sticky.appended(100, false);
   const chosen = new Set<number>();

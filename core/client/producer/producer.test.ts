@@ -53,7 +53,7 @@ test('without idempotence it is there twice', () =>
     },
   ));
 
-/** Refuses the first attempt of the first batch, so that the ones behind it land before it. */
+/** Rejects the first attempt of the first batch, so that later batches overtake it. */
 const refuseFirst = (_batch: SeenBatch, index: number) => (index === 0 ? 19 : 'append');
 
 async function sendThree(settings: Record<string, unknown>): Promise<readonly string[]> {
@@ -247,7 +247,7 @@ test('fire and forget, callback, and flush', () =>
     (batch) => (batch.values[0] === 'bad' ? 10 : 'append'),
     async (ports, broker) => {
       const producer = new Producer(ports, { ...onePerBatch, 'linger.ms': 60_000, 'delivery.timeout.ms': 200_000 });
-      void producer.send({ topic: 't', value: 'bad' }); // nobody looks: no unhandled rejection may come of it
+      void producer.send({ topic: 't', value: 'bad' }); // ignored on purpose: it must not cause an unhandled rejection
       const told: number[] = [];
       producer.send({ topic: 't', value: 'a' }, (_error, metadata) => told.push(metadata!.offset));
       await producer.flush();
@@ -280,7 +280,7 @@ test('after close nothing is left to happen', () =>
       expect(broker.log).toEqual(['a']);
       const { eventCount } = world;
       await sleep(ports.clock, 600_000);
-      // The connection's end and this sleep, and no more.
+      // Only the connection's close and this sleep remain.
       expect(world.eventCount - eventCount).toBeLessThan(10);
     },
   ));

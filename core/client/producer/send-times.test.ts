@@ -31,7 +31,7 @@ test('without a sender that ends the turn each record has its own time', () => {
   const { turns, state, times } = given();
   expect(times.now()).toBe(1_000);
   state.nowMs = 2_000;
-  turns.isWoken = true; // woken later than that look
+  turns.isWoken = true; // woken after that clock reading
   expect(times.now()).toBe(2_000);
 });
 

@@ -25,7 +25,7 @@ export interface AcquiredRecords<K, V> {
    * Acquired offsets that are not returned: gaps, corrupt batches (rejected) and records that fail to deserialize
    * (released).
    */
-  readonly acks: ReadonlyMap<number, OffsetAcknowledgement>;
+  readonly verdicts: ReadonlyMap<number, OffsetAcknowledgement>;
   /** The first decoding or deserialization error. */
   readonly failure: ClientError | null;
 }
@@ -42,7 +42,7 @@ export function acquiredIn<K, V>(
   checksCrc: boolean,
 ): AcquiredRecords<K, V> {
   const records: ShareRecord<K, V>[] = [];
-  const acks = new Map<number, OffsetAcknowledgement>();
+  const verdicts = new Map<number, OffsetAcknowledgement>();
   const counts = new Map<number, number>();
   for (const { firstOffset, lastOffset, deliveryCount } of ranges)
     for (let offset = firstOffset; offset <= lastOffset; offset++) counts.set(offset, deliveryCount);
@@ -62,20 +62,20 @@ export function acquiredIn<K, V>(
         try {
           records.push(recordOf(place, batch, offset, timestamp, raw, deliveryCount, deserializers));
         } catch (cause) {
-          acks.set(offset, 'release');
+          verdicts.set(offset, 'release');
           const message = `cannot deserialize ${keyOf(place)} at offset ${offset}: ${(cause as Error).message}; the record was released`;
           failure ??= new ClientError('DESERIALIZATION', message, { cause });
         }
       }
     } catch (cause) {
       for (let offset = batch.baseOffset; offset < batch.nextOffset; offset++)
-        if (counts.delete(offset)) acks.set(offset, 'reject');
+        if (counts.delete(offset)) verdicts.set(offset, 'reject');
       const message = `the batch of ${keyOf(place)} at offset ${batch.baseOffset} cannot be decoded: ${(cause as Error).message}; it was rejected`;
       failure ??= new ClientError('CORRUPT_MESSAGE', message, { code: 2, cause });
     }
   }
-  for (const offset of counts.keys()) acks.set(offset, 'gap');
-  return { records, acks, failure };
+  for (const offset of counts.keys()) verdicts.set(offset, 'gap');
+  return { records, verdicts, failure };
 }
 
 function recordOf<K, V>(

@@ -107,7 +107,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
       { groupId, memberId },
       {
         onAcquired: (acquired) => this.hold(acquired),
-        onAcknowledgements: (nodeId, acks, error) => this.onAcknowledgements(nodeId, acks, error),
+        onVerdicts: (nodeId, acks, error) => this.onVerdicts(nodeId, acks, error),
         onProgress: () => this.signal.ring(),
       },
     );
@@ -187,7 +187,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
       this.follow();
       const records = this.takeHeld();
       if (records.length > 0) {
-        void this.requests.sendAcknowledgements();
+        void this.requests.deliverVerdicts();
         return records;
       }
       const againMs = this.requests.fetch(this.assigned);
@@ -226,7 +226,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
 
   private hold({ place, nodeId, records: bytes, ranges }: Acquired): void {
     const checksCrc = this.config['check.crcs'];
-    const { records, acks, failure } = acquiredIn(place, bytes, ranges, this.deserializers, checksCrc);
+    const { records, verdicts: acks, failure } = acquiredIn(place, bytes, ranges, this.deserializers, checksCrc);
     for (const [offset, ack] of acks) this.requests.note(nodeId, place, offset, ack);
     if (records.length > 0 || failure !== null) this.held.push({ place, nodeId, records: [...records], failure });
   }
@@ -280,7 +280,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     this.requests.note(found.nodeId, found.place, record.offset, type);
   }
 
-  private onAcknowledgements(nodeId: number, { place, offsets }: PartitionAcks, error: ClientError | null): void {
+  private onVerdicts(nodeId: number, { place, offsets }: PartitionAcks, error: ClientError | null): void {
     const said = [...offsets].filter(([, ack]) => ack !== 'gap').map(([offset]) => offset);
     const renewed: ShareRecord<K, V>[] = [];
     for (const offset of said) {
@@ -310,7 +310,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     this.checkOpen();
     this.acceptImplicitly();
     this.results = new Map();
-    await this.within(this.requests.sendAcknowledgements(), timeoutMs);
+    await this.within(this.requests.deliverVerdicts(), timeoutMs);
     return this.results;
   }
 
@@ -318,7 +318,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
   commitAsync(): void {
     this.checkOpen();
     this.acceptImplicitly();
-    void this.requests.sendAcknowledgements();
+    void this.requests.deliverVerdicts();
   }
 
   /**
@@ -346,7 +346,7 @@ export class ShareConsumer<K = Buffer, V = Buffer> {
     this.inFlight.clear();
     this.renewing.clear();
     this.assigned = [];
-    await this.requests.sendAcknowledgements(true);
+    await this.requests.deliverVerdicts(true);
     this.held = [];
     await this.membership.leave();
   }

@@ -30,7 +30,7 @@ export interface Acquired {
 export interface ShareEvents {
   onAcquired(acquired: Acquired): void;
   /** Called with the result of acknowledgements, or with an error if they were lost. */
-  onAcknowledgements(nodeId: number, acks: PartitionAcks, error: ClientError | null): void;
+  onVerdicts(nodeId: number, acks: PartitionAcks, error: ClientError | null): void;
   /** Called when data arrives or a broker can be fetched from again. */
   onProgress(): void;
 }
@@ -123,7 +123,7 @@ export class ShareRequests {
    * Sends all queued acknowledgements. With `isFinal`, also closes the sessions, which releases unacknowledged records.
    * Never rejects.
    */
-  async sendAcknowledgements(isFinal = false): Promise<void> {
+  async deliverVerdicts(isFinal = false): Promise<void> {
     const nodes = [...this.nodes.values()].filter((node) => node.unsent.size > 0 || isFinal);
     await Promise.all(nodes.map((node) => this.inTurn(node, () => this.acknowledgeAt(node, isFinal))));
   }
@@ -260,7 +260,7 @@ export class ShareRequests {
   }
 
   private tell(node: Node, acks: PartitionAcks, error: ClientError | null): void {
-    this.events.onAcknowledgements(node.nodeId, acks, error);
+    this.events.onVerdicts(node.nodeId, acks, error);
   }
 
   private delay(node: Node, error: ClientError): void {

@@ -1,4 +1,4 @@
-/** What stands in for the runtime answers as the runtime does. */
+/** The browser shims behave like Node's modules. */
 import * as crypto from 'node:crypto';
 import * as zlib from 'node:zlib';
 import { fc, test as property } from '@fast-check/vitest';

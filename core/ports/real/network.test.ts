@@ -36,7 +36,7 @@ function listen(ports: RealPorts, onConnection: (connection: Connection) => void
   return ports.network.listen({ host: '127.0.0.1', port: 0 }, onConnection);
 }
 
-/** A server that answers every connection with the whole file, in slices of `sliceBytes`. */
+/** A server that sends the whole file on every connection, in slices of `sliceBytes`. */
 function serveFile(ports: RealPorts, sliceBytes: number): Promise<Listener> {
   return listen(ports, (connection) => {
     connection.start({ onData: () => {}, onClose: () => {} });

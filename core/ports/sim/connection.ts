@@ -237,10 +237,10 @@ export class SimConnection implements Connection {
     while (this.#queue.length > 0) {
       const { segment, extraMs } = this.#queue[0]!;
       if (segment.kind === 'bytes') {
-        const room = this.#network.settings.windowBytes - this.#flightBytes - this.peer.#receivedBytes;
-        if (room <= 0) return;
+        const free = this.#network.settings.windowBytes - this.#flightBytes - this.peer.#receivedBytes;
+        if (free <= 0) return;
         this.#queue.shift();
-        const length = Math.min(room, segment.length);
+        const length = Math.min(free, segment.length);
         if (length < segment.length) {
           const [first, rest] = split(segment.bytes, length);
           this.#queue.unshift({ segment: { kind: 'bytes', bytes: rest, length: segment.length - length }, extraMs });
@@ -483,11 +483,11 @@ function fill(target: Buffer, list: Uint8Array[]): Uint8Array[] {
   let index = 0;
   for (; index < list.length; index += 1) {
     const bytes = list[index]!;
-    const room = target.byteLength - at;
-    if (bytes.byteLength > room) {
-      target.set(bytes.subarray(0, room), at);
+    const free = target.byteLength - at;
+    if (bytes.byteLength > free) {
+      target.set(bytes.subarray(0, free), at);
       const left = list.slice(index);
-      left[0] = bytes.subarray(room);
+      left[0] = bytes.subarray(free);
       return left;
     }
     target.set(bytes, at);

@@ -7,7 +7,7 @@ import { SimWorld } from './world.ts';
 const PAGE_BYTES = 4096;
 const SEEDS = Array.from({ length: 60 }, (_, index) => index + 1);
 
-/** Runs `body` in a fresh process, cuts the power, and returns the process over what is left. */
+/** Runs `body` in a new process, cuts the power, and returns the restarted process. */
 async function afterPowerCut(seed: number, body: (ports: Ports, process: SimProcess) => Promise<void>): Promise<Ports> {
   const world = new SimWorld({ seed });
   const process = world.process('node');

@@ -6,7 +6,7 @@ import { EventQueue, type SimEvent } from './event-queue.ts';
 import { SimRandom } from './random.ts';
 import { SimRunError, SimWorld } from './world.ts';
 
-/** Two processes that talk, write and flush until the time is up. */
+/** Two processes that exchange data, write and flush until the time limit. */
 async function busyWorld(seed: number): Promise<string> {
   const world = new SimWorld({ seed });
   const server = world.process('server');
@@ -226,7 +226,7 @@ describe('links', () => {
     server: Connection;
   }
 
-  /** A connected pair; the server notes what it gets. */
+  /** A connected pair. The server records what it receives. */
   async function wire(seed = 1): Promise<Wire> {
     const world = new SimWorld({ seed, link: { splitChance: 0 } });
     const closes = { client: [] as string[], server: [] as string[] };
@@ -273,7 +273,7 @@ describe('links', () => {
     const { world, client, got, closes } = await wire();
     client.send([Buffer.from('lost')]);
     expect(world.network.break('client', 'server')).toBe(1);
-    // It does not know yet; on a stream nothing arrives behind a gap.
+    // The client has not noticed yet. Nothing after a gap may arrive on a stream.
     client.send([Buffer.from('behind it')]);
     await world.run();
     expect(got).toEqual([]);

@@ -258,9 +258,9 @@ export function filesContract(open: OpenProcessPair): void {
       late.close();
       leave();
       expect(takeAll()).toBe('EMFILE');
-      const room = run(() => files.whenRoom!() ?? Promise.resolve());
+      const available = run(() => files.whenRoom!() ?? Promise.resolve());
       for (const file of held.splice(0)) file.close();
-      await room;
+      await available;
       expect(files.whenRoom!()).toBeNull();
     } finally {
       // Restoring the limit needs descriptors.

@@ -1,4 +1,4 @@
-/** The contract on the simulated adapter, under several seeds where chance has a say. */
+/** The contract on the simulated adapter, with several seeds where randomness matters. */
 import { describe } from 'vitest';
 import { clockContract } from './clock.ts';
 import { filesContract } from './files.ts';

@@ -17,7 +17,7 @@ function member(
   return { memberId, groupInstanceId: null, topics, ownedPartitions: owned, generation, userData };
 }
 
-/** The same member as its assignor would describe it. */
+/** Adds the user data that the assignor would send for the member. */
 function told(assignor: Assignor, base: GroupMember): GroupMember {
   const { ownedPartitions, generation } = base;
   return { ...base, userData: assignor.userData?.(ownedPartitions, generation) ?? null };
@@ -101,7 +101,7 @@ test('round robin: one after the other over all topics', () => {
   expect(assignment.get('m1')!.map(keyOf)).toEqual(['a-1', 'b-0', 'b-2']);
 });
 
-/** The most partitions that can stay where they are in any assignment balanced within one (all members want all topics). */
+/** The most partitions that any balanced assignment can leave in place, if all members subscribe to all topics. */
 function keptMax(owned: readonly number[], total: number): number {
   const share = Math.floor(total / owned.length);
   let extra = total % owned.length;

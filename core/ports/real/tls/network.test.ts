@@ -1,4 +1,4 @@
-// Who does not come through the handshake, and what each side is told of it. Nobody else notices.
+// Failed handshakes: the error that each side reports, and that other clients are unaffected.
 import { writeFileSync } from 'node:fs';
 import net from 'node:net';
 import { tmpdir } from 'node:os';
@@ -35,7 +35,7 @@ afterAll(() => listener.close());
 const connect = (settings: TlsSettings, port = listener.address.port): Promise<Connection> =>
   secured(network, { settings: () => settings }).connect({ host: HOST, port }, 3000);
 
-/** What the server says, or why the connection ended. */
+/** Returns the server's greeting, or the reason why the connection closed. */
 async function greeting(settings: TlsSettings): Promise<string> {
   const connection = await connect(settings);
   return new Promise((resolve) => {
