@@ -83,4 +83,4 @@ export function killLine({ victim, wasController, partitionsLed, gapsMs, log }: 
   return [`${who}: writes after ${medianMs} ms, the last after ${worstMs} ms`, ...steps].join('\n     ');
 }
 
-const STEPS = /is active in epoch|session is over|stood still/;
+const STEPS = /is active in epoch|session expired|controller was paused/;

@@ -273,7 +273,8 @@ async function afterwards(broker: ForeignBroker, witness: Witness, settledBytes:
     const before = broker.stderr().length;
     await broker.restart();
     for (const line of broker.stderr().slice(before).split('\n')) {
-      if (/was cut|rebuilt|begins anew/.test(line)) found(`at the next start: ${line}`);
+      if (/was truncated|rebuilding the indexes|the log now starts there/.test(line))
+        found(`at the next start: ${line}`);
     }
     await witness.verify();
   } catch (error) {
