@@ -11,7 +11,8 @@ type Text = 'hex' | 'base64' | 'base64url';
 
 function algorithmOf(name: string): (typeof ALGORITHMS)['sha256'] {
   const found = ALGORITHMS[name.toLowerCase() as 'sha256'];
-  if (found === undefined) throw new Error(`unsupported hash ${name}; expected one of ${Object.keys(ALGORITHMS).join(', ')}`);
+  if (found === undefined)
+    throw new Error(`unsupported hash ${name}; expected one of ${Object.keys(ALGORITHMS).join(', ')}`);
   return found;
 }
 

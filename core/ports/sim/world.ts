@@ -229,7 +229,11 @@ export class SimWorld {
         return true;
       }
       if (this.#eventCount - eventsBefore >= maxEvents) {
-        throw new SimRunError(`still running after ${maxEvents} events, at virtual ${this.#timeMs} ms`, this.seed, null);
+        throw new SimRunError(
+          `still running after ${maxEvents} events, at virtual ${this.#timeMs} ms`,
+          this.seed,
+          null,
+        );
       }
       this.#happen(this.#queue.pop()!);
       return false;

@@ -15,7 +15,10 @@ const OF_BOTH: readonly (readonly [RegExp, string])[] = [
     /UNSUPPORTED_PROTOCOL|PROTOCOL_VERSION|NO_PROTOCOLS/,
     'the client and server have no TLS version in common (ssl.enabled.protocols)',
   ],
-  [/NO_SHARED_CIPHER|HANDSHAKE_FAILURE|INSUFFICIENT_SECURITY/, 'the client and server have no cipher suite in common (ssl.cipher.suites)'],
+  [
+    /NO_SHARED_CIPHER|HANDSHAKE_FAILURE|INSUFFICIENT_SECURITY/,
+    'the client and server have no cipher suite in common (ssl.cipher.suites)',
+  ],
 ];
 
 const OF_SERVER: readonly (readonly [RegExp, string])[] = [
@@ -29,21 +32,24 @@ const OF_SERVER: readonly (readonly [RegExp, string])[] = [
     "the client does not trust this listener's certificate: add its CA to the client's ssl.truststore",
   ],
   [/HANDSHAKE_TIMEOUT/, 'the handshake timed out'],
-  [/ECONNRESET|EPIPE/, "the client closed the connection during the handshake; it may not trust this listener's certificate"],
+  [
+    /ECONNRESET|EPIPE/,
+    "the client closed the connection during the handshake; it may not trust this listener's certificate",
+  ],
 ];
 
 const OF_CLIENT: readonly (readonly [RegExp, string])[] = [
   [/ALTNAME_INVALID/, 'the certificate does not match the host name (ssl.endpoint.identification.algorithm)'],
-  [
-    /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|NOT_SSL/,
-    'the listener does not use TLS: check security.protocol',
-  ],
+  [/WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|NOT_SSL/, 'the listener does not use TLS: check security.protocol'],
   [
     /ALERT_(UNKNOWN_CA|CERTIFICATE_UNKNOWN|BAD_CERTIFICATE)/,
     'the server rejected the client certificate, or requires one (ssl.keystore)',
   ],
   [/CERTIFICATE_REQUIRED/, 'the server requires a client certificate (ssl.keystore)'],
-  [/ECONNRESET|EPIPE/, 'the server closed the connection during the handshake; the listener may not use TLS (security.protocol)'],
+  [
+    /ECONNRESET|EPIPE/,
+    'the server closed the connection during the handshake; the listener may not use TLS (security.protocol)',
+  ],
 ];
 
 /** `code` is Node's or OpenSSL's. An unknown error is reported unchanged. */
