@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { oneOf, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
+import type { BenchResult } from '@mqlab/reports/run-data.ts';
 import { Command } from 'commander';
 import { withJsonName } from './json-names.ts';
 import { repeatable } from './repeatable.ts';
@@ -77,17 +78,18 @@ async function compare(flags: CompareFlags, writeReports: ReportWriter): Promise
   if (!flags.json) console.log(`Report: ${join(flags.out, 'bench-compare.md')} and ${join(flags.out, 'index.html')}`);
 }
 
-async function print(results: readonly import('@mqlab/reports/run-data.ts').BenchResult[]): Promise<void> {
+async function print(results: readonly BenchResult[]): Promise<void> {
   const { formatQuantity } = await import('@mqlab/reports/index.ts');
-  let group = '';
-  for (const result of results) {
-    if (result.group !== group) console.log(`\n${(group = result.group)}`);
-    const range = `${formatQuantity(result.min, result.unit)} to ${formatQuantity(result.max, result.unit)}`;
-    const ratio =
-      result.ratioToKafka === undefined || result.system === 'kafka' ? '' : `${result.ratioToKafka.toFixed(2)} × Kafka`;
-    console.log(
-      `${result.metric.padEnd(56)} ${result.system.padEnd(18)} ${formatQuantity(result.median, result.unit).padStart(14)}  ${range.padEnd(30)} ${ratio}`.trimEnd(),
-    );
+  const headingOf = ({ group, workload }: BenchResult): string =>
+    group.endsWith(workload) ? group : `${group} (${workload})`;
+  for (const [heading, rows] of Map.groupBy(results, headingOf)) {
+    console.log(`\n${heading}`);
+    for (const { metric, system, unit, median, min, max, ratioToKafka } of rows) {
+      const value = formatQuantity(median, unit).padStart(19);
+      const range = min === max ? '' : `${formatQuantity(min, unit)} to ${formatQuantity(max, unit)}`;
+      const ratio = ratioToKafka === undefined || system === 'kafka' ? '' : `${ratioToKafka.toFixed(2)} × Kafka`;
+      console.log(`${metric.padEnd(52)} ${system.padEnd(16)} ${value}  ${ratio.padStart(14)}  ${range}`.trimEnd());
+    }
   }
 }
 
