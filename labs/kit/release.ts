@@ -9,7 +9,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-const ROOM = new URL('../', import.meta.url);
+const WORKSPACE = new URL('../', import.meta.url);
 
 export interface Manifest {
   readonly version: string;
@@ -19,7 +19,7 @@ export interface Manifest {
 
 /** The manifest of this workspace, with its commit. */
 export function readManifest(): Manifest {
-  const manifest = JSON.parse(readFileSync(new URL('package.json', ROOM), 'utf8')) as Partial<Manifest>;
+  const manifest = JSON.parse(readFileSync(new URL('package.json', WORKSPACE), 'utf8')) as Partial<Manifest>;
   return { ...manifest, version: manifest.version!, commit: manifest.commit ?? commitHere() };
 }
 
@@ -39,7 +39,7 @@ export function commitOf(release: string): string | null {
 }
 
 function commitHere(): string {
-  const git = (...args: string[]) => spawnSync('git', args, { cwd: fileURLToPath(ROOM), encoding: 'utf8' });
+  const git = (...args: string[]) => spawnSync('git', args, { cwd: fileURLToPath(WORKSPACE), encoding: 'utf8' });
   const [prefix, commit] = git('rev-parse', '--show-prefix', '--short=7', 'HEAD').stdout?.split('\n') ?? [];
   // The sources may have been copied into another repository, whose commit is irrelevant.
   if (prefix !== 'labs/' || !commit) return '';

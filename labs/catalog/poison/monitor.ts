@@ -75,14 +75,14 @@ export function watchFromOutside(
 export function lookTable(title: string, look: Look): Table {
   return {
     title,
-    columns: [{ name: 'asked of the brokers' }, { name: 'answer' }],
+    columns: [{ name: 'metric' }, { name: 'answer' }],
     rows: [
       ['brokers', look.brokersUp],
-      ['replicas that are behind', look.replicasBehind],
-      ['state of the group', look.state],
+      ['out-of-sync replicas', look.replicasBehind],
+      ['group state', look.state],
       ['members', look.members],
       ['lag', `${look.lag} messages`],
-      ['last commit', `${Math.round(look.idleSeconds)} s`],
+      ['time since the last commit', `${Math.round(look.idleSeconds)} s`],
       ['outlook', look.trend === 'stuck' ? { text: 'stopped', tone: 'bad' } : look.trend],
     ],
   };

@@ -22,7 +22,7 @@ import type { CampaignPool } from './campaign.ts';
 import { simulate } from './campaign-worker.ts';
 import { type Job, jobsOf, type SkippedScenario, scoutsFor } from './jobs.ts';
 import type { Lanes } from './lanes.ts';
-import { curesOf, inputFlags, rowsOf, witnessesOf } from './rows.ts';
+import { fixedRunsOf, inputFlags, rowsOf, witnessesOf } from './rows.ts';
 import { runScenario, type ScenarioResult, type SeededPlan } from './run-scenario.ts';
 
 /** Re-exported for existing deep imports. */
@@ -243,7 +243,7 @@ export class LabRunner {
       verdicts: rowsOf(lab, results, taken, { profile: this.#options.profile, seed: this.#seed, flags }),
       witnesses,
       witnessesAbsent: lab.scenarios.map(({ id }) => id).filter((id) => witnesses[id] === undefined),
-      cures: curesOf(lab, results, flags),
+      cures: fixedRunsOf(lab, results, flags),
       ...(taken.notMeasured === undefined ? {} : { notMeasured: taken.notMeasured }),
       ...(taken.price === undefined ? {} : { price: taken.price }),
       ...(lab.clients === undefined ? {} : { clients: lab.clients }),

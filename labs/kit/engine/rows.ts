@@ -1,6 +1,6 @@
 /** Converts a lab's results to report data: one verdict row per claim and scenario, and the counterexamples. Pure. */
 import { createHash } from 'node:crypto';
-import type { Cure, VerdictRow, Witness } from '@mqlab/reports/run-data.ts';
+import type { FixedRun, VerdictRow, Witness } from '@mqlab/reports/run-data.ts';
 import { clientTitle, clientVersion } from '../drivers/versions.ts';
 import { canonicalJson } from '../history/history-text.ts';
 import type { FigureVerdict, Lab, LabFigures, Profile } from '../lab.ts';
@@ -118,19 +118,22 @@ export function witnessesOf(lab: Lab, results: readonly ScenarioResult[], flags:
 }
 
 /** The simulator runs in which a fix survived the counterexample of its `before` scenario. */
-export function curesOf(lab: Lab, results: readonly ScenarioResult[], flags: string): Record<string, Cure> {
-  const cures: Record<string, Cure> = {};
-  for (const { scenario, target, cured } of results) {
-    if (cured === undefined || scenario.fixes === undefined || target !== 'sim') continue;
+export function fixedRunsOf(lab: Lab, results: readonly ScenarioResult[], flags: string): Record<string, FixedRun> {
+  const runs: Record<string, FixedRun> = {};
+  for (const { scenario, target, fixed } of results) {
+    if (fixed === undefined || scenario.fixes === undefined || target !== 'sim') continue;
     const broken = results.find((result) => result.scenario.id === scenario.fixes && result.witness !== null);
     if (broken?.witness == null) continue;
-    cures[scenario.id] = {
+    runs[scenario.id] = {
       title: scenario.title,
       of: scenario.fixes,
       prevented: broken.witness.finding.name,
-      replay: `npx mqlab lab run ${lab.name} --replay ${cured.replay}${flags}`,
-      steps: stepsOf(cured.history, null, broken.witness.finding.values),
+      replay: `npx mqlab lab run ${lab.name} --replay ${fixed.replay}${flags}`,
+      steps: stepsOf(fixed.history, null, broken.witness.finding.values),
     };
   }
-  return cures;
+  return runs;
 }
+
+/** @deprecated Use `fixedRunsOf`. */
+export const curesOf = fixedRunsOf;

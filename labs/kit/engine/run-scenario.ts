@@ -68,7 +68,7 @@ export interface ScenarioWitness extends SeededPlan {
   readonly shrunkFrom: number;
 }
 
-export interface CuredRun {
+export interface FixedPlanRun {
   readonly history: History;
   readonly replay: string;
 }
@@ -81,7 +81,7 @@ export interface ScenarioResult {
   readonly coverage: Coverage;
   readonly witness: ScenarioWitness | null;
   /** The passing run of this fix on the counterexample of its `before` scenario. */
-  readonly cured?: CuredRun;
+  readonly fixed?: FixedPlanRun;
   /** The token of the counterexample, or of a run that reached every goal. */
   readonly replay: string;
   readonly historyHash: string;
@@ -102,7 +102,7 @@ export async function runScenario(scenario: Scenario, settings: ScenarioSettings
   const coverage = coverageOf([...first, ...(search?.runs ?? [])], scenario.exercised);
   const shown = broken ?? sampleOf(scenario, search) ?? exampleOf(first, scenario.exercised)!;
   const { violations, legal, uncertain } = shown.outcome;
-  const isCure = scenario.expected !== 'violated' && broken === null && first.length > 0;
+  const isFixed = scenario.expected !== 'violated' && broken === null && first.length > 0;
   return {
     scenario,
     target,
@@ -110,7 +110,7 @@ export async function runScenario(scenario: Scenario, settings: ScenarioSettings
     decision: decide(coverage, work.promised),
     coverage,
     witness: broken === null ? null : witnessOf(work, broken, search?.violation ?? null),
-    ...(isCure ? { cured: { history: first[0]!.history, replay: tokenOf(first[0]!) } } : {}),
+    ...(isFixed ? { fixed: { history: first[0]!.history, replay: tokenOf(first[0]!) } } : {}),
     replay: tokenOf(shown),
     historyHash: shown.historyHash,
     version: shown.version,

@@ -84,12 +84,12 @@ function tellingCalls(history: History, finding: Finding): CompleteCall[] {
 /** At most five lines, ending with the checker's description. */
 export function storyOf(history: History, finding: Finding): string[] {
   const calls = tellingCalls(history, finding).filter((call) => call.data.type !== 'crash');
-  const room = STORY_LINES_MAX - 1;
+  const linesLeft = STORY_LINES_MAX - 1;
   // Evidence takes priority over context.
   const evidence = new Set(finding.operations);
   const isEvidence = (call: CompleteCall): boolean => evidence.has(call.start) || evidence.has(call.end ?? -1);
   const ranked = calls.toSorted((a, b) => rank(a, isEvidence(a)) - rank(b, isEvidence(b)) || a.start - b.start);
-  const chosen = ranked.slice(0, room).sort((a, b) => (a.end ?? a.start) - (b.end ?? b.start));
+  const chosen = ranked.slice(0, linesLeft).sort((a, b) => (a.end ?? a.start) - (b.end ?? b.start));
   const lines = chosen.map((call) => {
     const outcome = call.outcome === 'ok' ? '' : call.outcome === 'fail' ? ': refused' : ': outcome unknown';
     return `${call.data.type === 'fault' ? 'fault' : call.process}: ${operationText(call.data)}${outcome}`;
