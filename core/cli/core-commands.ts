@@ -6,6 +6,7 @@ export const coreCommands: CommandSet = {
     'Run a broker:': {
       broker: async () => (await import('./commands/broker.ts')).brokerCommand(),
       cluster: async () => (await import('./commands/cluster.ts')).clusterCommand(),
+      proxy: async () => (await import('./commands/proxy.ts')).proxyCommand(),
     },
     'Work with a cluster, this one or any Kafka:': {
       topics: async () => (await import('./commands/topics.ts')).topicsCommand(),

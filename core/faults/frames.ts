@@ -4,9 +4,17 @@ import { type Connection, type Part, relay } from '../ports/network.ts';
 
 const SIZE_BYTES = 4;
 
-/** Copies the parts of an encoded frame into one buffer, without the size field. It reads file slices. */
+/** A proxy stops reading from one side while more than this is queued for the other. */
+export const QUEUED_BYTES_MAX = 1024 * 1024;
+
+/** Copies parts into one buffer. It reads file slices. */
+export function joinParts(parts: readonly Part[]): Buffer {
+  return Buffer.concat(parts.map((part) => (part instanceof FileSlice ? read(part) : part)));
+}
+
+/** Copies an encoded frame into one buffer, without the size field. */
 export function joinFrame(parts: readonly Part[]): Buffer {
-  return Buffer.concat(parts.map((part) => (part instanceof FileSlice ? read(part) : part))).subarray(SIZE_BYTES);
+  return joinParts(parts).subarray(SIZE_BYTES);
 }
 
 function read({ file, position, length }: FileSlice): Buffer {

@@ -94,7 +94,12 @@ export class FrameAssembler {
     if (consumed < chunk.length) this.keepWaiting(chunk, consumed);
   }
 
-  /** Continues after a `'stop'`. */
+  /** Holds back all data until `resume`. */
+  stop(): void {
+    this.stopped = true;
+  }
+
+  /** Continues after a stop. */
   resume(): void {
     this.stopped = false;
     while (!this.stopped) {

@@ -1,0 +1,51 @@
+import type { Command } from 'commander';
+import { addressOf } from '../../client/client-config.ts';
+import { addressText } from '../../ports/address.ts';
+import { SHUTDOWN_SIGNALS } from '../../ports/real/platform.ts';
+import { bootstrapServers, type ClientFlags, serverFlags } from '../kit/client-options.ts';
+import { command, flag } from '../kit/flags.ts';
+import { onNpxEnd } from '../kit/npx-end.ts';
+import { note } from '../kit/output.ts';
+import { wholeNumber } from '../kit/usage-error.ts';
+
+/**
+ * `mqlab proxy`: runs the fault proxy in the foreground. It prints one line to stdout, `ready HOST:PORT`, and logs to
+ * stderr. SIGTERM, SIGINT and SIGHUP stop it with exit code 0.
+ */
+interface Flags extends ClientFlags {
+  readonly port?: string;
+}
+
+export function proxyCommand(): Command {
+  return command({
+    name: 'proxy',
+    about: 'Run a proxy that injects faults in front of any Kafka cluster',
+    examples: [
+      'mqlab proxy --bootstrap-server localhost:9092 --port 19092',
+      'mqlab proxy --bootstrap-server kafka.test:9093 --command-config client.properties',
+    ],
+    flags: [...serverFlags(), flag('--port <n>', 'Listen on this port of 127.0.0.1 (default: a free port)')],
+  }).action(run);
+}
+
+async function run(flags: Flags): Promise<void> {
+  const bootstrap = bootstrapServers(flags.bootstrapServer)
+    .split(',')
+    .map((server) => addressOf(server.trim()));
+  const port = wholeNumber('--port', flags.port ?? '0', 0, 65_535);
+  const { checkedCommandConfig, commandPorts } = await import('../kit/command-ports.ts');
+  const { KafkaProxy } = await import('../../faults/proxy/kafka-proxy.ts');
+  const { realPorts } = await import('../../ports/real/ports.ts');
+  const ports = realPorts();
+  const { commandConfig } = flags;
+  const clusterPorts = commandConfig === undefined ? ports : commandPorts(checkedCommandConfig(commandConfig));
+  const log = (message: string): void => note(`${new Date().toISOString()} ${message}`);
+  const proxy = await KafkaProxy.start({ ports, clusterPorts, bootstrap, port, onLog: log });
+  const stop = (): void => void proxy.close().then(() => process.exit(0));
+  for (const signal of SHUTDOWN_SIGNALS) process.on(signal, stop);
+  onNpxEnd(stop);
+  for (const { nodeId, address, upstream } of proxy.brokers()) {
+    log(`broker ${nodeId}: ${addressText(address)} forwards to ${addressText(upstream)}`);
+  }
+  process.stdout.write(`ready ${addressText(proxy.address)}\n`);
+}
