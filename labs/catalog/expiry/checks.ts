@@ -44,8 +44,8 @@ export function announced(topic: string): Check {
 }
 
 /**
- * CONSERVATION of a refill, by identity: produced = consumed from the log + expired, and exactly what expired took effect from the source. An effect that no poll had brought must be of a
- * record that an alarm has named; one that a poll had brought must not be of one.
+ * Checks CONSERVATION of a backfill by record id. A record that took effect without a poll must be in an alert, and a
+ * polled record must not be.
  */
 export function refilled(topic: string): Check {
   return oneCheck('CONSERVATION', (index, findings) => {

@@ -1,7 +1,7 @@
 /**
- * The lab `expiry`: messages that retention deletes before they are consumed (C17, C63, C78).
+ * The lab `expiry`: retention deletes messages before they are consumed (C17, C63, C78).
  *
- * A consumer is out for longer than the queue keeps. What it does when it is back is decided by one setting; whether anybody hears of it, by the application.
+ * `auto.offset.reset` decides where the consumer resumes, and the application decides whether the gap is reported.
  */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
@@ -65,7 +65,7 @@ export const lab: Lab = {
     'app/check-first.ts': ['check-first', 'refill-by-time'],
     'app/handle-gap.ts': ['handle-gap', 'tell-gap'],
   }),
-  // Loaded when they are taken: a worker of a campaign needs none of it.
+  // Loaded lazily, because campaign workers do not need it.
   figures: async (context) => (await import('./figures/figures.ts')).expiryFigures(context),
   limits: [
     'The lab uses a retention below one second and segments of one record, to keep the outage short. The same code decides what is deleted with a retention of days.',

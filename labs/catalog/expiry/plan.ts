@@ -1,7 +1,7 @@
 /**
- * Plans of this lab: departures that are sent while the consumer is out, how long it is out, and how long a departure takes it.
+ * Plans: the departures sent during an outage, its length, and the processing time.
  *
- * Plain data. Whether retention passes the consumer follows from gaps, outage and work: nothing in a plan deletes a record.
+ * A plan never deletes a record. These times decide whether retention overtakes the consumer.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
@@ -11,7 +11,7 @@ export type Retention = 'ms' | 'bytes';
 
 export interface PlannedDeparture {
   readonly key: number;
-  /** Since the one before it. */
+  /** The time since the previous departure. */
   readonly gapMs: number;
 }
 
@@ -19,7 +19,7 @@ export interface ExpiryPlan {
   readonly retention: Retention;
   readonly departures: readonly PlannedDeparture[];
   readonly outageMs: number;
-  /** For each departure. */
+  /** The processing time per departure. */
   readonly workMs: number;
   readonly faults: readonly Fault[];
 }
@@ -28,11 +28,11 @@ export interface PlanLimits {
   readonly retention: readonly Retention[];
   readonly crashes?: boolean;
   readonly outageMsMin?: number;
-  /** Less than there is between two departures of the traffic that goes on, or nobody ever catches up. */
+  /** Must be below the interval of the ongoing traffic, or the consumer never catches up. */
   readonly workMs?: readonly number[];
 }
 
-/** Topic settings: small segments, so that retention has something to delete. */
+/** Topic and broker retention settings. */
 export const RETENTION_MS = 400;
 export const RETENTION_BYTES = 150;
 export const CHECK_MS = 50;

@@ -1,8 +1,9 @@
 /**
- * One run: a topic with a short retention, departures sent while the consumer is out, the consumer back, and traffic that goes on until it has a record again.
+ * One run: departures are sent to a topic with short retention while the consumer is down. It then restarts, and
+ * traffic continues until it receives a record.
  *
- * Invariant: the broker's own retention deletes; the kit only looks. The group has a committed offset before anything is sent, so what a consumer does at its start is about an
- * offset that is gone, and not about one that never was. Before the final read retention is switched off, so that what is skipped is not deleted after the fact.
+ * Invariant: only the broker's retention deletes. The group commits before the first send, so its offset expires
+ * instead of being absent. Retention is disabled before the final read, so skipped records are not deleted afterwards.
  */
 
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
@@ -28,26 +29,26 @@ export const BROKER_SETTINGS: Readonly<Record<string, string>> = {
 
 export interface Way {
   readonly main: (application: Application) => Promise<never>;
-  /** Left out: the client's own default, which is `latest` with each of them. */
+  /** Default: the client's default, which is `latest` in all of them. */
   readonly reset?: OffsetReset;
-  /** Retention is switched off when the consumer is back: what it jumps over stays, and is not taken for expired later. */
+  /** Disables retention when the consumer returns, so skipped records do not count as expired. */
   readonly isKept?: boolean;
-  /** Between two looks at the log's start. */
+  /** The sampling interval of the log start offset. */
   readonly lookMs?: number;
-  /** The effect is keyed by the departure's id: the second time it is refused. */
+  /** The effect is keyed by the departure's id, so a duplicate is rejected. */
   readonly isUnique?: boolean;
 }
 
-/** Between two departures of the traffic that goes on. */
+/** The interval of the ongoing traffic. */
 const TRAFFIC_MS = 120;
-/** So that searching is quick. */
+/** Coarse, to keep the search fast. */
 const LOOK_MS = 2 * CHECK_MS;
-/** A supervisor does not start at once what has just ended with an error. */
+/** The supervisor's restart delay after an error. */
 const RESTART_MS = 200;
 const DEPARTURES_MAX = 60;
 const DRAIN_MS_MAX = { sim: 4000, local: 20_000, external: 60_000 } as const;
 
-/** On real clocks an outage that is just longer than retention may not be: it is made this much longer. */
+/** Added to the outage on real clocks, so that it reliably exceeds retention. */
 const SLACK_MS = { sim: 0, local: 300, external: 300 } as const;
 
 const AT = { topic: TOPIC, partition: 0 } as const;
@@ -57,7 +58,7 @@ export function topicConfigs(retention: Retention): Record<string, string> {
     retention === 'ms'
       ? { 'retention.ms': String(RETENTION_MS) }
       : { 'retention.ms': '-1', 'retention.bytes': String(RETENTION_BYTES) };
-  // Every departure a segment of its own, unless two are sent at once.
+  // One segment per departure, unless two are sent at once.
   return { 'segment.ms': '10', 'file.delete.delay.ms': '0', ...own };
 }
 
@@ -147,7 +148,7 @@ export async function runExpiry(plan: ExpiryPlan, context: RunContext, way: Way)
       });
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
-      // Nobody handles it: the process ends.
+      // The error is unhandled, so the process exits.
       await opened.close();
       await sleep(life.app.ports.clock, RESTART_MS);
       throw new Exit(error.kind);
@@ -187,7 +188,7 @@ export async function runExpiry(plan: ExpiryPlan, context: RunContext, way: Way)
   if (way.isKept === true) await keepAll();
   members.start('c1');
   await producing;
-  // Traffic goes on until the consumer has some of it: then it has settled where it reads.
+  // Traffic continues until the consumer receives some, which shows that its position is settled.
   const first = rows.length;
   const hasSettled = (): boolean => rows.slice(first).some(({ value }) => saved.has(value));
   const deadline = clock.monotonic() + DRAIN_MS_MAX[target.kind];

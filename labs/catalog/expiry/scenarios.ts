@@ -1,8 +1,8 @@
 /**
- * The scenarios: what each answer to a missing offset does when retention has passed the consumer, and the loop that never jumps by itself.
+ * Scenarios for each reset policy after retention has overtaken the consumer, and for the fix.
  *
- * Invariant: the same plans for all; only the application and its auto.offset.reset differ. What retention deleted is judged as LOST-BY-POLICY, what it kept and the consumer
- * jumped over as CONSERVATION.
+ * Invariant: all run the same plans, and differ only in the application and auto.offset.reset. Expired records count as
+ * LOST-BY-POLICY, and retained but skipped ones as CONSERVATION.
  */
 import { only } from '../../kit/checkers/check.ts';
 import { conservation } from '../../kit/checkers/conservation.ts';
@@ -28,7 +28,7 @@ const LIVE = liveness({ drainMsMax: 20_000 });
 const BY_TIME: PlanLimits = { retention: ['ms'] };
 const BY_SIZE: PlanLimits = { retention: ['bytes'] };
 const BOTH: PlanLimits = { retention: ['ms', 'bytes'] };
-/** On real processes one run must say something: the consumer is always out for long enough. */
+/** A single run on real processes must be conclusive, so the outage always exceeds retention. */
 const LONG: PlanLimits = { retention: ['ms'], outageMsMin: 2 * RETENTION_MS, workMs: [0] };
 
 export type Parts = OwnParts<ExpiryPlan> & { readonly way: Way; readonly limits: PlanLimits };

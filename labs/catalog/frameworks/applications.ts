@@ -1,8 +1,8 @@
 /**
- * The applications that stand on a framework, as their users write them (`core/test/frameworks/`), run against this project's broker: what each had to show, and whether it did.
+ * Runs the framework applications in `core/test/frameworks/` against the mqlab broker, and collects their test results.
  *
- * Invariant: the framework's own client and its own listeners; nothing in the applications knows which broker it is. What could not run here (no Java, no Maven, no
- * checkout) is not there, and not counted as shown.
+ * Invariant: the applications use the framework's standard client, and contain nothing specific to mqlab. One that
+ * cannot run (no Java, Maven or checkout) is omitted and does not count as passed.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -28,7 +28,7 @@ const TOP = fileURLToPath(new URL('../../../', import.meta.url));
 const RUNNER = join(TOP, 'node_modules/vitest/vitest.mjs');
 const FOLDER = 'core/test/frameworks';
 
-/** Of vitest's report, what is read here. */
+/** The fields that are read from vitest's report. */
 interface Report {
   readonly testResults: readonly {
     readonly name: string;

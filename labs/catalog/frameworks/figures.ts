@@ -1,4 +1,4 @@
-/** What the applications showed, in a table: those that ran now, and the others as recorded. */
+/** Builds the table of test results, measured or recorded. */
 
 import type { Figure, Table } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured } from '../../kit/figures.ts';
@@ -11,7 +11,7 @@ import { judgeFrameworks, MEASURED_CLAIMS } from './verdicts.ts';
 const NAMES = Object.keys(FRAMEWORKS) as Framework[];
 const nameOf = (framework: Framework): string => FRAMEWORKS[framework];
 
-/** NestJS takes two seconds; the others need Java, and a minute where the machine is slow. */
+/** NestJS takes two seconds. The others need Java, and up to a minute. */
 export function observeFrameworks({ profile, progress }: FigureContext): Promise<readonly Shown[]> {
   const names = profile === 'full' ? NAMES : (['nestjs'] as const);
   progress(names.map(nameOf).join(', '));

@@ -1,7 +1,8 @@
 /**
- * The lab `frameworks`: applications of Spring Boot, NestJS and Kafka Streams on this project's broker (C96).
+ * The lab `frameworks`: Spring Boot, NestJS and Kafka Streams applications on the mqlab broker (C96).
  *
- * Invariant: the applications are those of the tests (`core/test/frameworks/`), and the tests judge them. NestJS runs always; what needs Java runs in the full profile.
+ * The tests in `core/test/frameworks/` judge them. NestJS always runs, and the Java applications run in the full
+ * profile.
  */
 import { readFile } from 'node:fs/promises';
 import { extractCode } from '@mqlab/reports/code-excerpt.ts';
@@ -9,7 +10,7 @@ import type { CodeExcerpt } from '@mqlab/reports/run-data.ts';
 import type { Lab } from '../../kit/lab.ts';
 import { MEASURED_CLAIMS } from './verdicts.ts';
 
-/** A listener that the study page quotes too: compiled and run in one application with all of its Java. */
+/** The study guide quotes this listener too. It is compiled and run with the guide's other Java code. */
 async function code(): Promise<Record<string, CodeExcerpt>> {
   const path = 'labs/questions/04-consume-once/ConsumeOnce.java';
   const source = await readFile(new URL(`../../../${path}`, import.meta.url), 'utf8');

@@ -1,4 +1,4 @@
-/** How long nobody could write, and what was lost, by system; and what becomes of the claims. */
+/** Reports the write outage and the lost messages of each system. */
 
 import type { LineChart } from '@mqlab/reports/chart-spec.ts';
 import { formatNumber } from '@mqlab/reports/index.ts';
@@ -43,7 +43,7 @@ export async function availabilityFigures(context: FigureContext): Promise<LabFi
   };
 }
 
-/** The simulator's always; clusters of processes take minutes, so only the full profile starts them. */
+/** The simulator always runs. Real clusters take minutes, so only the full profile starts them. */
 async function takeAll({ profile, simulated, seed, progress }: FigureContext): Promise<All> {
   const taken = { ...recorded() };
   taken.mqlab = {
@@ -81,7 +81,7 @@ function writesChart(all: All): LineChart {
     source: `one run each; systems that did not run now were ${RECORDED_ON}`,
     x: { name: 'time', unit: 's' },
     y: { name: 'messages acknowledged so far', unit: '' },
-    // What is confirmed and kept nowhere is no write.
+    // Omits the system that acknowledges messages without storing them.
     series: SYSTEMS.filter((system) => system !== 'rabbitmq-unasked').map((system) => {
       let sum = 0;
       const points = all[system].outage.perSecond.map((count, at): [number, number] => [at + 1, (sum += count)]);
@@ -115,7 +115,7 @@ function systemsTable(all: All): Table {
   };
 }
 
-/** Each source once, with the systems that it is of. */
+/** Lists each source once, with its systems. */
 function sourcesOf(all: All): string {
   const sources = [...new Set(SYSTEMS.map((system) => all[system].source))];
   if (sources.length === 1) return `Each: ${sources[0]}`;

@@ -1,4 +1,4 @@
-/** Clusters that speak Kafka's protocol, driven by the same client with the same settings: this project's, simulated or as processes, and Apache Kafka. */
+/** Kafka-compatible clusters, driven by the same client and settings: mqlab (simulated or real) and Apache Kafka. */
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
@@ -17,7 +17,7 @@ export interface Nodes {
   start(id: number): Promise<void>;
 }
 
-/** Three copies, of which two must have a message before it is confirmed. */
+/** Uses three replicas and min.insync.replicas=2. */
 export async function openKafka(
   ports: Ports,
   bootstrap: string,

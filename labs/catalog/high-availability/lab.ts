@@ -1,7 +1,8 @@
 /**
- * The lab `high-availability`: a node dies under load, in this project's cluster, Apache Kafka's and RabbitMQ's (C46, C94): how long nobody can write, and what is lost.
+ * The lab `high-availability`: the write outage and the loss when a node of mqlab, Apache Kafka or RabbitMQ fails under
+ * load (C46, C94).
  *
- * Invariant: systems that are not on this machine, or not started in a quick run, are shown as one recorded run had them, with machine and day.
+ * A system that does not run is shown with its recorded result, machine and date.
  */
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';

@@ -1,4 +1,4 @@
-/** The outage of each system, one after the other: each with a cluster of its own on this machine, taken away afterwards. */
+/** Measures the outage of each system in turn, on a temporary local cluster. */
 
 import { kafkaClasspath } from '@mqlab/bench/peers/kafka/classpath.ts';
 import { startKafkaCluster } from '@mqlab/bench/peers/kafka/cluster.ts';
@@ -21,7 +21,7 @@ export interface Measured {
 const SIZE = 3;
 type Closing = Cluster & { close(): Promise<void> };
 
-/** null: the system is not on this machine. */
+/** Returns null if the system is not installed. */
 export async function measureSystem(system: System, seed: number): Promise<Measured | null> {
   switch (system) {
     case 'mqlab':

@@ -1,19 +1,19 @@
 /**
- * A node dies under load: messages go out at a steady pace, whoever leads is killed, comes back after a while, and in the end everything is read.
+ * Sends at a steady rate, kills and later restarts the leader, and then reads everything.
  *
- * Invariant: the same for every system. What counts is what the writer was told: a message is confirmed or it is not, and what was confirmed is looked for by its
- * own number, never by count.
+ * Invariant: the procedure is the same for every system. Each acknowledged message is checked by its number, never by
+ * count.
  */
 import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
 
-/** A cluster of three with one replicated queue or partition, and a client that goes on by itself as clients do. */
+/** Three nodes with one replicated queue or partition, and a client that recovers automatically. */
 export interface Cluster {
   readonly clock: Clock;
-  /** Resolves when it is confirmed, whatever the client had to do for it; rejects when the client gives it up. */
+  /** Resolves on acknowledgement, after any retries. Rejects if the client gives up. */
   send(value: string): Promise<void>;
   killLeader(): Promise<void>;
   startAgain(): Promise<void>;
-  /** Everything that can be read now, by a client that has read nothing yet. */
+  /** Reads all messages with a new client. */
   readAll(): Promise<readonly string[]>;
 }
 
@@ -28,7 +28,7 @@ export interface Outage {
   readonly confirmed: number;
   readonly lost: number;
   readonly twice: number;
-  /** Confirmations in each second. */
+  /** Acknowledgements in each second. */
   readonly perSecond: readonly number[];
 }
 
@@ -46,7 +46,7 @@ export async function loseANode(cluster: Cluster): Promise<Outage> {
         () => {},
       );
       sends.push(sent);
-      // By the clock, not by the last answer: nobody in front of a shop waits for the queue.
+      // Open-loop load: sends follow the clock and do not wait for responses.
       await sleep(clock, Math.max(0, began + (at + 1) * TIMES.gapMs - clock.monotonic()));
     }
   })();

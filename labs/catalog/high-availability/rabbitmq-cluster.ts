@@ -1,7 +1,9 @@
 /**
- * A queue on a RabbitMQ cluster of three, and a writer that does what its clients' guides advise: it takes another node when its own is gone, and sends again what was not confirmed.
+ * A queue on a three-node RabbitMQ cluster. As the client guides advise, the publisher fails over to another node and
+ * resends unconfirmed messages.
  *
- * Invariant: with `mandatory` a message that no queue took comes back before it is confirmed, and is sent again. Without it nothing comes back, and it is confirmed all the same.
+ * With `mandatory`, an unroutable message is returned before its confirm, and is resent. Without it, the message is
+ * confirmed and lost.
  */
 import { open } from '@mqlab/bench/peers/rabbitmq/amqp-driver.ts';
 import type { RabbitmqCluster } from '@mqlab/bench/peers/rabbitmq/cluster.ts';
@@ -46,7 +48,7 @@ export async function openRabbitmq(
     const options = { persistent: true, mandatory, messageId: value };
     channel.sendToQueue(QUEUE, Buffer.from(value), options, (error) => {
       if (error !== null && error !== undefined) return again(value);
-      // It comes back before it is confirmed.
+      // The return arrives before the confirm.
       if (returned.delete(value)) {
         progressAt = clock.monotonic();
         return again(value);
@@ -100,7 +102,7 @@ export async function openRabbitmq(
     }
   };
   await connect();
-  // Where it is declared there its leader is: on the node that will be killed.
+  // The declaring node becomes the queue's leader, and is the one that will be killed.
   await channel!.assertQueue(QUEUE, { durable: true, arguments: { 'x-queue-type': kind } });
   void replaceStalledChannels();
   return {

@@ -1,4 +1,4 @@
-/** This project's cluster in the simulator: the same load, the same kill, in virtual time. It is what the quick profile has of the lab. */
+/** Runs the same load and kill on a simulated mqlab cluster. The quick profile runs only this. */
 import { inSimulator } from '../../kit/application/in-simulator.ts';
 import type { SimulateContext } from '../../kit/lab.ts';
 import { nodesOf, openKafka } from './kafka-clusters.ts';

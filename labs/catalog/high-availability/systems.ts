@@ -1,4 +1,4 @@
-/** The systems of which a node dies. The last is the one before it with a writer that does not ask whether a queue took the message. */
+/** The last entry is the classic queue with a publisher that does not set `mandatory`. */
 export const SYSTEMS = ['mqlab', 'kafka', 'rabbitmq-quorum', 'rabbitmq-classic', 'rabbitmq-unasked'] as const;
 export type System = (typeof SYSTEMS)[number];
 

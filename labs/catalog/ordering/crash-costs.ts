@@ -1,6 +1,6 @@
 /**
- * What a crash costs under each commit policy: the same random plans, each with a crash, under all three; lost and repeated records counted from the
- * histories, the loss of a value by the final read and not by a count of effects.
+ * Counts lost and duplicated records under each commit policy, on the same random plans with a crash. Loss is
+ * determined from the final read, not from a count of effects.
  */
 import type { Figure, Table } from '@mqlab/reports/run-data.ts';
 import { effectCount } from '../../kit/checkers/effect-count.ts';

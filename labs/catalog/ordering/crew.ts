@@ -1,8 +1,7 @@
 /**
- * The consumer processes of a run: started, killed, paused and asked to stop, the same on every target. What they tell of themselves goes into the
- * history through `RecordingJournal`.
+ * Starts, kills, pauses and stops the consumer processes of a run. `RecordingJournal` adds their events to the history.
  *
- * Left to others: application code in the simulator (`sim-crew.ts`), as real processes (`process-crew.ts`).
+ * `sim-crew.ts` implements it for the simulator, and `process-crew.ts` for real processes.
  */
 
 import type { Answer, CommitOffset } from '../../kit/drivers/driver.ts';
@@ -15,31 +14,31 @@ import { GOALS } from './observer.ts';
 
 export interface Crew {
   start(name: string): void;
-  /** SIGKILL: resolves when what it had told before is in the history. */
+  /** Sends SIGKILL, and resolves when the process's earlier events are in the history. */
   crash(name: string): Promise<void>;
   pause(name: string): void;
   resume(name: string): void;
-  /** Asks it to give its partitions up and end. */
+  /** Requests a graceful shutdown. */
   stop(name: string): void;
   isRunning(name: string): boolean;
-  /** Ends all that is left. */
+  /** Stops all remaining processes. */
   close(): Promise<void>;
 }
 
 export interface CrewEvents {
-  /** An effect was made or a commit acknowledged. */
+  /** Called after each effect and acknowledged commit. */
   readonly onStep: () => void;
   readonly onCommitted: (offset: number) => void;
 }
 
-/** Times of a target. The simulator's are virtual. */
+/** The timing of a target. */
 export interface Pace {
   readonly unitMs: number;
   readonly pollWaitMs: number;
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
   readonly restartMs: number;
-  /** From the sends to the end of the part with faults. */
+  /** The maximum time from the sends to the end of the fault phase. */
   readonly quietMsMax: number;
   readonly drainMsMax: number;
 }
@@ -73,7 +72,7 @@ export class RecordingJournal implements Journal {
   readonly #recorder: Recorder;
   readonly #observer: Observer;
   readonly #events: CrewEvents;
-  /** Commits under way: a process that dies leaves them open. */
+  /** In-flight commits. A crash leaves them open. */
   readonly #open = new Set<Call>();
 
   constructor(app: string, recorder: Recorder, observer: Observer, events: CrewEvents) {
@@ -117,7 +116,7 @@ export class RecordingJournal implements Journal {
     this.#observer.reach(goal);
   }
 
-  /** What a worker did at the store. */
+  /** Records a worker's write to the store. */
   worked(worker: number, job: Job, result: StoreAnswer): void {
     const { topic, partition, key, value, generation, offset } = job;
     const effect = { type: 'effect', key, value, generation, topic, partition } as const;
@@ -136,7 +135,6 @@ export class RecordingJournal implements Journal {
     }
   }
 
-  /** The process was killed. */
   crashed(): void {
     this.#open.clear();
     this.#recorder.note(this.#app, { type: 'crash' });

@@ -1,6 +1,6 @@
 /**
- * What this lab measures: throughput against the number of queues, what it is bounded by, the price of order, of queues and of the watermark, and what a
- * crash costs under each commit policy. And the pictures, from runs in the simulator.
+ * Measures throughput by queue count and its bounds, the overhead of ordering and of the watermark, and the result of a
+ * crash under each commit policy.
  */
 
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
@@ -41,7 +41,7 @@ const CELLS_SHARE = 0.55;
 const PAIRS = { quick: 2, full: 9 } as const;
 const PAIR_LANES = 4;
 const LATENCY_RECORDS = 240;
-/** Of the keyed queues' measured throughput. */
+/** A fraction of the keyed queues' measured throughput. */
 const LATENCY_LOAD = 0.5;
 const POLICY_RECORDS = 60_000;
 const IN_FLIGHT = 256;
@@ -124,7 +124,7 @@ const PRICE: readonly PriceRow[] = [
   },
 ];
 
-/** Pool and keyed queues in turns, on the same threads with the same keys: throughput, then latency at one rate for both. */
+/** Alternates pool and keyed queues on the same threads and keys. Measures throughput, then latency at one rate. */
 async function orderPrice(
   threads: Threads,
   inputKeys: readonly string[],
@@ -160,9 +160,9 @@ async function orderPrice(
   };
 }
 
-/** Nanoseconds a record with so many in flight that finish out of order. */
+/** Nanoseconds per record, with `IN_FLIGHT` records that finish out of order. */
 async function policyPrice(pairs: number): Promise<Record<string, Figure>> {
-  // One order of finishing for both: a fixed permutation of each window.
+  // Both policies get the same completion order, a fixed permutation of each window.
   const order = Array.from({ length: IN_FLIGHT }, (_, at) => (at * 97) % IN_FLIGHT);
   const run = (policy: CommitPolicy): number => {
     const began = performance.now();
@@ -196,7 +196,7 @@ function speedUps(cells: readonly Measured[], inputKeys: readonly string[]): Rec
     for (const spread of spreads) {
       const one = cells.find(({ cell }) => nameOf(cell) === `throughput.${kind}.${spread}.1`)!.perSecond;
       const most = cells.find(({ cell }) => nameOf(cell) === `throughput.${kind}.${spread}.${LANES_MAX}`)!.perSecond;
-      // Rounds are pairs: the same minute of the machine.
+      // Compare within a round, so both samples saw the same machine load.
       result[`speedup.${kind}.${spread}`] = medianFigure(
         most.map((value, round) => value / one[round]!),
         'ratio',

@@ -1,7 +1,4 @@
-/**
- * Order with many workers (C74, C75): a pool of workers scrambles the order of a key; one reader with keyed queues keeps it; what may be committed
- * meanwhile, and what a crash then loses or repeats.
- */
+/** The lab `ordering`: per-key order and safe commits with many workers (C74, C75). */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';
@@ -89,7 +86,7 @@ export const lab: Lab = {
     'app/commit-policies.ts': ['highest-finished', 'watermark'],
     'app/stores.ts': ['fenced-store'],
   }),
-  // Loaded when they are taken: a worker of a campaign needs none of it.
+  // Loaded lazily, because campaign workers do not need it.
   figures: async (context) => (await import('./figures.ts')).figures(context),
   limits: [
     'In the simulator, workers are tasks in simulated time. Target local and the measurements use real threads.',

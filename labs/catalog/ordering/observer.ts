@@ -1,7 +1,7 @@
 /**
- * Watches what the consumers have in hand, so that a fault can say whether it fired while it could harm, and notes the goals of the lab.
+ * Tracks pending records, to tell whether a fault could do harm, and records the coverage goals.
  *
- * Fed with the same events on every target. In hand: polled and without effect; a crash empties the hand.
+ * A record is pending from its poll until its effect or a crash. All targets supply the same events.
  */
 import type { Recorder, SeenRecord } from '../../kit/history/history.ts';
 import { type OrderingPlan, recordNumber } from './plan.ts';
@@ -24,7 +24,7 @@ export class Observer {
   readonly #recorder: Recorder;
   readonly #units: readonly number[];
   readonly #hands = new Map<string, Map<number, InHand>>();
-  /** Highest offset with an effect in this life. */
+  /** The highest offset that this incarnation has processed. */
   readonly #finished = new Map<string, number>();
   readonly #effects = new Set<string>();
 
@@ -48,7 +48,7 @@ export class Observer {
     this.#effects.add(value);
   }
 
-  /** Made or refused: it is no longer in hand. */
+  /** The effect was applied or rejected, so the record is no longer pending. */
   done(app: string, offset: number): void {
     this.#handOf(app).delete(offset);
     this.#finished.set(app, Math.max(offset, this.#finished.get(app) ?? -1));

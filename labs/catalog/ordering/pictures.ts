@@ -1,7 +1,4 @@
-/**
- * Pictures of two runs in the simulator: the lanes of the keys under the pool and under keyed queues, and the flags of what is in flight with the watermark
- * over time. Drawn from histories of the scenarios as they are, with one plan that shows much in little.
- */
+/** Charts of per-key order and of the watermark, drawn from simulated runs of the real scenarios with a small plan. */
 import type { ChartSpec, HeatCell, LanePoint } from '@mqlab/reports/chart-spec.ts';
 import { runPlan } from '../../kit/engine/run-plan.ts';
 import type { History } from '../../kit/history/history.ts';
@@ -38,7 +35,7 @@ export async function pictures({ seed, input, options }: FigureContext): Promise
   };
 }
 
-/** One lane a key, a dot an effect, numbered as sent; red where a later record of the key was first. */
+/** One lane per key and one dot per effect, numbered in send order. Overtaken records are red. */
 function keyLanes({ operations }: History, title: string): ChartSpec {
   const lanes: string[] = [];
   const highest = new Map<string, number>();
@@ -65,7 +62,7 @@ function keyLanes({ operations }: History, title: string): ChartSpec {
   };
 }
 
-/** A column a moment at which something changed, a row an offset: waiting, done above the watermark, below the committed offset; and a crash. */
+/** One column per change and one row per offset. A record is pending, finished above the watermark, or committed. */
 function bitmap({ operations }: History): ChartSpec {
   const columns: string[] = [];
   const cells: HeatCell[] = [];

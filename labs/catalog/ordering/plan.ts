@@ -1,8 +1,8 @@
 /**
- * Plans of this lab: records of a few keys with the work that each takes, how the application is set up, and faults.
+ * Plans: keyed records with their work, the application setup, and faults.
  *
- * Work is counted in units; how long a unit lasts is the target's affair. A fault fires when the application has made so many effects and commits
- * (steps), so that a plan says the same in virtual and in real time. Shrinks to fewer records of one key, fewer workers, shorter work.
+ * The target defines the length of a unit of work. A fault fires after a number of effects and commits (steps), so a
+ * plan means the same in virtual and real time. Plans shrink to fewer records, keys and workers, and less work.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
@@ -12,16 +12,15 @@ import type { InputRecord } from '../../kit/records-file/input.ts';
 import { laneByHash } from './app/keyed-queues.ts';
 
 export interface WorkRecord {
-  /** Number of the key among the plan's keys. */
+  /** An index into the plan's keys. */
   readonly key: number;
-  /** Units of work that processing takes. */
+  /** The processing time, in units. */
   readonly units: number;
 }
 
 export interface OrderingPlan {
   readonly records: readonly WorkRecord[];
   readonly workers: number;
-  /** Bound of each queue. */
   readonly queueRecordsMax: number;
   readonly pollRecordsMax: number;
   readonly faults: readonly Fault[];
@@ -31,18 +30,18 @@ export interface PlanLimits {
   readonly faultKinds: readonly FaultKind[];
   readonly faultsMin?: number;
   readonly faultsMax?: number;
-  /** Every plan begins with a slow record and a quick one of another key, and its fault fires when the quick one is done. */
+  /** Starts each plan with a slow record and a fast one of another key. The fault fires when the fast one is done. */
   readonly hasHole?: boolean;
 }
 
 export const RECORDS_MAX = 8;
 const KEYS_MAX = 3;
-/** A quick record and a slow one. */
+/** A fast record and a slow one. */
 const UNITS = [1, 8] as const;
 const WORKERS = [2, 3, 4] as const;
 const POLL_RECORDS_MAX = RECORDS_MAX;
 const QUEUE_RECORDS_MAX = 3;
-/** Long enough for the session to end. */
+/** Long enough for the session to expire. */
 const PAUSE_MS_MAX = 900;
 
 export function planArbitrary({
@@ -68,7 +67,7 @@ export function planArbitrary({
       maxLength: RECORDS_MAX,
     }),
     workers: fc.constantFrom(...WORKERS),
-    // Shrink to what limits least.
+    // Shrinks toward the least restrictive value.
     queueRecordsMax: fc.nat(QUEUE_RECORDS_MAX - 1).map((less) => QUEUE_RECORDS_MAX - less),
     pollRecordsMax: fc.nat(POLL_RECORDS_MAX - 1).map((less) => POLL_RECORDS_MAX - less),
     faults,
@@ -83,8 +82,8 @@ export function planArbitrary({
 }
 
 /**
- * Every plan with one or two records and one fault of a kind that the plan has, where it is smaller than the plan: the last part of shrinking looks at all of
- * them, because a shorter counterexample may need a slower record than the longer one has.
+ * Yields all smaller plans with one or two records and one of the plan's fault kinds. Shrinking tries them last,
+ * because a shorter counterexample may need a slower record.
  */
 export function* smallPlans(plan: OrderingPlan): Generator<OrderingPlan> {
   const kinds = [...new Map(plan.faults.map((fault) => [fault.kind, fault])).values()];
@@ -139,7 +138,7 @@ export function describePlan(plan: OrderingPlan): PlanOperation[] {
   ];
 }
 
-/** k0 is the input's first key; k1 goes to another queue than k0 however many there are, so that two records reach two queues; then come the others. */
+/** k0 is the input's first key. k1 maps to a different queue for every queue count, so two records reach two queues. */
 function chooseKeys(candidates: readonly string[]): string[] {
   const first = candidates[0]!;
   const isApart = (key: string): boolean =>
@@ -157,7 +156,7 @@ export interface Outgoing {
   readonly value: string;
 }
 
-/** Keys of the input among which the plan's are chosen. */
+/** The number of input keys to choose from. */
 const CANDIDATES_MAX = 16;
 
 interface Chosen {
@@ -165,7 +164,7 @@ interface Chosen {
   readonly records: readonly InputRecord[];
 }
 
-/** Looking through the input once is enough for all plans. */
+/** Cached, so the input is scanned once for all plans. */
 const chosenOf = new WeakMap<readonly InputRecord[], readonly Chosen[]>();
 
 function choose(input: readonly InputRecord[]): readonly Chosen[] {
@@ -183,7 +182,7 @@ function choose(input: readonly InputRecord[]): readonly Chosen[] {
   return chosen;
 }
 
-/** The records to send: real ones, each value made unique by its number. */
+/** Real records, each made unique by its number. */
 export function outgoingOf(plan: OrderingPlan, input: readonly InputRecord[]): Outgoing[] {
   const chosen = choose(input);
   const taken = new Map<string, number>();
@@ -205,7 +204,7 @@ function briefly(record: InputRecord): string {
   return record.value.slice(0, BRIEF_CHARACTERS_MAX);
 }
 
-/** The number of a value's record in its plan. */
+/** The index in the plan of the record with this value. */
 export function recordNumber(value: string): number {
   const number = /^v(\d+) /.exec(value)?.[1];
   if (number === undefined) throw new Error(`Unexpected value, which is not in the plan: ${value}`);

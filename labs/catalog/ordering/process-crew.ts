@@ -1,8 +1,7 @@
 /**
- * Consumers as real processes on this machine: each a child with its client, its reader and its threads, killed by SIGKILL. What they did is read from
- * the journal file that they append to.
+ * Runs each consumer as a child process that can be killed with SIGKILL. Its events are read from its journal file.
  *
- * Invariant: after a kill the history holds everything that the process had done, and then the crash.
+ * Invariant: after a kill, the history has all events of the process, followed by the crash.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -37,7 +36,7 @@ class Tail {
     this.#file = openSync(path, 'r');
   }
 
-  /** Whole lines that came since the last time. */
+  /** Returns the complete lines added since the last call. */
   read(): string[] {
     const lines: string[] = [];
     for (;;) {

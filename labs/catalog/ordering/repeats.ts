@@ -1,21 +1,22 @@
 /**
- * Two checks of this lab's own, under the kit's names.
+ * Two lab-specific checks that use the kit's violation names.
  *
- * `repeatsOnly` (EFFECT-DUPLICATE): a second effect is legal where the record was delivered again because the partition changed hands (crash or rebalance)
- * before its offset was committed: at least once is what a consumer without a transaction has. Every other repeat is a violation.
+ * `repeatsOnly` (EFFECT-DUPLICATE) allows a duplicate only if a crash or rebalance redelivered the record before its
+ * offset was committed.
  *
- * `stateOrder` (KEY-ORDER): as a store sees it, repeats included: an effect of an older record of a key after one of a newer record puts the key's state back.
+ * `stateOrder` (KEY-ORDER) includes duplicates: an older record must not take effect after a newer one with the same
+ * key.
  */
 import { type Check, oneCheck } from '../../kit/checkers/check.ts';
 import type { CompleteCall, HistoryIndex } from '../../kit/checkers/index-history.ts';
 
-/** Calls that ended well, in the order in which they ended. */
+/** Successful calls, in completion order. */
 function ended(index: HistoryIndex): CompleteCall[] {
   return index.calls.filter(({ outcome }) => outcome === 'ok').sort((a, b) => a.end! - b.end!);
 }
 
 interface Delivered {
-  /** Deliveries of the value that a change of hands, and no commit, came before. */
+  /** Deliveries of the uncommitted record that followed a change of owner. */
   count: number;
   changes: number;
   readonly effects: number[];

@@ -1,8 +1,8 @@
 /**
- * One run: the records are sent, consumers work on them while faults fire, everything is healed, what is left is drained, and the log is read whole.
+ * One run: send the records, consume them under faults, heal, drain, and read the whole log.
  *
- * Invariant: the same on every target but for the pace and for what a consumer process is. All records are sent before the first consumer starts, each after the
- * one before was acknowledged, so that the order of a key is beyond doubt.
+ * Invariant: targets differ only in timing and in the kind of consumer process. All records are sent one at a time
+ * before the first consumer starts, so per-key order is unambiguous.
  */
 
 import { sleep } from '@mqlab/core/ports/clock.ts';
@@ -56,7 +56,7 @@ export async function runOrdering(plan: OrderingPlan, context: RunContext, setup
       'pause-app': ({ app = 'c1', durationMs = 100 }) => {
         crew.pause(app);
         later(durationMs, () => crew.resume(app));
-        // Somebody must be there to take the partition over.
+        // Another consumer must be running to take over the partition.
         if (!crew.isRunning('c2')) crew.start('c2');
       },
     },
@@ -65,7 +65,7 @@ export async function runOrdering(plan: OrderingPlan, context: RunContext, setup
     crew.start('c1');
     const until = async (msMax: number): Promise<boolean> => {
       const from = target.clock.monotonic();
-      // A commit alone says little here: that is what the lab is about.
+      // A commit does not prove that the records were processed.
       const isDrained = (): boolean => committed >= end && !observer.holdsAnything;
       while (!isDrained() && target.clock.monotonic() - from < msMax) await sleep(target.clock, LOOK_MS);
       return isDrained();

@@ -17,7 +17,7 @@ import { runOrdering } from './run.ts';
 
 const DRAIN_MS_MAX = 8000;
 
-/** What a crash did: a commit that is too early harms only then. */
+/** An early commit loses records only after a crash. */
 const LOSSES: readonly Check[] = [only(effectCount(), 'EFFECT-LOSS'), conservation()];
 const COMMITS: readonly Check[] = [
   only(effectCount(), 'EFFECT-LOSS'),
@@ -73,7 +73,7 @@ export const keyedQueues: Parts = {
   targets: ['sim'],
 };
 
-/** The same with real processes and threads: first what the simulator found in the pool. */
+/** The same on real processes and threads, starting with the simulator's counterexample for the pool. */
 export const keyedQueuesProcesses: Parts = {
   ...keyedQueues,
   id: 'keyed-queues-processes',
@@ -121,7 +121,7 @@ export const commitWatermark: Parts = {
   targets: ['sim'],
 };
 
-/** The same with real processes, killed by SIGKILL when a record is done and one below it is not. */
+/** The same on real processes, killed when a record is finished and a lower one is not. */
 export const commitWatermarkProcesses: Parts = {
   ...commitWatermark,
   fixes: undefined,

@@ -1,7 +1,7 @@
 /**
- * Consumers as simulated processes: the application's reader and dispatcher as they are, workers that take their planned time on the process's clock.
+ * Runs the real reader and dispatcher in simulated processes, with workers on virtual time.
  *
- * Invariant: a life that was killed tells nothing more: everything it would tell is asked whether it lives.
+ * Invariant: a killed incarnation reports no more events.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { Recorder } from '../../kit/history/history.ts';

@@ -1,9 +1,9 @@
 /**
- * Figures of the dispatchers over real threads: throughput against N, and latency at a given rate.
+ * Measures the dispatchers on real threads: throughput by queue count, and latency at a fixed rate.
  *
- * Invariant: records come from memory, so that the dispatcher and its workers are measured and not a broker; every cell is measured once a round, in an order that
- * turns with the round, so that a slow minute of the machine hits all alike; the spread over the rounds is part of the figure. Latency counts from the
- * intended time of each record.
+ * Invariant: records come from memory, so no broker is measured. Each cell runs once per round, in rotating order, so
+ * machine noise affects all equally. Results include the range over rounds. Latency counts from each record's scheduled
+ * time.
  */
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { KeyedQueues, laneByHash } from './app/keyed-queues.ts';
@@ -12,7 +12,7 @@ import { openThreadWorkers, type ThreadWorkers } from './app/thread-workers.ts';
 import type { Dispatcher, Job, Worker } from './app/worker.ts';
 
 export type WorkKind = 'compute' | 'wait';
-/** How keys are spread: evenly, as the input has them, or every other record of one key. */
+/** The key distribution: uniform, as in the input, or one key with half of the records. */
 export type KeySpread = 'even' | 'input' | 'hot';
 
 export const LANES = [1, 2, 4, 8] as const;
@@ -28,7 +28,7 @@ export interface Cell {
 
 export interface Measured {
   readonly cell: Cell;
-  /** Records a second, one a round. */
+  /** Records per second, one sample per round. */
   readonly perSecond: number[];
 }
 
@@ -38,7 +38,7 @@ export interface Threads {
   close(): Promise<void>;
 }
 
-/** Threads for both kinds of work; `rounds` of hashing and milliseconds of waiting a record. */
+/** Opens threads for both kinds of work: `rounds` of hashing or `waitMs` of waiting per record. */
 export async function openThreads(rounds: number, waitMs: number): Promise<Threads> {
   const [compute, wait] = await Promise.all([
     openThreadWorkers(LANES_MAX, { kind: 'compute', each: rounds }),
@@ -68,14 +68,14 @@ export function keysOf(spread: KeySpread, count: number, inputKeys: readonly str
   return Array.from({ length: count }, (_, at) => keyOf(spread, at, inputKeys));
 }
 
-/** The best that N queues can do: all records over those of the fullest queue. */
+/** The maximum speed-up of N queues: the record count divided by that of the fullest queue. */
 export function speedUpBound(keys: readonly string[], lanes: number): number {
   const loads = new Array<number>(lanes).fill(0);
   for (const key of keys) loads[laneByHash(key, lanes)]!++;
   return keys.length / Math.max(...loads);
 }
 
-/** The best that any number of queues can do: all records over those of the busiest key. */
+/** The maximum speed-up of any number of queues: the record count divided by that of the hottest key. */
 export function hottestKeyBound(keys: readonly string[]): number {
   const counts = new Map<string, number>();
   for (const key of keys) counts.set(key, (counts.get(key) ?? 0) + 1);
@@ -86,7 +86,7 @@ function jobOf(key: string, offset: number): Job {
   return { topic: 'flights', partition: 0, offset, key, value: `v${offset} `, generation: 0 };
 }
 
-/** Hands all keys over as fast as there is room; resolves with records a second. */
+/** Dispatches all keys as fast as possible, and returns records per second. */
 export function throughput(dispatcher: Dispatcher, keys: readonly string[]): Promise<number> {
   return new Promise((resolve) => {
     const began = performance.now();
@@ -106,7 +106,7 @@ export function throughput(dispatcher: Dispatcher, keys: readonly string[]): Pro
   });
 }
 
-/** Each cell once a round; rounds go on until the deadline, at least two. */
+/** Measures each cell once per round until the deadline, for at least two rounds. */
 export async function measureCells(
   cells: readonly Cell[],
   threads: Threads,
@@ -124,7 +124,7 @@ export async function measureCells(
   return cells.map((cell) => ({ cell, perSecond: [...results.get(cell)!] }));
 }
 
-/** Latencies in milliseconds, from each record's intended time to its effect, at a fixed rate. */
+/** Milliseconds from each record's scheduled time to its effect, at a fixed rate. */
 export function latencies(dispatcher: Dispatcher, keys: readonly string[], perSecond: number): Promise<number[]> {
   return new Promise((resolve) => {
     const took: number[] = [];

@@ -1,7 +1,8 @@
 /**
- * Order across producers: what the second one sends follows from what the first one sent.
+ * Checks KEY-ORDER across producers.
  *
- * KEY-ORDER with all producers in one lane: if any send a ended before a send b of the same key began, a takes effect before b. Effects here happen at most once.
+ * If send a completed before send b of the same key started, a must take effect first. Each effect happens at most once
+ * here.
  */
 import { type Check, oneCheck } from '../../kit/checkers/check.ts';
 import { countEffects } from '../../kit/checkers/effects.ts';
@@ -9,14 +10,14 @@ import type { SendCall } from '../../kit/checkers/index-history.ts';
 
 export const orderOfAll: Check = oneCheck('KEY-ORDER', (index, findings) => {
   const effects = countEffects(index);
-  /** Of each key: the send with the latest effect among those that ended. */
+  /** Per key, the completed send with the latest effect. */
   const latest = new Map<string, { readonly send: SendCall; readonly effect: number }>();
   for (const send of index.sends) {
     const { key, value } = send.data;
     const effect = effects.get(value)?.first ?? null;
     if (key === null || send.outcome !== 'ok' || effect === null) continue;
     const before = latest.get(key);
-    // Sends are awaited, so they end in the order in which they began.
+    // Sends are awaited, so they complete in start order.
     if (before !== undefined && before.send.end! < send.start && before.effect > effect) {
       const one = before.send;
       findings.add(

@@ -1,7 +1,7 @@
 /**
- * The lab `partition-growth`: a topic gets more partitions, and keys move (C12, C13, and C63 where a consumer finds a partition late).
+ * The lab `partition-growth`: adding partitions moves keys (C12, C13), and a consumer discovers a partition late (C63).
  *
- * Order is a property of a partition; so everything that puts one key into two of them is tried: a growth, two hashes, and the cures that keep a key in one place or wait between two.
+ * It tests each way to split a key over two partitions, and the fixes: pinning keys and draining first.
  */
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';
@@ -39,7 +39,7 @@ export const lab: Lab = {
   measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
   waitsLong: true,
-  // Loaded when they are taken: a worker of a campaign needs none of it.
+  // Loaded lazily, because campaign workers do not need it.
   figures: async (context) => (await import('./figures/figures.ts')).growthFigures(context),
   clients: [
     usedClient('mqlab', {

@@ -1,16 +1,16 @@
 /**
- * Plans of this lab: departures with the time that their work takes, how many partitions there are and become, and who sends what.
+ * Plans: departures with their processing time, the partition counts, and the producer of each record.
  *
- * Plain data. Each send is awaited before the next one, so the order of sending is beyond doubt.
+ * Each send is awaited, so the send order is unambiguous.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 import { describeFlights } from '../../kit/application/flights.ts';
 
 export interface GrowthRecord {
-  /** Number of the key among the plan's keys. */
+  /** An index into the plan's keys. */
   readonly key: number;
-  /** How long its work takes, in units. */
+  /** The processing time, in units. */
   readonly work: number;
 }
 
@@ -33,7 +33,7 @@ export interface NewcomerPlan {
 }
 
 const KEYS_MAX = 6;
-/** Fewer, so that both send the same. */
+/** Few keys, so that both producers send the same ones. */
 const HASH_KEYS_MAX = 3;
 const WORK_MAX = 4;
 const record = { key: fc.nat(KEYS_MAX - 1), work: fc.nat(WORK_MAX) };
@@ -45,7 +45,7 @@ export const growthPlan: fc.Arbitrary<GrowthPlan> = fc.record({
   after: fc.array(fc.record(record), { minLength: 1, maxLength: 4 }),
 });
 
-/** The two send in turn. */
+/** The two producers alternate. */
 export const hashPlan: fc.Arbitrary<HashPlan> = fc
   .record({
     partitions: fc.integer({ min: 2, max: 6 }),
@@ -56,7 +56,7 @@ export const hashPlan: fc.Arbitrary<HashPlan> = fc
     records: records.map((one, at) => ({ ...one, producer: at % 2 })),
   }));
 
-/** Two real clients on one topic: every key from both, the first with more work. */
+/** Two real clients both send every key. The first one's records take longer to process. */
 export const clientsPlan: fc.Arbitrary<HashPlan> = fc.constant({
   partitions: 3,
   records: Array.from({ length: HASH_KEYS_MAX }, (_, key) => [

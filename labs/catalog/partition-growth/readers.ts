@@ -1,7 +1,8 @@
 /**
- * The consumers: one a partition, each working on one record after the other at its own pace, its position stored with the effect.
+ * One sequential consumer per partition, which stores its position with each effect.
  *
- * Invariant: a partition's records take effect in the order of their offsets, and the position is that of the last effect. Who reads is always the own client: the lab is about who writes.
+ * Invariant: a partition's records take effect in offset order. Consumers always use the mqlab client, because the lab
+ * tests producers.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { AdminDriver, PolledRecord } from '../../kit/drivers/driver.ts';
@@ -24,7 +25,7 @@ export class Readers {
     this.#workMs = workMs;
   }
 
-  /** Readers for all partitions up to `count` that have none. They share a connection, and nothing else. */
+  /** Starts the missing readers for the first `count` partitions. They share only a connection. */
   async open(count: number): Promise<void> {
     const { target } = this.#context;
     const partitions: { readonly topic: string; readonly partition: number }[] = [];
@@ -68,7 +69,7 @@ export class Readers {
     return lag;
   }
 
-  /** Waits until nothing is left; false when that takes too long. */
+  /** Waits until the lag is zero. Returns false on timeout. */
   async drain(admin: AdminDriver, msMax: number): Promise<boolean> {
     const { clock } = this.#context.target;
     const deadline = clock.monotonic() + msMax;

@@ -1,8 +1,8 @@
 /**
- * One run: a topic in use grows, and what was sent before and after takes effect.
+ * One run: records are sent and consumed before and after partitions are added.
  *
- * Invariant: sends are awaited one by one, so of two records of a key it is certain which was first. The producer is opened anew after the growth, as in a deployment: from then on it knows of the new
- * partitions. (One that keeps running learns of them within metadata.max.age.ms, and until then disagrees with those that know.)
+ * Invariant: each send is awaited, so per-key order is unambiguous. The producer is reopened after the change, as in a
+ * deployment. A running producer would use the old count for up to metadata.max.age.ms.
  */
 
 import { sleep } from '@mqlab/core/ports/clock.ts';
@@ -26,11 +26,11 @@ export const MOVED = 'a key that the hash moves';
 
 export interface GrowthWay {
   readonly grow: Grow;
-  /** Where a key goes; the client's own partitioner otherwise. */
+  /** Pins keys to partitions. Default: the client's partitioner. */
   readonly homes?: () => KeyHomes;
 }
 
-/** How long nobody could send, on the target's clock, and how many records waited when it began. */
+/** The producer pause on the target's clock, and the backlog at its start. */
 export interface Pause {
   readonly ms: number;
   readonly waiting: number;

@@ -1,7 +1,8 @@
 /**
- * One run: two producers of one topic, which may disagree about where a key belongs. They send in turn, each after the other's answer: what the second sends follows from the first.
+ * One run: two producers that may disagree on a key's partition send alternately, each after the other's
+ * acknowledgement.
  *
- * Invariant: a hash that is given is the application's; without one it is the client's own default that decides.
+ * Without an explicit hash, the client's default partitioner decides.
  */
 
 import { finalRead, healAll } from '../../kit/application/finish-run.ts';
@@ -20,7 +21,7 @@ export const BOTH = 'a key from both producers';
 export interface Writer {
   /** Default: the run's client. */
   readonly client?: ClientName;
-  /** The record names its partition. */
+  /** Sets the partition explicitly in each record. */
   readonly hash?: KeyHash;
 }
 
@@ -63,5 +64,5 @@ export async function runHashes(
   await admin.close();
 }
 
-/** Two that disagree today, each with its defaults. */
+/** Two clients whose default partitioners disagree. */
 export const DISAGREEING: readonly [ClientName, ClientName] = [CLIENT_NAMES[1]!, CLIENT_NAMES[2]!];

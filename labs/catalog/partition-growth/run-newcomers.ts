@@ -1,7 +1,8 @@
 /**
- * One run: a group consumes a topic that grows, and learns of the new partitions only when its picture of the cluster is old enough.
+ * One run: a topic grows, and its consumer discovers the new partitions only on a metadata refresh.
  *
- * Invariant: the producer knows of the new partitions at once (it is opened anew), the consumer by itself; nobody restarts it. It commits behind each record.
+ * Invariant: the producer is reopened and knows them immediately. The consumer is never restarted, and commits after
+ * each record.
  */
 
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
@@ -14,9 +15,9 @@ import type { RunContext } from '../../kit/lab.ts';
 import type { NewcomerPlan } from './plan.ts';
 import { DRAIN_MS_MAX, TOPIC } from './run-growth.ts';
 
-/** Five minutes by default; shorter, so that a run is. */
+/** Shorter than the default of five minutes, to keep runs short. */
 export const METADATA_AGE_MS = { sim: 1000, local: 400, external: 400 } as const;
-/** Gaps of a plan are made for the simulator's age. */
+/** Scales a plan's gaps, which assume the simulator's metadata age. */
 const SLOWER = { sim: 1, local: 0.4, external: 0.4 } as const;
 const POLL_MS = 50;
 const LOOK_MS = 20;
@@ -88,7 +89,7 @@ export async function runNewcomers(
     const done = new Set(recorder.operations.flatMap(({ data }) => (data.type === 'effect' ? [data.value] : [])));
     return flights.every(({ value }) => done.has(value));
   };
-  // What is not there a while after the consumer knows all partitions does not come.
+  // A record that has not arrived soon after the consumer knows all partitions never will.
   const deadline = clock.monotonic() + DRAIN_MS_MAX;
   let knownAt: number | null = null;
   while (clock.monotonic() < deadline && !(await isDone())) {

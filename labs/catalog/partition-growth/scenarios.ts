@@ -1,7 +1,8 @@
 /**
- * The scenarios: a topic grows under load, two producers hash differently, a consumer learns of a partition late; and what keeps each from doing harm.
+ * Scenarios and fixes: a topic grows under load, two producers hash differently, and a consumer discovers a partition
+ * late.
  *
- * Invariant: within a partition nothing is ever out of order here; what breaks is that one key stands in two of them, or that nobody reads from the beginning.
+ * Order within a partition always holds. Failures come from a key in two partitions, or from skipping the start of one.
  */
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import { effectCount } from '../../kit/checkers/effect-count.ts';

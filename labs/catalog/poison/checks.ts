@@ -1,13 +1,13 @@
-/** What the other customers are owed: that one message's trouble is not theirs. */
+/** Checks that one failing message does not block other customers. */
 import { type Check, oneCheck } from '../../kit/checkers/check.ts';
 import { countEffects } from '../../kit/checkers/effects.ts';
 import type { HistoryIndex } from '../../kit/checkers/index-history.ts';
 import { ORDERS } from './app/retry-topics.ts';
 
-/** More than any work, crash and rebalance of a run takes, and less than the bug lasts. */
+/** Longer than any processing, crash and rebalance in a run, and shorter than the bug lasts. */
 const PATIENCE_MS = 4_000;
 
-/** Orders that were stored, with when that was and when they were done; never: infinity. */
+/** The stored orders with their send and completion times. An unprocessed order completes at infinity. */
 export function ordersOf(index: HistoryIndex) {
   const timeOf = (operation: number): number => index.history.operations[operation]!.time;
   const stored = index.sends.filter(({ data, outcome }) => data.topic === ORDERS && outcome === 'ok');
@@ -18,7 +18,7 @@ export function ordersOf(index: HistoryIndex) {
   });
 }
 
-/** LIVENESS: a message waits behind another customer's that fails. */
+/** LIVENESS: a message must not wait behind another customer's failing message. */
 export const othersGoOn: Check = oneCheck('LIVENESS', (index, findings) => {
   const failed = index.calls.find(({ data, outcome }) => data.type === 'effect' && outcome === 'fail');
   if (failed?.data.type !== 'effect') return;

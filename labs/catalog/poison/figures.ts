@@ -1,4 +1,4 @@
-/** More messages, one of which meets a bug until somebody repairs it: what each way to treat it does, what somebody outside sees, and what becomes of C95. */
+/** Measures each strategy, and what a monitor sees, while one message fails until its bug is fixed (C95). */
 import type { LineChart } from '@mqlab/reports/chart-spec.ts';
 import type { Table } from '@mqlab/reports/run-data.ts';
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
@@ -32,7 +32,7 @@ const PLAN: PoisonPlan = {
   failsMs: REPAIRED_MS,
   faults: [],
 };
-/** When the message is sent. */
+/** When the failing message is sent. */
 const BEGINS_MS = PLAN.failing * GAP_MS;
 
 type Treated = ReturnType<typeof whatCameOf> & { readonly looks: readonly Look[] };
@@ -41,7 +41,7 @@ type Simulated = Readonly<Record<WayName, Treated>>;
 export async function simulatePoison(context: SimulateContext): Promise<Simulated> {
   const ways = {} as Record<WayName, Treated>;
   for (const name of NAMES) {
-    // Where it stalls, also the rest of the cluster is looked at.
+    // The blocking run uses a replicated cluster, so the monitor can check its health too.
     const brokers = name === 'block' ? 3 : 1;
     const broker = { ...QUICK_GROUPS, 'default.replication.factor': `${brokers}` };
     ways[name] = await simulateRun(context, { broker, brokers }, async (run) => {
@@ -73,7 +73,7 @@ function whatCameOf(history: History) {
 export async function poisonFigures(context: FigureContext): Promise<LabFigures> {
   const ways = context.simulated as Simulated;
   const { looks } = ways.block;
-  // When the trouble is nearly over.
+  // Shortly before the bug is fixed.
   const seen = looks.find(({ ms }) => ms >= BEGINS_MS + 0.8 * REPAIRED_MS)!;
   return {
     figures: {

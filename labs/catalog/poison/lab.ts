@@ -1,7 +1,8 @@
 /**
- * The lab `poison`: one message always fails. What each way to treat it does to the others and to the order (C79), and how that looks from outside (C95).
+ * The lab `poison`: how each strategy for a failing message affects other messages and their order (C79), and what
+ * monitoring shows (C95).
  *
- * Invariant: the message fails in the same way for each of them, and works again when somebody has repaired it.
+ * Invariant: the message fails in the same way under every strategy, and succeeds after the fix.
  */
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';

@@ -1,4 +1,4 @@
-/** Plans of this lab: messages of some customers, one of which cannot be worked on for a while, and a consumer that may die meanwhile. Plain data. */
+/** Plans: customer messages, one of which fails for a while, and optional consumer crashes. */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 import {
@@ -12,7 +12,7 @@ import {
 
 export interface PoisonPlan {
   readonly messages: readonly PlannedRecord[];
-  /** Which of them fails. */
+  /** The index of the failing message. */
   readonly failing: number;
   /** How long it fails: from its send in the simulator, and from its first attempt on real processes. */
   readonly failsMs: number;
@@ -21,7 +21,7 @@ export interface PoisonPlan {
 
 const MESSAGES_MAX = 6;
 const CUSTOMERS_MAX = 3;
-/** The database was away for a moment; or the message meets a bug that somebody has to repair. */
+/** A brief database outage, or a bug that needs a fix. */
 const FAILS_MS = [300, 6_000] as const;
 
 export function planArbitrary(faults?: FaultLimits): fc.Arbitrary<PoisonPlan> {

@@ -1,7 +1,7 @@
 /**
- * One run: customers' messages, one of which cannot be worked on for a while, and a consumer that deals with that in its way and may die meanwhile.
+ * One run: a consumer applies its strategy to a temporarily failing message, and may crash meanwhile.
  *
- * Invariant: the work is idempotent by the message's id, so that a crash repeats it does not matter. Dead letters are left for somebody to look at.
+ * Invariant: processing is idempotent by message id, so redelivery is harmless. Messages in the DLQ are not replayed.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { finalRead } from '../../kit/application/finish-run.ts';
@@ -15,12 +15,12 @@ import type { Application, Message, Parked } from './app/application.ts';
 import { DEAD, ORDERS } from './app/retry-topics.ts';
 import { failingOf, type PoisonPlan } from './plan.ts';
 
-/** The application's processes by name: whose messages each reads (null: only its table), and what it does. */
+/** The application's processes by name, each with its topic (null if it reads only the table) and its loop. */
 export type Way = Readonly<
   Record<string, { readonly topic: string | null; readonly main: (application: Application) => Promise<never> }>
 >;
 
-/** Without it a run says nothing. */
+/** A run without a failure proves nothing. */
 export const WORK_FAILED = 'the work failed';
 export const GROUP = 'billing';
 const SESSION_MS = { sim: 300, local: 1_500, external: 6_000 } as const;
@@ -34,7 +34,7 @@ const DRAIN_MS_MAX = 60_000;
  */
 const REAL_EXTRA_MS = 700;
 
-/** `gapMs`: between two messages. */
+/** `gapMs` is the interval between messages. */
 export async function runPoison(plan: PoisonPlan, context: RunContext, way: Way, gapMs = 0): Promise<void> {
   const { target, recorder, client } = context;
   const { clock } = target;
@@ -49,7 +49,7 @@ export async function runPoison(plan: PoisonPlan, context: RunContext, way: Way,
   let worksAgainAt = Number.POSITIVE_INFINITY;
   const work = async (life: Life, { key, value }: Message): Promise<void> => {
     await life.workFor(WORK_MS);
-    // Its id is there already: what a crash repeats is not done again.
+    // Skip a redelivered message.
     if (done.has(value)) return;
     const effect = { type: 'effect', key, value, generation: -1, topic: ORDERS } as const;
     if (value === troubled && worksAgainAt === Number.POSITIVE_INFINITY)
@@ -73,7 +73,7 @@ export async function runPoison(plan: PoisonPlan, context: RunContext, way: Way,
       const { topic, main } = way[life.name]!;
       const { ports } = life.app;
       const log = (text: string, { value }: Message): void => recorder.note(life.name, { type: 'store', text, value });
-      // Who never polls never joins.
+      // A consumer that never polls never joins the group.
       const settings = memberOf(GROUP, [topic ?? ORDERS], SESSION_MS[target.kind]);
       const consumer = await joinGroup(life, context, { ...settings, onAssigned: places.noteOf(life.name) });
       const producer = await openProducer(life, context);
@@ -93,7 +93,7 @@ export async function runPoison(plan: PoisonPlan, context: RunContext, way: Way,
     },
   });
   for (const name of names) members.start(name);
-  // A message fails from when it is sent: somebody must be there to see it.
+  // The failure window starts at the send, so the consumers must be ready first.
   await places.until(clock, () => readers.every((name) => places.of(name) > 0));
 
   const producer = await target.app('p1').client(client).producer({ lingerMs: 0 });
@@ -109,7 +109,7 @@ export async function runPoison(plan: PoisonPlan, context: RunContext, way: Way,
   await admin.close();
 }
 
-/** The table as one life of the application uses it: each query is a step. */
+/** One incarnation's view of the table. Each query is a step. */
 function parkedIn(rows: Message[], life: Life, log: Application['log']): Parked {
   const query = async <T>(answer: () => T): Promise<T> => {
     await life.workFor(TABLE_MS);

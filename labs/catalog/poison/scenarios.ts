@@ -1,4 +1,4 @@
-/** The scenarios: the message is tried until it works, skipped, put into topics for later, or parked with its key; each against what it should keep. */
+/** Scenarios for each strategy: retry in place, skip, retry topics, and parking by key. */
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import { effectCount } from '../../kit/checkers/effect-count.ts';
 import { keyOrder } from '../../kit/checkers/key-order.ts';
@@ -64,7 +64,7 @@ export const SCENARIOS: readonly Scenario<PoisonPlan>[] = [
     faults: CONSUMER_DIES,
     fixes: 'skip',
     fixesAlso: ['block'],
-    // On real processes its other half, `retry-order`, runs the same code.
+    // `retry-order` runs the same code on real processes.
     targets: ['sim'],
   }),
   scenarioOf('before', {

@@ -1,7 +1,7 @@
 /**
- * What the producer's settings are worth on this machine: ways to send, memory, compression. And the road, drawn.
+ * Measures send modes, buffer memory and compression on this machine, and tabulates the produce path.
  *
- * Invariant: settings take turns on one broker process, so what else the machine does hits all alike.
+ * Invariant: the settings alternate on one broker process, so machine noise affects all equally.
  */
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
@@ -39,13 +39,13 @@ const SETTINGS = {
 type Name = keyof typeof SETTINGS;
 const NAMES = Object.keys(SETTINGS) as Name[];
 const ROUNDS = { quick: 3, full: 9 } as const;
-/** Of a way's records: the quick profile sends half. */
+/** The fraction of each mode's records that a profile sends. */
 const SHARE = { quick: 0.5, full: 1 } as const;
 const SHOWN: readonly Name[] = ['forget', 'callback', 'sync'];
 
 export async function roadFigures(context: FigureContext): Promise<LabFigures> {
   const simulated = context.simulated as Simulated;
-  const { lingered, retry, buffer, road } = simulated;
+  const { lingered, retry, buffer, path } = simulated;
   const virtual = (value: number, unit: string): Figure => ({
     value,
     unit,
@@ -60,7 +60,7 @@ export async function roadFigures(context: FigureContext): Promise<LabFigures> {
     figures: {
       ...rates,
       ...requests,
-      'road.ms': virtual(Math.round(road.at(-1)!.ms * 10) / 10, 'ms'),
+      'road.ms': virtual(Math.round(path.at(-1)!.ms * 10) / 10, 'ms'),
       'linger.records': { ...virtual(RECORDS, 'count'), label: 'given' },
       'retry.sent': virtual(retry.sent, 'count'),
       'retry.stored': virtual(retry.stored, 'count'),
@@ -127,12 +127,12 @@ function waysChart(rates: Readonly<Record<string, Figure>>): BarChart {
   };
 }
 
-function tablesOf({ road, byRule, sought }: Simulated): Record<string, Table> {
+function tablesOf({ path, byRule, sought }: Simulated): Record<string, Table> {
   return {
-    road: {
+    path: {
       title: 'One record, from send to callback',
       columns: [{ name: 'stage' }, { name: 'after', unit: 'ms', align: 'right' }],
-      rows: road.map(({ stage, ms }) => [stage, Math.round(ms * 10) / 10]),
+      rows: path.map(({ stage, ms }) => [stage, Math.round(ms * 10) / 10]),
       note: 'With linger.ms=5, the record spends most of the time waiting for its batch to fill.',
     },
     rule: {

@@ -1,7 +1,8 @@
 /**
- * The lab `producer-road`: what happens between `send` and its answer, and which of the producer's settings are worth anything (C10, C11, C14, C16, C20–C24).
+ * The lab `producer-road`: the path from `send` to its acknowledgement, and which producer settings matter (C10, C11,
+ * C14, C16, C20–C24).
  *
- * Nothing is searched here: mechanisms are shown by a record that is followed, settings by their figures.
+ * It runs no search. It traces one record and measures the settings.
  */
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';

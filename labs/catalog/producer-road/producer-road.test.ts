@@ -1,10 +1,10 @@
-/** What is told of the road is what happens: its order, one request for what lingers together, the rule's partitions, and the records that seeking finds. */
+/** Checks the stages of the produce path, batching, custom partitioning and seeks. */
 import { expect, test } from 'vitest';
 import { simulateRoad } from './simulate.ts';
 
 test('a record is followed from send to callback, and the settings do what they say', async () => {
   const found = await simulateRoad({ profile: 'quick', seed: 3, input: [], options: {} });
-  expect(found.road.map(({ stage }) => stage)).toEqual([
+  expect(found.path.map(({ stage }) => stage)).toEqual([
     'interceptor',
     'serializer',
     'partitioner',
@@ -14,7 +14,7 @@ test('a record is followed from send to callback, and the settings do what they 
     'interceptor onAcknowledgement',
     'callback',
   ]);
-  expect(found.road.find(({ stage }) => stage.startsWith('sender'))!.ms).toBeCloseTo(5, 1);
+  expect(found.path.find(({ stage }) => stage.startsWith('sender'))!.ms).toBeCloseTo(5, 1);
   const [none, some, many] = found.lingered.map(({ requests }) => requests) as [number, number, number];
   expect(none).toBeGreaterThan(4 * some);
   expect(some).toBeGreaterThan(5 * many);

@@ -1,4 +1,4 @@
-/** Three ways to send: nobody waits, somebody is told, somebody stands there. */
+/** Three send modes: fire-and-forget, callback and synchronous. */
 import type { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { DeliveryCallback } from '@mqlab/core/client/producer/record.ts';
 

@@ -1,7 +1,8 @@
 /**
- * The road of a record, in virtual time: each stage as the application, its hooks and the link see it; how many requests lingering saves; and what seeking finds.
+ * Simulates the produce path of a record, the requests that lingering saves, and seeks.
  *
- * Invariant: one broker and the own client, as they ship. What is told of the road is noted where it happens, by the client's own hooks and on the link.
+ * Invariant: the broker and client are unmodified. Each stage is recorded where it happens, by client hooks or on the
+ * link.
  */
 
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
@@ -15,7 +16,7 @@ import type { SimTarget } from '../../kit/targets/sim-target.ts';
 
 const TOPIC = 'parcels';
 const SHOP = 'shop';
-/** Behind the frame's length: the number of the API. */
+/** The API key follows the frame length. */
 const API_KEY_AT = 4;
 const PRODUCE = 0;
 
@@ -36,25 +37,25 @@ export interface Sought {
 }
 
 export interface Simulated {
-  readonly road: readonly Stage[];
+  readonly path: readonly Stage[];
   readonly lingered: readonly Lingered[];
   /** Produce requests with the default linger.ms. */
   readonly defaultRequests: number;
   /** By partition, the offsets of records that were sent to alternating partitions. */
   readonly offsets: readonly (readonly number[])[];
-  /** Records by partition, by a rule of the application's own. */
+  /** Records by partition, with a custom partitioner. */
   readonly byRule: readonly (readonly string[])[];
   readonly sought: readonly Sought[];
-  /** A lost answer: how often the record was sent, and how often it is stored. */
+  /** How often a record was sent and stored after a lost response. */
   readonly retry: { readonly sent: number; readonly stored: number };
-  /** Through a buffer of that size went so many bytes. */
+  /** The buffer size, and the total bytes sent through it. */
   readonly buffer: { readonly bytes: number; readonly through: number };
 }
 
 export const LINGER_MS = [0, 5, 50] as const;
 export const RECORDS = 500;
 
-/** What the notes have as an example: parcels with a word in them go to the first partition, the others to the second. */
+/** A custom partitioner: express parcels go to the first partition, and all others to the second. */
 // #excerpt partitioner
 export const expressFirst: Partitioner = ({ value }) => (value?.toString().includes('express') ? 0 : 1);
 // #end
@@ -63,7 +64,7 @@ export async function simulateRoad({ seed }: SimulateContext): Promise<Simulated
   const lingered: Lingered[] = [];
   for (const lingerMs of LINGER_MS) lingered.push({ lingerMs, requests: await onTarget(seed, requestsOf(lingerMs)) });
   return {
-    road: await onTarget(seed, followOne),
+    path: await onTarget(seed, followOne),
     lingered,
     defaultRequests: await onTarget(seed, requestsOf()),
     offsets: await onTarget(seed, alternate),
@@ -109,7 +110,7 @@ async function followOne(target: SimTarget): Promise<readonly Stage[]> {
       partitioner: () => through('partitioner', 0),
     },
   );
-  // The first record also asks where the partitions are.
+  // The first send also fetches metadata.
   await producer.send({ topic: TOPIC, value: 'parcel 0' });
   noted.length = 0;
   began = clock.monotonic();
@@ -130,7 +131,7 @@ async function followOne(target: SimTarget): Promise<readonly Stage[]> {
   return noted.slice(0, end + 1);
 }
 
-/** One record a millisecond. */
+/** Sends one record per millisecond. */
 function requestsOf(lingerMs?: number): (target: SimTarget) => Promise<number> {
   return async (target) => {
     const { ports } = target.app(SHOP);
@@ -199,7 +200,7 @@ async function seekAround(target: SimTarget): Promise<readonly Sought[]> {
   sought.push(await first('the beginning'));
   consumer.seek(at, 4);
   sought.push(await first('an offset'));
-  // Half a second after the third: the first record at that time or later.
+  // Seek to the first record at or after half a second past the third send.
   const [found] = await consumer
     .offsetsForTimes([{ ...at, timestamp: times[2]! + 500 }])
     .then((all) => [...all.values()]);
@@ -238,7 +239,7 @@ async function throughSmallBuffer(target: SimTarget): Promise<Simulated['buffer'
   const value = 'x'.repeat(1024);
   let through = 0;
   for (let at = 0; at < 10 * (bytes / 1024); at++) {
-    // `send` waits while the buffer is full: what is acknowledged makes room.
+    // `send` blocks while the buffer is full, until acknowledgements free space.
     await producer.ready();
     void producer.send({ topic: TOPIC, partition: 0, value }).then(() => {
       through += value.length;

@@ -69,8 +69,8 @@ export const MEASURED_CLAIMS: readonly MeasuredClaim<Values>[] = [
     sought.map(({ offset }) => offset).join(', ') === SOUGHT,
     `seeking returned ${sought.map(({ to, offset }) => `offset ${offset} for ${to}`).join(', ')}`,
   ]),
-  mechanism('C20', ({ road }) => {
-    const stages = road.map(({ stage }) => stage.split(/[ :]/)[0]).join(', ');
+  mechanism('C20', ({ path }) => {
+    const stages = path.map(({ stage }) => stage.split(/[ :]/)[0]).join(', ');
     return [stages === STAGES, `the record passed these stages: ${stages}`];
   }),
   {

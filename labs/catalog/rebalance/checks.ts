@@ -1,16 +1,16 @@
-/** What this lab checks beyond the kit's own: ownership of commits alone. */
+/** Checks the ownership of commits. */
 import type { Check } from '../../kit/checkers/check.ts';
 import { owner } from '../../kit/checkers/owner.ts';
 
 /**
- * OWNER for commits: nobody commits in a partition that is not theirs any more. A consumer that stood still makes one more effect before it can hear of its loss: only
- * the store that takes the effect could refuse it, so effects are judged where nobody stands still.
+ * OWNER for commits only: no member commits for a partition that it has lost. A paused consumer always applies one more
+ * effect, which only the store could reject. So effects are checked only in runs without pauses.
  */
 export const ownerOfCommits: Check = {
   names: owner.names,
   apply: (history) => {
     const operations = history.operations.filter(({ data }) => data.type !== 'effect');
-    // Indices are places in the history: what is left out keeps its place as a moment that no checker looks at.
+    // Indices are history positions, so each omitted operation is replaced by one that checkers ignore.
     const place = new Set(operations.map(({ index }) => index));
     return owner.apply({
       ...history,

@@ -1,7 +1,8 @@
 /**
- * The lab `rebalance` (C15, C64, C65): what moves when a group changes, how long partitions are silent, and what becomes of records and commits of partitions that go.
+ * The lab `rebalance`: which partitions move, how long they pause, and what happens to their records and commits (C15,
+ * C64, C65).
  *
- * Scenarios are about safety: commits that go back, records that are consumed again. Figures are about movement: each assignor under the same play.
+ * Scenarios test safety, and measurements compare the assignors.
  */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
@@ -67,7 +68,6 @@ export const lab: Lab = {
     'app/background-work.ts': ['commit-late', 'commit-on-revoke'],
     'app/slow-loop.ts': ['slow-loop'],
   }),
-  // Loaded when they are taken: a worker of a campaign needs none of it.
   waitsLong: true,
   figures: async (context) => (await import('./figures/figures.ts')).rebalanceFigures(context),
   limits: [

@@ -1,8 +1,8 @@
 /**
- * Plans of this lab: departures in two partitions with the work that each takes, an assignor, and what happens to the members of the group.
+ * Plans: departures in two partitions with their work, an assignor, and faults of group members.
  *
- * A fault's step counts what happened so far: a poll that returned records, an effect, a commit that was acknowledged. `rebalance` names a member that joins, or leaves
- * in order when it is there. Shrinks to fewer records, less work, fewer and earlier faults, the first assignor.
+ * A step is a non-empty poll, an effect or an acknowledged commit. `rebalance` makes a member join, or leave gracefully
+ * if it is running. Plans shrink to fewer records, less work, fewer and earlier faults, and the first assignor.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
@@ -23,7 +23,7 @@ export interface RebalancePlan {
   readonly assignor: AssignorName;
   readonly pollRecordsMax: number;
   readonly faults: readonly Fault[];
-  /** The first record that c1 works on takes so many units more: a call that hangs once. */
+  /** Extra units for c1's first record, to model a call that hangs once. */
   readonly hangUnits?: number;
 }
 
@@ -34,9 +34,9 @@ export interface PlanLimits {
   readonly recordsMin?: number;
   readonly recordsMax?: number;
   readonly stepMax?: number;
-  /** Kinds that a member of its own suffers; joins and leaves are those of c2 and c3. */
+  /** The members that faults may hit. Only c2 and c3 join and leave. */
   readonly apps?: readonly string[];
-  /** The batch is never cut: its work lies between two polls. */
+  /** Processes each whole batch between two polls. */
   readonly wholeBatches?: boolean;
   readonly assignors?: readonly AssignorName[];
 }
@@ -44,7 +44,7 @@ export interface PlanLimits {
 export const PARTITIONS = 2;
 const UNITS = [1, 4] as const;
 const RECORDS_MAX = 6;
-/** A session and a half, and shorter than one. */
+/** From well below the session timeout to well above it. */
 const PAUSE_MS = { min: 100, max: 900 };
 
 const OTHERS = ['c2', 'c3'] as const;
@@ -84,7 +84,8 @@ const WORDS: Partial<Readonly<Record<FaultKind, string>>> = {
 };
 
 /**
- * For real processes: c1 hangs in its first record while c2 joins and works off what it gets, so that whichever partition moves, c1 commits late there.
+ * For real processes: c1 hangs on its first record while c2 joins and catches up, so c1 commits late for whichever
+ * partition moves.
  */
 export function hangPlanArbitrary(hangUnits: number): fc.Arbitrary<RebalancePlan> {
   const places = [0, 0, 1, 1];

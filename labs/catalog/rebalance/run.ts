@@ -1,8 +1,8 @@
 /**
- * One run: departures into a topic with two partitions, a group that grows, shrinks, stands still and dies, and the topic read afresh.
+ * One run: a group consumes two partitions while members join, leave, pause and crash. The topic is then read again.
  *
- * Invariant: members are real members of a real group, or consumers with partitions by hand where the scenario says so; who owns what is what the client told its
- * application. A revocation is recorded when the application has let go.
+ * Invariant: members are real, or manually assigned if the scenario says so. Ownership is what the client reported to
+ * the application. A revocation is recorded when the application releases the partition.
  */
 import { finalRead } from '../../kit/application/finish-run.ts';
 import { flightsOf } from '../../kit/application/flights.ts';
@@ -57,7 +57,7 @@ export type MakeApplication = (consumer: () => ConsumerDriver, worker: Worker) =
 
 export interface RunSettings {
   readonly application: MakeApplication;
-  /** Partitions by hand: a supervisor gives all of them to one consumer, and to another when that one says nothing. */
+  /** Manual assignment: a supervisor gives all partitions to one consumer, and to another if the first goes silent. */
   readonly byHand?: boolean;
 }
 
@@ -98,7 +98,7 @@ export async function runRebalance(plan: RebalancePlan, settings: RunSettings, c
   members.start('c1');
   const isDone = (): boolean =>
     members.lives.length > 0 &&
-    // Somebody who has just come may yet get records again.
+    // A member that just joined may still get redelivered records.
     members.lives.every((life) => !life.isStopping && life.rounds >= 2 && !group.isBusy(life)) &&
     [...ends].every(([partition, end]) => (group.committed.get(partition) ?? 0) >= end);
   await members.finish(isDone, pace.quietMsMax, pace.quietMsMax);
@@ -112,15 +112,15 @@ interface GroupSettings {
   readonly byHand: boolean;
 }
 
-/** What a member has been told of its partitions. */
+/** A member's view of its assignment. */
 interface Place {
   owns: number;
-  /** The last assignment left it without a partition. */
+  /** The last assignment was empty. */
   isWithout: boolean;
   readonly application: Application;
 }
 
-/** The group as its members are told of it. */
+/** The group as its members see it. */
 class Group {
   readonly #context: RunContext;
   readonly #settings: GroupSettings;
@@ -140,7 +140,7 @@ class Group {
     return this.#places.get(life)?.application.isBusy ?? true;
   }
 
-  /** A member's life, from its first assignment to its orderly end. */
+  /** Runs one incarnation of a member, from joining to its graceful shutdown. */
   async join(life: Life, make: (consumer: () => ConsumerDriver) => Application): Promise<void> {
     let consumer: ConsumerDriver | null = null;
     const application = make(() => consumer!);
@@ -170,7 +170,7 @@ class Group {
     return {
       ...common,
       topics: [topic],
-      // An idle fetch of kafkajs holds up its heartbeats: a session shorter than that would end by itself.
+      // An idle fetch blocks heartbeats in kafkajs, so a shorter session would expire.
       ...(client === 'kafkajs' ? {} : { sessionTimeoutMs, heartbeatIntervalMs }),
       maxPollIntervalMs,
       assignor: plan.assignor,
@@ -203,7 +203,7 @@ class Group {
     this.#context.recorder.note(life.name, { type: 'revoke', group, generation, partitions });
   }
 
-  /** A commit is recorded with its generation: whether it still counts is what this lab asks. */
+  /** Records each commit with its generation, for the fencing checks. */
   #linked(consumer: ConsumerDriver, life: Life): ConsumerDriver {
     const { recorder } = this.#context;
     const { group } = this.#settings;

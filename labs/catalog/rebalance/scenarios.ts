@@ -1,8 +1,8 @@
 /**
- * The scenarios: what a consumer does with what it has in hand when partitions go.
+ * Scenarios for what a consumer does with pending records on revocation.
  *
- * One variable a pair: `commit-late` and `commit-on-revoke` differ in what `revoked` does, `by-hand` and `commit-on-revoke` in who assigns, `slow-loop` and
- * `orderly` in where the work is done.
+ * Each pair has one difference: `commit-late` and `commit-on-revoke` in `revoked`, `by-hand` and `commit-on-revoke` in
+ * the assignment, and `slow-loop` and `orderly` in where records are processed.
  */
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import { type Check, only } from '../../kit/checkers/check.ts';
@@ -101,7 +101,7 @@ export const PARTS = {
   'commit-late-kafkajs': {
     ...LATE_ON_REAL_PROCESSES,
     id: 'commit-late-kafkajs',
-    // It hears of a rebalance between two fetches, and an idle fetch waits five seconds.
+    // It notices a rebalance only between fetches, and an idle fetch takes five seconds.
     limits: { hangUnits: 65 },
     clients: ['kafkajs'],
   },

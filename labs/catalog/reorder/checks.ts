@@ -1,12 +1,12 @@
 /**
- * What disorder does to a reader: whoever keeps the last record of a key ends with an old one.
+ * Checks whether reordering leaves a key with a stale last value.
  *
- * Counts only keys of which every send was acknowledged, and the log as the final read found it.
+ * It uses the final read, and only keys whose sends were all acknowledged.
  */
 import { type Check, oneCheck } from '../../kit/checkers/check.ts';
 import type { SendCall } from '../../kit/checkers/index-history.ts';
 
-/** KEY-ORDER on the log itself: the last record of a key that stands in its partition is the last one that was sent. */
+/** KEY-ORDER on the log: a key's last stored record must be the last one sent. */
 export const lastValue: Check = oneCheck('KEY-ORDER', (index, findings) => {
   const sent = new Map<string, SendCall>();
   const unsure = new Set<string>();

@@ -1,7 +1,7 @@
 /**
- * The lab `reorder`: why records that were sent in order stand in the log out of order (C35, C36).
+ * The lab `reorder`: why records that were sent in order are stored out of order (C35, C36).
  *
- * One application that sends in order, one link that fails, and producers that differ in how many requests they leave unanswered and in whether the broker can tell a retry from a new batch.
+ * The producers differ in the number of in-flight requests and in idempotence.
  */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
@@ -52,7 +52,7 @@ export const lab: Lab = {
     },
   ],
   text: { en: new URL('./text.en.md', import.meta.url) },
-  // Loaded when they are taken: a worker of a campaign needs none of it.
+  // Loaded lazily, because campaign workers do not need it.
   figures: async (context) => (await import('./figures/figures.ts')).reorderFigures(context),
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {

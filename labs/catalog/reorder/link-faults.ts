@@ -1,8 +1,7 @@
 /**
- * Faults of the link between the producer and the broker, as this lab fires them: before a send, and over some milliseconds later.
+ * Fires faults on the link between producer and broker. Each starts before a send and ends some milliseconds later.
  *
- * Invariant: a fault is noted when it does its harm (the connection breaks, the broker dies), with whether sends were under way then. One at a time: while the
- * link is dead a second one waits for its end.
+ * Invariant: a fault is recorded when it takes effect, with whether sends were in flight. Faults run one at a time.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { leaderAfter } from '../../kit/application/failover.ts';
@@ -10,10 +9,10 @@ import type { Recorder } from '../../kit/history/history.ts';
 import { leaderOf, type Target } from '../../kit/targets/target.ts';
 import type { LinkFault, LinkFaultKind } from './plan.ts';
 
-/** Some fault fired while sends were under way, whichever it was. */
+/** Any fault fired while sends were in flight. */
 export const FAULT_IN_FLIGHT = 'fault in flight';
 export const OTHER_LEADER = 'another leader was elected';
-/** Durations are made for the simulator: real processes take longer to send what is to be hit. */
+/** Scales the simulator's durations, because real processes send more slowly. */
 const SLOWER = { sim: 1, local: 4, external: 4 } as const;
 
 export interface LinkFaultSettings {
@@ -21,7 +20,7 @@ export interface LinkFaultSettings {
   readonly recorder: Recorder;
   /** The producer's process. */
   readonly app: string;
-  /** Whose leader is killed, of partition 0. */
+  /** The topic whose partition 0 leader is killed. */
   readonly topic: string;
 }
 
@@ -36,7 +35,7 @@ export class LinkFaults {
     this.#settings = settings;
   }
 
-  /** A send is about to be made: faults due before it begin. */
+  /** Call before each send to start the faults that are due. */
   step(): void {
     const step = this.#steps++;
     for (const fault of this.#faults) {
@@ -44,7 +43,7 @@ export class LinkFaults {
     }
   }
 
-  /** All that began are over. */
+  /** Resolves when all started faults have ended. */
   done(): Promise<void> {
     return this.#last;
   }
@@ -52,7 +51,7 @@ export class LinkFaults {
   async #strike({ kind, deadMs }: LinkFault): Promise<void> {
     const { target, app, topic } = this.#settings;
     if (kind === 'drop-response') {
-      // The send has left by then; its answer has not come yet.
+      // By then the request is sent, and its response has not arrived.
       await sleep(target.clock, 0);
       this.#note(kind);
       target.dropNextResponse(app);

@@ -1,7 +1,7 @@
 /**
- * Plans of this lab: departures that are sent without waiting for the one before, and faults of the link between two sends.
+ * Plans: departures that are sent without waiting, and link faults between sends.
  *
- * Plain data. `gapMs` is how long the application takes until it sends the next one: with no gap at all both leave in one batch, and a batch is never torn apart.
+ * `gapMs` is the interval between sends. Without a gap, records share a batch, which is never reordered.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
@@ -13,9 +13,9 @@ export type LinkFaultKind = (typeof LINK_FAULTS)[number];
 
 export interface LinkFault {
   readonly kind: LinkFaultKind;
-  /** It begins before this send. */
+  /** The fault starts before this send. */
   readonly step: number;
-  /** How long requests go nowhere until the connection is known to be broken. Not of `drop-response`. */
+  /** How long requests are dropped before the connection fails. Not used by `drop-response`. */
   readonly deadMs: number;
 }
 
@@ -55,7 +55,7 @@ export function planArbitrary(limits: PlanLimits): fc.Arbitrary<ReorderPlan> {
     .map(({ records, gapMs, faults }) => ({
       records,
       gapMs,
-      // Before a record that there is, in their order.
+      // Each fault precedes an existing record, in send order.
       faults: faults
         .map((one) => ({ ...one, step: one.step % records.length }))
         .toSorted((one, other) => one.step - other.step),

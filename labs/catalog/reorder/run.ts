@@ -1,7 +1,7 @@
 /**
- * One run: departures sent one after the other without waiting, a link that fails meanwhile, and at the end the log as it stands.
+ * One run: departures are sent without waiting while the link fails, and the log is then read.
  *
- * Invariant: the application sends each record once and in order; what is sent again, and in which order, is the client's doing alone.
+ * Invariant: the application sends each record once and in order. Only the client retries.
  */
 
 import { sleep } from '@mqlab/core/ports/clock.ts';
@@ -17,12 +17,12 @@ import { LinkFaults } from './link-faults.ts';
 import type { ReorderPlan } from './plan.ts';
 
 export const TOPIC = 'flights';
-/** The records of a plan go to the first one; the connection is opened with one to the other. */
+/** Plan records go to the first partition. A record to the second opens the connection. */
 const PARTITIONS = 2;
 const PRODUCER = 'p1';
 
 export const BROKERS = 3;
-/** Three brokers, and a controller of its own that no fault hits; sessions are short, so that a dead leader is replaced soon. */
+/** Three brokers and a dedicated controller that gets no faults. Short sessions speed up failover. */
 export const CLUSTER_SETTINGS: Readonly<Record<string, string>> = {
   'broker.session.timeout.ms': '1000',
   'broker.heartbeat.interval.ms': '250',
@@ -32,16 +32,16 @@ export const CLUSTER_SETTINGS: Readonly<Record<string, string>> = {
 };
 const CLUSTER_SHAPE = { replicas: BROKERS, configs: { 'min.insync.replicas': '2' } } as const;
 
-/** A batch leaves when the sender can send it, as before Kafka 4.0: the disorder is the same with a linger, in larger pieces. */
+/** The default before Kafka 4.0. With a linger, the same reordering affects larger batches. */
 const LINGER_MS = 0;
 
-/** How the application sends: with which producer, and whether it waits for answers. */
+/** The producer to use, and whether the application awaits each send. */
 export interface SendWay {
   readonly open: (driver: ClientDriver, app: AppProcess) => Promise<ProducerDriver>;
   readonly sender: Sender;
 }
 
-/** The client's own defaults, but for these. */
+/** Uses the client's defaults except for `settings`. */
 export function clientWay(settings: ProducerSettings, sender = withoutWaiting): SendWay {
   return { open: (driver) => driver.producer({ lingerMs: LINGER_MS, ...settings }), sender };
 }
@@ -53,7 +53,7 @@ export async function runReorder(plan: ReorderPlan, context: RunContext, way: Se
   await whenWhole(target);
   const app = target.app(PRODUCER);
   const producer = await way.open(app.client(client), app);
-  // Connection, metadata and producer id are there before the first fault.
+  // Get the connection, metadata and producer id before the first fault.
   const recorded: Pick<ProducerDriver, 'send'> = {
     send: (record) => sendRecorded(producer, recorder, PRODUCER, record),
   };
@@ -67,17 +67,17 @@ export async function runReorder(plan: ReorderPlan, context: RunContext, way: Se
     }
   };
   await way.sender(recorded, records());
-  // Each fault ends by itself, so every send gets its answer.
+  // Every fault ends, so every send completes.
   await faults.done();
   await healAll(target, recorder);
   await whenWhole(target);
   await producer.close();
-  // Who reads the log at the end makes no difference to it: the client that needs no group for it.
+  // Any client reads the same log. This one needs no group.
   await finalRead(target, recorder, [TOPIC], { client: 'mqlab' });
   await admin.close();
 }
 
-/** With several brokers: every replica is in sync. */
+/** With several brokers, waits until every replica is in sync. */
 async function whenWhole(target: Target): Promise<void> {
   if (target.nodes.length === 1) return;
   for (let partition = 0; partition < PARTITIONS; partition++) await whenInSync(target, TOPIC, partition);

@@ -1,7 +1,9 @@
 /**
- * The scenarios: several requests in flight and a link that fails, without idempotence and with it; one in flight; a window of six; and the same of other clients.
+ * Scenarios with a failing link: five requests in flight with and without idempotence, one, six, and third-party
+ * clients.
  *
- * Invariant: the application always sends each record once, in order. With three brokers it is the leader that dies, and another one that takes the retries.
+ * Invariant: the application sends each record once, in order. With three brokers, the leader fails and its successor
+ * gets the retries.
  */
 import { only } from '../../kit/checkers/check.ts';
 import { duplicate } from '../../kit/checkers/duplicate.ts';
@@ -21,7 +23,7 @@ const ORDER = only(sendOrder, 'NONMONOTONIC-SEND');
 const DISORDER_CHECKS = [ORDER, lastValue];
 const EVERY_CHECK = [ORDER, lastValue, duplicate, lostWrite];
 
-/** A window that clients refuse, or the largest that they allow. */
+/** A window that clients reject, or the largest that they allow. */
 export function windowWay(window: number): SendWay {
   return { open: (_driver, app) => WindowProducer.open(app.ports, app.bootstrap, window), sender: withoutWaiting };
 }
@@ -32,7 +34,7 @@ const FAILING: PlanLimits = {
   recordsMax: 6,
   faultsMax: 2,
 };
-/** What every client survives within a second or two, so that a run on real processes is short; and always with something behind the first record. */
+/** A fault from which every client recovers within two seconds, with more records after the first. */
 const LOST_ANSWER: PlanLimits = { kinds: ['drop-response'], recordsMin: 4, recordsMax: 6, faultsMax: 1, atStart: true };
 const WINDOW: PlanLimits = {
   kinds: ['lose-answers', 'break-link'],
@@ -42,7 +44,7 @@ const WINDOW: PlanLimits = {
   gapMsMax: 2,
 };
 
-/** Without the pauses of a network that is dead for long: an election takes a second by itself. */
+/** No long link outages, because the election already takes a second. */
 const LEADER_DIES: PlanLimits = {
   kinds: ['kill-leader', 'break-link', 'drop-response'],
   recordsMin: 2,

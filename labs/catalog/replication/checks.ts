@@ -1,7 +1,6 @@
-/** Checks of this lab. */
 import type { Check } from '../../kit/checkers/check.ts';
 
-/** What Kafka allows is no news in a campaign: a reader that goes back across a rebalance, a writer between whose records others stand. */
+/** Drops findings that Kafka allows, such as a consumer that rewinds after a rebalance, or interleaved writes. */
 export function withoutLegal(check: Check): Check {
   return {
     names: check.names,

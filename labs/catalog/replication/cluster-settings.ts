@@ -1,7 +1,8 @@
 /**
- * How the clusters of this lab are set: what a careful operator gives (three replicas, two in sync), and time limits short enough that a run sees them pass.
+ * Cluster settings: three replicas, min.insync.replicas=2, and timeouts short enough to expire during a run.
  *
- * Invariant: nothing here changes what is promised. The time limits keep their order: a heartbeat, a session, the lag that is allowed, an election.
+ * Invariant: no setting changes a guarantee. The heartbeat, session, lag and election timeouts keep their relative
+ * order.
  */
 
 /** In the simulator. */
@@ -31,7 +32,7 @@ export const QUICK_TIMES: Readonly<Record<string, string>> = {
   'request.timeout.ms': '1000',
 };
 
-/** Where real processes run too: a session that a busy machine does not lose. */
+/** For real processes: long enough not to expire on a busy machine. */
 export const LOCAL_SESSION_MS = 1500;
 export const LOCAL_TIMES: Readonly<Record<string, string>> = {
   'broker.heartbeat.interval.ms': '250',

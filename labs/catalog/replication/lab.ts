@@ -1,7 +1,7 @@
 /**
- * The lab `replication` (C40 to C47): how the brokers of a cluster keep agreement, and what it costs when one of them dies.
+ * The lab `replication`: how replicas stay consistent, and what a broker failure costs (C40 to C47).
  *
- * Invariant: what must always hold is watched after every step of every simulated run, and tried by random search; what is a number or an order is measured.
+ * Invariants are checked after every step of a random search. Timings and election order are measured.
  */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { clientVersion, usedClient } from '../../kit/drivers/versions.ts';
@@ -42,7 +42,7 @@ export const lab: Lab = {
   ],
   measuredClaims: MEASURED_CLAIMS,
   text: { en: new URL('./text.en.md', import.meta.url) },
-  // Loaded when they are taken: a worker of a campaign needs none of it.
+  // Loaded lazily, because campaign workers do not need it.
   figures: async (context) => (await import('./figures/figures.ts')).replicationFigures(context),
   clients: CLIENTS,
   limits: [

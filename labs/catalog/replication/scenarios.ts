@@ -1,6 +1,4 @@
-/**
- * The scenarios: the campaign; what consistency between replicas does not give by itself (loss and duplicates by what the producer asks for); lost controllers.
- */
+/** Scenarios: the campaign, loss and duplicates caused by producer settings, and controller failures. */
 import { duplicate } from '../../kit/checkers/duplicate.ts';
 import { inconsistentOffset } from '../../kit/checkers/inconsistent-offset.ts';
 import { liveness } from '../../kit/checkers/liveness.ts';
@@ -20,7 +18,7 @@ import {
   writesPlans,
 } from './writes.ts';
 
-/** The leader is cut off from the others for longer than a session; whoever writes to it still reaches it. */
+/** The leader is isolated from the other nodes for longer than a session, but producers still reach it. */
 const CUT_OFF: WritesLimits = {
   kinds: ['cut-nodes'],
   cluster: { nodes: ['leader'] },
@@ -59,7 +57,7 @@ function scenarioOf({ limits, setup, ...parts }: Parts, variant: Variant): Scena
 }
 
 const BOTH = ['sim', 'local'] as const;
-/** Their faults are possible with brokers that the user's commands kill and start. */
+/** These faults also work on external brokers that the user's commands kill and start. */
 const OUTSIDE = { targets: ['sim', 'external'], needs: ['drop-response', 'kill-broker'] } as const;
 
 // biome-ignore lint/suspicious/noExplicitAny: plans of two types
@@ -122,7 +120,7 @@ export const SCENARIOS: readonly Scenario<any>[] = [
     },
     'after',
   ),
-  // Whether a send is under way just when a leader is killed is chance where the killing is a command's.
+  // An external kill command cannot be timed to hit an in-flight send.
   scenarioOf(
     {
       id: 'idempotent-outside',

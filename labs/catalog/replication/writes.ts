@@ -1,7 +1,9 @@
 /**
- * One run: a producer writes to one partition with three replicas while faults strike its leader, or the controllers; then everything is read afresh.
+ * One run: a producer writes to a partition with three replicas while its leader or the controllers fail. The log is
+ * then read.
  *
- * Invariant: the producer has its client's defaults but for what the scenario says. A record is judged by what its producer was told, and by nothing that the lab knows.
+ * Invariant: the producer uses client defaults unless the scenario overrides them. Records are judged only by the
+ * responses that the producer received.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
@@ -18,7 +20,7 @@ import type { Target } from '../../kit/targets/target.ts';
 
 export interface WritesPlan {
   readonly records: number;
-  /** Between two records. */
+  /** The interval between records. */
   readonly pauseMs: number;
   readonly faults: readonly Fault[];
 }
@@ -29,18 +31,17 @@ export interface WritesLimits {
   readonly msMax: number;
   readonly faultsMin?: number;
   readonly faultsMax: number;
-  /** How long a fault lasts. */
   readonly durationMs: number;
 }
 
 export interface WritesSetup {
   readonly producer: ProducerSettings;
-  /** Everything must have been acknowledged while the faults lasted. */
+  /** All sends must be acknowledged before the faults end. */
   readonly mustGoOn?: boolean;
 }
 
 const TOPIC = 'orders';
-/** What the cluster's own settings say elsewhere. */
+/** For external clusters. Other targets get this from the cluster settings. */
 const SHAPE = { replicas: 3, configs: { 'min.insync.replicas': '2' } } as const;
 export const DRAIN_MS_MAX = 60_000;
 export const TWO_LOST = 'nobody was the active controller for a while';
@@ -111,7 +112,7 @@ export async function runWrites(plan: WritesPlan, context: RunContext, setup: Wr
     void send(`v${at}`);
     await sleep(target.clock, plan.pauseMs * slower);
   }
-  // Faults that began last to their end, and what they made of the cluster shows.
+  // Let the faults run to their end, so their effects are visible.
   const lastMs = Math.max(0, ...faults.map(({ at, durationMs }) => ('ms' in at ? at.ms : 0) + durationMs));
   const all = Promise.all(sends);
   let early: readonly boolean[] | null = null;
@@ -129,7 +130,7 @@ export async function runWrites(plan: WritesPlan, context: RunContext, setup: Wr
   await finalRead(target, recorder, [TOPIC], { client: 'mqlab' });
 }
 
-/** While faults last: is there no active controller for a while? With one lost there is, but for an election. */
+/** Records whether the cluster has no active controller during the faults. Losing one costs only an election. */
 async function noteLost(target: Target, recorder: Recorder, lastMs: number): Promise<void> {
   const { clock } = target;
   const until = clock.monotonic() + lastMs;

@@ -1,7 +1,7 @@
 /**
- * What a reader may rely on: every change is there; the last value of each key is there; nothing is there that is older than retention and its delays; nothing is deleted before its time.
+ * Checks of what a consumer can assume about compaction and retention.
  *
- * A history's final read is the reader's. A record without a value stands in it under the name of its write.
+ * They use the history's final read, in which a tombstone appears under the name of its write.
  */
 import type { Check } from '../../kit/checkers/check.ts';
 import { oneCheck } from '../../kit/checkers/check.ts';
@@ -26,7 +26,7 @@ function acknowledged(index: HistoryIndex): SendCall[] {
   return index.sends.filter((send) => isAcknowledged(index, send));
 }
 
-/** What a full log promises, and a compacted one does not. */
+/** An uncompacted log guarantees this, and a compacted one does not. */
 export const everyChange: Check = oneCheck('EFFECT-LOSS', (index, findings) => {
   const read = readOf(index);
   if (read === null) return;
@@ -42,7 +42,7 @@ export const everyChange: Check = oneCheck('EFFECT-LOSS', (index, findings) => {
   }
 });
 
-/** What a compacted log promises: the last write of each key is in it, in the order of writes, or the key was deleted. */
+/** The compaction guarantee: each key's last write is present, in write order, unless the key was deleted. */
 export const lastValues: Check = oneCheck('LOST-WRITE', (index, findings) => {
   const read = readOf(index);
   if (read === null) return;
@@ -70,7 +70,7 @@ export const lastValues: Check = oneCheck('LOST-WRITE', (index, findings) => {
   }
 });
 
-/** What retention.ms is taken for: a record older than it is gone. `slackMs`: how much later at most. */
+/** A common assumption: records older than retention.ms are deleted, at most `slackMs` late. */
 export function goneAfter(retentionMs: number, slackMs: number): Check {
   return oneCheck('CONSERVATION', (index, findings) => {
     const read = readOf(index);
@@ -88,7 +88,7 @@ export function goneAfter(retentionMs: number, slackMs: number): Check {
   });
 }
 
-/** What retention.ms does promise: nothing younger is deleted. */
+/** The retention guarantee: nothing newer than retention.ms is deleted. */
 export function keptFor(retentionMs: number): Check {
   return oneCheck('LOST-BY-POLICY', (index, findings) => {
     const read = readOf(index);

@@ -1,7 +1,7 @@
 /**
- * The lab `storage`: how a log on disk is read quickly, and what is deleted from it (C50–C58).
+ * The lab `storage`: why reading the log is fast, and what is deleted from it (C50–C58).
  *
- * Figures for what is a matter of time and bytes; scenarios for what is believed of retention and compaction.
+ * Measurements cover time and bytes. Scenarios test assumptions about retention and compaction.
  */
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';
@@ -42,7 +42,7 @@ export const lab: Lab = {
   code: quotedCode(import.meta.url, {
     'app/readers.ts': ['as-log', 'as-table'],
   }),
-  // Loaded when they are taken: a worker of a campaign needs none of it.
+  // Loaded lazily, because campaign workers do not need it.
   figures: async (context) => (await import('./figures/figures.ts')).storageFigures(context),
   limits: [
     'The files are tens of MiB and fit in the page cache. A host cache or network storage may serve the rest. The disk results apply only to this disk.',

@@ -1,18 +1,18 @@
-/** Plans of this lab: writes to a topic of one partition, with the time between them, and when it is read. Plain data. */
+/** Plans: timed writes to one partition, and the delay before it is read. */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 
 export interface PlannedWrite {
   readonly key: number;
-  /** A record without a value. */
+  /** A tombstone. */
   readonly isDelete: boolean;
-  /** Since the one before it. */
+  /** The time since the previous write. */
   readonly gapMs: number;
 }
 
 export interface StoragePlan {
   readonly writes: readonly PlannedWrite[];
-  /** From the last write to the reading. */
+  /** The time from the last write to the read. */
   readonly waitMs: number;
 }
 

@@ -1,7 +1,7 @@
 /**
- * One run: writes to a topic with its own cleanup, a wait, and a reader from the beginning. The broker's own cleaner and retention do their work in between.
+ * One run: write to a topic, wait for the log cleaner or retention, and read from the beginning.
  *
- * Invariant: nothing but the broker deletes. Goals are noted from what the reader found: that something was compacted away, that something expired.
+ * Invariant: only the broker deletes. The coverage goals (compacted, expired) come from what the consumer read.
  */
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
@@ -70,7 +70,7 @@ export async function runStorage(
       value: value ?? headers.find((one) => one.key === ID)?.value?.toString() ?? `@${offset}${DELETED}`,
     }),
   );
-  // The reader's two opinions, for the story.
+  // Record both interpretations for the story.
   const counted = [...changesOf(changes).values()].reduce((sum, count) => sum + count, 0);
   recorder.note('c1', {
     type: 'store',

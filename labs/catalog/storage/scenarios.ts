@@ -1,7 +1,7 @@
 /**
- * The scenarios: what is believed of a compacted topic and of retention, and what they promise.
+ * Scenarios that compare assumptions about compaction and retention with the real guarantees.
  *
- * Invariant: each pair runs the same plans; broken is the belief, not the broker.
+ * Each pair runs the same plans. A violation refutes the assumption and is not a broker bug.
  */
 import type { Scenario, Variant } from '../../kit/lab.ts';
 import { type OwnParts, scenario } from '../../kit/scenario.ts';
@@ -23,7 +23,7 @@ const COMPACTED = {
   'delete.retention.ms': '200',
 } as const;
 const RETAINED = { 'retention.ms': String(RETENTION_MS) } as const;
-/** From a write to its segment's end, to the next check, and the clocks between. */
+/** Covers the segment roll, the next retention check, and clock granularity. */
 const SLACK_MS = SEGMENT_MS + 2 * CHECK_MS;
 
 const WRITES: PlanLimits = { writesMax: 7, deletes: true, gapMsMax: 80, waitMs: { min: 0, max: 900 } };
@@ -31,7 +31,7 @@ const TIMES: PlanLimits = { writesMax: 6, gapMsMax: 350, waitMs: { min: 0, max: 
 
 export type Parts = OwnParts<StoragePlan> & {
   readonly limits: PlanLimits;
-  /** Of the topic. */
+  /** The topic settings. */
   readonly configs: Readonly<Record<string, string>>;
 };
 
@@ -84,7 +84,7 @@ export const SMALL_SEGMENTS: Parts = {
   limits: TIMES,
   configs: { ...RETAINED, 'segment.ms': String(SEGMENT_MS) },
   exercised: ['expired'],
-  // A bound in time holds in virtual time; on a busy machine nobody keeps it.
+  // A deadline is reliable only in virtual time.
   targets: ['sim'],
   fixes: 'gone-in-time',
 };

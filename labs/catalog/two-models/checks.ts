@@ -1,4 +1,4 @@
-/** What is owed: each message to each service, once. A service may have several members. */
+/** Checks that each service processes each message once. A service may have several members. */
 import { type Check, familyCheck } from '../../kit/checkers/check.ts';
 
 /** `billing-2` is a member of `billing`. */
@@ -6,7 +6,7 @@ export function serviceOf(process: string): string {
   return process.replace(/-\d+$/, '');
 }
 
-/** EFFECT-LOSS: a service never did its part of a message. EFFECT-DUPLICATE: a service did it more than once. */
+/** EFFECT-LOSS: a service never processed a message. EFFECT-DUPLICATE: it processed one more than once. */
 export function onceEach(services: readonly string[]): Check {
   return familyCheck(['EFFECT-LOSS', 'EFFECT-DUPLICATE'], (index, findings) => {
     const done = new Map<string, number[]>();
@@ -21,7 +21,7 @@ export function onceEach(services: readonly string[]): Check {
         const operations = done.get(`${data.value}/${service}`) ?? [];
         const values = [data.value];
         if (operations.length === 0) {
-          // Once a commit is behind it, its group has done with it. Before that it may still come.
+          // Until a commit passes the message, it may still be delivered.
           const passed = index.calls.find(
             (call) =>
               call.data.type === 'commit' &&

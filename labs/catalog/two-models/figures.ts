@@ -1,4 +1,4 @@
-/** Who got what, drawn and in a table, with RabbitMQ beside it; and what becomes of the claims that this decides. */
+/** Charts and tabulates which consumer received which message, on Kafka and on RabbitMQ. */
 import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import type { LanesChart } from '@mqlab/reports/chart-spec.ts';
 import type { Table } from '@mqlab/reports/run-data.ts';
@@ -38,7 +38,7 @@ export async function modelsFigures(context: FigureContext): Promise<LabFigures>
   };
 }
 
-/** Its server takes many seconds to start: only the full profile waits for it. */
+/** RabbitMQ takes many seconds to start, so only the full profile runs it. */
 async function rabbitRun({ profile, progress }: FigureContext): Promise<RabbitRun> {
   const found = findRabbitmq();
   if (profile !== 'full' || !found.isThere) return RECORDED;

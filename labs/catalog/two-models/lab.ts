@@ -1,7 +1,8 @@
 /**
- * The lab `two-models`: a queue hands each message to one, a topic to everybody who asks (C05–C07); what a group remembers, and where (C60).
+ * The lab `two-models`: point-to-point and publish-subscribe delivery (C05–C07), and where a group stores its offsets
+ * (C60).
  *
- * Invariant: one topic for all of it. What is a queue and what a broadcast follows from `group.id` alone.
+ * Invariant: both models use one topic, and differ only in `group.id`.
  */
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';

@@ -1,11 +1,11 @@
-/** Plans of this lab: messages with a key and the work that each takes, and a taker that dies. Plain data. */
+/** Plans: keyed messages with their processing time, and a consumer crash. */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 import { describeFault, type Fault, type FaultLimits, faultsArbitrary } from '../../kit/faults/plan.ts';
 
 export interface PlannedMessage {
   readonly key: number;
-  /** In units of time; the first of a key may take longer than the next. */
+  /** In time units. A key's first message may take longer than its next. */
   readonly work: number;
 }
 

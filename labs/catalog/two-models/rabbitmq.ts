@@ -1,7 +1,8 @@
 /**
- * The same messages on RabbitMQ, the queue that most people know: one queue with three workers, a queue for each service behind a fanout exchange, and a stream.
+ * Sends the same messages through RabbitMQ: one queue with three workers, a fanout exchange with a queue per service,
+ * and a stream.
  *
- * Invariant: one node of its own on loopback, ended and deleted afterwards. What is left is counted by one who comes later, as for Kafka.
+ * Invariant: it uses a temporary node on loopback. As for Kafka, a late consumer counts the remaining messages.
  */
 
 import { open } from '@mqlab/bench/peers/rabbitmq/amqp-driver.ts';
@@ -13,9 +14,9 @@ export const RABBIT_WAYS = ['queue', 'fanout', 'stream'] as const;
 export type RabbitWay = (typeof RABBIT_WAYS)[number];
 
 export interface RabbitShown {
-  /** How many each of the three took. */
+  /** The number of messages that each of the three consumers received. */
   readonly got: readonly number[];
-  /** What one who comes when all have read finds. */
+  /** The number that a late consumer finds. */
   readonly later: number;
 }
 
@@ -85,7 +86,7 @@ interface Reader {
   count: number;
 }
 
-/** One message at a time, acknowledged when its work is done. */
+/** Reads one message at a time, and acknowledges it after processing. */
 async function read(
   connection: Connection,
   queue: string,

@@ -5,7 +5,7 @@ import data from './recorded.json' with { type: 'json' };
 
 export interface RabbitRun {
   readonly version: string;
-  /** null: in this run, on this machine. */
+  /** Null if it was measured in this run. */
   readonly recorded: { readonly on: string; readonly machine: string } | null;
   readonly shown: Readonly<Record<RabbitWay, RabbitShown>>;
 }

@@ -1,8 +1,8 @@
 /**
- * One run: services join, messages are sent, each service does its part of what it gets.
+ * One run: services join, and then process the messages that they receive.
  *
- * Invariant: nothing is sent before every member has its place, so who gets what follows from the groups alone. A run ends when every group is at the end
- * of the topic.
+ * Invariant: nothing is sent until every member has its assignment, so delivery depends only on the groups. The run
+ * ends when every group has caught up.
  */
 
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
@@ -22,7 +22,7 @@ import { readAsGroup, type SharedQueue, takeFromQueue, type Work } from './app/s
 import type { ModelsPlan } from './plan.ts';
 
 export interface Member {
-  /** `billing-1`: the first of the service `billing`. */
+  /** For example `billing-1`, the first instance of `billing`. */
   readonly name: string;
   readonly group: string;
 }
@@ -30,14 +30,14 @@ export interface Member {
 export interface Way {
   readonly members: readonly Member[];
   readonly partitions: number;
-  /** A share group in place of consumer groups. */
+  /** Uses a share group instead of consumer groups. */
   readonly isShared?: boolean;
   /** Settings of the topic. */
   readonly topic?: Readonly<Record<string, string>>;
 }
 
 export const TOPIC = 'orders';
-/** Quick to join, and with as few internal partitions as possible: each costs time in every run. */
+/** Fast joins and few internal partitions keep each run short. */
 export const BROKER: Readonly<Record<string, string>> = {
   ...QUICK_GROUPS,
   'group.share.heartbeat.interval.ms': '1000',
@@ -91,7 +91,7 @@ export async function runModels(plan: ModelsPlan, context: RunContext, way: Way)
   await finalRead(target, recorder, [TOPIC], { client });
   await admin.close();
 
-  /** Every partition has its member in every group, also after those who came first have given some up. */
+  /** Whether every group has assigned all partitions and finished rebalancing. */
   function isPlaced(): boolean {
     return groups.every((group) => {
       const own = way.members.filter((member) => member.group === group).map(({ name }) => places.of(name));
@@ -101,7 +101,7 @@ export async function runModels(plan: ModelsPlan, context: RunContext, way: Way)
   }
 }
 
-/** A share group begins at the end, unless its own setting says otherwise: there is none of the consumer. */
+/** A share group starts at the log end by default. Only a group config changes that, not a consumer setting. */
 export async function readFromTheBeginning({ ports, bootstrap }: AppProcess, group: string): Promise<void> {
   const admin = new Admin(ports, { 'bootstrap.servers': bootstrap });
   const changes = [{ name: 'share.auto.offset.reset', operation: 'set' as const, value: 'earliest' }];
@@ -116,7 +116,9 @@ async function allAccepted({ ports, bootstrap }: AppProcess, group: string): Pro
   return positions.length > 0 && positions.every(({ lag }) => lag === 0);
 }
 
-/** A member of a share group, with every call recorded. One message at a time, so that nobody holds what another could do. */
+/**
+ * A share group member that records every call. It acquires one message at a time, so other members can take the rest.
+ */
 function sharedQueue(life: Life, group: string, { recorder }: RunContext): SharedQueue {
   const { ports, bootstrap } = life.app;
   const text = { keyDeserializer: stringDeserializer, valueDeserializer: stringDeserializer };

@@ -1,4 +1,4 @@
-/** The scenarios: a group too few, a group too many, a taker that dies, and a queue where order matters; each with its cure. */
+/** Scenarios and fixes: too few groups, too many groups, a consumer crash, and ordering in a share group. */
 import { keyOrder } from '../../kit/checkers/key-order.ts';
 import { CLIENT_NAMES } from '../../kit/drivers/driver.ts';
 import type { FaultLimits } from '../../kit/faults/plan.ts';
@@ -26,7 +26,7 @@ export const WAYS = {
     ],
     partitions: 2,
   },
-  /** A group.id made from the host's name: two instances, two groups. */
+  /** A group.id derived from the host name: two instances, two groups. */
   'group-an-instance': { members: BILLING.map((name) => ({ name, group: name })), partitions: 2 },
   'one-group': { members: BILLING.map((name) => ({ name, group: 'billing' })), partitions: 2 },
   'share-group': { members: BILLING.map((name) => ({ name, group: 'billing' })), partitions: 1, isShared: true },

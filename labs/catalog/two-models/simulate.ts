@@ -1,8 +1,8 @@
 /**
- * The same messages through one group, through a group for each service, and through a share group: who gets what, what a group remembers, and what is deleted when.
+ * Simulates the same messages with one group, a group per service, and a share group.
  *
- * Invariant: in virtual time, on the broker as it ships. Nothing is counted by the members themselves: effects come from the history, positions from the offsets topic,
- * and what is left from a reader that comes later.
+ * Invariant: members count nothing themselves. Effects come from the history, offsets from the offsets topic, and the
+ * remaining messages from a late consumer.
  */
 
 import { sleep } from '@mqlab/core/ports/clock.ts';
@@ -18,7 +18,7 @@ export const MESSAGES = 6;
 /** Half of these keys go to each of two partitions. */
 const PLAN: ModelsPlan = { messages: Array.from({ length: MESSAGES }, (_, key) => ({ key, work: 2 })), faults: [] };
 const RETENTION_MS = 600_000;
-/** The broker looks every five minutes; a file goes a minute after it was dropped. */
+/** Retention is checked every five minutes, and files are deleted one minute later. */
 const RETENTION_OVER_MS = 2 * RETENTION_MS;
 
 const same = (group: string): Way['members'] => [1, 2, 3].map((number) => ({ name: `billing-${number}`, group }));
@@ -36,7 +36,7 @@ export type ShownName = keyof typeof SHOWN;
 
 export interface Taken {
   readonly member: string;
-  /** Its number in the order of sending, from 1. */
+  /** Its number in send order, from 1. */
   readonly message: number;
   readonly atMs: number;
 }
@@ -49,11 +49,11 @@ export interface Position {
 
 export interface Shown {
   readonly taken: readonly Taken[];
-  /** As the offsets topic has them in the end. */
+  /** The final offsets in the offsets topic. */
   readonly positions: readonly Position[];
-  /** Records of the offsets topic, older positions included. */
+  /** Records in the offsets topic, including superseded commits. */
   readonly stored: number;
-  /** What a reader of another group finds when all have read, and when the retention time is over too. */
+  /** What a new group finds after all have consumed, and after retention has expired. */
   readonly left: { readonly afterReading: number; readonly afterRetention: number };
 }
 export type Simulated = Readonly<Record<ShownName, Shown>>;
@@ -86,7 +86,7 @@ function takenOf({ operations }: History): Taken[] {
   );
 }
 
-/** `__consumer_offsets` is a topic like any other: whoever is allowed to may read it. Its last record of a key is a group's position. */
+/** Any authorized client can read `__consumer_offsets`. The last record of each key is a committed offset. */
 async function readOffsetsTopic(target: Target): Promise<Pick<Shown, 'positions' | 'stored'>> {
   const last = new Map<string, Position>();
   let stored = 0;

@@ -1,4 +1,4 @@
-/** Rejects with `late` when it takes longer; what is under way then goes on, and its own failure is nobody's any more. */
+/** Rejects with `late` on timeout. The work continues, and a later failure is ignored. */
 export async function within<T>(
   msMax: number,
   running: Promise<T>,

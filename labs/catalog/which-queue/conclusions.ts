@@ -1,8 +1,8 @@
 /**
- * What becomes of the claims C90 to C93: decided by what was just measured, per product and system. No verdict is typed; each scope quotes its figures.
+ * Judges C90 to C93 per product and system. Each verdict is computed, and its scope quotes the measurements.
  *
- * A product that is not on the machine is judged by the recorded run, and the scope says so with its machine and day. That nothing was lost in a few kills
- * proves nothing: it leaves its part of a claim open.
+ * A product that is not installed is judged by its recorded run, with the machine and date. A few kills without loss
+ * leave the claim open.
  */
 import { median, type Spread, spreadOf } from '@mqlab/bench/measure/statistics.ts';
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
@@ -22,9 +22,9 @@ import { RECORDED, RECORDED_RUN } from './recorded.ts';
 import { TOPICS_CLAIMS } from './topics-claim.ts';
 
 export interface Judged extends Conclusion {
-  /** Some of it in this run. */
+  /** At least one part was measured in this run. */
   readonly isMeasured: boolean;
-  /** Measurements behind it: windows, open loops or kills, of all systems. */
+  /** The number of windows, open-loop runs or kills, over all systems. */
   readonly runs: number;
   /** At least one product was judged by its recorded result. */
   readonly isRecorded: boolean;
@@ -33,20 +33,20 @@ export interface Judged extends Conclusion {
 }
 
 const ALL = Object.keys(FAMILIES) as Family[];
-/** `Tens of thousands`, `hundreds of thousands`, with a borderline of a half. */
+/** "Tens of thousands" and "hundreds of thousands", with a margin. */
 const TENS = { min: 5_000, max: 150_000 };
 const HUNDREDS = { min: 75_000, max: 1_500_000 };
 
-/** Whether it does as the claim says; null where that was not measured. */
+/** Whether the result matches the claim, or null if it was not measured. */
 interface Finding {
   readonly holds: boolean | null;
   readonly words: string;
-  /** A measurement that could have refuted it was made, although it decides nothing. */
+  /** A measurement could have refuted the claim, but was inconclusive. */
   readonly wasTried?: boolean;
   readonly isNoisy?: boolean;
 }
 
-/** Of one product. */
+/** The finding for one product. */
 interface Part extends Finding {
   /** A system of the product took part in the run. */
   readonly isHere: boolean;
@@ -55,7 +55,7 @@ interface Part extends Finding {
 
 const NOT_MEASURED: Finding = { holds: null, words: 'was not measured' };
 
-/** `recorded`: what stands in for products that this machine does not have. */
+/** `recorded` substitutes for products that are not installed. */
 export function judgeClaims(taken: WhichQueueMeasured, recorded: readonly SystemMeasured[] = RECORDED): Judged[] {
   const partOf = (family: Family, judge: (system: SystemMeasured) => Finding, of = ''): Part =>
     judgedPart(taken.systems, recorded, family, judge, of);
@@ -117,7 +117,7 @@ function verdictOf(parts: readonly Part[]): ClaimVerdict {
 
 type PartOf = (family: Family, judge: (system: SystemMeasured) => Finding, of?: string) => Part;
 
-/** `of`: what of the product is judged, where that is not all of it. */
+/** `of` names the part of the product that is judged, if not all of it. */
 function judgedPart(
   here: readonly SystemMeasured[],
   recorded: readonly SystemMeasured[],
@@ -157,7 +157,7 @@ function throughputPart(partOf: PartOf, family: Family): Part {
   });
 }
 
-/** Over the claim's own range: what other sizes showed are figures of the report, and no verdict. */
+/** Judges only the claim's range. Other topic counts are reported without a verdict. */
 function topicsPart(partOf: PartOf, family: keyof typeof TOPICS_CLAIMS): Part {
   const { from, to, keptMin, keptMax } = TOPICS_CLAIMS[family];
   const range = ` from ${formatNumber(from)} to ${formatNumber(to)} topics`;
@@ -194,7 +194,7 @@ function latencyPart(partOf: PartOf, family: Family): Part {
   });
 }
 
-/** One loss shows that a product loses, and speaks against one that is said to lose nothing. No loss shows nothing. */
+/** One loss proves that a product can lose messages. No loss proves nothing. */
 function crashPart(partOf: PartOf, family: Family): Part {
   return partOf(family, ({ crash }) => {
     if (crash === null || crash.confirmed === 0) return NOT_MEASURED;

@@ -1,13 +1,14 @@
 /**
- * Confirmed messages against kill −9: sent until enough are confirmed, the server killed with more on their way, started again on the same folder, everything read.
+ * Kills a server with SIGKILL while messages are in flight, restarts it on the same directory, and checks the
+ * acknowledged messages.
  *
- * By identity, never by count: a duplicate must not hide a loss. What was not confirmed may be there or not.
+ * They are checked by id, so a duplicate cannot hide a loss. Unacknowledged messages may or may not be present.
  */
 import type { Peer, PeerDriver, RunningPeer } from '@mqlab/bench/peers/peer.ts';
 import type { CrashMeasured } from './measured.ts';
 
 const TOPIC = { name: 'crash', partitions: 1 } as const;
-/** A reader ends when nothing came for so long, and everything that was confirmed is there or this time is over. */
+/** The base of the idle timeout after which the reader stops. */
 const QUIET_MS = 1_500;
 const READ_MS_MAX = 20_000;
 const SEND_MS_MAX = 20_000;
@@ -15,9 +16,11 @@ const SEND_MS_MAX = 20_000;
 export interface CrashOptions {
   readonly peer: Peer;
   readonly dataDir: string;
-  /** Confirmed before the kill. */
+  /** The number to acknowledge before the kill. */
   readonly messages: number;
-  /** Between the making of the topic and the first message: a new queue is not safe at once everywhere (RabbitMQ keeps its directory of quorum queues in memory for some seconds). */
+  /**
+   * The delay after creating the topic. RabbitMQ keeps its directory of quorum queues only in memory for some seconds.
+   */
   readonly settleMs: number;
 }
 
@@ -35,7 +38,7 @@ export async function measureCrash(options: CrashOptions): Promise<CrashMeasured
 }
 
 // #excerpt crash
-/** `seen`: how often each was read. What was never confirmed may be there or not. */
+/** `seen` counts the reads of each message. Unacknowledged messages may or may not be present. */
 export function judged(confirmed: ReadonlySet<string>, seen: ReadonlyMap<string, number>): CrashMeasured {
   const times = [...confirmed].map((id) => seen.get(id) ?? 0);
   return {
@@ -72,7 +75,7 @@ async function sendUntilKilled(
         if (isOver) return;
         isOver = true;
         clearTimeout(timer);
-        // With messages on their way: what is confirmed later is confirmed all the same.
+        // Kill with messages in flight. Late acknowledgements still count.
         killAll(running.pids);
         resolve();
       };
@@ -95,13 +98,12 @@ async function sendUntilKilled(
   return confirmed;
 }
 
-/** SIGKILL for each of a server's processes. */
 export function killAll(pids: readonly number[]): void {
   for (const pid of pids)
     try {
       process.kill(pid, 'SIGKILL');
     } catch {
-      // It is gone.
+      // The process has already exited.
     }
 }
 
@@ -126,7 +128,8 @@ async function readAll(
   while (performance.now() < untilMs) {
     await new Promise((resolve) => setTimeout(resolve, 50));
     const quietMs = performance.now() - lastMs;
-    // Shorter when nothing is missing: only a duplicate could still come. A server on its old port may still confirm to the producer what was on its way.
+    // Wait less if nothing is missing, since only duplicates can follow. The restarted server may still acknowledge
+    // in-flight messages.
     if (quietMs > (confirmed.isSubsetOf(seen) ? QUIET_MS / 3 : 4 * QUIET_MS)) break;
   }
   await consumer.close();

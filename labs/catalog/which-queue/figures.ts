@@ -1,4 +1,4 @@
-/** The figures that the lab's words name: of this project's broker, which is always there, and the borrowed ones that they are set beside. */
+/** The metrics that the lab's text uses: mqlab's results, recorded results, and published numbers. */
 import { medianFigure, spreadOf } from '@mqlab/bench/measure/statistics.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { type Kept, keptOfFewest } from './kept.ts';
@@ -6,7 +6,7 @@ import { problemsOf, type SystemMeasured, type WhichQueueMeasured } from './meas
 import { RECORDED, RECORDED_RUN } from './recorded.ts';
 import { sourceOfFall, TOPICS_CLAIMS, type TopicsClaim } from './topics-claim.ts';
 
-/** The broker of this project among the peers. */
+/** mqlab's name in `bench/peers`. */
 export const OWN = 'mqlab';
 
 function measured(value: number, unit: string, source: string, more: Partial<Figure> = {}): Figure {
@@ -39,7 +39,7 @@ export function figuresOf(taken: WhichQueueMeasured): Record<string, Figure> {
   };
 }
 
-/** Of the recorded table: for words that must hold on a machine without these systems. */
+/** Recorded results, so the text also renders where these systems are not installed. */
 function recordedFigures(): Record<string, Figure> {
   const { on, machine } = RECORDED_RUN;
   const from = `recorded on ${on}: ${machine}`;
@@ -74,7 +74,7 @@ function recordedFigures(): Record<string, Figure> {
   );
 }
 
-/** What the claim says of the product `name`, and where that comes from. */
+/** The numbers that the claim gives for a product, with their source. */
 function claimFigures(name: string, claim: TopicsClaim): Record<string, Figure> {
   const { from, to, words, fallPercent } = claim;
   const source = `C91: ${words}`;

@@ -1,21 +1,22 @@
 /**
- * How much of a system's throughput is left when the same load goes to more topics.
+ * Computes the share of throughput that a system keeps with more topics.
  *
- * Invariant: a share is of the same window of both sizes, the first of each, the second of each; over the windows it has a median and a range. A size that was missed has no share.
+ * Invariant: each share compares the same round at both topic counts, and is reported as a median and range. A missed
+ * count has no share.
  */
 import { pairedRatios, type Spread, spreadOf } from '@mqlab/bench/measure/statistics.ts';
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import type { SystemMeasured } from './measured.ts';
 
 export interface Kept {
-  /** Topics. */
+  /** A topic count. */
   readonly from: number;
   readonly to: number;
-  /** 1 for all of it. */
+  /** 1 means no loss of throughput. */
   readonly share: Spread;
 }
 
-/** null where one of the two sizes was not measured, or not to its end. */
+/** Returns null unless both topic counts were fully measured. */
 export function keptBetween({ topics }: SystemMeasured, from: number, to: number): Kept | null {
   const [few, many] = [from, to].map((size) => topics.find((one) => one.topics === size && one.missed === null));
   if (few === undefined || many === undefined) return null;
@@ -23,7 +24,7 @@ export function keptBetween({ topics }: SystemMeasured, from: number, to: number
   return shares.length === 0 ? null : { from, to, share: spreadOf(shares) };
 }
 
-/** Of what it carried with the fewest topics that were measured: at each size above, in order. */
+/** The share at each larger topic count, relative to the smallest measured count. */
 export function keptOfFewest(system: SystemMeasured): Kept[] {
   const [fewest, ...more] = system.topics.filter(({ missed }) => missed === null);
   return more.flatMap(({ topics }) => keptBetween(system, fewest!.topics, topics) ?? []);

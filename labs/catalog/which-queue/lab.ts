@@ -1,7 +1,8 @@
 /**
- * The lab `which-queue`: Kafka, RabbitMQ, RocketMQ or ActiveMQ. The notes' table filled with what runs on this machine, each system with its own client and durable settings.
+ * The lab `which-queue` compares Kafka, RabbitMQ, RocketMQ and ActiveMQ, each with its own client and durable settings.
  *
- * Invariant: this project's broker always runs; others where they are installed, and only in the full profile, since most take many seconds to start. No scenario is searched: real servers have no seed.
+ * mqlab always runs. Other systems start slowly, so they run only in the full profile, if installed. There is no
+ * search, because real servers are not deterministic.
  */
 import { usedClient } from '../../kit/drivers/versions.ts';
 import { judgeMeasured } from '../../kit/figures.ts';
@@ -12,7 +13,7 @@ import { chartsOf, comparisonTable, recordedTable, settingsTable } from './pictu
 import { MEASURED_CLAIMS } from './verdicts.ts';
 
 async function takeFigures(context: FigureContext): Promise<LabFigures> {
-  // Loaded when they are taken: drivers of every system come with it.
+  // Loaded lazily, because it imports the drivers of every system.
   const { measureWhichQueue } = await import('./measure.ts');
   const taken = await measureWhichQueue(context.profile, context.progress);
   return {

@@ -1,4 +1,4 @@
-/** The load that every part of the lab puts on a server: records of 1 KiB, each confirmed by all that the system says must have it, from one producer. */
+/** The lab's load: one producer sends 1 KiB records, acknowledged by all replicas that the system requires. */
 import type { Session } from '@mqlab/bench/compare/session.ts';
 import { loadPeer, type PeerLoadResult } from '@mqlab/bench/load/peer-load.ts';
 import { randomTextPayload } from '@mqlab/bench/payload.ts';
@@ -9,12 +9,12 @@ const SEED = 20_260_107;
 const PAYLOAD = randomTextPayload(RECORD_BYTES, SEED);
 
 export interface LoadTimes {
-  /** Not measured, in front of each window. */
+  /** Unmeasured time before each window. */
   readonly warmupMs: number;
   readonly measureMs: number;
 }
 
-/** `max`: as fast as answers come. */
+/** `max` sends as fast as acknowledgements allow. */
 export function loadTopics(
   session: Session,
   topics: readonly PeerTopic[],
@@ -26,7 +26,7 @@ export function loadTopics(
     acks: 'all',
     keys: 'none',
     batchBytes: 65_536,
-    // The client's own default where records are few, so that latency is not a batch's.
+    // No linger at low rates, so latency does not include a batching delay.
     lingerMs: recordsPerSecond === 'max' ? 5 : 0,
     producers: 1,
     consumers: 0,

@@ -1,7 +1,9 @@
 /**
- * What is taken of each system: started on a folder of its own, warmed up, then all of them in turn, round by round; after that each at a steady rate, with few and many topics, and killed.
+ * Starts and warms up each system in a separate directory, and measures throughput in alternating rounds. It then
+ * measures latency, topic scaling and loss after a kill.
  *
- * Invariants: one system is under load at a time. A part that fails is named in the system's `problems`, and the other parts and systems go on.
+ * Invariants: one system is under load at a time. A failed part is listed in the system's `problems`, and the rest
+ * continues.
  */
 
 import { findSystems, Session, type System } from '@mqlab/bench/compare/session.ts';
@@ -24,12 +26,12 @@ import { measureTopics, openPlace, type TopicsPlan } from './topics.ts';
 interface Plan {
   readonly rounds: number;
   readonly window: LoadTimes;
-  /** Of a system, once. */
+  /** The one-time warm-up of each system. */
   readonly systemWarmupMs: number;
   readonly topics: TopicsPlan;
   readonly crashMessages: number;
   readonly crashSettleMs: number;
-  /** Of this project only its own broker, which starts at once. */
+  /** Measures only mqlab, which starts quickly. */
   readonly ownOnly: boolean;
 }
 
@@ -70,7 +72,7 @@ const PLANS: Readonly<Record<Profile, Plan>> = {
   },
 };
 const QUICK_ONLY = 'the quick profile measures only mqlab, and --profile full measures every installed system';
-/** Of each part of a system but the topics, which have bounds of their own. */
+/** The timeout of each part, except topic scaling, which has separate limits. */
 const PART_MS_MAX = 120_000;
 const OUT_BEFORE = 'the system failed earlier';
 
@@ -105,7 +107,7 @@ async function measure(
   } finally {
     for (const run of runs) await run.end();
   }
-  // Alone on the machine: servers with thousands of partitions take the memory that the others had.
+  // These run alone, because thousands of partitions need the memory that the other servers used.
   for (const run of runs) await run.overTopics();
   for (const run of runs) await run.part('kill −9', () => run.crash(), 'own server');
   return { systems: runs.map((run) => run.measured()), absent };
@@ -115,7 +117,7 @@ function nameOf({ name, title }: Peer): { readonly name: string; readonly title:
   return { name, title };
 }
 
-/** One system through all parts. */
+/** Runs all parts for one system. */
 class SystemRun {
   private readonly system: System;
   private readonly plan: Plan;
@@ -137,14 +139,14 @@ class SystemRun {
     this.progress = progress;
   }
 
-  /** `own server`: it starts one of its own, so a system that is out can take part. */
+  /** A part with `own server` starts a separate one, so it also runs after the system's main server has failed. */
   async part(what: string, run: () => Promise<void>, on: 'this server' | 'own server' = 'this server'): Promise<void> {
     if (this.isOut && on === 'this server') return;
     this.progress(`${this.system.peer.title}: ${what}`);
     try {
       await within(PART_MS_MAX, run());
     } catch (error) {
-      // What is still under way would disturb everything after it: the server ends, and the system is out.
+      // Pending work would disturb later measurements, so stop the server and drop the system.
       this.problems.push(`${what}: ${(error as Error).message.split('\n')[0]}`);
       await this.end();
       this.isOut = true;

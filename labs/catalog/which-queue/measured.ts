@@ -1,11 +1,11 @@
 /**
- * What the lab takes of each queue system, as plain data: figures, charts, tables and verdicts are made of it elsewhere.
+ * The raw measurements of each system, from which charts, tables and verdicts are derived.
  *
- * Invariant: nothing stands here that a run did not take; a system that is not on the machine is in `absent` with its reason.
+ * Invariant: every value comes from a run. A system that is not installed is listed in `absent` with the reason.
  */
 import type { LatencySummary } from '@mqlab/bench/load/latency.ts';
 
-/** Messages that were confirmed before the server was killed, and what a reader found after its next start, by identity. */
+/** The messages acknowledged before a kill, compared by id with those read after the restart. */
 export interface CrashMeasured {
   readonly confirmed: number;
   readonly lost: number;
@@ -15,11 +15,11 @@ export interface CrashMeasured {
 export interface TopicsMeasured {
   /** Each with `PARTITIONS` partitions (queues). */
   readonly topics: number;
-  /** One window a round; the same round of all sizes of a system belongs together. */
+  /** One window per round. Samples of the same round are comparable across topic counts. */
   readonly recordsPerSecond: readonly number[];
-  /** Why not all of its windows were taken; null where they were. */
+  /** Why some windows are missing, or null if none are. */
   readonly missed: string | null;
-  /** Records of its windows that were not confirmed, which no rate counts, and what became of the first; null where all were. */
+  /** Unacknowledged records, which no rate includes, and the first error. Null if there were none. */
   readonly failed: { readonly records: number; readonly why: string } | null;
 }
 
@@ -32,17 +32,17 @@ export interface SystemMeasured {
   readonly version: string;
   readonly settings: readonly string[];
   readonly startMs: number;
-  /** Confirmed records of 1 KiB a second, as fast as answers come: one sample a round. */
+  /** Acknowledged 1 KiB records per second at maximum load, one sample per round. */
   readonly recordsPerSecond: readonly number[];
-  /** From the due moment to the confirmation, at `LATENCY_RATE`; null where the system did not keep up with it. */
+  /** From scheduled time to acknowledgement, at `LATENCY_RATE`. Null if the system could not sustain that rate. */
   readonly latency: LatencyMeasured | null;
   readonly topics: readonly TopicsMeasured[];
   readonly crash: CrashMeasured | null;
-  /** All processes of the server together. */
+  /** Summed over all server processes. */
   readonly cpuSecondsPerGb: number | null;
-  /** Likewise; of the server that had one topic at a time. */
+  /** Summed likewise, for the server with one topic at a time. */
   readonly rssBytesPeak: number | null;
-  /** What failed while it was measured, a sentence each; of topics it is in `topics`. */
+  /** One sentence per failure. Failures of topic scaling are in `topics`. */
   readonly problems: readonly string[];
 }
 
@@ -58,12 +58,12 @@ export interface WhichQueueMeasured {
 }
 
 export const RECORD_BYTES = 1024;
-/** Records a second of the open loop: what each of them should carry easily. */
+/** The open-loop rate in records per second. Every system should sustain it easily. */
 export const LATENCY_RATE = 2_000;
-/** Of each topic where topics are counted. */
+/** Partitions per topic in the topic scaling test. */
 export const PARTITIONS = 8;
 
-/** The products of the claims, and the systems here that stand for them. */
+/** The products in the claims, and the systems that represent them. */
 export const FAMILIES = {
   Kafka: ['kafka'],
   RabbitMQ: ['rabbitmq-quorum', 'rabbitmq-classic', 'rabbitmq-stream'],
@@ -78,7 +78,7 @@ export function systemsOf(taken: WhichQueueMeasured, family: Family): readonly S
   return taken.systems.filter(({ name }) => names.includes(name));
 }
 
-/** A sentence each. */
+/** Returns one sentence per problem. */
 export function problemsOf({ problems, topics }: SystemMeasured): readonly string[] {
   return [
     ...problems,

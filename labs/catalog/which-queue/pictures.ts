@@ -1,4 +1,4 @@
-/** The lab's tables and charts: the notes' table filled anew, what the settings were, throughput against topics, latency, and what a kill left. */
+/** The lab's tables and charts: the comparison, settings, topic scaling, latency, and loss after a kill. */
 
 import { median } from '@mqlab/bench/measure/statistics.ts';
 import type { BarChart, ChartSpec, LineChart } from '@mqlab/reports/chart-spec.ts';
@@ -17,13 +17,13 @@ import { RECORDED, RECORDED_RUN, RECORDING } from './recorded.ts';
 
 const SOURCE = `one server and its clients on one machine; systems marked "recorded" were measured on ${RECORDED_RUN.on} (${RECORDED_RUN.machine})`;
 
-/** What ran now, and the rest of the table as it was recorded. */
+/** The measured systems, plus recorded results for the others. */
 function withRecorded({ systems }: WhichQueueMeasured): readonly SystemMeasured[] {
   const missing = RECORDED.filter(({ name }) => !systems.some((system) => system.name === name));
   return [...systems, ...missing.map((system) => ({ ...system, title: `${system.title}, recorded` }))];
 }
 
-/** Each size that was not measured to its end too: a gap would read as a size that nobody tried. */
+/** Includes incomplete topic counts, which would otherwise look untested. */
 function sizes(system: SystemMeasured): string {
   const kept = keptOfFewest(system).map(({ from, to, share }) => `${from} → ${to}: ${shareText(share)}`);
   const missed = system.topics.filter((size) => size.missed !== null).map(({ topics }) => `${topics}: not reached`);
@@ -71,7 +71,7 @@ export function comparisonTable({ systems }: WhichQueueMeasured): Table {
   };
 }
 
-/** In %; of a system that did not reach so many, nothing. */
+/** In percent, or null if the system did not reach that topic count. */
 function keptOver(system: SystemMeasured, topics: number): number | null {
   const kept = keptOfFewest(system).find(({ to }) => to === topics);
   return kept === undefined ? null : Math.round(kept.share.median * 100);

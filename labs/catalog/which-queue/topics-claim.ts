@@ -1,15 +1,15 @@
-/** What claim C91 says of each product, as data: from how many topics to how many, and what share of the throughput it says is left. */
+/** What C91 claims for a product: a range of topic counts, and the share of throughput that remains. */
 
 export interface TopicsClaim {
-  /** Topics at the two ends of what the claim speaks of. */
+  /** The topic counts at both ends of the range. */
   readonly from: number;
   readonly to: number;
-  /** The claim's words that the two ends come from. */
+  /** The claim's wording for that range. */
   readonly words: string;
-  /** The claim holds when the share that is kept, 1 for all of it, is between these. */
+  /** The claim holds if the remaining share (1 means all) is within these bounds. */
   readonly keptMin: number;
   readonly keptMax: number;
-  /** What a published test says that the product loses, in %, between `fallFrom` and `fallTo` topics; never measured here. */
+  /** The published drop in percent between `fallFrom` and `fallTo` topics. It is not measured here. */
   readonly fallPercent: number;
   readonly fallFrom: number;
   readonly fallTo: number;

@@ -1,13 +1,14 @@
 /**
- * The same load over few and many topics: one server with all of them, a few records in every partition; the windows of the sizes take turns, up and down, so that what befalls
- * a run in the course of its time befalls all sizes alike.
+ * Runs the same load on few and on many topics. One server has all topics, with a few records per partition. The topic
+ * counts alternate up and down, so drift affects all equally.
  *
- * Why not a server for each size: they would share the memory, and Kafka's index files alone fill the page cache (two a partition, 10 MiB of holes each, which the system
- * reads ahead). With three servers Kafka wrote 6 MB/s over 256 topics, with one more than 200. Why not topics that become more: the later sizes alone would meet what the
- * earlier ones have left behind.
+ * A server per count would compete for the page cache, because Kafka has two sparse 10 MiB index files per partition,
+ * which the kernel reads ahead. With three servers Kafka wrote 6 MB/s to 256 topics, and with one over 200 MB/s. Adding
+ * topics gradually would expose only the later counts to leftover state.
  *
- * Invariant: what fails, or takes too long, ends the server. Where topics cannot be made, that size and all larger ones say so, and a new server has the smaller ones. Where a
- * window fails, the windows that were taken stand, and every size that has not all of its own says why.
+ * Invariant: a failure or timeout stops the server. If topics cannot be created, that count and all larger ones are
+ * marked as missed, and a new server runs the smaller ones. If a window fails, completed windows are kept, and each
+ * incomplete count reports why.
  */
 
 import { Session, type System } from '@mqlab/bench/compare/session.ts';
@@ -21,35 +22,35 @@ import { type LoadTimes, loadTopics } from './load.ts';
 import { PARTITIONS, type TopicsMeasured } from './measured.ts';
 
 export interface TopicsPlan {
-  /** Numbers of topics, the fewest first. */
+  /** Topic counts, in ascending order. */
   readonly sizes: readonly number[];
-  /** Windows of each size. */
+  /** Windows per topic count. */
   readonly rounds: number;
   readonly window: LoadTimes;
-  /** At each size, when its topics are made. */
+  /** The warm-up at each count, after its topics are created. */
   readonly warmupMs: number;
-  /** For the start of the server, and again for the making and warming of each size: thousands of queues may take one minutes. */
+  /** The timeout for startup, and again for creating and warming each count. Thousands of queues can take minutes. */
   readonly readyMsMax: number;
-  /** Of a window, with what goes before and after it. */
+  /** The timeout of a window, including setup and teardown. */
   readonly windowMsMax: number;
-  /** Before each window all that was written goes to the device and leaves the page cache; not worth it where little is written. */
+  /** Flushes and evicts written data before each window. Not worthwhile for small writes. */
   readonly forgets: boolean;
 }
 
-/** A server may refuse records when it is busy: only those that it confirmed are in the rate. */
+/** A busy server may reject records. The rate counts only acknowledged ones. */
 export type Window = Pick<PeerLoadResult, 'recordsPerSecond' | 'failed' | 'failure'>;
 
 export interface Place {
-  /** Until there are so many topics, and what a partition costs once is paid. */
+  /** Creates topics up to this count, and pays each partition's one-time costs. */
   make(topics: number): Promise<void>;
-  /** Over the first so many topics. */
+  /** Measures one window on the first `topics` topics. */
   window(topics: number): Promise<Window>;
   close(): Promise<void>;
 }
 
 type Bounds = Pick<TopicsPlan, 'sizes' | 'rounds' | 'readyMsMax' | 'windowMsMax'>;
 
-/** Never rejects: what went wrong is in `missed`. */
+/** Never rejects. Failures are reported in `missed`. */
 export async function measureTopics(
   plan: Bounds,
   open: () => Promise<Place>,
@@ -75,7 +76,7 @@ export async function measureTopics(
   });
 }
 
-/** A server with the topics of all sizes that have not been missed; null when one was missed now. */
+/** Starts a server with the topics of all remaining counts. Returns null if a count fails. */
 async function made(
   plan: Bounds,
   open: () => Promise<Place>,
@@ -100,7 +101,7 @@ async function made(
   return place;
 }
 
-/** Ends with the first window that fails. */
+/** Stops at the first failed window. */
 async function takeTurns(
   { sizes, rounds, windowMsMax }: Bounds,
   place: Place,
@@ -128,7 +129,7 @@ function reason(error: unknown): string {
   return (error as Error).message.split('\n')[0]!;
 }
 
-/** Whatever the server says at its end: the windows that were taken stand. */
+/** Ignores shutdown errors, because the completed windows are still valid. */
 async function closed(place: Place | null): Promise<void> {
   await place?.close().catch(() => {});
 }
@@ -144,13 +145,13 @@ async function opened(open: () => Promise<Place>, msMax: number): Promise<Place>
   try {
     return await within(msMax, opening, `did not start in ${msMax / 1000} s`);
   } catch (error) {
-    // One that starts after all must not stay.
+    // Close a server that starts after the timeout.
     opening.then((place) => place.close()).catch(() => {});
     throw error;
   }
 }
 
-/** A server of the system's own. */
+/** Starts a dedicated server for the system. */
 export async function openPlace(system: System, plan: TopicsPlan): Promise<Place> {
   const session = await Session.open(system, false);
   const topics: PeerTopic[] = [];
@@ -166,7 +167,7 @@ export async function openPlace(system: System, plan: TopicsPlan): Promise<Place
       return loadTopics(session, topics.slice(0, count), 'max', plan.window);
     },
     close: () => {
-      // Its data go with it: a clean end would be a flush of each partition.
+      // The data is discarded, and a clean shutdown would flush every partition.
       killAll(session.running.pids);
       return session.close();
     },

@@ -1,9 +1,9 @@
-/** What a shop owes: an answer to each customer, each part of each order that it took, and all parts or none. */
+/** Checks that every customer gets a response, and that each accepted order is processed by all services or by none. */
 import { type Check, oneCheck } from '../../kit/checkers/check.ts';
 import type { HistoryIndex } from '../../kit/checkers/index-history.ts';
 import { SERVICES } from './run.ts';
 
-/** LIVENESS as the customer sees it: the order was taken while the shop itself was up. */
+/** LIVENESS for the customer: an order is accepted whenever the shop is up. */
 export const answered: Check = oneCheck('LIVENESS', (index, findings) => {
   for (const { data, start, end } of index.calls) {
     if (data.type !== 'store' || !data.text.startsWith('an error')) continue;
@@ -14,7 +14,7 @@ export const answered: Check = oneCheck('LIVENESS', (index, findings) => {
   }
 });
 
-/** `ORDER/SERVICE`. */
+/** Entries have the form `ORDER/SERVICE`. */
 interface Parts {
   readonly done: ReadonlySet<string>;
   readonly undone: ReadonlySet<string>;
@@ -30,7 +30,9 @@ function partsOf(index: HistoryIndex): Parts {
   return { done, undone };
 }
 
-/** EFFECT-LOSS: an order that the customer was told of, or finds in the account, and of which nobody did a part. `also`: who wants to know of it besides. */
+/**
+ * EFFECT-LOSS: a service did not process an order that was confirmed or stored. `also` lists additional subscribers.
+ */
 export function eachPart(also: readonly string[] = []): Check {
   return oneCheck('EFFECT-LOSS', (index, findings) => {
     const { done } = partsOf(index);
@@ -46,7 +48,7 @@ export function eachPart(also: readonly string[] = []): Check {
   });
 }
 
-/** TORN: a part was refused for good, and others stand as if nothing had happened. */
+/** TORN: one service failed permanently, and another did not compensate. */
 export const allOrNone: Check = oneCheck('TORN', (index, findings) => {
   const { done, undone } = partsOf(index);
   for (const { data, start } of index.calls) {

@@ -1,4 +1,4 @@
-/** The lab's figures and pictures: a request with and without a queue, the peak, idle pulling; and what handing a record to a real broker takes on this machine. */
+/** Charts request latency, a traffic peak and idle polling, and measures the enqueue latency on a real broker. */
 
 import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
 import type { ChartSpec, GanttChart } from '@mqlab/reports/chart-spec.ts';

@@ -1,7 +1,7 @@
 /**
- * The lab `why-queue`: what a queue is for, and what it costs (C01–C04, C08), by a shop whose orders concern three other services.
+ * The lab `why-queue`: the benefits and costs of a queue, in a shop with three downstream services (C01–C04, C08).
  *
- * Invariant: the shop is written as people write it, three times; what a queue breaks is shown with what mends it.
+ * The shop has three implementations, and each failure is shown with its fix.
  */
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';

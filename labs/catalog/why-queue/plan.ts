@@ -1,4 +1,4 @@
-/** Plans of this lab: orders of customers, what befalls the shop, a service or the queue meanwhile, and an article that is sold out. Plain data. */
+/** Plans: orders, faults of the shop, a service or the queue, and a sold-out item. */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 import { describeFault, type Fault, type FaultLimits, faultsArbitrary } from '../../kit/faults/plan.ts';
@@ -6,7 +6,7 @@ import { describeFault, type Fault, type FaultLimits, faultsArbitrary } from '..
 export interface ShopPlan {
   readonly orders: number;
   readonly faults: readonly Fault[];
-  /** The order of which stock has nothing left, if any. */
+  /** The order whose item is sold out, if any. */
   readonly soldOut: number | null;
 }
 

@@ -1,8 +1,8 @@
 /**
- * One run: customers order at a shop, and stock, points and mail each do their part, called by the shop or told by the queue.
+ * One run: customers place orders, which stock, points and mail process through direct calls or a queue.
  *
- * Invariant: the shop's database outlives its process, and an order that stands in it is owed: a customer who got an error looks into the account, and finds it or
- * does not. A run ends when all is whole again and every service is at the end of what it was told.
+ * Invariant: the shop's database survives crashes, and every order in it must be processed. A customer who gets an
+ * error checks the account for the order. The run ends when all faults are healed and every service has caught up.
  */
 
 import { sleep } from '@mqlab/core/ports/clock.ts';
@@ -18,15 +18,15 @@ import { REFUSALS, type Service } from './app/service.ts';
 import { type Order, relay, type Shop, type Tables, type TakeOrder, TOPIC } from './app/shop.ts';
 import type { ShopPlan } from './plan.ts';
 
-/** What each part of an order takes, in the notes' words. */
+/** The processing time per service, as in the claim. */
 export const WORK_MS = { stock: 300, points: 450, mail: 200 } as const;
 export type ServiceName = keyof typeof WORK_MS;
 export const SERVICES = Object.keys(WORK_MS) as readonly ServiceName[];
 export const OWN_WRITE_MS = 3;
-/** Comes when all orders are taken, and wants to know of every one. */
+/** A service that is added after all orders, and must receive every one. */
 export const NEWCOMER = 'accounting';
 const NEWCOMER_MS = 50;
-/** Then a customer gives up, and looks into the account. */
+/** After this, a customer gives up and checks the account. */
 const PATIENCE_MS = 2_000;
 const GAP_MS = 100;
 const RELAY_MS = 20;
@@ -36,7 +36,7 @@ const DRAIN_MS_MAX = 30_000;
 export interface Way {
   readonly takeOrder: TakeOrder;
   readonly hasRelay?: boolean;
-  /** What the services run; none where the shop calls them. */
+  /** The services' consumer loop. Absent with direct calls. */
   readonly service?: (service: Service) => Promise<never>;
 }
 
@@ -44,7 +44,7 @@ export async function runShop(plan: ShopPlan, context: RunContext, way: Way): Pr
   const { target, recorder, client } = context;
   const { clock } = target;
   const tables: Tables = { orders: new Map(), outbox: [] };
-  /** Each service's own memory, which outlives its process. */
+  /** Per-service state that survives a restart. */
   const undone = new Set<string>();
   const soldOut = plan.soldOut === null ? null : `v${plan.soldOut % plan.orders}`;
   const tell = (name: string, text: string, value: string): void => recorder.note(name, { type: 'store', text, value });

@@ -1,4 +1,4 @@
-/** The scenarios: a service that is down, a queue that is down, a shop that dies between two writes, and an article that is sold out; each with what people build first, and its cure. */
+/** Scenarios and fixes: a service outage, a queue outage, a crash between two writes, and a sold-out item. */
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import type { FaultLimits } from '../../kit/faults/plan.ts';
 import type { Scenario, Variant } from '../../kit/lab.ts';
@@ -31,7 +31,7 @@ type Parts = OwnParts<ShopPlan> & { readonly way: Way; readonly limits: PlanLimi
 
 function scenarioOf(variant: Variant, { way, limits, ...parts }: Parts): Scenario<ShopPlan> {
   return scenario(variant, {
-    // Each run starts a broker and ends when all groups are at their end.
+    // Each run starts a broker and waits until all groups have caught up.
     runs: { quick: { sim: 60 } },
     broker: QUICK_GROUPS,
     ...parts,

@@ -1,8 +1,8 @@
 /**
- * What the notes say in numbers, in virtual time: how long a customer waits (C02), what a peak does with a queue and without (C03), and what pulling costs when there is
- * nothing to pull (C08).
+ * Simulates customer latency (C02), a peak with and without a queue (C03), and the cost of idle polling (C08).
  *
- * Invariant: broker, client and applications are those that ship; the rates of the peak are a tenth of the notes', with the same proportions.
+ * Invariant: the broker, client and applications are unmodified. The peak's rates are a tenth of the claim's, in the
+ * same proportions.
  */
 
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
@@ -23,14 +23,14 @@ export interface Span {
   readonly until: number;
 }
 
-/** From the moment at which the customer ordered. */
+/** Times are relative to the customer's order. */
 export interface Request {
   readonly answeredMs: number;
   readonly doneMs: number;
   readonly work: readonly Span[];
 }
 
-/** In requests a second; the peak's length and what follows in milliseconds. */
+/** Rates are in requests per second, and durations in milliseconds. */
 export const PEAK = {
   usual: 10,
   peak: 1_000,
@@ -48,7 +48,7 @@ export interface Peak {
   readonly depth: readonly (readonly [seconds: number, waiting: number])[];
   readonly sent: number;
   readonly failed: number;
-  /** From the end of the peak until everything was normal again. */
+  /** The time from the end of the peak to full recovery. */
   readonly recoveredMs: number;
 }
 
@@ -57,7 +57,7 @@ export interface Simulated {
   readonly queue: Request;
   readonly peakAlone: Peak;
   readonly peakQueued: Peak;
-  /** Fetches a second of a consumer that finds nothing, by fetch.max.wait.ms. */
+  /** Fetches per second of an idle consumer, by fetch.max.wait.ms. */
   readonly idleFetches: Readonly<Record<'0' | '500', number>>;
 }
 
@@ -93,7 +93,7 @@ function requestOf(operations: readonly Operation[]): Request {
   };
 }
 
-/** Calls `send` at the rates of `PEAK`, and `sample` all along, until `isOver`. */
+/** Calls `send` at the rates of `PEAK`, and `sample` periodically, until `isOver`. */
 async function arrivals({ clock }: SimTarget, send: () => void, sample: (ms: number) => void, isOver: () => boolean) {
   const began = clock.monotonic();
   let due = 0;
@@ -111,7 +111,7 @@ async function arrivals({ clock }: SimTarget, send: () => void, sample: (ms: num
   }
 }
 
-/** The service answers one after the other. It cannot know who has given up, and works for them too. */
+/** The service handles requests sequentially, including those whose callers have timed out. */
 async function peakWithoutQueue(target: SimTarget): Promise<Peak> {
   const server = target.app('service');
   let turn = Promise.resolve();
@@ -198,7 +198,7 @@ function idleFetches(waitMs: number): (target: SimTarget) => Promise<number> {
       consumer.assign([{ topic: TOPIC, partition: 0 }]);
       for (;;) await consumer.poll(IDLE_MS);
     });
-    // The first answers tell it where the partition is.
+    // Let the consumer find the partition first.
     await sleep(target.clock, IDLE_MS);
     target.world.network.intercept(({ kind, from }) => {
       if (kind === 'send' && from === 'consumer') asked++;

@@ -175,7 +175,7 @@ export const VALUES: Readonly<Record<string, LabValues>> = {
       C11: [{ 'simulated/sought/1/value': 'parcel 9' }, { 'simulated/sought': [] }],
       C14: [{ 'simulated/byRule/1': ['express 2'] }, { 'simulated/byRule/0': [] }],
       C16: [{ 'simulated/sought/2/offset': 2 }],
-      C20: [{ 'simulated/road/1/stage': 'partitioner' }],
+      C20: [{ 'simulated/path/1/stage': 'partitioner' }],
       C21: [{ 'simulated/lingered/1/requests': 500 }, { 'simulated/defaultRequests': 500 }],
       C22: [{ 'rates/rate.memory-64': exact(200) }],
       C23: [{ 'rates/rate.sync': exact(100) }],

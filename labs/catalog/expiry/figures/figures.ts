@@ -1,4 +1,4 @@
-/** The lab's figures: one outage drawn and counted, from the simulator; where each client begins and what the cure costs, from real processes. */
+/** Simulates one outage, and measures each client's reset behavior and the cost of the fix on real processes. */
 import type { HeatMapChart, Tone } from '@mqlab/reports/chart-spec.ts';
 import { CLIENT_NAMES } from '../../../kit/drivers/driver.ts';
 import { kcatVersion } from '../../../kit/drivers/kcat-version.ts';
@@ -16,7 +16,7 @@ export async function expiryFigures(context: FigureContext): Promise<LabFigures>
   const { progress, input } = context;
   progress('accounting for one outage');
   const ledger = await ledgerFigures(context);
-  // Libraries run on real processes only, whatever the scenarios ran on; retention must be the lab's own.
+  // Third-party clients need real sockets, and the lab must control retention.
   const kind: TargetKind = 'local';
   const target = await context.open(kind, BROKER_SETTINGS);
   try {

@@ -1,7 +1,7 @@
 /**
- * One outage, drawn and counted: log start, log end and committed offset over time, and what became of every departure, by identity. From the simulator.
+ * Charts the offsets during one simulated outage, and classifies every departure.
  *
- * Invariant: the same plan for every way; each departure stands in exactly one column of the ledger, whatever the counts add up to.
+ * Invariant: all strategies run the same plan, and each departure is counted in exactly one column.
  */
 import type { AxisMark, LineChart, LineSeries } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, Table } from '@mqlab/reports/run-data.ts';
@@ -19,7 +19,7 @@ const PLAN: ExpiryPlan = {
   workMs: 0,
   faults: [],
 };
-/** Fine enough to tell what was there when the consumer read again. */
+/** Short enough to tell which records existed when the consumer resumed. */
 const LOOK_MS = 4;
 const WAYS: Readonly<Record<string, Parts>> = {
   latest: LATEST,
@@ -87,7 +87,7 @@ function ledgerOf({ operations }: History): Ledger {
     told: 0,
     jumped: 0,
   };
-  // What was still there when the consumer read again was there to be read, whatever became of it later.
+  // A record that existed when the consumer resumed was readable, even if it expired later.
   let start = 0;
   for (const { data } of done) {
     if (data.type === 'poll') break;

@@ -1,7 +1,7 @@
 /**
- * What the cure costs: consuming with the error handled, refilling, and a source that notes under which offset the queue took each row.
+ * Measures the cost of the fix: handling the error, backfilling, and storing each row's offset in the source.
  *
- * Invariant: the ways take turns on one broker process, after a round that is not counted.
+ * Invariant: the strategies alternate on one broker process, after a warm-up round.
  */
 
 import { join } from 'node:path';
@@ -120,7 +120,7 @@ async function sendAll(driver: ClientDriver, database: DatabaseSync, topic: stri
   await producer.close();
 }
 
-/** The application's own loop over a whole topic, without effects. */
+/** Consumes a whole topic with the application's loop, without effects. */
 async function consumeAll(driver: ClientDriver, topic: string, reset: 'earliest' | 'none'): Promise<void> {
   const opened = await driver.consumer({
     partitions: [{ topic, partition: 0 }],

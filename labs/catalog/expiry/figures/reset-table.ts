@@ -1,8 +1,8 @@
 /**
- * The truth table of auto.offset.reset, measured: where each client begins when its offset is missing, deleted by retention, or beyond the log's end.
+ * Measures where each client starts when its offset is missing, expired, or beyond the log end.
  *
- * Invariant: a cell comes from a real client on a topic and in a group of its own; all begin side by side. The topics' first records were deleted by the broker's retention.
- * Traffic goes on until a client has a record: its offset tells where it began.
+ * Invariant: each cell runs a real client concurrently, with a separate topic and group, after real retention. Traffic
+ * continues until the client receives a record, whose offset shows where it started.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
@@ -14,7 +14,7 @@ import type { InputRecord } from '../../../kit/records-file/input.ts';
 import type { Target } from '../../../kit/targets/target.ts';
 import { type FirstSeen, type ResetWay, resetWays } from './reset-ways.ts';
 
-/** Deleted, and left, before anybody reads. */
+/** The records that are deleted, and that remain, before any client reads. */
 const GONE = 3;
 const LEFT = 2;
 const CASES = {
@@ -33,7 +33,7 @@ export interface ResetCell {
 }
 
 export interface ResetRow {
-  /** Short, so that it stands whole beside its row. */
+  /** Must be short enough to fit as a chart label. */
   readonly title: string;
   readonly cells: Readonly<Record<CaseName, ResetCell>>;
 }

@@ -1,7 +1,8 @@
 /**
- * How each client library begins to read, in its own words: rows of the truth table.
+ * The reset settings of each client library, one per row of the table.
  *
- * Invariant: nothing but the one setting differs from the library's defaults. A way tells the first offset that the application got, or the error, whichever comes first.
+ * Invariant: only that setting differs from the defaults. Each row reports the first offset or error that the
+ * application receives.
  */
 
 import { spawn } from 'node:child_process';
@@ -67,7 +68,7 @@ function kafkajs(fromBeginning: boolean | null): ResetWay {
     title: `kafkajs: ${fromBeginning === null ? 'default' : 'fromBeginning'}`,
     begin: async (bootstrap, topic, group) => {
       const kafka = new Kafka({ brokers: [bootstrap], logLevel: logLevel.NOTHING });
-      // Its end waits for an open fetch: a short one. Where it begins does not depend on that.
+      // Disconnect waits for the pending fetch. A short wait does not affect the start offset.
       const consumer = kafka.consumer({ groupId: group, maxWaitTimeInMs: 200 });
       const { promise, resolve } = Promise.withResolvers<FirstSeen>();
       consumer.on(consumer.events.CRASH, ({ payload }) => resolve({ error: payload.error.name }));
@@ -108,7 +109,7 @@ function stream(options: StreamOptions): ResetWay {
   };
 }
 
-/** The broker's error anywhere inside, or the client's own. */
+/** The name of a nested broker error, or else of the client's error. */
 function nameOf(error: unknown): string {
   const seen: unknown[] = [error];
   for (let at = 0; at < seen.length && at < 50; at++) {

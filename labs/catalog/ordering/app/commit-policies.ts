@@ -1,8 +1,8 @@
 /**
- * What may be committed while records of a partition are in flight out of order. A policy is told of every record that was polled and of every one that
- * is finished, and names the next offset to read after a crash.
+ * Decides what to commit while a partition's records finish out of order. It sees every polled and every finished
+ * record.
  *
- * Invariant that a commit of offset o promises: everything below o has had its effect. `Watermark` alone keeps it once records finish out of order.
+ * Committing offset o declares that every record below o was processed. Only `Watermark` keeps that invariant.
  */
 export interface CommitPolicy {
   polled(offset: number): void;
@@ -13,7 +13,7 @@ export interface CommitPolicy {
 
 export type CommitPolicyName = 'highest-polled' | 'highest-finished' | 'watermark';
 
-/** What a consumer does whose `poll` hands records over and whose commit stores its position. */
+/** Commits the consumer's position, as auto-commit does. */
 export class HighestPolled implements CommitPolicy {
   committable: number | null = null;
 
@@ -25,7 +25,7 @@ export class HighestPolled implements CommitPolicy {
 }
 
 // #excerpt highest-finished
-/** Commits behind the highest finished record, whatever is unfinished below it. */
+/** Commits past the highest finished record, even if a lower one is unfinished. */
 export class HighestFinished implements CommitPolicy {
   committable: number | null = null;
 
@@ -39,8 +39,8 @@ export class HighestFinished implements CommitPolicy {
 
 // #excerpt watermark
 /**
- * The contiguous watermark: commits up to the lowest unfinished record. A flag for each record in flight, in the order of the log
- * (offsets may have gaps); finished ones leave at the front, and the watermark moves behind them.
+ * The contiguous watermark commits up to the lowest unfinished record. It keeps a flag per in-flight record, in log
+ * order (offsets may have gaps), and advances over the finished prefix.
  *
  *     offset     17   18   20   21   22
  *     finished    1    0    1    1    0      → commit 18: a crash repeats 20 and 21, and loses nothing

@@ -1,13 +1,13 @@
 /**
- * What the application tells of itself while it runs: the lab's eyes. In the simulator it goes into the history at once; a real process writes it to a file
- * that outlives it.
+ * The events that the application reports. The simulator adds them to the history directly, and a real process writes
+ * them to a file.
  */
 import type { Answer, CommitOffset } from '../../../kit/drivers/driver.ts';
 import type { SeenRecord, TopicPartition } from '../../../kit/history/history.ts';
 
 export interface Journal {
   polled(records: readonly SeenRecord[]): void;
-  /** Before the commit is sent; what it returns is called with the answer. */
+  /** Called before the commit is sent. Call the returned function with the response. */
   committing(offset: CommitOffset, generation: number): (answer: Answer) => void;
   assigned(partitions: readonly TopicPartition[], generation: number): void;
   revoked(partitions: readonly TopicPartition[], generation: number): void;

@@ -1,9 +1,8 @@
 /**
- * One reader, N bounded queues, a worker on each: the hash of its key decides a record's queue.
+ * One reader and N bounded queues with one worker each. The key's hash selects the queue.
  *
- * Invariant: all records of a key go through one queue, in the order of the log, and a queue has at most one record in work; so at no time are two
- * records of a key in work, and effects of a key keep the order of the log. Records of different keys have no order among each other.
- * A full queue refuses (`hasRoom`): the reader then pauses its partitions instead of holding more and more in memory.
+ * Invariant: a key's records pass through one queue in log order, one at a time, so their effects keep that order.
+ * Different keys are unordered. When a queue is full (`hasRoom`), the reader pauses its partitions to bound memory.
  */
 import type { Dispatcher, Job, Worker, WorkResult } from './worker.ts';
 
@@ -31,7 +30,7 @@ export class KeyedQueues implements Dispatcher {
 
   // #excerpt keyed-queues
   dispatch(job: Job): void {
-    const lane = this.#lane(job.key); // the same key, the same queue
+    const lane = this.#lane(job.key); // same key, same queue
     lane.queue.push(job);
     if (lane.inWork === null) lane.inWork = this.#drain(lane);
   }
@@ -54,7 +53,7 @@ export class KeyedQueues implements Dispatcher {
   }
 }
 
-/** FNV-1a over the UTF-16 code units, mixed once more so that the low bits are good; records without a key share a queue. */
+/** FNV-1a over the UTF-16 code units, with a final mix for the low bits. Records without a key share a queue. */
 export function laneByHash(key: string | null, lanes: number): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < (key?.length ?? 0); at++) hash = Math.imul(hash ^ key!.charCodeAt(at), 0x01000193);

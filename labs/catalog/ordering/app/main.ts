@@ -21,7 +21,7 @@ export interface ProcessSettings {
   readonly workers: number;
   readonly queueRecordsMax: number;
   readonly journal: string;
-  /** Milliseconds of work, by the number of the record in its value. */
+  /** The processing time, by record number. */
   readonly workMs: readonly number[];
 }
 

@@ -1,8 +1,8 @@
 /**
- * The journal of a real consumer process: a file to which the reader and its threads append a line each time something happened.
+ * The journal file of a real consumer process. The reader and its threads append one line per event.
  *
- * Invariant: a line is one append, whole, and stays when the process is killed in the next instant. The file is the outside store too: the line of an effect
- * is the effect. So the order of the lines is the order of the world.
+ * Invariant: each line is one atomic append and survives a kill. The file is also the external store: an effect's line
+ * is the effect, so the line order is the real order.
  */
 import { openSync, writeSync } from 'node:fs';
 import type { Answer, CommitOffset } from '../../../kit/drivers/driver.ts';
@@ -22,7 +22,6 @@ export type JournalLine =
   | { readonly type: 'reach'; readonly goal: string }
   | { readonly type: 'effect'; readonly worker: number; readonly job: Job };
 
-/** A function that appends lines to the file. */
 export function appendTo(path: string): (line: JournalLine) => void {
   const file = openSync(path, 'a');
   return (line) => void writeSync(file, `${JSON.stringify(line)}\n`);

@@ -1,11 +1,11 @@
 /**
- * The one reader: polls, hands over to a dispatcher, pauses while a queue is full, commits what its policy allows, and gives partitions up in order.
+ * The reader polls, dispatches records, pauses while a queue is full, and commits what its policy allows.
  *
- * Invariants: at most one poll's records wait outside the queues; while they do, the partitions are paused and polling goes on, so the member stays in its
- * group; one commit at a time, and commits of a partition never go back; before a partition is given up, what no worker has begun is forgotten, what is in work
- * is waited for, and the policy's offset is committed.
- *
- * Left to others: which worker (`thread-pool.ts`, `keyed-queues.ts`), what may be committed (`commit-policies.ts`), what the work is (`worker.ts`).
+ * Invariants:
+ * - At most one poll's records wait outside the queues. Meanwhile the partitions are paused, and polling continues to
+ *   keep the membership.
+ * - One commit is in flight at a time, and a partition's commits never move back.
+ * - On revocation it drops queued records, waits for those in progress, and commits the policy's offset.
  */
 import type { ClientDriver, ConsumerDriver } from '../../../kit/drivers/driver.ts';
 import { partitionName, type SeenRecord, type TopicPartition } from '../../../kit/history/history.ts';
@@ -20,7 +20,7 @@ export interface ReaderSettings {
   readonly pollWaitMs: number;
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
-  /** Tells the store who owns the partition now, so that it can refuse the one before. */
+  /** Registers the new owner with the store, which then rejects the previous one. */
   readonly fence?: (partition: number, generation: number) => void;
 }
 
@@ -36,7 +36,7 @@ export class Reader {
   readonly #newPolicy: () => CommitPolicy;
   readonly #journal: Journal;
   readonly #owned = new Map<string, Owned>();
-  /** Polled, and without room in its queue yet: in the order of the log. */
+  /** Polled records whose queue is still full, in log order. */
   #waiting: Job[] = [];
   #generation = -1;
   #consumer: ConsumerDriver | null = null;
@@ -49,7 +49,7 @@ export class Reader {
     this.#newPolicy = newPolicy;
     this.#journal = journal;
     dispatcher.onFinished = (job, result) => {
-      // A record that the store refused to this consumer, or of a partition that was given up meanwhile, is not finished here: the watermark stops below it.
+      // A record that was fenced, or whose partition was revoked, is not finished. The watermark stops below it.
       const isMine = result === 'done' && job.generation === this.#generation;
       if (isMine) this.#policyOf(job)?.policy.finished(job.offset);
       this.#feed();
@@ -93,7 +93,7 @@ export class Reader {
     this.#feed();
   }
 
-  /** In the order of the log: a record whose queue is full holds back those behind it, and the partitions are paused. */
+  /** Dispatches in log order. A full queue blocks all later records and pauses the partitions. */
   #feed(): void {
     while (this.#waiting.length > 0 && this.#dispatcher.hasRoom(this.#waiting[0]!.key)) {
       this.#dispatcher.dispatch(this.#waiting.shift()!);

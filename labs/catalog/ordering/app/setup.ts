@@ -1,4 +1,4 @@
-/** The variants of the application: which dispatcher, which commit policy, which store. Plain data, so that a process can be given it. */
+/** The application variants: dispatcher, commit policy and store. Plain data, so it can be passed to a process. */
 import type { CommitPolicyName } from './commit-policies.ts';
 import { KeyedQueues } from './keyed-queues.ts';
 import { ThreadPool } from './thread-pool.ts';
@@ -19,14 +19,14 @@ export function dispatcherOf(name: DispatcherName, workers: readonly Worker[], q
     case 'keyed-queues':
       return new KeyedQueues(workers, queueRecordsMax);
     case 'round-robin-queues': {
-      // The cure taken out, for the lab's own tests: queues without the hash of the key.
+      // For the lab's tests: the fix without key hashing.
       let turn = 0;
       return new RoundRobinQueues(workers, queueRecordsMax, () => turn++ % workers.length);
     }
   }
 }
 
-/** `hasRoom` and `dispatch` must name the same queue, so the turn is taken once a record. */
+/** `hasRoom` and `dispatch` must pick the same queue, so the turn advances once per record. */
 class RoundRobinQueues extends KeyedQueues {
   constructor(workers: readonly Worker[], queueRecordsMax: number, turn: () => number) {
     let lane = turn();

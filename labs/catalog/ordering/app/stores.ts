@@ -1,18 +1,17 @@
 /**
- * The outside store in which effects are made, as the simulated workers use it.
+ * The external store of the simulated workers.
  *
- * `PlainStore` takes whatever comes. `FencedStore` refuses what is late or repeated, in the same step in which it would make the effect:
- * a record not newer than what its key already has, and a writer of an older generation than the partition's owner.
+ * `PlainStore` accepts every write. `FencedStore` atomically rejects a record that is not newer than its key's state,
+ * and a writer from an older generation than the partition's owner.
  */
 import type { Job } from './worker.ts';
 
-/** `repeat`: the key has it already, so the record is done. `not-owner`: nothing is known of it. */
+/** `repeat`: the record was already applied. `not-owner`: the writer was fenced, and the record's state is unknown. */
 export type StoreAnswer = 'made' | 'repeat' | 'not-owner';
 
 export interface Store {
-  /** Called by a new owner before it begins. */
+  /** A new owner calls this before its first write. */
   fence(partition: number, generation: number): void;
-  /** Makes the effect, or refuses it. */
   apply(job: Job): StoreAnswer;
 }
 
@@ -36,7 +35,7 @@ export class FencedStore implements Store {
   apply({ partition, offset, key, generation }: Job): StoreAnswer {
     if (generation < (this.#generations.get(partition) ?? -1)) return 'not-owner';
     const row = `${partition}/${key}`;
-    if (offset <= (this.#versions.get(row) ?? -1)) return 'repeat'; // or older than what is there
+    if (offset <= (this.#versions.get(row) ?? -1)) return 'repeat'; // a duplicate, or older than the stored state
     this.#versions.set(row, offset);
     return 'made';
   }

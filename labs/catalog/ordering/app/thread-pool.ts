@@ -1,8 +1,8 @@
 /**
- * The usual first idea: a pool of workers, and each record goes to whichever worker is free.
+ * The naive approach: each record goes to any free worker.
  *
- * It keeps every worker busy and the queue in order, and still loses the order of a key: two records of one key are in work at the same time, and the
- * second one may finish first. What must hold and does not: records of a key take effect in the order of the log.
+ * It keeps every worker busy but breaks per-key order. Two records with the same key run concurrently, and the second
+ * may finish first.
  */
 import type { Dispatcher, Job, Worker, WorkResult } from './worker.ts';
 
@@ -30,7 +30,7 @@ export class ThreadPool implements Dispatcher {
 
   #next(): void {
     while (this.#free.length > 0 && this.#queue.length > 0) {
-      const worker = this.#free.shift()!; // any that is free: the key is not asked for
+      const worker = this.#free.shift()!; // any free worker, regardless of the key
       void this.#work(worker, this.#queue.shift()!);
     }
   }

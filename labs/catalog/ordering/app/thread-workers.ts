@@ -1,6 +1,4 @@
-/**
- * Workers that are real threads: a Piscina of one thread for each. `work` resolves when the thread has made the effect.
- */
+/** Workers on real threads, each a single-thread Piscina pool. `work` resolves after the effect. */
 import { Piscina } from 'piscina';
 import type { ThreadSettings, ThreadTask } from './thread.ts';
 import type { Worker, WorkResult } from './worker.ts';
@@ -10,7 +8,7 @@ export interface ThreadWorkers {
   close(): Promise<void>;
 }
 
-/** Resolves when all threads run. */
+/** Resolves when all threads have started. */
 export async function openThreadWorkers(count: number, settings: ThreadSettings): Promise<ThreadWorkers> {
   const threads = Array.from(
     { length: count },

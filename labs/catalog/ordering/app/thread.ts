@@ -1,16 +1,14 @@
-/**
- * The work of one record, in a thread of its own: so much waiting (as for a remote call) or so much computing, and then the effect.
- */
+/** Processes one record in a worker thread: it waits (as for a remote call) or computes, and then writes the effect. */
 import { createHash } from 'node:crypto';
 import { workerData } from 'node:worker_threads';
 import { appendTo } from './process-journal.ts';
 import type { Job, WorkResult } from './worker.ts';
 
 export interface ThreadSettings {
-  /** Where effects go; none are made without it. */
+  /** The file for effects. Without it, none are written. */
   readonly journal?: string;
   readonly kind: 'wait' | 'compute';
-  /** Milliseconds, or rounds of hashing, by the number of the record in its value; `each` for all others. */
+  /** Milliseconds or hash rounds, by record number. Other records use `each`. */
   readonly amounts?: readonly number[];
   readonly each: number;
 }
@@ -32,7 +30,7 @@ export default function run(task: ThreadTask): WorkResult {
   return 'done';
 }
 
-/** Hashes the value so many times over: work that cannot be skipped. */
+/** Hashes the value repeatedly, as CPU work that cannot be optimized away. */
 export function compute(value: string, rounds: number): string {
   let digest = value;
   for (let round = 0; round < rounds; round++) digest = createHash('sha256').update(digest).digest('base64');

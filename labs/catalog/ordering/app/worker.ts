@@ -1,8 +1,9 @@
 /**
- * What the reader hands records to: `Worker` does the work of one record and makes its effect; a `Dispatcher` decides which worker, and when.
+ * A `Worker` processes one record, and a `Dispatcher` chooses the worker. The same dispatchers drive simulated workers
+ * and real threads.
  *
- * Invariant: `work` resolves once the effect is made (or was refused by the store), never before; the dispatchers here give a worker one record at a time.
- * The same dispatchers run over simulated workers (on virtual time) and over real threads (`thread-workers.ts`).
+ * Invariant: `work` resolves only after the store has applied or rejected the effect. A worker gets one record at a
+ * time.
  */
 export interface Job {
   readonly topic: string;
@@ -10,11 +11,11 @@ export interface Job {
   readonly offset: number;
   readonly key: string | null;
   readonly value: string;
-  /** The group's generation under which the record was polled. */
+  /** The group generation in which the record was polled. */
   readonly generation: number;
 }
 
-/** `not-owner`: the store refused, because the partition belongs to another consumer by now. Nothing is known of the record then. */
+/** `not-owner`: the store rejected the write because the partition has a new owner. The record's state is unknown. */
 export type WorkResult = 'done' | 'not-owner';
 
 export interface Worker {
@@ -22,12 +23,12 @@ export interface Worker {
 }
 
 export interface Dispatcher {
-  /** Whether a record with this key finds room now. */
+  /** Whether a record with this key can be dispatched now. */
   hasRoom(key: string | null): boolean;
-  /** Takes the record over; there must be room. */
+  /** Requires `hasRoom`. */
   dispatch(job: Job): void;
-  /** Forgets what no worker has begun; resolves when nothing is in work any more. */
+  /** Drops the queued records, and resolves when none are in progress. */
   drop(): Promise<void>;
-  /** Called after each record that a worker is through with; room has been made by then. */
+  /** Called after each record, once its slot is free. */
   onFinished: (job: Job, result: WorkResult) => void;
 }

@@ -1,8 +1,10 @@
-/** Adding partitions to a topic in use: at once, or when what was sent before is worked off. No producer sends meanwhile: that is the deployment in which they learn of it. */
+/**
+ * Adds partitions to a topic in use, immediately or after a drain. Producers are stopped meanwhile, as in a deployment.
+ */
 
 export interface Growing {
   readonly addPartitions: () => Promise<void>;
-  /** Records that are in the topic and have no effect yet. */
+  /** The number of unprocessed records. */
   readonly lag: () => Promise<number>;
   readonly wait: () => Promise<void>;
 }

@@ -1,8 +1,8 @@
 /**
- * A partitioner that keeps a key where it was first put, however many partitions there are by now.
+ * A partitioner that pins each key to its first partition.
  *
- * Invariant: a key's count of partitions is written down before its first record is sent, and never changes. In production the map is a compacted topic or a table that every producer reads; here it is a
- * map that outlives the producers.
+ * Invariant: a key's partition count is stored before its first send and never changes. In production, the map would be
+ * a compacted topic or a shared table.
  */
 import { javaHash } from './hashes.ts';
 

@@ -1,4 +1,4 @@
-/** The lab's figures: which keys a growth moves, where each client puts the same keys, and how long a drain stops the producers. */
+/** Measures which keys move, where each client puts the same keys, and how long a drain pauses the producers. */
 
 import { judgeMeasured } from '../../../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../../../kit/lab.ts';

@@ -1,8 +1,8 @@
 /**
- * Where real keys belong: before and after a topic grows, and in the eyes of each client.
+ * Maps the input keys to partitions: before and after a topic grows, and per client.
  *
- * Invariant: the first is arithmetic over the keys of the input, by the hash of Kafka's client. The second is what the clients did: each sent every key to a real broker with its defaults, and where the records
- * stand is read back. librdkafka is asked by kcat where it is installed; where not, its row is worked out and says so.
+ * The first is computed with the Java client's hash. For the second, each client sends every key to a real broker with
+ * its defaults. librdkafka is tested through kcat. Without kcat, its row is computed and marked as such.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -43,7 +43,6 @@ function keysOf({ input }: FigureContext): string[] {
   return [...new Set(input.map(({ key }) => key))];
 }
 
-/** Growth as arithmetic. */
 export function growthOfKeys(context: FigureContext): Omit<KeyFigures, 'limits'> {
   const keys = keysOf(context);
   const figures: Record<string, Figure> = {
@@ -104,7 +103,7 @@ export function growthOfKeys(context: FigureContext): Omit<KeyFigures, 'limits'>
   };
 }
 
-/** Each client's own doing, on a real broker. */
+/** Measures each client's partitioning on a real broker. */
 export async function keysOfClients(context: FigureContext, target: Target): Promise<Omit<KeyFigures, 'charts'>> {
   const keys = keysOf(context).slice(0, CLIENT_KEYS);
   const figures: Record<string, Figure> = {
@@ -205,7 +204,7 @@ function kcatVersion(): string | null {
   return match === null ? null : `librdkafka ${match[1]} (kcat)`;
 }
 
-/** Sends each key by kcat, and reads where it stands. */
+/** Sends each key with kcat, and reads back its partition. */
 function kcatPlaces({ bootstrap }: Target, topic: string, keys: readonly string[]): ReadonlyMap<string, number> {
   const mark = 'by-kcat';
   const input = keys.map((key) => `${key}:${mark}\n`).join('');

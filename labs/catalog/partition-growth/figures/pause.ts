@@ -1,7 +1,7 @@
 /**
- * How long nobody can send while a topic is drained before it grows: against what waits, measured in the simulator's time and predicted; and once on a real broker process.
+ * Measures the producer pause during a drain: simulated and predicted by backlog size, and once on a real broker.
  *
- * Invariant: the pause is that of the scenario's own run, from the moment at which sending stops to the moment at which the partitions are there.
+ * Invariant: the pause comes from the scenario's run, and lasts from the last send until the new partitions exist.
  */
 
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
@@ -21,7 +21,7 @@ const REAL_BACKLOG = 2;
 const ROUNDS = { quick: 2, full: 7 } as const;
 const WAYS = { 'at-once': { grow: growAtOnce }, 'drain-first': { grow: drainThenGrow } } as const;
 
-/** One key, so one partition and one consumer hold it all: the slowest drain that there is. */
+/** A single key puts the whole backlog on one consumer, which is the slowest drain. */
 function planOf(backlog: number): GrowthPlan {
   return {
     partitions: 1,
@@ -44,7 +44,7 @@ async function pauseOf(
   return target.run(() => runGrowth(planOf(backlog), run, way, topic));
 }
 
-/** In a world of its own. */
+/** Runs in a separate simulation. */
 async function simulatedPause(context: FigureContext, way: GrowthWay, backlog: number): Promise<Pause> {
   const target = await context.open('sim', QUICK_GROUPS);
   return pauseOf(context, target, way, backlog).finally(() => target.close());

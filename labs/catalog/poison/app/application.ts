@@ -1,11 +1,11 @@
-/** What the consumer of orders has at hand: the topic, work that may fail, other topics to put a message into, and a table of its own. */
+/** The order consumer's environment: its topic, processing that may fail, other topics, and a table. */
 import type { ConsumerDriver, PolledRecord } from '../../../kit/drivers/driver.ts';
 
 export type Message = PolledRecord;
 
-/** A table of the application's database. It outlives the process; writing a row that is there changes nothing. */
+/** A database table that survives restarts. Inserting an existing row has no effect. */
 export interface Parked {
-  /** Some message of this key waits here. */
+  /** Whether any message with this key is parked. */
   has(key: string | null): Promise<boolean>;
   add(message: Message): Promise<void>;
   /** The first message of each key. */
@@ -15,14 +15,14 @@ export interface Parked {
 
 export interface Application {
   readonly consumer: ConsumerDriver;
-  /** Rejects when it fails. */
+  /** Rejects if processing fails. */
   readonly work: (message: Message) => Promise<void>;
   /** Resolves when the message is stored. */
   readonly send: (topic: string, message: Message) => Promise<void>;
   readonly parked: Parked;
   readonly log: (text: string, message: Message) => void;
   readonly wait: (ms: number) => Promise<void>;
-  /** How long ago the message was put into its topic. */
+  /** The time since the message was written to its topic. */
   readonly ageMs: (message: Message) => number;
 }
 

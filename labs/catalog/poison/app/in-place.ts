@@ -1,4 +1,4 @@
-/** What people write first: the message is tried until it works, or it is skipped. */
+/** The naive strategies: retry in place forever, or skip. */
 import { nextOffset } from '../../../kit/application/next-offsets.ts';
 import { type Application, POLL_MS } from './application.ts';
 

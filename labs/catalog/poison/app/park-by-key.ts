@@ -1,4 +1,4 @@
-/** A message that fails is put aside, and with it all later ones of its key: the others go on, and nobody overtakes. */
+/** Parks a failing message and all later ones with its key. Other keys continue, and per-key order holds. */
 import { nextOffset } from '../../../kit/application/next-offsets.ts';
 import { type Application, POLL_MS } from './application.ts';
 
@@ -20,7 +20,7 @@ export async function park({ consumer, work, parked }: Application): Promise<nev
   }
 }
 
-/** Only the first of a key is tried. It leaves the table when it is done, so the key is free when its last one is. */
+/** Retry only the oldest message of each key. The key is released when its last parked message succeeds. */
 // #excerpt again
 export async function tryAgain({ work, parked, wait }: Pick<Application, 'work' | 'parked' | 'wait'>): Promise<never> {
   for (;;) {
@@ -29,7 +29,7 @@ export async function tryAgain({ work, parked, wait }: Pick<Application, 'work' 
         await work(message);
         await parked.remove(message);
       } catch {
-        // It stays where it is, and so does its key.
+        // The message stays parked, and so does its key.
       }
     }
     await wait(AGAIN_MS);

@@ -1,4 +1,4 @@
-/** A message that fails goes into a topic for later, with a longer delay each time, and in the end into the dead letter topic. */
+/** Sends a failing message through retry topics with increasing delays, and finally to the DLQ. */
 import { nextOffset } from '../../../kit/application/next-offsets.ts';
 import { type Application, POLL_MS } from './application.ts';
 
@@ -9,7 +9,7 @@ export const RETRIES = [
 ] as const;
 export const DEAD = 'orders-dead';
 
-/** One consumer for each topic: a long delay must not hold up a short one. */
+/** One consumer per topic, so a long delay does not block a short one. */
 export async function orElseLater({ consumer, work, send, wait, ageMs }: Application, step: number): Promise<never> {
   const delayMs = RETRIES[step - 1]?.delayMs ?? 0;
   const next = RETRIES[step]?.topic ?? DEAD;

@@ -1,7 +1,8 @@
 /**
- * Work in the background, so that the loop goes on polling: a queue, a worker, and a commit of what is finished with every turn of the loop.
+ * Processes records in the background, so the loop keeps polling. Each iteration commits the finished offsets.
  *
- * Two applications that differ in `revoked`: one lets partitions go without a word and commits late; the other settles them first.
+ * The two applications differ in `revoked`: one does nothing and commits late, and the other finishes and commits
+ * first.
  */
 import { nextOffset } from '../../../kit/application/next-offsets.ts';
 import type { CommitOffset, ConsumerDriver } from '../../../kit/drivers/driver.ts';
@@ -42,7 +43,7 @@ class BackgroundWork {
     this.#inWork = { name: nameOf(record), done };
   }
 
-  /** What is finished and not yet committed, of these partitions or of all. */
+  /** Takes the finished, uncommitted offsets of these partitions, or of all. */
   take(partitions?: readonly TopicPartition[]): CommitOffset[] {
     const names = partitions?.map(nameOf) ?? [...this.#finished.keys()];
     const offsets = names.flatMap((name) => this.#finished.get(name) ?? []);
@@ -50,12 +51,12 @@ class BackgroundWork {
     return offsets;
   }
 
-  /** Refused for now: to be committed again, where nothing newer is finished. */
+  /** Requeues rejected offsets for the next commit, unless newer ones are finished. */
   putBack(offsets: readonly CommitOffset[]): void {
     for (const at of offsets) if (!this.#finished.has(nameOf(at))) this.#finished.set(nameOf(at), at);
   }
 
-  /** Forgets what nobody has begun, and waits for what is in work. */
+  /** Drops the queued records, and waits for those in progress. */
   async settle(partitions: readonly TopicPartition[]): Promise<void> {
     const names = new Set(partitions.map(nameOf));
     this.#queue = this.#queue.filter((record) => !names.has(nameOf(record)));
@@ -92,7 +93,7 @@ export function commitOnRevoke(consumer: () => ConsumerDriver, worker: Worker): 
     },
     revoked: async (partitions) => {
       await background.settle(partitions);
-      // Refused: the group has gone on without this member, and the next owner does it again.
+      // If the commit is rejected, this member was removed, and the next owner reprocesses the records.
       const last = background.take(partitions);
       if (last.length > 0) await consumer().commit(last);
     },
@@ -102,7 +103,7 @@ export function commitOnRevoke(consumer: () => ConsumerDriver, worker: Worker): 
         const finished = background.take();
         if (finished.length === 0) continue;
         const { outcome } = await consumer().commit(finished);
-        // Refused while the group rebalances: to be tried again, unless the next poll takes the partition away.
+        // Rejected during a rebalance. Retry unless the next poll revokes the partition.
         if (outcome !== 'ok') background.putBack(finished);
       }
       await consumer().close();

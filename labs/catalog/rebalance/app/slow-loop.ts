@@ -1,7 +1,7 @@
 /**
- * The plain loop: poll, work the batch off, commit, poll again. Nothing is in hand while it polls, so nothing is left to do when partitions go.
+ * The plain loop: poll, process the batch, commit. No records are pending during a poll, so revocation needs no work.
  *
- * Its weakness: between two polls lies a whole batch of work.
+ * Its weakness is that a whole batch must finish between two polls.
  */
 import { nextOffset } from '../../../kit/application/next-offsets.ts';
 import type { CommitOffset, ConsumerDriver } from '../../../kit/drivers/driver.ts';

@@ -1,19 +1,19 @@
-/** What every consumer application of this lab gets from its surroundings. */
+/** The environment of this lab's consumer applications. */
 import type { SeenRecord, TopicPartition } from '../../../kit/history/history.ts';
 
 export interface Worker {
-  /** SIGTERM came. */
+  /** Set on SIGTERM. */
   readonly isStopping: boolean;
-  /** Makes the record's effect; resolves when it is made. */
+  /** Resolves when the record's effect is applied. */
   work(record: SeenRecord): Promise<void>;
 }
 
-/** A consumer application: the loop, and what it does before partitions are given up. */
+/** A consumer application: its loop and its revocation handler. */
 export interface Application {
-  /** Awaited by the client where it can: the rebalance waits. */
+  /** The rebalance waits for it if the client supports that. */
   revoked(partitions: readonly TopicPartition[]): Promise<void>;
   run(): Promise<void>;
-  /** Something is queued, in work or finished and not committed, beside the loop. */
+  /** Whether background records are queued, in progress or uncommitted. */
   readonly isBusy: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** The lab's figures: for each assignor the assignment before and after a member leaves, what moved, and how long partitions were silent; and who owned what when. */
+/** Measures, per assignor, the assignments, the moved partitions, the pauses, and ownership over time. */
 
 import type { BarChart, GanttChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow, Table, TableCell } from '@mqlab/reports/run-data.ts';
@@ -22,7 +22,7 @@ const SETTINGS: Readonly<Record<string, string>> = {
 const PLAY_MS_MAX = 600_000;
 
 interface Row {
-  /** Part of the figures' names. */
+  /** Used in the metric names. */
   readonly id: string;
   readonly title: string;
   readonly client: string;
@@ -66,7 +66,7 @@ export async function rebalanceFigures(context: FigureContext): Promise<LabFigur
       await target.close();
     }
   };
-  // Waiting on one side, computing on the other.
+  // One mostly waits and the other uses CPU, so they can run concurrently.
   const [own, platformatic] = await Promise.all([classic(), served()]);
   return figuresOf([...own, ...platformatic]);
 }

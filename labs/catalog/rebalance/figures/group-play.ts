@@ -1,7 +1,8 @@
 /**
- * One play for every assignor: three members come, one leaves, it comes back; records flow all the while. Moves and silences are counted around each change.
+ * The scenario for every assignor: three members join, and one leaves and rejoins under load. Moves and pauses are
+ * measured around each change.
  *
- * Invariant: the same topics, flow and work for all; only the assignor differs, and, for KIP-848, the protocol and the client that speaks it.
+ * Invariant: topics, load and processing are the same for all. KIP-848 also needs a different protocol and client.
  */
 import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
 import type { ProducerDriver } from '../../../kit/drivers/driver.ts';
@@ -11,16 +12,16 @@ import { type Change, changeOf, OwnershipLog } from './ownership.ts';
 export const TOPICS = ['arrivals', 'departures'] as const;
 export const PARTITIONS = 3;
 export const MEMBERS = ['c1', 'c2', 'c3'] as const;
-/** Between two records of a partition. */
+/** The interval between records in a partition. */
 export const FLOW_MS = 25;
-/** What a member takes for a batch: the group waits for the slowest. */
+/** The processing time per batch. The group waits for the slowest member. */
 export const WORK_MS = 60;
 export const HEARTBEAT_MS = 100;
 const STABLE_MS = 500;
 const STABLE_MS_MAX = 20_000;
 const LOOK_MS = 10;
 
-/** Starts a member; resolves with what ends it in order. */
+/** Starts a member, and resolves with a function that stops it gracefully. */
 export type StartMember = (member: string, log: OwnershipLog) => Promise<() => Promise<void>>;
 
 export interface Play {
@@ -69,7 +70,7 @@ export function topicName(group: string, topic: string): string {
   return `${group}.${topic}`;
 }
 
-/** Every partition owned by one member, the one that has come by some, and nothing changed for a while. */
+/** Waits until each partition has one owner, `member` owns some, and the assignment has been stable for a while. */
 async function untilStable(clock: Clock, log: OwnershipLog, member?: string): Promise<void> {
   const from = clock.monotonic();
   const since = log.owned.length;

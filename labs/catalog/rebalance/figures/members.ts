@@ -1,4 +1,4 @@
-/** Members for the play: the own client with a classic assignor, and @platformatic/kafka with the protocol in which the broker assigns (KIP-848). */
+/** Group members: the mqlab client with a classic assignor, and @platformatic/kafka with KIP-848. */
 import { setTimeout as realSleep } from 'node:timers/promises';
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { TopicPartition } from '../../../kit/history/history.ts';
@@ -17,7 +17,7 @@ export async function createTopics(target: Target, group: string): Promise<void>
   await admin.close();
 }
 
-/** The group's own rules: who leads it assigns. */
+/** The group leader computes the assignment. */
 export function classicMember(target: Target, group: string, assignor: AssignorName): StartMember {
   return async (member, log) => {
     const app = target.app(`${group}-${member}`);
@@ -56,7 +56,7 @@ export function classicMember(target: Target, group: string, assignor: AssignorN
   };
 }
 
-/** The broker assigns, and every member moves at its own pace. */
+/** The broker computes the assignment, and members reconcile independently. */
 export function nextGenerationMember(target: Target, group: string, remoteAssignor: 'uniform' | 'range'): StartMember {
   return async (member, log) => {
     const { Consumer, stringDeserializers } = await import('@platformatic/kafka');

@@ -1,8 +1,8 @@
 /**
- * Who owns which partition when, and who got its records: written down while a group grows and shrinks. Pure but for the clock that it is given.
+ * Records partition ownership and deliveries while a group changes.
  *
- * Invariant: an interval of ownership begins and ends when the member's application learnt of it. Silence is the time between two deliveries of a partition,
- * whoever got them: what a reader of the topic's output would see.
+ * Invariant: ownership starts and ends when the member's application is notified. Silence is the time between two
+ * deliveries from a partition, to any member.
  */
 import type { TopicPartition } from '../../../kit/history/history.ts';
 
@@ -29,7 +29,7 @@ export class OwnershipLog {
     this.#now = now;
   }
 
-  /** The member's application was told that these are its partitions now: all of them. */
+  /** Records the member's complete new assignment. */
   owns(member: string, partitions: readonly TopicPartition[]): void {
     const names = new Set(partitions.map(nameOf));
     for (const [key, open] of this.#open) {
@@ -72,16 +72,16 @@ export interface Change {
   readonly after: Assignment;
   /** Partitions whose owner changed. */
   readonly moved: number;
-  /** Of those, what had to: the partitions of the member that left, or what the new one has. */
+  /** The minimum number of moves: the partitions of the member that left or joined. */
   readonly needed: number;
   /** The longest silence of any partition around the change, and of those that kept their owner. */
   readonly silenceMs: number;
   readonly keptSilenceMs: number;
-  /** Partitions that kept their owner and were taken from it meanwhile. */
+  /** Partitions that were revoked and then returned to the same owner. */
   readonly interrupted: number;
 }
 
-/** From two assignments and what was written between `fromMs` and `untilMs`. `member` left or joined. */
+/** Compares two assignments, using the events between `fromMs` and `untilMs`. `member` left or joined. */
 export function changeOf(
   log: OwnershipLog,
   before: Assignment,

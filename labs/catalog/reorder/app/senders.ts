@@ -1,4 +1,4 @@
-/** The application under test: it sends the records as they come, and either waits for each answer or does not. */
+/** The application under test sends records in order, with or without awaiting each acknowledgement. */
 import type { OutgoingRecord, ProducerDriver } from '../../../kit/drivers/driver.ts';
 
 export type Sender = (

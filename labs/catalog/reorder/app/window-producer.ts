@@ -1,8 +1,10 @@
 /**
- * An idempotent producer whose window is a setting: how many requests it leaves without an answer. Clients refuse more than five; this one does not, so that the reason can be seen.
+ * An idempotent producer with a configurable in-flight window. Unlike real clients, it allows more than five, to show
+ * why they do not.
  *
- * A batch holds one record. After a lost connection everything unanswered is sent again, oldest first, each awaited. Invariant: what a client does about a sequence that the
- * broker refuses is what Kafka's own does (KIP-360): the epoch is raised, numbers begin at 0, and all that is unanswered goes again under the new ones.
+ * Each batch has one record. After a disconnect, unacknowledged batches are resent one at a time, oldest first. Like
+ * Kafka's client (KIP-360), it handles a sequence error by bumping the epoch, restarting at sequence 0 and resending
+ * them.
  */
 import { addressOf } from '@mqlab/core/client/client-config.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';
@@ -17,7 +19,7 @@ import type { OutgoingRecord, ProducerDriver, SendAnswer } from '../../../kit/dr
 
 const BACKOFF_MS = 20;
 const TIMEOUT_MS = 30_000;
-/** By name of the topic, not by id. */
+/** The last version that identifies topics by name. */
 const PRODUCE_VERSION_MAX = 12;
 
 interface Unanswered {
@@ -37,7 +39,7 @@ export class WindowProducer implements ProducerDriver {
   readonly #address: Address;
   readonly #window: number;
   readonly #waiting: Unanswered[] = [];
-  /** Sent and not answered, oldest first. */
+  /** Unacknowledged batches, oldest first. */
   readonly #flight: Unanswered[] = [];
   readonly #next = new Map<number, number>();
   #connection: RpcClient;
@@ -134,7 +136,7 @@ export class WindowProducer implements ProducerDriver {
     this.#pump();
   }
 
-  /** The broker does not know what it was sent again: it must have been lost, so all of it goes again. */
+  /** The broker did not recognize a retry. Assume that the batch was lost, and resend everything. */
   #beginAnew(): void {
     this.#epoch++;
     this.#next.clear();

@@ -1,4 +1,6 @@
-/** The lab's figures: offsets against send order and what the broker remembers, from the simulator; what the cures cost, from a real broker process. */
+/**
+ * Simulates offsets by send order and the broker's producer state, and measures the cost of the fixes on a real broker.
+ */
 import type { FigureContext, LabFigures } from '../../../kit/lab.ts';
 import { offsetPictures } from './offsets.ts';
 import { measurePrice } from './price.ts';

@@ -1,7 +1,7 @@
 /**
- * Offsets against the order of sending, one plan under three settings: what a retry does to order, drawn.
+ * Charts offsets against send order under three settings.
  *
- * Invariant: the same plan for all, run in the simulator by the scenarios as they are. An offset is where the client was told that the record stands.
+ * Invariant: the real scenarios run the same plan in the simulator. Offsets come from the acknowledgements.
  */
 import type { ChartSpec, ScatterSeries } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';

@@ -1,7 +1,9 @@
 /**
- * What each cure costs: throughput and the wait for an answer, with one request in flight, with five, and with five and idempotence, on this machine's loopback and with a round trip added.
+ * Measures throughput and latency with one request in flight, five, and five with idempotence. Each runs on loopback
+ * and with an added round trip.
  *
- * Invariant: the settings take turns, so that what else the machine does hits all alike. Records come at a fixed rate in the second measurement, and the wait counts from the intended time.
+ * Invariant: the settings alternate, so machine noise affects all equally. Latency is measured at a fixed rate, from
+ * each record's scheduled time.
  */
 
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
@@ -51,7 +53,7 @@ export async function measurePrice(context: FigureContext): Promise<{
       const network = oneWayMs === 0 ? ports.network : slowNetwork(ports.network, ports.clock, oneWayMs);
       const producer = openProducer({ ...ports, network }, target.bootstrap, cell.setting);
       const rate = await throughput(producer, context, records);
-      // Without an added way there is nothing to wait for but the machine itself.
+      // Without the added round trip, latency would only measure the machine.
       const p99 = cell.trip === 'far' ? await waitP99(producer, context) : 0;
       await producer.close();
       if (isWarmup) return;
@@ -85,7 +87,7 @@ async function throughput(
   return (records / (performance.now() - began)) * 1000;
 }
 
-/** The slowest hundredth of answers, from the moment at which the record was due. */
+/** The p99 acknowledgement latency, from each record's scheduled time. */
 async function waitP99(producer: Producer<string, string>, { input }: FigureContext): Promise<number> {
   const began = performance.now();
   const waits: number[] = [];

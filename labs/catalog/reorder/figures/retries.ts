@@ -1,7 +1,8 @@
 /**
- * What the broker remembers, asked directly: six batches of one producer, each written once and then sent again under its own number; and a number out of nowhere.
+ * Probes the broker's producer state: it writes and retries six batches, and sends a sequence number from an unknown
+ * producer.
  *
- * Invariant: the answers are the broker's, by raw requests; no client interprets them.
+ * It uses raw requests, so no client interprets the responses.
  */
 
 import { addressOf } from '@mqlab/core/client/client-config.ts';
@@ -17,7 +18,7 @@ import { oneRecord } from '../app/window-producer.ts';
 import { TOPIC } from '../run.ts';
 
 const BATCHES = 6;
-/** The first number of a producer that the partition has never heard of. */
+/** The first sequence number of the unknown producer. */
 const OUT_OF_NOWHERE = 3;
 const PRODUCE_VERSION_MAX = 12;
 

@@ -1,7 +1,7 @@
 /**
- * A network port with a longer way: what is sent and what arrives is held back for some milliseconds each. For measuring what round trips cost a client on one machine.
+ * A network port that delays data in both directions, to measure the cost of round trips on one machine.
  *
- * Invariant: order stays, bytes are copied before they wait (a chunk is valid only during its call). Nothing else of a connection changes.
+ * Invariant: order is preserved. Chunks are copied before the delay, because they are valid only during the call.
  */
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import type { Connection, ConnectionReceiver, Network, Part } from '@mqlab/core/ports/network.ts';

@@ -1,8 +1,8 @@
 /**
- * The clients of the campaign: each a process of its own that records what it asked for and what it was told, and nothing else.
+ * The campaign's clients. Each is a separate process that records only its requests and their responses.
  *
- * Invariant: what the hasty producer sends is `info` whatever it was told: with acks=1 nobody promised anything. A process that is crashed goes on in its next life where the plan
- * stands, not where it stood itself.
+ * Invariant: the `acks=1` producer's sends are always recorded as `info`, because nothing is guaranteed. A crashed
+ * process resumes at the plan's current position, not at its own.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { ConsumerDriver, TransactionalDriver } from '../../../kit/drivers/driver.ts';
@@ -30,14 +30,14 @@ function end(recorder: Recorder, call: Call, answer: End): void {
   else recorder[answer.outcome](call, answer.error ?? '');
 }
 
-/** How many of the plan's sends have an answer. */
+/** How many of the plan's sends have completed. */
 export interface Progress {
   readonly of: number;
   done: number;
   refused: number;
 }
 
-/** Idempotent, acks=all, five in flight, never waits. */
+/** Idempotent, with acks=all and five requests in flight. It does not await sends. */
 export async function carefulProducer(
   app: AppProcess,
   { recorder, client }: RunContext,
@@ -59,7 +59,7 @@ export async function carefulProducer(
   }
 }
 
-/** acks=1, no retries: its records may stand on the leader alone. */
+/** Uses acks=1 without retries, so its records may exist only on the leader. */
 export async function hastyProducer(
   app: AppProcess,
   { recorder, client }: RunContext,
@@ -79,7 +79,7 @@ export async function hastyProducer(
   }
 }
 
-/** Reads everything, over and over, as its isolation lets it. */
+/** Repeatedly reads everything that its isolation level allows. */
 export async function reader(app: AppProcess, { recorder, client }: RunContext, committedOnly: boolean): Promise<void> {
   const partitions = [
     ...Array.from({ length: PARTITIONS }, (_, partition) => ({ topic: MAIN, partition })),
@@ -98,7 +98,7 @@ export async function reader(app: AppProcess, { recorder, client }: RunContext, 
   }
 }
 
-/** A member of a group: effect, then commit. */
+/** A group member that processes and then commits. */
 export async function member(app: AppProcess, { recorder, client }: RunContext): Promise<void> {
   const { name } = app;
   const consumer: ConsumerDriver = await app.client(client).consumer({
@@ -109,7 +109,7 @@ export async function member(app: AppProcess, { recorder, client }: RunContext):
     requestTimeoutMs: 2 * REQUEST_MS,
     sessionTimeoutMs: 1000,
     heartbeatIntervalMs: 200,
-    // A JoinGroup that went to a machine without power is waited for as long as this, and five seconds.
+    // A JoinGroup to a broker without power times out after this plus five seconds.
     maxPollIntervalMs: 3000,
     onAssigned: (partitions, generation) =>
       recorder.note(name, { type: 'assign', group: GROUP, generation, partitions }),
@@ -136,13 +136,13 @@ function plain(records: Awaited<ReturnType<ConsumerDriver['poll']>>) {
   return records.map(({ headers: _, ...record }) => record);
 }
 
-/** What outlives a life of the transactional process. */
+/** State that survives a restart of the transactional process. */
 export interface TransactionsDone {
   next: number;
   isOver: boolean;
 }
 
-/** Transactions over both topics, one after the other; what cannot be ended is left to the next life of the id. */
+/** Runs sequential transactions over both topics. The next incarnation completes any that stays open. */
 export async function transactor(
   app: AppProcess,
   context: RunContext,
@@ -168,7 +168,7 @@ export async function transactor(
   done.isOver = true;
 }
 
-/** False when this producer cannot go on. */
+/** Returns false if this producer cannot continue. */
 async function one(
   app: AppProcess,
   { recorder }: RunContext,
@@ -195,7 +195,7 @@ async function one(
   const call = recorder.invoke(app.name, { type: 'transaction', action, transaction });
   for (let tries = 1; ; tries++) {
     const answer = await producer[action]();
-    // Asked again, a commit says what became of the first one.
+    // Retrying a commit returns the outcome of the first attempt.
     if (answer.outcome === 'info' && tries < COMMITS_MAX) continue;
     end(recorder, call, answer);
     return answer.outcome === 'ok';

@@ -1,7 +1,8 @@
 /**
- * Who changes the cluster while it works: topics that come and go, replicas that move, preferred elections; and what it says of itself at the end.
+ * The operator creates and deletes topics, reassigns replicas and runs preferred elections. At the end it checks the
+ * cluster's health.
  *
- * Invariant: an answer of the controller is noted and never judged: while faults strike, a change may well be refused.
+ * Invariant: controller responses are recorded but not checked, because changes may fail during faults.
  */
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { LATEST_TIMESTAMP } from '@mqlab/core/client/consumer/timestamps.ts';
@@ -23,7 +24,7 @@ const EVERYTHING = [
   { topic: LEDGER, partition: 0 },
 ];
 
-/** What is missing for everything to be whole, in words; and the committed offsets of the group. */
+/** What still prevents full recovery, and the group's committed offsets. */
 export interface Look {
   readonly missing: readonly string[];
   readonly committed: readonly CommitOffset[];
@@ -51,7 +52,7 @@ export class ClusterOperator {
     ]);
   }
 
-  /** In order, each at its time or when the one before is over. */
+  /** Applies the changes in order, each at its time or after the previous one. */
   async change(changes: readonly Change[], brokers: number): Promise<void> {
     const { clock } = this.#app.ports;
     const began = clock.monotonic();
@@ -68,7 +69,7 @@ export class ClusterOperator {
     }
   }
 
-  /** Whole: led, in sync, read beyond the probe, without an open transaction. */
+  /** Healthy means: a leader, a full ISR, consumed past the probe, and no open transaction. */
   async look(probed: readonly number[]): Promise<Look> {
     const ends = await this.#admin.listOffsets(EVERYTHING.map((at) => ({ ...at, timestamp: LATEST_TIMESTAMP })));
     const stable = await this.#admin.listOffsets(
@@ -95,7 +96,7 @@ export class ClusterOperator {
       const stableEnd = stable.get(key(at))?.offset ?? -1;
       if (stableEnd !== end) missing.push(`${key(at)} is stable up to ${stableEnd} of ${end}`);
       const offset = committed.find((each) => key(each) === key(at))?.offset ?? 0;
-      // Behind the probe there may be markers, which nobody consumes.
+      // Transaction markers may follow the probe, and are never consumed.
       if (at.topic === MAIN && offset <= probed[at.partition]!) {
         missing.push(`the group is at ${offset} of ${end} in ${key(at)}`);
       }

@@ -1,14 +1,14 @@
 /**
- * Plans of the campaign: a cluster of three to five nodes, what clients and operators ask of it, and the faults that strike meanwhile.
+ * Campaign plans: a cluster of three to five nodes, client and operator actions, and faults.
  *
- * Plain data. What a plan may do to disks depends on what it flushes: Kafka promises nothing to a record that is in the page cache of every in-sync replica and nowhere else,
- * so a plan without flushing cuts the power of one node only, and takes nobody else out of the in-sync replicas.
+ * Kafka does not protect a record that is only in the page caches of the ISR. So a plan without fsync cuts the power of
+ * only one node, and removes no other node from the ISR.
  */
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 import { describeFault, type Fault, type FaultKind, faultsArbitrary } from '../../../kit/faults/plan.ts';
 
-/** Faults and changes come within this time; virtual. */
+/** Faults and changes occur within this virtual time. */
 export const SPAN_MS = 3000;
 export const BROKERS = [3, 4, 5] as const;
 
@@ -18,7 +18,7 @@ export interface Change {
   readonly kind: ChangeKind;
   readonly ms: number;
   readonly partition: number;
-  /** reassign: replicas begin so many nodes further on. */
+  /** For `reassign`: how many nodes the replicas are shifted by. */
   readonly shift: number;
 }
 
@@ -27,20 +27,23 @@ export interface Transaction {
   readonly end: 'commit' | 'abort';
 }
 
-/** `always`: every batch before it is acknowledged; `never`, and the power of one node may fail; `none`: never, and power does not fail. */
+/**
+ * `always`: fsync before each acknowledgement. `never`: no fsync, and one node may lose power. `none`: no fsync and no
+ * power loss.
+ */
 export type Flushing = 'always' | 'never' | 'none';
 
 export interface AgreementPlan {
   readonly brokers: number;
   readonly flushing: Flushing;
-  /** Between nodes, each way: what lies between an append and its commit is as long. */
+  /** The one-way latency between nodes. It widens the window between append and commit. */
   readonly latencyMs: number;
-  /** Records of the careful producer, and of the hasty one (acks=1), each with the pause after it. */
+  /** The records of the idempotent and of the acks=1 producer, each given as the pause after it. */
   readonly careful: readonly number[];
   readonly hasty: readonly number[];
   readonly transactions: readonly Transaction[];
   readonly changes: readonly Change[];
-  /** The metadata lies on a device of its own. */
+  /** The metadata log is on a separate disk. */
   readonly metadataApart?: boolean;
   readonly faults: readonly Fault[];
 }
@@ -54,14 +57,13 @@ const OF_NODES: readonly FaultKind[] = [
   'slow-link',
   'clock-skew',
 ];
-/** The more often, the more there is on its way to a device. */
+/** Repeated for weight, so that more power cuts hit a pending write. */
 const POWER: readonly FaultKind[] = ['power-cut', 'power-cut', 'power-cut'];
-/** For a while: the brokers hand over what they lead, end, and come back when there is room. */
+/** Temporary faults. A broker hands over leadership, exits, and restarts when the fault ends. */
 const SHORTAGES: readonly FaultKind[] = ['fill-disk', 'fail-disk', 'few-handles'];
 const OF_CLIENTS: readonly FaultKind[] = ['crash-app', 'drop-response'];
 const APPS = ['c1', 't1'] as const;
 
-/** A clock is never further off. */
 export const SKEW_MS_MAX = 60_000;
 
 function faultsOf(flushing: Flushing, brokers: number): fc.Arbitrary<readonly Fault[]> {
@@ -98,7 +100,7 @@ const CHANGE: fc.Arbitrary<Change> = fc.record({
   shift: fc.nat(4),
 });
 
-// Small plans are what shrinking is for: here many things happen at once.
+// Generates large plans with many concurrent events. Shrinking finds the small ones.
 export const agreementPlans: fc.Arbitrary<AgreementPlan> = fc.noBias(
   fc
     .record({ brokers: fc.constantFrom(...BROKERS), flushing: fc.constantFrom<Flushing>('none', 'always', 'never') })
@@ -120,7 +122,7 @@ export const agreementPlans: fc.Arbitrary<AgreementPlan> = fc.noBias(
     ),
 );
 
-/** Leaders and controllers fall one after the other, while everything between nodes takes long: what planted faults of the broker are tried with, too. */
+/** Leaders and controllers fail in succession under high latency. The mutation tests also use these plans. */
 export const stormPlans: fc.Arbitrary<AgreementPlan> = fc.noBias(
   fc.record({
     brokers: fc.constant(3),
@@ -186,7 +188,7 @@ export function describeAgreement(plan: AgreementPlan): readonly PlanOperation[]
   ];
 }
 
-/** How far ahead a clock was at most. */
+/** The largest forward clock skew in the plan. */
 export function skewAheadMs({ faults }: AgreementPlan): number {
   return Math.max(0, ...faults.map(({ kind, skewMs = SKEW_MS_MAX }) => (kind === 'clock-skew' ? skewMs : 0)));
 }

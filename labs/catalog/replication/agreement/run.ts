@@ -1,7 +1,7 @@
 /**
- * One run of the campaign: a cluster, its clients and its operator while faults strike; then everything whole again, and it must all come to its end.
+ * One campaign run: clients and an operator work under faults, and the cluster must then recover and drain.
  *
- * Invariant: judged by nobody here. The invariants of the cluster are watched by the target after every step; that everything drains in time is noted, that it does not is LIVENESS.
+ * The target checks the cluster's invariants after every step. This file only records the drain, which LIVENESS checks.
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { finalRead, healAll } from '../../../kit/application/finish-run.ts';
@@ -25,8 +25,8 @@ import { ClusterOperator } from './operator.ts';
 import { type AgreementPlan, SPAN_MS, skewAheadMs } from './plan.ts';
 
 /**
- * After the heal; virtual. A transaction that began by a clock that was ahead is given up by its time limit that much later: its coordinator keeps the wall clock's
- * time of its beginning, as Kafka does.
+ * Virtual time after healing. A transaction that started on a fast clock times out that much later, because the
+ * coordinator stores its wall-clock start time, as Kafka does.
  */
 export const DRAIN_MS_MAX = 30_000;
 const LOOK_MS = 500;
@@ -115,16 +115,16 @@ export async function runAgreement(plan: AgreementPlan, context: RunContext): Pr
     await finalRead(target, recorder, [MAIN], { client, mayEndInMarkers: true, ...readMsMax });
     await finalRead(target, recorder, [LEDGER], { client, committedOnly: true, ...readMsMax });
   } catch (error) {
-    // What never drained is told by LIVENESS.
+    // LIVENESS reports a run that never drained.
     if (isDrained) throw error;
   }
   await operator.close();
 }
 
-/** Where the probes lie: by partition of the main topic. */
+/** The probe offsets, by partition of the main topic. */
 export type Probed = readonly number[];
 
-/** Everything can be written to again: null when it cannot. */
+/** Writes a probe to each partition. Returns null if that fails. */
 async function probe({ target, client }: RunContext): Promise<Probed | null> {
   const producer = await target.app('probe').client(client).producer({ acks: -1, lingerMs: 0, requestTimeoutMs: 1000 });
   const places = Array.from({ length: PARTITIONS }, (_, partition) => ({ topic: MAIN, partition }));

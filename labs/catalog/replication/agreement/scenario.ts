@@ -1,4 +1,4 @@
-/** The campaign: everything that a cluster promises, under random plans. */
+/** The campaign checks all cluster guarantees under random plans. */
 
 import { METADATA_LOG_DIR } from '@mqlab/core/sim-cluster/sim-cluster.ts';
 import { commitOrder } from '../../../kit/checkers/commit-order.ts';
@@ -17,7 +17,7 @@ import { DRAIN_MS_MAX, GOALS, runAgreement } from './run.ts';
 
 const FLUSHED = { 'log.flush.interval.messages': '1' } as const;
 
-/** Small enough that a run meets snapshots, aborts of time-outs, and leaders that go back to where they are preferred. */
+/** Small enough that a run sees snapshots, transaction timeouts and preferred leader elections. */
 const OFTEN = {
   'metadata.log.max.record.bytes.between.snapshots': '4000',
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500',
@@ -39,7 +39,7 @@ export const agreement: Scenario<AgreementPlan> = {
     lostWrite,
     duplicate,
     ...[transactionReads, pollOrder, sendOrder, commitOrder()].map(withoutLegal),
-    // The run itself waits no longer than its own clocks' skew asks for.
+    // The run itself waits only as long as its actual clock skew requires.
     liveness({ drainMsMax: DRAIN_MS_MAX + SKEW_MS_MAX }),
   ],
   exercised: [

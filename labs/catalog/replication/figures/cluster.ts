@@ -1,7 +1,7 @@
 /**
- * A cluster to be measured: topics whose replicas lie where the figure wants them, and what each node holds, looked at from outside.
+ * Helpers to create topics with explicit assignments and to inspect a cluster.
  *
- * Invariant: looking changes nothing. What nodes hold can be seen in the simulator alone; what the cluster says of itself, everywhere.
+ * Invariant: inspection has no side effects. Node state is visible only in the simulator, and metadata on every target.
  */
 
 import type { LogView, NodeView } from '@mqlab/core/broker/node-view.ts';
@@ -24,7 +24,7 @@ export function connect(target: Target, name = 'app'): Shape {
   return { app, admin };
 }
 
-/** A partition's replicas each: the first is preferred. */
+/** Takes one replica list per partition, with the preferred leader first. */
 export async function topicOn(
   { admin }: Shape,
   target: Target,
@@ -41,7 +41,7 @@ export async function topicOn(
   });
 }
 
-/** Of the target's time. Rejects when it takes too long. */
+/** Waits on the target's clock, and rejects on timeout. */
 export async function until(
   target: Target,
   isDone: () => boolean | Promise<boolean>,
@@ -55,7 +55,7 @@ export async function until(
   }
 }
 
-/** What a node of the simulator holds of a partition; null while it is down. */
+/** A simulated node's view of a partition, or null while the node is down. */
 export function viewOf(target: Target, nodeId: number, topic: string, partition = 0): LogView | null {
   const nodes = target.nodes as readonly { readonly id: number; readonly running?: Running | null }[];
   const view = nodes.find(({ id }) => id === nodeId)?.running?.inspect?.();
@@ -67,14 +67,14 @@ interface Running {
   readonly inspect?: () => NodeView;
 }
 
-/** Its replicas, with the leader's state; throws where nobody answers. */
+/** The partition's replicas and leader state. Throws if no broker responds. */
 export async function stateOf(target: Target, topic: string, partition = 0): Promise<PartitionState> {
   const state = await target.partitionOf(topic, partition);
   if (state === null) throw new Error(`No broker returned metadata for ${topic}-${partition}`);
   return state;
 }
 
-/** In the order of their ids. */
+/** Sorted by broker id. */
 export function addressesOf(target: Target): readonly { readonly host: string; readonly port: number }[] {
   return target.bootstrap.split(',').map(addressOf);
 }

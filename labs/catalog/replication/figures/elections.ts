@@ -1,6 +1,4 @@
-/**
- * Who is elected (C44): leaders are killed one after the other, and each successor is compared with the first replica, in the order of assignment, that was in sync and alive.
- */
+/** Kills leaders in turn, and compares each successor with the first live in-sync replica in assignment order (C44). */
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import type { Target } from '../../../kit/targets/target.ts';
 import { connect, stateOf, topicOn, until } from './cluster.ts';
@@ -8,7 +6,7 @@ import { connect, stateOf, topicOn, until } from './cluster.ts';
 const TOPIC = 'elections';
 const BROKERS = 5;
 const LOOK_MS = 250;
-/** Orders of assignment that no arithmetic on the ids would give. */
+/** Assignment orders that cannot be derived from the ids. */
 const ASSIGNMENTS: readonly (readonly number[])[] = [
   [1, 4, 2],
   [1, 3, 5],
@@ -25,7 +23,7 @@ const ASSIGNMENTS: readonly (readonly number[])[] = [
 export interface Elections {
   readonly count: number;
   readonly asSaid: number;
-  /** Successors that are not the first in the order of the in-sync list, which is another order. */
+  /** Successors that are not first in the ISR list. */
   readonly differs: number;
 }
 

@@ -1,4 +1,4 @@
-/** The lab's figures: pictures from the simulator, where what nodes hold can be seen; who answers whom, placement and outages also from real processes. */
+/** Charts node state from the simulator. Request routing, placement and outages are also measured on real processes. */
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured } from '../../../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../../../kit/lab.ts';
@@ -12,7 +12,7 @@ import { measureQuorum } from './quorum.ts';
 import { watermarkPicture } from './watermark.ts';
 import { RACK_AWARE, RACKS, whoAnswers } from './who-answers.ts';
 
-/** Kafka’s own. */
+/** Kafka's default. */
 const DEFAULT_SESSION_MS = 9000;
 
 export async function replicationFigures(context: FigureContext): Promise<LabFigures> {

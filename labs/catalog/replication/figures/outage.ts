@@ -1,5 +1,6 @@
 /**
- * How long a partition cannot be written to (C46): a producer sends at a fixed rate while the leader goes down, and the longest silence between two acknowledgements is the outage.
+ * Measures the write outage (C46): the longest gap between acknowledgements while the leader fails under a fixed send
+ * rate.
  *
  * Invariant: the send rate does not depend on responses. The producer retries at a short, fixed interval, because the
  * default exponential backoff would add up to a second to the outage.
@@ -27,11 +28,11 @@ export interface Outage {
   readonly refused: number;
 }
 
-/** Replicas 1, 2, 3; whoever leads goes down, and comes back afterwards. */
+/** Uses replicas 1, 2 and 3. Stops the leader, and restarts it afterwards. */
 export async function measureOutage(target: Target, topic: string, ending: Ending, sessionMs: number): Promise<Outage> {
   const { clock } = target;
   const shape = connect(target, `outage-${topic}`);
-  // With both roles on each node it matters whether the leader is the active controller too.
+  // In combined mode, it matters whether the leader is also the active controller.
   const active = await target.controller();
   const first = [1, 2, 3].find((id) => (id === active) === (ending === 'kill-both'))!;
   await topicOn(shape, target, topic, [[first, ...[1, 2, 3].filter((id) => id !== first)]]);
@@ -79,7 +80,7 @@ export async function measureOutage(target: Target, topic: string, ending: Endin
   return { ending, sessionMs, target: target.kind, ms: Math.round(ms), refused };
 }
 
-/** The longest time between two acknowledgements of which the later came after `from`. */
+/** The longest gap between acknowledgements that ends after `from`. */
 function longest(times: readonly number[], from: number): number {
   let most = 0;
   for (let at = 1; at < times.length; at++) {

@@ -1,6 +1,4 @@
-/**
- * Where replicas are put (C45): leaders and replicas a broker, and whether the followers of one leader are spread over the others.
- */
+/** Measures replica placement (C45): leaders and replicas per broker, and the spread of each leader's followers. */
 
 import type { Figure, Table } from '@mqlab/reports/run-data.ts';
 import { measured } from '../../../kit/figures.ts';
@@ -13,7 +11,7 @@ export interface Placement {
   /** By broker, from 1. */
   readonly leaders: readonly number[];
   readonly replicas: readonly number[];
-  /** Brokers that hold the second replica of what one broker leads, on average. */
+  /** The minimum, over leaders, of the number of brokers that hold their second replicas. */
   readonly secondsMin: number;
   readonly isApart: boolean;
 }
@@ -48,10 +46,13 @@ export async function measurePlacement(target: Target, topic: string, partitions
 
 const spread = (counts: readonly number[]): number => Math.max(...counts) - Math.min(...counts);
 
-/** Evenly: no two brokers differ by more than one leader, nor by more than the replication factor in replicas; staggered: one leader’s followers lie on several others. */
+/**
+ * Brokers differ by at most one leader and by at most the replication factor in replicas. Each leader's followers are
+ * on several brokers.
+ */
 export function isSpread(placement: Placement): boolean {
   const { leaders, replicas, isApart, secondsMin } = placement;
-  // Orders are drawn: with enough partitions each leader has had several followers.
+  // Placement is random, but with enough partitions each leader has several followers.
   return spread(leaders) <= 1 && spread(replicas) <= REPLICAS && isApart && secondsMin >= 2;
 }
 

@@ -1,5 +1,6 @@
 /**
- * What the controllers are needed for (C47): three of them beside three brokers; one is killed, then a second, while a producer goes on and a leader dies.
+ * Shows what needs the controller quorum (C47). Two of three controllers are killed in turn, while a producer writes
+ * and a leader fails.
  */
 
 import { sleep } from '@mqlab/core/ports/clock.ts';
@@ -11,7 +12,7 @@ import { connect, type Shape, stateOf, topicOn, until } from './cluster.ts';
 const TOPIC = 'quorum';
 const SENDS = 20;
 const EVERY_MS = 20;
-/** Sessions that pass while it is looked whether somebody is elected. */
+/** How many session timeouts to wait for an election. */
 const SESSIONS = 5;
 
 interface Stage {
@@ -19,7 +20,7 @@ interface Stage {
   readonly controller: string;
   readonly written: number;
   readonly topicMade: boolean;
-  /** Of the partition whose leader was killed. */
+  /** Whether the killed leader was replaced. */
   readonly elected: boolean;
 }
 
@@ -90,7 +91,7 @@ export async function measureQuorum(target: Target, sessionMs: number): Promise<
   };
 }
 
-/** Writes to partition 0 while the broker that leads partition 1 dies. */
+/** Writes to partition 0 while the leader of partition 1 is killed. */
 async function stage(title: string, shape: Shape, target: Target, sessionMs: number, other: number): Promise<Stage> {
   const { clock } = target;
   const controller = await target.controller();
@@ -123,7 +124,7 @@ async function stage(title: string, shape: Shape, target: Target, sessionMs: num
     () => true,
     () => false,
   );
-  // Without a quorum nobody lets it in again: nobody waits for it here.
+  // Not awaited, because the broker cannot register without a quorum.
   void target.startBroker(before.leader!);
   if (controller !== null) {
     await until(target, async () => {

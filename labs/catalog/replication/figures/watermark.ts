@@ -1,8 +1,9 @@
 /**
- * The picture of a partition while a follower lags, falls out, comes back, and the leader dies: log ends, high watermark and in-sync replicas over time (C41, C42, C43).
+ * Charts log end offsets, the high watermark and the ISR while a follower lags, leaves and rejoins, and the leader
+ * fails (C41, C42, C43).
  *
- * Invariant: what nodes hold is read from outside every few milliseconds of virtual time; the in-sync replicas are what the cluster tells. A reader polls all along, and what it got is
- * compared with the watermark of that moment.
+ * Invariant: node state is sampled every few virtual milliseconds, and the ISR comes from metadata. Each consumed
+ * record is compared with the high watermark at that time.
  */
 
 import { sleep } from '@mqlab/core/ports/clock.ts';
@@ -20,12 +21,12 @@ const POLL_MS = 20;
 
 interface Sample {
   readonly ms: number;
-  /** Log ends by node; null while it is down. */
+  /** Log end offsets by node, or null while it is down. */
   readonly ends: readonly (number | null)[];
   readonly leader: number | null;
   readonly highWatermark: number | null;
   readonly inSync: readonly number[];
-  /** They did not change while the nodes were looked at. */
+  /** The ISR did not change during the sample. */
   readonly isSettled: boolean;
 }
 
@@ -37,7 +38,10 @@ export interface WatermarkPicture {
   readonly returnHolds: boolean;
 }
 
-/** Needs three brokers in the simulator with this replica.lag.time.max.ms, and a controller of its own: whoever is cut off from the others still has its session. */
+/**
+ * Needs three simulated brokers with this replica.lag.time.max.ms. A dedicated controller lets an isolated broker keep
+ * its session.
+ */
 export async function watermarkPicture(target: Target, lagMs: number): Promise<WatermarkPicture> {
   const { clock } = target;
   const shape = connect(target, 'writer');
@@ -104,7 +108,7 @@ export async function watermarkPicture(target: Target, lagMs: number): Promise<W
   mark('it rejoins the ISR', 'good');
   await sleep(clock, 300);
 
-  // The leader goes on alone with what acks=1 lets it take, and dies with it.
+  // The isolated leader accepts acks=1 writes, and then fails.
   const { leader } = await stateOf(target, TOPIC);
   const others = NODES.filter((id) => id !== leader);
   const controllers = target.nodes.filter(({ isController }) => isController).map(({ id }) => id);
@@ -138,7 +142,7 @@ export async function watermarkPicture(target: Target, lagMs: number): Promise<W
   await shape.admin.close();
 
   const cutOff = endBefore - lowest;
-  // The leader hears of a change of the in-sync replicas a moment before the brokers' metadata tells it: samples beside a change are not judged.
+  // The leader learns of an ISR change just before the metadata does, so skip samples next to a change.
   const judged = samples.filter((each, at) => {
     const around = [samples[at - 1] ?? each, samples[at + 1] ?? each];
     return each.isSettled && around.every((one) => one.leader === each.leader && `${one.inSync}` === `${each.inSync}`);
@@ -172,7 +176,7 @@ async function sample(target: Target, ms: number): Promise<Sample> {
   const state = await target.partitionOf(TOPIC, 0);
   const views = NODES.map((id) => viewOf(target, id, TOPIC));
   const after = await target.partitionOf(TOPIC, 0);
-  // Who leads in the highest epoch: a deposed leader does not know better.
+  // Use the highest epoch, because a deposed leader still considers itself leader.
   const leading = views.filter((view) => view?.isLeader).toSorted((a, b) => b!.leaderEpoch - a!.leaderEpoch)[0] ?? null;
   return {
     ms,
@@ -184,14 +188,14 @@ async function sample(target: Target, ms: number): Promise<Sample> {
   };
 }
 
-/** The watermark is beyond the log of a replica that is not in sync: it is no minimum over all replicas. */
+/** The high watermark exceeds the log end offset of an out-of-sync replica. */
 function isBelowAbsent({ ends, highWatermark, inSync }: Sample): boolean {
   return NODES.some(
     (id, at) => !inSync.includes(id) && ends[at] !== null && highWatermark !== null && ends[at]! < highWatermark,
   );
 }
 
-/** The watermark is beyond the log of one in sync. */
+/** The high watermark exceeds the log end offset of an in-sync replica. */
 function isAboveInSync({ ends, highWatermark, inSync }: Sample): boolean {
   return NODES.some(
     (id, at) => inSync.includes(id) && ends[at] !== null && highWatermark !== null && ends[at]! < highWatermark,

@@ -1,6 +1,4 @@
-/**
- * Who answers whom (C40): the same produce and the same fetch to each replica of a partition, and once more from a consumer that names its rack (KIP-392).
- */
+/** Sends the same produce and fetch to each replica of a partition (C40), and fetches again with a rack (KIP-392). */
 
 import { errorOf } from '@mqlab/core/protocol/errors.ts';
 import { Produce } from '@mqlab/core/protocol/messages/00-produce.ts';
@@ -13,9 +11,9 @@ import type { Target } from '../../../kit/targets/target.ts';
 import { addressesOf, connect, stateOf, topicOn } from './cluster.ts';
 
 const TOPIC = 'who';
-/** Names topics by name, and knows racks (KIP-392). */
+/** Identifies topics by name, and supports racks (KIP-392). */
 const FETCH_VERSION = 12;
-/** The last one before it. */
+/** The last version before KIP-392. */
 const OLD_FETCH_VERSION = 10;
 const PRODUCE_VERSION = 9;
 export const RACKS = ['east', 'west', 'north'] as const;
@@ -27,10 +25,10 @@ interface Answers {
   readonly nodeId: number;
   readonly isLeader: boolean;
   readonly produce: string;
-  /** As clients did before KIP-392. */
+  /** The result of a fetch from before KIP-392. */
   readonly old: string;
   readonly fetch: string;
-  /** From a consumer in the rack of the node. */
+  /** The result for a consumer in the node's rack. */
   readonly near: string;
 }
 
@@ -47,7 +45,7 @@ export async function whoAnswers(target: Target): Promise<WhoAnswers> {
   const { leader } = await stateOf(target, TOPIC);
   const rows: Answers[] = [];
   const addresses = addressesOf(target);
-  // The leader first: the others' fetches have something to return then.
+  // The leader goes first, so the followers have a record to return.
   for (const nodeId of [leader!, ...[1, 2, 3].filter((id) => id !== leader)]) {
     const client = await RpcClient.connect(shape.app.ports, addresses[nodeId - 1]!, { clientId: 'who' });
     const produce = await produceAt(client);
@@ -57,7 +55,7 @@ export async function whoAnswers(target: Target): Promise<WhoAnswers> {
     client.close();
     rows.push({ nodeId, isLeader: nodeId === leader, produce, old, fetch, near });
   }
-  // A consumer far from the leader, asking it.
+  // A consumer in another rack fetches from the leader.
   const client = await RpcClient.connect(shape.app.ports, addresses[leader! - 1]!, { clientId: 'who' });
   const far = await fetchAt(client, RACKS[leader! % RACKS.length]!);
   client.close();

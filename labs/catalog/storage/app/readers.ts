@@ -1,9 +1,9 @@
-/** Two ways to read a topic of latest values, and what each believes of it. */
+/** Two ways to read a compacted topic. */
 import type { ConsumerRecord } from '@mqlab/core/client/consumer/fetched-partition.ts';
 
 export type Change = ConsumerRecord<string, string>;
 
-/** A log: every change that was ever made is in it, so they can be counted. */
+/** As a log: assumes that every change is retained and can be counted. */
 // #excerpt as-log
 export function changesOf(records: readonly Change[]): Map<string, number> {
   const changes = new Map<string, number>();
@@ -14,7 +14,7 @@ export function changesOf(records: readonly Change[]): Map<string, number> {
 }
 // #end
 
-/** A table: the last value of each key; a record without a value deletes its key. */
+/** As a table: keeps the last value of each key. A tombstone deletes its key. */
 // #excerpt as-table
 export function tableOf(records: readonly Change[]): Map<string, string> {
   const table = new Map<string, string>();

@@ -1,5 +1,6 @@
 /**
- * What this machine's disk does: written in sequence and at random, into the page cache and down to the device; read in sequence and at random, hot and cold.
+ * Measures this disk: sequential and random writes with and without fsync, and sequential and random reads, cached and
+ * cold.
  *
  * It uses one file of random bytes in the temporary directory. Cold reads follow a posix_fadvise call that evicts the
  * file from the page cache. Only timing shows whether that worked, so cold reads count only if they are slower.

@@ -1,4 +1,4 @@
-/** The lab's figures: lookups and index files, fetches by sendfile and by copy, the folder of a partition, and the disk under it. Small files in a temporary folder that is removed. */
+/** Measures lookups, index files, sendfile, the partition directory and the disk, using small temporary files. */
 
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,7 +1,8 @@
 /**
- * Finding an offset, with and without what the log has for it: one long file without an index; segments by name without an index; segments and the sparse index. And what the index files hold.
+ * Measures offset lookups in one unindexed file, in unindexed segments, and in segments with the sparse index. It also
+ * inspects the index files.
  *
- * Invariant: mqlab’s log, the same batches in all three, offsets at random; bytes are counted where the log reads its files.
+ * Invariant: all three use mqlab's log with the same batches and random offsets. Bytes are counted at the file reads.
  */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
@@ -28,7 +29,7 @@ export const LOOKUP_WAYS = {
 export type LookupWay = keyof typeof LOOKUP_WAYS;
 const ROUNDS = 5;
 
-/** Counts what is read of `.log` files. */
+/** Counts the bytes read from `.log` files. */
 function counted(files: Files, counter: { bytes: number }): Files {
   const wrap = (file: File): File =>
     new Proxy(file, {
@@ -126,7 +127,7 @@ export function measureLookups(folder: string, input: readonly InputRecord[]): R
   return { ...figures, ...indexDensity(join(folder, 'index-0')) };
 }
 
-/** Read from the files themselves: 8 bytes an entry, a relative offset and a position, big endian. */
+/** Parses the index files. Each entry is 8 bytes, big-endian: a relative offset and a position. */
 function indexDensity(folder: string): Record<string, Figure> {
   const steps: number[] = [];
   let entries = 0;
@@ -145,7 +146,7 @@ function indexDensity(folder: string): Record<string, Figure> {
       const relative = index.readInt32BE(at);
       const position = index.readInt32BE(at + 4);
       if (at > 0 && position === 0) break;
-      // The entry's batch, by the header that lies there: base offset, and its last offset's distance.
+      // The batch's last offset is its base offset plus lastOffsetDelta.
       const last = Number(log.readBigInt64BE(position)) + log.readInt32BE(position + 23);
       if (base + relative !== last) wrong++;
       if (position > before) steps.push(position - before);

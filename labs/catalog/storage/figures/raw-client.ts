@@ -1,5 +1,6 @@
 /**
- * A client that asks and throws away: one connection, requests made beforehand, answers counted and not looked into but for their error code. What it measures is the broker.
+ * A minimal client for measuring the broker. It sends prebuilt requests on one connection, and reads only the error
+ * code of each response.
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
@@ -85,7 +86,7 @@ export class RawClient {
     if (this.#answers >= this.#wanted) this.#onWanted();
   }
 
-  /** Sends `request` `times` times, at most `inFlight` at once, and resolves when all are answered. */
+  /** Sends `request` `times` times, with at most `inFlight` outstanding, and resolves after the last response. */
   async repeat(request: Buffer, times: number, inFlight: number): Promise<void> {
     this.#answers = 0;
     this.#wanted = times;

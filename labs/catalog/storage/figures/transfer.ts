@@ -1,7 +1,9 @@
 /**
- * The same fetch from two broker processes, one that sends by sendfile and one that copies; how fast one broker takes produced batches; and what lies in its folder.
+ * Compares the same fetch with sendfile and with a copy. It also measures produce throughput and lists the partition
+ * directory.
  *
- * Invariant: both brokers hold the same bytes, in the page cache; they are asked in turn by a reader that discards. Processor time is the broker's, from the kernel.
+ * Invariant: both brokers have the same bytes in the page cache, and a client that discards them fetches alternately.
+ * The kernel reports the broker's CPU time.
  */
 
 import { readdirSync, statSync } from 'node:fs';

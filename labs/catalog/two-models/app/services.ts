@@ -1,7 +1,7 @@
 /**
- * The application under test: services that each do their own work for a message, as members of a consumer group or of a share group.
+ * The application under test: services that process messages in a consumer group or a share group.
  *
- * Invariant: the work comes first and the answer to the broker after it: what dies in between is done again, by itself or by another.
+ * Invariant: a message is processed before it is acknowledged, so a crash in between causes redelivery.
  */
 import { nextOffset } from '../../../kit/application/next-offsets.ts';
 import type { ConsumerDriver, PolledRecord } from '../../../kit/drivers/driver.ts';
@@ -10,7 +10,7 @@ export type Work = (message: Pick<PolledRecord, 'key' | 'value'>) => Promise<voi
 
 const POLL_MS = 100;
 
-/** A member of a consumer group: partitions are its own, and a position in each says how far it is. */
+/** A consumer group member owns partitions and commits an offset for each. */
 // #excerpt group
 export async function readAsGroup(consumer: ConsumerDriver, work: Work): Promise<never> {
   for (;;) {
@@ -22,14 +22,14 @@ export async function readAsGroup(consumer: ConsumerDriver, work: Work): Promise
 }
 // #end
 
-/** A share group's consumer, as far as a worker needs it. */
+/** The part of a share consumer that a worker needs. */
 export interface SharedQueue {
-  /** Each message is locked for this worker until it accepts it, or until the lock ends. */
+  /** Each message is locked for this worker until it is accepted or the lock expires. */
   take(maxWaitMs: number): Promise<readonly PolledRecord[]>;
   accept(message: PolledRecord): Promise<void>;
 }
 
-/** A member of a share group: messages are taken one by one, from every partition, and accepted one by one. */
+/** A share group member acquires and acknowledges single messages from any partition. */
 // #excerpt share
 export async function takeFromQueue(queue: SharedQueue, work: Work): Promise<never> {
   for (;;) {

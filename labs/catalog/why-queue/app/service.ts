@@ -1,4 +1,4 @@
-/** What stock, points and mail do with an order that the queue tells them of, and what they do when one of them cannot. */
+/** How the stock, points and mail services process an order, and how they compensate if one fails. */
 import { nextOffset } from '../../../kit/application/next-offsets.ts';
 import type { ConsumerDriver } from '../../../kit/drivers/driver.ts';
 import { TOPIC } from './shop.ts';
@@ -8,9 +8,9 @@ const POLL_MS = 500;
 
 export interface Service {
   readonly consumer: ConsumerDriver;
-  /** False: it cannot be done, and trying again does not help (sold out). */
+  /** Returns false on a permanent failure, such as a sold-out item. */
   work(order: string): Promise<boolean>;
-  /** Takes the work back, or remembers that it is not to be done. */
+  /** Undoes the work, or records that it must not be done. */
   undo(order: string): Promise<void>;
   isUndone(order: string): Promise<boolean>;
   refuse(order: string): Promise<void>;

@@ -1,4 +1,4 @@
-/** How a shop takes an order: it calls all who must know, or it tells a queue, or it writes down what the queue is to be told. */
+/** Three ways to accept an order: direct calls, a queue, and an outbox. */
 import type { SendAnswer } from '../../../kit/drivers/driver.ts';
 
 export const TOPIC = 'orders';
@@ -10,20 +10,20 @@ export interface Order {
 
 export interface Tables {
   readonly orders: Map<string, Order>;
-  /** What the queue has not been told yet. */
+  /** Orders that are not yet published. */
   readonly outbox: Order[];
 }
 
 export interface Shop {
   readonly database: {
-    /** One transaction. */
+    /** Runs in one transaction. */
     write(change: (tables: Tables) => void): Promise<void>;
     /** The oldest entry of the outbox. */
     oldest(): Promise<Order | undefined>;
   };
   readonly services: readonly { handle(order: Order): Promise<void> }[];
   readonly queue: { send(record: { topic: string; key: string; value: string }): Promise<SendAnswer> };
-  /** Until there may be something new in the outbox. */
+  /** Resolves when the outbox may have a new entry. */
   wait(): Promise<void>;
 }
 
