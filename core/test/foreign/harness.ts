@@ -5,9 +5,10 @@
 // there `owned` is false and what needs a kill, a restart, a data folder or a setting is skipped.
 // `MQLAB_FOREIGN_COMMAND=program` starts that program instead of mqlab, with the same arguments, and owns it in the same way.
 // An external broker must run with auto.create.topics.enable=false and group.initial.rebalance.delay.ms=0.
+// `MQLAB_FOREIGN_PROXY=1` puts the fault proxy, without rules, in front of each broker that has only the plain listener.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -31,12 +32,16 @@ export interface BrokerOptions {
   readonly steady?: boolean;
   /** How many files and connections it may have open together: `ulimit -n`, where there is a shell. */
   readonly handlesMax?: number;
+  /** Clients connect through the fault proxy, and `dispose` throws if one connected past it. */
+  readonly proxied?: boolean;
 }
 
 export interface ForeignBroker {
   readonly bootstrap: string;
   readonly host: string;
   readonly port: number;
+  /** Behind the proxy: the port that the broker itself advertises. */
+  readonly trapPort?: number;
   /** Of the running process. */
   readonly pid: number | undefined;
   /** `log.dirs` of the broker. */
@@ -60,7 +65,46 @@ export function skipped(suite: string, reason: string): true {
 }
 
 export async function startBroker(options: BrokerOptions = {}): Promise<ForeignBroker> {
-  return externalBootstrap === undefined ? startOwned(options) : external(externalBootstrap);
+  if (externalBootstrap !== undefined) return external(externalBootstrap);
+  const isProxied = options.proxied ?? (process.env.MQLAB_FOREIGN_PROXY === '1' && options.listeners === undefined);
+  return isProxied ? startProxied(options) : startOwned(options);
+}
+
+/** See `trapped-proxy.ts`. */
+async function startProxied(options: BrokerOptions): Promise<ForeignBroker> {
+  let trapped = 0;
+  const trap = createServer((socket) => {
+    trapped++;
+    socket.destroy();
+  }).unref();
+  await new Promise<void>((resolve) => trap.listen(0, '127.0.0.1', resolve));
+  const trapPort = (trap.address() as AddressInfo).port;
+  const advertised = `PLAINTEXT://127.0.0.1:${trapPort}`;
+  const listener = { ...options, steady: true, set: { ...options.set, 'advertised.listeners': advertised } };
+  const broker = await startOwned(listener);
+  const script = fileURLToPath(new URL('./trapped-proxy.ts', import.meta.url));
+  const proxy = spawn(process.execPath, [script, String(broker.port)]);
+  let log = '';
+  proxy.stderr.setEncoding('utf8').on('data', (text: string) => {
+    log = (log + text).slice(-stderrCharsMax);
+  });
+  const bootstrap = await readyLine(proxy, () => log);
+  return {
+    ...broker,
+    trapPort,
+    bootstrap,
+    ...hostAndPort(bootstrap),
+    get pid() {
+      return broker.pid;
+    },
+    stderr: () => broker.stderr() + log,
+    dispose: async () => {
+      proxy.kill();
+      trap.close();
+      await broker.dispose();
+      if (trapped > 0) throw new Error(`${trapped} connections went past the proxy, to ${advertised}`);
+    },
+  };
 }
 
 function external(bootstrap: string): ForeignBroker {
@@ -119,7 +163,9 @@ async function startOwned(options: BrokerOptions): Promise<ForeignBroker> {
     started.stderr.setEncoding('utf8').on('data', (text: string) => {
       stderr = (stderr + text).slice(-stderrCharsMax);
     });
-    bootstrap = await readyLine(started, () => stderr);
+    const ready = await readyLine(started, () => stderr);
+    // The ready line has the advertised address, which may differ from that of the listener.
+    if (bootstrap.endsWith(':0')) bootstrap = ready;
   };
 
   const signal = async (end: () => void): Promise<number | null> => {
