@@ -10,6 +10,7 @@ import { benchCoresCommand } from './cores.ts';
 import { benchGoalsCommand } from './goals.ts';
 import { benchGuardCommand } from './guard.ts';
 import { withJsonName } from './json-names.ts';
+import { benchProxyCommand } from './proxy.ts';
 import type { ReportWriter } from './report-writer.ts';
 import { benchScaleCommand } from './scale.ts';
 
@@ -60,6 +61,7 @@ export function benchCommand(writeReports: ReportWriter, more: readonly Command[
   bench.addCommand(benchGoalsCommand(writeReports));
   bench.addCommand(benchGuardCommand());
   bench.addCommand(benchCoresCommand());
+  bench.addCommand(benchProxyCommand());
   for (const each of more) bench.addCommand(each);
   for (const each of bench.commands) ruled(each, each.name() === 'scale' ? SCALE_RULES : {});
   // Servers, data directories and worktrees are removed on exit, so a signal must lead to a normal exit.

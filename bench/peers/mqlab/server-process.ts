@@ -55,6 +55,12 @@ export async function startBroker(
   }
 }
 
+/** Starts `mqlab proxy` in front of a cluster. */
+export function startProxy(bootstrap: string): Promise<ServerProcess> {
+  const args = [MQLAB_LAUNCHER, 'proxy', '--bootstrap-server', bootstrap];
+  return startUnderLoad({ name: 'mqlab proxy', command: process.execPath, args, ready: { line: READY } });
+}
+
 export function startNullSink(partitions: number): Promise<ServerProcess> {
   const args = [fileURLToPath(new URL('../../load/null-sink.ts', import.meta.url)), String(partitions)];
   return startUnderLoad({ name: 'the null sink', command: process.execPath, args, ready: { line: READY } });
