@@ -63,16 +63,11 @@ function obstacleOf({ scenario, target, client }: Job, options: JobOptions): str
   if (!(options.clients ?? CLIENT_NAMES).includes(client)) return `runs only with --client ${clients.join(' or ')}`;
   if (target === 'sim' && client !== 'mqlab') return 'runs in the simulator only with --client mqlab';
   if (target !== 'external') return null;
-  const abilities = externalAbilities(options.nodeCommands ?? {}, client);
+  const abilities = externalAbilities(options.nodeCommands ?? {});
   const missing = needs.filter((ability) => !abilities.includes(ability));
   if (missing.length === 0) return null;
-  const withOwnClient = externalAbilities({}, 'mqlab');
   const remedies = missing.map(
-    (ability) =>
-      FLAGS_FOR[ability] ??
-      (withOwnClient.includes(ability)
-        ? '--client mqlab'
-        : `the fault ${ability}, which is not available on an external cluster`),
+    (ability) => FLAGS_FOR[ability] ?? `the fault ${ability}, which is not available on an external cluster`,
   );
   return `needs ${[...new Set(remedies)].join(', and ')}`;
 }

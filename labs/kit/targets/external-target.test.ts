@@ -37,7 +37,7 @@ test('what is possible follows from the commands; they get the node id; a run en
   expect(readFileSync(said, 'utf8')).toBe('kill 5\nstart 5\nkill 5\nstart 5\n');
 });
 
-test('the own client loses an answer and is killed; with a foreign one neither is possible', async () => {
+test('an application loses a response and crashes', async () => {
   const target = await openExternalTarget({ seed: 1, bootstrap });
   expect([target.can('drop-response'), target.can('crash-app')]).toEqual([true, true]);
   const admin = await target.app('operator').client('mqlab').admin();
@@ -58,23 +58,31 @@ test('the own client loses an answer and is killed; with a foreign one neither i
   expect((await admin.offsets('lost-answers'))[0]!.end).toBe(3);
   expect(isHeard).toBe(false);
   await target.close();
-  const foreign = await openExternalTarget({ seed: 1, bootstrap, client: 'kafkajs' });
-  foreign.app('p1');
-  expect(foreign.can('crash-app')).toBe(false);
-  expect(() => foreign.dropNextResponse('p1')).toThrow('target external cannot drop-response');
-  await foreign.close();
+});
+
+test('faults reach an application that uses the shared address, also when no spare proxy is left', async () => {
+  const target = await openExternalTarget({ seed: 1, bootstrap });
+  const app = Array.from({ length: 30 }, (_, at) => target.app(`p${at}`)).at(-1)!;
+  expect(() => app.client('kafkajs')).toThrow('No proxy is ready for p29');
+  await (await app.client('mqlab').admin()).createTopic('shared', 1);
+  const producer = await app.client('mqlab').producer({ acks: 1, idempotence: false, lingerMs: 0 });
+  const record = { topic: 'shared', partition: 0, key: null, value: 'v' };
+  await producer.send(record);
+  target.dropNextResponse(app.name);
+  expect(await producer.send(record)).toMatchObject({ outcome: 'ok', offset: 2 });
+  await target.close();
 });
 
 test('without commands nothing is possible with nodes; a command that fails is told with what it wrote', async () => {
   const plain = await openExternalTarget({ seed: 1, bootstrap });
   expect(plain.can('kill-broker')).toBe(false);
-  await expect(plain.killBroker(5)).rejects.toThrow('target external cannot kill-broker');
+  await expect(plain.killBroker(5)).rejects.toThrow('Target external does not support kill-broker');
   await plain.close();
   const nodeCommands = { kill: 'echo no such node {id} >&2; exit 3', start: 'true' };
   const failing = await openExternalTarget({ seed: 1, bootstrap, nodeCommands });
   await expect(failing.killBroker(5)).rejects.toThrow(/exit code 3\nno such node 5/);
   await failing.close();
-  await expect(openExternalTarget({ seed: 1, bootstrap, brokers: 3 })).rejects.toThrow('wants 3 brokers');
+  await expect(openExternalTarget({ seed: 1, bootstrap, brokers: 3 })).rejects.toThrow('needs 3 brokers');
 });
 
 test('the release that a metadata.version came with', () => {

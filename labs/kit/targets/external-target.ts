@@ -2,30 +2,30 @@
  * The external target: a cluster that the user already runs.
  *
  * Invariants:
- * - A lab sees only the addresses of the namespace proxy (`namespace-proxy.ts`). It starts with no topics and no
+ * - A lab sees only the addresses of proxies that add a namespace (`namespace.ts`). It starts with no topics and no
  *   groups, as on the other targets, and cannot reach those of the user.
  * - Closing the target, or interrupting the process, restores the brokers and removes what the lab created.
  * - Brokers are killed and paused only through the user's commands. Links between brokers are never touched.
  *
- * Link faults apply between the application and the proxy (`app-link.ts`). They need mqlab's own client.
+ * Link faults apply in the application's own proxy (`external-proxies.ts`), so they work with every client.
  */
 import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import { ClusterResources } from '@mqlab/bench/cleanup/cluster-resources.ts';
 import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { addressOf } from '@mqlab/core/client/client-config.ts';
+import type { LinkDirection, Links } from '@mqlab/core/faults/link/links.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Clock } from '@mqlab/core/ports/clock.ts';
-import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { ClientName } from '../drivers/driver.ts';
 import { DriverGuard } from '../drivers/guarded-driver.ts';
 import { openDriver } from '../drivers/open-driver.ts';
-import { AppLink, type LinkDirection } from './app-link.ts';
 import { type ExternalNode, ExternalNodes } from './external-nodes.ts';
+import { type ExternalBroker, ExternalProxies } from './external-proxies.ts';
 import { externalVersion } from './external-version.ts';
-import { NamespaceProxy } from './namespace-proxy.ts';
+import { namespaceTranslator } from './namespace.ts';
 import { RunFailure } from './run-failure.ts';
 import {
   type Ability,
@@ -43,19 +43,19 @@ const REQUEST_MS_MAX = 10_000;
 
 interface ExternalApp extends AppProcess {
   readonly guard: DriverGuard;
-  readonly link: AppLink;
+  readonly link: Links;
 }
 
 interface ExternalCluster {
   readonly version: string;
-  readonly brokers: readonly { readonly id: number; readonly address: Address }[];
+  readonly brokers: readonly ExternalBroker[];
 }
 
 interface Parts {
   readonly bootstrap: string;
   readonly version: string;
   readonly nodes: ExternalNodes;
-  readonly proxy: NamespaceProxy;
+  readonly proxies: ExternalProxies;
   readonly resources: ClusterResources;
   readonly failure: RunFailure;
 }
@@ -72,19 +72,18 @@ export async function openExternalTarget(settings: TargetSettings): Promise<Targ
   const ports = realPorts();
   const failure = new RunFailure();
   const resources = new ClusterResources({ bootstrap, commandConfig, topicPrefix });
-  const proxy = new NamespaceProxy({ clusterPorts, network: ports.network, resources, onRejected: failure.fail });
-  const nodes = await Promise.all(
-    brokers.map(async ({ id, address }): Promise<ExternalNode> => {
-      const proxyAddress = await proxy.addressFor(address);
-      // The quorum knows the active controller. The list of brokers does not.
-      return { id, isBroker: true, isController: false, address, proxyAddress, isDown: false, isPaused: false };
-    }),
-  );
+  const translator = namespaceTranslator(resources, failure.fail);
+  const proxies = await ExternalProxies.open({ ports, clusterPorts, translator }, brokers);
+  const nodes = brokers.map(({ id, address }, at): ExternalNode => {
+    const proxyAddress = proxies.shared[at]!;
+    // The quorum knows the active controller. The list of brokers does not.
+    return { id, isBroker: true, isController: false, address, proxyAddress, isDown: false, isPaused: false };
+  });
   return new ExternalTarget(ports, settings, {
     bootstrap: nodes.map(({ proxyAddress }) => addressText(proxyAddress)).join(','),
     version,
     nodes: new ExternalNodes(clusterPorts, nodes, settings.nodeCommands ?? {}),
-    proxy,
+    proxies,
     resources,
     failure,
   });
@@ -107,25 +106,31 @@ class ExternalTarget implements Target {
   readonly #ports: Ports;
   readonly #abilities: readonly Ability[];
   readonly #brokers: ExternalNodes;
+  readonly #proxies: ExternalProxies;
   readonly #resources: ClusterResources;
   readonly #failure: RunFailure;
   readonly #disconnect: RegisteredCleanup;
   readonly #apps = new Map<string, ExternalApp>();
   readonly #lives: ExternalApp[] = [];
 
-  constructor(ports: Ports, settings: TargetSettings, { bootstrap, version, nodes, proxy, resources, failure }: Parts) {
+  constructor(
+    ports: Ports,
+    settings: TargetSettings,
+    { bootstrap, version, nodes, proxies, resources, failure }: Parts,
+  ) {
     this.#ports = ports;
     this.bootstrap = bootstrap;
     this.version = version;
     this.nodes = nodes.all;
-    this.#abilities = externalAbilities(settings.nodeCommands ?? {}, settings.client);
+    this.#abilities = externalAbilities(settings.nodeCommands ?? {});
     this.clock = ports.clock;
     this.#brokers = nodes;
+    this.#proxies = proxies;
     this.#resources = resources;
     this.#failure = failure;
     // Registered after the resources, so it runs first: deleting topics needs stopped clients and running brokers.
     this.#disconnect = registerCleanup({
-      run: async () => void (await Promise.all([proxy.close(), nodes.close()])),
+      run: async () => void (await Promise.all([proxies.close(), nodes.close()])),
       leftovers: () => nodes.leftovers(),
     });
   }
@@ -142,9 +147,10 @@ class ExternalTarget implements Target {
     const known = this.#apps.get(name);
     if (known?.alive === true) return known;
     const guard = new DriverGuard();
-    const { bootstrap } = this;
-    const link = new AppLink(this.#ports.network);
-    const ports = { ...this.#ports, network: link.network };
+    const { proxy, network, bootstrap: ownBootstrap } = this.#proxies.take();
+    const bootstrap = ownBootstrap ?? this.bootstrap;
+    const link = proxy.links;
+    const ports = { ...this.#ports, network };
     const app: ExternalApp = {
       name,
       bootstrap,
@@ -154,7 +160,12 @@ class ExternalTarget implements Target {
       get alive() {
         return guard.alive;
       },
-      client: (client: ClientName) => guard.wrap(openDriver(client, ports, bootstrap)),
+      client: (client: ClientName) => {
+        if (ownBootstrap === null && client !== 'mqlab') {
+          throw new Error(`No proxy is ready for ${name}: too many application processes started at once`);
+        }
+        return guard.wrap(openDriver(client, ports, bootstrap));
+      },
       spawn: (body) => void Promise.resolve(body(ports)).catch(this.#failure.fail),
     };
     this.#apps.set(name, app);
@@ -163,7 +174,7 @@ class ExternalTarget implements Target {
   }
 
   crashApp(name: string): void {
-    const { guard, link } = this.#linked(name, 'crash-app');
+    const { guard, link } = this.#app(name);
     guard.kill();
     link.kill();
   }
@@ -232,19 +243,19 @@ class ExternalTarget implements Target {
   }
 
   cutLink(app: string, direction: LinkDirection = 'both', id?: number): void {
-    this.#linked(app, 'cut-link').link.cut(direction, this.#addressOf(id));
+    this.#app(app).link.cut(direction, this.#keyOf(id));
   }
 
   healLink(app: string, id?: number): void {
-    this.#linked(app, 'cut-link').link.heal(this.#addressOf(id));
+    this.#app(app).link.heal(this.#keyOf(id));
   }
 
   dropNextResponse(app: string): void {
-    this.#linked(app, 'drop-response').link.loseNextAnswer();
+    this.#app(app).link.dropNextResponse();
   }
 
   breakLink(app: string): void {
-    this.#linked(app, 'cut-link').link.breakAll();
+    this.#app(app).link.breakAll();
   }
 
   partitionOf(topic: string, partition: number): Promise<PartitionState | null> {
@@ -262,16 +273,15 @@ class ExternalTarget implements Target {
 
   async close(): Promise<void> {
     await Promise.all(this.#lives.map((app) => app.guard.close()));
-    await Promise.all(this.#lives.map((app) => app.link.close()));
+    for (const { link } of this.#lives) link.kill();
     await this.#disconnect.run().finally(() => this.#resources.remove());
   }
 
-  #addressOf(id: number | undefined): Address | undefined {
-    return id === undefined ? undefined : findNode(this.nodes, id).proxyAddress;
+  #keyOf(id: number | undefined): number | null {
+    return id === undefined ? null : findNode(this.nodes, id).id;
   }
 
-  #linked(name: string, ability: Ability): ExternalApp {
-    if (!this.can(ability)) throw new UnsupportedByTarget('external', ability);
+  #app(name: string): ExternalApp {
     const app = this.#apps.get(name);
     if (app === undefined) throw new Error(`Unknown application process ${name}`);
     return app;

@@ -11,6 +11,8 @@
  * | node k | controller c | a proxy listed in k's controller.quorum.voters |
  * | the kit | broker b | listener `PLAINTEXT`, directly |
  */
+
+import { TcpProxy } from '@mqlab/core/faults/link/tcp-proxy.ts';
 import {
   type ClusterLayout,
   type ClusterNode,
@@ -22,8 +24,8 @@ import {
   votersText,
 } from '@mqlab/core/local-cluster/cluster-layout.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { LinkSpeed, NodeDirection } from './target.ts';
-import { TcpProxy } from './tcp-proxy.ts';
 
 const HOST = '127.0.0.1';
 /** The maximum number of application incarnations in one run. */
@@ -77,7 +79,8 @@ export class LocalNetwork {
     const controllerProxies = new Map<string, TcpProxy>();
     const lives: TcpProxy[][] = Array.from({ length: livesMax }, () => []);
     let next = ofNodes;
-    const openProxy = (port: number): Promise<TcpProxy> => TcpProxy.open({ host: HOST, port });
+    const system = realPorts();
+    const openProxy = (port: number): Promise<TcpProxy> => TcpProxy.open({ host: HOST, port }, 0, system);
     const pair = async (from: ClusterNode, to: ClusterNode, port: number): Promise<TcpProxy> => {
       const proxy = await openProxy(port);
       const key = pairKey(from.id, to.id);

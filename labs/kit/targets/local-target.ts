@@ -9,6 +9,7 @@
 import { join } from 'node:path';
 import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { newId } from '@mqlab/core/controller/controller.ts';
+import type { TcpProxy } from '@mqlab/core/faults/link/tcp-proxy.ts';
 import { type ClusterNode, formatLogDir } from '@mqlab/core/local-cluster/cluster-layout.ts';
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
@@ -33,7 +34,6 @@ import {
   type TargetSettings,
   UnsupportedByTarget,
 } from './target.ts';
-import type { TcpProxy } from './tcp-proxy.ts';
 
 const RUN_MS_MAX = 120_000;
 const STOP_MS_MAX = 30_000;

@@ -5,11 +5,9 @@
  * This is an allowlist. APIs that change brokers, quotas, ACLs, credentials or replica placement are not in it, so a
  * lab cannot send them. A path such as `topics.name` descends through arrays.
  */
+import type { Message } from '@mqlab/core/faults/proxy/translator.ts';
 import { apiOf } from '@mqlab/core/protocol/messages/all.ts';
 import type { AnyApi } from '@mqlab/core/rpc/request-codec.ts';
-
-/** A decoded request or response. */
-export type Message = Record<string, unknown>;
 
 export interface ApiRule {
   readonly api: AnyApi;
@@ -108,11 +106,4 @@ function rename(value: unknown, path: readonly string[], change: (name: string) 
   const message = value as Message;
   message[field] = rename(message[field], rest, change);
   return message;
-}
-
-/** The parts of a response that advertise a broker's address. */
-export function endpointsIn(response: Message): { host: string; port: number }[] {
-  const { brokers = [], coordinators = [], nodeEndpoints = [] } = response as Record<string, Message[] | undefined>;
-  const parts = [response, ...brokers, ...coordinators, ...nodeEndpoints];
-  return parts.filter(({ host, port }) => host && (port as number) > 0) as { host: string; port: number }[];
 }

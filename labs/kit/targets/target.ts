@@ -57,7 +57,7 @@ export interface ClusterWishes {
 
 export interface TargetSettings extends ClusterWishes, Omit<Environment, 'input'> {
   readonly seed: number;
-  /** external: the client under test. Default: mqlab. */
+  /** @deprecated It has no effect: every target offers the same faults to all clients. */
   readonly client?: ClientName;
   /** sim: whether a power loss discards a random part of the unflushed data (the default) or all of it. */
   readonly powerCutTakes?: 'a part' | 'everything';
@@ -153,13 +153,12 @@ export interface Target {
   close(): Promise<void>;
 }
 
-/** The faults available on an external cluster: those of the user's commands, and link faults with the mqlab client. */
-export function externalAbilities(
-  { kill, start, pause, resume }: NodeCommands,
-  client: ClientName = 'mqlab',
-): readonly Ability[] {
+/** The faults available on an external cluster: those of the proxies, and those of the user's commands. */
+export function externalAbilities({ kill, start, pause, resume }: NodeCommands): readonly Ability[] {
   return [
-    ...(client === 'mqlab' ? (['cut-link', 'drop-response', 'crash-app'] as const) : []),
+    'cut-link',
+    'drop-response',
+    'crash-app',
     ...(kill === undefined || start === undefined ? [] : (['kill-broker'] as const)),
     ...(pause === undefined || resume === undefined ? [] : (['pause-broker'] as const)),
   ];

@@ -31,6 +31,22 @@ test.each(CLIENT_NAMES)("%s uses the user's topic and group names without touchi
   await target.close();
 });
 
+test.each(CLIENT_NAMES)('a lost response makes %s write a duplicate, and spares other applications', async (client) => {
+  const target = await open();
+  await (await target.app('admin').client('mqlab').admin()).createTopic('orders', 1);
+  await expect.poll(async () => (await target.partitionOf('orders', 0))?.leader).toBeGreaterThan(0);
+  const settings = { acks: -1, idempotence: false, retries: 5 } as const;
+  const [shop, other] = await Promise.all(
+    ['shop', 'other'].map((app) => target.app(app).client(client).producer(settings)),
+  );
+  const record = { topic: 'orders', key: 'k', value: 'v' };
+  expect(await shop!.send(record)).toMatchObject({ offset: 0 });
+  target.dropNextResponse('shop');
+  expect(await other!.send(record)).toMatchObject({ offset: 1 });
+  expect(await shop!.send(record)).toMatchObject({ offset: 3 });
+  await target.close();
+});
+
 test("a lab cannot see, delete or change the user's resources", async () => {
   const target = await open();
   const admin = new Admin(target.app('operator').ports, { 'bootstrap.servers': target.bootstrap });

@@ -1,7 +1,7 @@
-import { sleep } from '@mqlab/core/ports/clock.ts';
-import type { Address, Connection, Listener } from '@mqlab/core/ports/network.ts';
-import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { afterEach, expect, test } from 'vitest';
+import { sleep } from '../../ports/clock.ts';
+import type { Address, Connection, Listener } from '../../ports/network.ts';
+import { realPorts } from '../../ports/real/ports.ts';
 import { AppLink } from './app-link.ts';
 
 const ports = realPorts();

@@ -68,3 +68,23 @@ test('a killed application is cut off and stays so', async () => {
   await new Promise((resolve) => again.on('close', resolve));
   expect(proxy.connections).toBe(0);
 });
+
+test('a slow link delays and throttles both directions', async () => {
+  const { proxy, socket, heard } = await through();
+  proxy.slow({ latencyMs: 30, bytesPerMs: 10 });
+  const startMs = performance.now();
+  socket.write('x'.repeat(200));
+  await expect.poll(() => heard().length, { interval: 5 }).toBe(200);
+  expect(performance.now() - startMs).toBeGreaterThan(2 * (30 + 20) - 5);
+});
+
+test('more data than the buffers hold survives a cut in one direction', async () => {
+  const { proxy, socket, heard } = await through();
+  const text = Array.from({ length: 1_000_000 }, (_, at) => at).join(' ');
+  proxy.cut('to-app');
+  socket.write(text);
+  await settle();
+  expect(heard()).toBe('');
+  proxy.heal();
+  await expect.poll(() => heard() === text, { timeout: 10_000 }).toBe(true);
+});
