@@ -251,7 +251,7 @@ function exercisedLines(rows: readonly VerdictRow[]): string[] {
       const text = exercisedText(row);
       lines.set(text, [...(lines.get(text) ?? []), `${row.variant}, ${markdownText(row.target)}`]);
     }
-  return [...lines].map(([text, where]) => `**Coverage goals** (${unique(where).join('; ')}): ${text}`);
+  return [...lines].map(([text, where]) => `**Situations exercised** (${unique(where).join('; ')}): ${text}`);
 }
 
 /** Lists each replay command once, with a comment that says which rows it replays. */
@@ -262,7 +262,7 @@ function replayLines(rows: readonly VerdictRow[]): string {
     .map((command) => {
       const what = rows
         .filter((row) => row.replay === command)
-        .map((row) => `${row.variant}, ${row.target}, ${row.client}`);
+        .map((row) => `${row.scenario ?? row.variant} (${row.target}, ${row.client})`);
       return `# ${unique(what).join('; ').replace(/\s+/g, ' ')}\n${command}`;
     })
     .join('\n');

@@ -116,7 +116,7 @@ function fixTable(run: LabRunData): string {
       { name: 'With the fix' },
       { name: 'Runs', align: 'right' },
       { name: 'Seed' },
-      { name: 'Coverage goals (runs that reached each)' },
+      { name: 'Situations exercised (number of runs)' },
     ],
     rows.map((row) => [
       row.claim,

@@ -58,7 +58,7 @@ test.skipIf(other === null)('exit codes and messages pass through', () => {
     }
   };
   expect(run('lab', 'list').status).toBe(0);
-  expect(run('lab', 'run', 'nope')).toMatchObject({ status: 2, stderr: expect.stringContaining('no lab "nope"') });
+  expect(run('lab', 'run', 'nope')).toMatchObject({ status: 2, stderr: expect.stringContaining('Unknown lab "nope"') });
 });
 
 test.skipIf(process.platform !== 'linux')('a broker that npx started ends with npx', async () => {

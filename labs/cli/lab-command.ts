@@ -14,6 +14,8 @@ const EXIT_FAILED = 1;
 const NAME_COLUMN = 19;
 
 const RUN_EXAMPLES = `
+A plan is one test case: a few records and the faults to inject.
+
 Examples:
   mqlab lab run dedup
   mqlab lab run dedup --input orders.csv --key customer
@@ -33,7 +35,7 @@ export function labCommand(): Command {
     .option('--all', 'Run every lab')
     .option(
       '--profile <profile>',
-      'quick, or full for more plans and longer measurements, including other installed systems',
+      'quick or full. full runs more plans, measures for longer, and includes other brokers that are installed',
       'quick',
     )
     .option('--seed <n>', 'Seed for generating plans, from 0 to 4294967295 (default: 20260101)')
@@ -45,7 +47,7 @@ export function labCommand(): Command {
     .option('--client <clients...>', 'Clients to test: mqlab, kafkajs, platformatic (default: all that a lab supports)')
     .option('--replay <token>', 'Repeat a single run from the replay token in a report')
     .optionsGroup('Input:')
-    .option('--input <file>', 'Use the first 20,000 records of a CSV, JSON or NDJSON file (at most 16 Mi characters)')
+    .option('--input <file>', 'Use the first 20,000 records of a CSV, JSON or NDJSON file')
     .option('--key <field>', 'Field of --input to use as the record key (default: the first)')
     .option('--encoding <name>', 'Encoding of --input, such as windows-1252 or gb18030 (default: UTF-8 or UTF-16)')
     .optionsGroup('Your own servers:')

@@ -2,11 +2,17 @@
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
 import { environmentOf, labNamesOf, type RunFlags } from './lab-flags.ts';
 import { outputFile } from './output-file.ts';
 
 /** The playground is not a lab, but a session that a user played in the page is replayed under this name. */
 export const PLAYGROUND = 'playground';
+
+const LEGEND =
+  'p1 is a producer, c1 and c2 are consumers, and kit is the lab itself. v0, v1, … are records. Without --input, their values are US flights.';
+
+const indented = (lines: readonly string[]): string => lines.map((line) => `  ${line}`).join('\n');
 
 function historyWriter({ history }: RunFlags): (text: string) => void {
   return history === undefined ? () => {} : outputFile(history, 'history');
@@ -40,7 +46,7 @@ export async function replayLab(names: readonly string[], flags: RunFlags): Prom
   if (names.length !== 1 || name === undefined)
     throw new UsageError('--replay requires exactly one lab: mqlab lab run NAME --replay TOKEN');
   const writeHistory = historyWriter(flags);
-  const { rows, lines, historyText, otherHistory } = await runReplay(
+  const { rows, lines, planLines, historyText, otherHistory } = await runReplay(
     name,
     flags.replay as string,
     await environmentOf(flags),
@@ -49,7 +55,9 @@ export async function replayLab(names: readonly string[], flags: RunFlags): Prom
   if (otherHistory !== undefined) note(otherHistory.text);
   if (flags.json) for (const row of rows) console.log(verdictLine({ ...row, otherHistory }));
   else {
-    for (const line of lines) say(line);
+    say(`Plan\n${indented(lines.slice(0, planLines))}`);
+    if (lines.length > planLines) say(`\nWhat happened\n${indented(lines.slice(planLines))}`);
+    say(`\n${wrap(LEGEND)}\n`);
     for (const row of rows) say(`${row.claim} ${row.variant}: ${row.verdict}; history ${row.historyHash}`);
   }
   return exitCodeOf(rows);

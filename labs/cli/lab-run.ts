@@ -102,5 +102,7 @@ function printLesson(lab: string, out: string): void {
   if (!existsSync(page)) return;
   const lesson = lessonOf(readFileSync(page, 'utf8'));
   if (lesson !== null) say(`\n${wrap(lesson)}`);
-  say(`\nReport: ${relative('.', page)}, or run ${called('report serve')}`);
+  say(
+    `\nReport, with a replay command for each result: ${relative('.', page)}\nTo read it in the browser: ${called('report serve')}`,
+  );
 }

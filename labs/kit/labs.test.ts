@@ -39,7 +39,7 @@ function wordsOf(folder: URL): Set<string> {
 }
 
 describe.each(labs)('$name', (lab) => {
-  test.each(inSimulator(lab, 'before'))('$id breaks, replays, and its cures hold', async (scenario) => {
+  test.each(inSimulator(lab, 'before'))('$id fails, replays, and its fixes hold', async (scenario) => {
     const { id, variant } = scenario;
     const found = await findBroken(scenario, PLANS_SEARCHED);
     expect(found).not.toBeNull();
@@ -100,7 +100,8 @@ describe.each(labs)('$name', (lab) => {
       expect(ids).toEqual(expect.arrayContaining(named('witness')));
       expect(lab.claims).toEqual(expect.arrayContaining(named('verdict|claim|runs')));
       // Figures are taken in a run, under names that the lab's code puts together.
-      const words = wordsOf(new URL('.', url));
+      const model = lab.name === 'capacity' ? wordsOf(new URL('../../bench/capacity/', import.meta.url)) : [];
+      const words = new Set([...wordsOf(new URL('.', url)), ...model]);
       const unknown = named('figure|chart|table').filter((name) =>
         name.match(/[a-z]+/gi)?.some((word) => !words.has(word)),
       );

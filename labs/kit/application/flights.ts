@@ -54,6 +54,6 @@ export function describeFlights<Planned extends PlannedRecord>(
   more: (record: Planned, at: number) => string = () => '',
 ): PlanOperation[] {
   return records.map((record, at) => {
-    return { kind: 'operation', text: `p1 sends departure v${at} of airport ${record.key}${more(record, at)}` };
+    return { kind: 'operation', text: `p1 sends record v${at} with key k${record.key}${more(record, at)}` };
   });
 }

@@ -24,6 +24,8 @@ export interface ReplayedRun {
   readonly rows: readonly VerdictRow[];
   /** The plan, followed by the story of the finding. */
   readonly lines: readonly string[];
+  /** How many of `lines` are the plan. */
+  readonly planLines: number;
   readonly historyText: string;
   /** Set if the release that created the token produced a different history. */
   readonly otherHistory?: OtherHistory;
@@ -65,10 +67,8 @@ export async function runReplay(name: string, token: string, options: ReplayOpti
   );
   const findings = run.results.flatMap((result) => result.findings);
   const shown = findings.find((finding) => finding.certain && !finding.legal) ?? findings[0];
-  const lines = [
-    ...scenario.describe(plan).map((line) => `${line.kind}: ${line.text}`),
-    ...(shown === undefined ? [] : storyOf(run.history, shown)),
-  ];
+  const planned = scenario.describe(plan).map((line) => `${line.kind}: ${line.text}`);
+  const lines = [...planned, ...(shown === undefined ? [] : storyOf(run.history, shown))];
   const otherHistory = target === 'sim' ? otherHistoryOf(token, replay, run.historyHash) : undefined;
-  return { run, rows, lines, historyText: historyText(run.history), otherHistory };
+  return { run, rows, lines, planLines: planned.length, historyText: historyText(run.history), otherHistory };
 }

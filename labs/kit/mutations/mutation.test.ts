@@ -3,19 +3,19 @@ import { CHECKER_NAMES } from '../checkers/finding.ts';
 import { loadMutation, type Mutation, mutatedText, mutationNames, StaleMutationError } from './mutation.ts';
 import { mutationsMarkdown, runMutations } from './run-mutations.ts';
 
-test('every planted fault still fits its file, and names checkers that there are', async () => {
+test('every mutation still matches its file and names existing checkers', async () => {
   for (const name of mutationNames()) {
     const mutation = await loadMutation(name);
     expect(mutatedText(mutation)).toContain(mutation.replace);
     for (const checker of mutation.caughtBy) expect(CHECKER_NAMES).toContain(checker);
   }
-  await expect(loadMutation('nope')).rejects.toThrow('no mutation "nope"; mutations: ');
+  await expect(loadMutation('nope')).rejects.toThrow('Unknown mutation "nope". Allowed: ');
 });
 
 test('text that is not there, or there twice, is stale', async () => {
   const mutation = await loadMutation('duplicate-check');
   expect(() => mutatedText({ ...mutation, find: 'no such line' })).toThrow(StaleMutationError);
-  expect(() => mutatedText({ ...mutation, find: 'return null;' })).toThrow(/has \d+ of the text/);
+  expect(() => mutatedText({ ...mutation, find: 'return null;' })).toThrow(/occurs \d+ times/);
 });
 
 test('one that is planted is caught, and the same again; one that changes nothing survives', async () => {

@@ -23,8 +23,8 @@ export function operationText(data: OperationData): string {
     case 'effect':
       return `process ${data.value}${data.key === null ? '' : ` (${data.key})`}`;
     case 'effects-read':
-      return `store: ${data.counts
-        .map(([value, count]) => `${value}×${count}`)
+      return `the store ends with ${data.counts
+        .map(([value, count]) => `${value} ×${count}`)
         .slice(0, 6)
         .join(' ')}`;
     case 'commit':
