@@ -152,7 +152,7 @@ export const VALUES: Readonly<Record<string, LabValues>> = {
         ],
         sought: [0, 4, 3, 5].map((offset) => ({ to: 'an offset', offset, value: `parcel ${offset}` })),
         byRule: [['express 1'], ['letter 2']],
-        road: 'interceptor serializer partitioner accumulator sender broker interceptor callback'
+        path: 'interceptor serializer partitioner accumulator sender broker interceptor callback'
           .split(' ')
           .map((stage) => ({ stage })),
         lingered: [
