@@ -45,7 +45,7 @@ const cases: readonly [what: string, args: readonly string[], says: readonly (st
   ],
   ['a listener that is none', ['broker', '--set', 'listeners=9092'], ['listeners', 'NAME://HOST:PORT']],
   ['TLS without a certificate', ['broker', '--set', 'listeners=SSL://127.0.0.1:0'], ['SSL', 'ssl.keystore.location']],
-  ['a flag without a value', ['broker', '--set', 'listeners'], ['listeners', 'key=value']],
+  ['a flag without a value', ['broker', '--set', 'listeners'], ['listeners', 'KEY=VALUE']],
   ['a file of settings that is not there', ['broker', '--config', join(folder, 'absent')], ['absent']],
   ['two bad lines in a file of settings', ['broker', '--config', properties], ['log.retention.hour', 'num.io.threads']],
   ['an unknown command', ['brokre'], ['brokre']],
@@ -53,7 +53,7 @@ const cases: readonly [what: string, args: readonly string[], says: readonly (st
   [
     'a count that is none',
     ['topics', '--create', '--topic', 't', '--partitions', 'x', '--bootstrap-server', nobody],
-    ['--partitions', 'whole number'],
+    ['--partitions', 'expected an integer'],
   ],
   [
     'an address that is none',

@@ -2,7 +2,7 @@
 import { judgeMeasured } from '../../kit/figures.ts';
 import type { FigureContext, LabFigures, SimulateContext } from '../../kit/lab.ts';
 import { type Answers, observeAnswers } from './figures/answers.ts';
-import { measurePrice } from './figures/price.ts';
+import { measurePrice } from './figures/cost.ts';
 import { drawReplicas, type Replicas } from './figures/replicas.ts';
 import { makeSetupsMap, type SetupsMap } from './figures/setups-map.ts';
 import { MEASURED_CLAIMS } from './verdicts.ts';

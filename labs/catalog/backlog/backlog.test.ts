@@ -6,16 +6,16 @@ import { cutBackAtOnce } from './app/cut-back.ts';
 import { dispatchHastily } from './app/hasty-dispatcher.ts';
 import { dispatchRoundRobin } from './app/round-robin-dispatcher.ts';
 import { type BacklogPlan, describePlan } from './plan.ts';
-import { CURE, CURE_CHECKS, CURE_PLANS, drainScenario, RETURN_PLANS, SCENARIOS } from './scenarios.ts';
+import { drainScenario, FIX, FIX_CHECKS, FIX_PLANS, RETURN_PLANS, SCENARIOS } from './scenarios.ts';
 
-const cureWith = (part: Partial<typeof CURE>, plans = CURE_PLANS): Scenario<BacklogPlan> =>
+const cureWith = (part: Partial<typeof FIX>, plans = FIX_PLANS): Scenario<BacklogPlan> =>
   drainScenario({
     id: 'mutant',
     title: 'the cure with one part taken out',
     variant: 'after',
-    strategy: { ...CURE, ...part },
+    strategy: { ...FIX, ...part },
     plans,
-    checks: CURE_CHECKS,
+    checks: FIX_CHECKS,
     exercised: ['fault:crash-app'],
   });
 

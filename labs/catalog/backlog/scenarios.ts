@@ -19,12 +19,12 @@ import { dispatchRoundRobin } from './app/round-robin-dispatcher.ts';
 import { type BacklogPlan, backlogPlan, describePlan, type PlanLimits } from './plan.ts';
 import { DISPATCHER, runDrain, type Strategy, WORKERS } from './run-drain.ts';
 
-export const CURE: Strategy = { dispatch: dispatchByKey, repeats: 'dropped', cutBack: cutBackWhenDrained };
+export const FIX: Strategy = { dispatch: dispatchByKey, repeats: 'dropped', cutBack: cutBackWhenDrained };
 
 /** The time limit for draining after the last fault. */
 const DRAIN_MS_MAX = 20_000;
 /** In order of importance, because shrinking keeps the first violation. */
-export const CURE_CHECKS: readonly Check[] = [
+export const FIX_CHECKS: readonly Check[] = [
   keyOrder,
   effectCount(),
   conservation(),
@@ -46,7 +46,7 @@ const STILL: PlanLimits = {
 export const ORDER_PLANS: PlanLimits = STILL;
 export const KILL_PLANS: PlanLimits = { ...STILL, killed: [DISPATCHER], killsMin: 1, killsMax: 2 };
 /** More records than keys, so that a key repeats. */
-export const CURE_PLANS: PlanLimits = {
+export const FIX_PLANS: PlanLimits = {
   ...STILL,
   backlogMin: 3,
   lateMax: 2,
@@ -94,7 +94,7 @@ export const SCENARIOS: readonly Scenario<BacklogPlan>[] = [
     id: 'round-robin',
     title: 'ten times the partitions, with round-robin dispatch',
     variant: 'before',
-    strategy: { ...CURE, dispatch: dispatchRoundRobin, repeats: 'applied' },
+    strategy: { ...FIX, dispatch: dispatchRoundRobin, repeats: 'applied' },
     plans: ORDER_PLANS,
     checks: [keyOrder],
     exercised: ['one key in two partitions'],
@@ -104,7 +104,7 @@ export const SCENARIOS: readonly Scenario<BacklogPlan>[] = [
     id: 'killed-dispatcher',
     title: 'the dispatcher is killed between forwarding and committing',
     variant: 'before',
-    strategy: { ...CURE, repeats: 'applied' },
+    strategy: { ...FIX, repeats: 'applied' },
     plans: KILL_PLANS,
     checks: [effectCount()],
     exercised: ['fault:crash-app'],
@@ -114,7 +114,7 @@ export const SCENARIOS: readonly Scenario<BacklogPlan>[] = [
     id: 'commit-first',
     title: 'the dispatcher commits before its records are acknowledged',
     variant: 'before',
-    strategy: { ...CURE, dispatch: dispatchHastily },
+    strategy: { ...FIX, dispatch: dispatchHastily },
     plans: KILL_PLANS,
     checks: [effectCount(), conservation()],
     exercised: ['fault:crash-app'],
@@ -124,7 +124,7 @@ export const SCENARIOS: readonly Scenario<BacklogPlan>[] = [
     id: 'early-return',
     title: 'the original consumers resume before the temporary topic is drained',
     variant: 'before',
-    strategy: { ...CURE, cutBack: cutBackAtOnce },
+    strategy: { ...FIX, cutBack: cutBackAtOnce },
     plans: RETURN_PLANS,
     checks: [keyOrder],
     exercised: ['late record of a key of the backlog'],
@@ -134,9 +134,9 @@ export const SCENARIOS: readonly Scenario<BacklogPlan>[] = [
     id: 'by-key',
     title: 'dispatch by key, commit after the acknowledgement, deduplicate by source offset, switch back when drained',
     variant: 'after',
-    strategy: CURE,
-    plans: CURE_PLANS,
-    checks: CURE_CHECKS,
+    strategy: FIX,
+    plans: FIX_PLANS,
+    checks: FIX_CHECKS,
     exercised: ['fault:crash-app', 'repeat dropped', 'late record of a key of the backlog'],
     fixes: 'killed-dispatcher',
     fixesAlso: ['early-return', 'round-robin', 'commit-first'],
@@ -145,3 +145,6 @@ export const SCENARIOS: readonly Scenario<BacklogPlan>[] = [
 
 export const IN_TURN = SCENARIOS[0]!;
 export const BY_KEY = SCENARIOS.find(({ id }) => id === 'by-key')!;
+
+/** @deprecated Use `FIX`. */
+export const CURE = FIX;

@@ -1,7 +1,7 @@
 /** The lab's measurements: crash outcomes from the simulator, and the cost of a transaction from a real broker. */
 import type { FigureContext, LabFigures } from '../../kit/lab.ts';
+import { measurePrice } from './cost.ts';
 import { momentTable } from './moments.ts';
-import { measurePrice } from './price.ts';
 
 export async function deliveryFigures(context: FigureContext): Promise<LabFigures> {
   context.progress('a crash at each step');

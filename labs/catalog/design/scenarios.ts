@@ -46,7 +46,7 @@ export const DESIGNS = {
 interface Step {
   readonly breaks: string;
   readonly broken: keyof typeof DESIGNS;
-  readonly cured: keyof typeof DESIGNS;
+  readonly fixed: keyof typeof DESIGNS;
   readonly limits: PlanLimits;
   /** Further faults that the fix must survive. */
   readonly also?: readonly MishapKind[];
@@ -59,7 +59,7 @@ const STEPS: readonly Step[] = [
   {
     breaks: 'process-ends',
     broken: 'array',
-    cured: 'file',
+    fixed: 'file',
     limits: { kinds: ['kill'], mishapsMax: 1 },
     checks: [LOSS],
     witnessTitle: 'An in-memory array is lost with its process',
@@ -67,7 +67,7 @@ const STEPS: readonly Step[] = [
   {
     breaks: 'power-fails',
     broken: 'file',
-    cured: 'flush',
+    fixed: 'flush',
     limits: { kinds: ['power-cut'], mishapsMax: 1 },
     also: ['kill'],
     checks: [LOSS],
@@ -76,7 +76,7 @@ const STEPS: readonly Step[] = [
   {
     breaks: 'worker-crashes',
     broken: 'flush',
-    cured: 'offsets',
+    fixed: 'offsets',
     limits: { kinds: ['crash-worker'], mishapsMax: 1 },
     also: ['kill', 'power-cut'],
     checks: [LOSS],
@@ -85,7 +85,7 @@ const STEPS: readonly Step[] = [
   {
     breaks: 'second-worker',
     broken: 'offsets, two workers',
-    cured: 'partitions',
+    fixed: 'partitions',
     limits: { kinds: ['slow-work'], mishapsMax: 1, ordersMin: 2 },
     also: ['kill', 'power-cut', 'crash-worker'],
     checks: [keyOrder, LOSS],
@@ -94,7 +94,7 @@ const STEPS: readonly Step[] = [
   {
     breaks: 'machine-lost',
     broken: 'partitions',
-    cured: 'copies',
+    fixed: 'copies',
     limits: { kinds: ['lose-machine'], mishapsMax: 1 },
     checks: [LOSS],
     cureChecks: [ANSWERED],
@@ -103,7 +103,7 @@ const STEPS: readonly Step[] = [
   {
     breaks: 'two-leaders',
     broken: 'copies',
-    cured: 'epochs',
+    fixed: 'epochs',
     limits: { kinds: ['cut-off'], mishapsMax: 1, ordersMin: 3 },
     also: ['pause', 'kill', 'power-cut', 'lose-machine', 'crash-worker'],
     checks: [inconsistentOffset, LOSS],
@@ -113,7 +113,7 @@ const STEPS: readonly Step[] = [
   {
     breaks: 'answer-lost',
     broken: 'epochs',
-    cured: 'numbers',
+    fixed: 'numbers',
     limits: { kinds: ['lose-answer'], mishapsMax: 1 },
     also: ['cut-off', 'pause', 'kill', 'power-cut', 'lose-machine', 'crash-worker'],
     checks: [duplicate, LOSS, inconsistentOffset],
@@ -123,15 +123,15 @@ const STEPS: readonly Step[] = [
 ];
 
 export const SCENARIOS: readonly Scenario<DesignPlan>[] = STEPS.flatMap((step) => {
-  const { breaks, broken, cured, limits, also = [] } = step;
-  const cure = {
+  const { breaks, broken, fixed, limits, also = [] } = step;
+  const fix = {
     ...limits,
     kinds: [...limits.kinds, ...also],
     mishapsMax: limits.mishapsMax + (also.length > 0 ? 1 : 0),
   };
   return [
     scenarioOf(step, 'before', broken, breaks, limits, {}),
-    scenarioOf(step, 'after', cured, `${breaks}-cured`, cure, { fixes: breaks }),
+    scenarioOf(step, 'after', fixed, `${breaks}-cured`, fix, { fixes: breaks }),
   ];
 });
 

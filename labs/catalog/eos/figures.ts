@@ -1,6 +1,6 @@
 /** The lab's measurements: the last stable offset from the simulator, and costs from a real broker. */
 import type { FigureContext, LabFigures } from '../../kit/lab.ts';
-import { measurePrice } from './price.ts';
+import { measurePrice } from './cost.ts';
 import { stableOffset } from './stable-offset.ts';
 
 export async function eosFigures(context: FigureContext): Promise<LabFigures> {

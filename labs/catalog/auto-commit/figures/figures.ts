@@ -16,7 +16,7 @@ import type { TargetKind } from '../../../kit/targets/target.ts';
 import { kcatVersion } from '../table/kcat.ts';
 import { type Cell, INTERVAL_MS, measureTable, STRIKES, type TableRow } from '../table/measure-table.ts';
 import { MEASURED_CLAIMS } from '../verdicts.ts';
-import { measurePrice, PRICED, PRICED_TITLES, type Priced, type PriceSamples } from './commit-price.ts';
+import { measurePrice, PRICED, PRICED_TITLES, type Priced, type PriceSamples } from './commit-cost.ts';
 import { type FirstCommits, measureFirstCommits } from './first-commit.ts';
 
 const ROUNDS = { quick: 3, full: 9 } as const;

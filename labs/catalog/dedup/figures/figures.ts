@@ -4,8 +4,8 @@ import type { Figure } from '@mqlab/reports/run-data.ts';
 import { measured } from '../../../kit/figures.ts';
 import type { FigureContext, LabFigures, SimulateContext } from '../../../kit/lab.ts';
 import { SESSION_MS } from '../run.ts';
+import { measurePrice } from './cost.ts';
 import { type ExpiryPoint, expiryChart, measureExpiry } from './expiry.ts';
-import { measurePrice } from './price.ts';
 import { makeStateTable, type StateTable, stateChart } from './state-table.ts';
 
 const ROUND_MS = { quick: 60, full: 500 } as const;

@@ -8,7 +8,7 @@ import type { FigureContext, LabFigures } from '../../../kit/lab.ts';
 import { PATIENCE_MS } from '../run.ts';
 import { MEASURED_CLAIMS } from '../verdicts.ts';
 import { type ClientAnswer, type ClientRow, QUESTIONS, type Question } from './client-table.ts';
-import { measurePrice } from './price.ts';
+import { measurePrice } from './cost.ts';
 import { drawSequences } from './sequence.ts';
 
 export async function duplicateFigures(context: FigureContext): Promise<LabFigures> {

@@ -8,8 +8,8 @@ import type { FigureContext, LabFigures } from '../../../kit/lab.ts';
 import type { TargetKind } from '../../../kit/targets/target.ts';
 import { BROKER_SETTINGS } from '../run.ts';
 import { MEASURED_CLAIMS } from '../verdicts.ts';
+import { measurePrice } from './cost.ts';
 import { ledgerFigures } from './ledger.ts';
-import { measurePrice } from './price.ts';
 import { type Began, CASE_NAMES, CASE_TITLES, measureResets, type ResetRow } from './reset-table.ts';
 
 export async function expiryFigures(context: FigureContext): Promise<LabFigures> {

@@ -2,8 +2,8 @@
  * Simulates offsets by send order and the broker's producer state, and measures the cost of the fixes on a real broker.
  */
 import type { FigureContext, LabFigures } from '../../../kit/lab.ts';
+import { measurePrice } from './cost.ts';
 import { offsetPictures } from './offsets.ts';
-import { measurePrice } from './price.ts';
 import { retryTable } from './retries.ts';
 
 export async function reorderFigures(context: FigureContext): Promise<LabFigures> {
