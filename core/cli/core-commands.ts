@@ -7,6 +7,7 @@ export const coreCommands: CommandSet = {
       broker: async () => (await import('./commands/broker.ts')).brokerCommand(),
       cluster: async () => (await import('./commands/cluster.ts')).clusterCommand(),
       proxy: async () => (await import('./commands/proxy.ts')).proxyCommand(),
+      fault: async () => (await import('./commands/fault.ts')).faultCommand(),
     },
     'Work with a cluster, this one or any Kafka:': {
       topics: async () => (await import('./commands/topics.ts')).topicsCommand(),

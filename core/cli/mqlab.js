@@ -56,6 +56,8 @@ async function runSource() {
  * Uses the start image if there is one, because brokers are started often. Otherwise loads the modules individually.
  */
 async function runBroker() {
+  // The image lacks the code for these flags.
+  if (process.argv.some((each) => /^--(control-port|topic)(=|$)/.test(each))) return import('./broker-main.ts');
   const { brokerImage } = await import('./start-image.ts');
   const image = brokerImage();
   if (image === null) return import('./broker-main.ts');

@@ -11,6 +11,8 @@ import { type ImageManifest, type ImageSource, sourceOf } from './start-image.ts
 const NATIVE = ['@node-rs/crc32', 'koffi', 'lz4-napi', 'snappy'];
 /** Large modules that only TLS and OAuth need. They are loaded when the module that imports them runs. */
 const ON_DEMAND = ['asn1js', 'node-forge', 'pkijs', 'node:http', 'node:https', 'node:tls'];
+/** Left out, because the launcher does not use the image with the flags that need it. */
+const FIXTURE = './broker-fixture.ts';
 const LOADER = '\0on-demand:';
 const core = resolve(import.meta.dirname, '..');
 const folder = process.argv[2]!;
@@ -18,7 +20,8 @@ const folder = process.argv[2]!;
 const bundle = await rolldown({
   input: join(import.meta.dirname, 'broker-main.ts'),
   platform: 'node',
-  external: (source) => NATIVE.includes(source) || (source.startsWith('node:') && !ON_DEMAND.includes(source)),
+  external: (source) =>
+    source === FIXTURE || NATIVE.includes(source) || (source.startsWith('node:') && !ON_DEMAND.includes(source)),
   // A plain external would be required at the top of the image.
   plugins: [
     {

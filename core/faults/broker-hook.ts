@@ -12,8 +12,8 @@ import { joinFrame } from './frames.ts';
 import type { TopicNameOf } from './request-subjects.ts';
 import { type Ending, isIdle, type Plan, screen } from './screen.ts';
 
-/** The client ids with which nodes call each other, for example to replicate. */
-const NODE_CLIENT_ID = /^(broker|mqlab-node)-\d+$/;
+/** The client ids with which nodes call each other, for example to replicate, and that of the control API. */
+const NODE_CLIENT_ID = /^((broker|mqlab-node)-\d+|mqlab-control)$/;
 const NOTHING: Reply = { kind: 'nothing' };
 /** With `parts`, the responses to earlier requests are sent before the connection closes. */
 const CLOSE: Reply = { kind: 'close', reason: 'a fault rule fired', parts: [] };

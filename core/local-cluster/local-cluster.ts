@@ -7,7 +7,7 @@ import {
   layoutDefaults,
   layoutProperties,
 } from './cluster-layout.ts';
-import { NodeProcess } from './node-process.ts';
+import { NodeProcess, type NodeProcessOptions } from './node-process.ts';
 
 /**
  * Runs a local cluster: one process per node, each with its own directory under `data`.
@@ -20,12 +20,23 @@ import { NodeProcess } from './node-process.ts';
 const STOP_STEP_MS = 5_000;
 const STOP_MS_MAX = 30_000;
 
-export interface LocalClusterOptions {
+/** What a cluster needs of a node's process. */
+export interface NodeHandle extends Pick<NodeProcess, 'isRunning' | 'pid' | 'stop' | 'kill'> {
+  start(): Promise<unknown>;
+}
+
+export interface LocalClusterOptions<Process extends NodeHandle = NodeProcess> {
   readonly data: string;
   readonly layout: ClusterLayout;
   /** Kafka settings for every node. */
   readonly settings: Readonly<Record<string, string>>;
   readonly ports: Ports;
+  /** Default: a NodeProcess. */
+  readonly createProcess?: (
+    node: ClusterNode,
+    properties: Record<string, string>,
+    options: NodeProcessOptions,
+  ) => Process;
   /** Receives each log line of each node. */
   readonly onLog?: (node: string, line: string) => void;
   /** Receives lifecycle messages, such as that a node died. */
@@ -34,16 +45,16 @@ export interface LocalClusterOptions {
   readonly onNoneLeft?: () => void;
 }
 
-export interface LocalNode {
+export interface LocalNode<Process extends NodeHandle = NodeProcess> {
   readonly node: ClusterNode;
   /** For example, `broker 1`. */
   readonly name: string;
   readonly folder: string;
-  readonly process: NodeProcess;
+  readonly process: Process;
 }
 
-export class LocalCluster {
-  readonly nodes: readonly LocalNode[];
+export class LocalCluster<Process extends NodeHandle = NodeProcess> {
+  readonly nodes: readonly LocalNode<Process>[];
   /** The client properties file, if the cluster is secure. */
   readonly clientFile: string | undefined;
   readonly #isOfCores: boolean;
@@ -51,24 +62,29 @@ export class LocalCluster {
   #isEnding = false;
 
   /** Creates any missing directories. Starts no node. */
-  static async open(options: LocalClusterOptions): Promise<LocalCluster> {
+  static async open<Process extends NodeHandle = NodeProcess>(
+    options: LocalClusterOptions<Process>,
+  ): Promise<LocalCluster<Process>> {
     const { data, layout, ports } = options;
     for (const node of layout.nodes) formatLogDir(ports.files, folderOf(data, node), layout.clusterId, node.id);
     return new LocalCluster(options, layout.isSecure === true ? await securityOf(options) : null);
   }
 
   private constructor(
-    { data, layout, settings, onLog, onNote = () => {}, onNoneLeft }: LocalClusterOptions,
+    { data, layout, settings, onLog, onNote = () => {}, onNoneLeft, createProcess }: LocalClusterOptions<Process>,
     security: Security | null,
   ) {
     this.clientFile = security?.clientFile;
     this.#isOfCores = layout.rack !== undefined;
     this.#onNote = onNote;
-    this.nodes = layout.nodes.map((node): LocalNode => {
+    const create =
+      createProcess ?? ((_, properties, options) => new NodeProcess(properties, options) as NodeHandle as Process);
+    this.nodes = layout.nodes.map((node): LocalNode<Process> => {
       const name = `${node.isBroker ? 'broker' : 'controller'} ${node.id}`;
       const folder = folderOf(data, node);
       const own = { ...layoutProperties(layout, node, folder), ...security?.of(node) };
-      const process = new NodeProcess(
+      const process = create(
+        node,
         { ...layoutDefaults(layout), ...settings, ...own },
         {
           ownGroup: true,
@@ -84,7 +100,7 @@ export class LocalCluster {
     });
   }
 
-  get brokers(): readonly LocalNode[] {
+  get brokers(): readonly LocalNode<Process>[] {
     return this.nodes.filter(({ node }) => node.isBroker);
   }
 
@@ -109,7 +125,7 @@ export class LocalCluster {
     this.#isEnding = true;
     const ended: Promise<boolean>[] = [];
     const deadline = performance.now() + STOP_MS_MAX;
-    const end = async ({ name, process }: LocalNode): Promise<boolean> => {
+    const end = async ({ name, process }: LocalNode<Process>): Promise<boolean> => {
       if (!process.isRunning) return true;
       const isClean = await process.stop(Math.max(1, deadline - performance.now()));
       if (!isClean) this.#onNote(`${name} did not shut down cleanly`);
@@ -138,7 +154,7 @@ interface Security {
   readonly of: (node: ClusterNode) => Record<string, string>;
 }
 
-async function securityOf({ data, layout, ports }: LocalClusterOptions): Promise<Security> {
+async function securityOf({ data, layout, ports }: LocalClusterOptions<NodeHandle>): Promise<Security> {
   const made = await import('./cluster-security.ts');
   await made.makeSecurity(data, layout, ports, (node) => folderOf(data, node));
   made.renewPaths(data);

@@ -1,7 +1,8 @@
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
 import { expect, test, vi } from 'vitest';
 import { Consumer } from '../client/consumer/consumer.ts';
 import { Producer } from '../client/producer/producer.ts';
@@ -45,7 +46,7 @@ test('a lost answer doubles, kill keeps, a power cut loses what was not flushed,
   expect(kafka.droppedResponses).toBe(1);
   await kafka.kill();
   expect(kafka.isRunning).toBe(false);
-  await expect(kafka.pause()).rejects.toThrow('broker 1 is not running; call start() first');
+  await expect(kafka.pause()).rejects.toThrow('broker 1 is not running; start it first');
   await kafka.start();
   for (const fault of [
     [() => kafka.pause(), () => kafka.resume()],
@@ -136,4 +137,23 @@ test('the deprecated names call the current methods', async () => {
 
   await broker.shutDown();
   expect(broker.isRunning).toBe(false);
+});
+
+test('rules can be added from JavaScript and over HTTP', async () => {
+  await using kafka = await startBroker({ topics: ['orders'], controlPort: 0 });
+  const producer = producerTo(kafka.bootstrapServers);
+  await kafka.control.addRule({ api: 'Produce', action: 'error', error: 'MESSAGE_TOO_LARGE' });
+  await expect(producer.send({ topic: 'orders', value: 'a' })).rejects.toMatchObject({ kind: 'MESSAGE_TOO_LARGE' });
+  await producer.close();
+  expect(await (await fetch(`${kafka.controlUrl}/rules`)).json()).toMatchObject([{ fired: 1 }]);
+  expect(await kafka.control.requests({ api: 'Produce' })).toMatchObject([{ fault: { action: 'error' } }]);
+});
+
+test('dropNextResponse works while the test process is blocked', async () => {
+  await using kafka = await startBroker({ topics: ['orders'] });
+  await kafka.dropNextResponse();
+  const launcher = fileURLToPath(new URL('../cli/mqlab.js', import.meta.url));
+  const args = ['produce', '--bootstrap-server', kafka.address, '--topic', 'orders'];
+  execFileSync(process.execPath, [launcher, ...args], { input: 'a\n', timeout: WAIT_MS_MAX });
+  await until(() => kafka.droppedResponses === 1);
 });

@@ -1,21 +1,24 @@
 /** A broker for tests, with fault injection. */
-import { TestProcess } from './test-process.ts';
+import { Control } from '../faults/control/control.ts';
+import type { BrokerAction } from '../faults/control/fault-host.ts';
+import { ProcessHost } from './process-host.ts';
+import type { TestProcess } from './test-process.ts';
 
-/** The APIs whose responses can be dropped, and their keys. */
-const APIS = {
-  Produce: 0,
-  Fetch: 1,
-  OffsetCommit: 8,
-  JoinGroup: 11,
-  Heartbeat: 12,
-  SyncGroup: 14,
-  InitProducerId: 22,
-  EndTxn: 26,
-  TxnOffsetCommit: 28,
-} as const;
+/** The APIs of `dropNextResponse`. A rule can drop the response of any API. */
+const APIS = [
+  'Produce',
+  'Fetch',
+  'OffsetCommit',
+  'JoinGroup',
+  'Heartbeat',
+  'SyncGroup',
+  'InitProducerId',
+  'EndTxn',
+  'TxnOffsetCommit',
+] as const;
 
 /** An API whose response {@link TestBroker.dropNextResponse} can drop. */
-export type DroppableApi = keyof typeof APIS;
+export type DroppableApi = (typeof APIS)[number];
 /** @deprecated Use DroppableApi. */
 export type AnswerOf = DroppableApi;
 
@@ -38,17 +41,23 @@ export class TestBroker {
   readonly address: string;
   /** The broker's data directory, in Kafka's format. */
   readonly logDir: string;
+  /** Fault rules, leader moves and evictions. All brokers of a cluster share the same rules. */
+  readonly control: Control;
   readonly #place: BrokerPlace;
+  readonly #host: ProcessHost;
   readonly #process: TestProcess;
-  #dropped = 0;
+  /** The ID of the rule that `dropNextResponse` added last. */
+  #dropRule = 0;
 
   /** Use `startBroker` or `startCluster` instead. */
-  constructor(place: BrokerPlace) {
+  constructor(place: BrokerPlace, host = new ProcessHost()) {
     this.#place = place;
     this.id = place.id;
     this.address = `${place.host}:${place.port}`;
     this.logDir = place.folder;
-    this.#process = new TestProcess(`broker ${place.id}`, () => void this.#dropped++);
+    this.control = new Control(host);
+    this.#host = host;
+    this.#process = host.add({ ...place, address: this.address });
   }
 
   /** Whether the process is running. A paused broker counts as running. */
@@ -66,14 +75,13 @@ export class TestBroker {
    *
    * @throws Error with the broker's last log lines, if it fails to start.
    */
-  async start(): Promise<void> {
-    if (this.isRunning) return;
-    await this.#process.start(this.#place.properties, this.#place.scratch);
+  start(): Promise<void> {
+    return this.#act('start');
   }
 
   /** Kills the process with SIGKILL. Data that was written to the page cache survives. */
   kill(): Promise<void> {
-    return this.#process.kill();
+    return this.#act('kill');
   }
 
   /**
@@ -81,14 +89,12 @@ export class TestBroker {
    * calls fsync, so only replication protects acknowledged records.
    */
   powerOff(): Promise<void> {
-    return this.#process.powerOff();
+    return this.#act('power-off');
   }
 
   /** Shuts the broker down cleanly and keeps its data. In a cluster, it transfers leadership first. */
-  async shutdown(): Promise<void> {
-    if (!this.isRunning) return;
-    await this.#process.order({ task: 'stop' });
-    await this.#process.kill();
+  shutdown(): Promise<void> {
+    return this.#act('shutdown');
   }
 
   /**
@@ -97,12 +103,12 @@ export class TestBroker {
    * @throws Error if the broker is not running.
    */
   pause(): Promise<void> {
-    return this.#process.order({ task: 'pause' });
+    return this.#act('pause');
   }
 
   /** Resumes a paused broker. */
   resume(): Promise<void> {
-    return this.#process.order({ task: 'resume' });
+    return this.#act('resume');
   }
 
   /**
@@ -111,17 +117,18 @@ export class TestBroker {
    * @throws Error if the broker is not running.
    */
   isolate(): Promise<void> {
-    return this.#process.order({ task: 'cut', ports: 'all' });
+    return this.#act('isolate');
   }
 
-  /** Restores the broker's network. Stalled traffic continues in order. */
-  heal(): Promise<void> {
-    return this.#process.order({ task: 'heal' });
+  /** Restores the broker's network, and resumes it if it is paused. Stalled traffic continues in order. */
+  async heal(): Promise<void> {
+    await this.#act('heal');
+    await this.#act('resume');
   }
 
   /** The ports of the broker's listeners. */
   get ports(): number[] {
-    return [...this.#place.properties.listeners!.matchAll(/:(\d+)(?:,|$)/g)].map((match) => Number(match[1]));
+    return this.#process.ports;
   }
 
   /** The temporary directory of the whole cluster. For `TestCluster`. */
@@ -129,7 +136,7 @@ export class TestBroker {
     return this.#place.scratch;
   }
 
-  /** Blocks this broker's outgoing connections to the given ports. For `TestCluster`. */
+  /** Blocks this broker's outgoing connections to the given ports. */
   cutFrom(ports: readonly number[]): Promise<void> {
     return this.#process.order({ task: 'cut', ports });
   }
@@ -145,16 +152,20 @@ export class TestBroker {
    * await producer.send({ topic: 'orders', value: 'order-1' });
    */
   async dropNextResponse(api: DroppableApi = 'Produce'): Promise<void> {
-    const apiKey = APIS[api];
-    if (apiKey === undefined) {
-      throw new TypeError(`dropNextResponse: unknown API "${api}"; expected one of ${Object.keys(APIS).join(', ')}`);
+    if (!APIS.includes(api)) {
+      throw new TypeError(`dropNextResponse: unknown API "${api}"; expected one of ${APIS.join(', ')}`);
     }
-    await this.#process.order({ task: 'drop-response', apiKey });
+    this.#host.engine.remove(this.#dropRule);
+    this.#dropRule = (await this.control.addRule({ api, broker: this.id, action: 'drop-response' })).id;
   }
 
-  /** The number of responses that `dropNextResponse` has dropped. */
+  /** The number of responses that this broker has dropped, for `dropNextResponse` or a rule. */
   get droppedResponses(): number {
-    return this.#dropped;
+    return this.#process.droppedResponses;
+  }
+
+  async #act(action: BrokerAction): Promise<void> {
+    await this.control.act(this.id, action);
   }
 
   /** @deprecated Use {@link TestBroker.dropNextResponse}. */

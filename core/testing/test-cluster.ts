@@ -1,9 +1,11 @@
 /** Kafka for tests: each broker is a child process with a free port and a temporary data directory. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Admin, type NewTopic } from '../client/admin/admin.ts';
-import type { ClientError } from '../client/client-error.ts';
+import { Admin } from '../client/admin/admin.ts';
 import { newId } from '../controller/controller.ts';
+import type { Control } from '../faults/control/control.ts';
+import type { ControlServer } from '../faults/control/control-server.ts';
+import { ADMIN_SETTINGS, REQUEST_LOG_SIZE } from '../faults/control/fault-host.ts';
 import {
   formatLogDir,
   layoutDefaults,
@@ -13,6 +15,8 @@ import {
 } from '../local-cluster/cluster-layout.ts';
 import { freePorts } from '../local-cluster/free-ports.ts';
 import { realPorts } from '../ports/real/ports.ts';
+import { ProcessHost } from './process-host.ts';
+import { createStartTopics, leaderOf } from './start-topics.ts';
 import { type BrokerPlace, TestBroker } from './test-broker.ts';
 import { createTestDirectory } from './test-directory.ts';
 import { type BrokerOptions, type ClusterOptions, checkOptions, settingsOf, topicsOf } from './test-options.ts';
@@ -21,8 +25,9 @@ const BROKERS_MAX = 9;
 const BROKERS_DEFAULT = 3;
 /** Another process can take a port between the check and the broker's bind. */
 const TRIES = 3;
-const LEADER_STEP_MS = 20;
-const LEADER_MS_MAX = 30_000;
+
+/** The control API of each broker or cluster that has one, by the `control` of its first broker. */
+const servers = new WeakMap<Control, ControlServer>();
 
 /**
  * Starts a broker for tests, on a free loopback port and with a temporary data directory. It exits with this process.
@@ -39,7 +44,7 @@ const LEADER_MS_MAX = 30_000;
  */
 export async function startBroker(options: BrokerOptions = {}): Promise<TestKafka> {
   checkOptions('startBroker', options);
-  const [kafka] = await open(1, options, (place) => new TestKafka(place));
+  const [kafka] = await open(1, options, (place, host) => new TestKafka(place, host));
   return kafka!;
 }
 
@@ -60,7 +65,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestCl
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > BROKERS_MAX) {
     throw new RangeError(`brokers: expected an integer from 1 to ${BROKERS_MAX}, got ${brokers}`);
   }
-  return new TestCluster(await open(brokers, options, (place) => new TestBroker(place)));
+  return new TestCluster(await open(brokers, options, (place, host) => new TestBroker(place, host)));
 }
 
 /** The single broker that {@link startBroker} returns. */
@@ -68,6 +73,11 @@ export class TestKafka extends TestBroker implements AsyncDisposable {
   /** The value for a client's `bootstrap.servers`. */
   get bootstrapServers(): string {
     return this.address;
+  }
+
+  /** The URL of the HTTP control API, if `controlPort` was given. */
+  get controlUrl(): string | undefined {
+    return servers.get(this.control)?.url;
   }
 
   /** Kills the broker and deletes its data. */
@@ -86,11 +96,19 @@ export class TestCluster implements AsyncDisposable {
   readonly brokers: readonly TestBroker[];
   /** The value for a client's `bootstrap.servers`. */
   readonly bootstrapServers: string;
+  /** Fault rules, leader moves and evictions. */
+  readonly control: Control;
 
   /** Use {@link startCluster} instead. */
   constructor(brokers: readonly TestBroker[]) {
     this.brokers = brokers;
     this.bootstrapServers = bootstrapOf(brokers);
+    this.control = brokers[0]!.control;
+  }
+
+  /** The URL of the HTTP control API, if `controlPort` was given. */
+  get controlUrl(): string | undefined {
+    return servers.get(this.control)?.url;
   }
 
   /**
@@ -114,7 +132,7 @@ export class TestCluster implements AsyncDisposable {
    * @throws Error if the topic does not exist or no leader is elected in time.
    */
   async leaderOf(topic: string, partition = 0): Promise<TestBroker> {
-    const admin = new Admin(realPorts(), { 'bootstrap.servers': this.bootstrapServers });
+    const admin = new Admin(realPorts(), { ...ADMIN_SETTINGS, 'bootstrap.servers': this.bootstrapServers });
     try {
       return this.broker(await leaderOf(admin, topic, partition));
     } finally {
@@ -129,8 +147,7 @@ export class TestCluster implements AsyncDisposable {
    * @param b Another broker ID.
    */
   async partitionNetwork(a: number, b: number): Promise<void> {
-    const [one, other] = [this.broker(a), this.broker(b)];
-    await Promise.all([one.cutFrom(other.ports), other.cutFrom(one.ports)]);
+    await this.control.cut(this.broker(a).id, this.broker(b).id);
   }
 
   /** @deprecated Use {@link TestCluster.partitionNetwork}. */
@@ -158,16 +175,22 @@ export class TestCluster implements AsyncDisposable {
 async function open<Kind extends TestBroker>(
   count: number,
   options: BrokerOptions,
-  make: (place: BrokerPlace) => Kind,
+  make: (place: BrokerPlace, host: ProcessHost) => Kind,
 ): Promise<readonly Kind[]> {
   const topics = topicsOf(options);
   const settings = settingsOf(options, count > 1);
   for (let tried = 1; ; tried++) {
-    const brokers = (await plan(count, settings)).map(make);
+    const host = new ProcessHost(options.controlPort === undefined ? 0 : REQUEST_LOG_SIZE);
+    const brokers = (await plan(count, settings)).map((place) => make(place, host));
     try {
       // Start them together, because none becomes ready without a majority of the controllers.
       await Promise.all(brokers.map((broker) => broker.start()));
-      if (topics.length > 0) await makeTopics(bootstrapOf(brokers), topics);
+      if (topics.length > 0) await createStartTopics(host.admin(), topics);
+      if (options.controlPort !== undefined) {
+        const { serveControl } = await import('../faults/control/control-server.ts');
+        const { control } = brokers[0]!;
+        servers.set(control, await serveControl(control, options.controlPort, false));
+      }
       return brokers;
     } catch (error) {
       await endAll(brokers);
@@ -191,34 +214,13 @@ async function plan(brokers: number, settings: Readonly<Record<string, string>>)
 
 async function endAll(brokers: readonly TestBroker[]): Promise<void> {
   await Promise.all(brokers.map((broker) => broker.kill()));
+  const { control } = brokers[0]!;
+  servers.get(control)?.close();
+  // The timer of a delayed request would keep this process alive.
+  await control.deleteRules();
   for (const broker of brokers) await rm(broker.scratch, { recursive: true, force: true });
 }
 
 function bootstrapOf(brokers: readonly TestBroker[]): string {
   return brokers.map(({ address }) => address).join(',');
-}
-
-async function makeTopics(bootstrapServers: string, topics: readonly NewTopic[]): Promise<void> {
-  const admin = new Admin(realPorts(), { 'bootstrap.servers': bootstrapServers });
-  try {
-    await admin.createTopics(topics);
-    for (const { name } of topics) await leaderOf(admin, name, 0, true);
-  } finally {
-    await admin.close();
-  }
-}
-
-/** With `isNew`, tolerates a broker that does not know the topic yet. */
-async function leaderOf(admin: Admin, topic: string, partition: number, isNew = false): Promise<number> {
-  const deadline = performance.now() + LEADER_MS_MAX;
-  for (;;) {
-    const [found] = await admin.describeTopics([topic]).catch((error: ClientError) => {
-      if (isNew && error.kind === 'UNKNOWN_TOPIC_OR_PARTITION') return [];
-      throw error;
-    });
-    const leader = found?.partitions.find((each) => each.index === partition)?.leader ?? -1;
-    if (leader > 0) return leader;
-    if (performance.now() > deadline) throw new Error(`${topic}-${partition} has no leader`);
-    await new Promise((resolve) => setTimeout(resolve, LEADER_STEP_MS));
-  }
 }

@@ -1,31 +1,46 @@
 /**
- * The entry point of a test broker's process, started by `test-process.ts`. It reads commands from stdin, replies on
- * stdout and logs to stderr.
+ * The entry point of a supervised broker's process, started by `test-process.ts`. It reads commands from stdin, replies
+ * on stdout and logs to stderr.
  *
- * Invariant: when stdin closes, it deletes its data and exits, however the parent ended. This also holds while paused,
- * because a pause blocks only on stdin.
+ * Invariant: when stdin closes, it deletes its temporary data and exits, however the parent ended. This also holds
+ * while paused, because a pause blocks only on stdin.
  */
 import { readSync, rmSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
+import { StringDecoder } from 'node:string_decoder';
 import { Broker } from '../broker/broker.ts';
 import { BrokerConfig } from '../broker/config/broker-config.ts';
+import { addressText } from '../ports/address.ts';
 import { realPorts } from '../ports/real/ports.ts';
 import type { Order, Reply } from './control-protocol.ts';
 import { FaultyNetwork } from './faulty-network.ts';
 import { PowerLossFiles } from './power-loss-files.ts';
+import { RemoteFaults } from './remote-faults.ts';
 
 const PAUSE_STEP_MS = 2;
 const STDIN = 0;
+const ENDS_PAUSE: readonly Order['task'][] = ['resume', 'stop', 'power-off'];
 
 const system = realPorts();
 const files = new PowerLossFiles(system.files);
-let network: FaultyNetwork | null = null;
+const network = new FaultyNetwork(system.network, system.clock);
+const faults = new RemoteFaults(reply);
+const decoder = new StringDecoder('utf8');
 let broker: Broker | null = null;
 let scratch: string | null = null;
 let unread = '';
+let unsent = '';
 
+/** Entries for the request log are batched. Any other line sends them first. */
 function reply(line: Reply): void {
-  process.stdout.write(`${JSON.stringify(line)}\n`);
+  if ('record' in line && unsent === '') setImmediate(flush);
+  unsent += `${JSON.stringify(line)}\n`;
+  if (!('record' in line)) flush();
+}
+
+function flush(): void {
+  if (unsent !== '') process.stdout.write(unsent);
+  unsent = '';
 }
 
 function log(message: string): void {
@@ -34,25 +49,24 @@ function log(message: string): void {
 
 /** Called when the parent process has exited. */
 function end(): never {
-  if (scratch !== null) rmSync(scratch, { recursive: true, force: true });
+  if (scratch !== null) rmSync(scratch, { recursive: true, force: true, maxRetries: 3 });
   process.exit(0);
 }
 
 async function start(order: Order & { readonly task: 'start' }): Promise<void> {
   scratch = order.scratch;
+  faults.update(order.interest);
   const parsed = BrokerConfig.parse(new Map(Object.entries(order.properties)), system.environment);
   if (!parsed.ok) throw new Error(parsed.errors.join('; '));
   for (const warning of parsed.warnings) log(`warning: ${warning}`);
-  const clientPort = Number(/:(\d+)(?:,|$)/.exec(order.properties.listeners ?? '')?.[1]);
-  network = new FaultyNetwork(system.network, system.clock, clientPort);
-  const started = new Broker({
+  broker = new Broker({
     ports: { ...system, files: files.files, network: network.network },
     config: parsed.config,
+    faults,
     onLog: log,
     onEnded: () => process.exit(1),
   });
-  broker = started;
-  await started.start();
+  reply({ address: addressText(await broker.start()) });
 }
 
 async function obey(order: Order): Promise<void> {
@@ -62,28 +76,34 @@ async function obey(order: Order): Promise<void> {
     case 'stop':
       return broker?.shutdown();
     case 'pause':
-      return pause();
     case 'resume':
       return;
     case 'cut':
-      return network?.cut(order.ports);
+      return network.cut(order.ports);
     case 'heal':
-      return network?.heal();
-    case 'drop-response':
-      return network?.dropNextResponse(order.apiKey, () => reply({ dropped: order.apiKey }));
+      return network.heal();
+    case 'interest':
+      return faults.update(order.interest);
+    case 'outcome':
+      return faults.settle(order.decision, order.outcome);
     case 'power-off':
       files.powerOff();
       process.kill(process.pid, 'SIGKILL');
   }
 }
 
-function take(text: string): void {
-  unread += text;
-  for (let at = unread.indexOf('\n'); at >= 0; at = unread.indexOf('\n')) {
-    const order = JSON.parse(unread.slice(0, at)) as Order;
-    unread = unread.slice(at + 1);
-    // Reply first, because a paused process cannot.
-    if (order.task === 'pause') reply({ done: order.number });
+function nextOrder(): Order | null {
+  const at = unread.indexOf('\n');
+  if (at < 0) return null;
+  const order = JSON.parse(unread.slice(0, at)) as Order;
+  unread = unread.slice(at + 1);
+  return order;
+}
+
+function take(chunk: Buffer): void {
+  unread += decoder.write(chunk);
+  for (let next = nextOrder(); next !== null; next = nextOrder()) {
+    const order = next.task === 'pause' ? pause(next) : next;
     obey(order).then(
       () => reply({ done: order.number }),
       (error: unknown) => {
@@ -94,26 +114,41 @@ function take(text: string): void {
   }
 }
 
-/** Blocks the event loop, like SIGSTOP. The OS still accepts connections and data. */
-function pause(): void {
+/**
+ * Blocks the event loop, like SIGSTOP. The OS still accepts connections and data. Commands are acknowledged at once and
+ * take effect when the pause ends. Returns the command that ended it.
+ */
+function pause(first: Order): Order {
+  const deferred: Order[] = [];
+  let order = first;
+  for (; !ENDS_PAUSE.includes(order.task); order = waitForOrder()) {
+    deferred.push(order);
+    reply({ done: order.number });
+  }
+  if (order.task !== 'power-off') for (const each of deferred) void obey(each);
+  return order;
+}
+
+function waitForOrder(): Order {
   const sleeper = new Int32Array(new SharedArrayBuffer(4));
   const chunk = Buffer.alloc(4096);
   while (!unread.includes('\n')) {
     try {
       const bytes = readSync(STDIN, chunk);
       if (bytes === 0) end();
-      unread += chunk.toString('utf8', 0, bytes);
+      unread += decoder.write(chunk.subarray(0, bytes));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') end();
       Atomics.wait(sleeper, 0, 0, PAUSE_STEP_MS);
     }
   }
+  return nextOrder()!;
 }
 
-process.stdin.setEncoding('utf8').on('data', take).on('end', end).on('error', end);
+process.stdin.on('data', take).on('end', end).on('error', end);
 // Terminal signals are meant for the parent process.
 process.on('SIGINT', () => {});
 process.stdout.on('error', () => {});
-reply({ done: 0 });
+process.stderr.on('error', () => {});
 // Save the compile cache now, because a killed broker runs no exit handler.
 flushCompileCache();

@@ -15,6 +15,8 @@ export interface BrokerOptions {
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
   /** Topics to create before the call returns. Other topics are created automatically on first use. */
   readonly topics?: readonly TopicSpec[];
+  /** Serves the HTTP control API on this port, or on a free port for 0, and logs requests. Default: off. */
+  readonly controlPort?: number;
 }
 
 /** The options of `startCluster`. */
@@ -23,7 +25,7 @@ export interface ClusterOptions extends BrokerOptions {
   readonly brokers?: number;
 }
 
-const NAMES = ['settings', 'topics'];
+const NAMES = ['settings', 'topics', 'controlPort'];
 const TOPIC_NAMES = ['name', 'partitions', 'replicationFactor', 'assignments', 'configs'];
 
 /** Test defaults: no initial rebalance delay, small internal topics, and fast failure detection in a cluster. */

@@ -1,5 +1,8 @@
 /** The exports of the `mqlab` package: the clients, Kafka for tests, and `checkConsumer`. */
 export * from '@mqlab/core';
+export type { Control } from '@mqlab/core/faults/control/control.ts';
+export type { RuleStatus } from '@mqlab/core/faults/fault-engine.ts';
+export type { RuleInput } from '@mqlab/core/faults/rule.ts';
 export type { AnswerOf, DroppableApi, TestBroker } from '@mqlab/core/testing/test-broker.ts';
 export { startBroker, startCluster, type TestCluster, type TestKafka } from '@mqlab/core/testing/test-cluster.ts';
 export type { BrokerOptions, ClusterOptions, TopicSpec, TopicWanted } from '@mqlab/core/testing/test-options.ts';

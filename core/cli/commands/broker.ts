@@ -3,13 +3,23 @@ import { flushCompileCache } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { canStdinClose, LIFELINE, onLifelineEnd, onShutdownRequest } from '../../local-cluster/lifeline.ts';
+import type { NewTopic } from '../../client/admin/admin.ts';
+import { LIFELINE, onLifelineEnd, onShutdownRequest } from '../../local-cluster/lifeline.ts';
 import { addressText } from '../../ports/address.ts';
 import { SHUTDOWN_SIGNALS } from '../../ports/real/platform.ts';
 import { brokerReady } from '../broker-ready.ts';
+import {
+  controlPortFlag,
+  controlPortOf,
+  type FixtureFlags,
+  sayReady,
+  startTopicsOf,
+  topicFlag,
+} from '../kit/fixture-flags.ts';
 import { command, flag } from '../kit/flags.ts';
-import { onNpxEnd, onParentExit } from '../kit/npx-end.ts';
+import { onNpxEnd } from '../kit/npx-end.ts';
 import { note } from '../kit/output.ts';
+import { onOwnerGone } from '../kit/temporary.ts';
 import { readProperties } from '../kit/text-file.ts';
 import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { metricsAddress } from '../metrics/metrics-address.ts';
@@ -20,7 +30,7 @@ import { metricsAddress } from '../metrics/metrics-address.ts';
  * SIGTERM, SIGINT and SIGHUP shut it down cleanly with exit code 0. A second signal exits immediately. A broker started
  * by `local-cluster/node-process.ts` also exits when its parent does.
  */
-interface Flags {
+interface Flags extends FixtureFlags {
   readonly config?: string;
   readonly set?: readonly string[];
   readonly data?: string;
@@ -44,6 +54,8 @@ export function brokerCommand(): Command {
         'For tests: use a free port and a temporary directory, and exit when stdin closes ' +
           '(if stdin is /dev/null or a file: when the parent process exits)',
       ).not('--data'),
+      topicFlag(),
+      controlPortFlag().not('--metrics'),
       flag('--set <key=value>', 'Set a broker setting, overriding the file (repeatable)').also('--override').many(),
     ],
   })
@@ -51,9 +63,12 @@ export function brokerCommand(): Command {
     .action(async (file: string | undefined, flags: Flags) => {
       const metrics = flags.metrics === undefined ? null : metricsAddress('--metrics', flags.metrics);
       const settings = settingsOf(file, flags);
+      const controlPort = controlPortOf(flags);
+      const topics = startTopicsOf(flags);
       const isTemporary = flags.temporary === true;
       if (isTemporary) makeTemporary(settings, flags);
-      await run(settings, metrics, isTemporary);
+      if (controlPort === undefined) await run(settings, metrics, topics, isTemporary);
+      else await (await import('./broker-fixture.ts')).runSupervised(settings, controlPort, topics, isTemporary);
     });
 }
 
@@ -105,6 +120,7 @@ const ORPHAN_MS_MAX = 3_000;
 async function run(
   given: ReadonlyMap<string, string>,
   metrics: ReturnType<typeof metricsAddress> | null,
+  topics: readonly NewTopic[],
   isTemporary: boolean,
 ): Promise<void> {
   const { BrokerConfig } = await import('../../broker/config/broker-config.ts');
@@ -153,17 +169,14 @@ async function run(
   onNpxEnd(() => {
     if (!isStopping) stop('npx exited');
   });
-  const orphaned = (why: string) => (): void => {
+  const orphaned = (why: string): void => {
     setTimeout(() => process.exit(1), ORPHAN_MS_MAX).unref();
     if (!isStopping) stop(why);
   };
-  if (isTemporary && !canStdinClose()) {
-    log('stdin is not a pipe or a terminal: the broker runs until it gets a signal or its parent process exits');
-    onParentExit(orphaned('the parent process exited'));
-  } else if (isTemporary) {
-    onLifelineEnd(orphaned('stdin closed'));
+  if (isTemporary) {
+    onOwnerGone('broker', log, orphaned);
   } else if (process.env[LIFELINE] !== undefined) {
-    onLifelineEnd(orphaned('stdin closed'));
+    onLifelineEnd(() => orphaned('stdin closed'));
     onShutdownRequest(() => {
       if (!isStopping) stop('requested by the parent process');
     });
@@ -173,7 +186,8 @@ async function run(
     const { serveMetrics } = await import('../metrics/metrics-server.ts');
     log(`metrics at ${await serveMetrics(broker, system, metrics)}`);
   }
-  process.stdout.write(`ready ${addressText(address)}\n`);
+  if (topics.length > 0) await (await import('./broker-fixture.ts')).createTopics(addressText(address), topics);
+  sayReady(addressText(address));
   // Save the compile cache now, because a killed broker runs no exit handler.
   flushCompileCache();
   brokerReady.publish(address);

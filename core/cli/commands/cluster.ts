@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { availableParallelism, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
@@ -16,15 +16,15 @@ import {
   writeLayout,
 } from '../../local-cluster/cluster-layout.ts';
 import { freePorts } from '../../local-cluster/free-ports.ts';
-import { LocalCluster } from '../../local-cluster/local-cluster.ts';
-import { addressText } from '../../ports/address.ts';
 import { realEnvironment } from '../../ports/real/environment.ts';
-import { SHUTDOWN_SIGNALS } from '../../ports/real/platform.ts';
+import { createTestDirectory } from '../../testing/test-directory.ts';
+import { settingsOf as withTestDefaults } from '../../testing/test-options.ts';
 import { properties } from '../kit/client-options.ts';
+import { controlPortFlag, controlPortOf, type FixtureFlags, startTopicsOf, topicFlag } from '../kit/fixture-flags.ts';
 import { command, flag } from '../kit/flags.ts';
-import { onNpxEnd } from '../kit/npx-end.ts';
 import { readProperties } from '../kit/text-file.ts';
 import { UsageError, wholeNumber } from '../kit/usage-error.ts';
+import { runCluster } from './cluster-run.ts';
 import { clusterTools } from './cluster-tools.ts';
 
 /**
@@ -34,7 +34,8 @@ import { clusterTools } from './cluster-tools.ts';
  * SIGTERM, SIGINT and SIGHUP shut the cluster down cleanly with exit code 0. A second signal exits immediately and
  * kills the nodes. A node that dies is reported and not restarted.
  */
-interface ClusterFlags {
+interface ClusterFlags extends FixtureFlags {
+  readonly temporary?: boolean;
   readonly brokers?: string;
   readonly controllers?: string;
   readonly data: string;
@@ -55,6 +56,7 @@ export function clusterCommand(): Command {
     examples: [
       'mqlab cluster --brokers 3 --port 9092',
       'mqlab cluster --brokers 3 --controllers 3 --secure --data ./secure',
+      'mqlab cluster --temporary --topic orders:6:3 --control-port 0',
     ],
     flags: [
       flag(
@@ -71,6 +73,13 @@ export function clusterCommand(): Command {
         'Port of the first broker. Other listeners use the following ports (default: free ports, saved in --data)',
       ),
       flag('--secure', 'Enable TLS and SASL, and generate certificates, users and client configs in DATA/security'),
+      flag(
+        '--temporary',
+        'For tests: use a temporary directory and short timeouts, and exit when stdin closes ' +
+          '(if stdin is /dev/null or a file: when the parent process exits)',
+      ).not('--data'),
+      topicFlag(),
+      controlPortFlag(),
       flag('--config <file>', 'Read settings for all nodes from a server.properties file'),
       flag('--set <key=value>', 'Set a setting on all nodes, overriding the file (repeatable)')
         .also('--override')
@@ -78,11 +87,20 @@ export function clusterCommand(): Command {
     ],
   }).action(async (flags: ClusterFlags) => {
     const given = await settingsOf(flags);
-    const data = resolve(flags.data);
+    const controlPort = controlPortOf(flags);
+    // Reject a malformed topic before anything is written.
+    startTopicsOf(flags);
+    const isTemporary = flags.temporary === true;
+    const data = isTemporary ? createTestDirectory() : resolve(flags.data);
+    if (isTemporary) process.once('exit', () => rmSync(data, { recursive: true, force: true, maxRetries: 3 }));
     const layout = await layoutOf(data, flags);
-    const settings = await withSuperUsers(layout, given);
+    const topics = startTopicsOf(flags, shapeOf(layout).brokers);
+    const settings = await withSuperUsers(
+      layout,
+      isTemporary ? withTestDefaults({ settings: given }, layout.nodes.length > 1) : given,
+    );
     await checkSettings(layout, settings);
-    await run(data, layout, settings);
+    await runCluster({ data, layout, settings, topics, controlPort, isTemporary });
   });
   for (const each of clusterTools()) cluster.addCommand(each);
   return cluster;
@@ -153,6 +171,7 @@ async function layoutOf(data: string, flags: ClusterFlags): Promise<ClusterLayou
   const { realRandom } = await import('../../ports/real/random.ts');
   const planned = planCluster(shape, newId(realRandom()), ports);
   const layout = flags.secure === true ? { ...planned, isSecure: true } : planned;
+  if (flags.temporary === true) return layout;
   // A new cluster writes into these, and would replace keys and checkpoints of the same names.
   const own = [...layout.nodes.map(({ id }) => `node-${id}`), ...(flags.secure === true ? ['security'] : [])];
   for (const path of own.map((name) => join(data, name))) {
@@ -197,57 +216,4 @@ async function withSuperUsers(
   const hasRules = (settings['authorizer.class.name'] ?? '') !== '';
   if (layout.isSecure !== true || !hasRules || settings['super.users'] !== undefined) return settings;
   return { ...settings, 'super.users': (await import('../../local-cluster/cluster-security.ts')).superUsers(layout) };
-}
-
-async function run(data: string, layout: ClusterLayout, settings: Readonly<Record<string, string>>): Promise<void> {
-  const { realPorts } = await import('../../ports/real/ports.ts');
-  const log = (text: string): void => void process.stderr.write(`${text}\n`);
-  const note = (text: string): void => log(`mqlab: ${text}`);
-  const cluster = await LocalCluster.open({
-    data,
-    layout,
-    settings,
-    ports: realPorts(),
-    onLog: (node, line) => log(`${node} | ${line}`),
-    onNote: note,
-    onNoneLeft: () => {
-      note('all nodes have exited');
-      process.exit(1);
-    },
-  });
-  let isEnding = false;
-  const stop = (signal: string): void => {
-    if (isEnding) process.exit(1);
-    isEnding = true;
-    note(`${signal}: shutting down the cluster`);
-    void cluster.end().then((isClean) => process.exit(isClean ? 0 : 1));
-  };
-  for (const signal of SHUTDOWN_SIGNALS) process.on(signal, () => stop(signal));
-  onNpxEnd(() => {
-    if (!isEnding) stop('npx exited');
-  });
-  const started = cluster.start();
-  for (const { node, name, folder, process: child } of cluster.nodes) {
-    const port = node.isBroker ? node.port : node.controllerPort;
-    process.stdout.write(`${name} ${addressText({ host: node.host, port })} pid ${child.pid} ${folder}\n`);
-  }
-  try {
-    await started;
-  } catch (error) {
-    if (isEnding) return;
-    await cluster.end();
-    throw error;
-  }
-  if (isEnding) return;
-  process.stdout.write(`ready ${cluster.brokers.map(({ node }) => addressText(node)).join(',')}\n`);
-  if (layout.rack !== undefined) note(wordsOfCores(cluster.brokers.length, layout.rack));
-  if (cluster.clientFile !== undefined) note(`connect with --command-config ${cluster.clientFile}`);
-}
-
-/** Warns that `--brokers cores` does not replicate: a second replica would fail together with the first. */
-function wordsOfCores(brokers: number, rack: string): string {
-  const cores = availableParallelism();
-  const others =
-    cores === brokers ? '' : `. This machine has ${cores} cores, but the cluster was created with ${brokers}`;
-  return `one broker per core (${brokers} in rack ${rack}). The default replication factor is 1, because all replicas would be on this machine${others}`;
 }

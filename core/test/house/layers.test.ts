@@ -10,7 +10,7 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
   config: [],
   security: ['ports'],
   rpc: ['ports', 'protocol', 'security'],
-  faults: ['ports', 'protocol', 'security', 'rpc'],
+  faults: ['ports', 'protocol', 'security', 'rpc', 'client'],
   log: ['ports', 'protocol', 'config'],
   quorum: ['ports', 'protocol', 'config', 'log', 'rpc'],
   controller: ['ports', 'protocol', 'config', 'security', 'log', 'quorum'],
@@ -37,7 +37,7 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
   'local-cluster': ['ports', 'security', 'broker'],
   'sim-cluster': ['ports', 'protocol', 'rpc', 'log', 'controller', 'broker', 'client', 'local-cluster'],
   'sim-replicas': ['ports', 'protocol', 'rpc', 'log', 'controller', 'replica', 'broker'],
-  testing: ['ports', 'controller', 'broker', 'client', 'local-cluster'],
+  testing: ['ports', 'faults', 'controller', 'broker', 'client', 'local-cluster'],
   cli: [
     'ports',
     'protocol',
@@ -54,6 +54,7 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
     'broker',
     'client',
     'local-cluster',
+    'testing',
   ],
 };
 

@@ -20,6 +20,7 @@ const ALLOWED = [
   /^core\/cli\//,
   /^core\/local-cluster\//,
   /^core\/testing\//,
+  /^core\/faults\/control\//,
   /^core\/ports\/sim\/turns\.ts$/,
   /^core\/ports\/browser\/globals\.ts$/,
 ];

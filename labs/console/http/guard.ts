@@ -7,6 +7,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { isLoopbackName } from '@mqlab/core/ports/loopback.ts';
+import { crossSiteReason, firstValue } from '@mqlab/core/security/http-guard.ts';
 
 export interface GuardedRequest {
   readonly method: string;
@@ -26,31 +27,12 @@ export function admit({ method, url, headers }: GuardedRequest, token: string | 
   const host = headers.host ?? '';
   if (token === null && !isLoopbackName(host))
     return refused(403, `Host ${host}: this console accepts only localhost. Use --token to allow other host names.`);
-  if (!isOwnOrigin(headers, token))
-    return refused(403, `Origin ${headers.origin}: cross-origin requests are not allowed`);
-  const site = headers['sec-fetch-site'];
   const isVisit = method === 'GET' && headers['sec-fetch-mode'] === 'navigate' && !url.pathname.startsWith('/api/');
-  if (site !== undefined && site !== 'same-origin' && site !== 'none' && !isVisit)
-    return refused(403, 'Cross-site requests are not allowed');
+  const crossSite = crossSiteReason(headers, { isProxied: token !== null, isVisit });
+  if (crossSite !== null) return refused(403, crossSite);
   if (method !== 'GET' && method !== 'HEAD' && headers['content-type'] !== 'application/json')
     return refused(415, 'Content-Type must be application/json');
   return token === null ? { kind: 'in' } : byToken(url, headers, token);
-}
-
-/**
- * A reverse proxy may terminate TLS and may rewrite Host. A page cannot forge Sec-Fetch-Site, and it cannot send
- * X-Forwarded-Host to another origin without a CORS preflight, which the console never approves.
- */
-function isOwnOrigin(headers: IncomingHttpHeaders, token: string | null): boolean {
-  const { origin, host } = headers;
-  if (origin === undefined || headers['sec-fetch-site'] === 'same-origin') return true;
-  const forwarded = token === null ? undefined : firstValue(headers['x-forwarded-host']);
-  return [host, forwarded].some((each) => each !== undefined && [`http://${each}`, `https://${each}`].includes(origin));
-}
-
-/** Each proxy in a chain appends a value. The first is what the browser used. */
-function firstValue(header: string | string[] | undefined): string | undefined {
-  return header?.toString().split(',')[0]?.trim();
 }
 
 function byToken(url: URL, headers: IncomingHttpHeaders, token: string): Admission {
