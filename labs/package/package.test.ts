@@ -88,7 +88,7 @@ beforeAll(async () => {
     mkdirSync(dirname(place), { recursive: true });
     symlinkSync(join(TOP, 'node_modules', name), place);
   }
-  for (const name of readdirSync(EXAMPLES)) cpSync(join(EXAMPLES, name), join(app, name));
+  for (const name of readdirSync(EXAMPLES)) cpSync(join(EXAMPLES, name), join(app, name), { recursive: true });
 }, INSTALL_MS_MAX);
 afterAll(() => rmSync(top, { recursive: true, force: true }));
 vi.setConfig({ testTimeout: TEST_MS_MAX });

@@ -1,0 +1,61 @@
+/** Runs the examples of the fault injection manual with their own test runners, in a temporary copy. */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { skipped } from '../foreign/harness.ts';
+import { interpreter } from '../foreign/python.ts';
+import { LAUNCHER, run } from './fixture.ts';
+
+const RUN_MS_MAX = 300_000;
+const go = process.env.MQLAB_GO_COMMAND ?? 'go';
+const mvn = ['mvn', '-B', ...(process.env.MQLAB_JAVA === '1' ? [] : ['--offline'])];
+const env = {
+  ...process.env,
+  MQLAB: LAUNCHER,
+  MAVEN_OPTS: '-XX:TieredStopAtLevel=1',
+  ...(process.env.MQLAB_GO === '1' ? {} : { GOPROXY: 'off' }),
+};
+
+/** `probe` fails if the toolchain or a dependency is missing, but not if the example is broken. */
+const EXAMPLES = [
+  {
+    name: 'spring',
+    needs: 'Maven and its downloads (MQLAB_JAVA=1 fetches them)',
+    probe: ['mvn', '--version'],
+    command: [...mvn, 'test'],
+    passed: /Tests run: 1, Failures: 0, Errors: 0, Skipped: 0/,
+  },
+  {
+    name: 'pytest',
+    needs: 'pytest and confluent-kafka (MQLAB_PYTHON names an interpreter)',
+    probe: [interpreter, '-c', 'import pytest, confluent_kafka'],
+    command: [interpreter, '-m', 'pytest', '-q'],
+    passed: /1 passed/,
+  },
+  {
+    name: 'go',
+    needs: 'Go and franz-go (MQLAB_GO=1 fetches it)',
+    probe: [go, 'list', '-deps', 'github.com/twmb/franz-go/pkg/kgo'],
+    command: [go, 'test', '-trimpath', '-count=1', '-v'],
+    passed: /--- PASS: TestConsumerSurvivesABrokerKill/,
+  },
+];
+
+test.for(EXAMPLES)('the $name example passes', { timeout: RUN_MS_MAX }, async (example, { skip }) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'mqlab-example-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+  cpSync(new URL(`../../testing/examples/${example.name}`, import.meta.url), cwd, { recursive: true });
+  const execute = ([program, ...args]: readonly string[]) =>
+    run(program!, args, { cwd, env, timeout: RUN_MS_MAX, maxBuffer: 1 << 26 }).then(
+      ({ stdout }) => ({ isOk: true, output: stdout }),
+      (error) => ({ isOk: false, output: `${error.stdout}\n${error.message}` }),
+    );
+  const result = (await execute(example.probe)).isOk ? await execute(example.command) : null;
+  if (result === null || (!result.isOk && result.output.includes('in offline mode'))) {
+    skipped(`the ${example.name} example`, `it needs ${example.needs}`);
+    return skip();
+  }
+  expect(result.isOk, result.output.slice(-5000)).toBe(true);
+  expect(result.output).toMatch(example.passed);
+});
