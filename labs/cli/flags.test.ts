@@ -12,7 +12,10 @@ import { allCommands } from './all-commands.ts';
 const all = everyCommand(await quietProgram(undefined, allCommands));
 const declared = all.flatMap((each) => {
   const shape = shapeOf(each);
-  return shape === undefined ? [] : [{ path: pathOf(each).split(' ').slice(1), shape, isGroup: isGroup(each) }];
+  const operands = each.registeredArguments.filter(({ required }) => required).map(() => 'x');
+  return shape === undefined
+    ? []
+    : [{ path: pathOf(each).split(' ').slice(1), operands, shape, isGroup: isGroup(each) }];
 });
 
 /** It does nothing by itself. */
@@ -49,56 +52,59 @@ test('each rule names flags that there are', () => {
 
 const acting = declared.filter((each) => !each.isGroup);
 
-describe.each(acting.map((each) => [each.path.join(' '), each] as const))('mqlab %s', (_, { path, shape }) => {
-  const flags = flagsOf(shape);
-  const actions = shape.actions ?? [];
-  const byName = new Map(flags.map((each) => [each.long!, each]));
-  /** An action that the flag goes with, so that nothing else is wrong. */
-  const actionFor = (each: Flag): Flag[] => {
-    if (actions.includes(each) || actions.length === 0) return [];
-    return [actions.find(({ long }) => each.companions.includes(long!)) ?? actions[0]!];
-  };
-  const refusal = async (given: readonly Flag[], ...more: string[]): Promise<string> => {
-    const error = await run(path, [...given.flatMap((each) => withValue(each)), ...more]);
-    expect(error, given.map(({ long }) => long).join(' ')).toBeInstanceOf(UsageError);
-    return (error as UsageError).message;
-  };
+describe.each(acting.map((each) => [each.path.join(' '), each] as const))(
+  'mqlab %s',
+  (_, { path, operands, shape }) => {
+    const flags = flagsOf(shape);
+    const actions = shape.actions ?? [];
+    const byName = new Map(flags.map((each) => [each.long!, each]));
+    /** An action that the flag goes with, so that nothing else is wrong. */
+    const actionFor = (each: Flag): Flag[] => {
+      if (actions.includes(each) || actions.length === 0) return [];
+      return [actions.find(({ long }) => each.companions.includes(long!)) ?? actions[0]!];
+    };
+    const refusal = async (given: readonly Flag[], ...more: string[]): Promise<string> => {
+      const error = await run(path, [...operands, ...given.flatMap((each) => withValue(each)), ...more]);
+      expect(error, given.map(({ long }) => long).join(' ')).toBeInstanceOf(UsageError);
+      return (error as UsageError).message;
+    };
 
-  test('refuses each flag where it would have no effect', async () => {
-    for (const each of flags) {
-      if (each.refusal !== null) {
-        expect(await refusal([...actionFor(each), each])).toBe(`${each.long} is not supported: ${each.refusal}`);
-        continue;
+    test('refuses each flag where it would have no effect', async () => {
+      for (const each of flags) {
+        if (each.refusal !== null) {
+          expect(await refusal([...actionFor(each), each])).toBe(`${each.long} is not supported: ${each.refusal}`);
+          continue;
+        }
+        const needsAction = each.companions.some((name) => actions.some(({ long }) => long === name));
+        for (const action of needsAction ? actions : []) {
+          if (each.companions.includes(action.long!)) continue;
+          expect(await refusal([action, each])).toContain(
+            `${each.long} requires ${each.companions.join(' or ')} and cannot be used with ${action.long}`,
+          );
+        }
+        if (each.companions.length > 0 && !needsAction)
+          expect(await refusal([...actionFor(each), each])).toContain(
+            `${each.long} requires ${each.companions.join(' or ')}`,
+          );
+        for (const name of each.rivals) {
+          const rival = byName.get(name)!;
+          const shared = actions.filter((action) =>
+            [each, rival].every(({ companions }) => companions.length === 0 || companions.includes(action.long!)),
+          );
+          const needed = [each, rival].flatMap(({ companions }) =>
+            companions
+              .filter((other) => !actions.some(({ long }) => long === other))
+              .slice(0, 1)
+              .map((other) => byName.get(other)!),
+          );
+          const given = new Set([...(shared.length > 0 ? [shared[0]!] : actions.slice(0, 1)), ...needed, each, rival]);
+          expect(await refusal([...given])).toMatch(/cannot be used with|requires/);
+        }
+        if (each.required && !each.isList && !each.variadic)
+          expect(await refusal([...actionFor(each), each], each.long!, 'y')).toContain(
+            `${each.long} is given twice, with x and y`,
+          );
       }
-      const needsAction = each.companions.some((name) => actions.some(({ long }) => long === name));
-      for (const action of needsAction ? actions : []) {
-        if (each.companions.includes(action.long!)) continue;
-        expect(await refusal([action, each])).toContain(
-          `${each.long} requires ${each.companions.join(' or ')} and cannot be used with ${action.long}`,
-        );
-      }
-      if (each.companions.length > 0 && !needsAction)
-        expect(await refusal([...actionFor(each), each])).toContain(
-          `${each.long} requires ${each.companions.join(' or ')}`,
-        );
-      for (const name of each.rivals) {
-        const rival = byName.get(name)!;
-        const shared = actions.filter((action) =>
-          [each, rival].every(({ companions }) => companions.length === 0 || companions.includes(action.long!)),
-        );
-        const needed = [each, rival].flatMap(({ companions }) =>
-          companions
-            .filter((other) => !actions.some(({ long }) => long === other))
-            .slice(0, 1)
-            .map((other) => byName.get(other)!),
-        );
-        const given = new Set([...(shared.length > 0 ? [shared[0]!] : actions.slice(0, 1)), ...needed, each, rival]);
-        expect(await refusal([...given])).toMatch(/cannot be used with|requires/);
-      }
-      if (each.required && !each.isList && !each.variadic)
-        expect(await refusal([...actionFor(each), each], each.long!, 'y')).toContain(
-          `${each.long} is given twice, with x and y`,
-        );
-    }
-  });
-});
+    });
+  },
+);
