@@ -148,3 +148,7 @@ export const BY_KEY = SCENARIOS.find(({ id }) => id === 'by-key')!;
 
 /** @deprecated Use `FIX`. */
 export const CURE = FIX;
+/** @deprecated Use `FIX_CHECKS`. */
+export const CURE_CHECKS = FIX_CHECKS;
+/** @deprecated Use `FIX_PLANS`. */
+export const CURE_PLANS = FIX_PLANS;

@@ -41,7 +41,7 @@ export function comparisonTable({ systems }: WhichQueueMeasured): Table {
     title: 'Measured now, on this machine',
     columns: [
       { name: 'System' },
-      { name: 'Through', unit: 'records/s', align: 'right' },
+      { name: 'Throughput', unit: 'records/s', align: 'right' },
       { name: 'Range', unit: 'records/s', align: 'right' },
       { name: 'Server', unit: 'CPU s/GB', align: 'right' },
       { name: 'p50', unit: 'ms', align: 'right' },
@@ -86,7 +86,7 @@ export function recordedTable(): Table {
     columns: [
       { name: 'System' },
       { name: 'Acknowledged means' },
-      { name: 'Through', unit: 'records/s', align: 'right' },
+      { name: 'Throughput', unit: 'records/s', align: 'right' },
       { name: 'Latency', unit: 'ms', align: 'right' },
       { name: 'Throughput kept with 1,000 topics', unit: '%', align: 'right' },
     ],

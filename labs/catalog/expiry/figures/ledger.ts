@@ -59,11 +59,11 @@ export async function ledgerFigures({ seed, input, options }: FigureContext): Pr
       { name: 'consumer strategy' },
       { name: 'produced', align: 'right' },
       { name: 'consumed', align: 'right' },
-      { name: 'refilled', align: 'right' },
+      { name: 'backfilled', align: 'right' },
       { name: 'twice', align: 'right' },
       { name: 'expired', align: 'right' },
-      { name: 'told', align: 'right' },
-      { name: 'jumped', align: 'right' },
+      { name: 'alerted', align: 'right' },
+      { name: 'skipped', align: 'right' },
     ],
     rows: Object.entries(WAYS).map(([name, { title }]) => [
       title,
@@ -71,7 +71,7 @@ export async function ledgerFigures({ seed, input, options }: FigureContext): Pr
         figure: `${name}.${column}`,
       })),
     ]),
-    note: 'Simulated, with the same plan for each strategy. Consumed: read from the log. Twice: both backfilled and consumed. Expired: deleted unread and never processed. Told: expired records that an alert reported. Jumped: still in the log at the restart, but never read.',
+    note: 'Simulated, with the same plan for each strategy. Consumed: read from the log. Twice: both backfilled and consumed. Expired: deleted unread and never processed. Alerted: expired records that an alert reported. Skipped: still in the log at the restart, but never read.',
   };
   return { figures, charts, tables: { ledger: table } };
 }
