@@ -15,7 +15,14 @@ export class FaultyNetwork {
 
   constructor(system: Network, clock: Clock) {
     this.#clock = clock;
-    this.network = {
+    this.network = this.#wrap(system);
+  }
+
+  #wrap(system: Network): Network {
+    const { secure } = system;
+    return {
+      ...system,
+      ...(secure && { secure: (source) => this.#wrap(secure(source)) }),
       listen: (address, onConnection) =>
         system.listen(address, (connection) => {
           this.#add(connection, null);

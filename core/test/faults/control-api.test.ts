@@ -245,3 +245,10 @@ test('--topic keeps the plain ready line, and leaves an existing topic as it is'
     'replicas 4: expected an integer from 1 to 3',
   );
 });
+
+test('the control API works on a cluster with TLS and SASL', SLOW, async () => {
+  const flags = ['--secure', '--brokers', '1', '--topic', 'orders:2'];
+  await using kafka = await startFixture('cluster', '--temporary', '--control-port', '0', ...flags);
+  await kafka.ok('POST', '/brokers/1/restart');
+  expect(await kafka.ok('GET', '/topics/orders')).toMatchObject([{ leader: 1 }, { leader: 1 }]);
+});
