@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { stringSerializer } from '../../client/producer/serializers.ts';
+import { ShareConsumer } from '../../client/share/share-consumer.ts';
 import { BROKER_ACTIONS } from '../../faults/control/fault-host.ts';
 import { ROUTES } from '../../faults/control/routes.ts';
 import { ACTIONS, RuleSchema } from '../../faults/rule.ts';
@@ -155,6 +156,16 @@ describe('mqlab broker --control-port', () => {
     while (events.length < 3) await consumer.poll(20);
     expect(events).toEqual(['assigned', 'lost', 'assigned']);
     expect(await kafka.ok('GET', '/groups')).toContainEqual(expect.objectContaining({ groupId: group }));
+  });
+
+  test('evicts a member of a share group', async () => {
+    const consumer = new ShareConsumer(realPorts(), { 'bootstrap.servers': kafka.bootstrap, 'group.id': 'workers' });
+    onTestFinished(() => consumer.close());
+    consumer.subscribe(['events']);
+    while (!(await kafka.call('GET', '/groups/workers')).body.members?.length) await consumer.poll(20);
+    const before = await kafka.ok('GET', '/groups/workers');
+    expect(await kafka.ok('POST', '/groups/workers/evict')).toEqual({ evicted: [before.members[0].memberId] });
+    expect((await kafka.ok('GET', '/groups/workers')).epoch).toBeGreaterThan(before.epoch);
   });
 
   test('mqlab fault is a client of it', SLOW, async () => {
