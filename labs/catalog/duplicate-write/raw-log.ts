@@ -19,6 +19,8 @@ const LATEST = -1;
 const FETCH_BYTES = 1 << 20;
 /** The last version that uses topic names. */
 const FETCH_VERSION_MAX = 12;
+/** The last version that only the leader serves (KIP-392). */
+const LEADER_FETCH_VERSION_MAX = 10;
 const CONNECT_MS_MAX = 5000;
 
 export interface StoredBatch {
@@ -66,12 +68,16 @@ export class RawLog {
     return total;
   }
 
-  /** Every stored batch, partition by partition. */
-  async batches(): Promise<readonly StoredBatch[]> {
+  /**
+   * Every stored batch, partition by partition. Use `fromLeader` on real brokers, where a follower's high watermark can
+   * lag behind an acknowledged write.
+   */
+  async batches(fromLeader = false): Promise<readonly StoredBatch[]> {
+    const versionMax = fromLeader ? LEADER_FETCH_VERSION_MAX : FETCH_VERSION_MAX;
     const stored: StoredBatch[] = [];
     for (let partition = 0; partition < this.#partitions; partition++) {
       for (let fetchOffset = 0; ; ) {
-        const found = await this.#ask((client) => this.#fetch(client, partition, fetchOffset), []);
+        const found = await this.#ask((client) => this.#fetch(client, partition, fetchOffset, versionMax), []);
         const last = found.at(-1);
         if (last === undefined) break;
         for (const batch of found) {
@@ -92,7 +98,12 @@ export class RawLog {
     return stored;
   }
 
-  async #fetch(client: RpcClient, partition: number, fetchOffset: number): Promise<readonly RecordBatch[] | null> {
+  async #fetch(
+    client: RpcClient,
+    partition: number,
+    fetchOffset: number,
+    versionMax: number,
+  ): Promise<readonly RecordBatch[] | null> {
     const wish = [{ topic: this.#topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: FETCH_BYTES }] }];
     const { responses } = await client.send(
       Fetch,
@@ -106,7 +117,7 @@ export class RawLog {
         forgottenTopicsData: [],
         rackId: '',
       },
-      { versionMax: FETCH_VERSION_MAX },
+      { versionMax },
     );
     const answer = responses[0]?.partitions[0];
     if (answer?.errorCode !== 0) return null;

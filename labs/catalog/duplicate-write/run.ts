@@ -100,7 +100,8 @@ class DuplicateRun {
     this.#noteBoth();
     await this.#whenWhole();
     const keeper = this.#isCluster ? brokerName(target, await leaderOf(target, TOPIC, 0)) : BROKER;
-    for (const batch of await this.#log.batches()) this.#noteStored(batch, keeper);
+    const isReal = this.#context.target.kind !== 'sim';
+    for (const batch of await this.#log.batches(isReal)) this.#noteStored(batch, keeper);
     // The reader is not under test.
     await finalRead(target, recorder, [TOPIC], { client: 'mqlab', ...this.#isolation });
     for (const { value } of this.#records)

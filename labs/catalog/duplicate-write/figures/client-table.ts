@@ -50,9 +50,7 @@ export async function askClients(context: FigureContext): Promise<readonly Clien
   const kind = context.targets.find((target) => target !== 'sim') ?? 'local';
   const target = await context.open(kind, QUICK_TRANSACTIONS);
   try {
-    // On an external cluster, only the mqlab client's responses can be dropped.
-    const clients = CLIENT_NAMES.filter((client) => kind === 'local' || client === 'mqlab');
-    const rows = clients.map((client) => askClient(target, client, clientTitle(client), QUESTIONS));
+    const rows = CLIENT_NAMES.map((client) => askClient(target, client, clientTitle(client), QUESTIONS));
     const older = askClient(target, 'mqlab', `${clientTitle('mqlab')} with the defaults of Kafka before 3.0`, [
       'default',
     ]);
@@ -111,7 +109,7 @@ async function ask(
   }
   const tookMs = performance.now() - began;
   const log = new RawLog(target.app('reader').ports, target.bootstrap, topic, PARTITIONS);
-  const values = (await log.batches()).flatMap((batch) => batch.values);
+  const values = (await log.batches(true)).flatMap((batch) => batch.values);
   log.close();
   return { copies: values.filter((value) => value === record.value).length, told, tookMs };
 }
