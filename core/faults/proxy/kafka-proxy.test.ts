@@ -5,6 +5,7 @@ import type { Connection } from '../../ports/network.ts';
 import { realPorts } from '../../ports/real/ports.ts';
 import { readRequestHeaderStart } from '../../protocol/header.ts';
 import { Produce } from '../../protocol/messages/00-produce.ts';
+import { Fetch } from '../../protocol/messages/01-fetch.ts';
 import { Metadata } from '../../protocol/messages/03-metadata.ts';
 import { ApiVersions } from '../../protocol/messages/18-api-versions.ts';
 import { apiOf } from '../../protocol/messages/all.ts';
@@ -23,7 +24,7 @@ import { KafkaProxy } from './kafka-proxy.ts';
 const MIB = 1024 * 1024;
 
 describe('in front of a simulated cluster', () => {
-  test('frames that span many chunks pass intact, whether streamed or gathered', () =>
+  test('frames that span many chunks pass intact', () =>
     withFaultyCluster('proxy', async ({ connect }) => {
       const client = await connect();
       const id = await topicIdOf(client);
@@ -33,10 +34,10 @@ describe('in front of a simulated cluster', () => {
         { 0: 0 },
       ]);
       client.sendOneWay(Produce, produceRequest(id, [1], 900_000, 0));
-      const [streamed, gathered] = await Promise.all([12, 18].map((version) => fetch(client, id, [0], {}, version)));
-      const records = streamed!.responses[0]!.partitions[0]!.records!;
+      const [plain, scanned] = await Promise.all([12, 18].map((version) => fetch(client, id, [0], {}, version)));
+      const records = plain!.responses[0]!.partitions[0]!.records!;
       expect(records.length).toBeGreaterThan(1_800_000);
-      expect(records.equals(gathered!.responses[0]!.partitions[0]!.records!)).toBe(true);
+      expect(records.equals(scanned!.responses[0]!.partitions[0]!.records!)).toBe(true);
       expect(await endOffsets(client)).toEqual([2, 1]);
     }));
 
@@ -156,6 +157,18 @@ describe('in front of a stub', () => {
     expect([...rewritten].join(' ')).toBe(
       'Produce Fetch Metadata FindCoordinator DescribeCluster ShareFetch ShareAcknowledge',
     );
+  });
+
+  test('a large Fetch response that ends with addresses does not reveal them', async () => {
+    const partitions = [
+      { partitionIndex: 0, errorCode: 0, highWatermark: 1, records: Buffer.alloc(4 * MIB) },
+      { partitionIndex: 1, errorCode: 6, highWatermark: -1, currentLeader: { leaderId: 2, leaderEpoch: 1 } },
+    ];
+    const response = { responses: [{ partitions }], nodeEndpoints: [{ nodeId: 2, host: 'broker-2', port: 9092 }] };
+    const { exchange } = await through((_, connection) => connection.send(encodeResponse(Fetch, 18, 1, response)));
+    const frame = await exchange(joinFrame(encodeRequest(Fetch, 18, 1, 'c', sampleOf(Fetch.request, 18))));
+    const { responses, nodeEndpoints } = decodeResponse(Fetch, 18, frame!);
+    expect([nodeEndpoints, responses[0]!.partitions[1]!.errorCode]).toEqual([[], 6]);
   });
 
   test('only the APIs with addresses are limited to known versions', async () => {

@@ -9,6 +9,7 @@
  */
 import type { Clock } from '../../ports/clock.ts';
 import { type Connection, relay } from '../../ports/network.ts';
+import { Fetch } from '../../protocol/messages/01-fetch.ts';
 import { ApiVersions } from '../../protocol/messages/18-api-versions.ts';
 import type { Api } from '../../protocol/schema.ts';
 import { WireError } from '../../protocol/wire-error.ts';
@@ -20,6 +21,7 @@ import { QUEUED_BYTES_MAX, relayFrame } from '../frames.ts';
 import { type Ending, isIdle, needsBody, type Plan, type Site, screen } from '../screen.ts';
 import { carriesAddresses } from './addresses.ts';
 import { type AwaitedResponse, BrokerConnection } from './broker-connection.ts';
+import { fetchFilter } from './fetch-stream.ts';
 import { type RequestStart, readHeader, readRequestStart } from './request-start.ts';
 import type { Expected } from './response-pipe.ts';
 import type { ResponseRewriter } from './response-rewriter.ts';
@@ -202,16 +204,18 @@ export class ProxySession {
   private expect(request: RequestStart, plan: Pick<Serve, 'amend' | 'ending'>, awaited?: AwaitedResponse): void {
     const { api, version, correlationId, isKnown, hasResponse } = request;
     if (!hasResponse) return;
-    const { rewriter } = this.parts;
+    const { rewriter, translator } = this.parts;
     const { amend, ending } = plan;
+    const isChanged = amend !== undefined || ending !== undefined || translator !== undefined;
     let rewrite: Expected['rewrite'];
-    if (isKnown && (amend !== undefined || ending !== undefined || rewriter.mustSee(api!, version))) {
+    if (isKnown && (isChanged || rewriter.mustSee(api!, version))) {
       rewrite = (frame) => {
         awaited?.resolve(decodeResponse(api!, version, Buffer.from(frame)));
         return ending === undefined ? rewriter.rewrite(api!, version, frame, amend) : [];
       };
     }
-    this.broker!.responses.add({ correlationId, rewrite });
+    const filter = api?.key === Fetch.key && rewrite !== undefined && !isChanged ? fetchFilter : undefined;
+    this.broker!.responses.add({ correlationId, rewrite, filter });
   }
 
   /** The responses to earlier requests are still delivered. */

@@ -11,6 +11,7 @@ import { WireError } from '../../protocol/wire-error.ts';
 import { type AfterFrame, FrameAssembler, type FramePieces } from '../../rpc/frame-assembler.ts';
 import { RESPONSE_BYTES_MIN, readCorrelationId } from '../../rpc/request-codec.ts';
 import { QUEUED_BYTES_MAX, relayFrame } from '../frames.ts';
+import type { PieceFilter } from './fetch-stream.ts';
 import type { Rewritten } from './response-rewriter.ts';
 
 const RESPONSE_BYTES_MAX = 256 * 1024 * 1024;
@@ -19,6 +20,8 @@ export interface Expected {
   readonly correlationId: number;
   /** Its argument is valid only during the call. Without it, the response is relayed unchanged. */
   readonly rewrite?: ((frame: Buffer) => Rewritten | Promise<Rewritten>) | undefined;
+  /** Offered the start of a response that spans chunks. If it returns a filter, that replaces `rewrite`. */
+  readonly filter?: ((start: Buffer) => PieceFilter | null) | undefined;
 }
 
 /** A response from the broker, or an action of the proxy that must wait for the earlier responses. */
@@ -92,9 +95,13 @@ export class ResponsePipe {
   }
 
   private stream(start: Buffer, frameBytes: number): FramePieces | null {
-    if (start.length < RESPONSE_BYTES_MIN || this.expected(start).rewrite !== undefined) return null;
+    if (start.length < RESPONSE_BYTES_MIN) return null;
+    const step = this.expected(start);
+    const filter = step.filter?.(start) ?? null;
+    if (step.rewrite !== undefined && filter === null) return null;
     let isFirst = true;
     return (piece, isLast) => {
+      filter?.(piece);
       if (isFirst) relayFrame(this.client, piece, frameBytes);
       else relay(this.client, piece);
       isFirst = false;

@@ -108,6 +108,8 @@ async function ask(
     told = await (question === 'again' ? sendAgain(target, producer, record, first) : toldBy(target, first));
   }
   const tookMs = performance.now() - began;
+  // With acks=1, a record of a replicated topic is acknowledged before it can be read.
+  if (target.kind === 'external') await sleep(target.clock, SETTLE_MS);
   const log = new RawLog(target.app('reader').ports, target.bootstrap, topic, PARTITIONS);
   const values = (await log.batches(true)).flatMap((batch) => batch.values);
   log.close();
