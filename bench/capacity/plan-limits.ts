@@ -7,7 +7,7 @@ import { measuredSizes } from './write-model.ts';
 
 export function limitsOf(inputs: CapacityInputs, figures: Readonly<Figures>, usesFallback = false): string[] {
   const limits = [
-    'The machine count is based on CPU-bound throughput only, by default that of the mqlab broker. To measure Apache Kafka, run: npx mqlab lab run capacity --target external --bootstrap-server HOST:PORT',
+    'This machine count is based on the measured throughput only, by default that of the mqlab broker. To size Apache Kafka by disk, network and CPU, run: npx mqlab capacity',
     'A local measurement runs producer, broker and consumer on the same CPUs, over loopback. Network and disk bandwidth are not measured.',
   ];
   const cores = inputs.cores ?? figures.cores?.value ?? 1;
@@ -51,7 +51,7 @@ function disturbances(figures: Readonly<Figures>, usesFallback: boolean): string
     const size = `Records of ${figures[`record-bytes-${tag}`]?.value ?? tag} B:`;
     if (value > 1)
       found.push(
-        `${size} the broker was faster than the null sink, which stores nothing. Other programs must have disturbed the run. Measure again on an idle machine.`,
+        `${size} the broker was faster than a server that discards all records. Other programs must have disturbed the run. Measure again on an idle machine.`,
       );
     else if (value > 0.8)
       found.push(`${size} the maximum is close to the load generator's limit, so it is a lower bound for the broker.`);

@@ -1,5 +1,6 @@
 /**
- * Computes machines, disk, memory, partitions and consumers from a workload and measurements. The function is pure.
+ * The plan of the `capacity` lab: machines, disk, memory, partitions and consumers from the lab's throughput
+ * measurements. It counts machines by CPU only. `mqlab capacity` uses `model/` instead. The function is pure.
  *
  * Invariant: every number is labeled as given, measured, recorded, derived or borrowed. Derived numbers include their
  * formula and borrowed ones their source. A value that was not measured is null and has a reason.
@@ -137,27 +138,7 @@ export function planCapacity(inputs: CapacityInputs, taken: Readonly<Figures>, o
         ...networkLines(inputs, load.peakBytesPerSecond, brokers.count),
       ],
     },
-    {
-      title: 'Dedicated controllers',
-      claim: 'C81',
-      lines: [
-        line(
-          'controllers',
-          'controllers',
-          borrowed(CONTROLLERS, 'count', `${GUIDE}: 3 or 5, separate from the brokers; 3 tolerate one failure`),
-        ),
-        line(
-          'controller-memory',
-          'memory per controller',
-          borrowed(CONTROLLER_BYTES, 'bytes', `${GUIDE}, for a typical cluster`),
-        ),
-        line(
-          'controller-disk',
-          'disk per controller',
-          borrowed(CONTROLLER_BYTES, 'bytes', `${GUIDE}, for a typical cluster`),
-        ),
-      ],
-    },
+    controllerSection(),
     {
       title: 'Disk',
       claim: 'C82',
@@ -209,7 +190,31 @@ export function planCapacity(inputs: CapacityInputs, taken: Readonly<Figures>, o
   };
 }
 
-function givenLines(inputs: CapacityInputs, from: (name: keyof CapacityInputs) => string): PlanLine[] {
+export function controllerSection(): PlanSection {
+  return {
+    title: 'Dedicated controllers',
+    claim: 'C81',
+    lines: [
+      line(
+        'controllers',
+        'controllers',
+        borrowed(CONTROLLERS, 'count', `${GUIDE}: 3 or 5, separate from the brokers; 3 tolerate one failure`),
+      ),
+      line(
+        'controller-memory',
+        'memory per controller',
+        borrowed(CONTROLLER_BYTES, 'bytes', `${GUIDE}, for a typical cluster`),
+      ),
+      line(
+        'controller-disk',
+        'disk per controller',
+        borrowed(CONTROLLER_BYTES, 'bytes', `${GUIDE}, for a typical cluster`),
+      ),
+    ],
+  };
+}
+
+export function givenLines(inputs: CapacityInputs, from: (name: keyof CapacityInputs) => string): PlanLine[] {
   const input = (name: keyof CapacityInputs & string, words: string, unit: string, factor = 1): PlanLine =>
     line(name, words, given((inputs[name] as number) * factor, unit, from(name)));
   return [

@@ -1,4 +1,4 @@
-/** Formats a plan for a terminal. Each line has a value, its label, the rule-of-thumb value and its source. */
+/** Formats `--explain` for a terminal. Each line has a value, its label, the rule-of-thumb value and its source. */
 
 import { formatFigure, formatQuantity } from '@mqlab/reports/index.ts';
 import type { MeasuredBy } from '../catalog/capacity/measured-figures.ts';
@@ -42,7 +42,16 @@ const COLORS: Readonly<Record<string, string>> = {
   missing: '\u001b[31m',
 };
 
-export function planText(plan: Plan, by: MeasuredBy, options: PrintOptions): string {
+/** The JSON label `borrowed` is shown as `assumed`. */
+export function labelText(label: string): string {
+  return label === 'borrowed' ? 'assumed' : label;
+}
+
+export function planText(
+  plan: Pick<Plan, 'sections' | 'limits'>,
+  by: Omit<MeasuredBy, 'figures'>,
+  options: PrintOptions,
+): string {
   const width = Math.max(WIDTH_MIN, Math.min(WIDTH_MAX, options.columns)) - 1;
   const paint = (code: string, text: string): string => (options.color ? `${code}${text}\u001b[0m` : text);
   const bold = (text: string): string => paint('\u001b[1m', text);
@@ -66,7 +75,7 @@ export function planText(plan: Plan, by: MeasuredBy, options: PrintOptions): str
       const cells = [
         `  ${(wordLines[i] ?? '').padEnd(wordsWidth)}`,
         (isFirst ? value : '').padStart(VALUE_WIDTH),
-        `  ${paint(COLORS[label] ?? '', (isFirst ? label : '').padEnd(LABEL_WIDTH))}`,
+        `  ${paint(COLORS[label] ?? '', (isFirst ? labelText(label) : '').padEnd(LABEL_WIDTH))}`,
         `  ${(isFirst ? says : '').padStart(RULE_WIDTH)}`,
         hasHowColumn ? `  ${howLines[i] ?? ''}` : '',
       ];
@@ -90,20 +99,20 @@ export function planText(plan: Plan, by: MeasuredBy, options: PrintOptions): str
   const { machine } = by;
   const gib = (machine.memoryBytes / 2 ** 30).toFixed(0);
   out.push(bold('Where the numbers come from'));
+  const isRecorded = plan.sections.some(({ lines }) => lines.some(({ figure }) => figure?.label === 'recorded'));
   const from: readonly (readonly [string, string])[] = [
     [
-      'measured',
-      `on ${machine.cpu}, ${machine.cores} cores, ${gib} GiB, ${machine.kernel}, Node.js ${machine.node}, on ${by.at.slice(0, 10)} at ${by.at.slice(11, 16)} UTC, with: ${by.command}`,
+      isRecorded ? 'recorded' : 'measured',
+      `${isRecorded ? 'a measurement that ships with mqlab, taken ' : ''}on ${machine.cpu}, ${machine.cores} cores, ${gib} GiB, ${machine.kernel}, on ${by.at.slice(0, 10)} at ${by.at.slice(11, 16)} UTC, with: ${by.command}`,
     ],
-    ['recorded', 'measured earlier on another machine; used only if this one was too busy'],
     ['derived', 'calculated from other lines with the formula shown'],
-    ['borrowed', 'taken from the source shown; the last column is a common rule of thumb, for comparison'],
+    ['borrowed', 'not measured; taken from the source shown'],
     ['given', 'your input, or the default where marked'],
   ];
   for (const [label, text] of from) {
     const [first = '', ...rest] = wrapped(text, width - 4 - LABEL_WIDTH);
     out.push(
-      `  ${paint(COLORS[label] ?? '', label.padEnd(LABEL_WIDTH))}  ${first}`,
+      `  ${paint(COLORS[label] ?? '', labelText(label).padEnd(LABEL_WIDTH))}  ${first}`,
       ...rest.map((each) => `${' '.repeat(4 + LABEL_WIDTH)}${each}`),
     );
   }

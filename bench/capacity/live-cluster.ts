@@ -1,0 +1,127 @@
+/** Reads the load of a running cluster. It sends only describe and list requests, and joins no consumer group. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Admin } from '@mqlab/core/client/admin/admin.ts';
+import type { TopicMetadata } from '@mqlab/core/client/metadata.ts';
+import { sum } from './model/demand.ts';
+import type { TopicLoad } from './model/question.ts';
+
+export interface LiveCluster {
+  readonly brokers: number;
+  /** The number of distinct `broker.rack` values, and at least 1. */
+  readonly zones: number;
+  /** The smallest disk of any broker, or null if a broker does not report its size. */
+  readonly diskBytes: number | null;
+  /** The rates are log bytes, so compression is already included. */
+  readonly topics: readonly TopicLoad[];
+  /** What could not be read, and what was assumed instead. */
+  readonly warnings: readonly string[];
+}
+
+/** Used for a topic without records, whose rate is 0. */
+const RECORD_BYTES_UNKNOWN = 1024;
+
+/**
+ * A topic's rate is the growth of its end offsets during the sample, times its mean record size. The growth of the log
+ * would be too low whenever retention deletes a segment.
+ */
+export async function readLiveCluster(admin: Admin, sampleSeconds: number): Promise<LiveCluster> {
+  const { brokers } = await admin.describeCluster();
+  const topics = await admin.describeTopics();
+  const configs = await admin.describeConfigsEach(topics.map(({ name }) => ({ type: 'topic', name })));
+  const setting = (topic: string, name: string): string | undefined => {
+    const entries = configs.get(`topic:${topic}`);
+    return entries instanceof Error ? undefined : (entries?.find((each) => each.name === name)?.value ?? undefined);
+  };
+  const isTiered = (topic: string): boolean => setting(topic, 'remote.storage.enable') === 'true';
+  const offsets = async (end: 'first' | 'last'): Promise<Map<string, number>> => {
+    const found = await admin.listOffsetsEach(
+      topics.flatMap(({ name, partitions }) => {
+        const at = end === 'last' ? 'latest' : isTiered(name) ? 'earliest-local' : 'earliest';
+        return partitions.map(({ index }) => ({ topic: name, partition: index, at }) as const);
+      }),
+    );
+    return new Map([...found].flatMap(([key, each]) => (each instanceof Error ? [] : [[key, each.offset] as const])));
+  };
+
+  const before = await offsets('last');
+  const began = performance.now();
+  await delay(sampleSeconds * 1000);
+  const after = await offsets('last');
+  const seconds = (performance.now() - began) / 1000;
+  const directories = [...(await admin.describeLogDirs(brokers.map(({ nodeId }) => nodeId))).values()];
+  const starts = await offsets('first');
+  const sizes = new Map<string, number>();
+  for (const { topic, partition, sizeBytes } of directories.flat().flatMap(({ replicas }) => replicas))
+    sizes.set(`${topic}-${partition}`, Math.max(sizeBytes, sizes.get(`${topic}-${partition}`) ?? 0));
+  const { groups, unreadGroups } = await groupsByTopic(admin);
+
+  let unreadPartitions = 0;
+  const unbounded: string[] = [];
+  const loadOf = ({ name, partitions, isInternal }: TopicMetadata): TopicLoad => {
+    const all = partitions.map(({ index }) => `${name}-${index}`);
+    const keys = all.filter((key) => before.has(key) && after.has(key) && starts.has(key));
+    unreadPartitions += all.length - keys.length;
+    const logBytes = sum(all, (key) => sizes.get(key) ?? 0);
+    const records = sum(keys, (key) => after.get(key)! - starts.get(key)!);
+    const recordBytes =
+      records > 0 && logBytes > 0 ? sum(keys, (key) => sizes.get(key) ?? 0) / records : RECORD_BYTES_UNKNOWN;
+    const appended = sum(keys, (key) => Math.max(0, after.get(key)! - before.get(key)!));
+    const bytesPerSecond = (appended * recordBytes) / seconds;
+    const retained = (timeKey: string, sizeKey: string): number => {
+      const [ms, bytes] = [Number(setting(name, timeKey) ?? -1), Number(setting(name, sizeKey) ?? -1)];
+      const bySize = bytes >= 0 && bytesPerSecond > 0 ? (bytes * all.length) / bytesPerSecond : Infinity;
+      return Math.min(ms >= 0 ? ms / 1000 : Infinity, bySize);
+    };
+    const deletes = setting(name, 'cleanup.policy')?.includes('delete') === true;
+    const retention = deletes ? retained('retention.ms', 'retention.bytes') : Infinity;
+    const local = isTiered(name) ? retained('local.retention.ms', 'local.retention.bytes') : Infinity;
+    if (retention === Infinity && !isInternal) unbounded.push(name);
+    return {
+      name,
+      bytesPerSecond,
+      recordBytes,
+      peakFactor: 1,
+      replicas: partitions[0]?.replicas.length ?? 1,
+      retentionSeconds: retention === Infinity ? 0 : retention,
+      localRetentionSeconds: local === Infinity ? undefined : local,
+      consumerGroups: groups.get(name) ?? 0,
+      consumerMsPerRecord: null,
+      compression: 'none',
+      partitions: all.length,
+      diskRatio: 1,
+      logBytes,
+    };
+  };
+  const loads = topics.map(loadOf);
+  const disks = directories.map((each) =>
+    each.some((dir) => dir.totalBytes < 0) ? 0 : sum(each, (d) => d.totalBytes),
+  );
+  const named = `${unbounded.slice(0, 3).join(', ')}${unbounded.length > 3 ? ` and ${unbounded.length - 3} more` : ''}`;
+  return {
+    brokers: brokers.length,
+    zones: new Set(brokers.map(({ rack }) => rack)).size,
+    diskBytes: Math.min(...disks) > 0 ? Math.min(...disks) : null,
+    topics: loads,
+    warnings: [
+      ...(unbounded.length > 0
+        ? [`Topics without a known retention limit count at their current size: ${named}.`]
+        : []),
+      ...(unreadPartitions > 0 ? [`The traffic of ${unreadPartitions} unavailable partitions is missing.`] : []),
+      ...(unreadGroups > 0 ? [`The offsets of ${unreadGroups} groups could not be read, so reads are missing.`] : []),
+    ],
+  };
+}
+
+/** Counts the groups that have committed an offset for each topic. */
+async function groupsByTopic(admin: Admin): Promise<{ groups: Map<string, number>; unreadGroups: number }> {
+  const ids = (await admin.listGroups()).map(({ groupId }) => groupId);
+  const groups = new Map<string, number>();
+  let unreadGroups = 0;
+  for (const offsets of (await admin.listConsumerGroupOffsetsEach(ids)).values()) {
+    if (offsets instanceof Error) unreadGroups++;
+    else
+      for (const topic of new Set([...offsets.keys()].map((key) => key.slice(0, key.lastIndexOf('-')))))
+        groups.set(topic, (groups.get(topic) ?? 0) + 1);
+  }
+  return { groups, unreadGroups };
+}

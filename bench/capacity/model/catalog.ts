@@ -1,0 +1,81 @@
+/** The catalog of instance types and prices. A user's file has the format of `instances.json` and adds to it. */
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import * as v from 'valibot';
+import data from './instances.json' with { type: 'json' };
+import type { Hardware, Prices } from './question.ts';
+import { parseRate, parseSize } from './units.ts';
+
+export interface Instance extends Hardware {
+  /** Where the values come from, with the date. */
+  readonly source: string;
+}
+
+export interface Catalog {
+  readonly instances: ReadonlyMap<string, Instance>;
+  readonly prices: Prices;
+  readonly pricesSource: string;
+}
+
+export const DEFAULT_INSTANCE = 'kafka.m7g.2xlarge';
+
+const price = v.pipe(v.number(), v.finite(), v.minValue(0));
+const count = v.pipe(v.number(), v.integer(), v.minValue(1));
+const fileSchema = v.strictObject({
+  source: v.optional(v.string()),
+  date: v.optional(v.string()),
+  url: v.optional(v.string()),
+  notes: v.optional(v.array(v.string())),
+  prices: v.optional(v.strictObject({ diskPerGibMonth: price, tieredPerGibMonth: price, crossZonePerGib: price })),
+  instances: v.record(
+    v.string(),
+    v.strictObject({
+      cores: count,
+      memory: v.string(),
+      diskSize: v.string(),
+      diskThroughput: v.string(),
+      network: v.string(),
+      partitions: v.optional(count, 4000),
+      dollarsPerHour: v.optional(price),
+    }),
+  ),
+});
+
+/** Validates the content of a user's file. The error names the field. */
+export function parseFile<Schema extends v.GenericSchema>(
+  name: string,
+  schema: Schema,
+  json: unknown,
+): v.InferOutput<Schema> {
+  const result = v.safeParse(schema, json);
+  if (result.success) return result.output;
+  const [issue] = result.issues;
+  const path = v.getDotPath(issue) ?? 'the top level';
+  if (issue.expected === 'never') throw new UsageError(`${name}: unknown field ${path}`);
+  throw new UsageError(`${name}: ${path}: ${issue.input === undefined ? 'this field is required' : issue.message}`);
+}
+
+/** @param name The flag and the file, for error messages. */
+export function parseCatalog(name: string, json: unknown, base?: Catalog): Catalog {
+  const file = parseFile(name, fileSchema, json);
+  const source = [file.source ?? name, file.date].filter((part) => part !== undefined).join(', ');
+  const instances = new Map(base?.instances);
+  for (const [instance, each] of Object.entries(file.instances)) {
+    const at = `${name}: ${instance}:`;
+    instances.set(instance, {
+      name: instance,
+      cores: each.cores,
+      memoryBytes: parseSize(`${at} memory`, each.memory),
+      diskBytes: parseSize(`${at} diskSize`, each.diskSize),
+      diskBytesPerSecond: parseRate(`${at} diskThroughput`, each.diskThroughput),
+      networkBytesPerSecond: parseRate(`${at} network`, each.network),
+      partitionsMax: each.partitions,
+      dollarsPerHour: each.dollarsPerHour ?? null,
+      source,
+    });
+  }
+  if (file.prices !== undefined) return { instances, prices: file.prices, pricesSource: source };
+  if (base === undefined) throw new UsageError(`${name}: prices: this field is required`);
+  return { ...base, instances };
+}
+
+export const CATALOG: Catalog = parseCatalog('instances.json', data);

@@ -1,0 +1,46 @@
+/** The broker's CPU and disk costs, which a plan takes from a measurement. */
+import type { Machine } from '@mqlab/reports/run-data.ts';
+
+export const COMPRESSIONS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
+export type Compression = (typeof COMPRESSIONS)[number];
+
+/** The median of several rounds, and their range. */
+export interface Constant {
+  readonly median: number;
+  readonly min: number;
+  readonly max: number;
+}
+
+/** Broker CPU seconds per GB of log. */
+export interface CpuCosts {
+  /** The leader receives, validates and appends uncompressed batches. */
+  readonly produce: Constant;
+  /** One more replica: the leader sends the batches and the follower appends them. */
+  readonly replication: Constant;
+  /** The broker sends the batches to one consumer, from the page cache. */
+  readonly fetch: Constant;
+}
+
+export interface CodecCosts {
+  /** Broker CPU seconds per GB of uncompressed payload, without TLS. The leader decompresses batches to validate them. */
+  readonly produce: Constant;
+  /** Bytes in the log per byte of payload. */
+  readonly diskRatio: Constant;
+}
+
+export interface Constants {
+  /** The broker that was measured, such as `Apache Kafka 4.3.1`. */
+  readonly system: string;
+  readonly machine: Machine;
+  /** ISO 8601. */
+  readonly at: string;
+  readonly command: string;
+  readonly method: string;
+  readonly payload: string;
+  readonly recordBytes: number;
+  /** The share of the machine's CPUs that other programs used during the measurement. */
+  readonly backgroundLoad: number;
+  readonly plaintext: CpuCosts;
+  readonly tls: CpuCosts;
+  readonly codecs: Readonly<Record<Compression, CodecCosts>>;
+}

@@ -1,0 +1,365 @@
+/**
+ * Lists every value of a plan with its formula or origin, for `--explain`, `--json` and the report.
+ *
+ * Invariant: the names of the lines are part of the JSON output and never change. A line that no longer applies keeps
+ * its name, with a null figure.
+ */
+import { formatQuantity } from '@mqlab/reports/format.ts';
+import type { Figure } from '@mqlab/reports/run-data.ts';
+import { borrowed, derived, given } from '../figures.ts';
+import { type CapacityInputs, DAY_SECONDS } from '../inputs.ts';
+import { controllerSection, givenLines, type PlanSection } from '../plan.ts';
+import { line, type PlanLine } from '../plan-line.ts';
+import { RULE_BROKER_BYTES_PER_SECOND, RULE_HEAP_BYTES, ruleOfThumb } from '../rule-of-thumb.ts';
+import type { Constant } from './constants.ts';
+import { type ConstraintName, cacheBytes, diskReadsOf, heapBytes } from './constraints.ts';
+import { sum } from './demand.ts';
+import type { Question } from './question.ts';
+import type { Recovery } from './recovery.ts';
+import { type ClusterPlan, MONTH_HOURS } from './size-cluster.ts';
+
+export interface Origins {
+  /** The workload in the terms of users and messages. For several topics, an equivalent single topic. */
+  readonly inputs: CapacityInputs;
+  /** Whether the user specified an input, by its name in `CapacityInputs`, `Policy` or `Hardware`. */
+  readonly isSpecified: (name: string) => boolean;
+  /** The inputs that do not describe this workload, such as `users` when a rate was given. */
+  readonly unusedInputs: readonly string[];
+  readonly hardwareSource: string;
+  readonly pricesSource: string;
+  readonly constantsLabel: 'measured' | 'recorded';
+}
+
+const FORMULAS: Readonly<Record<ConstraintName, string>> = {
+  'disk-size': '(retained + awaiting deletion) / brokers ≤ disk size × maximum fill',
+  'disk-throughput': '(peak writes + reads from disk) / surviving brokers ≤ target × disk throughput',
+  network: 'max(network in, network out) ≤ target × link speed',
+  cpu: 'busy cores / surviving brokers ≤ target × cores',
+  partitions: 'partitions × replicas / brokers ≤ the limit per broker',
+  availability: 'brokers ≥ replicas, and surviving brokers ≥ min(2, replicas)',
+};
+
+const calc = (name: string, words: string, value: number, unit: string, formula: string, rule?: Figure): PlanLine =>
+  line(name, words, derived(value, unit, formula), rule);
+const thumb = (value: number, unit: string, formula: string): Figure =>
+  borrowed(value, unit, `a common rule of thumb: ${formula}`);
+const retired = (name: string, words: string): PlanLine =>
+  line(name, words, null, undefined, 'only the capacity lab measures this');
+
+export function explainPlan(question: Question, plan: ClusterPlan, origins: Origins): PlanSection[] {
+  return [
+    { title: 'Inputs', claim: '', lines: inputLines(question, origins) },
+    { title: 'Load', claim: 'C80', lines: loadLines(question, plan) },
+    { title: 'Machines', claim: 'C81', lines: brokerLines(question, plan, origins) },
+    controllerSection(),
+    { title: 'Disk', claim: 'C82', lines: diskLines(question, plan, origins) },
+    { title: 'Memory per machine', claim: 'C83', lines: memoryLines(question, plan) },
+    { title: 'Partitions and consumers', claim: 'C84', lines: partitionLines(question, plan) },
+    { title: 'CPU', claim: 'C81', lines: cpuLines(question, plan, origins) },
+    { title: 'Recovery', claim: '', lines: recoveryLines(plan) },
+    { title: 'Cost per month', claim: '', lines: costLines(question, plan, origins) },
+  ];
+}
+
+/** The brokers that are needed if availability does not matter. */
+export function brokersForLoad({ constraints, brokers, survivors }: ClusterPlan): number {
+  const needed = constraints.map(({ name, unit, utilization, limit }) =>
+    name === 'availability' ? 1 : (utilization / limit) * (unit === 'bytes' || unit === 'count' ? brokers : survivors),
+  );
+  return Math.ceil(Math.max(...needed) - 1e-9);
+}
+
+function inputLines({ hardware, zones, outageSeconds }: Question, origins: Origins): PlanLine[] {
+  const from = (name: string): string => (origins.isSpecified(name) ? 'specified' : 'default');
+  const part = (name: keyof typeof hardware, words: string, unit: string): PlanLine => {
+    const value = hardware[name] as number;
+    const isGiven = origins.isSpecified(name);
+    return line(name, words, isGiven ? given(value, unit, 'specified') : borrowed(value, unit, origins.hardwareSource));
+  };
+  return [
+    ...givenLines({ ...origins.inputs, cores: null }, from).filter(({ name }) => !origins.unusedInputs.includes(name)),
+    line('zones', 'zones', given(zones, 'count', from('zones'))),
+    line('outageSeconds', 'consumer outage', given(outageSeconds, 's', from('outageSeconds'))),
+    part('cores', 'cores per broker', 'count'),
+    part('memoryBytes', 'memory per broker', 'bytes'),
+    part('diskBytes', 'disk size per broker', 'bytes'),
+    part('diskBytesPerSecond', 'disk throughput per broker', 'bytes/s'),
+    part('networkBytesPerSecond', 'link speed, each direction', 'bytes/s'),
+    part('partitionsMax', 'partition replicas per broker, at most', 'count'),
+  ];
+}
+
+function loadLines({ topics }: Question, { demand }: ClusterPlan): PlanLine[] {
+  const records = sum(topics, (each) => each.bytesPerSecond / each.recordBytes);
+  const peakRecords = sum(topics, (each) => (each.bytesPerSecond / each.recordBytes) * each.peakFactor);
+  const [average, peak] = [sum(topics, (t) => t.bytesPerSecond), sum(topics, (t) => t.bytesPerSecond * t.peakFactor)];
+  return [
+    calc('records-per-day', 'messages per day', records * DAY_SECONDS, 'count', 'average rate × 86,400 s'),
+    calc('records-per-second', 'average rate', records, 'records/s', 'from the workload'),
+    calc('bytes-per-second', 'average throughput', average, 'bytes/s', 'average rate × message size'),
+    calc('peak-records-per-second', 'peak rate', peakRecords, 'records/s', 'average × peak factor'),
+    calc('peak-bytes-per-second', 'peak throughput', peak, 'bytes/s', 'average × peak factor'),
+    calc(
+      'peak-ingress',
+      'peak ingress',
+      demand.peak.ingress,
+      'bytes/s',
+      'peak throughput × log bytes per payload byte',
+    ),
+    calc('peak-writes', 'peak writes', demand.peak.writes, 'bytes/s', 'peak ingress × replicas'),
+  ];
+}
+
+function brokerLines(question: Question, plan: ClusterPlan, { inputs }: Origins): PlanLine[] {
+  const { brokers, survivors, constraints, demand } = plan;
+  const busiest = Math.max(...constraints.filter(({ unit }) => /\/s|cores/.test(unit)).map((c) => c.utilization));
+  const out = 'peak ingress × (replicas − 1 + consumer groups, + 1 with tiered storage) / surviving brokers';
+  const misses = 'one group × the share of its lag that the page cache does not cover';
+  const rule = thumb(ruleOfThumb(inputs).brokers, 'count', '2 × (peak MB/s × replicas / 100) + 1, not rounded');
+  return [
+    ...constraints.map(({ name, brokers: needed }) =>
+      calc(
+        name === 'availability' ? 'brokers-by-safety' : `brokers-by-${name}`,
+        `brokers for ${name}`,
+        needed,
+        'count',
+        FORMULAS[name],
+      ),
+    ),
+    calc(
+      'brokers',
+      'brokers',
+      brokers,
+      'count',
+      'the highest of these, rounded up to a multiple of the zones, unless given',
+      rule,
+    ),
+    calc('survivors', 'surviving brokers', survivors, 'count', 'brokers − the tolerated failure, and at least 1'),
+    calc(
+      'network-in',
+      'network in per broker',
+      demand.peak.writes / survivors,
+      'bytes/s',
+      'peak writes / surviving brokers',
+    ),
+    calc('network-out', 'network out per broker', demand.peak.outbound / survivors, 'bytes/s', out),
+    calc('disk-reads', 'reads from disk, all brokers', diskReadsOf(question, demand, survivors), 'bytes/s', misses),
+    calc(
+      'utilization-one-down',
+      'utilization after the failure',
+      busiest * 100,
+      '%',
+      'the highest of disk throughput, network and CPU',
+    ),
+    calc('busy', 'fully loaded brokers at peak', busiest * survivors, 'count', 'that utilization × surviving brokers'),
+    calc(
+      'utilization',
+      'utilization with all brokers up',
+      (busiest * survivors * 100) / brokers,
+      '%',
+      'fully loaded brokers / brokers',
+    ),
+    calc(
+      'brokers-by-throughput',
+      'brokers for the load alone',
+      brokersForLoad(plan),
+      'count',
+      'without a spare for the failure',
+    ),
+  ];
+}
+
+function cpuLines(question: Question, { demand }: ClusterPlan, origins: Origins): PlanLine[] {
+  const { constants, tls, topics, hardware, targetUtilization } = question;
+  const costs = tls ? constants.tls : constants.plaintext;
+  const cost = (name: string, words: string, { median, min, max }: Constant, withTls = tls): PlanLine => {
+    const source = `${constants.system}, ${withTls ? 'with' : 'without'} TLS; range ${min} to ${max}`;
+    return line(name, words, { value: median, unit: 'CPU s/GB', label: origins.constantsLabel, source, min, max });
+  };
+  const perCore = 1e9 / costs.produce.median;
+  const codecs = [...new Set(topics.map(({ compression }) => compression))].filter((codec) => codec !== 'none');
+  const formula = 'peak ingress × (produce + (replicas − 1) × replication + consumer groups × fetch)';
+  const rule = thumb(RULE_BROKER_BYTES_PER_SECOND, 'bytes/s', 'throughput per broker');
+  return [
+    cost('cpu-produce', 'produce', costs.produce),
+    ...codecs.map((codec) =>
+      cost(`cpu-produce-${codec}`, `produce with ${codec}, per GB of payload`, constants.codecs[codec].produce, false),
+    ),
+    cost('cpu-replication', 'replication, per follower', costs.replication),
+    cost('cpu-fetch', 'fetch, per consumer group', costs.fetch),
+    calc('cpu-cores', 'busy cores at peak, all brokers', demand.peak.cores, 'count', formula),
+    calc('knee', 'CPU limit of produce per core', perCore, 'bytes/s', '1 / produce cost', rule),
+    calc('broker-write', 'the same, at the lowest cost', 1e9 / costs.produce.min, 'bytes/s', '1 / lowest produce cost'),
+    calc('machine', 'CPU limit of produce per broker', perCore * hardware.cores, 'bytes/s', 'limit per core × cores'),
+    calc(
+      'broker-planned',
+      'the same, at the target utilization',
+      perCore * hardware.cores * targetUtilization,
+      'bytes/s',
+      'limit per broker × target',
+    ),
+    calc('broker-fetch', 'CPU limit of fetch per core', 1e9 / costs.fetch.median, 'bytes/s', '1 / fetch cost'),
+    retired('machine-write', 'maximum of all cores, with local producers'),
+    retired('generator-ceiling', 'load generator limit'),
+  ];
+}
+
+function diskLines(
+  { topics, diskFill, constants }: Question,
+  { demand, brokers }: ClusterPlan,
+  origins: Origins,
+): PlanLine[] {
+  const payload = sum(topics, (each) => each.bytesPerSecond);
+  const total = (demand.retainedBytes + demand.expiredBytes) / diskFill;
+  const ratio = `${constants.system} with ${constants.payload}; the record overhead is scaled to the message size`;
+  const rule = thumb(ruleOfThumb(origins.inputs).diskBytes, 'bytes', 'payload per day × replicas × days / 0.7');
+  return [
+    calc('bytes-per-day', 'payload per day', payload * DAY_SECONDS, 'bytes', 'messages per day × message size'),
+    calc(
+      'disk-factor',
+      'log bytes per payload byte',
+      payload === 0 ? 1 : demand.average.ingress / payload,
+      'ratio',
+      ratio,
+    ),
+    calc(
+      'stored-per-day',
+      'stored per day',
+      demand.average.ingress * DAY_SECONDS,
+      'bytes',
+      'payload per day × log bytes per payload byte',
+    ),
+    calc(
+      'kept',
+      'retained, all brokers',
+      demand.retainedBytes,
+      'bytes',
+      'stored per day × replicas × days on the brokers',
+    ),
+    calc(
+      'unrolled',
+      'awaiting deletion, at most',
+      demand.expiredBytes,
+      'bytes',
+      'one 1 GiB segment per replica of the partitions that the load needs',
+    ),
+    line(
+      'disk-fill',
+      'maximum fill',
+      origins.isSpecified('diskFill')
+        ? given(diskFill * 100, '%', 'specified')
+        : borrowed(diskFill * 100, '%', 'a common rule of thumb'),
+    ),
+    calc('disk', 'disk needed, all brokers', total, 'bytes', '(retained + awaiting deletion) / maximum fill', rule),
+    calc('disk-per-broker', 'disk needed per broker', total / brokers, 'bytes', 'disk needed / brokers'),
+    calc(
+      'tiered',
+      'tiered storage',
+      demand.tieredBytes,
+      'bytes',
+      'stored per day × days, for topics with a local retention',
+    ),
+  ];
+}
+
+function memoryLines({ hardware, lagSeconds }: Question, { demand, survivors }: ClusterPlan): PlanLine[] {
+  const cache = (demand.peak.writes / survivors) * lagSeconds;
+  const heap = borrowed(
+    heapBytes(hardware),
+    'bytes',
+    "6 GiB as in Apache Kafka's operations guide, or half of the memory",
+  );
+  return [
+    line('heap', 'heap', heap, thumb(RULE_HEAP_BYTES.min, 'bytes', 'the lower end of a 10 to 15 GB heap')),
+    line(
+      'kafka-heap',
+      'Apache Kafka default heap',
+      borrowed(2 ** 30, 'bytes', "KAFKA_HEAP_OPTS of Kafka's start script"),
+    ),
+    retired('own-process', 'peak RSS of the mqlab broker'),
+    calc('page-cache', 'page cache that covers the lag', cache, 'bytes', 'peak writes / surviving brokers × lag'),
+    calc('page-cache-available', 'page cache available', cacheBytes(hardware), 'bytes', 'memory per broker − heap'),
+    calc(
+      'memory',
+      'memory that avoids reads from disk',
+      heap.value + cache,
+      'bytes',
+      'heap + page cache that covers the lag',
+    ),
+  ];
+}
+
+function partitionLines(question: Question, { demand, partitions }: ClusterPlan): PlanLine[] {
+  const { partitionBytesPerSecond: perPartition, topics } = question;
+  const rates = topics.map((t) =>
+    t.consumerMsPerRecord === null ? perPartition / t.recordBytes : 1000 / t.consumerMsPerRecord,
+  );
+  const slowest = rates.reduce((least, rate) => Math.min(least, rate), Number.POSITIVE_INFINITY);
+  return [
+    line('per-partition', 'throughput per partition', borrowed(perPartition, 'bytes/s', 'a cautious rule of thumb')),
+    calc(
+      'per-consumer',
+      'throughput per consumer',
+      slowest,
+      'records/s',
+      '1 / processing time, or else the throughput of one partition',
+    ),
+    calc(
+      'partitions-by-writes',
+      'partitions for produce throughput',
+      sum(demand.topics, (t) => t.partitionsByWrites),
+      'count',
+      'peak ingress / throughput per partition',
+    ),
+    calc(
+      'consumers',
+      'consumers per group',
+      sum(demand.topics, (t) => t.consumers),
+      'count',
+      'peak rate × processing time / target, or else one per partition',
+    ),
+    calc(
+      'partitions',
+      'partitions',
+      partitions,
+      'count',
+      'the higher of the two unless given; for a single topic, a multiple of the brokers',
+    ),
+  ];
+}
+
+function recoveryLines({ rebuild, drain }: ClusterPlan): PlanLine[] {
+  const time = (name: string, words: string, recovery: Recovery | null, what: string): PlanLine => {
+    if (recovery === null || recovery.seconds === null)
+      return line(name, words, null, undefined, recovery === null ? 'does not apply' : 'never catches up');
+    const formula = `${formatQuantity(recovery.bytes, 'bytes')} ${what} / what the average load leaves of: ${recovery.limitedBy}`;
+    return calc(name, words, recovery.seconds, 's', formula);
+  };
+  return [
+    time('rebuild', 'rebuild a broker', rebuild, 'per broker'),
+    time('drain', 'drain the backlog', drain, 'of backlog'),
+  ];
+}
+
+function costLines(
+  { prices, hardware }: Question,
+  { cost, demand }: ClusterPlan,
+  { pricesSource }: Origins,
+): PlanLine[] {
+  const dollars = (name: string, words: string, value: number | null, formula: string): PlanLine =>
+    line(name, words, value === null ? null : derived(value, 'USD', formula), undefined, 'use --broker-price');
+  const crossing = 'average ingress × (share of producers, followers and consumers in another zone than their source)';
+  return [
+    calc('cross-zone', 'average traffic between zones', demand.average.crossZone, 'bytes/s', crossing),
+    dollars('cost-brokers', 'brokers', cost.brokers, `brokers × $${hardware.dollarsPerHour} × ${MONTH_HOURS} h`),
+    dollars(
+      'cost-disks',
+      'disks',
+      cost.disks,
+      `brokers × disk size × $${prices.diskPerGibMonth} per GiB (${pricesSource})`,
+    ),
+    dollars('cost-tiered', 'tiered storage', cost.tieredStorage, `$${prices.tieredPerGibMonth} per GiB`),
+    dollars('cost-cross-zone', 'traffic between zones', cost.crossZone, `$${prices.crossZonePerGib} per GiB`),
+    dollars('cost', 'total', cost.total, 'without controllers'),
+  ];
+}

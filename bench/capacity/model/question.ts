@@ -1,0 +1,97 @@
+/** The inputs of the capacity model. Sizes are in bytes, rates in bytes per second and times in seconds. */
+import type { Compression, Constants } from './constants.ts';
+
+export interface TopicLoad {
+  readonly name: string;
+  /** The average rate of payload, before compression. */
+  readonly bytesPerSecond: number;
+  readonly recordBytes: number;
+  /** The peak rate divided by the average. */
+  readonly peakFactor: number;
+  readonly replicas: number;
+  readonly retentionSeconds: number;
+  /** With tiered storage, how long data stays on the brokers. */
+  readonly localRetentionSeconds?: number | undefined;
+  /** Consumer groups that each read every record. */
+  readonly consumerGroups: number;
+  readonly consumerMsPerRecord: number | null;
+  readonly compression: Compression;
+  /** Default: as many as the load needs. */
+  readonly partitions?: number | undefined;
+  /** Log bytes per payload byte. Default: the measured ratio of the compression type. */
+  readonly diskRatio?: number | undefined;
+  /** The current size of one replica of an existing topic. The plan never assumes less. */
+  readonly logBytes?: number | undefined;
+}
+
+/** One broker. */
+export interface Hardware {
+  readonly name: string;
+  readonly cores: number;
+  readonly memoryBytes: number;
+  readonly diskBytes: number;
+  readonly diskBytesPerSecond: number;
+  /** In each direction. */
+  readonly networkBytesPerSecond: number;
+  /** Partition replicas, leaders and followers. */
+  readonly partitionsMax: number;
+  /** Without the disk. Null if unknown. */
+  readonly dollarsPerHour: number | null;
+}
+
+/** In US dollars. */
+export interface Prices {
+  readonly diskPerGibMonth: number;
+  readonly tieredPerGibMonth: number;
+  /** The sum of the sender's and the receiver's charge. */
+  readonly crossZonePerGib: number;
+}
+
+export interface Policy {
+  readonly zones: number;
+  /** The failure that the cluster must survive at peak: a number of brokers, or one zone. */
+  readonly tolerate: number | 'zone';
+  /** The highest utilization of CPU, network and disk throughput, from 0 to 1. */
+  readonly targetUtilization: number;
+  /** The highest share of a disk that holds data. */
+  readonly diskFill: number;
+  readonly fetchFromFollower: boolean;
+  readonly tls: boolean;
+  /** How far one consumer group may lag. Reads that the page cache does not cover go to disk. */
+  readonly lagSeconds: number;
+  /** The consumer outage whose backlog must be drained. */
+  readonly outageSeconds: number;
+  readonly segmentBytes: number;
+  /** The highest peak rate of one partition. */
+  readonly partitionBytesPerSecond: number;
+}
+
+export interface Question extends Policy {
+  readonly topics: readonly TopicLoad[];
+  readonly hardware: Hardware;
+  readonly prices: Prices;
+  readonly constants: Constants;
+}
+
+export const DEFAULT_POLICY: Policy = {
+  zones: 1,
+  tolerate: 1,
+  targetUtilization: 0.6,
+  diskFill: 0.7,
+  fetchFromFollower: false,
+  tls: false,
+  lagSeconds: 300,
+  outageSeconds: 3600,
+  segmentBytes: 2 ** 30,
+  partitionBytesPerSecond: 10e6,
+};
+
+/** Returns the same question with every topic's traffic and data multiplied by `factor`. */
+export function scaled(question: Question, factor: number): Question {
+  const topics = question.topics.map((topic) => ({
+    ...topic,
+    bytesPerSecond: topic.bytesPerSecond * factor,
+    logBytes: (topic.logBytes ?? 0) * factor,
+  }));
+  return { ...question, topics };
+}

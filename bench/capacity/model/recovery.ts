@@ -1,0 +1,56 @@
+/** The time to rebuild a broker and to drain a backlog. Both use all the bandwidth that the average load leaves. */
+import { cacheBytes, partitionsOf } from './constraints.ts';
+import type { Demand } from './demand.ts';
+import type { Question } from './question.ts';
+
+export interface Recovery {
+  readonly bytes: number;
+  /** Null if nothing is left to catch up with. */
+  readonly seconds: number | null;
+  readonly limitedBy: 'network' | 'disk-throughput' | 'cpu' | 'consumers';
+}
+
+type Bound = readonly [limitedBy: Recovery['limitedBy'], bytes: number, spareBytesPerSecond: number];
+
+function slowest(bytes: number, bounds: readonly Bound[]): Recovery {
+  const [limitedBy, seconds] = bounds
+    .map(([name, work, spare]) => [name, spare > 0 ? work / spare : Number.POSITIVE_INFINITY] as const)
+    .reduce((worst, each) => (each[1] > worst[1] ? each : worst));
+  return { bytes, seconds: Number.isFinite(seconds) ? seconds : null, limitedBy };
+}
+
+/** An empty broker copies its replicas from the others while writes continue. Null without replication. */
+export function rebuildOf({ hardware }: Question, demand: Demand, brokers: number): Recovery | null {
+  if (demand.replicas === 1 || brokers === 1) return null;
+  const { networkBytesPerSecond: network, diskBytesPerSecond: disk } = hardware;
+  const bytes = (demand.retainedBytes + demand.expiredBytes) / brokers;
+  const writes = demand.average.writes / brokers;
+  return slowest(bytes, [
+    ['network', bytes, network - writes],
+    ['network', bytes, (brokers - 1) * network - demand.average.outbound],
+    ['disk-throughput', bytes, disk - writes],
+  ]);
+}
+
+/** All consumer groups stop for `outageSeconds`, then catch up while writes continue. Null without consumers. */
+export function drainOf(question: Question, demand: Demand, brokers: number): Recovery | null {
+  const { hardware, outageSeconds, constants } = question;
+  const { reads, writes, outbound, cores } = demand.average;
+  if (reads === 0) return null;
+  const bytes = reads * outageSeconds;
+  const fetchCost = (question.tls ? constants.tls : constants.plaintext).fetch.median / 1e9;
+  const bounds: Bound[] = [
+    ['network', bytes, brokers * hardware.networkBytesPerSecond - outbound],
+    ['cpu', bytes, (brokers * hardware.cores - cores) / fetchCost],
+  ];
+  if (writes * outageSeconds > brokers * cacheBytes(hardware))
+    bounds.push(['disk-throughput', bytes, brokers * hardware.diskBytesPerSecond - writes - reads]);
+  for (const each of demand.topics) {
+    const { consumerMsPerRecord, consumerGroups, recordBytes, bytesPerSecond } = each.topic;
+    if (consumerMsPerRecord === null || consumerGroups === 0) continue;
+    const consumers = Math.min(each.consumers, partitionsOf(demand, each, brokers));
+    const processed = (consumers * recordBytes * 1000) / consumerMsPerRecord;
+    bounds.push(['consumers', bytesPerSecond * outageSeconds, processed - bytesPerSecond]);
+  }
+  return slowest(bytes, bounds);
+}

@@ -1,0 +1,216 @@
+/** Runs the capacity model for the flags of `mqlab capacity`. The summary, the JSON and the report show the result. */
+import { type CapacityInputs, DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
+import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
+import { type LiveCluster, readLiveCluster } from '@mqlab/bench/capacity/live-cluster.ts';
+import type { Catalog } from '@mqlab/bench/capacity/model/catalog.ts';
+import { sum } from '@mqlab/bench/capacity/model/demand.ts';
+import { brokersForLoad, explainPlan } from '@mqlab/bench/capacity/model/explain.ts';
+import { DEFAULT_POLICY, type Question, scaled, type TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
+import { assessCluster, type ClusterPlan, sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
+import { BACKGROUND_LOAD_MAX, VALIDATION_NOTE, warningsOf } from '@mqlab/bench/capacity/model/warnings.ts';
+import type { PlanSection } from '@mqlab/bench/capacity/plan.ts';
+import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
+import { note } from '@mqlab/core/cli/kit/output.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { chooseConstants } from './capacity-constants.ts';
+import { durationSeconds, parseCapacityFlags } from './capacity-inputs.ts';
+import {
+  countOf,
+  hardwareOf,
+  hasRate,
+  inputsOf,
+  policyOf,
+  type QuestionFlags,
+  topicOf,
+  workloadOf,
+} from './capacity-question.ts';
+
+export interface Answer {
+  /** `size` finds the brokers for a load, `maximum` the load for the brokers, and `headroom` is given both. */
+  readonly mode: 'size' | 'maximum' | 'headroom';
+  readonly question: Question;
+  readonly plan: ClusterPlan;
+  readonly inputs: CapacityInputs;
+  readonly catalog: Catalog;
+  readonly sections: readonly PlanSection[];
+  /** Assumptions and warnings that the summary shows. */
+  readonly notes: readonly string[];
+  /** The notes, and the limits of the model and its constants. */
+  readonly limits: readonly string[];
+}
+
+const SAMPLE_SECONDS_MAX = 3600;
+const MODEL_LIMITS = [
+  'Load is assumed to be spread evenly over partitions and brokers, and all topics to peak at the same time.',
+  'Rebuild and drain times assume the average load, no throttling and enough fetcher threads.',
+  'Transactions, compaction, connection counts and fsync before the acknowledgement are not modeled.',
+];
+
+export async function answerOf(flags: QuestionFlags): Promise<Answer> {
+  const { catalog, overrides, source, ...chosen } = hardwareOf(flags);
+  const policy = policyOf(flags);
+  const specified = { ...parseCapacityFlags(flags).inputs, ...policy, ...overrides };
+  const askedBrokers = countOf('--brokers', flags.brokers, 100_000);
+  const live = flags.bootstrapServer === undefined ? null : await liveClusterOf(flags);
+  const brokers = askedBrokers ?? live?.brokers;
+  const hasLoad = hasRate(flags) || flags.workload !== undefined || live !== null;
+  const mode = brokers === undefined ? 'size' : hasLoad ? 'headroom' : 'maximum';
+  const topics = topicsOf(mode === 'maximum' ? { ...flags, ingress: '1MB/s' } : flags, live);
+  const replicas = topics.reduce((most, each) => Math.max(most, each.replicas), 1);
+  const zones = policy.zones ?? live?.zones ?? 1;
+  // Without replication, no other broker can take over the load.
+  const tolerate = policy.tolerate ?? (replicas === 1 ? 0 : 1);
+  if (tolerate === 'zone' && zones < 2)
+    throw new UsageError('--tolerate zone: needs at least 2 zones, such as --zones 3');
+  if (askedBrokers !== undefined && askedBrokers < replicas)
+    throw new UsageError(
+      `--brokers ${askedBrokers}: a replication factor of ${replicas} needs at least ${replicas} brokers. ` +
+        `Use --brokers ${replicas}${live === null ? ` or --replicas ${askedBrokers}` : ''}`,
+    );
+  const liveDisk = flags.diskSize === undefined ? (live?.diskBytes ?? null) : null;
+  const hardware = liveDisk === null ? chosen.hardware : { ...chosen.hardware, diskBytes: liveDisk };
+  const constants = await chooseConstants(flags, equivalentInputs(flags, topics), hardware.cores);
+
+  let question: Question = {
+    ...DEFAULT_POLICY,
+    ...policy,
+    zones,
+    tolerate,
+    topics,
+    hardware,
+    prices: catalog.prices,
+    constants,
+  };
+  let plan = planOf(question, brokers);
+  if (mode === 'maximum') {
+    question = scaled(question, plan.headroom?.factor ?? 1);
+    plan = planOf(question, brokers);
+  }
+
+  const inputs = equivalentInputs(flags, question.topics);
+  const isRecorded = constants === RECORDED_CONSTANTS;
+  const sections = explainPlan(question, plan, {
+    inputs,
+    isSpecified: (name) => name in specified || (name === 'diskBytes' && liveDisk !== null),
+    unusedInputs: [
+      ...(isByUsers(flags) ? [] : ['users', 'messagesPerUser']),
+      ...(live === null && flags.workload === undefined ? [] : Object.keys(topics[0]!)),
+    ],
+    hardwareSource: source,
+    pricesSource: catalog.pricesSource,
+    constantsLabel: isRecorded ? 'recorded' : 'measured',
+  });
+  const { system, machine, backgroundLoad, method } = constants;
+  const shared = backgroundLoad > BACKGROUND_LOAD_MAX ? ' that was shared with other programs' : '';
+  const notes = [
+    ...(flags.instance === undefined ? assumedHardware(Object.keys(overrides), liveDisk !== null, source) : []),
+    ...(live?.warnings ?? []),
+    ...warningsOf(question, plan),
+    `CPU costs were measured for ${system} on a ${machine.cores}-core machine${shared}.` +
+      (isRecorded ? ' Use --measure to measure yours.' : ''),
+    VALIDATION_NOTE,
+  ];
+  return {
+    mode,
+    question,
+    plan,
+    inputs,
+    catalog,
+    sections,
+    notes,
+    limits: [...notes, ...MODEL_LIMITS, `Method of the CPU measurement: ${method}`],
+  };
+}
+
+export function jsonOf({ mode, question, plan, inputs, sections, limits }: Answer): object {
+  const { topics, hardware, prices, constants, ...policy } = question;
+  const { demand, ...results } = plan;
+  const { machine, at, command } = constants;
+  return {
+    ...results,
+    brokersByThroughput: brokersForLoad(plan),
+    mode,
+    inputs,
+    topics: demand.topics.map(({ topic, diskRatio, partitions }) => ({ ...topic, diskRatio, partitions })),
+    traffic: { average: demand.average, peak: demand.peak },
+    hardware,
+    policy,
+    prices,
+    constants,
+    measured: { machine, at, command },
+    sections,
+    limits,
+  };
+}
+
+function planOf(question: Question, brokers: number | undefined): ClusterPlan {
+  try {
+    return brokers === undefined ? sizeCluster(question) : assessCluster(question, brokers);
+  } catch (error) {
+    if (error instanceof RangeError) throw new UsageError(`${error.message}. Check the load and the hardware flags.`);
+    throw error;
+  }
+}
+
+function isByUsers(flags: QuestionFlags): boolean {
+  if ((flags.users ?? flags.messagesPerUser) !== undefined) return true;
+  return !hasRate(flags) && (flags.workload ?? flags.bootstrapServer ?? flags.brokers) === undefined;
+}
+
+function topicsOf(flags: QuestionFlags, live: LiveCluster | null): TopicLoad[] {
+  if (live === null)
+    return flags.workload === undefined ? [topicOf('topic', flags)] : workloadOf(flags.workload, flags);
+  const peakFactor = flags.peakFactor === undefined ? 1 : inputsOf(flags).peakFactor;
+  return live.topics.map((topic) => ({ ...topic, peakFactor }));
+}
+
+async function liveClusterOf(flags: QuestionFlags): Promise<LiveCluster> {
+  const seconds = durationSeconds('--sample', flags.sample ?? '10s');
+  if (seconds > SAMPLE_SECONDS_MAX) throw new UsageError(`--sample ${flags.sample}: expected at most 1h, such as 30s`);
+  const live = await withAdmin('capacity', flags, (admin) => {
+    note(`Watching ${flags.bootstrapServer} for ${seconds} s`);
+    return readLiveCluster(admin, seconds);
+  });
+  if (live.topics.length === 0)
+    throw new UsageError(`--bootstrap-server ${flags.bootstrapServer}: the cluster has no topics`);
+  const sampled = `The load is that of a ${seconds} s sample. Use --peak-factor if your peak is higher.`;
+  return { ...live, warnings: [sampled, ...live.warnings] };
+}
+
+/** Describes any load as one topic with users and messages, which the rule of thumb and the JSON field `inputs` need. */
+function equivalentInputs(flags: QuestionFlags, topics: readonly TopicLoad[]): CapacityInputs {
+  const inputs = inputsOf(flags);
+  const total = sum(topics, (each) => each.bytesPerSecond);
+  if (isByUsers(flags)) return inputs;
+  if (total === 0) return { ...inputs, users: 0 };
+  const mean = (of: (topic: TopicLoad) => number): number =>
+    topics.length === 1 ? of(topics[0]!) : sum(topics, (each) => of(each) * each.bytesPerSecond) / total;
+  const records = sum(topics, (each) => each.bytesPerSecond / each.recordBytes);
+  return {
+    ...inputs,
+    users: 1,
+    messagesPerUser: records * DAY_SECONDS,
+    recordBytes: topics.length === 1 ? topics[0]!.recordBytes : total / records,
+    peakFactor: mean((each) => each.peakFactor),
+    replicas: mean((each) => each.replicas),
+    retentionSeconds: mean((each) => each.retentionSeconds),
+    consumerGroups: mean((each) => each.consumerGroups),
+  };
+}
+
+const HARDWARE_FLAGS = {
+  cores: '--cores',
+  memoryBytes: '--memory',
+  diskBytes: '--disk-size',
+  diskBytesPerSecond: '--disk-throughput',
+  networkBytesPerSecond: '--network',
+} as const;
+
+function assumedHardware(given: readonly string[], knowsDisk: boolean, source: string): string[] {
+  const missing = Object.entries(HARDWARE_FLAGS)
+    .filter(([name]) => !given.includes(name) && !(knowsDisk && name === 'diskBytes'))
+    .map(([, flag]) => flag);
+  return missing.length === 0
+    ? []
+    : [`Assumed machine: ${source}. Change it with --instance or ${missing.join(', ')}.`];
+}

@@ -1,0 +1,175 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
+import { quietProgram, runIn } from '@mqlab/core/cli/test/run-program.ts';
+import { Admin, Producer, realPorts } from '@mqlab/core/index.ts';
+import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
+import { afterAll, expect, test, vi } from 'vitest';
+import throughput from '../catalog/capacity/recorded.json' with { type: 'json' };
+import { entryOf, type Recording } from '../kit/recording.ts';
+import labRun from '../questions/recorded/capacity.json' with { type: 'json' };
+import { allCommands } from './all-commands.ts';
+import { answerOf, jsonOf } from './capacity-answer.ts';
+import { writeCapacityReport } from './capacity-report.ts';
+import { summaryText } from './capacity-summary.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'mqlab-capacity-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+function file(name: string, content: unknown): string {
+  writeFileSync(join(directory, name), JSON.stringify(content));
+  return join(directory, name);
+}
+
+/** Runs the command in this process and returns what it logs. */
+async function capacity(flags: string): Promise<string> {
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  try {
+    const { error } = await runIn(await quietProgram('capacity', allCommands), ['capacity', ...flags.split(' ')]);
+    if (error !== null) throw error;
+    return log.mock.calls.join('\n');
+  } finally {
+    log.mockRestore();
+  }
+}
+
+test('the classic example needs three brokers, and the rule of thumb is beside it', async () => {
+  const text = await capacity('--users 1e6 --messages-per-user 100');
+  expect(text.split('\n')[0]).toBe('You need 3 brokers. Bottleneck: availability.');
+  expect(text).toMatch(/rule of thumb .* gives 2\.42 brokers/);
+  expect(text).toContain('Assumed machine: kafka.m7g.2xlarge');
+  expect(await capacity('--replicas 2')).toContain('You need 3 brokers');
+});
+
+test('a week of a large load is limited by disk size', async () => {
+  const plan = JSON.parse(await capacity('--ingress 100MB/s --retention 7d --disk-size 16TB --cores 64 --json'));
+  expect([plan.brokers, plan.bottleneck, plan.inputs.peakFactor]).toEqual([17, 'disk-size', 1]);
+  expect(plan.constraints.map(({ holds }: { holds: boolean }) => holds)).toEqual(Array(6).fill(true));
+});
+
+test('with every warning, the summary has at most 40 lines of 100 columns', async () => {
+  const load = '--ingress 20GB/s --bytes 100 --compression lz4 --replicas 2 --retention 30m --local-retention 10m';
+  const lines = (await capacity(`${load} --zones 3 --tolerate zone --tls --cores 2`)).split('\n');
+  expect(lines.length).toBeLessThanOrEqual(40);
+  expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(100);
+  expect(lines.join(' ').replace(/ +/g, ' ')).toMatch(/writes to it stop.*validated/);
+});
+
+test('the flags, JSON fields and line names of release 3dd8182 still work', async () => {
+  const flags =
+    '--users 2e6 --messages-per-user 50 --bytes 500 --peak-factor 4 --replicas 3 --cores 4 --retention 72h ' +
+    '--target-utilization 0.5 --consumer-groups 2 --consumer-ms-per-record 2 --lag 1m --compression zstd --json';
+  const plan = JSON.parse(await capacity(flags));
+  expect(plan).toMatchObject({
+    inputs: {
+      ...{ users: 2e6, messagesPerUser: 50, recordBytes: 500, peakFactor: 4, replicas: 3, cores: 4, lagSeconds: 60 },
+      ...{ retentionSeconds: 259_200, targetUtilization: 0.5, consumerGroups: 2, consumerMsPerRecord: 2 },
+      compression: 'zstd',
+    },
+    measured: { machine: { cores: expect.any(Number) }, at: expect.any(String), command: expect.any(String) },
+    brokers: 3,
+    brokersByThroughput: 1,
+    limits: expect.arrayContaining([expect.any(String)]),
+  });
+  const names = `users messagesPerUser recordBytes peakFactor replicas cores retentionSeconds targetUtilization
+    consumerGroups consumerMsPerRecord lagSeconds records-per-day records-per-second bytes-per-second
+    peak-records-per-second peak-bytes-per-second knee machine broker-planned broker-write machine-write
+    generator-ceiling broker-fetch busy brokers-by-throughput brokers-by-safety brokers utilization utilization-one-down
+    network-in network-out controllers controller-memory controller-disk bytes-per-day disk-factor stored-per-day kept
+    unrolled disk-fill disk disk-per-broker heap kafka-heap own-process page-cache memory per-partition per-consumer
+    partitions-by-writes consumers partitions`.split(/\s+/);
+  const lines: { name: string }[] = plan.sections.flatMap((section: { lines: unknown }) => section.lines);
+  expect(lines.map(({ name }) => name)).toEqual(expect.arrayContaining(names));
+  expect(lines.find(({ name }) => name === 'brokers')).toMatchObject({
+    figure: { value: 3 },
+    notes: { label: 'borrowed' },
+  });
+});
+
+test('--measured accepts results of the capacity lab, and a saved plan', async () => {
+  const { result } = entryOf(throughput as Recording<unknown> as Recording<object>, 'mqlab');
+  const results = file('lab.json', { ...labRun, figures: { ...labRun.figures, ...result } });
+  const fromLab = await answerOf({ measured: results });
+  expect([fromLab.plan.brokers, fromLab.question.constants.system]).toEqual([3, 'the mqlab broker']);
+  const again = await answerOf({ measured: file('plan.json', jsonOf(fromLab)) });
+  expect(again.question.constants).toEqual(fromLab.question.constants);
+  expect(again.question.constants).not.toEqual(RECORDED_CONSTANTS);
+});
+
+test('--brokers reports the load that the cluster sustains', async () => {
+  const machine = '--retention 1h --network 1Gbit/s --cores 64';
+  // 5 brokers × 125 MB/s × 60 % / 3 replicas, less the record overhead.
+  expect(await capacity(`--brokers 6 ${machine}`)).toMatch(
+    /^6 brokers sustain 123 MB\/s on average. Bottleneck: network/,
+  );
+  expect(await capacity(`--brokers 6 --ingress 50MB/s ${machine}`)).toContain('sustain 2.47 times this load');
+  expect(await capacity(`--brokers 6 --ingress 200MB/s ${machine}`)).toContain('are not enough. You need 10.');
+});
+
+test('--workload adds up its topics, with the flags as defaults', async () => {
+  const topics = [
+    { name: 'orders', ingress: '10MB/s', retention: '1d', 'consumer-groups': 4, partitions: 12 },
+    { name: 'logs', 'messages-per-second': 20_000, bytes: 1000, replicas: 2 },
+  ];
+  const { demand, partitions } = (await answerOf({ workload: file('w.json', { topics }), retention: '2d' })).plan;
+  expect(demand.retainedBytes / ((10e6 * 3 + 20e6 * 2 * 2) * 86_400)).toBeCloseTo(1.013);
+  expect(demand.peak.reads / 60e6).toBeCloseTo(1.013);
+  expect(partitions).toBe(15);
+});
+
+test.each([
+  ['--ingress 100M', '--ingress 100M: expected a positive rate with a unit, such as 100MB/s'],
+  ['--ingress=-5MB/s', '--ingress -5MB/s: expected a positive rate'],
+  ['--brokers 2', '--brokers 2: a replication factor of 3 needs at least 3 brokers'],
+  ['--tolerate zone', '--tolerate zone: needs at least 2 zones, such as --zones 3'],
+  ['--instance big', '--instance big: expected one of kafka.m7g.large'],
+  ['--local-retention 4d', '--local-retention 4d: expected at most the retention (3d)'],
+  ['--ingress 1MB/s --users 5', '--users'],
+  [`--workload ${file('a.json', { topics: [{ name: 'a', ingress: '5M' }] })}`, 'topic a: ingress 5M: expected'],
+  [`--workload ${file('b.json', { topics: [{ name: 'b', rate: 1 }] })}`, 'unknown field topics.0.rate'],
+])('bad input %# is rejected by name', async (flags, message) => {
+  await expect(capacity(flags)).rejects.toThrow(message);
+});
+
+test("the report has four charts, escapes names, and does not overwrite a user's file", async () => {
+  const rack = { cores: 24, memory: '128GiB', diskSize: '24TB', diskThroughput: '1GB/s', network: '25Gbit/s' };
+  const instances = file('instances.json', { instances: { '<b>|rack': rack } });
+  const answer = await answerOf({ ingress: '100MB/s', instances, instance: '<b>|rack' });
+  const out = join(directory, 'report');
+  writeCapacityReport(out, answer);
+  writeCapacityReport(out, answer);
+  const markdown = readFileSync(join(out, 'capacity-plan.md'), 'utf8');
+  const linked = [...markdown.matchAll(/\]\(charts\/(.+?)\)/g)].map(([, name]) => name);
+  expect([linked.length, linked.sort()]).toEqual([4, readdirSync(join(out, 'charts')).sort()]);
+  expect(markdown).not.toContain('<b>|rack');
+  writeFileSync(join(out, 'capacity-plan.md'), 'mine');
+  expect(() => writeCapacityReport(out, answer)).toThrow('Refusing to overwrite');
+});
+
+test('--bootstrap-server reads rates, retention and groups, and creates nothing', async () => {
+  const kafka = await startBroker();
+  const servers = { 'bootstrap.servers': kafka.bootstrapServers };
+  const [admin, producer] = [new Admin(realPorts(), servers), new Producer(realPorts(), servers)];
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    await admin.createTopics([{ name: 'a-1', partitions: 2, configs: { 'retention.ms': '3600000' } }]);
+    await admin.alterConsumerGroupOffsets('g', [{ topic: 'a-1', partition: 0, offset: 0 }]);
+    const send = () => producer.send({ topic: 'a-1', value: Buffer.alloc(10_000) });
+    await send();
+    const before = [await admin.listTopics({ includeInternal: true }), await admin.listGroups()];
+    timer = setInterval(send, 20);
+    const answer = await answerOf({ bootstrapServer: kafka.bootstrapServers, sample: '1s' });
+    const topic = answer.question.topics.find(({ name }) => name === 'a-1')!;
+    expect(topic).toMatchObject({ retentionSeconds: 3600, consumerGroups: 1, partitions: 2, replicas: 1 });
+    // At most 50 records per second are sent, and fewer on a busy machine.
+    expect(topic.bytesPerSecond).toBeGreaterThan(20_000);
+    expect(topic.bytesPerSecond).toBeLessThan(700_000);
+    expect(summaryText(answer)).toMatch(/^1 broker sustains .* times this load/);
+    expect([await admin.listTopics({ includeInternal: true }), await admin.listGroups()]).toEqual(before);
+  } finally {
+    clearInterval(timer);
+    await Promise.all([admin.close(), producer.close()]);
+    await kafka.stop();
+  }
+}, 60_000);

@@ -1,0 +1,175 @@
+/** The first screen of `mqlab capacity`: the answer, the utilization of each constraint, and the assumptions. */
+import { sum } from '@mqlab/bench/capacity/model/demand.ts';
+import type { Hardware, Question } from '@mqlab/bench/capacity/model/question.ts';
+import type { Recovery } from '@mqlab/bench/capacity/model/recovery.ts';
+import type { Constraint } from '@mqlab/bench/capacity/model/size-cluster.ts';
+import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
+import { table } from '@mqlab/core/cli/kit/table.ts';
+import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
+import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
+import type { Answer } from './capacity-answer.ts';
+
+const WIDTH = 100;
+const LABEL_WIDTH = 12;
+/** The command adds one line, which makes 40. */
+const LINES_MAX = 39;
+
+const quantity = (value: number, unit: string): string => formatQuantity(value, unit).replace('\u00a0', ' ');
+const size = (bytes: number): string => quantity(bytes, 'bytes');
+const rate = (bytesPerSecond: number): string => quantity(bytesPerSecond, 'bytes/s');
+const percent = (share: number): string => `${formatNumber(Math.round(share * 100))} %`;
+const counted = (count: number, noun: string): string => `${formatNumber(count)} ${noun}${count === 1 ? '' : 's'}`;
+const time = (seconds: number): string => {
+  if (seconds >= 2 * 86_400) return `${formatNumber(seconds / 86_400)} days`;
+  return seconds === 3600 ? '1 h' : quantity(seconds, 's');
+};
+export const dollars = (amount: number): string => `$${formatNumber(Math.round(amount))}`;
+
+export function hardwareText(each: Hardware): string {
+  return (
+    `${counted(each.cores, 'core')}, ${formatNumber(each.memoryBytes / 2 ** 30)} GiB, ` +
+    `${size(each.diskBytes)} disk at ${rate(each.diskBytesPerSecond)}, ` +
+    `${formatNumber((each.networkBytesPerSecond * 8) / 1e9)} Gbit/s`
+  );
+}
+
+export function headline({ mode, question, plan }: Answer): string {
+  const { brokers, bottleneck, headroom, constraints } = plan;
+  const cluster = `${counted(brokers, 'broker')}${question.zones > 1 ? ` in ${question.zones} zones` : ''}`;
+  const [sustain, are] = brokers === 1 ? ['sustains', 'is'] : ['sustain', 'are'];
+  const average = sum(question.topics, (each) => each.bytesPerSecond);
+  const failed = constraints.filter(({ holds }) => !holds);
+  if (mode === 'size') return `You need ${cluster}. Bottleneck: ${bottleneck}.`;
+  if (failed.length > 0) {
+    const needed = Math.ceil(Math.max(...failed.map((each) => each.brokers)) / question.zones) * question.zones;
+    return `${cluster} ${are} not enough. You need ${formatNumber(needed)}. Bottleneck: ${bottleneck}.`;
+  }
+  if (mode === 'maximum') return `${cluster} ${sustain} ${rate(average)} on average. Bottleneck: ${bottleneck}.`;
+  if (headroom === null || average === 0) return `${cluster} had no traffic, so the headroom is unknown.`;
+  const most = `${formatNumber(headroom.factor)} times this load (${rate(average * headroom.factor)} on average)`;
+  return `${cluster} ${sustain} ${most}. Bottleneck: ${bottleneck}.`;
+}
+
+export function failureText({ tolerate }: Question): string {
+  return tolerate === 0 ? 'all brokers up' : `${tolerate === 'zone' ? 'one zone' : counted(tolerate, 'broker')} down`;
+}
+
+export const CONSTRAINT_COLUMNS = ['Constraint', 'Per broker', 'Capacity', 'Used', 'Limit', 'Brokers needed'];
+
+export function constraintRow({ name, demand, capacity, unit, utilization, limit, brokers }: Constraint): string[] {
+  const needed = formatNumber(brokers);
+  if (name === 'availability') return [name, '', '', '', '', needed];
+  const amount = (value: number): string => quantity(unit === 'cores' ? Number(value.toFixed(2)) : value, unit);
+  return [name, amount(demand), amount(capacity), percent(utilization), percent(limit), needed];
+}
+
+function recoveryText(recovery: Recovery, what: string): string {
+  if (recovery.seconds === null)
+    return `never ${what}, because the load leaves no spare capacity (${recovery.limitedBy})`;
+  return `${time(recovery.seconds)} ${what} (${size(recovery.bytes)}, limited by ${recovery.limitedBy})`;
+}
+
+function loadText({ topics }: Question): string {
+  const [average, peak] = [sum(topics, (t) => t.bytesPerSecond), sum(topics, (t) => t.bytesPerSecond * t.peakFactor)];
+  const rates = `${rate(average)} on average, ${rate(peak)} at peak`;
+  if (topics.length > 1) return `${rates}, ${counted(topics.length, 'topic')}`;
+  const { replicas, retentionSeconds, consumerGroups, compression } = topics[0]!;
+  const retention = retentionSeconds === 0 ? 'no retention limit' : `retention ${time(retentionSeconds)}`;
+  const codec = compression === 'none' ? '' : `, ${compression}`;
+  return `${rates}, ${counted(replicas, 'replica')}, ${retention}, ${counted(consumerGroups, 'consumer group')}${codec}`;
+}
+
+export type Fact = readonly [label: string, text: string];
+
+export function setupFacts({ question }: Answer): Fact[] {
+  return [
+    ['Broker', `${question.hardware.name}: ${hardwareText(question.hardware)}`],
+    ['Load', loadText(question)],
+  ];
+}
+
+export function resultFacts({ mode, question, plan, inputs, sections }: Answer): Fact[] {
+  const { demand, cost, rebuild, drain, headroom } = plan;
+  const value = (name: string): number =>
+    sections.flatMap(({ lines }) => lines).find((l) => l.name === name)!.figure!.value;
+  const parts = Object.entries({
+    brokers: cost.brokers ?? 0,
+    disks: cost.disks,
+    'tiered storage': cost.tieredStorage,
+    'cross-zone traffic': cost.crossZone,
+  }).flatMap(([name, amount]) => (amount > 0 ? [`${name} ${dollars(amount)}`] : []));
+  const tiered = demand.tieredBytes > 0 ? `, and ${size(demand.tieredBytes)} in tiered storage` : '';
+  const facts: (Fact | false)[] = [
+    mode === 'size' &&
+      headroom !== null && [
+        'Headroom',
+        `${formatNumber(headroom.factor)} times this load, until ${headroom.limitedBy} reaches its limit`,
+      ],
+    [
+      'Storage',
+      `${size(demand.retainedBytes)} on the brokers, which needs ${size(value('disk-per-broker'))} of disk each${tiered}`,
+    ],
+    ['Partitions', formatNumber(plan.partitions)],
+    [
+      'Memory',
+      `${size(value('heap'))} heap, and ${size(value('page-cache'))} of page cache to serve ${time(question.lagSeconds)} of lag`,
+    ],
+    question.zones > 1 && ['Cross-zone', `${rate(demand.average.crossZone)} on average`],
+    [
+      'Cost',
+      cost.total === null
+        ? `per month: ${parts.join(', ')}. Add the brokers with --broker-price`
+        : `${dollars(cost.total)} per month: ${parts.join(', ')}`,
+    ],
+    rebuild !== null && ['Rebuild', recoveryText(rebuild, 'to refill a replaced broker')],
+    drain !== null && [
+      'Drain',
+      recoveryText(drain, `to catch up after a consumer outage of ${time(question.outageSeconds)}`),
+    ],
+    ['Controllers', '3, on separate small machines'],
+    mode === 'size' && [
+      'Compare',
+      `the rule of thumb 2 × (peak × replicas / 100 MB/s) + 1 gives ${formatNumber(ruleOfThumb(inputs).brokers)} brokers`,
+    ],
+  ];
+  return facts.filter((fact) => fact !== false);
+}
+
+function hanging(label: string, text: string, indent: number): string[] {
+  return (label.padEnd(indent) + wrap(visibleName(text), ' '.repeat(indent), WIDTH).trimStart()).split('\n');
+}
+
+export function summaryText(answer: Answer): string {
+  const { plan, question, notes } = answer;
+  const facts = (all: readonly Fact[]): string[] => all.flatMap(([label, text]) => hanging(label, text, LABEL_WIDTH));
+  const rows = plan.constraints.map((each) => [
+    ...constraintRow(each),
+    each.holds ? (each.name === plan.bottleneck ? '<- bottleneck' : '') : '<- not met',
+  ]);
+  const lines = [
+    headline(answer),
+    '',
+    ...facts(setupFacts(answer)),
+    '',
+    `At peak, with ${failureText(question)}:`,
+    ...table([...CONSTRAINT_COLUMNS, ''], rows).split('\n'),
+    '',
+    ...facts(resultFacts(answer)),
+    '',
+  ];
+  // The last note says how far the model is validated, so it is never the one that is left out.
+  const bullets = notes.map((note) => hanging('-', note, 2));
+  const more = (count: number): string[] => (count > 0 ? [`- ${counted(count, 'more note')}: see --explain.`] : []);
+  let shown = bullets.slice(0, -1);
+  const all = (): string[] => [
+    ...lines,
+    ...shown.flat(),
+    ...more(bullets.length - 1 - shown.length),
+    ...bullets.at(-1)!,
+  ];
+  while (all().length > LINES_MAX && shown.length > 0) shown = shown.slice(0, -1);
+  return all()
+    .map((line) => line.trimEnd())
+    .join('\n');
+}
