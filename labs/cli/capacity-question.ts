@@ -156,5 +156,9 @@ export function hardwareOf(flags: QuestionFlags): ChosenHardware {
   const isChanged = (flags.cores ?? flags.memory ?? flags.diskThroughput ?? flags.network) !== undefined;
   const { source, ...base } = instance;
   const hardware = { ...base, ...(isChanged ? { name: 'custom', dollarsPerHour: null } : {}), ...overrides };
-  return { catalog, hardware, overrides, source: `${instance.name} (${source})` };
+  // The report compares all instance types with the same disk, if one was given.
+  const instances = new Map(
+    [...catalog.instances].map(([name, each]) => [name, { ...each, diskBytes: overrides.diskBytes ?? each.diskBytes }]),
+  );
+  return { catalog: { ...catalog, instances }, hardware, overrides, source: `${instance.name} (${source})` };
 }

@@ -66,7 +66,7 @@ export function constraintRow({ name, demand, capacity, unit, utilization, limit
 
 function recoveryText(recovery: Recovery, what: string): string {
   if (recovery.seconds === null)
-    return `never ${what}, because the load leaves no spare capacity (${recovery.limitedBy})`;
+    return `never finishes, because the load leaves no spare capacity (${recovery.limitedBy})`;
   return `${time(recovery.seconds)} ${what} (${size(recovery.bytes)}, limited by ${recovery.limitedBy})`;
 }
 

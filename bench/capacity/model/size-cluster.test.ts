@@ -64,8 +64,8 @@ describe('published examples', () => {
     expect(sizeCluster(question(load, { diskBytes: 20e12 })).brokers).toBe(5);
   });
 
-  test('Redpanda: 1,000 MB/s with two failures is 5 nodes, if links are assumed to have 25 Gbit/s', () => {
-    const load = { bytesPerSecond: 1000e6, consumerGroups: 2 };
+  test('Redpanda: 1,000 MB/s with tiered storage, two failures and 25 Gbit/s is 5 nodes', () => {
+    const load = { bytesPerSecond: 1000e6, consumerGroups: 2, retentionSeconds: DAY, localRetentionSeconds: 3600 };
     const plan = sizeCluster(question(load, { networkBytesPerSecond: 25e9 / 8 }, { tolerate: 2 }));
     expect([plan.brokers, plan.bottleneck]).toEqual([5, 'network']);
   });
