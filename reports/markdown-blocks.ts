@@ -249,9 +249,11 @@ function exercisedLines(rows: readonly VerdictRow[]): string[] {
   for (const row of rows)
     if (row.exercised.length > 0) {
       const text = exercisedText(row);
-      lines.set(text, [...(lines.get(text) ?? []), `${row.variant}, ${markdownText(row.target)}`]);
+      lines.set(text, [...(lines.get(text) ?? []), markdownText(`${row.scenario ?? row.variant}, ${row.target}`)]);
     }
-  return [...lines].map(([text, where]) => `**Situations exercised** (${unique(where).join('; ')}): ${text}`);
+  return [...lines].map(
+    ([text, where]) => `**Runs that reached each situation** (${unique(where).join('; ')}): ${text}`,
+  );
 }
 
 /** Lists each replay command once, with a comment that says which rows it replays. */

@@ -62,9 +62,9 @@ export function renderLab(run: LabRunData, text: LabText): string {
     priceTable(run),
     '## 8 Follow-up questions',
     prose('follow-ups'),
-    clientTables(run),
     '## 9 Appendix',
     prose('appendix'),
+    clientTables(run),
     ...unplacedBlocks(run, placed),
     ...environment(run),
     figureTable(run.figures),
@@ -180,7 +180,9 @@ export function environment(run: RunData): string[] {
   const machine = run.machine;
   const rows: [string, string][] = [
     ['Started', formatInstant(run.startedAt)],
-    ...(run.durationMs === undefined ? [] : [['Duration', formatQuantity(run.durationMs, 'ms')] as [string, string]]),
+    ...(run.durationMs === undefined
+      ? []
+      : [['Time in searches and measurements', formatQuantity(run.durationMs, 'ms')] as [string, string]]),
     ['CPU', `${markdownText(machine.cpu)}, ${formatNumber(machine.cores)} cores`],
     ['Memory', formatQuantity(machine.memoryBytes, 'bytes')],
     ['Operating system', markdownText(machine.kernel)],

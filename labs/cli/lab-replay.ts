@@ -56,7 +56,8 @@ export async function replayLab(names: readonly string[], flags: RunFlags): Prom
   if (flags.json) for (const row of rows) console.log(verdictLine({ ...row, otherHistory }));
   else {
     say(`Plan\n${indented(lines.slice(0, planLines))}`);
-    if (lines.length > planLines) say(`\nWhat happened\n${indented(lines.slice(planLines))}`);
+    if (lines.length > planLines)
+      say(`\nKey steps (--history FILE writes all of them)\n${indented(lines.slice(planLines))}`);
     say(`\n${wrap(LEGEND)}\n`);
     for (const row of rows) say(`${row.claim} ${row.variant}: ${row.verdict}; history ${row.historyHash}`);
   }

@@ -38,7 +38,7 @@ test('as a person would tell it, with the decisive step', () => {
     'The consumer reads order 17.',
     'The consumer writes the id of order 17 to Redis as a new key.',
     'The consumer crashes.',
-    'Kafka redelivers order 17 to the consumer.',
+    'The consumer receives order 17 again.',
     'The consumer is refused.',
   ]);
   expect(told.steps.findIndex(({ isDecisive }) => isDecisive)).toBe(3);

@@ -155,7 +155,7 @@ async function run(
     const { bytesReceived, bytesSentFromMemory, bytesSentBySendfile, bytesSentByCopy } = ports.network.metrics;
     // The benchmarks parse this line, also from older releases.
     log(
-      `${signal}: shutting down; received ${bytesReceived} bytes, sent ${bytesSentFromMemory} from memory, ${bytesSentBySendfile} by sendfile, ${bytesSentByCopy} of files by copy`,
+      `${signal}: shutting down; received ${bytesReceived} bytes, sent ${bytesSentFromMemory} from memory, ${bytesSentBySendfile} by sendfile, ${bytesSentByCopy} by copying from disk`,
     );
     broker.shutdown().then(
       () => process.exit(0),

@@ -75,7 +75,7 @@ export function watchFromOutside(
 export function lookTable(title: string, look: Look): Table {
   return {
     title,
-    columns: [{ name: 'metric' }, { name: 'answer' }],
+    columns: [{ name: 'metric' }, { name: 'value' }],
     rows: [
       ['brokers', look.brokersUp],
       ['out-of-sync replicas', look.replicasBehind],
@@ -83,7 +83,7 @@ export function lookTable(title: string, look: Look): Table {
       ['members', look.members],
       ['lag', `${look.lag} messages`],
       ['time since the last commit', `${Math.round(look.idleSeconds)} s`],
-      ['outlook', look.trend === 'stuck' ? { text: 'stopped', tone: 'bad' } : look.trend],
+      ['trend', look.trend === 'stuck' ? { text: 'stalled', tone: 'bad' } : look.trend],
     ],
   };
 }

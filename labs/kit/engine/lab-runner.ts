@@ -253,7 +253,7 @@ export class LabRunner {
         : {
             history: excerptOf(
               example.witness.history,
-              `The counterexample of ${example.scenario.id} on ${example.target}.`,
+              `This is the counterexample of the scenario "${example.scenario.title}" on target ${example.target}.`,
             ),
           }),
       text: await readText(lab),

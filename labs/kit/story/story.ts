@@ -91,7 +91,7 @@ export function storyOf(history: History, finding: Finding): string[] {
   const ranked = calls.toSorted((a, b) => rank(a, isEvidence(a)) - rank(b, isEvidence(b)) || a.start - b.start);
   const chosen = ranked.slice(0, linesLeft).sort((a, b) => (a.end ?? a.start) - (b.end ?? b.start));
   const lines = chosen.map((call) => {
-    const outcome = call.outcome === 'ok' ? '' : call.outcome === 'fail' ? ': refused' : ': outcome unknown';
+    const outcome = call.outcome === 'ok' ? '' : call.outcome === 'fail' ? ': failed' : ': outcome unknown';
     return `${call.data.type === 'fault' ? 'fault' : call.process}: ${operationText(call.data)}${outcome}`;
   });
   return [...lines, finding.story];
