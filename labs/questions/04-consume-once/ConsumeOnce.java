@@ -1,7 +1,10 @@
 package questions.consumeonce;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.springframework.context.annotation.Bean;
 import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -11,7 +14,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.transaction.annotation.Transactional;
 import questions.Check;
 
-/** What breaks is compiled only: without `@Component` nobody listens. */
+/** The bug is compiled but not run: without `@Component`, Spring starts no listener. */
 class Before {
   private StringRedisTemplate redis;
   private JdbcTemplate database;
@@ -19,7 +22,8 @@ class Before {
   // #excerpt before
   @KafkaListener(topics = "orders", groupId = "payments")
   void pay(ConsumerRecord<String, String> order) {
-    if (!redis.opsForValue().setIfAbsent("id:" + order.key(), "seen")) return;
+    String eventId = new String(order.headers().lastHeader("event-id").value(), UTF_8);
+    if (!redis.opsForValue().setIfAbsent("id:" + eventId, "seen")) return;
     database.update("INSERT INTO payments VALUES (?, ?)", order.key(), order.value());
   }
   // #end
@@ -39,14 +43,15 @@ class Payments {
   @Transactional
   @KafkaListener(topics = "orders", groupId = "payments")
   public void pay(ConsumerRecord<String, String> order) {
-    int isNew = database.update("INSERT INTO inbox VALUES (?) ON CONFLICT DO NOTHING", order.key());
+    String eventId = new String(order.headers().lastHeader("event-id").value(), UTF_8);
+    int isNew = database.update("INSERT INTO inbox VALUES (?) ON CONFLICT DO NOTHING", eventId);
     if (isNew == 0) return;
     database.update("INSERT INTO payments VALUES (?, ?)", order.key(), order.value());
   }
   // #end
 }
 
-/** An order that comes twice is paid once, and the one behind it too. */
+/** A duplicated event is paid once, and so is the event after it. */
 @Component
 class ConsumeOnceCheck implements Check {
   private final KafkaTemplate<String, String> kafka;
@@ -64,7 +69,11 @@ class ConsumeOnceCheck implements Check {
 
   @Override
   public void run() throws Exception {
-    for (String id : new String[] {"17", "17", "18"}) kafka.send("orders", id, "2500").get();
+    for (String id : new String[] {"17", "17", "18"}) {
+      ProducerRecord<String, String> order = new ProducerRecord<>("orders", id, "2500");
+      order.headers().add("event-id", (id + ":placed").getBytes(UTF_8));
+      kafka.send(order).get();
+    }
     Check.eventually(1, () -> count("18"));
     Check.eventually(1, () -> count("17"));
   }
