@@ -1,5 +1,6 @@
 /** Validates every question against the recorded runs. */
 
+import { readFileSync } from 'node:fs';
 import { languages } from '@mqlab/reports/language/languages.ts';
 import { ankiText } from '@mqlab/reports/study/anki.ts';
 import { questionProblems, wordsMax } from '@mqlab/reports/study/check-question.ts';
@@ -24,7 +25,23 @@ test.each(languages)('%s: all pages together are short', (language) => {
   expect(words.reduce((sum, each) => sum + each, 0)).toBeLessThanOrEqual(wordsMax.allPages);
 });
 
-describe('what stands beside the questions', () => {
+describe('the English 30-second answer', () => {
+  type Entry = { readonly name: string; readonly terms?: readonly string[] };
+  const contents = JSON.parse(readFileSync(new URL('contents.json', import.meta.url), 'utf8')) as readonly Entry[];
+
+  test.each(written.map((question) => [question.name, question] as const))(
+    '%s has its required terms',
+    (name, question) => {
+      const terms = contents.find((entry) => entry.name === name)?.terms ?? [];
+      expect(terms, `contents.json lists no "terms" for ${name}`).not.toEqual([]);
+      const lines = question.texts.en.parts.get('answer')?.lines ?? [];
+      const answer = lines.map(({ text }) => text.trim().toLowerCase()).join(' ');
+      expect(terms.filter((term) => !answer.includes(term.toLowerCase()))).toEqual([]);
+    },
+  );
+});
+
+describe('the reference pages', () => {
   const reference = loadReference();
 
   test('the map has the same places, harms and questions in every language', () => {
