@@ -24,7 +24,7 @@ test('real processes: nodes by number go down and come back, with small disks un
       await target.stopBroker(1);
       await target.startBroker(1);
     });
-    expect(() => target.setClock(1, { skewMs: 1 })).toThrow('target local cannot clock-skew');
+    expect(() => target.setClock(1, { skewMs: 1 })).toThrow('Target local does not support clock-skew');
   } finally {
     await target.close();
   }
