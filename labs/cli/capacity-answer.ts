@@ -41,6 +41,7 @@ export interface Answer {
 
 const SAMPLE_SECONDS_MAX = 3600;
 const MODEL_LIMITS = [
+  'CPU costs are those of large batches. Small batches cost several times as much.',
   'Load is assumed to be spread evenly over partitions and brokers, and all topics to peak at the same time.',
   'Rebuild and drain times assume the average load, no throttling and enough fetcher threads.',
   'Transactions, compaction, connection counts and fsync before the acknowledgement are not modeled.',

@@ -99,11 +99,11 @@ test('--measured accepts results of the capacity lab, and a saved plan', async (
 
 test('--brokers reports the load that the cluster sustains', async () => {
   const machine = '--retention 1h --network 1Gbit/s --cores 64';
-  // 5 brokers × 125 MB/s × 60 % / 3 replicas, less the record overhead.
+  // 5 brokers × 125 MB/s × 90 % × 60 % / 3 replicas, less the record overhead.
   expect(await capacity(`--brokers 6 ${machine}`)).toMatch(
-    /^6 brokers sustain 123 MB\/s on average. Bottleneck: network/,
+    /^6 brokers sustain 111 MB\/s on average. Bottleneck: network/,
   );
-  expect(await capacity(`--brokers 6 --ingress 50MB/s ${machine}`)).toContain('sustain 2.47 times this load');
+  expect(await capacity(`--brokers 6 --ingress 50MB/s ${machine}`)).toContain('sustain 2.23 times this load');
   expect(await capacity(`--brokers 6 --ingress 200MB/s ${machine}`)).toContain('are not enough. You need 10.');
 });
 
@@ -113,8 +113,8 @@ test('--workload adds up its topics, with the flags as defaults', async () => {
     { name: 'logs', 'messages-per-second': 20_000, bytes: 1000, replicas: 2 },
   ];
   const { demand, partitions } = (await answerOf({ workload: file('w.json', { topics }), retention: '2d' })).plan;
-  expect(demand.retainedBytes / ((10e6 * 3 + 20e6 * 2 * 2) * 86_400)).toBeCloseTo(1.013);
-  expect(demand.peak.reads / 60e6).toBeCloseTo(1.013);
+  expect(demand.retainedBytes / ((10e6 * 3 + 20e6 * 2 * 2) * 86_400)).toBeCloseTo(1.01);
+  expect(demand.peak.reads / 60e6).toBeCloseTo(1.01);
   expect(partitions).toBe(15);
 });
 

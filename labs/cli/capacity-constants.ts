@@ -134,7 +134,7 @@ async function measureNow(flags: ConstantsFlags, inputs: CapacityInputs, cores: 
   try {
     if (obstacle === null) {
       const { recordPayload } = await import('@mqlab/bench/payload.ts');
-      note('Measuring Apache Kafka on this machine. This takes about three minutes.');
+      note('Measuring Apache Kafka on this machine. This takes three to four minutes.');
       return await measureConstants({ payload: recordPayload(records, bytes, recordsName), command, progress });
     }
     note(`Measuring the mqlab broker, which needs less CPU time than Apache Kafka. Cannot measure Kafka: ${obstacle}`);

@@ -5,7 +5,11 @@
  * Invariant: parsed values are within limits. Anything else throws a UsageError that names the flag and the allowed
  * values.
  */
+import { COMPRESSIONS } from '@mqlab/bench/capacity/model/constants.ts';
+import { durationSeconds, type Limits, numberWithin } from '@mqlab/bench/capacity/model/units.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+
+export { durationSeconds, numberWithin };
 
 export interface CapacityFlags {
   readonly users?: string;
@@ -20,58 +24,6 @@ export interface CapacityFlags {
   readonly consumerMsPerRecord?: string;
   readonly lag?: string;
   readonly compression?: string;
-}
-
-const UNITS: readonly (readonly [name: RegExp, seconds: number])[] = [
-  [/^s(ec(ond)?s?)?$/, 1],
-  [/^m(in(ute)?s?)?$/, 60],
-  [/^h((ou)?rs?)?$/, 3600],
-  [/^d(ays?)?$/, 86_400],
-  [/^w(eeks?)?$/, 604_800],
-];
-const COMPRESSIONS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
-
-/** Parses `3d`, `72h`, `1.5d` or `3 days` into seconds. */
-export function durationSeconds(flag: string, text: string): number {
-  const match = /^(\d+(?:\.\d+)?)\s*([a-z]+)$/i.exec(text.trim());
-  const unit = UNITS.find(([name]) => name.test(match?.[2]?.toLowerCase() ?? ''))?.[1];
-  const seconds = Number(match?.[1]) * (unit ?? Number.NaN);
-  if (seconds > 0 && Number.isFinite(seconds)) return seconds;
-  throw new UsageError(
-    `${flag} ${text}: expected a positive duration with a unit (s, m, h, d or w), such as 3d or 72h`,
-  );
-}
-
-interface Limits {
-  readonly min: number;
-  readonly max: number;
-  readonly whole?: boolean;
-  /** Which suffixes are allowed. Without a unit, they are k, M, G and T. */
-  readonly unit?: 'bytes' | 'share';
-}
-
-const MULTIPLES = ['', 'k', 'm', 'g', 't'];
-
-/** Parses `1e6`, `1,000,000`, `1M` or `0.5`. Sizes also accept `100KB` and `64KiB`, and shares accept `60%`. */
-export function numberWithin(flag: string, text: string, { min, max, whole = false, unit }: Limits): number {
-  const match = /^([\d.,]+(?:e\+?\d+)?)\s*([a-z%]*)$/i.exec(text.trim());
-  const digits = match?.[1] ?? '';
-  const plain = /^\d{1,3}(,\d{3})+(\.\d+)?$/.test(digits) ? digits.replaceAll(',', '') : digits;
-  const times = multipleOf(match?.[2]?.toLowerCase() ?? '', unit);
-  const number = /^\d+(\.\d+)?(e\+?\d+)?$/i.test(plain) ? Number(plain) * times : Number.NaN;
-  // Rounds away binary floating-point error, so that 1.1M is exactly 1,100,000.
-  const value = times > 1 ? Number(number.toPrecision(12)) : number;
-  if (value >= min && value <= max && (!whole || Number.isInteger(value))) return value;
-  const kind = whole ? 'an integer' : 'a number';
-  const example = unit === 'bytes' ? ', such as 1024, 100KB or 64KiB' : unit === 'share' ? ', such as 0.6 or 60%' : '';
-  throw new UsageError(`${flag} ${text}: expected ${kind} from ${min} to ${max.toLocaleString('en-US')}${example}`);
-}
-
-function multipleOf(suffix: string, unit: Limits['unit']): number {
-  if (unit === 'share') return suffix === '%' ? 0.01 : suffix === '' ? 1 : Number.NaN;
-  const match = /^([kmgt]?)(ib|b|)$/.exec(suffix);
-  if (match === null || (match[2] !== '' && unit !== 'bytes') || suffix === 'ib') return Number.NaN;
-  return (match[2] === 'ib' ? 1024 : 1000) ** MULTIPLES.indexOf(match[1]!);
 }
 
 const LIMITS = {
@@ -110,7 +62,7 @@ export function parseCapacityFlags(flags: CapacityFlags): ParsedInputs {
   if (flags.retention !== undefined) inputs.retentionSeconds = durationSeconds('--retention', flags.retention);
   if (flags.lag !== undefined) inputs.lagSeconds = durationSeconds('--lag', flags.lag);
   if (flags.compression !== undefined) {
-    if (!COMPRESSIONS.includes(flags.compression))
+    if (!COMPRESSIONS.some((each) => each === flags.compression))
       throw new UsageError(`--compression ${flags.compression}: expected one of ${COMPRESSIONS.join(', ')}`);
     inputs.compression = flags.compression;
   }

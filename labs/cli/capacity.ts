@@ -50,7 +50,7 @@ export function capacityCommand(): Command {
     .option('--disk-fill <share>', 'Maximum share of a disk that holds data (default: 70%)')
     .option('--fetch-from-follower', 'Consumers fetch from a replica in their own zone')
     .option('--tls', 'Clients and replication use TLS')
-    .option('--measure', 'Measure the CPU and disk costs on this machine, which takes about three minutes')
+    .option('--measure', 'Measure the CPU and disk costs on this machine, which takes three to four minutes')
     .option('--input <file>', 'With --measure, send records from this NDJSON, JSON or CSV file')
     .option('--encoding <name>', 'Encoding of --input, such as windows-1252 or gb18030 (default: UTF-8 or UTF-16)')
     .option('--measured <file>', 'Use the costs in this file: the output of --measure --json, or capacity lab results')

@@ -61,7 +61,7 @@ export function cannotMeasureKafka(): string | null {
   return 'missing' in found ? found.missing : platformLacks('proc');
 }
 
-/** Starts its own brokers in a temporary directory. Takes two to three minutes. */
+/** Starts its own brokers in a temporary directory. Takes three to four minutes. */
 export async function measureConstants({ payload, command, progress }: MeasureOptions): Promise<Constants> {
   const at = new Date().toISOString();
   const [began, busyBefore, ownBefore] = [performance.now(), busySeconds(), process.cpuUsage()];

@@ -40,6 +40,10 @@ export function cacheBytes(hardware: Hardware): number {
   return hardware.memoryBytes - heapBytes(hardware);
 }
 
+export function usableLink({ hardware, linkEfficiency }: Question): number {
+  return hardware.networkBytesPerSecond * linkEfficiency;
+}
+
 export function minIsr(replicas: number): number {
   return Math.min(2, replicas);
 }
@@ -87,7 +91,7 @@ export function usageOf(name: ConstraintName, question: Question, all: Demand, b
       return usage(total / survivors, hardware.diskBytesPerSecond, 'bytes/s', target);
     }
     case 'network':
-      return usage(Math.max(peak.writes, peak.outbound) / survivors, hardware.networkBytesPerSecond, 'bytes/s', target);
+      return usage(Math.max(peak.writes, peak.outbound) / survivors, usableLink(question), 'bytes/s', target);
     case 'cpu':
       return usage(peak.cores / survivors, hardware.cores, 'cores', target);
     case 'partitions': {

@@ -33,7 +33,7 @@ export interface Origins {
 const FORMULAS: Readonly<Record<ConstraintName, string>> = {
   'disk-size': '(retained + awaiting deletion) / brokers ≤ disk size × maximum fill',
   'disk-throughput': '(peak writes + reads from disk) / surviving brokers ≤ target × disk throughput',
-  network: 'max(network in, network out) ≤ target × link speed',
+  network: 'max(network in, network out) ≤ target × link speed × link efficiency',
   cpu: 'busy cores / surviving brokers ≤ target × cores',
   partitions: 'partitions × replicas / brokers ≤ the limit per broker',
   availability: 'brokers ≥ replicas, and surviving brokers ≥ min(2, replicas)',
@@ -69,7 +69,7 @@ export function brokersForLoad({ constraints, brokers, survivors }: ClusterPlan)
   return Math.ceil(Math.max(...needed) - 1e-9);
 }
 
-function inputLines({ hardware, zones, outageSeconds }: Question, origins: Origins): PlanLine[] {
+function inputLines({ hardware, zones, outageSeconds, linkEfficiency }: Question, origins: Origins): PlanLine[] {
   const from = (name: string): string => (origins.isSpecified(name) ? 'specified' : 'default');
   const part = (name: keyof typeof hardware, words: string, unit: string): PlanLine => {
     const value = hardware[name] as number;
@@ -85,6 +85,7 @@ function inputLines({ hardware, zones, outageSeconds }: Question, origins: Origi
     part('diskBytes', 'disk size per broker', 'bytes'),
     part('diskBytesPerSecond', 'disk throughput per broker', 'bytes/s'),
     part('networkBytesPerSecond', 'link speed, each direction', 'bytes/s'),
+    line('linkEfficiency', 'link efficiency', borrowed(linkEfficiency * 100, '%', 'the rest is protocol overhead')),
     part('partitionsMax', 'partition replicas per broker, at most', 'count'),
   ];
 }

@@ -62,6 +62,8 @@ export interface Policy {
   /** The consumer outage whose backlog must be drained. */
   readonly outageSeconds: number;
   readonly segmentBytes: number;
+  /** The share of the link speed that carries log bytes. The rest is headers, acknowledgements and requests. */
+  readonly linkEfficiency: number;
   /** The highest peak rate of one partition. */
   readonly partitionBytesPerSecond: number;
 }
@@ -83,6 +85,7 @@ export const DEFAULT_POLICY: Policy = {
   lagSeconds: 300,
   outageSeconds: 3600,
   segmentBytes: 2 ** 30,
+  linkEfficiency: 0.9,
   partitionBytesPerSecond: 10e6,
 };
 

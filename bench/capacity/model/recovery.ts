@@ -1,5 +1,5 @@
 /** The time to rebuild a broker and to drain a backlog. Both use all the bandwidth that the average load leaves. */
-import { cacheBytes, partitionsOf } from './constraints.ts';
+import { cacheBytes, partitionsOf, usableLink } from './constraints.ts';
 import type { Demand } from './demand.ts';
 import type { Question } from './question.ts';
 
@@ -20,9 +20,9 @@ function slowest(bytes: number, bounds: readonly Bound[]): Recovery {
 }
 
 /** An empty broker copies its replicas from the others while writes continue. Null without replication. */
-export function rebuildOf({ hardware }: Question, demand: Demand, brokers: number): Recovery | null {
+export function rebuildOf(question: Question, demand: Demand, brokers: number): Recovery | null {
   if (demand.replicas === 1 || brokers === 1) return null;
-  const { networkBytesPerSecond: network, diskBytesPerSecond: disk } = hardware;
+  const [network, disk] = [usableLink(question), question.hardware.diskBytesPerSecond];
   const bytes = (demand.retainedBytes + demand.expiredBytes) / brokers;
   const writes = demand.average.writes / brokers;
   return slowest(bytes, [
@@ -40,7 +40,7 @@ export function drainOf(question: Question, demand: Demand, brokers: number): Re
   const bytes = reads * outageSeconds;
   const fetchCost = (question.tls ? constants.tls : constants.plaintext).fetch.median / 1e9;
   const bounds: Bound[] = [
-    ['network', bytes, brokers * hardware.networkBytesPerSecond - outbound],
+    ['network', bytes, brokers * usableLink(question) - outbound],
     ['cpu', bytes, (brokers * hardware.cores - cores) / fetchCost],
   ];
   if (writes * outageSeconds > brokers * cacheBytes(hardware))

@@ -9,7 +9,7 @@ import { parseRate, parseSize } from './units.ts';
 
 const [DAY, MIB, AMPLE] = [86_400, 2 ** 20, 1e18];
 
-/** Published examples ignore record overhead and expired segments. Resources that they do not name are ample. */
+/** Published examples ignore record and protocol overhead and expired segments. Other resources are ample. */
 function question(topic: Partial<TopicLoad>, hardware: Partial<Hardware> = {}, policy: Partial<Policy> = {}): Question {
   const ample = { cores: 1e6, memoryBytes: AMPLE, diskBytes: AMPLE, partitionsMax: 1e9, dollarsPerHour: 1 };
   const load = { name: 't', bytesPerSecond: 100e6, recordBytes: 1024, peakFactor: 1, replicas: 3, diskRatio: 1 };
@@ -17,6 +17,7 @@ function question(topic: Partial<TopicLoad>, hardware: Partial<Hardware> = {}, p
   return {
     ...DEFAULT_POLICY,
     segmentBytes: 0,
+    linkEfficiency: 1,
     ...policy,
     topics: [{ ...load, ...readers, retentionSeconds: 7 * DAY, compression: 'none', ...topic }],
     hardware: { name: 'test', ...ample, diskBytesPerSecond: AMPLE, networkBytesPerSecond: AMPLE, ...hardware },

@@ -4,7 +4,8 @@ import { minIsr } from './constraints.ts';
 import type { Question } from './question.ts';
 import type { ClusterPlan } from './size-cluster.ts';
 
-export const VALIDATION_NOTE = 'The model has not been validated against a running cluster. Load-test before you buy.';
+export const VALIDATION_NOTE =
+  'Only network limits, recovery times and bytes on disk were validated, on 3 Kafka brokers with 16 Mbit/s links. This plan extrapolates, so load-test it before you buy.';
 
 /** Above this share of the CPUs used by other programs, the machine counts as shared. */
 export const BACKGROUND_LOAD_MAX = 0.2;

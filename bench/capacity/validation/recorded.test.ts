@@ -1,0 +1,12 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { predict, type Setup } from './cases.ts';
+import recorded from './recorded.json' with { type: 'json' };
+
+const manual = readFileSync(new URL('../../docs/capacity.md', import.meta.url), 'utf8').split('\n');
+
+test.each(recorded.runs.at(-1)!.cases)("the manual shows the current model's error for: $name", (each) => {
+  const percent = (predict(each.setup as Setup) / each.measured - 1) * 100;
+  const shown = `| ${percent < 0 ? '−' : '+'}${Math.abs(percent).toFixed(1)} %`;
+  expect(manual.find((line) => line.startsWith(`| ${each.name} |`))).toContain(shown);
+});
