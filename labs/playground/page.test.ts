@@ -59,6 +59,19 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
     expect(seen.at(-1), seen.join('\n')).toMatch(told);
   }
 
+  test('the capacity planner gives the answer of the command, and its link restores the plan', async () => {
+    const { page, messages } = await open('#how-many-machines');
+    await page.click('.on a[href="#planner"]');
+    await page.fill('.on [name=retention]', '7');
+    expect(await page.innerText('.on [role=alert]')).toBe('Retention: expected a value such as 3d.');
+    await page.fill('.on [name=retention]', '7d');
+    await page.fill('.on [name=disk-size]', '16TB');
+    expect(await page.innerText('.on [role=status]')).toBe('Brokers: 18. Bottleneck: disk size.');
+    const shared = await open(new URL(page.url()).hash.replace('#', '#zh.'));
+    expect(await shared.page.innerText('.on [role=status]')).toBe('需要 18 个 broker。瓶颈：磁盘容量。');
+    expect([...messages, ...shared.messages]).toEqual([]);
+  });
+
   test('acks=all is refused once two leaders are dead, and an unclean election loses an order', async () => {
     const { page, messages } = await open('');
     await page.click('.front .try a');

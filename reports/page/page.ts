@@ -19,7 +19,7 @@ import type { Reference } from '../study/reference.ts';
 import { frontHtml, sheetHtml, termsHtml } from './front-html.ts';
 import { anchor } from './inline-markdown.ts';
 import { type PageDocument, renderFragment } from './markdown-page.ts';
-import { playgroundHtml } from './playground-html.ts';
+import { plannerHtml, playgroundHtml } from './playground-html.ts';
 import { questionHtml } from './question-html.ts';
 
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
@@ -27,7 +27,7 @@ const styleSheets = [
   ...['page.css', 'story.css', 'report.css', '../cluster-view/cluster-view.css'].map(read),
   readFileSync(join(PLAYGROUND_DIRECTORY, 'playground.css'), 'utf8'),
 ].join('\n');
-const scripts = ['views.js', 'search.js', 'engine.js', 'player.js', 'playground.js', 'quiz.js']
+const scripts = ['views.js', 'search.js', 'engine.js', 'player.js', 'playground.js', 'planner.js', 'quiz.js']
   .map((name) => read(`script/${name}`))
   .join('\n');
 
@@ -85,7 +85,7 @@ function studyHtml(page: Page, language: Language): string {
   return [
     frontHtml(summaries[language], reference, [...runs.values()], language, isPlayed),
     ...articles,
-    ...(isPlayed ? [playgroundHtml(summaries[language], language)] : []),
+    ...(isPlayed ? [playgroundHtml(summaries[language], language), plannerHtml(language)] : []),
     sheetHtml(summaries[language], reference, language),
     termsHtml(reference, language),
   ].join('\n');

@@ -83,3 +83,19 @@ export function playCard(language: Language): string {
   return `<li class="try scripted"><a href="#${anchor('play', language)}"><strong>${stringHtml('title', language)}</strong></a>
 <p>${stringHtml('card', language)}</p></li>`;
 }
+
+/** The container of the capacity planner's form, which `script/planner.js` renders. */
+export function plannerHtml(language: Language): string {
+  return `<section class="view planner scripted" id="${anchor('planner', language)}" lang="${language}">
+<p class="crumb"><a href="#${anchor('questions', language)}">${escapeXml(wordsOf(language).allQuestions)}</a></p>
+<h1 tabindex="-1">${stringHtml('plannerTitle', language)}</h1>
+<p class="lead">${stringHtml('plannerLead', language)}</p>
+<div class="place"></div>
+</section>`;
+}
+
+/** The link to the planner, or an empty string for a question that is not about sizing. */
+export function plannerLink(question: string, language: Language): string {
+  if (question !== 'how-many-machines') return '';
+  return `<p class="scripted"><a class="button" href="#${anchor('planner', language)}">${stringHtml('plannerTitle', language)}</a></p>`;
+}

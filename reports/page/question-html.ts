@@ -16,7 +16,7 @@ import { labsOf } from '../study/question-markdown.ts';
 import { isRecorded } from '../study/recorded.ts';
 import { type PartName, paragraphsOf, splitAtHeadings } from '../template.ts';
 import { anchor, blocksHtml, lineHtml, plain, toneOf } from './inline-markdown.ts';
-import { playLink } from './playground-html.ts';
+import { plannerLink, playLink } from './playground-html.ts';
 import { tableHtml } from './table-html.ts';
 
 export type QuestionPlace = {
@@ -48,7 +48,7 @@ export function questionHtml(question: Question, sources: Sources, place: Questi
 ${headed('people say', claimsHtml(sources))}
 ${headed('break', part('break'))}
 ${headed('fix', fixHtml(sources))}
-${place.isPlayed === true ? playLink(question.id, language) : ''}
+${place.isPlayed === true ? playLink(question.id, language) + plannerLink(question.id, language) : ''}
 ${headed('code', codeHtml(sources))}
 ${headed('next', followUps(question, sources))}
 ${headed('cost', part('cost'))}
