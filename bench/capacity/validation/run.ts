@@ -9,6 +9,7 @@ import { spawnSync } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { cleanUpOnSignals } from '../../cleanup/with-cleanup.ts';
 import { scratchDirectory } from '../../scratch-directory.ts';
 import { sum } from '../model/demand.ts';
 import { LINK_BYTES_PER_SECOND, predict, type Setup } from './cases.ts';
@@ -40,6 +41,7 @@ async function secondsUntil(what: string, isDone: () => boolean | Promise<boolea
 }
 
 async function validate(): Promise<void> {
+  cleanUpOnSignals();
   const cluster = await startLimitedCluster(scratchDirectory('validation'), LINK_BYTES_PER_SECOND);
   const admin = new Admin(realPorts(), { 'bootstrap.servers': cluster.bootstrap });
   const create = (name: string, replicas: number, orders: readonly string[]): Promise<void> =>
