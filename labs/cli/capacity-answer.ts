@@ -35,7 +35,7 @@ export interface Answer {
   readonly sections: readonly PlanSection[];
   /** Assumptions and warnings that the summary shows. */
   readonly notes: readonly string[];
-  /** The notes, and the limits of the model and its constants. */
+  /** Everything in `notes`, plus the limits of the model and its constants. */
   readonly limits: readonly string[];
 }
 
