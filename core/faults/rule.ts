@@ -1,5 +1,6 @@
 /** The JSON form of a fault rule, and its validation. */
 import * as v from 'valibot';
+import { nearestName } from '../config/config-definition.ts';
 import { ERRORS, type ErrorName } from '../protocol/errors.ts';
 import { CLIENT_APIS } from './client-apis.ts';
 import { canName } from './request-subjects.ts';
@@ -9,6 +10,7 @@ export const ACTIONS = ['error', 'delay', 'hold', 'drop-request', 'drop-response
 
 const INT32_MAX = 0x7fff_ffff;
 const NAME_LENGTH_MAX = 1000;
+const SIMILAR_PREFIX_LENGTH = 8;
 const FAILURES = ERRORS.filter(({ code }) => code !== 0);
 
 function integer(min: number, max = INT32_MAX, expected = `an integer from ${min} to ${max}`) {
@@ -65,7 +67,7 @@ export const RuleSchema = v.variant(
  *
  * | Action | Is the request processed? | The client sees |
  * |---|---|---|
- * | `error` | only the entries that the rule does not name | the error code `error` |
+ * | `error` | only for the topics, partitions or groups that do not match | the error code `error` |
  * | `delay` | after `ms`, even if the client has disconnected | a late response |
  * | `hold` | when it is released, unless the client has disconnected | a late response |
  * | `drop-request` | no | no further response on that connection |
@@ -115,10 +117,22 @@ function errorFor(issue: v.BaseIssue<unknown>, json: Record<string, unknown>): R
   const field = String(issue.path?.[0]?.key);
   if (issue.type !== 'strict_object') {
     const given = json[field] === undefined ? 'it is missing' : `got ${JSON.stringify(json[field]).slice(0, 100)}`;
-    return new RuleError(field, `"${field}" must be ${issue.message}; ${given}`);
+    const hint = field === 'error' && typeof json.error === 'string' ? similarErrors(json.error) : '';
+    return new RuleError(field, `"${field}" must be ${issue.message}; ${given}${hint}`);
   }
   const { entries } = RuleSchema.options.find((each) => each.entries.action.literal === json.action)!;
   if (Object.hasOwn(entries, field)) return new RuleError(field, `"${field}" is required for action "${json.action}"`);
   const allowed = Object.keys(entries).join(', ');
   return new RuleError(field, `Unknown field "${field}" for action "${json.action}"; the fields are ${allowed}`);
+}
+
+/** Suggests errors for a misspelled name, or for another client's name, such as NOT_LEADER_FOR_PARTITION. */
+function similarErrors(given: string): string {
+  const names = FAILURES.map((each) => each.name);
+  const wanted = given.slice(0, 100).toUpperCase();
+  const start = wanted.slice(0, SIMILAR_PREFIX_LENGTH);
+  const nearest = nearestName(wanted, names);
+  const similar = nearest === null ? names.filter((each) => start !== '' && each.startsWith(start)) : [nearest];
+  if (similar.length > 0) return `. Did you mean ${similar.slice(0, 5).join(' or ')}?`;
+  return '. The names are listed at https://kafka.apache.org/protocol#protocol_error_codes';
 }

@@ -104,7 +104,7 @@ export function resultFacts({ mode, question, plan, inputs, sections }: Answer):
     mode === 'size' &&
       headroom !== null && [
         'Headroom',
-        `${formatNumber(headroom.factor)} times this load, until ${headroom.limitedBy} reaches its limit`,
+        `${formatNumber(headroom.factor)} × this load, until ${headroom.limitedBy} reaches its limit`,
       ],
     [
       'Storage',

@@ -7,7 +7,14 @@ import type { Admin } from '../../client/admin/admin.ts';
 import type { GroupDescription, GroupListing } from '../../client/admin/groups.ts';
 import type { LoggedRequest, RuleStatus } from '../fault-engine.ts';
 import type { RuleInput } from '../rule.ts';
-import { BROKER_ACTIONS, type BrokerAction, type BrokerStatus, ControlError, type FaultHost } from './fault-host.ts';
+import {
+  BROKER_ACTIONS,
+  type BrokerAction,
+  type BrokerStatus,
+  ControlError,
+  type FaultHost,
+  unsupportedByProxy,
+} from './fault-host.ts';
 import { moveLeader, type PartitionStatus, partitionsOf } from './leaders.ts';
 import { evict, groupOf } from './members.ts';
 
@@ -109,6 +116,7 @@ export class Control {
   /** Stalls the traffic between two brokers until `heal`. Clients can still reach both. */
   async cut(a: number, b: number): Promise<void> {
     if (a === b) throw new ControlError(400, `"between" must name two different brokers; got ${a} twice`, 'between');
+    if (this.#host.cut === undefined) throw unsupportedByProxy('cut the link between two brokers');
     for (const id of [a, b]) await this.#broker(id, 400, 'between');
     await this.#host.cut(a, b);
   }

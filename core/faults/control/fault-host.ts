@@ -42,8 +42,8 @@ export interface FaultHost {
   readonly engine: FaultEngine;
   brokers(): Promise<BrokerStatus[]>;
   act(id: number, action: BrokerAction): Promise<void>;
-  /** Stalls the traffic between two brokers. */
-  cut(a: number, b: number): Promise<void>;
+  /** Stalls the traffic between two brokers. Absent in a proxy, which does not see that traffic. */
+  cut?(a: number, b: number): Promise<void>;
   /** Ends all cuts and isolations. */
   heal(): Promise<void>;
   /** Resumes paused brokers and starts stopped ones, where the host can. */
@@ -67,4 +67,10 @@ export class ControlError extends Error {
     this.status = status;
     this.field = field;
   }
+}
+
+/** The error for a fault that needs control of the broker processes. */
+export function unsupportedByProxy(what: string): ControlError {
+  const instead = 'Use isolate to cut a broker off from clients, or use mqlab cluster.';
+  return new ControlError(501, `A proxy cannot ${what}. ${instead}`);
 }

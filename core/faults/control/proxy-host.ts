@@ -2,15 +2,10 @@
 import type { Admin } from '../../client/admin/admin.ts';
 import { addressText } from '../../ports/address.ts';
 import type { KafkaProxy } from '../proxy/kafka-proxy.ts';
-import { ControlError, type FaultHost } from './fault-host.ts';
+import { type FaultHost, unsupportedByProxy } from './fault-host.ts';
 
 /** `admin` creates a client that connects to the cluster directly. */
 export function proxyHost(proxy: KafkaProxy, admin: () => Admin): FaultHost {
-  const unsupported = (what: string): ControlError =>
-    new ControlError(
-      501,
-      `A proxy cannot ${what}. Use isolate to cut a broker off from clients, or use mqlab cluster.`,
-    );
   return {
     engine: proxy.engine,
     admin,
@@ -26,9 +21,8 @@ export function proxyHost(proxy: KafkaProxy, admin: () => Admin): FaultHost {
     act: async (id, action) => {
       if (action === 'isolate') proxy.cut(id);
       else if (action === 'heal') proxy.heal(id);
-      else throw unsupported(`${action.replace('power-off', 'power off').replace('shutdown', 'shut down')} a broker`);
+      else throw unsupportedByProxy(`${action.replace('-', ' ').replace('shutdown', 'shut down')} a broker`);
     },
-    cut: () => Promise.reject(unsupported('cut the link between two brokers')),
     heal: async () => proxy.heal(),
     revive: async () => {},
     sync: async () => {},

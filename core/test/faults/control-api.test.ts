@@ -183,6 +183,7 @@ describe('mqlab broker --control-port', () => {
       status: 501,
       body: { error: expect.stringContaining('A proxy cannot kill a broker') },
     });
+    expect(await proxy.call('POST', '/links/cut', { between: [1, 2] })).toMatchObject({ status: 501 });
     const send = senderTo(proxy, 'events', 1);
     await proxy.ok('POST', '/rules', { api: 'Produce', action: 'drop-response' });
     expect(await send()).toBe(1);

@@ -23,10 +23,13 @@ func startKafka(t *testing.T) (servers, control string) {
 	stdout, _ := broker.StdoutPipe()
 	must(t, broker.Start())
 	t.Cleanup(func() { stdin.Close(); broker.Wait() })
-	line, err := bufio.NewReader(stdout).ReadString('\n')
-	must(t, err)
-	ready := strings.Fields(line) // ready HOST:PORT control=URL
-	return ready[1], strings.TrimPrefix(ready[2], "control=")
+	for lines := bufio.NewScanner(stdout); lines.Scan(); {
+		if ready := strings.Fields(lines.Text()); ready[0] == "ready" { // ready HOST:PORT control=URL
+			return ready[1], strings.TrimPrefix(ready[2], "control=")
+		}
+	}
+	t.Fatal("mqlab exited before it was ready")
+	return
 }
 
 func post(t *testing.T, url string) {

@@ -14,7 +14,8 @@ def kafka():
     command = [os.environ.get("MQLAB", "mqlab"), "broker", "--temporary", "--topic", "orders", "--control-port", "0"]
     # The broker exits when its stdin closes, at the end of this block.
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as broker:
-        _, servers, control = broker.stdout.readline().split()  # ready HOST:PORT control=URL
+        # ready HOST:PORT control=URL
+        _, servers, control = next(line for line in broker.stdout if line.startswith("ready ")).split()
         yield servers, control.removeprefix("control=")
 
 

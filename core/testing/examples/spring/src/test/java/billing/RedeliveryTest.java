@@ -43,7 +43,8 @@ class RedeliveryTest {
     broker = new ProcessBuilder(mqlab, "broker", "--temporary", "--topic", "orders", "--control-port", "0")
         .redirectError(ProcessBuilder.Redirect.DISCARD)
         .start();
-    var ready = broker.inputReader().readLine().split(" "); // ready HOST:PORT control=URL
+    // ready HOST:PORT control=URL
+    var ready = broker.inputReader().lines().filter(line -> line.startsWith("ready ")).findFirst().get().split(" ");
     properties.add("spring.kafka.bootstrap-servers", () -> ready[1]);
     control = ready[2].substring("control=".length());
   }
