@@ -6,7 +6,7 @@ import { GROUP_CONFIGS } from '../../controller/group-config.ts';
 import { checkTopicConfigs, TOPIC_CONFIGS } from '../../log/log-config.ts';
 import { type CompressionType, compress } from '../../protocol/compression.ts';
 import { unsupportedValue } from '../../security/setting-support.ts';
-import { isTest, sourceFiles } from '../house/source-files.ts';
+import { isTest, sourceFiles } from '../architecture/source-files.ts';
 
 /** `fixed`: nothing reads the setting, and values that would require other behavior are rejected. */
 export type Effect = 'yes' | 'fixed' | 'no';

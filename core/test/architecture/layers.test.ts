@@ -10,7 +10,7 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
   config: [],
   security: ['ports'],
   rpc: ['ports', 'protocol', 'security'],
-  faults: ['ports', 'protocol', 'security', 'rpc', 'client'],
+  faults: ['ports', 'protocol', 'config', 'security', 'rpc', 'client'],
   log: ['ports', 'protocol', 'config'],
   quorum: ['ports', 'protocol', 'config', 'log', 'rpc'],
   controller: ['ports', 'protocol', 'config', 'security', 'log', 'quorum'],
