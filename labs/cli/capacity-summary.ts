@@ -100,16 +100,14 @@ export function resultFacts({ mode, question, plan, inputs, sections }: Answer):
     'cross-zone traffic': cost.crossZone,
   }).flatMap(([name, amount]) => (amount > 0 ? [`${name} ${dollars(amount)}`] : []));
   const tiered = demand.tieredBytes > 0 ? `, and ${size(demand.tieredBytes)} in tiered storage` : '';
+  const diskEach = `${size(value('disk-per-broker'))} of disk each, free space included`;
   const facts: (Fact | false)[] = [
     mode === 'size' &&
       headroom !== null && [
         'Headroom',
         `${formatNumber(headroom.factor)} × this load, until ${headroom.limitedBy} reaches its limit`,
       ],
-    [
-      'Storage',
-      `${size(demand.retainedBytes)} on the brokers, which needs ${size(value('disk-per-broker'))} of disk each${tiered}`,
-    ],
+    ['Storage', `${size(demand.retainedBytes)} on the brokers, which needs ${diskEach}${tiered}`],
     ['Partitions', formatNumber(plan.partitions)],
     [
       'Memory',
