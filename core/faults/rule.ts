@@ -1,4 +1,8 @@
-/** The JSON form of a fault rule, and its validation. */
+/**
+ * The JSON form of a fault rule, and its validation.
+ *
+ * Invariant: no export has a type from valibot. The package bundles valibot, so users do not have its declarations.
+ */
 import * as v from 'valibot';
 import { nearestName } from '../config/config-definition.ts';
 import { ERRORS, type ErrorName } from '../protocol/errors.ts';
@@ -44,7 +48,7 @@ const error = v.pipe(
   ),
 );
 
-export const RuleSchema = v.variant(
+const RuleSchema = v.variant(
   'action',
   [
     v.strictObject({ ...common, action: v.literal('error'), error }),
@@ -61,6 +65,29 @@ export const RuleSchema = v.variant(
   `one of ${ACTIONS.join(', ')}`,
 );
 
+/** The fields of all actions together. */
+export const RULE_FIELDS: readonly string[] = [
+  ...new Set(RuleSchema.options.flatMap(({ entries }) => Object.keys(entries))),
+];
+
+interface Matchers {
+  /** The name of a Kafka API, such as `Produce`. */
+  api?: string | undefined;
+  topic?: string | undefined;
+  partition?: number | undefined;
+  group?: string | undefined;
+  transactionalId?: string | undefined;
+  clientId?: string | undefined;
+  /** The ID of the broker that receives the request. */
+  broker?: number | undefined;
+}
+
+type PlainAction =
+  | { action: 'delay'; ms: number }
+  | { action: 'hold' }
+  | { action: 'drop-request' }
+  | { action: 'disconnect' };
+
 /**
  * A rule as users write it. A request matches if it satisfies every matcher that is present. The first `skip` matches
  * pass, and the action applies to the next `times`.
@@ -74,10 +101,18 @@ export const RuleSchema = v.variant(
  * | `drop-response` | yes | a closed connection, or with `close: false` no further response on it |
  * | `disconnect` | no | a closed connection |
  */
-export type RuleInput = v.InferInput<typeof RuleSchema>;
+export type RuleInput = Matchers & { skip?: number | undefined; times?: number | 'always' | undefined } & (
+    | PlainAction
+    | { action: 'error'; error: string | number }
+    | { action: 'drop-response'; close?: boolean | undefined }
+  );
 
 /** A valid rule with its defaults filled in. It is plain JSON, and `error` is always a name. */
-export type Rule = v.InferOutput<typeof RuleSchema>;
+export type Rule = Matchers & { skip: number; times: number | 'always' } & (
+    | PlainAction
+    | { action: 'error'; error: ErrorName }
+    | { action: 'drop-response'; close: boolean }
+  );
 
 export class RuleError extends Error {
   /** The field at fault, or null if the rule is invalid as a whole. */

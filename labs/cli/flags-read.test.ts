@@ -1,5 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -13,6 +15,9 @@ import { allCommands } from './all-commands.ts';
 const folder = mkdtempSync(join(tmpdir(), 'mqlab-flags-'));
 let broker: ChildProcess;
 let server = '';
+/** Stands in for the control API, so that `mqlab fault` does not kill the broker. */
+const control = createServer((_, response) => response.end('{}'));
+await new Promise<void>((resolve) => control.listen(0, '127.0.0.1', resolve));
 
 beforeAll(async () => {
   const launcher = fileURLToPath(import.meta.resolve('@mqlab/core/cli/mqlab.js'));
@@ -34,6 +39,7 @@ beforeAll(async () => {
 
 afterAll(() => {
   broker.kill('SIGKILL');
+  control.close();
   rmSync(folder, { recursive: true, force: true });
 });
 
@@ -98,6 +104,7 @@ const BASES: Readonly<Record<string, Readonly<Record<string, readonly string[]>>
 /** A value that the flag takes, where `1` is none. */
 const VALUES: Readonly<Record<string, string>> = {
   '--command-config': inFolder('settings.properties'),
+  '--control': String((control.address() as AddressInfo).port),
   '--command-property': 'request.timeout.ms=20000',
   '--topic': 't',
   '--allow-principal': 'User:a',
@@ -157,18 +164,19 @@ const shapes = everyCommand(await quietProgram(undefined, allCommands)).flatMap(
   const path = pathOf(each).split(' ').slice(1).join(' ');
   const shape = shapeOf(each);
   const isGroup = each.commands.length > 0;
-  return shape === undefined || isGroup || NOT_HERE.test(path) ? [] : [{ path, shape }];
+  const operands = each.registeredArguments.filter(({ required }) => required).map(() => '1');
+  return shape === undefined || isGroup || NOT_HERE.test(path) ? [] : [{ path, shape, operands }];
 });
 
-test.each(shapes.map(({ path, shape }) => [path, shape] as const))(
+test.each(shapes.map(({ path, shape, operands }) => [path, shape, operands] as const))(
   'mqlab %s looks at each of its flags',
-  async (path, shape) => {
+  async (path, shape, operands) => {
     const ignored: string[] = [];
     for (const action of shape.actions ?? [null]) {
       for (const each of shape.flags) {
         const args = argsFor(path, shape, action, each);
         if (args === null) continue;
-        const { read, error } = await withinTime(runHereWithAll([...path.split(' '), ...args]), args);
+        const { read, error } = await withinTime(runHereWithAll([...path.split(' '), ...operands, ...args]), args);
         // Where nothing was printed, nobody asked how.
         const isMoot = each.long === '--json' && error !== null;
         if (!isMoot && !read.has(each.attributeName()))

@@ -234,6 +234,9 @@ test('strict TypeScript knows it, and vitest runs with it', async ({ skip }) => 
     const { offset }: { offset: number } = await producer.send({ topic: 'orders', value: 'order-1' });
     const consumer = new Consumer({ 'bootstrap.servers': kafka.bootstrapServers, 'group.id': 'payments' });
     for (const { value } of await consumer.poll(100)) value?.toString('utf8');
+    await kafka.control.addRule({ api: 'Produce', action: 'delay', ms: 10 });
+    // @ts-expect-error
+    await kafka.control.addRule({ action: 'delay' });
     // @ts-expect-error
     await startCluster({ broker: 3 });
     export const verdict = await checkConsumer({ handle: ({ value }) => value.length, effects: () => [String(offset)] });

@@ -35,7 +35,7 @@ export const ROUTES: readonly Route[] = [
     path: '/rules',
     body: 'any',
     status: 201,
-    run: (control, input) => control.addRule(input as RuleInput),
+    run: (control, input) => control.addRule(input as unknown as RuleInput),
   },
   { method: 'DELETE', path: '/rules', run: (control) => control.deleteRules().then(() => control.rules()) },
   { method: 'GET', path: '/rules/{id}', run: (control, input) => control.rule(integer(input, 'id')) },

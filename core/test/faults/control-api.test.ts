@@ -10,7 +10,7 @@ import { stringSerializer } from '../../client/producer/serializers.ts';
 import { ShareConsumer } from '../../client/share/share-consumer.ts';
 import { BROKER_ACTIONS } from '../../faults/control/fault-host.ts';
 import { ROUTES } from '../../faults/control/routes.ts';
-import { ACTIONS, RuleSchema } from '../../faults/rule.ts';
+import { ACTIONS, RULE_FIELDS } from '../../faults/rule.ts';
 import { realPorts } from '../../ports/real/ports.ts';
 import { type Fixture, LAUNCHER, run, startFixture } from './fixture.ts';
 
@@ -49,7 +49,7 @@ describe('mqlab broker --control-port', () => {
         expect(Object.keys(requestBody?.content['application/json'].schema.properties ?? {})).toEqual(body);
     }
     const fieldsOf = (name: string) => new Set(Object.keys(components.schemas[name].properties));
-    expect(fieldsOf('Rule')).toEqual(new Set(RuleSchema.options.flatMap(({ entries }) => Object.keys(entries))));
+    expect(fieldsOf('Rule')).toEqual(new Set(RULE_FIELDS));
     expect(components.schemas.Rule.properties.action.enum).toEqual(ACTIONS);
     expect(paths['/brokers/{id}/{action}'].post.parameters[1].schema.enum).toEqual(BROKER_ACTIONS);
     expect(fieldsOf('Broker')).toEqual(new Set(Object.keys((await kafka.ok('GET', '/brokers'))[0])));
