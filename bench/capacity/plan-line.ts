@@ -11,6 +11,13 @@ export interface PlanLine {
   readonly notes?: Figure;
 }
 
+export interface PlanSection {
+  readonly title: string;
+  /** The claim of the `capacity` lab that the section is about, or empty. */
+  readonly claim: string;
+  readonly lines: readonly PlanLine[];
+}
+
 export function line(name: string, words: string, figure: Figure | null, notes?: Figure, missing?: string): PlanLine {
   return {
     name,

@@ -1,17 +1,21 @@
 /** Runs the capacity model for the flags of `mqlab capacity`. The summary, the JSON and the report show the result. */
+
+import type { Figures } from '@mqlab/bench/capacity/figures.ts';
 import { type CapacityInputs, DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
 import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
 import { type LiveCluster, readLiveCluster } from '@mqlab/bench/capacity/live-cluster.ts';
+import { withLoadTestLines } from '@mqlab/bench/capacity/load-test.ts';
 import type { Catalog } from '@mqlab/bench/capacity/model/catalog.ts';
 import { sum } from '@mqlab/bench/capacity/model/demand.ts';
 import { brokersForLoad, explainPlan } from '@mqlab/bench/capacity/model/explain.ts';
 import { DEFAULT_POLICY, type Question, scaled, type TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
 import { assessCluster, type ClusterPlan, sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
-import { BACKGROUND_LOAD_MAX, VALIDATION_NOTE, warningsOf } from '@mqlab/bench/capacity/model/warnings.ts';
+import { BACKGROUND_LOAD_MAX, MODEL_LIMITS, validationNote, warningsOf } from '@mqlab/bench/capacity/model/warnings.ts';
 import type { PlanSection } from '@mqlab/bench/capacity/plan.ts';
 import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { RECORDED_LOAD_TEST } from '../catalog/capacity/recorded.ts';
 import { chooseConstants } from './capacity-constants.ts';
 import { durationSeconds, parseCapacityFlags } from './capacity-inputs.ts';
 import {
@@ -33,6 +37,8 @@ export interface Answer {
   readonly inputs: CapacityInputs;
   readonly catalog: Catalog;
   readonly sections: readonly PlanSection[];
+  /** The load test that the costs were derived from. Empty if there was none. */
+  readonly loadTest: Readonly<Figures>;
   /** Assumptions and warnings that the summary shows. */
   readonly notes: readonly string[];
   /** Everything in `notes`, plus the limits of the model and its constants. */
@@ -40,19 +46,13 @@ export interface Answer {
 }
 
 const SAMPLE_SECONDS_MAX = 3600;
-const MODEL_LIMITS = [
-  'CPU costs are those of large batches. Small batches cost several times as much.',
-  'Load is assumed to be spread evenly over partitions and brokers, and all topics to peak at the same time.',
-  'Rebuild and drain times assume the average load, no throttling and enough fetcher threads.',
-  'Transactions, compaction, connection counts and fsync before the acknowledgement are not modeled.',
-];
 
 export async function answerOf(flags: QuestionFlags): Promise<Answer> {
   const { catalog, overrides, source, ...chosen } = hardwareOf(flags);
   const policy = policyOf(flags);
   const specified = { ...parseCapacityFlags(flags).inputs, ...policy, ...overrides };
   const askedBrokers = countOf('--brokers', flags.brokers, 100_000);
-  const live = flags.bootstrapServer === undefined ? null : await liveClusterOf(flags);
+  const live = flags.bootstrapServer === undefined || flags.measure ? null : await liveClusterOf(flags);
   const brokers = askedBrokers ?? live?.brokers;
   const hasLoad = hasRate(flags) || flags.workload !== undefined || live !== null;
   const mode = brokers === undefined ? 'size' : hasLoad ? 'headroom' : 'maximum';
@@ -70,7 +70,8 @@ export async function answerOf(flags: QuestionFlags): Promise<Answer> {
     );
   const liveDisk = flags.diskSize === undefined ? (live?.diskBytes ?? null) : null;
   const hardware = liveDisk === null ? chosen.hardware : { ...chosen.hardware, diskBytes: liveDisk };
-  const constants = await chooseConstants(flags, equivalentInputs(flags, topics), hardware.cores);
+  const choice = await chooseConstants(flags, equivalentInputs(flags, topics), hardware.cores);
+  const { constants, loadTest = {} } = choice;
 
   let question: Question = {
     ...DEFAULT_POLICY,
@@ -99,17 +100,19 @@ export async function answerOf(flags: QuestionFlags): Promise<Answer> {
     ],
     hardwareSource: source,
     pricesSource: catalog.pricesSource,
-    constantsLabel: isRecorded ? 'recorded' : 'measured',
+    constantsLabel: isRecorded || constants.cluster !== undefined ? 'recorded' : 'measured',
   });
   const { system, machine, backgroundLoad, method } = constants;
   const shared = backgroundLoad > BACKGROUND_LOAD_MAX ? ' that was shared with other programs' : '';
   const notes = [
     ...(flags.instance === undefined ? assumedHardware(Object.keys(overrides), liveDisk !== null, source) : []),
     ...(live?.warnings ?? []),
+    ...(choice.warnings ?? []),
     ...warningsOf(question, plan),
-    `CPU costs were measured for ${system} on a ${machine.cores}-core machine${shared}.` +
+    (constants.cluster === undefined ? '' : 'A client cannot measure the CPU time of your brokers. ') +
+      `CPU costs were measured for ${system} on a ${machine.cores}-core machine${shared}.` +
       (isRecorded ? ' Use --measure to measure yours.' : ''),
-    VALIDATION_NOTE,
+    validationNote(question, plan),
   ];
   return {
     mode,
@@ -118,12 +121,13 @@ export async function answerOf(flags: QuestionFlags): Promise<Answer> {
     inputs,
     catalog,
     sections,
+    loadTest,
     notes,
     limits: [...notes, ...MODEL_LIMITS, `Method of the CPU measurement: ${method}`],
   };
 }
 
-export function jsonOf({ mode, question, plan, inputs, sections, limits }: Answer): object {
+export function jsonOf({ mode, question, plan, inputs, sections, loadTest, limits }: Answer): object {
   const { topics, hardware, prices, constants, ...policy } = question;
   const { demand, ...results } = plan;
   const { machine, at, command } = constants;
@@ -139,7 +143,7 @@ export function jsonOf({ mode, question, plan, inputs, sections, limits }: Answe
     prices,
     constants,
     measured: { machine, at, command },
-    sections,
+    sections: withLoadTestLines(sections, { ...RECORDED_LOAD_TEST, ...loadTest }),
     limits,
   };
 }
@@ -155,7 +159,8 @@ function planOf(question: Question, brokers: number | undefined): ClusterPlan {
 
 function isByUsers(flags: QuestionFlags): boolean {
   if ((flags.users ?? flags.messagesPerUser) !== undefined) return true;
-  return !hasRate(flags) && (flags.workload ?? flags.bootstrapServer ?? flags.brokers) === undefined;
+  const isLive = flags.bootstrapServer !== undefined && !flags.measure;
+  return !hasRate(flags) && !isLive && (flags.workload ?? flags.brokers) === undefined;
 }
 
 function topicsOf(flags: QuestionFlags, live: LiveCluster | null): TopicLoad[] {

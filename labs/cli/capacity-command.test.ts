@@ -48,6 +48,31 @@ test('a week of a large load is limited by disk size', async () => {
   expect(plan.constraints.map(({ holds }: { holds: boolean }) => holds)).toEqual(Array(6).fill(true));
 });
 
+test('a hundred million users for a week get disks that exist, within 40 lines', async () => {
+  const flags = '--users 1e8 --messages-per-user 100 --peak-factor 3 --retention 7d --cores 16';
+  const lines = (await capacity(flags)).split('\n');
+  const { brokers, hardware } = JSON.parse(await capacity(`${flags} --json`));
+  // 10.24 TB per day × 7 days × 3 replicas × 1.01 / 0.7, and the segments that await deletion.
+  expect(brokers).toBe(Math.ceil(310.4e12 / hardware.diskBytes));
+  expect(hardware.diskBytes).toBeLessThanOrEqual(16 * 2 ** 40);
+  expect(lines[0]).toBe(`You need ${brokers} brokers. Bottleneck: disk-size.`);
+  expect(lines.length).toBeLessThanOrEqual(40);
+  expect(lines).toContain(
+    'Smaller     20 brokers with --disk-size 16TB, or 12 with tiered storage (--local-retention 1d)',
+  );
+});
+
+test.each([
+  ['--ingress 100KB/s --network 16Mbit/s', /is within the validated range/],
+  ['--ingress 1MB/s', /is outside the validated range .*\): faster links\./],
+  [
+    '--ingress 1GB/s --retention 1h --cores 1 --tls',
+    /outside .*more brokers, faster links, cpu as the bottleneck, TLS/,
+  ],
+])('%s says how it relates to the validated range', async (flags, note) => {
+  expect((await capacity(flags)).replace(/\s+/g, ' ')).toMatch(note);
+});
+
 test('with every warning, the summary has at most 40 lines of 100 columns', async () => {
   const load = '--ingress 20GB/s --bytes 100 --compression lz4 --replicas 2 --retention 30m --local-retention 10m';
   const lines = (await capacity(`${load} --zones 3 --tolerate zone --tls --cores 2`)).split('\n');
@@ -79,8 +104,11 @@ test('the flags, JSON fields and line names of release 3dd8182 still work', asyn
     network-in network-out controllers controller-memory controller-disk bytes-per-day disk-factor stored-per-day kept
     unrolled disk-fill disk disk-per-broker heap kafka-heap own-process page-cache memory per-partition per-consumer
     partitions-by-writes consumers partitions`.split(/\s+/);
-  const lines: { name: string }[] = plan.sections.flatMap((section: { lines: unknown }) => section.lines);
-  expect(lines.map(({ name }) => name)).toEqual(expect.arrayContaining(names));
+  const lines: { name: string; figure: { value: number } | null }[] = plan.sections.flatMap(
+    (section: { lines: unknown }) => section.lines,
+  );
+  const withValue = lines.filter(({ figure }) => Number.isFinite(figure?.value));
+  expect(withValue.map(({ name }) => name)).toEqual(expect.arrayContaining(names));
   expect(lines.find(({ name }) => name === 'brokers')).toMatchObject({
     figure: { value: 3 },
     notes: { label: 'borrowed' },
@@ -92,6 +120,9 @@ test('--measured accepts results of the capacity lab, and a saved plan', async (
   const results = file('lab.json', { ...labRun, figures: { ...labRun.figures, ...result } });
   const fromLab = await answerOf({ measured: results });
   expect([fromLab.plan.brokers, fromLab.question.constants.system]).toEqual([3, 'the mqlab broker']);
+  const withoutLoadTest = await answerOf({ measured: file('quick.json', { ...labRun, figures: {} }) });
+  expect(withoutLoadTest.question.constants).toBe(RECORDED_CONSTANTS);
+  expect(withoutLoadTest.notes.join(' ')).toContain('has no load test');
   const again = await answerOf({ measured: file('plan.json', jsonOf(fromLab)) });
   expect(again.question.constants).toEqual(fromLab.question.constants);
   expect(again.question.constants).not.toEqual(RECORDED_CONSTANTS);
@@ -126,6 +157,8 @@ test.each([
   ['--instance big', '--instance big: expected one of kafka.m7g.large'],
   ['--local-retention 4d', '--local-retention 4d: expected at most the retention (3d)'],
   ['--ingress 1MB/s --users 5', '--users'],
+  ['--bootstrap-server 127.0.0.1:1 --bytes 5', '--bytes cannot be used with --bootstrap-server'],
+  ['--measure --topic-prefix a', '--topic-prefix requires --bootstrap-server'],
   [`--workload ${file('a.json', { topics: [{ name: 'a', ingress: '5M' }] })}`, 'topic a: ingress 5M: expected'],
   [`--workload ${file('b.json', { topics: [{ name: 'b', rate: 1 }] })}`, 'unknown field topics.0.rate'],
 ])('bad input %# is rejected by name', async (flags, message) => {

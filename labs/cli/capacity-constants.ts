@@ -1,22 +1,34 @@
 /** Chooses the CPU and disk constants of a plan: the recorded ones, those in a file, or a new measurement. */
 import { existsSync } from 'node:fs';
-import { brokersOf } from '@mqlab/bench/capacity/brokers.ts';
+import type { Figures } from '@mqlab/bench/capacity/figures.ts';
 import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
 import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
+import { constantsOfLoadTest, disturbancesOf } from '@mqlab/bench/capacity/load-test.ts';
 import { parseFile } from '@mqlab/bench/capacity/model/catalog.ts';
-import { COMPRESSIONS, type Constant, type Constants } from '@mqlab/bench/capacity/model/constants.ts';
+import { COMPRESSIONS, type Constants, SAMPLE_RECORDS } from '@mqlab/bench/capacity/model/constants.ts';
+import { checkedTopicPrefix, TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { type ClientFlags, clientSettings, withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { readJson } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import * as v from 'valibot';
 import type { MeasuredBy } from '../catalog/capacity/measured-figures.ts';
+import { figuresToPlanWith } from '../catalog/capacity/recorded.ts';
 
-export interface ConstantsFlags {
+export interface ConstantsFlags extends ClientFlags {
+  readonly topicPrefix?: string;
   readonly measured?: string;
   readonly measure?: boolean;
   readonly input?: string;
   readonly encoding?: string;
+}
+
+export interface Choice {
+  readonly constants: Constants;
+  /** The load test that the constants were derived from, if any. */
+  readonly loadTest?: Readonly<Figures>;
+  readonly warnings?: readonly string[];
 }
 
 /** A larger record does not fit in a request with the default client settings. */
@@ -36,27 +48,31 @@ const savedPlan = v.object({
     plaintext: costs,
     tls: costs,
     codecs: v.object(v.entriesFromList(COMPRESSIONS, codec)),
+    cluster: v.optional(
+      v.object({
+        at: text,
+        ...v.entriesFromList(['replicas', 'recordBytes', 'produceBytesPerSecond', 'fetchBytesPerSecond'], amount),
+      }),
+    ),
   }),
 });
 
 /** @param cores The cores of a planned broker. */
-export async function chooseConstants(
-  flags: ConstantsFlags,
-  inputs: CapacityInputs,
-  cores: number,
-): Promise<Constants> {
+export async function chooseConstants(flags: ConstantsFlags, inputs: CapacityInputs, cores: number): Promise<Choice> {
   if (flags.measure) return measureNow(flags, inputs, cores);
-  if (flags.measured === undefined) return RECORDED_CONSTANTS;
+  if (flags.measured === undefined) return { constants: RECORDED_CONSTANTS };
   const name = `--measured ${flags.measured}`;
   if (!existsSync(flags.measured)) throw new UsageError(`${name}: no such file`);
   const json = readJson('--measured', flags.measured);
-  if (typeof json === 'object' && json !== null && 'constants' in json)
-    return parseFile(name, savedPlan, json).constants;
+  if (typeof json === 'object' && json !== null && 'constants' in json) return parseFile(name, savedPlan, json);
   const { measuredByRun } = await import('../catalog/capacity/measured-figures.ts');
   const { readRunData } = await import('@mqlab/reports/load-run-data.ts');
   let by: MeasuredBy | null;
   try {
     const data = readRunData(flags.measured);
+    // Without a cluster to load, the lab's plan uses the recorded constants.
+    if (data.schema === 'mqlab.lab-run/1' && data.lab === 'capacity' && measuredByRun(data) === null)
+      return { constants: RECORDED_CONSTANTS, warnings: [`${name} has no load test, so the recorded costs apply.`] };
     by = data.schema === 'mqlab.lab-run/1' ? measuredByRun(data) : null;
   } catch (error) {
     throw new UsageError(`${name}: ${(error as Error).message}`);
@@ -65,77 +81,48 @@ export async function chooseConstants(
     throw new UsageError(
       `${name}: expected the output of mqlab capacity --measure --json, or results of the capacity lab`,
     );
-  return constantsOfLab(by, inputs, cores);
+  return choiceOfLoadTest(by, inputs, cores);
 }
 
-/**
- * Converts the throughput that the capacity lab measured into CPU costs. The lab measures neither replication, TLS nor
- * the CPU cost of compression. A follower counts as one produce and one fetch, and the recorded surcharges are added.
- */
-async function constantsOfLab(by: MeasuredBy, inputs: CapacityInputs, cores: number): Promise<Constants> {
-  const { figuresToPlanWith } = await import('../catalog/capacity/recorded.ts');
-  const figures = figuresToPlanWith(by.figures);
-  const isExternal = figures.cores === undefined;
-  const recorded = RECORDED_CONSTANTS;
-  const exactly = (value: number): Constant => {
-    const median = Number(value.toPrecision(4));
-    return { median, min: median, max: median };
-  };
-  // The throughput of an external broker is that of all its cores.
-  const costAt = (bytesPerSecond: number): number => ((isExternal ? cores : 1) * 1e9) / bytesPerSecond;
-  const produce = costAt(brokersOf(inputs, figures).knee.value);
-  const fetch = figures['fetch-1'] === undefined ? recorded.plaintext.fetch.median : costAt(figures['fetch-1'].value);
-  const plus = (base: number, more: Constant, less: Constant) => exactly(base + Math.max(0, more.median - less.median));
-  const { tls, plaintext, codecs } = recorded;
-  const codecOf = (name: keyof typeof codecs) => {
-    const ratio = name === 'none' ? undefined : figures[`disk-factor-${name}`];
-    const diskRatio = ratio === undefined ? codecs[name].diskRatio : exactly(ratio.value);
-    return [name, { produce: plus(produce, codecs[name].produce, codecs.none.produce), diskRatio }];
-  };
+function choiceOfLoadTest(by: MeasuredBy, inputs: CapacityInputs, cores: number): Choice {
+  const { figures, ...origin } = by;
+  const loadTest = figuresToPlanWith(figures);
   return {
-    system: isExternal ? 'an external cluster' : 'the mqlab broker',
-    machine: by.machine,
-    at: by.at,
-    command: by.command,
-    method:
-      'Derived from the throughput in the capacity lab. A follower counts as one produce and one fetch. ' +
-      `The surcharges for TLS and compression are those recorded for ${recorded.system}.`,
-    payload: figures[`disk-factor-${inputs.compression}`] === undefined ? recorded.payload : 'the measured records',
-    recordBytes: recorded.recordBytes,
-    backgroundLoad: figures['others-per-core']?.value ?? 0,
-    plaintext: { produce: exactly(produce), replication: exactly(produce + fetch), fetch: exactly(fetch) },
-    tls: {
-      produce: plus(produce, tls.produce, plaintext.produce),
-      replication: plus(produce + fetch, tls.replication, plaintext.replication),
-      fetch: plus(fetch, tls.fetch, plaintext.fetch),
-    },
-    codecs: Object.fromEntries(COMPRESSIONS.map(codecOf)),
+    constants: { ...origin, ...constantsOfLoadTest(loadTest, inputs, cores) },
+    loadTest,
+    warnings: disturbancesOf(figures, loadTest !== figures),
   };
 }
 
-/** Measures Apache Kafka, or the mqlab broker if Kafka cannot run here. */
-async function measureNow(flags: ConstantsFlags, inputs: CapacityInputs, cores: number): Promise<Constants> {
-  (await import('@mqlab/bench/cleanup/with-cleanup.ts')).cleanUpOnSignals();
-  const { sharedInputWithNotes } = await import('../kit/records-file/input.ts');
-  const { cannotMeasureKafka, measureConstants } = await import('@mqlab/bench/capacity/kafka/measure-constants.ts');
-  const input = await sharedInputWithNotes({
-    ...(flags.input === undefined ? {} : { file: flags.input }),
-    ...(flags.encoding === undefined ? {} : { encoding: flags.encoding }),
-  });
-  // The measurement does not use the key.
-  if (flags.input !== undefined) for (const each of input.notes) if (!each.includes('--key')) note(each);
-  const records = input.records.map(({ value }) => value);
-  const recordsName = flags.input === undefined ? 'flight records from vega-datasets' : 'input records';
+/** Measures the user's cluster if one is given, else Apache Kafka, or the mqlab broker if Kafka cannot run here. */
+async function measureNow(flags: ConstantsFlags, inputs: CapacityInputs, cores: number): Promise<Choice> {
+  const { withCleanup } = await import('@mqlab/bench/cleanup/with-cleanup.ts');
+  const { recordPayload } = await import('@mqlab/bench/payload.ts');
+  const { BATCH_BYTES } = await import('@mqlab/bench/capacity/kafka/transfer.ts');
+  const records = await recordsOf(flags);
+  const recordsName = flags.input === undefined ? SAMPLE_RECORDS : 'input records';
   const bytes = Math.min(Math.round(inputs.recordBytes), RECORD_BYTES_MAX);
+  const payload = recordPayload(records, bytes, recordsName);
   const command = `npx mqlab capacity --measure --bytes ${bytes}`;
   const display = new Progress();
   const progress = (step: string): void => display.show('measuring', 0, 0, step);
-  const obstacle = cannotMeasureKafka();
-  try {
+
+  const onCluster = async (): Promise<Choice> => {
+    const { measureCluster, TRANSFER_BYTES_MAX } = await import('@mqlab/bench/capacity/kafka/measure-cluster.ts');
+    const [producer, consumer] = [clientSettings('producer', flags), clientSettings('consumer', flags)];
+    const topicPrefix = checkedTopicPrefix(flags.topicPrefix ?? TOPIC_PREFIX_DEFAULT);
+    const access = { bootstrap: flags.bootstrapServer!, commandConfig: flags.commandConfig, topicPrefix };
+    const most = `${COMPRESSIONS.length} temporary topics, up to ${TRANSFER_BYTES_MAX / 1e6} MB each`;
+    note(`Measuring ${access.bootstrap}. This writes at full speed to ${most}.`);
+    const options = { access, producer, consumer, replicas: Math.round(inputs.replicas), payload, progress };
+    return { constants: await withAdmin('capacity', flags, (admin) => measureCluster(admin, options)) };
+  };
+  const onThisMachine = async (): Promise<Choice> => {
+    const { cannotMeasureKafka, measureConstants } = await import('@mqlab/bench/capacity/kafka/measure-constants.ts');
+    const obstacle = cannotMeasureKafka();
     if (obstacle === null) {
-      const { recordPayload } = await import('@mqlab/bench/payload.ts');
       note('Measuring Apache Kafka on this machine. This takes three to four minutes.');
-      return await measureConstants({ payload: recordPayload(records, bytes, recordsName), command, progress });
+      return { constants: await measureConstants({ payload, command, progress }) };
     }
     note(`Measuring the mqlab broker, which needs less CPU time than Apache Kafka. Cannot measure Kafka: ${obstacle}`);
     const { measureCapacity } = await import('../catalog/capacity/measure.ts');
@@ -144,8 +131,24 @@ async function measureNow(flags: ConstantsFlags, inputs: CapacityInputs, cores: 
     const { thisMachine } = await import('@mqlab/bench/machine.ts');
     const at = new Date().toISOString();
     const taken = await measureCapacity({ plan: shortPlan(bytes), records, recordsName, progress });
-    return await constantsOfLab({ figures: figuresOf(taken), machine: thisMachine(), at, command }, inputs, cores);
-  } finally {
-    display.clear();
-  }
+    return choiceOfLoadTest({ figures: figuresOf(taken), machine: thisMachine(), at, command }, inputs, cores);
+  };
+
+  const choice = await withCleanup(flags.bootstrapServer === undefined ? onThisMachine : onCluster).finally(() =>
+    display.clear(),
+  );
+  if (records.reduce((total, each) => total + Buffer.byteLength(each), 0) >= BATCH_BYTES) return choice;
+  const repeated = `The input is smaller than a batch (${BATCH_BYTES / 1024} KiB). Records were repeated, so they compressed too well.`;
+  return { ...choice, warnings: [repeated, ...(choice.warnings ?? [])] };
+}
+
+async function recordsOf({ input: file, encoding }: ConstantsFlags): Promise<string[]> {
+  const { sharedInputWithNotes } = await import('../kit/records-file/input.ts');
+  const input = await sharedInputWithNotes({
+    ...(file === undefined ? {} : { file }),
+    ...(encoding === undefined ? {} : { encoding }),
+  });
+  // The measurement does not use the key.
+  if (file !== undefined) for (const each of input.notes) if (!each.includes('--key')) note(each);
+  return input.records.map(({ value }) => value);
 }

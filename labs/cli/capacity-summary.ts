@@ -1,8 +1,9 @@
 /** The first screen of `mqlab capacity`: the answer, the utilization of each constraint, and the assumptions. */
+import type { Constants } from '@mqlab/bench/capacity/model/constants.ts';
 import { sum } from '@mqlab/bench/capacity/model/demand.ts';
-import type { Hardware, Question } from '@mqlab/bench/capacity/model/question.ts';
+import type { Hardware, Question, TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
 import type { Recovery } from '@mqlab/bench/capacity/model/recovery.ts';
-import type { Constraint } from '@mqlab/bench/capacity/model/size-cluster.ts';
+import { type Constraint, sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
 import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
@@ -67,7 +68,7 @@ export function constraintRow({ name, demand, capacity, unit, utilization, limit
 function recoveryText(recovery: Recovery, what: string): string {
   if (recovery.seconds === null)
     return `never finishes, because the load leaves no spare capacity (${recovery.limitedBy})`;
-  return `${time(recovery.seconds)} ${what} (${size(recovery.bytes)}, limited by ${recovery.limitedBy})`;
+  return `at least ${time(recovery.seconds)} ${what} (${size(recovery.bytes)}, limited by ${recovery.limitedBy})`;
 }
 
 function loadText({ topics }: Question): string {
@@ -86,7 +87,34 @@ export function setupFacts({ question }: Answer): Fact[] {
   return [
     ['Broker', `${question.hardware.name}: ${hardwareText(question.hardware)}`],
     ['Load', loadText(question)],
+    ...clusterFacts(question.constants),
   ];
+}
+
+function clusterFacts({ cluster, codecs }: Constants): Fact[] {
+  if (cluster === undefined) return [];
+  const ratios = Object.entries(codecs).map(([name, { diskRatio }]) => `${name} ${formatNumber(diskRatio.median)}`);
+  const text =
+    `Log bytes per payload byte: ${ratios.join(', ')}. One partition with ${counted(cluster.replicas, 'replica')}: ` +
+    `at least ${rate(cluster.produceBytesPerSecond)} in and ${rate(cluster.fetchBytesPerSecond)} out`;
+  return [['Measured', text]];
+}
+
+/** If disk size alone needs the brokers, larger disks or tiered storage are usually cheaper. */
+function smallerClusters(question: Question, brokers: number): string {
+  const tiered = (topic: TopicLoad): TopicLoad => ({
+    ...topic,
+    localRetentionSeconds: topic.localRetentionSeconds ?? 86_400,
+  });
+  const alternatives: Readonly<Record<string, Question>> = {
+    '--disk-size 16TB': { ...question, hardware: { ...question.hardware, diskBytes: 16e12 } },
+    'tiered storage (--local-retention 1d)': { ...question, topics: question.topics.map(tiered) },
+  };
+  return Object.entries(alternatives)
+    .map(([flag, changed]) => [flag, sizeCluster(changed).brokers] as const)
+    .filter(([, fewer]) => fewer < brokers)
+    .map(([flag, fewer], at) => `${at === 0 ? counted(fewer, 'broker') : formatNumber(fewer)} with ${flag}`)
+    .join(', or ');
 }
 
 export function resultFacts({ mode, question, plan, inputs, sections }: Answer): Fact[] {
@@ -101,7 +129,9 @@ export function resultFacts({ mode, question, plan, inputs, sections }: Answer):
   }).flatMap(([name, amount]) => (amount > 0 ? [`${name} ${dollars(amount)}`] : []));
   const tiered = demand.tieredBytes > 0 ? `, and ${size(demand.tieredBytes)} in tiered storage` : '';
   const diskEach = `${size(value('disk-per-broker'))} of disk each, free space included`;
+  const smaller = mode === 'size' && plan.bottleneck === 'disk-size' ? smallerClusters(question, plan.brokers) : '';
   const facts: (Fact | false)[] = [
+    smaller !== '' && ['Smaller', smaller],
     mode === 'size' &&
       headroom !== null && [
         'Headroom',

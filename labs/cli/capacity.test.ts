@@ -85,7 +85,7 @@ test.each([80, 100, 120, 200])('the plan fits in %i columns, with a label at eve
   expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(Math.min(140, columns));
   expect(text).toContain('load generator limit');
   expect(text.replaceAll(/\s+/g, ' ')).toContain('2026-01-02 at 03:04 UTC');
-  for (const words of ['machines for throughput', 'maximum produce rate per broker']) {
+  for (const words of ['brokers for the load alone', 'CPU limit of produce per broker']) {
     expect(lines.find((line) => line.includes(words))).toMatch(/(measured|derived|borrowed|given)/);
   }
   expect(text).toContain('missing');

@@ -33,7 +33,10 @@ export function capacityCommand(): Command {
     .option('--lag <time>', 'Consumer lag to plan for. Lag beyond the page cache is read from disk (default: 5m)')
     .option('--outage <time>', 'Consumer outage whose backlog must be drained (default: 1h)')
     .option('--brokers <n>', 'Report the load that this many brokers sustain')
-    .option('--bootstrap-server <servers>', 'Read the load of this running cluster and report its headroom (read-only)')
+    .option(
+      '--bootstrap-server <servers>',
+      'Report the headroom of this cluster (read-only), or measure it with --measure',
+    )
     .option('--command-config <file>', 'Properties file with client settings, such as those for TLS and SASL')
     .option('--sample <time>', 'How long to watch the running cluster (default: 10s)')
     .option('--instance <name>', 'Instance type of a broker (default: kafka.m7g.2xlarge)')
@@ -50,7 +53,11 @@ export function capacityCommand(): Command {
     .option('--disk-fill <share>', 'Maximum share of a disk that holds data (default: 70%)')
     .option('--fetch-from-follower', 'Consumers fetch from a replica in their own zone')
     .option('--tls', 'Clients and replication use TLS')
-    .option('--measure', 'Measure the CPU and disk costs on this machine, which takes three to four minutes')
+    .option(
+      '--measure',
+      'Measure CPU and disk costs on this machine (3 to 4 minutes), or disk costs on --bootstrap-server',
+    )
+    .option('--topic-prefix <prefix>', 'Prefix of the temporary topics of --measure on a cluster (default: mqlab-)')
     .option('--input <file>', 'With --measure, send records from this NDJSON, JSON or CSV file')
     .option('--encoding <name>', 'Encoding of --input, such as windows-1252 or gb18030 (default: UTF-8 or UTF-16)')
     .option('--measured <file>', 'Use the costs in this file: the output of --measure --json, or capacity lab results')
@@ -60,20 +67,34 @@ export function capacityCommand(): Command {
     .action(async (flags: Flags, command: Command) => {
       if (command.args.length > 0)
         throw new UsageError(`Unexpected argument ${command.args[0]}: mqlab capacity accepts only flags`);
+      rejectLoadOfLiveCluster(flags, command);
       await run(flags);
     });
   return ruled(capacity, {
     '--ingress': { not: [...BY_USERS, '--messages-per-second'] },
     '--messages-per-second': { not: BY_USERS },
     '--workload': { not: RATES },
-    '--bootstrap-server': { not: [...RATES, ...OF_TOPICS, '--workload', '--consumer-ms-per-record'] },
     '--command-config': { with: ['--bootstrap-server'] },
-    '--sample': { with: ['--bootstrap-server'] },
+    '--sample': { with: ['--bootstrap-server'], not: ['--measure'] },
+    '--topic-prefix': { with: ['--measure'] },
     '--measured': { not: ['--measure'] },
     '--input': { with: ['--measure'] },
     '--encoding': { with: ['--input'] },
     '--explain': { not: ['--json'] },
   });
+}
+
+/** With `--measure`, the cluster is only measured, and the flags describe the load. */
+function rejectLoadOfLiveCluster({ bootstrapServer, measure, topicPrefix }: Flags, command: Command): void {
+  if (bootstrapServer === undefined && topicPrefix !== undefined)
+    throw new UsageError('--topic-prefix requires --bootstrap-server');
+  if (bootstrapServer === undefined || measure) return;
+  const ofLoad = [...RATES, ...OF_TOPICS, '--workload', '--consumer-ms-per-record'];
+  const given = command.options.find(
+    (option) => ofLoad.includes(option.long!) && command.getOptionValue(option.attributeName()) !== undefined,
+  );
+  if (given !== undefined)
+    throw new UsageError(`${given.long} cannot be used with --bootstrap-server, which reads the load from the cluster`);
 }
 
 async function run(flags: Flags): Promise<void> {

@@ -1,5 +1,6 @@
 /** The commands as a user runs them: they change nothing that they did not create, and leave nothing behind. */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -83,6 +84,33 @@ test.runIf(hasSignals)('an interrupt restores the broker that the lab killed or 
   child.kill('SIGINT');
   expect((await ended).code).toBe(130);
   expect(readFileSync(log, 'utf8')).toMatch(/^(kill (\d)\nstart \2\n)+$/);
+});
+
+const measure = (...flags: string[]) =>
+  start('capacity', '--measure', '--bootstrap-server', cluster.bootstrap, '--topic-prefix', 'team.', ...flags);
+
+test("capacity --measure weighs the user's records on the cluster", SLOW, async () => {
+  // Hex digits carry four bits per byte, so they compress to a little over half.
+  const hashes = Array.from(
+    { length: 4_000 },
+    (_, i) => `{"h":"${createHash('sha512').update(`${i}`).digest('hex')}"}`,
+  );
+  writeFileSync(join(top, 'hashes.ndjson'), hashes.join('\n'));
+  const { code, output } = await measure('--input', join(top, 'hashes.ndjson'), '--compression', 'gzip', '--json')
+    .ended;
+  expect(code, output).toBe(0);
+  const { constants, topics, limits } = JSON.parse(/^\{.*/m.exec(output)![0]);
+  expect(constants.codecs.none.diskRatio.median).toBeCloseTo(1.01, 2);
+  expect(topics[0].diskRatio).toBeCloseTo(0.55, 1);
+  expect(constants.cluster.replicas).toBe(3);
+  expect(limits.join(' ')).toContain('cannot measure the CPU time');
+});
+
+test.runIf(hasSignals)('capacity --measure, interrupted by SIGINT', SLOW, async () => {
+  const { child, ended } = measure();
+  await until(hasTopic);
+  child.kill('SIGINT');
+  expect(await ended).toEqual({ code: 130, output: expect.not.stringContaining('incomplete') });
 });
 
 test('perf consume deletes its temporary group', SLOW, async () => {

@@ -216,6 +216,9 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [id: string, kinds: s
       'F',
       'The number of partitions and consumers is the target throughput divided by the measured throughput of one.',
     ],
+    ['C85', 'F', 'The capacity model predicts the ingress of a network-bound Apache Kafka cluster within 15 %.'],
+    ['C86', 'F', 'The capacity model predicts the time to rebuild a broker and to drain a backlog within 25 %.'],
+    ['C87', 'F', 'The capacity model predicts the bytes on disk within 5 %.'],
   ],
   '11 Which queue': [
     [

@@ -18,6 +18,7 @@ import { kafkaClasspath, kafkaVersion } from '../../peers/kafka/classpath.ts';
 import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
 import { COMPRESSIONS, type Compression, type Constant, type Constants, type CpuCosts } from '../model/constants.ts';
 import { type BrokerPair, cpuStopwatch, startBrokerPair } from './broker-pair.ts';
+import { awaitLeaders, BATCH_BYTES, fetchAll, logBytesOn, PRODUCER_SETTINGS, produceUntil } from './transfer.ts';
 
 export interface MeasureOptions {
   readonly payload: Payload;
@@ -30,11 +31,8 @@ const ROUNDS = 3;
 const STEP_MS = 2_000;
 /** Long enough for the JIT compiler to compile the produce, replication and fetch paths. */
 const WARMUP_STEP_MS = 14_000;
-/** A usual setting for high throughput. With small batches, the cost per request dominates. */
-const BATCH_BYTES = 131_072;
 /** Keeps a step in the page cache, and bounds the disk space of the measurement. */
 const STEP_BYTES_MAX = 1.5e9;
-const FETCH_MS_MAX = 60_000;
 const PARTITIONS = [0, 1, 2];
 const METHOD =
   `Two brokers on loopback with a 1 GiB heap. One idempotent producer (acks=all, batch.size=${BATCH_BYTES}) writes to ` +
@@ -49,7 +47,7 @@ interface Sample {
   readonly payloadBytes: number;
   readonly logBytes: number;
   readonly produceSeconds: number;
-  /** Measured only in the step `none`. */
+  /** Only the step `none` fetches. */
   readonly fetchSeconds: number;
 }
 
@@ -122,52 +120,25 @@ async function runStep(
     { name: topic, assignments: PARTITIONS.map(() => (step === 'replicated' ? [1, 2] : [1])) },
   ]);
   const codec = step === 'replicated' ? 'none' : step;
-  const producer = new Producer(realPorts(), {
-    ...pair.client,
-    'batch.size': BATCH_BYTES,
-    'buffer.memory': 8 * 2 ** 20,
-    'compression.type': codec,
-  });
-  let [records, payloadBytes, produceSeconds] = [0, 0, 0];
-  try {
-    // Connects and waits for the leaders before the stopwatch starts.
-    await Promise.all(PARTITIONS.map((partition) => producer.send({ topic, partition, value: '' })));
-    const elapsed = cpuStopwatch(pair.pids);
-    const end = performance.now() + (isWarmup && codec === 'none' ? WARMUP_STEP_MS : STEP_MS);
-    let failure: unknown;
-    const onDelivery = (error: unknown): void => void (failure ??= error ?? undefined);
-    while (performance.now() < end && payloadBytes < STEP_BYTES_MAX) {
-      const value = values[records % values.length]!;
-      payloadBytes += value.length;
-      const partition = records++ % PARTITIONS.length;
-      if (!producer.send({ topic, partition, value }, onDelivery)) await producer.ready();
-    }
-    await producer.flush();
-    produceSeconds = elapsed();
-    if (failure !== undefined) throw failure;
-  } finally {
-    await producer.close();
-  }
-  const directories = (await admin.describeLogDirs([1], { topics: [topic] })).get('1')!;
-  const logBytes = directories.flatMap(({ replicas }) => replicas).reduce((sum, each) => sum + each.sizeBytes, 0);
-  const fetchSeconds = step === 'none' ? await fetchAll(pair, topic, records + PARTITIONS.length) : 0;
-  await admin.deleteTopics([topic]);
-  return { payloadBytes, logBytes, produceSeconds, fetchSeconds };
-}
-
-/** Returns the brokers' CPU seconds. */
-async function fetchAll(pair: BrokerPair, topic: string, records: number): Promise<number> {
+  const transfer = { topic, partitions: PARTITIONS };
+  const producer = new Producer(realPorts(), { ...pair.client, ...PRODUCER_SETTINGS, 'compression.type': codec });
   const consumer = new Consumer(realPorts(), { ...pair.client, 'auto.offset.reset': 'earliest' });
+  let sample: Sample;
   try {
-    consumer.assign(PARTITIONS.map((partition) => ({ topic, partition })));
-    const elapsed = cpuStopwatch(pair.pids);
-    const end = performance.now() + FETCH_MS_MAX;
-    for (let read = 0; read < records; read += (await consumer.poll(100)).length)
-      if (performance.now() > end) throw new Error(`Fetched only ${read} of ${records} records in ${FETCH_MS_MAX} ms`);
-    return elapsed();
+    await awaitLeaders(producer, transfer);
+    const limit = { ms: isWarmup && codec === 'none' ? WARMUP_STEP_MS : STEP_MS, bytes: STEP_BYTES_MAX };
+    const producing = cpuStopwatch(pair.pids);
+    const { records, payloadBytes } = await produceUntil(producer, transfer, values, limit);
+    const produceSeconds = producing();
+    const logBytes = await logBytesOn(admin, 1, topic);
+    const fetching = cpuStopwatch(pair.pids);
+    if (step === 'none') await fetchAll(consumer, transfer, records);
+    sample = { payloadBytes, logBytes, produceSeconds, fetchSeconds: fetching() };
   } finally {
-    await consumer.close();
+    await Promise.all([producer.close(), consumer.close()]);
   }
+  await admin.deleteTopics([topic]);
+  return sample;
 }
 
 function costsOf(samples: Samples): CpuCosts {
@@ -181,7 +152,7 @@ function costsOf(samples: Samples): CpuCosts {
   };
 }
 
-function constantOf(values: readonly number[]): Constant {
+export function constantOf(values: readonly number[]): Constant {
   return { median: rounded(median(values)), min: rounded(Math.min(...values)), max: rounded(Math.max(...values)) };
 }
 

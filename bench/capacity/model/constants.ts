@@ -28,6 +28,21 @@ export interface CodecCosts {
   readonly diskRatio: Constant;
 }
 
+/** What a client can measure on a cluster whose processes it cannot see. Rates are payload bytes per second. */
+export interface ClusterMeasurement {
+  /** ISO 8601. */
+  readonly at: string;
+  readonly replicas: number;
+  readonly recordBytes: number;
+  /** One producer to one partition. The limit may be the client's or the network's. */
+  readonly produceBytesPerSecond: number;
+  /** One consumer from that partition. */
+  readonly fetchBytesPerSecond: number;
+}
+
+/** The name of the payload if the user gave no records. */
+export const SAMPLE_RECORDS = 'flight records from vega-datasets';
+
 export interface Constants {
   /** The broker that was measured, such as `Apache Kafka 4.3.1`. */
   readonly system: string;
@@ -43,4 +58,6 @@ export interface Constants {
   readonly plaintext: CpuCosts;
   readonly tls: CpuCosts;
   readonly codecs: Readonly<Record<Compression, CodecCosts>>;
+  /** Set if the disk ratios were measured on a user's cluster. The CPU costs are then the recorded ones. */
+  readonly cluster?: ClusterMeasurement | undefined;
 }

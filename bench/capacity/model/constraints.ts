@@ -30,7 +30,7 @@ export interface Usage {
 }
 
 /** The heap of a busy cluster in Apache Kafka's operations guide. */
-const HEAP_BYTES = 6 * 2 ** 30;
+export const HEAP_BYTES = 6 * 2 ** 30;
 
 export function heapBytes({ memoryBytes }: Hardware): number {
   return Math.min(HEAP_BYTES, memoryBytes / 2);
@@ -83,6 +83,7 @@ export function usageOf(name: ConstraintName, question: Question, all: Demand, b
     const utilization = demand / capacity;
     return { name, demand, capacity, unit, utilization, limit, holds: utilization <= limit * (1 + 1e-12) };
   };
+  // #excerpt brokers
   switch (name) {
     case 'disk-size':
       return usage((all.retainedBytes + all.expiredBytes) / brokers, hardware.diskBytes, 'bytes', question.diskFill);
@@ -101,4 +102,5 @@ export function usageOf(name: ConstraintName, question: Question, all: Demand, b
     case 'availability':
       return usage(brokersForAvailability(question, all.replicas), brokers, 'count', 1);
   }
+  // #end
 }

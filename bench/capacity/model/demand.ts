@@ -57,7 +57,9 @@ export function sum<T>(items: readonly T[], of: (item: T) => number): number {
 function diskRatioOf({ diskRatio, compression, recordBytes }: TopicLoad, constants: Constants): number {
   if (diskRatio !== undefined) return diskRatio;
   const measured = constants.codecs[compression].diskRatio.median;
-  return compression === 'none' ? 1 + ((measured - 1) * constants.recordBytes) / recordBytes : measured;
+  // A ratio below 1 without compression means that the brokers compress.
+  if (compression !== 'none' || measured < 1) return measured;
+  return 1 + ((measured - 1) * (constants.cluster ?? constants).recordBytes) / recordBytes;
 }
 
 function topicDemand(topic: TopicLoad, question: Question): TopicDemand {

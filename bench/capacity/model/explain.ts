@@ -1,34 +1,21 @@
 /**
  * Lists every value of a plan with its formula or origin, for `--explain`, `--json` and the report.
  *
- * Invariant: the names of the lines are part of the JSON output and never change. A line that no longer applies keeps
- * its name, with a null figure.
+ * Invariant: the names of the lines are part of the JSON output and never change.
  */
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { borrowed, derived, given } from '../figures.ts';
-import { type CapacityInputs, DAY_SECONDS } from '../inputs.ts';
-import { controllerSection, givenLines, type PlanSection } from '../plan.ts';
-import { line, type PlanLine } from '../plan-line.ts';
+import { DAY_SECONDS } from '../inputs.ts';
+import { line, type PlanLine, type PlanSection } from '../plan-line.ts';
 import { RULE_BROKER_BYTES_PER_SECOND, RULE_HEAP_BYTES, ruleOfThumb } from '../rule-of-thumb.ts';
 import type { Constant } from './constants.ts';
 import { type ConstraintName, cacheBytes, diskReadsOf, heapBytes } from './constraints.ts';
 import { sum } from './demand.ts';
+import { controllerSection, inputLines, type Origins } from './explain-inputs.ts';
 import type { Question } from './question.ts';
 import type { Recovery } from './recovery.ts';
 import { type ClusterPlan, MONTH_HOURS } from './size-cluster.ts';
-
-export interface Origins {
-  /** The workload in the terms of users and messages. For several topics, an equivalent single topic. */
-  readonly inputs: CapacityInputs;
-  /** Whether the user specified an input, by its name in `CapacityInputs`, `Policy` or `Hardware`. */
-  readonly isSpecified: (name: string) => boolean;
-  /** The inputs that do not describe this workload, such as `users` when a rate was given. */
-  readonly unusedInputs: readonly string[];
-  readonly hardwareSource: string;
-  readonly pricesSource: string;
-  readonly constantsLabel: 'measured' | 'recorded';
-}
 
 const FORMULAS: Readonly<Record<ConstraintName, string>> = {
   'disk-size': '(retained + awaiting deletion) / brokers ≤ disk size × maximum fill',
@@ -43,14 +30,12 @@ const calc = (name: string, words: string, value: number, unit: string, formula:
   line(name, words, derived(value, unit, formula), rule);
 const thumb = (value: number, unit: string, formula: string): Figure =>
   borrowed(value, unit, `a common rule of thumb: ${formula}`);
-const retired = (name: string, words: string): PlanLine =>
-  line(name, words, null, undefined, 'only the capacity lab measures this');
 
 export function explainPlan(question: Question, plan: ClusterPlan, origins: Origins): PlanSection[] {
   return [
     { title: 'Inputs', claim: '', lines: inputLines(question, origins) },
     { title: 'Load', claim: 'C80', lines: loadLines(question, plan) },
-    { title: 'Machines', claim: 'C81', lines: brokerLines(question, plan, origins) },
+    { title: 'Machines', claim: 'C81', lines: [...brokerLines(question, plan, origins), ...cpuLimitLines(question)] },
     controllerSection(),
     { title: 'Disk', claim: 'C82', lines: diskLines(question, plan, origins) },
     { title: 'Memory per machine', claim: 'C83', lines: memoryLines(question, plan) },
@@ -67,27 +52,6 @@ export function brokersForLoad({ constraints, brokers, survivors }: ClusterPlan)
     name === 'availability' ? 1 : (utilization / limit) * (unit === 'bytes' || unit === 'count' ? brokers : survivors),
   );
   return Math.ceil(Math.max(...needed) - 1e-9);
-}
-
-function inputLines({ hardware, zones, outageSeconds, linkEfficiency }: Question, origins: Origins): PlanLine[] {
-  const from = (name: string): string => (origins.isSpecified(name) ? 'specified' : 'default');
-  const part = (name: keyof typeof hardware, words: string, unit: string): PlanLine => {
-    const value = hardware[name] as number;
-    const isGiven = origins.isSpecified(name);
-    return line(name, words, isGiven ? given(value, unit, 'specified') : borrowed(value, unit, origins.hardwareSource));
-  };
-  return [
-    ...givenLines({ ...origins.inputs, cores: null }, from).filter(({ name }) => !origins.unusedInputs.includes(name)),
-    line('zones', 'zones', given(zones, 'count', from('zones'))),
-    line('outageSeconds', 'consumer outage', given(outageSeconds, 's', from('outageSeconds'))),
-    part('cores', 'cores per broker', 'count'),
-    part('memoryBytes', 'memory per broker', 'bytes'),
-    part('diskBytes', 'disk size per broker', 'bytes'),
-    part('diskBytesPerSecond', 'disk throughput per broker', 'bytes/s'),
-    part('networkBytesPerSecond', 'link speed, each direction', 'bytes/s'),
-    line('linkEfficiency', 'link efficiency', borrowed(linkEfficiency * 100, '%', 'the rest is protocol overhead')),
-    part('partitionsMax', 'partition replicas per broker, at most', 'count'),
-  ];
 }
 
 function loadLines({ topics }: Question, { demand }: ClusterPlan): PlanLine[] {
@@ -111,12 +75,12 @@ function loadLines({ topics }: Question, { demand }: ClusterPlan): PlanLine[] {
   ];
 }
 
-function brokerLines(question: Question, plan: ClusterPlan, { inputs }: Origins): PlanLine[] {
+function brokerLines(question: Question, plan: ClusterPlan, { inputs, ruleInputs = inputs }: Origins): PlanLine[] {
   const { brokers, survivors, constraints, demand } = plan;
   const busiest = Math.max(...constraints.filter(({ unit }) => /\/s|cores/.test(unit)).map((c) => c.utilization));
   const out = 'peak ingress × (replicas − 1 + consumer groups, + 1 with tiered storage) / surviving brokers';
   const misses = 'one group × the share of its lag that the page cache does not cover';
-  const rule = thumb(ruleOfThumb(inputs).brokers, 'count', '2 × (peak MB/s × replicas / 100) + 1, not rounded');
+  const rule = thumb(ruleOfThumb(ruleInputs).brokers, 'count', '2 × (peak MB/s × replicas / 100) + 1, not rounded');
   return [
     ...constraints.map(({ name, brokers: needed }) =>
       calc(
@@ -170,25 +134,11 @@ function brokerLines(question: Question, plan: ClusterPlan, { inputs }: Origins)
   ];
 }
 
-function cpuLines(question: Question, { demand }: ClusterPlan, origins: Origins): PlanLine[] {
-  const { constants, tls, topics, hardware, targetUtilization } = question;
+function cpuLimitLines({ constants, tls, hardware, targetUtilization }: Question): PlanLine[] {
   const costs = tls ? constants.tls : constants.plaintext;
-  const cost = (name: string, words: string, { median, min, max }: Constant, withTls = tls): PlanLine => {
-    const source = `${constants.system}, ${withTls ? 'with' : 'without'} TLS; range ${min} to ${max}`;
-    return line(name, words, { value: median, unit: 'CPU s/GB', label: origins.constantsLabel, source, min, max });
-  };
   const perCore = 1e9 / costs.produce.median;
-  const codecs = [...new Set(topics.map(({ compression }) => compression))].filter((codec) => codec !== 'none');
-  const formula = 'peak ingress × (produce + (replicas − 1) × replication + consumer groups × fetch)';
   const rule = thumb(RULE_BROKER_BYTES_PER_SECOND, 'bytes/s', 'throughput per broker');
   return [
-    cost('cpu-produce', 'produce', costs.produce),
-    ...codecs.map((codec) =>
-      cost(`cpu-produce-${codec}`, `produce with ${codec}, per GB of payload`, constants.codecs[codec].produce, false),
-    ),
-    cost('cpu-replication', 'replication, per follower', costs.replication),
-    cost('cpu-fetch', 'fetch, per consumer group', costs.fetch),
-    calc('cpu-cores', 'busy cores at peak, all brokers', demand.peak.cores, 'count', formula),
     calc('knee', 'CPU limit of produce per core', perCore, 'bytes/s', '1 / produce cost', rule),
     calc('broker-write', 'the same, at the lowest cost', 1e9 / costs.produce.min, 'bytes/s', '1 / lowest produce cost'),
     calc('machine', 'CPU limit of produce per broker', perCore * hardware.cores, 'bytes/s', 'limit per core × cores'),
@@ -199,9 +149,34 @@ function cpuLines(question: Question, { demand }: ClusterPlan, origins: Origins)
       'bytes/s',
       'limit per broker × target',
     ),
+    calc(
+      'machine-write',
+      'the same, at 100 % and the lowest cost',
+      (1e9 / costs.produce.min) * hardware.cores,
+      'bytes/s',
+      'cores / lowest produce cost',
+    ),
     calc('broker-fetch', 'CPU limit of fetch per core', 1e9 / costs.fetch.median, 'bytes/s', '1 / fetch cost'),
-    retired('machine-write', 'maximum of all cores, with local producers'),
-    retired('generator-ceiling', 'load generator limit'),
+  ];
+}
+
+function cpuLines(question: Question, { demand }: ClusterPlan, origins: Origins): PlanLine[] {
+  const { constants, tls, topics } = question;
+  const costs = tls ? constants.tls : constants.plaintext;
+  const cost = (name: string, words: string, { median, min, max }: Constant, withTls = tls): PlanLine => {
+    const source = `${constants.system}, ${withTls ? 'with' : 'without'} TLS; range ${min} to ${max}`;
+    return line(name, words, { value: median, unit: 'CPU s/GB', label: origins.constantsLabel, source, min, max });
+  };
+  const codecs = [...new Set(topics.map(({ compression }) => compression))].filter((codec) => codec !== 'none');
+  const formula = 'peak ingress × (produce + (replicas − 1) × replication + consumer groups × fetch)';
+  return [
+    cost('cpu-produce', 'produce', costs.produce),
+    ...codecs.map((codec) =>
+      cost(`cpu-produce-${codec}`, `produce with ${codec}, per GB of payload`, constants.codecs[codec].produce, false),
+    ),
+    cost('cpu-replication', 'replication, per follower', costs.replication),
+    cost('cpu-fetch', 'fetch, per consumer group', costs.fetch),
+    calc('cpu-cores', 'busy cores at peak, all brokers', demand.peak.cores, 'count', formula),
   ];
 }
 
@@ -212,8 +187,12 @@ function diskLines(
 ): PlanLine[] {
   const payload = sum(topics, (each) => each.bytesPerSecond);
   const total = (demand.retainedBytes + demand.expiredBytes) / diskFill;
-  const ratio = `${constants.system} with ${constants.payload}; the record overhead is scaled to the message size`;
-  const rule = thumb(ruleOfThumb(origins.inputs).diskBytes, 'bytes', 'payload per day × replicas × days / 0.7');
+  const ratio = `${constants.cluster === undefined ? constants.system : 'your cluster'} with ${constants.payload}; the record overhead is scaled to the message size`;
+  const rule = thumb(
+    ruleOfThumb(origins.ruleInputs ?? origins.inputs).diskBytes,
+    'bytes',
+    'payload per day × replicas × days / 0.7',
+  );
   return [
     calc('bytes-per-day', 'payload per day', payload * DAY_SECONDS, 'bytes', 'messages per day × message size'),
     calc(
@@ -277,7 +256,6 @@ function memoryLines({ hardware, lagSeconds }: Question, { demand, survivors }: 
       'Apache Kafka default heap',
       borrowed(2 ** 30, 'bytes', "KAFKA_HEAP_OPTS of Kafka's start script"),
     ),
-    retired('own-process', 'peak RSS of the mqlab broker'),
     calc('page-cache', 'page cache that covers the lag', cache, 'bytes', 'peak writes / surviving brokers × lag'),
     calc('page-cache-available', 'page cache available', cacheBytes(hardware), 'bytes', 'memory per broker − heap'),
     calc(

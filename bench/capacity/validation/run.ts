@@ -1,18 +1,15 @@
 /**
- * Compares the model's predictions with three Apache Kafka brokers behind rate-limited links. Takes about three minutes.
- *
- *   node bench/capacity/validation/run.ts > results.ndjson
- *
- * It prints one JSON object per case. It needs Linux with user namespaces, `unshare`, `ip` and `tc`.
+ * The program that measures the cases on three Apache Kafka brokers behind rate-limited links. `validate.ts` starts it
+ * in an empty network namespace. It prints one JSON object per case.
  */
-import { spawnSync } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { cleanUpOnSignals } from '../../cleanup/with-cleanup.ts';
 import { scratchDirectory } from '../../scratch-directory.ts';
 import { sum } from '../model/demand.ts';
-import { LINK_BYTES_PER_SECOND, predict, type Setup } from './cases.ts';
+import { VALIDATED } from '../model/warnings.ts';
+import { predict, type Setup } from './cases.ts';
 import { startLimitedCluster } from './limited-cluster.ts';
 import { PARTITIONS, Traffic } from './traffic.ts';
 
@@ -42,7 +39,7 @@ async function secondsUntil(what: string, isDone: () => boolean | Promise<boolea
 
 async function validate(): Promise<void> {
   cleanUpOnSignals();
-  const cluster = await startLimitedCluster(scratchDirectory('validation'), LINK_BYTES_PER_SECOND);
+  const cluster = await startLimitedCluster(scratchDirectory('validation'), VALIDATED.linkBytesPerSecond);
   const admin = new Admin(realPorts(), { 'bootstrap.servers': cluster.bootstrap });
   const create = (name: string, replicas: number, orders: readonly string[]): Promise<void> =>
     admin.createTopics([{ name, assignments: PARTITIONS.map((i) => [...orders[i]!].slice(0, replicas).map(Number)) }]);
@@ -99,12 +96,4 @@ async function validate(): Promise<void> {
   await cluster.stop();
 }
 
-if (process.argv[2] === '--inside-namespace') await validate();
-else {
-  const self = [process.execPath, process.argv[1]!, '--inside-namespace'];
-  const { status, error } = spawnSync('unshare', ['--map-root-user', '--net', '--mount', ...self], {
-    stdio: 'inherit',
-  });
-  if (error !== undefined) console.error(`Cannot run unshare: ${error.message}`);
-  process.exitCode = status ?? 1;
-}
+await validate();

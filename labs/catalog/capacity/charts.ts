@@ -1,9 +1,10 @@
-/** The lab's charts: latency by load, and the sensitivity of the machine count to the inputs. */
+/** The charts of the example and of a load test. */
 
-import { brokersOf } from '@mqlab/bench/capacity/brokers.ts';
 import { type Figures, sizeTag } from '@mqlab/bench/capacity/figures.ts';
 import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
-import { EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
+import { PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
+import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
+import { questionOf } from '@mqlab/bench/capacity/plan.ts';
 import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import type { ChartSpec, LineChart, LineSeries } from '@mqlab/reports/chart-spec.ts';
 import type { CapacityMeasured } from './measure.ts';
@@ -13,10 +14,7 @@ export function chartsOf(taken: CapacityMeasured, figures: Readonly<Figures>): R
   const charts: Record<string, ChartSpec> = {};
   for (const size of taken.sizes)
     charts[`knee-${sizeTag(size.recordBytes)}`] = kneeChart(size, figures, taken.isExternal);
-  const planned = figuresToPlanWith(figures);
-  charts['sensitivity-peak'] = peakChart(planned);
-  charts['sensitivity-size'] = sizeChart(planned);
-  return charts;
+  return { ...charts, ...sensitivityCharts(figuresToPlanWith(figures)) };
 }
 
 function kneeChart(
@@ -65,75 +63,28 @@ function kneeChart(
 const PEAK_FACTORS = Array.from({ length: 28 }, (_, i) => Number((10 ** (i / 10)).toPrecision(3)));
 const RECORD_SIZES = Array.from({ length: 24 }, (_, i) => Math.round(50 * 10 ** (i / 7)));
 
-function brokersLine(
-  name: string,
-  xs: readonly number[],
-  inputs: (x: number) => CapacityInputs,
-  brokers: (inputs: CapacityInputs) => number,
-  line: LineSeries['line'] = 'solid',
-): LineSeries {
-  return { name, line, points: xs.map((x) => [x, brokers(inputs(x))] as const) };
-}
-
-function peakChart(figures: Readonly<Figures>): LineChart {
-  const planned = (inputs: CapacityInputs): number => brokersOf(inputs, figures).count;
-  const isSetByReplication = (peakFactor: number): boolean => {
-    const { count, bySafety } = brokersOf({ ...PLAN_INPUTS, peakFactor }, figures);
-    return count === bySafety.value;
+/** Shows how the number of brokers depends on the two inputs that are least certain. */
+export function sensitivityCharts(loadTest: Readonly<Figures>): Record<string, LineChart> {
+  const chart = (input: keyof CapacityInputs, xs: readonly number[], name: string, unit: string): LineChart => {
+    const points = (brokers: (inputs: CapacityInputs) => number): LineSeries['points'] =>
+      xs.map((x) => [x, brokers({ ...PLAN_INPUTS, [input]: x })] as const);
+    const planned = points((inputs) => sizeCluster(questionOf(inputs, loadTest)).brokers);
+    const [flatUntil, fewest] = planned.findLast(([, brokers]) => brokers === planned[0]![1])!;
+    return {
+      type: 'line',
+      title: `Brokers by ${name}`,
+      caption: `${fewest} brokers are enough up to a ${name} of ${`${flatUntil} ${unit}`.trim()}.`,
+      source: 'calculated by the capacity model for the default instance type; other inputs as in the example',
+      x: { name, unit, scale: 'log' },
+      y: { name: 'brokers', unit: '', scale: 'log', min: 1 },
+      series: [
+        { name: 'model', step: true, points: planned },
+        { name: 'rule of thumb', line: 'dashed', points: points((inputs) => ruleOfThumb(inputs).brokers) },
+      ],
+    };
   };
-  const flatUntil = PEAK_FACTORS.findLast(isSetByReplication) ?? 1;
   return {
-    type: 'line',
-    title: `Fault tolerance sets the machine count up to a peak of ${flatUntil} times the average`,
-    caption: 'The dashed line is a common rule of thumb, without rounding.',
-    source: 'derived from the measured throughput of one core; other inputs as in the example',
-    x: { name: 'peak-to-average ratio', unit: '', scale: 'log' },
-    y: { name: 'machines', unit: '', scale: 'log', min: 1 },
-    series: [
-      ...[1, 2, 3].map((replicas) =>
-        brokersLine(
-          `plan, ${replicas} ${replicas === 1 ? 'replica' : 'replicas'}`,
-          PEAK_FACTORS,
-          (peakFactor) => ({ ...EXAMPLE_INPUTS, peakFactor, replicas }),
-          planned,
-        ),
-      ),
-      brokersLine(
-        'rule of thumb, 2 replicas',
-        PEAK_FACTORS,
-        (peakFactor) => ({ ...EXAMPLE_INPUTS, peakFactor }),
-        (inputs) => ruleOfThumb(inputs).brokers,
-        'dashed',
-      ),
-    ],
-  };
-}
-
-function sizeChart(figures: Readonly<Figures>): LineChart {
-  return {
-    type: 'line',
-    title: 'Machines needed by message size',
-    caption:
-      'The number of messages is constant. The time per record is interpolated linearly from the measured sizes.',
-    source: 'derived from the measured throughput of one core; other inputs as in the example',
-    x: { name: 'message size', unit: 'B', scale: 'log' },
-    y: { name: 'machines', unit: '', scale: 'log', min: 1 },
-    series: [
-      ...[0.3, 0.6, 0.9].map((targetUtilization) =>
-        brokersLine(
-          `plan, ${targetUtilization * 100} % utilization`,
-          RECORD_SIZES,
-          (recordBytes) => ({ ...EXAMPLE_INPUTS, recordBytes, targetUtilization }),
-          (inputs) => brokersOf(inputs, figures).count,
-        ),
-      ),
-      brokersLine(
-        'rule of thumb',
-        RECORD_SIZES,
-        (recordBytes) => ({ ...EXAMPLE_INPUTS, recordBytes }),
-        (inputs) => ruleOfThumb(inputs).brokers,
-        'dashed',
-      ),
-    ],
+    'sensitivity-peak': chart('peakFactor', PEAK_FACTORS, 'peak factor', ''),
+    'sensitivity-size': chart('recordBytes', RECORD_SIZES, 'message size', 'B'),
   };
 }

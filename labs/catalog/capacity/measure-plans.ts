@@ -1,4 +1,4 @@
-/** The measurements of the lab's two profiles and of `mqlab capacity --measure`. */
+/** The load tests of the lab's two profiles, and that of `mqlab capacity --measure` without Java. */
 import type { Profile } from '../../kit/lab.ts';
 import type { MeasurePlan } from './measure.ts';
 

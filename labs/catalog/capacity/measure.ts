@@ -1,5 +1,5 @@
 /**
- * The measurements of the capacity lab: produce and fetch throughput, latency by load, disk usage per record, and
+ * A load test of an external cluster or of the mqlab broker: produce and fetch throughput, latency by load, disk usage per record, and
  * memory. There is one broker per core, so the throughput of one partition is that of one core.
  *
  * The broker and the null sink are measured in interleaved closed-loop pairs. Open loops then run at fractions of the

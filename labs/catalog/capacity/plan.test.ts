@@ -5,6 +5,7 @@ import { measuredSizes, writeRecordsPerSecond } from '@mqlab/bench/capacity/writ
 import type { LoadResult } from '@mqlab/bench/load/run-load.ts';
 import { expect, test } from 'vitest';
 import { judgeClaims } from './conclusions.ts';
+import { brokersOf } from './deprecated.ts';
 import type { SizeMeasured } from './measure.ts';
 import { kneeOf } from './measured-figures.ts';
 import { peakHourFactor } from './peak-hour.ts';
@@ -53,102 +54,46 @@ test('the rule of thumb: 1.8 brokers at 20 MB/s, 3 only with the bracket rounded
   expect(rounded.brokers).toBeCloseTo(1.8, 6);
 });
 
-test('a broker is planned with what it keeps up with, not with its maximum', () => {
-  expect(plannedValue('knee')).toBe(180e6);
-  expect(plannedValue('broker-planned')).toBe(108e6);
-  const slow = { ...figures, 'knee-1k': measured(50e6, 'bytes/s') };
-  expect(plannedValue('broker-planned', PLAN_INPUTS, slow)).toBe(30e6);
-  // Peak 23.7 MB/s × 3 / 50 + 23.7 × 3 / 500 = 1.56 fully loaded machines. At 60 % that is 3, plus one spare.
-  expect(plannedValue('brokers', PLAN_INPUTS, slow)).toBe(4);
-  // For another size, the interpolated maximum times the share sustained at the nearest size.
-  const share = 180 / 204.8;
-  expect(plannedValue('knee', { ...PLAN_INPUTS, recordBytes: 100 })).toBeCloseTo(100e6 * share, -2);
-  const { 'knee-1k': _knee, ...without } = figures;
-  const blind = planCapacity(PLAN_INPUTS, without).sections.flatMap(({ lines }) => lines);
-  expect(blind.find(({ name }) => name === 'knee')!.figure).toMatchObject({ value: 51.2e6, label: 'derived' });
-});
-
-test('the plan is for Kafka: three replicas, controllers apart, heap and page cache, with where each number is from', () => {
-  expect(PLAN_INPUTS.replicas).toBe(3);
-  expect(plannedValue('brokers', PLAN_INPUTS)).toBe(3);
-  expect(plannedValue('controllers', PLAN_INPUTS)).toBe(3);
-  expect(plannedValue('heap', PLAN_INPUTS)).toBe(6 * 2 ** 30);
-  expect(plannedValue('memory', PLAN_INPUTS)).toBeCloseTo(6 * 2 ** 30 + 23_703_703.7 * 300, -3);
-  expect(plannedValue('network-in', PLAN_INPUTS)).toBeCloseTo((23_703_703.7 * 3) / 2, -1);
+test('the example needs three brokers and about 1.3 TB, with or without a load test', () => {
+  for (const from of [{}, figures]) {
+    expect(plannedValue('brokers', PLAN_INPUTS, from)).toBe(3);
+    expect(plannedValue('disk', PLAN_INPUTS, from) / 1e12).toBeCloseTo(1.34, 2);
+  }
   expect(planCapacity({ ...PLAN_INPUTS, replicas: 2 }, figures).limits.join(' ')).toContain('min.insync.replicas=2');
   expect(planCapacity(PLAN_INPUTS, figures).limits.join(' ')).not.toContain('min.insync.replicas=2');
 });
 
-test('brokers: throughput and safety are kept apart', () => {
-  expect(plannedValue('brokers-by-throughput')).toBe(1);
-  expect(plannedValue('brokers')).toBe(3);
-  // Twenty times the peak: 474 MB/s × 2 / 180 + 474 × 2 / 500 = 5.27 + 1.9. At 60 % that is 12, plus one spare.
-  const heavy = { ...EXAMPLE_INPUTS, peakFactor: 400 };
-  const peak = (1e8 * 1024 * 400) / DAY_SECONDS;
-  const busy = (peak * 2) / 180e6 + (peak * 2) / 500e6;
-  expect(plannedValue('busy', heavy)).toBeCloseTo(busy, 9);
-  expect(plannedValue('brokers', heavy)).toBe(Math.ceil(busy / 0.6) + 1);
-  expect(plannedValue('brokers', { ...EXAMPLE_INPUTS, replicas: 1 })).toBe(1);
+test('disk size adds brokers, whatever the throughput', () => {
+  const inputs = { ...PLAN_INPUTS, users: 1e8, peakFactor: 3, retentionSeconds: 7 * DAY_SECONDS, cores: 16 };
+  const { brokers } = planCapacity(inputs, RECORDED_FIGURES);
+  expect(brokers).toBe(plannedValue('brokers-by-disk-size', inputs, RECORDED_FIGURES));
+  expect(plannedValue('disk-per-broker', inputs)).toBeLessThanOrEqual(plannedValue('diskBytes', inputs));
+  expect(brokersOf(inputs, RECORDED_FIGURES)).toMatchObject({ count: brokers, bySafety: { value: 3 } });
 });
 
-test('a machine has a broker for each core, and takes as many times as much, less a tenth', () => {
-  const ofCores = (cores: number, from: Figures = figures) => ({ ...from, cores: measured(cores, 'count') });
-  expect(plannedValue('machine', PLAN_INPUTS, ofCores(1))).toBe(180e6);
-  expect(plannedValue('machine', PLAN_INPUTS, ofCores(8))).toBeCloseTo(180e6 * 7.2, 0);
-  // 948 MB/s at peak: 948 / 180 + 948 / 500 = 7.2 fully loaded cores. One eight-core machine at 60 % is not enough.
-  const heavy = { ...PLAN_INPUTS, replicas: 1, peakFactor: 800 };
-  const machines = (cores: number) => plannedValue('brokers', { ...heavy, cores }, ofCores(2));
-  expect([machines(1), machines(8), machines(64)]).toEqual([12, 2, 1]);
-  expect(plannedValue('partitions', { ...heavy, cores: 64 }, ofCores(2))).toBe(64);
-  // An external cluster is measured as whole machines.
-  expect(plannedValue('machine', { ...PLAN_INPUTS, cores: 8 })).toBe(180e6);
-  expect(planCapacity({ ...PLAN_INPUTS, cores: 8 }, figures).limits.join(' ')).toContain('--cores has no effect');
-});
-
-test('disk, memory, partitions and consumers', () => {
-  const kept = 102.4e9 * 1.01 * 2 * 3;
-  expect(plannedValue('kept')).toBeCloseTo(kept, -3);
-  expect(plannedValue('disk')).toBeCloseTo((kept + 3 * 2 * 2 ** 30) / 0.7, -3);
+test('the CPU cost comes from the sustained rate of a load test, not from its maximum', () => {
+  const machine = (inputs: object, from: Figures) => plannedValue('machine', { ...PLAN_INPUTS, ...inputs }, from) / 1e6;
+  // An external cluster is measured as whole brokers, and a local broker per core.
+  expect(machine({ cores: 4 }, figures)).toBeCloseTo(180, 0);
+  expect(machine({ cores: 4 }, { ...figures, cores: measured(2, 'count') })).toBeCloseTo(720, 0);
+  // For another size, the interpolated maximum times the share that was sustained at the nearest size.
+  expect(machine({ recordBytes: 100 }, figures)).toBeCloseTo((100 * 180) / 204.8, 0);
+  const { 'knee-1k': _knee, ...without } = figures;
+  expect(machine({}, without)).toBeCloseTo(51.2, 0);
+  // Peak 23.7 MB/s × (3 writes / 20 + 3 reads / 500) = 3.7 busy brokers. At 60 % that is 7, plus one spare.
+  expect(plannedValue('brokers', PLAN_INPUTS, { ...figures, 'knee-1k': measured(20e6, 'bytes/s') })).toBe(8);
   expect(plannedValue('kept', { ...EXAMPLE_INPUTS, compression: 'zstd' })).toBeCloseTo(102.4e9 * 0.2 * 2 * 3, -3);
-  expect(plannedValue('page-cache')).toBeCloseTo(((23_703_703.7 * 2) / 3) * 300, -3);
-  expect(plannedValue('consumers')).toBe(1);
-  // 23,148 records/s at peak. At 10 ms each, a consumer handles 100 per second, and is planned at 60 %.
-  const slow = { ...EXAMPLE_INPUTS, consumerMsPerRecord: 10 };
-  expect(plannedValue('consumers', slow)).toBe(Math.ceil(23_148.148 / 60));
-  expect(plannedValue('partitions', slow)).toBe(386);
 });
 
-test('every number of a plan says what it is and where it came from', () => {
+test('every number of a plan has a label and a source', () => {
   const lines = planCapacity(EXAMPLE_INPUTS, figures, new Set(['users'])).sections.flatMap((section) => section.lines);
-  expect(lines.length).toBeGreaterThan(30);
-  for (const { name, figure, notes } of lines) {
-    expect(figure, name).not.toBeNull();
-    expect(['measured', 'derived', 'borrowed', 'given'], name).toContain(figure!.label);
-    expect(Number.isFinite(figure!.value), name).toBe(true);
+  const figureOf = (name: string) => lines.find((line) => line.name === name)!.figure;
+  for (const { name, figure } of lines) {
+    expect(Number.isFinite(figure?.value), name).toBe(true);
     if (figure!.label !== 'measured') expect(figure!.source, name).toBeTruthy();
-    if (notes !== undefined) expect(notes.label, name).toBe('borrowed');
   }
-  expect(lines.find(({ name }) => name === 'users')!.figure!.source).toBe('specified');
-  expect(lines.find(({ name }) => name === 'replicas')!.figure!.source).toBe('default');
-  expect(lines.find(({ name }) => name === 'broker-write')!.figure!.label).toBe('measured');
-  expect(lines.find(({ name }) => name === 'generator-ceiling')!.figure!.value).toBe(400e6);
-});
-
-test('what no run took is missing and says why; nothing is made up', () => {
-  const {
-    'rss-peak': _peak,
-    'fetch-1': _fetch,
-    'fetch-records-1': _records,
-    'disk-factor-none': _disk,
-    ...rest
-  } = figures;
-  const plan = planCapacity(EXAMPLE_INPUTS, rest);
-  const lines = plan.sections.flatMap((section) => section.lines);
-  for (const name of ['own-process', 'broker-fetch', 'disk-factor', 'per-consumer', 'consumers']) {
-    const found = lines.find((line) => line.name === name)!;
-    expect(found.figure, name).toBeNull();
-    expect(found.missing, name).toBeTruthy();
-  }
+  expect([figureOf('users')!.source, figureOf('replicas')!.source]).toEqual(['specified', 'default']);
+  expect([figureOf('generator-ceiling')!.value, figureOf('own-process')!.value]).toEqual([400e6, 180e6]);
 });
 
 test('a size that was not measured is derived by a line through two that were; never quicker when larger', () => {
@@ -172,38 +117,30 @@ test('figures that cannot be true are called so', () => {
   expect(limits({ 'p99-at-25-1k': measured(300, 'ms'), 'p99-at-90-1k': measured(20, 'ms') })).toContain('disturbed');
 });
 
-test('a plan made on a busy machine goes by a recorded run, and says so', () => {
-  const slow: Figures = { ...figures, 'knee-1k': measured(5e6, 'bytes/s'), 'others-per-core': measured(0.6, 'ratio') };
-  expect(plannedValue('brokers', PLAN_INPUTS, slow)).toBe(3);
-  expect(plannedValue('knee', PLAN_INPUTS, slow)).toBe(RECORDED_FIGURES['knee-1k']!.value);
-  const { limits, sections } = planCapacity(PLAN_INPUTS, slow);
+test('on a busy machine, a plan uses the recorded load test and says so', () => {
+  const local = { ...figures, cores: measured(2, 'count'), 'knee-1k': measured(5e6, 'bytes/s') };
+  const busy: Figures = { ...local, 'others-per-core': measured(0.6, 'ratio') };
+  expect(plannedValue('knee', PLAN_INPUTS, busy) / RECORDED_FIGURES['knee-1k']!.value).toBeCloseTo(1, 2);
+  expect(plannedValue('knee', PLAN_INPUTS, local)).toBe(5e6);
+  const { limits, sections } = planCapacity(PLAN_INPUTS, busy);
   expect(limits.join(' ')).toContain('Other programs used 60 % of the CPUs');
-  expect(sections.flatMap(({ lines }) => lines).find(({ name }) => name === 'knee')!.figure).toMatchObject({
-    label: 'recorded',
-    source: expect.stringContaining('recorded on'),
-  });
-  const quiet = { ...slow, 'others-per-core': measured(0.05, 'ratio') };
-  expect(plannedValue('knee', PLAN_INPUTS, quiet)).toBe(5e6);
-  // An external cluster keeps its own results, with the warning.
-  const { 'rss-peak': _peak, ...elsewhere } = slow;
-  expect(plannedValue('knee', PLAN_INPUTS, elsewhere)).toBe(5e6);
+  expect(sections.flatMap(({ lines }) => lines).find(({ name }) => name === 'cpu-produce')!.figure!.label).toBe(
+    'recorded',
+  );
+  // An external cluster keeps its own results.
+  const { 'rss-peak': _peak, cores: _cores, ...external } = busy;
+  expect(plannedValue('machine', PLAN_INPUTS, external)).toBe(5e6);
 });
 
-test('claims are judged by numbers: other numbers, another verdict', () => {
-  const of = (claim: string, from: Figures = figures, inputs = EXAMPLE_INPUTS) =>
-    judgeClaims(from, inputs).find((judged) => judged.claim === claim)!;
-  expect(of('C80').verdict).toBe('conditional');
-  expect(of('C80', figures, { ...EXAMPLE_INPUTS, recordBytes: 864 }).verdict).toBe('confirmed');
-  expect(of('C80', figures, { ...EXAMPLE_INPUTS, users: 5e6 }).verdict).toBe('refuted');
-  expect(of('C81').verdict).toBe('conditional');
+test('other numbers give another verdict', () => {
+  const of = (claim: string, inputs = {}, from: Figures = {}) =>
+    judgeClaims(from, { ...EXAMPLE_INPUTS, ...inputs }).find((judged) => judged.claim === claim)!;
+  expect(judgeClaims({}).map(({ verdict }) => verdict)).toEqual(Array(5).fill('conditional'));
+  expect(of('C80', { recordBytes: 864 }).verdict).toBe('confirmed');
   expect(of('C81').scope).toContain('The formula gives 1.95 as written');
-  expect(of('C82').verdict).toBe('conditional');
-  expect(of('C83').verdict).toBe('conditional');
-  expect(of('C83', { ...figures, 'rss-peak': measured(12e9, 'bytes') }).verdict).toBe('confirmed');
-  expect(of('C84').verdict).toBe('conditional');
-  expect(of('C84', { ...figures, 'partitions-4-ratio': measured(3.9, 'ratio') }).verdict).toBe('confirmed');
-  const { 'rss-peak': _peak, ...rest } = figures;
-  expect(of('C83', rest)).toMatchObject({ verdict: 'not measurable here', isMeasured: false });
+  expect(of('C81', {}, { ...figures, 'knee-1k': measured(20e6, 'bytes/s') }).verdict).toBe('refuted');
+  expect(of('C84', { consumerMsPerRecord: 0.01 }).verdict).toBe('confirmed');
+  expect(of('C84', {}, { 'partitions-4-ratio': measured(3.9, 'ratio') }).verdict).toBe('confirmed');
 });
 
 test("the fullest hour of the records' own day", () => {

@@ -1,10 +1,11 @@
-/** The planner of `bench/capacity`, with this lab's recorded throughput as the fallback for a busy machine. */
+/** The planner of `bench/capacity`, with a recorded load test as the fallback for a busy machine. */
 import type { Figures } from '@mqlab/bench/capacity/figures.ts';
 import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
 import { type Plan, planCapacity as plan } from '@mqlab/bench/capacity/plan.ts';
 import { RECORDED_FIGURES } from './recorded.ts';
 
-export { KAFKA_HEAP_BYTES, type Plan, type PlanSection } from '@mqlab/bench/capacity/plan.ts';
+export { HEAP_BYTES as KAFKA_HEAP_BYTES } from '@mqlab/bench/capacity/model/constraints.ts';
+export type { Plan, PlanSection } from '@mqlab/bench/capacity/plan.ts';
 export type { PlanLine } from '@mqlab/bench/capacity/plan-line.ts';
 
 export function planCapacity(

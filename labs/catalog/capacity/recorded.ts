@@ -1,7 +1,4 @@
-/**
- * Loads the recorded throughput of one broker. On a busy machine every measurement is too low, so a plan uses these
- * values instead.
- */
+/** A recorded load test of the mqlab broker. A load test on a busy machine is too low, so a plan uses this one. */
 
 import { type Figures, withFallback } from '@mqlab/bench/capacity/figures.ts';
 import { entryOf, type Recording, recordedOn } from '../../kit/recording.ts';
@@ -12,15 +9,17 @@ const PLANNED = /^((record-bytes|max|max-records|ceiling|knee)-\d+[kb]|fetch(-re
 
 const entry = entryOf(data as Recording<unknown> as Recording<Figures>, 'mqlab');
 
+export const RECORDED_LOAD_TEST: Readonly<Figures> = Object.fromEntries(
+  Object.entries(entry.result).map(([name, figure]) => [
+    name,
+    figure.label === 'measured'
+      ? { ...figure, label: 'recorded', source: `${recordedOn(entry)}: ${figure.source}` }
+      : figure,
+  ]),
+);
+
 export const RECORDED_FIGURES: Readonly<Figures> = Object.fromEntries(
-  Object.entries(entry.result)
-    .filter(([name]) => PLANNED.test(name))
-    .map(([name, figure]) => [
-      name,
-      figure.label === 'measured'
-        ? { ...figure, label: 'recorded', source: `${recordedOn(entry)}: ${figure.source}` }
-        : figure,
-    ]),
+  Object.entries(RECORDED_LOAD_TEST).filter(([name]) => PLANNED.test(name)),
 );
 
 export { isDisturbed } from '@mqlab/bench/capacity/figures.ts';

@@ -1,10 +1,14 @@
-/** The lab's tables: the plan for the example, all measurements, and disk usage. */
+/** The tables of the example's plan and of a load test. */
 
 import type { LoadResult } from '@mqlab/bench/load/run-load.ts';
 import { formatFigure } from '@mqlab/reports/format.ts';
 import type { Table, TableCell } from '@mqlab/reports/run-data.ts';
 import type { CapacityMeasured } from './measure.ts';
 import type { Plan } from './plan.ts';
+
+/** `mqlab capacity --explain` prints all lines. */
+const SHOWN =
+  /^(records-per-second|peak-bytes-per-second|peak-writes|brokers(?!-by-throughput).*|controllers|disk|heap|page-cache|partitions)$/;
 
 export function planTable(plan: Plan): Table {
   return {
@@ -17,13 +21,15 @@ export function planTable(plan: Plan): Table {
       { name: 'Source' },
     ],
     rows: plan.sections.flatMap(({ title, lines }) =>
-      lines.map(({ words, figure, notes, missing }): TableCell[] => [
-        `${title}: ${words}`,
-        figure === null ? '–' : formatFigure(figure),
-        figure === null ? 'missing' : figure.label,
-        notes === undefined ? '' : formatFigure(notes),
-        figure === null ? (missing ?? '') : (figure.source ?? ''),
-      ]),
+      lines
+        .filter(({ name }) => SHOWN.test(name))
+        .map(({ words, figure, notes, missing }): TableCell[] => [
+          `${title}: ${words}`,
+          figure === null ? '–' : formatFigure(figure),
+          figure === null ? 'missing' : figure.label,
+          notes === undefined ? '' : formatFigure(notes),
+          figure === null ? (missing ?? '') : (figure.source ?? ''),
+        ]),
     ),
     note: 'The label describes the value in the Plan column. All rule-of-thumb values are borrowed.',
   };

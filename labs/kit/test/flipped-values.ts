@@ -3,7 +3,7 @@
  * a lab, and each flip changes only what its claim measures.
  */
 import { EXAMPLE_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
-import { RECORDED_FIGURES } from '../../catalog/capacity/recorded.ts';
+import { RECORDED_VALIDATION } from '@mqlab/bench/capacity/validation/recorded.ts';
 import { measured } from '../figures.ts';
 
 /** Replaces the value at each path. A path separates keys with `/`. */
@@ -34,6 +34,19 @@ function queue(name: string, rate: number, p50Ms: number): unknown {
 
 function eachQueue(path: string, values: readonly unknown[]): Change {
   return Object.fromEntries(values.map((value, at) => [`systems/${at}/${path}`, value]));
+}
+
+const capacityCases = RECORDED_VALIDATION.runs.at(-1)!.cases;
+
+/** Makes the measurements of one quantity a multiple of their predictions. */
+function offBy(factor: number, quantity: string, downMin = 0): Change {
+  return Object.fromEntries(
+    capacityCases.flatMap(({ setup, predicted }, at) =>
+      setup.quantity === quantity && setup.down >= downMin
+        ? [[`validation/cases/${at}/measured`, predicted * factor]]
+        : [],
+    ),
+  );
 }
 
 export const VALUES: Readonly<Record<string, LabValues>> = {
@@ -72,25 +85,23 @@ export const VALUES: Readonly<Record<string, LabValues>> = {
   capacity: {
     passing: {
       inputs: EXAMPLE_INPUTS,
-      figures: {
-        ...RECORDED_FIGURES,
-        'max-1k': measured(500e6, 'bytes/s'),
-        'partitions-4-ratio': measured(1, 'ratio'),
-        'disk-per-record-none': measured(110, 'bytes'),
-        'disk-factor-none': measured(1.1, 'ratio'),
-        'rss-idle': measured(1e8, 'bytes'),
-        'rss-peak': measured(3e8, 'bytes'),
-      },
+      figures: { 'partitions-4-ratio': measured(1, 'ratio') },
+      validation: { basis: 'recorded', cases: capacityCases },
     },
     flips: {
       C80: [{ 'inputs/users': 5e6 }],
-      C81: [{ 'figures/max-1k/value': 10e6 }],
-      C82: [{ 'figures/disk-per-record-none/value': 3_000, 'figures/disk-factor-none/value': 30 }],
-      C83: [{ 'figures/rss-peak/value': 12e9 }],
+      C81: [{ 'inputs/retentionSeconds': 365 * 86_400 }],
+      C82: [{ 'inputs/recordBytes': 4_096 }],
+      C83: [{ 'inputs/lagSeconds': 1 }],
       C84: [{ 'figures/partitions-4-ratio/value': 0.1 }],
+      C85: [offBy(2, 'ingress'), offBy(1.2, 'ingress'), offBy(1.2, 'ingress', 1)],
+      C86: [offBy(1.4, 'rebuild'), offBy(0.7, 'drain')],
+      C87: [offBy(1.1, 'disk')],
     },
-    noisy: { C84: { 'figures/partitions-4-ratio/value': 0.1, 'figures/others-per-core': measured(0.8, 'ratio') } },
-    skipped: { C83: { 'figures/rss-peak': undefined } },
+    noisy: {
+      C84: { 'figures/partitions-4-ratio/value': 0.1, 'figures/others-per-core': measured(0.8, 'ratio') },
+      C86: { 'validation/cases': [] },
+    },
   },
   'duplicate-write': {
     passing: { copies: 1, told: 'ok' },
