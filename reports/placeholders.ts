@@ -9,9 +9,10 @@ import type { ChartSpec } from './chart-spec.ts';
 import { markdownText } from './escape.ts';
 import { formatFigure, formatFigureFully, formatNumber, formatSpread } from './format.ts';
 import { type Words, wordsOf } from './language/words.ts';
-import { chartBlock, codeBlock, storyBlock, tableBlock, verdictBox, witnessBlock } from './markdown-blocks.ts';
-import type { CodeExcerpt, Figure, FixedRun, LabRunData, Table, Witness } from './run-data.ts';
+import { chartBlock, codeBlock, tableBlock, verdictBox, witnessBlock } from './markdown-blocks.ts';
+import type { CodeExcerpt, Figure, LabRunData, Table } from './run-data.ts';
 import type { Narration } from './story/narrate.ts';
+import type { StorySide } from './story/written-story.ts';
 import {
   type Line,
   lintDigits,
@@ -24,13 +25,7 @@ import {
 
 export type Piece =
   | { readonly kind: 'text'; readonly markdown: string }
-  | {
-      readonly kind: 'story';
-      readonly lab: string;
-      readonly name: string;
-      readonly story: Witness | FixedRun;
-      readonly narration: Narration | undefined;
-    }
+  | { readonly kind: 'story'; readonly side: StorySide; readonly narration: Narration }
   | { readonly kind: 'chart'; readonly lab: string; readonly name: string; readonly chart: ChartSpec }
   | {
       readonly kind: 'table';
@@ -154,6 +149,10 @@ export function fillPlaceholders(lines: readonly Line[], { inline, block }: Kind
   return pieces;
 }
 
+function stepList({ steps }: Narration): string {
+  return steps.map(({ text, isDecisive }, index) => `${index + 1}. ${isDecisive ? `**${text}**` : text}`).join('\n');
+}
+
 export function pieceMarkdown(piece: Piece): string {
   switch (piece.kind) {
     case 'text':
@@ -161,10 +160,8 @@ export function pieceMarkdown(piece: Piece): string {
     case 'absent':
       return `*${markdownText(piece.why)}*`;
     case 'story': {
-      const { story, narration } = piece;
-      const steps = storyBlock(story, narration);
-      if (narration === undefined) return steps;
-      return `${steps}\n\n${narration.held ? '✔' : '✘'} **${markdownText(narration.outcome)}**`;
+      const { narration } = piece;
+      return `${stepList(narration)}\n\n${narration.held ? '✔' : '✘'} **${narration.outcome}**`;
     }
     case 'chart':
       return chartBlock(piece.lab, piece.name, piece.chart);

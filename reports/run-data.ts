@@ -79,6 +79,8 @@ const claimText = object({
   /** The heading under which the index lists the claim, such as `4 Producer`. */
   group: text,
   text,
+  /** The same sentence in Chinese. */
+  zh: v.optional(text),
 });
 
 /** The result of a run. `measured` means that a measurement gave the expected result. */
@@ -285,8 +287,10 @@ export const labRunShape = object({
   claims: v.array(claimText),
   verdicts: v.array(verdictRow),
   witnesses: mapOf(witness, name),
-  /** The lab's Markdown template by language, so that the data file alone is enough to render the report. */
+  /** Markdown templates by language, which earlier releases stored. Empty in new runs. */
   text: strings,
+  /** Marks a recording, which has only the results that the questions quote, and no report. */
+  isExcerpt: v.optional(v.literal(true)),
   /** Scenarios that have no counterexample in this run. A text may still refer to them. */
   witnessesAbsent: v.optional(v.array(name)),
   /** Measurements and charts that this run skipped, each with the reason. A text may still refer to them. */

@@ -27,7 +27,7 @@ export function summariesOf(questions: readonly Question[], runs: Runs, language
   return questions.map((question) => {
     const sources = sourcesOf(question, questions, runs, language);
     const part = (name: PartName): string => proseOf(fillPart(sources, name));
-    return { question, title: question.texts[language].title, answer: part('answer'), verdict: part('verdict') };
+    return { question, title: question.texts[language].title, answer: part('answer'), trap: part('trap') };
   });
 }
 
@@ -96,8 +96,8 @@ function indexMarkdown(
     summaries
       .filter(({ question }) => question.group === group)
       .map(
-        ({ question, title, answer, verdict }, at) =>
-          `${at + 1}. **[${title}](${question.name}.md)**  \n   ${firstSentence(answer)}  \n   *${plain(verdict)}*`,
+        ({ question, title, answer, trap }, at) =>
+          `${at + 1}. **[${title}](${question.name}.md)**  \n   ${firstSentence(answer)}  \n   **${words.trap}** ${trap.replace(/\s*\n\s*/g, ' ')}`,
       )
       .join('\n');
   const { title, lead, dangers } = reference.maps[language];

@@ -22,17 +22,17 @@ export const templateSections = {
 /** The sections of a question in page order. The names are English in every language. */
 export const questionParts = {
   answer: { required: true },
-  verdict: { required: true },
-  'people say': { required: true },
+  terms: { required: true },
+  trap: { required: true },
+  claims: { required: true },
   break: { required: true },
   fix: { required: true },
   code: { required: true },
   next: { required: true },
+  depth: { required: true },
   cost: { required: true },
-  wanted: { required: true },
   evidence: { required: false },
   search: { required: false },
-  cast: { required: false },
   try: { required: false },
   labels: { required: false },
 };
@@ -199,7 +199,15 @@ const DIGIT_ADVICE = 'use {{figure:…}} for a result or {{given:…}} for a con
  * placeholders, claim ids, heading and list numbers, and link targets. A code span that is only a number is reported.
  */
 export function lintDigits(text: string, problems: string[]): void {
-  for (const { number, text: line } of linesOf(text).filter(({ isCode }) => !isCode)) {
+  lintDigitsIn(
+    linesOf(text).filter(({ isCode }) => !isCode),
+    problems,
+  );
+}
+
+/** Like `lintDigits`, for lines outside code blocks. */
+export function lintDigitsIn(lines: readonly Line[], problems: string[]): void {
+  for (const { number, text: line } of lines) {
     const rest = line
       .replace(placeholder, ' ')
       .replace(/(`+)(.+?)\1(?!`)/g, (span, _ticks: string, content: string) => {

@@ -1,255 +1,510 @@
 /**
  * The claims under test: common statements about message queues.
  *
- * Invariant: an id never changes its meaning. Labs refer to the ids, and reports print the texts.
+ * Labs refer to the ids. Reports and questions quote the texts, so a verdict judges exactly the sentence written here,
+ * in English and in Chinese. Invariant: an id always refers to the same subject.
  */
 import type { ClaimKind, ClaimText } from '@mqlab/reports/run-data.ts';
 
-const SECTIONS: Readonly<Record<string, readonly (readonly [id: string, kinds: string, text: string])[]>> = {
-  '1 Why a queue': [
-    ['C01', 'B', 'Decoupling: consumers can be added, removed or down without any change to the producer.'],
-    [
-      'C02',
-      'B',
-      'Asynchrony: a call chain of 3, 300, 450 and 200 ms takes 953 ms. With a queue, the caller waits only for its own write and the send.',
+const SECTIONS: Readonly<Record<string, readonly (readonly [id: string, kinds: string, text: string, zh?: string])[]>> =
+  {
+    '1 Why a queue': [
+      [
+        'C01',
+        'B',
+        'With a queue, consumers can be added, removed or down without any change to the producer.',
+        '有了队列，消费者增加、下线或宕机，生产者都不用改。',
+      ],
+      ['C02', 'B', 'A queue makes a request faster.', '用了队列，请求就变快了。'],
+      [
+        'C03',
+        'B',
+        'A queue absorbs traffic spikes that would overload the service behind it.',
+        '队列能削峰，下游扛不住的流量它都能扛住。',
+      ],
+      [
+        'C04',
+        'B',
+        'A queue has costs: another dependency, more complexity, and no transaction across services.',
+        '队列有代价：多一个依赖，系统更复杂，服务之间也没有事务。',
+      ],
     ],
-    [
-      'C03',
-      'B',
-      'Peak shaving: 10,000 requests per second overload a system that handles 1,000. With a queue in front, it survives and drains the backlog later.',
+    '2 Two models': [
+      [
+        'C05',
+        'MB',
+        'In a point-to-point queue, only one consumer receives a message, and the message is then deleted.',
+        '点对点模式下，一条消息只会被一个消费者收到，然后就被删除。',
+      ],
+      [
+        'C06',
+        'MB',
+        'Publish/subscribe: every subscriber receives every message, and reading deletes nothing.',
+        '发布/订阅模式下，每个订阅者都收到每条消息，读取不会删除消息。',
+      ],
+      [
+        'C07',
+        'MB',
+        'Consumers in one consumer group share the messages, and separate groups each receive all of them.',
+        '同一个消费者组内分摊消息，不同的组各自收到全部消息。',
+      ],
+      [
+        'C08',
+        'B',
+        'Pull lets a consumer set its own pace, while push overruns a slow consumer. Long polling avoids the busy loop of pull.',
+        '拉模式让消费者自己控制速度，推模式会压垮慢消费者。长轮询避免了拉模式的空转。',
+      ],
     ],
-    [
-      'C04',
-      'B',
-      'A queue has costs: lower availability, more complexity (duplicates, loss, ordering) and no consistency across systems.',
+    '3 Topics, partitions, offsets': [
+      [
+        'C10',
+        'M',
+        'A topic is split into partitions. Each is an append-only log, and they are spread across brokers.',
+        '主题分成多个分区，每个分区是只追加的日志，分布在不同的 broker 上。',
+      ],
+      [
+        'C11',
+        'M',
+        'An offset is a 64-bit number that permanently identifies one record in a partition.',
+        'offset 是一个 64 位整数，永久标识分区里的一条消息。',
+      ],
+      [
+        'C12',
+        'B',
+        'Order is guaranteed within a partition, but not across partitions.',
+        '分区内有序，跨分区不保证顺序。',
+      ],
+      ['C13', 'M', 'Records with the same key always go to the same partition.', 'key 相同的消息总是进入同一个分区。'],
+      ['C14', 'M', 'A custom partitioner can route records by any rule.', '自定义分区器可以按任意规则路由消息。'],
+      [
+        'C15',
+        'M',
+        'Within a consumer group, a partition has at most one consumer. Extra consumers are idle until a member leaves.',
+        '消费者组内，一个分区最多分配给一个消费者。多出来的消费者空闲，直到有成员退出。',
+      ],
+      [
+        'C16',
+        'M',
+        'A consumer can seek to any offset, to the beginning, to the end or to a timestamp.',
+        '消费者可以 seek 到任意 offset、开头、末尾或某个时间戳。',
+      ],
+      [
+        'C17',
+        'M',
+        'Retention deletes messages whether or not they were read, and reading deletes nothing.',
+        '消息到期就删，不管有没有被消费；消费本身不会删除消息。',
+      ],
     ],
-  ],
-  '2 Two models': [
-    ['C05', 'MB', 'Point-to-point: at most one consumer receives a message, and the message is then deleted.'],
-    ['C06', 'MB', 'Publish/subscribe: every subscriber receives every message, and reading deletes nothing.'],
-    [
-      'C07',
-      'MB',
-      'Consumers in one consumer group share the messages, like a queue. Consumers in separate groups each receive all of them.',
+    '4 Producer': [
+      [
+        'C20',
+        'M',
+        'The producer path is: interceptors, serializer, partitioner, record accumulator, sender, broker, callback.',
+        '发送流程是：拦截器、序列化器、分区器、消息累加器、Sender 线程、broker、回调。',
+      ],
+      [
+        'C21',
+        'MB',
+        'batch.size and linger.ms decide when a batch is sent, and linger.ms defaults to 0.',
+        'batch.size 和 linger.ms 决定批次何时发送，linger.ms 默认是 0。',
+      ],
+      [
+        'C22',
+        'F',
+        'Raising buffer.memory to 64 MiB increases producer throughput.',
+        '把 buffer.memory 调到 64 MiB 能提高生产者吞吐。',
+      ],
+      [
+        'C23',
+        'M',
+        'Synchronous sends have far lower throughput than asynchronous ones.',
+        '同步发送的吞吐远低于异步发送。',
+      ],
+      [
+        'C24',
+        'M',
+        'A failed send is retried. Its buffer memory is released on success.',
+        '发送失败会重试，成功后释放占用的缓冲区。',
+      ],
+      [
+        'C25',
+        'MB',
+        'acks=0 does not wait, acks=1 waits for the leader, and acks=all waits for the in-sync replicas (ISR).',
+        'acks=0 不等确认，acks=1 等 leader 写入，acks=all 等 ISR 全部写入。',
+      ],
+      [
+        'C26',
+        'B',
+        'acks=0 can lose messages. acks=1 loses them when the leader fails before a follower has replicated them.',
+        'acks=0 可能丢消息。acks=1 时，leader 在 follower 复制之前宕机也会丢。',
+      ],
+      ['C27', 'B', 'With acks=all, Kafka never loses a message.', '设置了 acks=all，Kafka 就不会丢消息。'],
+      [
+        'C28',
+        'B',
+        'acks=all with one replica, or with min.insync.replicas=1, is no safer than acks=1.',
+        '只有一个副本或 min.insync.replicas=1 时，acks=all 并不比 acks=1 安全。',
+      ],
+      [
+        'C29',
+        'B',
+        'With acks=all, min.insync.replicas=2 and retries, no acknowledged message is lost.',
+        'acks=all、min.insync.replicas=2 再加上重试，已确认的消息就不会丢。',
+      ],
+      ['C30', 'F', 'Stronger acks cost throughput and latency.', 'acks 越严格，吞吐越低，延迟越高。'],
     ],
-    [
-      'C08',
-      'B',
-      'Pull lets a consumer set its own pace, while push overruns a slow consumer. Long polling avoids the busy loop of pull.',
+    '5 Duplicates, idempotence, transactions, order': [
+      [
+        'C31',
+        'B',
+        'If the leader fails after replication but before its response, the retry writes a duplicate, even with acks=all.',
+        'leader 复制完成、还没响应就宕机，重试会造成重复写入，acks=all 也一样。',
+      ],
+      [
+        'C32',
+        'MB',
+        'Idempotence is on by default, so producer retries never write duplicates.',
+        '幂等默认开启，所以生产者重试不会造成重复写入。',
+      ],
+      [
+        'C33',
+        'B',
+        'Even an idempotent producer can write duplicates, for example after a restart.',
+        '幂等生产者也可能重复写入，比如重启之后。',
+      ],
+      [
+        'C34',
+        'MB',
+        'With Kafka transactions, each input record yields its result exactly once, even across restarts.',
+        '用了 Kafka 事务，每条输入的结果都恰好出现一次，重启也不例外。',
+      ],
+      [
+        'C35',
+        'MB',
+        'The broker tracks the last five batches of a producer, so retries keep their order with up to five requests in flight.',
+        'broker 记录每个生产者最近五个批次，所以最多五个在途请求时，重试不会乱序。',
+      ],
+      [
+        'C36',
+        'B',
+        'Without idempotence, and with more than one request in flight, a retry can reorder records.',
+        '不开幂等且在途请求多于一个时，重试可能造成乱序。',
+      ],
+      [
+        'C37',
+        'MB',
+        'At-most-once, at-least-once and exactly-once delivery can each be built, and they differ after a crash.',
+        '至多一次、至少一次和精确一次都能实现，区别体现在宕机之后。',
+      ],
     ],
-  ],
-  '3 Topics, partitions, offsets': [
-    ['C10', 'M', 'A topic is split into partitions. Each is an append-only log, and they are spread across brokers.'],
-    ['C11', 'M', 'An offset is a 64-bit number that permanently identifies one record in a partition.'],
-    ['C12', 'B', 'Order is guaranteed within a partition, but not across partitions.'],
-    ['C13', 'M', 'A record goes to its explicit partition, otherwise by the hash of its key, otherwise round-robin.'],
-    ['C14', 'M', 'A custom partitioner can route records by any rule.'],
-    [
-      'C15',
-      'M',
-      'Within a consumer group, a partition has at most one consumer. Extra consumers are idle until a member leaves.',
+    '6 Replication and leadership': [
+      [
+        'C40',
+        'M',
+        'Clients connect to the leader of a partition, and followers fetch from it.',
+        '客户端连接分区的 leader，follower 从 leader 拉取数据。',
+      ],
+      [
+        'C41',
+        'M',
+        'A follower that lags for longer than replica.lag.time.max.ms is removed from the ISR.',
+        'follower 落后超过 replica.lag.time.max.ms 就会被移出 ISR。',
+      ],
+      [
+        'C42',
+        'MB',
+        'The log end offset (LEO) is the last offset plus one. The high watermark is the smallest LEO in the ISR, and consumers read only below it.',
+        'LEO 是最后一条消息的 offset 加一。高水位是 ISR 中最小的 LEO，消费者只能读到高水位之前。',
+      ],
+      [
+        'C43',
+        'MB',
+        'After a failover, replicas truncate their logs to match the new leader, and no acknowledged record is lost.',
+        '故障切换后，副本按新 leader 截断日志，已确认的消息不会丢。',
+      ],
+      [
+        'C44',
+        'MB',
+        'The controller monitors the brokers and elects the first live in-sync replica in assignment order.',
+        'controller 监控各个 broker，按副本分配顺序选第一个存活的 ISR 成员当 leader。',
+      ],
+      [
+        'C45',
+        'M',
+        'Replicas are spread evenly across brokers, with staggered placement.',
+        '副本错开放置，均匀分布在各个 broker 上。',
+      ],
+      [
+        'C46',
+        'B',
+        'No single broker failure makes a replicated partition unavailable for long.',
+        '只要有多副本，一台 broker 宕机不会让分区长时间不可用。',
+      ],
+      [
+        'C47',
+        'MB',
+        'Losing the KRaft controller quorum stops leader elections, but existing leaders keep serving traffic.',
+        'KRaft controller 失去多数派后无法选主，但现有的 leader 仍然可以读写。',
+      ],
     ],
-    ['C16', 'M', 'A consumer can seek to any offset, to the beginning, to the end or to a timestamp.'],
-    ['C17', 'M', 'Messages stay until retention deletes them, whether or not they were read.'],
-  ],
-  '4 Producer': [
-    [
-      'C20',
-      'M',
-      'The producer path is: interceptors, serializer, partitioner, record accumulator, sender, broker, callback.',
+    '7 Storage': [
+      [
+        'C50',
+        'M',
+        'A partition is a directory of segments (log, offset index, time index), named by their base offsets.',
+        '分区是一个目录，里面是按起始 offset 命名的日志段（日志、offset 索引、时间索引）。',
+      ],
+      [
+        'C51',
+        'M',
+        'The index is sparse, with an entry about every 4 KiB, and stores relative offsets.',
+        '索引是稀疏的，大约每 4 KiB 一条，存的是相对 offset。',
+      ],
+      [
+        'C52',
+        'MB',
+        'An offset is found by binary search over segments, then over the index, then by a short scan.',
+        '查找 offset：先二分查找日志段，再二分查找索引，最后顺序扫描一小段。',
+      ],
+      ['C53', 'M', 'Retention deletes whole segments, by time and by size.', '保留策略按时间和大小删除整个日志段。'],
+      ['C54', 'MB', 'Compaction keeps the last value of each key.', '日志压实保留每个 key 的最新值。'],
+      [
+        'C55',
+        'F',
+        'Sequential writes reach about 600 MB/s, and random writes are orders of magnitude slower.',
+        '磁盘顺序写能到约 600 MB/s，随机写要慢几个数量级。',
+      ],
+      ['C56', 'F', 'The page cache and zero-copy make reading cheap.', '页缓存和零拷贝让读取的开销很小。'],
+      ['C57', 'F', 'Kafka handles about two million writes per second.', 'Kafka 每秒能处理约两百万次写入。'],
+      [
+        'C58',
+        'F',
+        'Hard disks and SSDs have similar sequential speed but differ in random access.',
+        '机械硬盘和 SSD 的顺序读写速度相近，差别在随机访问。',
+      ],
     ],
-    ['C21', 'MB', 'batch.size and linger.ms decide when a batch is sent, and batching increases throughput.'],
-    ['C22', 'F', 'Raising buffer.memory to 64 MiB increases producer throughput.'],
-    ['C23', 'M', 'Fire-and-forget, asynchronous and synchronous sends differ measurably.'],
-    ['C24', 'M', 'A failed send is retried. Its buffer memory is released on success.'],
-    [
-      'C25',
-      'MB',
-      'acks=0 does not wait, acks=1 waits for the leader, and acks=all waits for the in-sync replicas (ISR).',
+    '8 Consumer': [
+      [
+        'C60',
+        'M',
+        'Committed offsets are stored in the compacted topic __consumer_offsets, keyed by group, topic and partition.',
+        '已提交的 offset 存在压实主题 __consumer_offsets 里，key 是消费者组、主题和分区。',
+      ],
+      ['C61', 'MB', 'Auto-commit is on by default, with an interval of 5 s.', '自动提交默认开启，间隔 5 秒。'],
+      [
+        'C62',
+        'MB',
+        'commitSync blocks and retries, and commitAsync does neither. Both commit the highest offset of the last poll.',
+        'commitSync 会阻塞并重试，commitAsync 都不会。两者提交的都是上一次 poll 的最大 offset。',
+      ],
+      [
+        'C63',
+        'M',
+        'auto.offset.reset is earliest, latest (the default) or none (an error).',
+        'auto.offset.reset 可以是 earliest、latest（默认）或 none（报错）。',
+      ],
+      [
+        'C64',
+        'MB',
+        'The range, round-robin, sticky and cooperative-sticky assignors move different numbers of partitions in a rebalance.',
+        '再平衡时，range、round-robin、sticky 和 cooperative-sticky 分配策略迁移的分区数不同。',
+      ],
+      [
+        'C65',
+        'MB',
+        'A slow or dead consumer is removed from its group, and its uncommitted records are consumed again.',
+        '消费者太慢或宕机会被移出消费者组，它没提交的消息会被重新消费。',
+      ],
+      [
+        'C66',
+        'B',
+        'Committing before processing can lose messages. Processing before committing can duplicate them.',
+        '先提交再处理可能丢消息，先处理再提交可能重复消费。',
+      ],
+      [
+        'C67',
+        'B',
+        'Auto-commit with a hand-off to an in-memory queue loses the queued records in a crash.',
+        '自动提交加内存队列，宕机时会丢掉队列里还没处理的消息。',
+      ],
+      [
+        'C68',
+        'B',
+        'Committing the result and the offset in one transaction prevents both loss and duplicates.',
+        '把处理结果和 offset 放在一个事务里提交，就既不丢也不重。',
+      ],
     ],
-    [
-      'C26',
-      'B',
-      'acks=0 can lose messages. acks=1 loses them when the leader fails before a follower has replicated them.',
+    '9 Duplicates, ordering and backlogs in the consumer': [
+      [
+        'C70',
+        'B',
+        'Looking up the primary key, and updating instead of inserting, makes a consumer idempotent.',
+        '先按主键查，有就更新，没有就插入，消费就幂等了。',
+      ],
+      [
+        'C71',
+        'B',
+        'A consumer is idempotent if its write is naturally idempotent, such as Redis SET.',
+        '写操作天然幂等（比如 Redis SET），消费就幂等了。',
+      ],
+      [
+        'C72',
+        'B',
+        'Checking the message id in Redis before processing makes a consumer idempotent.',
+        '处理之前先查一下 Redis 里有没有这个消息 ID，消费就幂等了。',
+      ],
+      [
+        'C73',
+        'B',
+        'A unique constraint in the database makes a consumer idempotent.',
+        '有了数据库的唯一约束，消费就幂等了。',
+      ],
+      [
+        'C74',
+        'B',
+        'A consumer with a thread pool can reorder messages, even from a single partition.',
+        '消费者用了线程池，即使只有一个分区也可能乱序。',
+      ],
+      [
+        'C75',
+        'B',
+        'Hashing keys to in-memory queues, with one worker each, keeps per-key order and loses nothing.',
+        '按 key 哈希到内存队列，每个队列一个线程，就能保序，也不会丢消息。',
+      ],
+      [
+        'C76',
+        'BF',
+        'A temporary topic with ten times the partitions and consumers drains a backlog about ten times faster.',
+        '建一个分区和消费者都多十倍的临时主题，积压就能快十倍消化完。',
+      ],
+      [
+        'C77',
+        'BF',
+        'More consumers or larger fetches drain a backlog faster.',
+        '加消费者或者加大每次拉取的量，就能更快消化积压。',
+      ],
+      [
+        'C78',
+        'B',
+        'Messages that expire unread are lost from the queue and must be backfilled from the source.',
+        '没消费就过期的消息已经从队列里丢了，只能从数据源补回来。',
+      ],
+      [
+        'C79',
+        'B',
+        'It is safe to retry a failing message a few times, dead-letter it, and continue with the others.',
+        '失败的消息重试几次后丢进死信队列，后面的照常消费，这样就没问题了。',
+      ],
     ],
-    ['C27', 'B', 'acks=all never loses messages.'],
-    ['C28', 'B', 'acks=all with one replica, or with min.insync.replicas=1, is no safer than acks=1.'],
-    [
-      'C29',
-      'B',
-      'Full reliability is acks=all, at least two replicas, min.insync.replicas of at least 2, and unlimited retries.',
+    '10 Capacity': [
+      [
+        'C80',
+        'F',
+        'A million daily users with 100 messages each produce about 1,150 messages per second on average, and about 20 MB/s at peak.',
+        '一百万日活用户、每人 100 条消息，平均每秒约 1,150 条，峰值约 20 MB/s。',
+      ],
+      [
+        'C81',
+        'F',
+        'Brokers = 2 × (peak MB/s × replicas / 100) + 1, which gives 3.',
+        'broker 数 = 2 ×（峰值 MB/s × 副本数 / 100）+ 1，算出来是 3 台。',
+      ],
+      [
+        'C82',
+        'F',
+        'Disk = 100 GB per day × 2 replicas × 3 days / 0.7, which is about 1 TB.',
+        '磁盘 = 每天 100 GB × 2 副本 × 3 天 / 0.7，约 1 TB。',
+      ],
+      [
+        'C83',
+        'F',
+        'Memory = 10 to 15 GB of heap + page cache for a quarter of a 1 GiB segment per leader partition.',
+        '内存 = 10 到 15 GB 堆 + 页缓存，每个 leader 分区缓存 1 GiB 日志段的四分之一。',
+      ],
+      [
+        'C84',
+        'F',
+        'The number of partitions and consumers is the target throughput divided by the measured throughput of one.',
+        '分区数和消费者数 = 目标吞吐 / 单个的实测吞吐。',
+      ],
+      [
+        'C85',
+        'F',
+        'The capacity model predicts the ingress of a network-bound Apache Kafka cluster within 15 %.',
+        '容量模型对受网络限制的 Apache Kafka 集群的写入吞吐量，预测误差不超过 15%。',
+      ],
+      [
+        'C86',
+        'F',
+        'The capacity model predicts the time to rebuild a broker and to drain a backlog within 25 %.',
+        '容量模型对重建 broker 和消化积压所需时间的预测误差不超过 25%。',
+      ],
+      [
+        'C87',
+        'F',
+        'The capacity model predicts the bytes on disk within 5 %.',
+        '容量模型对磁盘占用的预测误差不超过 5%。',
+      ],
     ],
-    ['C30', 'F', 'Stronger acks cost throughput and latency.'],
-  ],
-  '5 Duplicates, idempotence, transactions, order': [
-    [
-      'C31',
-      'B',
-      'If the leader fails after replication but before its response, the retry writes a duplicate, even with acks=all.',
+    '11 Which queue': [
+      [
+        'C90',
+        'F',
+        'On one machine, ActiveMQ and RabbitMQ handle tens of thousands of messages per second, and RocketMQ and Kafka hundreds of thousands.',
+        '单机吞吐，ActiveMQ 和 RabbitMQ 是万级，RocketMQ 和 Kafka 是十万级。',
+      ],
+      [
+        'C91',
+        'F',
+        "Kafka's throughput drops sharply from tens to hundreds of topics, while RocketMQ's drops little at hundreds or thousands.",
+        '主题从几十个增加到几百个时，Kafka 的吞吐会大幅下降，而 RocketMQ 到几百、几千个也只是略降。',
+      ],
+      [
+        'C92',
+        'F',
+        'RabbitMQ has microsecond latency, and the others have millisecond latency.',
+        'RabbitMQ 的延迟是微秒级，其他的是毫秒级。',
+      ],
+      [
+        'C93',
+        'B',
+        'ActiveMQ occasionally loses messages. RocketMQ and Kafka can be configured to lose none.',
+        'ActiveMQ 偶尔会丢消息，RocketMQ 和 Kafka 经过配置可以做到不丢。',
+      ],
+      [
+        'C94',
+        'B',
+        'RabbitMQ stores a queue on one node, while Kafka spreads a topic across machines.',
+        'RabbitMQ 的一个队列存在一个节点上，Kafka 的一个主题分布在多台机器上。',
+      ],
+      [
+        'C95',
+        'M',
+        'A dashboard of brokers, ISR and consumer lag reveals a blocked partition.',
+        '有 broker、ISR 和消费 lag 的监控面板，就能发现被堵住的分区。',
+      ],
+      [
+        'C96',
+        'M',
+        'Application frameworks work with this broker as they do with Apache Kafka.',
+        '应用框架连这个 broker 和连 Apache Kafka 一样能用。',
+      ],
+      [
+        'C97',
+        'M',
+        'A queue with partitions, sequential writes, replication and leader election scales and loses nothing.',
+        '有了分区、顺序写、多副本和选主，队列就既能扩展又不丢消息。',
+      ],
     ],
-    [
-      'C32',
-      'MB',
-      'With idempotence, the broker deduplicates batches by producer id, partition and sequence number. It is on by default.',
-    ],
-    [
-      'C33',
-      'B',
-      'Idempotence covers one partition and one producer session. A restarted producer can write duplicates.',
-    ],
-    [
-      'C34',
-      'MB',
-      'A transaction builds on idempotence. It makes writes to several partitions and offset commits atomic, even across restarts.',
-    ],
-    [
-      'C35',
-      'MB',
-      'The broker tracks the last five batches of a producer, so retries keep their order with up to five requests in flight.',
-    ],
-    ['C36', 'B', 'Without idempotence, and with more than one request in flight, a retry reorders records.'],
-    [
-      'C37',
-      'MB',
-      'At-most-once, at-least-once and exactly-once delivery can each be built, and they differ after a crash.',
-    ],
-  ],
-  '6 Replication and leadership': [
-    ['C40', 'M', 'Clients connect to the leader of a partition, and followers fetch from it.'],
-    ['C41', 'M', 'A follower that lags for longer than replica.lag.time.max.ms is removed from the ISR.'],
-    [
-      'C42',
-      'MB',
-      'The log end offset (LEO) is the last offset plus one. The high watermark is the smallest LEO in the ISR, and consumers read only below it.',
-    ],
-    [
-      'C43',
-      'MB',
-      'After a failure, replicas truncate their logs to match the leader. This alone prevents neither loss nor duplicates.',
-    ],
-    ['C44', 'MB', 'The controller monitors the brokers and elects the first live in-sync replica in assignment order.'],
-    ['C45', 'M', 'Replicas are spread evenly across brokers, with staggered placement.'],
-    ['C46', 'B', 'No single broker failure makes a replicated partition unavailable for long.'],
-    [
-      'C47',
-      'MB',
-      'A Raft quorum of controllers (KRaft) replaces ZooKeeper. Losing the quorum stops leader elections, but not traffic.',
-    ],
-  ],
-  '7 Storage': [
-    [
-      'C50',
-      'M',
-      'A partition is a directory of segments (log, offset index, time index), named by their base offsets.',
-    ],
-    ['C51', 'M', 'The index is sparse, with an entry about every 4 KiB, and stores relative offsets.'],
-    ['C52', 'MB', 'An offset is found by binary search over segments, then over the index, then by a short scan.'],
-    ['C53', 'M', 'Retention deletes whole segments, by time and by size.'],
-    ['C54', 'MB', 'Compaction keeps the last value of each key.'],
-    ['C55', 'F', 'Sequential writes reach about 600 MB/s, and random writes are orders of magnitude slower.'],
-    ['C56', 'F', 'The page cache and zero-copy make reading cheap.'],
-    ['C57', 'F', 'Kafka handles about two million writes per second.'],
-    ['C58', 'F', 'Hard disks and SSDs have similar sequential speed but differ in random access.'],
-  ],
-  '8 Consumer': [
-    [
-      'C60',
-      'M',
-      'Committed offsets are stored in the compacted topic __consumer_offsets, keyed by group, topic and partition.',
-    ],
-    ['C61', 'MB', 'Auto-commit is on by default, with an interval of 5 s.'],
-    [
-      'C62',
-      'MB',
-      'commitSync blocks and retries, and commitAsync does neither. Both commit the highest offset of the last poll.',
-    ],
-    ['C63', 'M', 'auto.offset.reset is earliest, latest (the default) or none (an error).'],
-    [
-      'C64',
-      'MB',
-      'The range, round-robin, sticky and cooperative-sticky assignors move different numbers of partitions in a rebalance.',
-    ],
-    ['C65', 'MB', 'A slow or dead consumer is removed from its group, and its uncommitted records are consumed again.'],
-    ['C66', 'B', 'Committing before processing can lose messages. Processing before committing can duplicate them.'],
-    ['C67', 'B', 'Auto-commit with a hand-off to an in-memory queue loses the queued records in a crash.'],
-    [
-      'C68',
-      'B',
-      'Only a transaction over both the result and the offset avoids loss and duplicates. Outside Kafka, the offset must be stored with the result.',
-    ],
-  ],
-  '9 Duplicates, ordering and backlogs in the consumer': [
-    ['C70', 'B', 'A consumer is idempotent if it looks up the primary key, and updates instead of inserting.'],
-    ['C71', 'B', 'A consumer is idempotent if its write is naturally idempotent, such as Redis SET.'],
-    ['C72', 'B', 'A consumer is idempotent if it checks a global message id in Redis before processing.'],
-    ['C73', 'B', 'A consumer is idempotent if the database has a unique constraint.'],
-    ['C74', 'B', 'With one partition and a multi-threaded consumer, order is lost.'],
-    [
-      'C75',
-      'B',
-      'Hashing keys to N in-memory queues with one worker each keeps per-key order, and throughput grows with N.',
-    ],
-    [
-      'C76',
-      'BF',
-      'A backlog of hours drains about ten times faster through a temporary topic with ten times the partitions and consumers.',
-    ],
-    ['C77', 'BF', 'More partitions with as many consumers, or larger fetches, speed up slow consumption.'],
-    ['C78', 'B', 'Messages that expire unread are lost from the queue and must be backfilled from the source.'],
-    [
-      'C79',
-      'B',
-      'A message that always fails is retried a few times and then sent to a dead-letter queue (DLQ), so the others can proceed.',
-    ],
-  ],
-  '10 Capacity': [
-    [
-      'C80',
-      'F',
-      'A million daily users with 100 messages each produce about 1,150 messages per second on average, and about 20 MB/s at peak.',
-    ],
-    ['C81', 'F', 'Brokers = 2 × (peak MB/s × replicas / 100) + 1, which gives 3.'],
-    ['C82', 'F', 'Disk = 100 GB per day × 2 replicas × 3 days / 0.7, which is about 1 TB.'],
-    ['C83', 'F', 'Memory = 10 to 15 GB of heap + page cache for a quarter of a 1 GiB segment per leader partition.'],
-    [
-      'C84',
-      'F',
-      'The number of partitions and consumers is the target throughput divided by the measured throughput of one.',
-    ],
-    ['C85', 'F', 'The capacity model predicts the ingress of a network-bound Apache Kafka cluster within 15 %.'],
-    ['C86', 'F', 'The capacity model predicts the time to rebuild a broker and to drain a backlog within 25 %.'],
-    ['C87', 'F', 'The capacity model predicts the bytes on disk within 5 %.'],
-  ],
-  '11 Which queue': [
-    [
-      'C90',
-      'F',
-      'On one machine, ActiveMQ and RabbitMQ handle tens of thousands of messages per second, and RocketMQ and Kafka hundreds of thousands.',
-    ],
-    [
-      'C91',
-      'F',
-      "Kafka's throughput drops sharply from tens to hundreds of topics, while RocketMQ's drops little at hundreds or thousands.",
-    ],
-    ['C92', 'F', 'RabbitMQ has microsecond latency, and the others have millisecond latency.'],
-    ['C93', 'B', 'ActiveMQ occasionally loses messages. RocketMQ and Kafka can be configured to lose none.'],
-    ['C94', 'B', 'RabbitMQ stores a queue on one node, while Kafka spreads a topic across machines.'],
-    ['C95', 'M', 'A cluster is monitored with a dashboard of brokers, topics, partitions, ISR and consumer lag.'],
-    ['C96', 'M', 'Application frameworks work with this broker as they do with Apache Kafka.'],
-    [
-      'C97',
-      'M',
-      'A queue that you design should scale, write sequentially, replicate with leader election, and be able to lose nothing.',
-    ],
-  ],
-};
+  };
 
 export const CLAIMS: readonly ClaimText[] = Object.entries(SECTIONS).flatMap(([group, claims]) =>
-  claims.map(([id, kinds, text]) => ({
+  claims.map(([id, kinds, text, zh]) => ({
     id,
     kinds: [...kinds] as ClaimKind[],
     group,
     text,
+    ...(zh === undefined ? {} : { zh }),
   })),
 );
 

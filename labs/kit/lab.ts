@@ -150,8 +150,8 @@ export interface Lab {
   readonly conclusions: readonly Conclusion[];
   /** The claims that `figures` judges. */
   readonly measuredClaims?: readonly MeasuredClaim<never>[];
-  /** `text.en.md` beside the lab: `new URL('./text.en.md', import.meta.url)`. */
-  readonly text: Readonly<Record<string, URL>>;
+  /** @deprecated A report is generated from the run, and the prose belongs in a question. */
+  readonly text?: Readonly<Record<string, URL>>;
   /** The lab waits for long timeouts on real processes, so it is scheduled first. */
   readonly waitsLong?: boolean;
   /**

@@ -4,8 +4,6 @@
  *
  * What only one lab has (its checks, its figures, a cure with its fix taken out) stands in a test beside that lab. `npm run labs` searches further, and shrinks.
  */
-import { readdirSync, readFileSync } from 'node:fs';
-import { lintDigits, parseTemplate } from '@mqlab/reports/template.ts';
 import { describe, expect, test } from 'vitest';
 import { replayToken } from './engine/replay-token.ts';
 import { runReplay } from './engine/run-replay.ts';
@@ -31,11 +29,6 @@ function withoutFaults(scenario: Scenario, plan: unknown): unknown {
   const name = ['faults', 'mishaps'].find((each) => Array.isArray(planned[each]) && planned[each].length > 0);
   if (name === undefined || !scenario.exercised.some((goal) => goal.startsWith('fault:'))) return null;
   return { ...planned, [name]: [] };
-}
-
-function wordsOf(folder: URL): Set<string> {
-  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts'));
-  return new Set(files.flatMap((name) => readFileSync(new URL(name, folder), 'utf8').match(/[a-z]+/gi) ?? []));
 }
 
 describe.each(labs)('$name', (lab) => {
@@ -79,33 +72,12 @@ describe.each(labs)('$name', (lab) => {
     }
   });
 
-  test('scenarios, claims and words name what is there', async () => {
+  test('scenarios and conclusions refer to scenarios and claims that exist', () => {
     const ids = lab.scenarios.map(({ id }) => id);
     for (const { fixes, fixesAlso = [], claims } of lab.scenarios) {
       expect(ids).toEqual(expect.arrayContaining([...fixesAlso, ...(fixes === undefined ? [] : [fixes])]));
       expect(lab.claims).toEqual(expect.arrayContaining([...claims]));
     }
     expect(lab.claims).toEqual(expect.arrayContaining(lab.conclusions.map(({ claim }) => claim)));
-    const code = Object.keys((await lab.code?.()) ?? {});
-    expect(Object.keys(lab.text)).toContain('en');
-    for (const url of Object.values(lab.text)) {
-      const text = readFileSync(url, 'utf8');
-      const problems: string[] = [];
-      parseTemplate(text, problems);
-      lintDigits(text, problems);
-      expect(problems).toEqual([]);
-      const named = (kinds: string): string[] =>
-        [...text.matchAll(new RegExp(`\\{\\{(?:${kinds}):([^}|]+)`, 'g'))].map(([, name]) => name!);
-      expect(code).toEqual(expect.arrayContaining(named('code')));
-      expect(ids).toEqual(expect.arrayContaining(named('witness')));
-      expect(lab.claims).toEqual(expect.arrayContaining(named('verdict|claim|runs')));
-      // Figures are taken in a run, under names that the lab's code puts together.
-      const model = lab.name === 'capacity' ? wordsOf(new URL('../../bench/capacity/', import.meta.url)) : [];
-      const words = new Set([...wordsOf(new URL('.', url)), ...model]);
-      const unknown = named('figure|chart|table').filter((name) =>
-        name.match(/[a-z]+/gi)?.some((word) => !words.has(word)),
-      );
-      expect(unknown).toEqual([]);
-    }
   });
 });

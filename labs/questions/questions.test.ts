@@ -1,14 +1,15 @@
 /** Validates every question against the recorded runs. */
 
-import { readFileSync } from 'node:fs';
 import { languages } from '@mqlab/reports/language/languages.ts';
 import { ankiText } from '@mqlab/reports/study/anki.ts';
 import { questionProblems, wordsMax } from '@mqlab/reports/study/check-question.ts';
+import { commonClaimsOf } from '@mqlab/reports/study/common-claims.ts';
 import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { labsOf, visibleWords } from '@mqlab/reports/study/question-markdown.ts';
 import { loadReference } from '@mqlab/reports/study/reference.ts';
 import { cardsOf, studyFiles } from '@mqlab/reports/study-site.ts';
 import { describe, expect, test } from 'vitest';
+import { claim } from '../kit/claims.ts';
 
 const { written, gaps, recorded } = loadQuestions();
 const runs = new Map(recorded.map((run) => [run.lab, run]));
@@ -17,7 +18,7 @@ if (gaps.length > 0) console.log(`questions without a text yet:\n${gaps.join('\n
 test.each(written.map((question) => [question.name, question] as const))('%s', (_, question) => {
   expect(questionProblems(question, runs, written)).toEqual([]);
   // If this fails for a new text, run `npm run record`.
-  expect(labsOf(question).filter((lab) => !runs.has(lab) && question.texts.en.source.includes(`:${lab}/`))).toEqual([]);
+  expect(labsOf(question).filter((lab) => !runs.has(lab))).toEqual([]);
 });
 
 test.each(languages)('%s: all pages together are short', (language) => {
@@ -25,21 +26,19 @@ test.each(languages)('%s: all pages together are short', (language) => {
   expect(words.reduce((sum, each) => sum + each, 0)).toBeLessThanOrEqual(wordsMax.allPages);
 });
 
-describe('the English 30-second answer', () => {
-  type Entry = { readonly name: string; readonly terms?: readonly string[] };
-  const contents = JSON.parse(readFileSync(new URL('contents.json', import.meta.url), 'utf8')) as readonly Entry[];
-
-  test.each(written.map((question) => [question.name, question] as const))(
-    '%s has its required terms',
-    (name, question) => {
-      const terms = contents.find((entry) => entry.name === name)?.terms ?? [];
-      expect(terms, `contents.json lists no "terms" for ${name}`).not.toEqual([]);
-      const lines = question.texts.en.parts.get('answer')?.lines ?? [];
-      const answer = lines.map(({ text }) => text.trim().toLowerCase()).join(' ');
-      expect(terms.filter((term) => !answer.includes(term.toLowerCase()))).toEqual([]);
-    },
-  );
+test.each(recorded.map((run) => [run.lab, run] as const))('the recorded run of %s has the current claims', (_, run) => {
+  expect(run.claims).toEqual(run.claims.map(({ id }) => claim(id)));
+  expect(run.claims.filter(({ zh }) => zh === undefined)).toEqual([]);
 });
+
+test.each(written.map((question) => [question.name, question] as const))(
+  '%s: each explanation is written for the recorded verdict',
+  (_, question) => {
+    const headings = [...question.texts.en.source.matchAll(/^### [\w-]+\/C\d+ (\w+)$/gm)];
+    const shown = commonClaimsOf({ language: 'en', question, runs, questions: written });
+    expect(shown.map(({ verdict }) => verdict)).toEqual(headings.map(([, verdict]) => verdict));
+  },
+);
 
 describe('the reference pages', () => {
   const reference = loadReference();
@@ -88,9 +87,4 @@ test.each(languages)('%s: Anki reads the cards', (language) => {
 test('a card with quotes, tabs and lines stays one note', () => {
   const text = ankiText([{ id: 'a', front: 'say "hello"', back: '<p class="x">one\n\ttwo</p>', tag: 'b' }], 'en');
   expect(text.split('\n').at(-2)).toBe('mqlab-en-a\tsay &quot;hello&quot;\t"<p class=""x"">one two</p>"\tmqlab b');
-});
-
-test('in Chinese a verdict is set off from what follows it', () => {
-  const runOn = /\{\{verdict:[^}]*\}\}[^：。，\s]/;
-  for (const { name, texts } of written) expect([name, runOn.exec(texts.zh.source)]).toEqual([name, null]);
 });

@@ -5,7 +5,7 @@ import { wordsOf } from '../language/words.ts';
 import type { LabRunData } from '../run-data.ts';
 import type { Question, Summary } from '../study/load-questions.ts';
 import type { Danger, Reference } from '../study/reference.ts';
-import { anchor, blocksHtml, firstSentence, lineHtml, plain, toneOf } from './inline-markdown.ts';
+import { anchor, blocksHtml, firstSentence, lineHtml, plain, trapHtml } from './inline-markdown.ts';
 import { playCard } from './playground-html.ts';
 
 export function frontHtml(
@@ -45,10 +45,10 @@ ${newest === undefined ? '' : `<p class="note">${escapeXml(words.source(newest.s
 </section>`;
 }
 
-function card({ question, title, answer, verdict }: Summary, language: Language): string {
+function card({ question, title, answer, trap }: Summary, language: Language): string {
   return `<li><a href="#${anchor(question.id, language)}"><strong>${escapeXml(plain(title))}</strong></a>
 <p>${lineHtml(firstSentence(answer), language)}</p>
-<p class="v ${toneOf(verdict, language)}">${escapeXml(plain(verdict))}</p></li>`;
+${trapHtml(trap, language)}</li>`;
 }
 
 const signs = { lost: '✕', duplicated: '2×', reordered: '⇄' } as const;
@@ -93,8 +93,8 @@ export function termsHtml({ terms }: Reference, language: Language): string {
 export function sheetHtml(summaries: readonly Summary[], reference: Reference, language: Language): string {
   const words = wordsOf(language);
   const answers = summaries.map(
-    ({ title, answer, verdict }) =>
-      `<section><h2>${escapeXml(plain(title))}</h2>${blocksHtml(answer, language)}<p class="v ${toneOf(verdict, language)}">${escapeXml(plain(verdict))}</p></section>`,
+    ({ title, answer, trap }) =>
+      `<section><h2>${escapeXml(plain(title))}</h2>${blocksHtml(answer, language)}${trapHtml(trap, language)}</section>`,
   );
   const dangers = reference.maps[language].dangers.map(
     ({ place, anomaly, fix }) =>

@@ -1,6 +1,6 @@
 /**
  * Converts the filled Markdown of questions to HTML. Raw HTML is disabled. Links to questions and reports become
- * anchors, and verdicts get a color.
+ * anchors.
  */
 import MarkdownIt from 'markdown-it';
 import { escapeXml } from '../escape.ts';
@@ -10,7 +10,7 @@ import type { ClaimVerdict } from '../run-data.ts';
 
 export type Tone = 'good' | 'half' | 'bad' | 'open';
 
-const tones: Readonly<Record<ClaimVerdict, Tone>> = {
+export const tones: Readonly<Record<ClaimVerdict, Tone>> = {
   confirmed: 'good',
   refuted: 'bad',
   conditional: 'half',
@@ -41,13 +41,6 @@ function parserOf(language: Language): InstanceType<typeof MarkdownIt> {
     else token?.attrSet('href', `#${number === undefined ? name : anchor(name, language)}`);
     return self.renderToken(tokens, index, options);
   };
-  const words = new Map(
-    Object.entries(wordsOf(language).verdicts).map(([verdict, word]) => [word, tones[verdict as ClaimVerdict]]),
-  );
-  markdown.renderer.rules.strong_open = (tokens, index) => {
-    const tone = words.get(tokens[index + 1]?.content ?? '');
-    return tone === undefined ? '<strong>' : `<strong class="${tone}">`;
-  };
   return markdown;
 }
 
@@ -61,6 +54,11 @@ export function blocksHtml(markdown: string, language: Language): string {
 export function lineHtml(markdown: string, language: Language): string {
   parsers[language] ??= parserOf(language);
   return parsers[language].renderInline(markdown.replace(/\s*\n\s*/g, ' '));
+}
+
+/** A question's trap with its label. */
+export function trapHtml(trap: string, language: Language): string {
+  return `<p class="trap"><b>${escapeXml(wordsOf(language).trap)}</b> ${lineHtml(trap, language)}</p>`;
 }
 
 /** Strips the Markdown syntax. */

@@ -4,18 +4,19 @@ import { drawChart } from '../charts/draw.ts';
 import { atWidth } from '../charts/theme.ts';
 import { escapeXml } from '../escape.ts';
 import { formatNumber } from '../format.ts';
+import type { Language } from '../language/languages.ts';
 import { type Words, wordsOf } from '../language/words.ts';
 import type { Piece } from '../placeholders.ts';
 import type { LabRunData, VerdictRow } from '../run-data.ts';
 import { storyHtml } from '../story/story-html.ts';
 import { storyRunOf } from '../story/story-run.ts';
-import { codeSides, fillLines, fillPart, partLines, proseOf, type Sources } from '../study/fill.ts';
+import { claimTextIn, commonClaimsOf } from '../study/common-claims.ts';
+import { codeSides, fillLines, fillPart, proseOf, type Sources } from '../study/fill.ts';
 import { labelled, labelsOf } from '../study/labels.ts';
-import type { Question } from '../study/load-questions.ts';
-import { labsOf } from '../study/question-markdown.ts';
+import { labsOf, listIn, type Question } from '../study/load-questions.ts';
 import { isRecorded } from '../study/recorded.ts';
-import { type PartName, paragraphsOf, splitAtHeadings } from '../template.ts';
-import { anchor, blocksHtml, lineHtml, plain, toneOf } from './inline-markdown.ts';
+import { type PartName, splitAtHeadings } from '../template.ts';
+import { anchor, blocksHtml, lineHtml, plain, tones, trapHtml } from './inline-markdown.ts';
 import { plannerLink, playLink } from './playground-html.ts';
 import { tableHtml } from './table-html.ts';
 
@@ -35,7 +36,7 @@ export function questionHtml(question: Question, sources: Sources, place: Questi
   const headed = (name: keyof Words['headings'], body: string): string =>
     body === ''
       ? ''
-      : `<section class="part-${name.replace(' ', '-')}">\n<h2>${escapeXml(words.headings[name])}</h2>\n${body}\n</section>`;
+      : `<section class="part-${name}">\n<h2>${escapeXml(words.headings[name])}</h2>\n${body}\n</section>`;
   const link = (other: Question | undefined, label: string): string =>
     other === undefined
       ? '<span></span>'
@@ -44,15 +45,15 @@ export function questionHtml(question: Question, sources: Sources, place: Questi
 <p class="crumb"><a href="#${anchor('questions', language)}">${escapeXml(words.allQuestions)}</a></p>
 <h1 tabindex="-1">${escapeXml(plain(text.title))}</h1>
 <div class="say">${part('answer')}</div>
-<div class="holds">${part('verdict')}</div>
-${headed('people say', claimsHtml(sources))}
+${trapHtml(proseOf(fillPart(sources, 'trap')), language)}
+${headed('claims', claimsHtml(sources))}
 ${headed('break', part('break'))}
 ${headed('fix', fixHtml(sources))}
 ${place.isPlayed === true ? playLink(question.id, language) + plannerLink(question.id, language) : ''}
 ${headed('code', codeHtml(sources))}
 ${headed('next', followUps(question, sources))}
+<details class="depth"><summary>${escapeXml(words.headings.depth)}</summary>${part('depth')}</details>
 ${headed('cost', part('cost'))}
-${headed('wanted', part('wanted'))}
 ${evidence(question, sources)}
 <nav class="turn" aria-label="${escapeXml(words.allQuestions)}">${link(place.before, words.previous)}${link(place.after, words.next)}</nav>
 </article>`;
@@ -60,10 +61,8 @@ ${evidence(question, sources)}
 
 function searchWords(question: Question): string {
   return Object.values(question.texts)
-    .map((text) => (text.parts.get('search')?.lines ?? []).map((line) => line.text).join(' '))
-    .join(' ')
-    .replace(/\s+/g, ' ')
-    .trim();
+    .flatMap((text) => [...listIn(text, 'search'), ...listIn(text, 'terms')])
+    .join(', ');
 }
 
 /** @deprecated Use `fillPart`. */
@@ -81,13 +80,8 @@ function pieceHtml(piece: Piece, sources: Sources): string {
       return blocksHtml(piece.markdown, language);
     case 'absent':
       return `<p class="absent">${escapeXml(piece.why)}</p>`;
-    case 'story': {
-      const { narration } = piece;
-      if (narration !== undefined)
-        return storyHtml(narration, language, storyRunOf(piece, narration, text, wordsOf(language)));
-      const lines = 'story' in piece.story ? piece.story.story : [];
-      return `<ol>${lines.map((line) => `<li>${escapeXml(line)}</li>`).join('')}</ol>`;
-    }
+    case 'story':
+      return storyHtml(piece.narration, language, storyRunOf(question.story!, piece.side, text, language));
     case 'chart': {
       const chart = { ...labelled(piece.chart, labelsOf(text)), source: '' };
       return chartHtml(`${language}-${question.id}-${piece.lab}-${piece.name}`.replace(/[^\w-]/g, '-'), chart);
@@ -108,7 +102,8 @@ function chartHtml(id: string, chart: ChartSpec): string {
       .replace('class="chart"', `class="chart ${width}"`)
       .trim();
   });
-  return `<div class="picture">${drawn.join('\n')}</div>`;
+  const caption = chart.caption === undefined ? '' : `<figcaption>${escapeXml(chart.caption)}</figcaption>`;
+  return `<figure class="picture">${drawn.join('\n')}${caption}</figure>`;
 }
 
 /** The story of the fix is collapsed. */
@@ -124,16 +119,12 @@ function fixHtml(sources: Sources): string {
 
 /** Each quoted claim with its verdict. */
 function claimsHtml(sources: Sources): string {
-  const groups: string[][] = [];
-  for (const paragraph of paragraphsOf(partLines(sources, 'people say'))) {
-    if (paragraph[0]!.text.startsWith('>')) groups.push([]);
-    groups.at(-1)?.push(proseOf(fillLines(paragraph, sources)));
-  }
-  return groups
-    .map(([quote = '', ...why]) => {
-      const reason = why.join('\n\n');
-      return `<div class="saying ${toneOf(reason, sources.language)}">${blocksHtml(quote, sources.language)}${blocksHtml(reason, sources.language)}</div>`;
-    })
+  const { language } = sources;
+  return commonClaimsOf(sources)
+    .map(
+      ({ quote, verdict, explanation }) =>
+        `<div class="saying ${tones[verdict]}">${blocksHtml(`> ${quote}`, language)}${blocksHtml(explanation, language)}</div>`,
+    )
     .join('\n');
 }
 
@@ -178,11 +169,12 @@ function evidence(question: Question, sources: Sources): string {
   const summary = words.evidenceSummary(formatNumber(rows.length), formatNumber(clients.size), formatNumber(count));
   return `<details class="evidence"><summary>${escapeXml(words.headings.evidence)}: ${escapeXml(summary)}</summary>
 ${piecesHtml(fillPart(sources, 'evidence'), sources)}
-${found.map((run) => labEvidence(run, words)).join('\n')}
+${found.map((run) => labEvidence(run, language)).join('\n')}
 </details>`;
 }
 
-function labEvidence(run: LabRunData, words: Words): string {
+function labEvidence(run: LabRunData, language: Language): string {
+  const words = wordsOf(language);
   const claims = run.claims.flatMap((claim) => {
     const rows = run.verdicts.filter((row) => row.claim === claim.id);
     return rows.length === 0 ? [] : [{ claim, rows }];
@@ -191,7 +183,7 @@ function labEvidence(run: LabRunData, words: Words): string {
     rows.find((row) => row.verdict === 'violated') ?? rows[0]!;
   const items = claims.map(({ claim, rows }) => {
     const also = [...new Set(rows.map(({ client, target }) => `${client} (${target})`))].join(', ');
-    return `<dt>${escapeXml(words.verdicts[rows[0]!.claimVerdict])}: <span lang="en">${escapeXml(claim.text)}</span></dt>
+    return `<dt>${escapeXml(words.labeled(words.verdicts[rows[0]!.claimVerdict], words.quoted(claimTextIn(claim, language))))}</dt>
 <dd lang="en">${escapeXml(rows[0]!.scope)}. ${escapeXml(also)}.<pre class="command"><code>${escapeXml(representative(rows).replay)}</code></pre></dd>`;
   });
   const when = words.recorded(run.startedAt.slice(0, 10), run.machine.cpu);

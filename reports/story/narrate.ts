@@ -1,13 +1,12 @@
 /**
- * Turns the recorded steps of a run into sentences. The sentences come from the phrase table (`phrases.ts`), and a
- * question's `cast` section can override them.
+ * Turns the recorded steps of a run into sentences from the phrase table (`phrases.ts`). It narrates the runs that
+ * have no written story: the counterexamples in lab reports, and the runs that a reader changes in the page.
  *
  * Steps keep their order. The decisive step is never omitted. A step that matches no phrase is shown with its label.
  */
 import type { Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
 import type { FixedRun, StoryStep, Witness } from '../run-data.ts';
-import { pairsOf, type QuestionText } from '../template.ts';
 import { type Phrases, phrasesOf } from './phrases.ts';
 
 /** Lanes for the external systems that processes call. */
@@ -42,14 +41,17 @@ export type Narratable =
   | Pick<Witness, 'steps' | 'finding' | 'replay'>
   | Pick<FixedRun, 'steps' | 'prevented' | 'replay'>;
 
-/** A question's overrides, such as `c1 = consumer A`. A `*` in a pattern matches any text. */
+/** Names and sentences that replace the defaults, such as `c1` and `consumer A`. */
 export type Cast = readonly (readonly [pattern: string, words: string])[];
 
-export function castOf(text: QuestionText, problems: string[] = []): Cast {
-  return pairsOf(text, 'cast', problems);
+/** The names of the external systems. */
+export function placeNames(language: Language, cast: Cast): Record<Place, string> {
+  const nameOf = (place: Place): string => cast.find(([id]) => id === place)?.[1] ?? phrasesOf(language).names[place]!;
+  return Object.fromEntries(PLACES.map((place) => [place, nameOf(place)])) as Record<Place, string>;
 }
 
-function fits(pattern: string, text: string): boolean {
+/** Whether a pattern matches the whole text. A `*` matches any text. */
+export function matchesPattern(pattern: string, text: string): boolean {
   const source = pattern.split('*').map((part) => part.replace(/[.+?^${}()|[\]\\]/g, '\\$&'));
   return new RegExp(`^${source.join('.*')}$`).test(text);
 }
@@ -60,7 +62,7 @@ export function narrateStory(story: Narratable, language: Language, cast: Cast =
   const phrases = phrasesOf(language);
   const { and, sentence } = wordsOf(language);
   const checker = 'finding' in story ? story.finding.checker : 'held';
-  const own = (text: string): string | undefined => cast.find(([pattern]) => fits(pattern, text))?.[1];
+  const own = (text: string): string | undefined => cast.find(([pattern]) => matchesPattern(pattern, text))?.[1];
 
   const records = [...new Set(steps.flatMap((step) => step.records ?? []))];
   const nameOf = (value: string): string =>
@@ -112,10 +114,7 @@ export function narrateStory(story: Narratable, language: Language, cast: Cast =
     ({ text, isDecisive }, at) =>
       isDecisive || (text !== '' && text !== all.slice(0, at).findLast((each) => each.text !== '')?.text),
   );
-  const named = Object.fromEntries(PLACES.map((place) => [place, own(place) ?? phrases.names[place]])) as Record<
-    Place,
-    string
-  >;
+  const named = placeNames(language, cast);
   const held = 'finding' in story ? undefined : phrases.outcomes[`held ${story.prevented}`];
   const outcome = own(checker) ?? held ?? phrases.outcomes[checker] ?? ('finding' in story ? story.finding.detail : '');
   return {

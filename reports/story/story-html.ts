@@ -11,17 +11,18 @@ import type { StoryRun } from './story-run.ts';
 /** @param run Enables running the story in the browser. */
 export function storyHtml(story: Narration, language: Language, run?: StoryRun): string {
   const words = wordsOf(language);
-  const steps = story.steps.map((step) => stepHtml(step, story.lanes.length, words.decisive)).join('\n');
+  const mark = story.held ? words.differs : words.decisive;
+  const steps = story.steps.map((step) => stepHtml(step, story.lanes.length, mark)).join('\n');
   const button = (name: string, label: string, sign = ''): string =>
     `<button type="button" data-do="${name}"${sign === '' ? '' : ` aria-label="${escapeXml(label)}" title="${escapeXml(label)}"`}>${escapeXml(sign || label)}</button>`;
   const data = run === undefined ? '' : ` data-run="${escapeXml(JSON.stringify(run))}"`;
-  return `<figure class="story" style="--lanes:${story.lanes.length}" data-replay="${escapeXml(story.replay)}"${data}>
+  return `<figure class="story${story.held ? ' held' : ''}" style="--lanes:${story.lanes.length}" data-replay="${escapeXml(story.replay)}"${data}>
 <div class="lanes" aria-hidden="true">${lanesHtml(story.lanes)}</div>
 <ol>
 ${steps}
 </ol>
 <figcaption class="${story.held ? 'good' : 'bad'}">${story.held ? '✔' : '✘'} ${escapeXml(story.outcome)}</figcaption>
-<div class="player" hidden>${button('back', words.back, '←')}${button('step', words.step, '→')}${button('play', words.play)}<button type="button" data-do="decisive"${story.steps.some(({ isDecisive }) => isDecisive) ? '' : ' hidden'}>${escapeXml(words.capitalize(words.decisive))}</button>${button('all', words.showAll)}<button type="button" data-do="change" aria-expanded="false" hidden>${escapeXml(words.change)}</button></div>
+<div class="player" hidden>${button('back', words.back, '←')}${button('step', words.step, '→')}${button('play', words.play)}<button type="button" data-do="decisive"${story.steps.some(({ isDecisive }) => isDecisive) ? '' : ' hidden'}>${escapeXml(words.capitalize(mark))}</button>${button('all', words.showAll)}<button type="button" data-do="change" aria-expanded="false" hidden>${escapeXml(words.change)}</button></div>
 <p class="current" aria-live="polite"></p>
 </figure>`;
 }
@@ -39,5 +40,5 @@ export function stepHtml(step: NarratedStep, lanes: number, decisive: string): s
       : `<b class="${to < from ? 'back' : ''}" style="--a:${Math.min(from, to)};--b:${Math.max(from, to)}"></b>`;
   const classes = [isFault ? 'fault' : '', isDecisive ? 'decisive' : ''].filter((name) => name !== '').join(' ');
   const mark = isDecisive ? ` <em>${escapeXml(decisive)}</em>` : '';
-  return `<li${classes === '' ? '' : ` class="${classes}"`}><span class="track" aria-hidden="true">${track}${reach}</span><span class="said">${escapeXml(text)}${mark}</span></li>`;
+  return `<li${classes === '' ? '' : ` class="${classes}"`}><span class="track" aria-hidden="true">${track}${reach}</span><span class="said">${escapeXml(text).replace(/`([^`]+)`/g, '<code>$1</code>')}${mark}</span></li>`;
 }

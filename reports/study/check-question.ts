@@ -3,29 +3,27 @@
  * placeholders. A question without problems renders completely.
  */
 import { languages } from '../language/languages.ts';
-import { wordsOf } from '../language/words.ts';
 import type { Piece } from '../placeholders.ts';
 import type { LabRunData } from '../run-data.ts';
-import { castOf } from '../story/narrate.ts';
 import { choicesOf } from '../story/story-run.ts';
 import {
   checkRequired,
   isBlank,
   type Line,
-  lintDigits,
+  lintDigitsIn,
   namesIn,
   type PartName,
-  paragraphsOf,
   questionParts,
   splitAtHeadings,
 } from '../template.ts';
+import { commonClaimsOf } from './common-claims.ts';
 import { countWords } from './count-words.ts';
-import { fillLines, fillPart, proseOf, type Sources, wordLists } from './fill.ts';
+import { fillLines, fillPart, partLines, proseOf, type Sources, wordLists } from './fill.ts';
 import { labelsOf, missingLabels } from './labels.ts';
-import type { Question, WrittenText } from './load-questions.ts';
+import { listIn, type Question, type WrittenText } from './load-questions.ts';
 import { visibleWords } from './question-markdown.ts';
 
-export const wordsMax = { answer: 75, verdict: 16, wanted: 60, page: 600, allPages: 15_000 } as const;
+export const wordsMax = { answer: 90, trap: 25, page: 600, allPages: 18_000 } as const;
 const FOLLOW_UPS = { min: 5, max: 8 } as const;
 const COST_ITEMS = 3;
 
@@ -41,14 +39,18 @@ export function questionProblems(
     const sources: Sources = { language, question, runs, questions };
     for (const { name, line, lines } of checkRequired(text.parts, questionParts, problems, question.without))
       for (const problem of structureProblems(name, lines)) problems.push(`line ${line}: section "${name}" ${problem}`);
-    lintDigits(withoutWordLists(text), problems);
-    castOf(text, problems);
-    choicesOf(text, '', wordsOf(language), problems);
+    // These sections quote results, which must come from a run.
+    lintDigitsIn([...partLines(sources, 'claims'), ...partLines(sources, 'cost')], problems);
+    commonClaimsOf(sources, problems);
+    choicesOf(text, problems);
+    const answer = proseOf(fillPart(sources, 'answer')).replace(/\s+/g, ' ').toLowerCase();
+    for (const term of listIn(text, 'terms'))
+      if (!answer.includes(term.toLowerCase())) problems.push(`section "answer" lacks the required term "${term}"`);
     const pieces = [...new Set(text.parts.values())].flatMap(({ name, lines }) =>
       wordLists.has(name) ? [] : fillLines(lines, sources, problems),
     );
     if (language !== 'en') checkLabels(text, pieces, problems);
-    for (const name of ['answer', 'verdict', 'wanted'] as const) {
+    for (const name of ['answer', 'trap'] as const) {
       const words = countWords(proseOf(fillPart(sources, name)));
       if (words > wordsMax[name])
         problems.push(`section "${name}" has ${words} words; expected at most ${wordsMax[name]}`);
@@ -58,15 +60,6 @@ export function questionProblems(
     return problems.map((problem) => `${text.origin}: ${problem}`);
   });
   return [...found, ...differences(question.texts.en, question.texts.zh)];
-}
-
-function withoutWordLists(text: WrittenText): string {
-  const parts = [...text.parts.values()].filter(({ name }) => wordLists.has(name));
-  const numbers = new Set(parts.flatMap(({ lines }) => lines.map(({ number }) => number)));
-  return text.source
-    .split(/\r?\n/)
-    .map((line, index) => (numbers.has(index + 1) ? '' : line))
-    .join('\n');
 }
 
 function checkLabels(text: WrittenText, pieces: readonly Piece[], problems: string[]): void {
@@ -89,20 +82,17 @@ function countBlocks(lines: readonly Line[], ...kinds: readonly string[]): numbe
 }
 
 function* structureProblems(name: PartName, lines: readonly Line[]): Generator<string> {
-  const paragraphs = paragraphsOf(lines).map(([first]) => first!.text);
   const groups = splitAtHeadings(lines).filter(({ heading }) => heading !== undefined);
   switch (name) {
-    case 'verdict':
-      if (!paragraphs[0]!.startsWith('{{verdict:')) yield 'must start with {{verdict:LAB/CLAIM}}';
+    case 'answer':
+    case 'trap':
+      if (lines.some(({ text }) => text.includes('{{'))) yield 'must not contain a placeholder';
       return;
-    case 'people say':
-      if (!paragraphs[0]!.startsWith('>')) yield 'must start with a quote ("> …")';
-      for (const [index, text] of paragraphs.entries())
-        if (text.startsWith('>') && !paragraphs[index + 1]?.startsWith('{{verdict:'))
-          yield `needs a paragraph that starts with {{verdict:LAB/CLAIM}} after "${text}"`;
+    case 'claims':
+      for (const group of groups) if (isBlank(group.lines)) yield `has no explanation for "${group.heading!.text}"`;
       return;
     case 'break':
-      if (countBlocks(lines, 'story', 'chart', 'table') === 0) yield 'needs a {{story:LAB/NAME}}';
+      if (countBlocks(lines, 'story', 'chart', 'table') === 0) yield 'needs a {{story:failure}}, a chart or a table';
       return;
     case 'code':
       for (const side of ['before', 'after']) {
@@ -126,7 +116,7 @@ function* structureProblems(name: PartName, lines: readonly Line[]): Generator<s
   }
 }
 
-/** Compares the placeholders, follow-ups and `try` scenarios of a translation with those of the English text. */
+/** Compares the placeholders, claims, follow-ups and `try` scenarios of a translation with those of the English text. */
 function* differences(english: WrittenText, other: WrittenText): Generator<string> {
   for (const [one, two] of [
     [english, other],
@@ -139,10 +129,11 @@ function* differences(english: WrittenText, other: WrittenText): Generator<strin
   const followUps = (text: WrittenText): number => splitAtHeadings(text.parts.get('next')?.lines ?? []).length;
   if (followUps(english) !== followUps(other))
     yield `${other.origin}: ${followUps(other)} follow-ups; ${english.origin} has ${followUps(english)}`;
-  const scenarios = (text: WrittenText): string =>
-    choicesOf(text, '', wordsOf('en'))
-      .map(([id]) => id)
-      .join(', ');
-  if (scenarios(english) !== scenarios(other))
-    yield `${other.origin}: section "try" has ${scenarios(other)}; ${english.origin} has ${scenarios(english)}`;
+  const claims = (text: WrittenText): string[] =>
+    splitAtHeadings(text.parts.get('claims')?.lines ?? []).map(({ heading }) => heading?.text ?? '');
+  const scenarios = (text: WrittenText): string[] => choicesOf(text).map(([id]) => id);
+  for (const [name, entries] of Object.entries({ claims, try: scenarios })) {
+    const [wanted, found] = [english, other].map((text) => entries(text).join(', '));
+    if (wanted !== found) yield `${other.origin}: section "${name}" has ${found}; ${english.origin} has ${wanted}`;
+  }
 }

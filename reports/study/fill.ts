@@ -12,11 +12,10 @@ import {
   type Locate,
   type Piece,
   PlaceholderError,
-  runBlock,
   runKinds,
 } from '../placeholders.ts';
 import type { ClaimVerdict, LabRunData } from '../run-data.ts';
-import { castOf, narrateStory } from '../story/narrate.ts';
+import { narrationOf, STORY_FILE, storySides } from '../story/written-story.ts';
 import { type Line, lintDigits, namesIn, type PartName, splitAtHeadings } from '../template.ts';
 import type { Question } from './load-questions.ts';
 import { isRecorded } from './recorded.ts';
@@ -30,7 +29,7 @@ export type Sources = {
 };
 
 /** Sections that hold `- KEY = VALUE` lines instead of prose. */
-export const wordLists: ReadonlySet<PartName> = new Set(['cast', 'labels', 'try']);
+export const wordLists: ReadonlySet<PartName> = new Set(['labels', 'try']);
 
 function questionKinds(sources: Sources): Kinds {
   const { language, question, questions, runs } = sources;
@@ -44,10 +43,6 @@ function questionKinds(sources: Sources): Kinds {
   return {
     inline: {
       ...inline,
-      verdict: (reference) => {
-        const { run, name } = locate(reference);
-        return `**${words.verdicts[run === undefined ? 'inconclusive' : verdictOf(run, name)]}**`;
-      },
       question: (id) => {
         const other = questions.find((each) => each.id === id);
         // A question that has no text yet has no page to link to.
@@ -58,25 +53,19 @@ function questionKinds(sources: Sources): Kinds {
     block: {
       ...block,
       java: (name) => ({ kind: 'code', code: entryOf(question.java, 'Java excerpt', name) }),
-      story: runBlock(locate, words, (run, name) => {
-        const stories = { ...run.cures, ...run.witnesses };
-        if (!Object.hasOwn(stories, name) && run.witnessesAbsent?.includes(name))
-          return { kind: 'absent', why: words.noCounterexample };
-        const story = entryOf(stories, 'story', name);
-        const narration = narrateStory(story, language, castOf(question.texts[language]));
-        return { kind: 'story', lab: run.lab, name, story, narration };
-      }),
+      story: (name) => {
+        const side = storySides.find((each) => each === name);
+        if (side === undefined)
+          throw new PlaceholderError(`no story named "${name}"; allowed: ${storySides.join(', ')}`);
+        if (question.story === undefined) throw new PlaceholderError(`the question has no ${STORY_FILE}`);
+        return { kind: 'story', side, narration: narrationOf(question.story, side, language) };
+      },
     },
   };
 }
 
 export function fillLines(lines: readonly Line[], sources: Sources, problems: string[] = []): Piece[] {
-  // The text continues the sentence after "Holds only if". After an open verdict, it needs a colon.
-  const { inconclusive, 'not measurable here': notMeasured } = wordsOf(sources.language).verdicts;
-  const openVerdict = new RegExp(`(\\*\\*(?:${inconclusive}|${notMeasured})\\*\\*) `, 'g');
-  return fillPlaceholders(lines, questionKinds(sources), problems).map((piece) =>
-    piece.kind === 'text' ? { ...piece, markdown: piece.markdown.replace(openVerdict, '$1: ') } : piece,
-  );
+  return fillPlaceholders(lines, questionKinds(sources), problems);
 }
 
 /** The unfilled lines of a section. */

@@ -1,5 +1,5 @@
 /**
- * Loads the questions. Each is a directory with one text per language and optional Java examples. `contents.json` lists
+ * Loads the questions. Each is a directory with one text per language and an optional story and Java examples. `contents.json` lists
  * them in order. A listed question without texts is a gap and not an error.
  *
  * Problems in a text are stored with it, and `check-question.ts` reports them.
@@ -10,7 +10,8 @@ import { extractCode } from '../code-excerpt.ts';
 import { QUESTIONS_DIRECTORY } from '../content.ts';
 import { type Language, languages, perLanguage } from '../language/languages.ts';
 import type { CodeExcerpt, LabRunData } from '../run-data.ts';
-import { OLD_FIX_NAME, type PartName, parseQuestionText, type QuestionText } from '../template.ts';
+import { parseStory, STORY_FILE, type WrittenStory } from '../story/written-story.ts';
+import { namesIn, OLD_FIX_NAME, type PartName, parseQuestionText, type QuestionText } from '../template.ts';
 import { loadRecorded } from './recorded.ts';
 
 export type WrittenText = QuestionText & {
@@ -29,6 +30,7 @@ export type Question = {
   /** Required sections that this question omits. */
   readonly without: readonly PartName[];
   readonly texts: Readonly<Record<Language, WrittenText>>;
+  readonly story?: WrittenStory;
   /** Java excerpts by name. */
   readonly java: Readonly<Record<string, CodeExcerpt>>;
 };
@@ -41,12 +43,13 @@ export type Questions = {
   readonly gaps: readonly string[];
 };
 
-/** The title, answer and verdict of a question as Markdown, for cards, the index and the cheat sheet. */
+/** The title, answer and trap of a question as Markdown, for cards, the index and the cheat sheet. */
 export type Summary = {
   readonly question: Question;
   readonly title: string;
   readonly answer: string;
-  readonly verdict: string;
+  /** One sentence, without its label. */
+  readonly trap: string;
 };
 
 type Entry = { readonly name: string; readonly group: Question['group']; readonly without?: readonly PartName[] };
@@ -76,6 +79,7 @@ export function loadQuestions(directory: string = QUESTIONS_DIRECTORY): Question
       group,
       without: without.flatMap((part) => (isFix(part) ? ['fix', OLD_FIX_NAME as PartName] : [part])),
       texts: perLanguage((language) => readText(directory, name, language)),
+      story: readStory(directory, name),
       java: readJava(join(directory, name)),
     });
   }
@@ -87,6 +91,24 @@ function readText(directory: string, name: string, language: Language): WrittenT
   const source = readFileSync(join(directory, name, `text.${language}.md`), 'utf8');
   const text = parseQuestionText(source, problems);
   return { ...text, origin: `${name}/text.${language}.md`, source, problems };
+}
+
+function readStory(directory: string, name: string): WrittenStory | undefined {
+  const file = join(directory, name, STORY_FILE);
+  return existsSync(file) ? parseStory(readFileSync(file, 'utf8'), `${name}/${STORY_FILE}`) : undefined;
+}
+
+/** The entries of a section that is a comma-separated list. */
+export function listIn(text: QuestionText, name: 'terms' | 'search'): string[] {
+  const list = (text.parts.get(name)?.lines ?? []).map((line) => line.text).join(' ');
+  return list.split(/[,，、]/).flatMap((entry) => entry.replaceAll('`', '').replace(/\s+/g, ' ').trim() || []);
+}
+
+/** The labs that a question quotes: that of its story, those of its claims, and those of its placeholders. */
+export function labsOf({ story, texts: { en } }: Question): string[] {
+  const claims = (en.parts.get('claims')?.lines ?? []).map(({ text }) => /^### ([a-z0-9-]+)\//.exec(text)?.[1]);
+  const quoted = namesIn(en.source).map((name) => /^[a-z]+:([a-z0-9-]+)\//.exec(name)?.[1]);
+  return [...new Set([story?.lab, ...claims, ...quoted])].filter((lab) => lab !== undefined);
 }
 
 function readJava(directory: string): Record<string, CodeExcerpt> {

@@ -5,11 +5,12 @@
 import { markdownText } from '../escape.ts';
 import { type Words, wordsOf } from '../language/words.ts';
 import { type Piece, pieceMarkdown } from '../placeholders.ts';
-import { namesIn, type PartName, splitAtHeadings } from '../template.ts';
+import { type PartName, splitAtHeadings } from '../template.ts';
+import { commonClaimsOf } from './common-claims.ts';
 import { countWords } from './count-words.ts';
 import { codeSides, fillLines, fillPart, labLink, partLines, type Sources } from './fill.ts';
 import { labelled, labelsOf } from './labels.ts';
-import type { Question } from './load-questions.ts';
+import { labsOf, type Question } from './load-questions.ts';
 
 export function questionMarkdown(question: Question, sources: Sources): string {
   const { language } = sources;
@@ -36,30 +37,26 @@ export function questionMarkdown(question: Question, sources: Sources): string {
     const answer = fillLines(lines, sources).map(render).join('\n\n');
     return heading === undefined ? answer : collapsed(markdownText(heading.text), answer);
   });
+  const claims = commonClaimsOf(sources).flatMap(({ quote, explanation }) => [`> ${quote}`, explanation]);
   const labs = labsOf(question).map((lab) => `- ${labLink(lab, sources)}`);
   const blocks = [
     `# ${text.title}`,
     ...part('answer'),
-    ...part('verdict'),
-    ...section('people say'),
+    `**${words.trap}** ${part('trap').join(' ')}`,
+    ...section('claims', claims),
     ...section('break'),
     ...section('fix', fix),
     ...section('code', code),
     ...section('next', followUps),
+    collapsed(words.headings.depth, part('depth').join('\n\n')),
     ...section('cost'),
-    ...section('wanted'),
-    ...section('evidence', [...part('evidence'), labs.join('\n')]),
+    collapsed(words.headings.evidence, [...part('evidence'), labs.join('\n')].join('\n\n')),
   ];
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 }
 
-/** The labs that a question quotes, in order of first mention. */
-export function labsOf(question: Question): string[] {
-  const labs = namesIn(question.texts.en.source).flatMap(
-    (name) => /^(?!java|question)[a-z]+:([a-z0-9-]+)\//.exec(name)?.[1] ?? [],
-  );
-  return [...new Set(labs)];
-}
+// Earlier releases exported this from this module.
+export { labsOf };
 
 /** Counts the words that are visible before the reader expands anything. */
 export function visibleWords(question: Question, sources: Sources): number {

@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LabRunData, VerdictRow } from '../run-data.ts';
 import { namesIn } from '../template.ts';
-import type { Question } from './load-questions.ts';
+import { labsOf, type Question } from './load-questions.ts';
 import { RECORDED_DIRECTORY } from './recorded.ts';
 
 function only<T>(entries: Readonly<Record<string, T>> | undefined, names: ReadonlySet<string>): Record<string, T> {
@@ -40,11 +40,7 @@ export function cutDown(run: LabRunData, questions: readonly Question[]): LabRun
       .flat()
       .flatMap((cell) => (typeof cell === 'object' && cell !== null && 'figure' in cell ? [cell.figure] : [])),
   );
-  const witnesses = Object.entries(only(run.witnesses, names)).map(([name, witness]) => [
-    name,
-    witness.steps === undefined ? witness : { ...witness, events: witness.events.slice(0, 1) },
-  ]);
-  const { price: _price, clients: _clients, history: _history, durationMs: _duration, ...rest } = run;
+  const { price: _price, clients: _clients, history: _history, durationMs: _duration, cures: _cures, ...rest } = run;
   return {
     ...rest,
     text: {},
@@ -53,9 +49,8 @@ export function cutDown(run: LabRunData, questions: readonly Question[]): LabRun
     figures: only(run.figures, new Set([...names, ...quoted])),
     charts: only(run.charts, names),
     tables,
-    witnesses: Object.fromEntries(witnesses),
-    witnessesAbsent: (run.witnessesAbsent ?? []).filter((name) => names.has(name)),
-    cures: only(run.cures, names),
+    witnesses: {},
+    witnessesAbsent: [],
     code: only(run.code, names),
   };
 }
@@ -66,7 +61,7 @@ export function record(runs: readonly LabRunData[], questions: readonly Question
   mkdirSync(to, { recursive: true });
   return runs.flatMap((run) => {
     const file = join(to, `${run.lab}.json`);
-    const isQuoted = questions.some((question) => question.texts.en.source.includes(`:${run.lab}/`));
+    const isQuoted = questions.some((question) => labsOf(question).includes(run.lab));
     if (isQuoted) writeFileSync(file, `${JSON.stringify(cutDown(run, questions), null, 1)}\n`);
     else rmSync(file, { force: true });
     return isQuoted ? [file] : [];

@@ -11,9 +11,9 @@ import { type LabRunData, labRunSchema } from '../run-data.ts';
 
 export const RECORDED_DIRECTORY = 'recorded';
 
-/** A recorded run has no template, and therefore no report. */
+/** A recorded run has no report. */
 export function isRecorded(run: LabRunData): boolean {
-  return Object.keys(run.text).length === 0;
+  return run.isExcerpt === true;
 }
 
 export function loadRecorded(directory: string): LabRunData[] {
@@ -24,7 +24,7 @@ export function loadRecorded(directory: string): LabRunData[] {
     .sort()
     .flatMap((name) => {
       const run = parseRunData(readFileSync(join(recorded, name), 'utf8'), `${RECORDED_DIRECTORY}/${name}`);
-      return run.schema === labRunSchema ? [run] : [];
+      return run.schema === labRunSchema ? [{ ...run, isExcerpt: true as const }] : [];
     });
 }
 

@@ -4,8 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { renderReports } from '../build.ts';
+import { narrationOf, parseStory } from '../story/written-story.ts';
 import { orderingRun } from '../test/fixture.ts';
 import { questionProblems } from './check-question.ts';
+import { commonClaimsOf } from './common-claims.ts';
 import { countWords } from './count-words.ts';
 import { loadQuestions, type Question } from './load-questions.ts';
 
@@ -20,19 +22,23 @@ const english = `# How do you keep order?
 
 One key, one partition, one worker.
 
-## verdict
+## terms
 
-{{verdict:ordering/C74}}: threads.
+key, partition
 
-## people say
+## trap
 
-> “Use more threads.”
+Threads can reorder messages.
 
-{{verdict:ordering/C74}}. They overtake each other.
+## claims
+
+### ordering/C74 confirmed
+
+They overtake each other.
 
 ## break
 
-{{story:ordering/order}}
+{{story:failure}}
 
 ## fix
 
@@ -55,6 +61,10 @@ A queue for each key.
 ## next
 
 ${[1, 2, 3, 4, 5].map(followUp).join('\n')}
+## depth
+
+Order ends at the partition.
+
 ## cost
 
 - One: {{figure:ordering/throughput.after}}.
@@ -62,11 +72,27 @@ ${[1, 2, 3, 4, 5].map(followUp).join('\n')}
 - Three.
 
 {{chart:ordering/drain}}
-
-## wanted
-
-That you know where order ends.
 `;
+
+const side = (name: string, anomaly: string): string => `## ${name}
+
+Scenario \`ordering/${name}\`, replay \`mq1.${name}\`
+
+| who | events | English | 中文 |
+|---|---|---|---|
+| p1 → kafka | \`p1 send v0 *\` | The shop sends an order. | 商城发送订单。 |
+| ! p1 | \`fault crash-app p1\` | It crashes. | 它宕机了。 |
+| outcome | \`${anomaly}\` | The end. | 结束。 |
+`;
+const story = `## cast
+
+| id | English | 中文 |
+|---|---|---|
+| p1 | shop | 商城 |
+| kafka | Kafka | Kafka |
+
+${side('failure', 'KEY-ORDER')}
+${side('fix', 'none')}`;
 
 function question(change: (text: string) => string = (text) => text, zh?: (text: string) => string): Question {
   const name = '01-order';
@@ -80,6 +106,7 @@ function question(change: (text: string) => string = (text) => text, zh?: (text:
   );
   writeFileSync(join(folder, name, 'text.en.md'), change(english));
   writeFileSync(join(folder, name, 'text.zh.md'), (zh ?? change)(english));
+  writeFileSync(join(folder, name, 'story.md'), story);
   writeFileSync(join(folder, name, 'Order.java'), '// #excerpt before\nvoid run() {}\n// #end\n');
   return loadQuestions(folder).written[0]!;
 }
@@ -107,16 +134,18 @@ test('a question without its texts is a gap, and the reports are made all the sa
 
 test.each([
   ['{{figure:ordering/throughput.after}}', '{{figure:ordering/nope}}', 'no figure named "nope"; allowed: '],
-  ['{{story:ordering/order}}', '{{story:ordering/nope}}', 'no story named "nope"; allowed: order'],
+  ['{{story:failure}}', '{{story:nope}}', 'no story named "nope"; allowed: failure, fix'],
   ['{{java:before}}', '{{java:nope}}', 'no Java excerpt named "nope"'],
-  ['{{verdict:ordering/C74}}', '{{verdict:ordering/C01}}', 'no claim named "C01"'],
-  ['One key', '17 keys', 'hard-coded number'],
-  ['## wanted', '## wished', 'unknown section "wished"'],
-  ['That you know where order ends.', '', 'section "wanted" is empty'],
+  ['ordering/C74', 'ordering/C01', 'lab ordering has no claim C01'],
+  ['- Two.', '- 17 records/s.', 'hard-coded number'],
+  ['One key', '{{figure:ordering/throughput.after}}, one key', 'must not contain a placeholder'],
+  ['key, partition', 'key, ISR', 'lacks the required term "ISR"'],
+  ['## depth', '## deep', 'unknown section "deep"'],
+  ['Order ends at the partition.', '', 'section "depth" is empty'],
   ['- Three.', '', 'has 2 list items'],
   [followUp(5), '', 'has 4 follow-ups'],
-  ['> “Use more threads.”', 'Use more threads.', 'must start with a quote'],
-  ['one worker.', `one worker. ${'And more. '.repeat(40)}`, 'at most 75'],
+  ['ordering/C74 confirmed', '“Use more threads.”', 'expected "### LAB/CLAIM VERDICT"'],
+  ['one worker.', `one worker. ${'And more. '.repeat(45)}`, 'at most 90'],
 ])('%s → %s: %s', (from, to, problem) => {
   expect(inEnglish(problemsOf((text) => text.replace(from, to)))).toContain(problem);
 });
@@ -137,6 +166,38 @@ test('the fix section is also accepted and returned under its old name', () => {
     for (const name of ['fix', 'cure'])
       expect(JSON.stringify(parts.get(name)?.lines)).toContain('A queue for each key');
   }
+});
+
+test('a claim is quoted from the run, and its explanation appears only with its verdict', () => {
+  const claimsOf = (each: Question) => commonClaimsOf({ language: 'en', question: each, runs, questions: [each] });
+  const quote = `“${orderingRun.claims.find(({ id }) => id === 'C74')!.text}”`;
+  expect(claimsOf(question())).toEqual([
+    { quote, verdict: 'confirmed', explanation: '**True.** They overtake each other.' },
+  ]);
+  const [other] = claimsOf(question((text) => text.replace('C74 confirmed', 'C74 refuted')));
+  expect(other).toMatchObject({ quote, verdict: 'confirmed' });
+  expect(other!.explanation).not.toContain('overtake');
+});
+
+test('a story becomes steps with an actor, a target and a text', () => {
+  expect(narrationOf(parseStory(story, 'story.md'), 'failure', 'zh')).toMatchObject({
+    lanes: ['商城', 'Kafka'],
+    steps: [
+      { from: 0, to: 1, text: '商城发送订单。', isFault: false, isDecisive: false },
+      { from: 0, isFault: true, isDecisive: true },
+    ],
+    held: false,
+  });
+});
+
+test.each([
+  ['p1 → kafka', 'p1 → redis', '"redis" is not in the cast'],
+  ['`p1 send v0 *`', 'none', 'names no event'],
+  ['! p1', 'p1', 'exactly one step of "failure"'],
+  ['| outcome', '| p1', 'must be its outcome'],
+  ['## fix', '## fixed', 'section "fix" is missing'],
+])('a story with %s → %s is rejected', (from, to, problem) => {
+  expect(() => parseStory(story.replace(from, to), 'story.md')).toThrow(problem);
 });
 
 test('five Chinese characters count as three words', () => {

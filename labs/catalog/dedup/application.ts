@@ -6,7 +6,7 @@
 import { nextOffsets } from '../../kit/application/next-offsets.ts';
 import type { ConsumerDriver } from '../../kit/drivers/driver.ts';
 import type { Stores, Strategy } from './strategies/strategy.ts';
-import { readFlight } from './strategies/strategy.ts';
+import { readOrder } from './strategies/strategy.ts';
 
 /** The poll timeout. */
 const POLL_MS = 50;
@@ -15,7 +15,7 @@ const POLL_MS = 50;
 export async function consume(consumer: ConsumerDriver, strategy: Strategy, stores: Stores): Promise<never> {
   for (;;) {
     const records = await consumer.poll(POLL_MS);
-    for (const record of records) await strategy.handle(readFlight(record), stores);
+    for (const record of records) await strategy.handle(readOrder(record), stores);
     if (records.length > 0) await consumer.commit(nextOffsets(records));
     await strategy.afterPoll?.(stores);
   }

@@ -10,9 +10,9 @@ import type { DedupPlan } from './plan.ts';
 import { momentOf, noProgress } from './progress.ts';
 import { runDedup } from './run.ts';
 import { ON_REAL_PROCESSES, runSettingsOf, SCENARIOS, WAYS } from './scenarios.ts';
-import { DEPARTURES, departureOf, INSERT_DEPARTURE } from './strategies/primary-key.ts';
+import { INSERT_PAYMENT, PAYMENTS, paymentOf } from './strategies/primary-key.ts';
 import type { Handler, Strategy } from './strategies/strategy.ts';
-import { readFlight } from './strategies/strategy.ts';
+import { readOrder } from './strategies/strategy.ts';
 import { DELETE_OUTBOX, INSERT_PROCESSED, NEXT_IN_OUTBOX } from './strategies/unique-constraint.ts';
 
 /** The scenario with something else in the place of its way to consume. */
@@ -23,9 +23,9 @@ function mutant(id: string, change: Partial<Strategy>): Scenario<DedupPlan> {
   return { ...scenario, run: (plan, context) => runDedup(plan, settings, context) };
 }
 
-const idApart: Handler = async (flight, { database }) => {
-  const { changes } = await database.query(INSERT_PROCESSED, [flight.id]);
-  if (changes > 0) await database.query(INSERT_DEPARTURE, departureOf(flight));
+const idApart: Handler = async (order, { database }) => {
+  const { changes } = await database.query(INSERT_PROCESSED, [order.id]);
+  if (changes > 0) await database.query(INSERT_PAYMENT, paymentOf(order));
 };
 
 const mutants: readonly [string, string, Partial<Strategy>][] = [
@@ -34,11 +34,11 @@ const mutants: readonly [string, string, Partial<Strategy>][] = [
     'unique',
     'the constraint is dropped',
     {
-      tables: [DEPARTURES, 'CREATE TABLE processed (flight TEXT)'],
-      handle: (flight, { database }) =>
+      tables: [PAYMENTS, 'CREATE TABLE processed (order_id TEXT)'],
+      handle: (order, { database }) =>
         database.transaction(async (transaction) => {
-          await transaction.query('INSERT INTO processed (flight) VALUES ($1)', [flight.id]);
-          await transaction.query(INSERT_DEPARTURE, departureOf(flight));
+          await transaction.query('INSERT INTO processed (order_id) VALUES ($1)', [order.id]);
+          await transaction.query(INSERT_PAYMENT, paymentOf(order));
         }),
     },
   ],
@@ -46,15 +46,15 @@ const mutants: readonly [string, string, Partial<Strategy>][] = [
     'upsert',
     'the primary key is dropped, so it inserts',
     {
-      tables: [DEPARTURES],
-      handle: async (flight, { database }) => void (await database.query(INSERT_DEPARTURE, departureOf(flight))),
+      tables: [PAYMENTS],
+      handle: async (order, { database }) => void (await database.query(INSERT_PAYMENT, paymentOf(order))),
     },
   ],
   [
     'redis-set-if-newer',
     'the version is not compared',
     {
-      handle: async (flight, { redis }) => void (await redis.set(`latest:${flight.airport}`, flight.id)),
+      handle: async (order, { redis }) => void (await redis.set(`latest:${order.airport}`, order.id)),
       effects: WAYS['redis-set-latest']!.strategy.effects,
     },
   ],
@@ -62,9 +62,9 @@ const mutants: readonly [string, string, Partial<Strategy>][] = [
     'redis-set-per-record',
     'nothing is written the second time, and nothing the first',
     {
-      handle: async (flight, { redis }) => {
-        if (await redis.set(`id:${flight.id}`, 'seen', { onlyIfAbsent: true })) {
-          await redis.set(`departure:${flight.id}`, flight.text);
+      handle: async (order, { redis }) => {
+        if (await redis.set(`id:${order.id}`, 'seen', { onlyIfAbsent: true })) {
+          await redis.set(`departure:${order.id}`, order.text);
         }
       },
     },
@@ -75,7 +75,7 @@ const mutants: readonly [string, string, Partial<Strategy>][] = [
     {
       afterPoll: async ({ database, redis }) => {
         for (;;) {
-          const id = (await database.query(NEXT_IN_OUTBOX)).rows[0]?.flight;
+          const id = (await database.query(NEXT_IN_OUTBOX)).rows[0]?.order_id;
           if (id === undefined) return;
           await database.query(DELETE_OUTBOX, [String(id)]);
           await redis.append('notices', String(id));
@@ -128,7 +128,7 @@ test('moments: what stands where', () => {
 });
 
 test('a departure is read as it was written', () => {
-  expect(readFlight({ key: 'ABQ', value: 'v12 ABQ→DAL 580 mi' })).toEqual({
+  expect(readOrder({ key: 'ABQ', value: 'v12 ABQ→DAL 580 mi' })).toEqual({
     id: 'v12',
     sequence: 12,
     airport: 'ABQ',

@@ -20,30 +20,25 @@ import {
 } from '../../kit/stores/store.ts';
 import { noProgress, type Progress } from './progress.ts';
 import {
-  INSERT_DEPARTURE,
-  LOOK_UP_DEPARTURE,
-  UPDATE_DEPARTURE,
+  INSERT_PAYMENT,
+  LOOK_UP_PAYMENT,
+  UPDATE_PAYMENT,
   UPSERT_ADD,
-  UPSERT_DEPARTURE,
+  UPSERT_PAYMENT,
 } from './strategies/primary-key.ts';
-import { type Flight, readFlight, type Stores } from './strategies/strategy.ts';
+import { type Order, readOrder, type Stores } from './strategies/strategy.ts';
 import { INSERT_PROCESSED } from './strategies/unique-constraint.ts';
 
 /** A consumer's uncommitted records, and its progress on the current one. */
 export interface InHand {
-  flights: readonly Flight[];
+  flights: readonly Order[];
   progress: Progress;
 }
 
-/** What counts as the effect: `departures` rows, `redis` keys, or `notices` outside the database. */
+/** What counts as the effect: rows of the payments table (`departures`), `redis` keys, or `notices` outside the database. */
 export type EffectKind = 'departures' | 'redis' | 'notices';
 
-const EFFECTS_IN_DATABASE: ReadonlySet<string> = new Set([
-  INSERT_DEPARTURE,
-  UPDATE_DEPARTURE,
-  UPSERT_DEPARTURE,
-  UPSERT_ADD,
-]);
+const EFFECTS_IN_DATABASE: ReadonlySet<string> = new Set([INSERT_PAYMENT, UPDATE_PAYMENT, UPSERT_PAYMENT, UPSERT_ADD]);
 const EFFECTS_IN_REDIS = /^(departure|latest|newest):/;
 
 export interface LinkSettings {
@@ -87,7 +82,9 @@ function effectCall({ life, inHand, recorder, recordOf, generation }: LinkSettin
 /** A short description of a statement. */
 function statementText(sql: string, id: unknown): string {
   const words = /^(SELECT .* FROM|INSERT INTO|UPDATE|DELETE FROM) (\w+)/.exec(sql);
-  const verb = words === null ? sql : `${words[1]!.replace(/^SELECT .* FROM/, 'SELECT FROM')} ${words[2]}`;
+  // Histories keep the table's earlier name, so that old replay tokens have the same hash.
+  const table = words?.[2] === 'payments' ? 'departures' : words?.[2];
+  const verb = words === null ? sql : `${words[1]!.replace(/^SELECT .* FROM/, 'SELECT FROM')} ${table}`;
   return id === undefined ? verb : `${verb} ${id}`;
 }
 
@@ -139,7 +136,7 @@ export function linkDatabase(session: DatabaseSession, settings: LinkSettings): 
       id,
       () => session.query(sql, values),
       ({ changes }) => {
-        if (sql === LOOK_UP_DEPARTURE) inHand.progress.checked = true;
+        if (sql === LOOK_UP_PAYMENT) inHand.progress.checked = true;
         const isId = sql === INSERT_PROCESSED && changes > 0;
         if (pending !== null) {
           if (isEffect) pending.effects.push(id);
@@ -148,7 +145,7 @@ export function linkDatabase(session: DatabaseSession, settings: LinkSettings): 
         if (sql === INSERT_PROCESSED && changes === 0) inHand.progress.checked = true;
       },
       ({ rows, changes }) => {
-        if (sql === LOOK_UP_DEPARTURE) return rows.length === 0 ? 'none' : 'found';
+        if (sql === LOOK_UP_PAYMENT) return rows.length === 0 ? 'none' : 'found';
         if (sql === INSERT_PROCESSED) return changes === 0 ? 'refused' : 'written';
         return undefined;
       },
@@ -292,7 +289,7 @@ export function linkRedis(session: KeyValueSession, settings: LinkSettings): Key
 
 export interface ConsumerLink extends LinkSettings {
   readonly group: string;
-  readonly polled: (flights: readonly Flight[]) => void;
+  readonly polled: (flights: readonly Order[]) => void;
   readonly committed: (offset: number) => void;
 }
 
@@ -311,7 +308,7 @@ export function linkConsumer(consumer: ConsumerDriver, settings: ConsumerLink): 
       life.isBusy = true;
       recorder.note(life.name, { type: 'poll', records });
       inHand.progress = noProgress();
-      inHand.flights = records.map(readFlight);
+      inHand.flights = records.map(readOrder);
       settings.polled(inHand.flights);
       return records;
     },

@@ -19,7 +19,7 @@ import { consume } from './application.ts';
 import { type EffectKind, type InHand, linkConsumer, linkStores } from './links.ts';
 import type { DedupPlan } from './plan.ts';
 import { momentOf, noProgress } from './progress.ts';
-import { type Flight, readFlight, type Strategy } from './strategies/strategy.ts';
+import { type Order, readOrder, type Strategy } from './strategies/strategy.ts';
 
 export const TOPIC = 'flights';
 export const GROUP = 'departures';
@@ -77,7 +77,7 @@ async function runWith(
   const inHand = new Map(CONSUMERS.map((name): [string, InHand] => [name, { flights: [], progress: noProgress() }]));
   const delivered = new Set<string>();
   let committed = 0;
-  const onPolled = (life: Life, records: readonly Flight[]): void => {
+  const onPolled = (life: Life, records: readonly Order[]): void => {
     const others = members.lives.filter(({ name }) => name !== life.name);
     for (const { id } of records) {
       if (delivered.has(id)) recorder.reach('redelivered');
@@ -151,7 +151,7 @@ async function runWith(
       // The producing application sends the same record again.
       redeliver: ({ name }) => {
         const id = inHand.get(name)!.flights[0]?.id;
-        const flight = flights.find((one) => readFlight(one).id === id);
+        const flight = flights.find((one) => readOrder(one).id === id);
         if (flight !== undefined) void send(flight);
       },
     },
@@ -164,7 +164,7 @@ async function runWith(
   const isDone = (): boolean => sending === 0 && committed >= logEnd && members.lives.every(({ rounds }) => rounds > 0);
   await members.finish(isDone, DRAIN_MS_MAX);
 
-  const read = flights.map(readFlight);
+  const read = flights.map(readOrder);
   const readers = { database: await stores.database.connect(), redis: await stores.redis.connect() };
   const found = new Map(await strategy.effects(readers, read));
   readers.database.disconnect();

@@ -346,7 +346,7 @@ function firstPlansOf(scenario: Scenario, results: readonly ScenarioResult[]): S
 
 async function readText(lab: Lab): Promise<Record<string, string>> {
   const texts: Record<string, string> = {};
-  for (const [language, url] of Object.entries(lab.text)) texts[language] = await readFile(url, 'utf8');
+  for (const [language, url] of Object.entries(lab.text ?? {})) texts[language] = await readFile(url, 'utf8');
   return texts;
 }
 

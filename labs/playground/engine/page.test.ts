@@ -50,10 +50,10 @@ describe.skipIf(chromiumPath === undefined)('a story in the page', () => {
     await scene.waitFor();
     expect(page.workers()).toHaveLength(1);
     for (let step = 1; step < steps; step++) await page.keyboard.press('ArrowRight');
-    expect(await told.textContent()).toBe('The consumer commits its offset.');
+    expect(await told.textContent()).toContain('commits the offset');
     expect(await scene.locator('[data-state=down]').count()).toBe(0);
     await story.getByRole('button', { name: 'Decisive step' }).click();
-    expect(await told.textContent()).toContain('The consumer crashes.');
+    expect(await told.textContent()).toContain('The consumer crashes');
     expect(await scene.locator('[data-state=down]').textContent()).toContain('the consumer');
     await story.getByRole('button', { name: 'Show all' }).click();
     expect(await told.textContent()).toBe('✘ Order 17 was never paid.');
@@ -62,7 +62,7 @@ describe.skipIf(chromiumPath === undefined)('a story in the page', () => {
     await story.getByLabel('Id and work in one transaction').check();
     await outcome.getByText('Order 17 was paid once.').waitFor();
     await story.getByLabel('Process without deduplication').check();
-    await outcome.getByText('Order 17 was processed twice.').waitFor();
+    await outcome.getByText('Order 17 was paid twice.').waitFor();
     await story.getByLabel('After “The consumer reads order 17”').check();
     await outcome.getByText('Order 17 was paid once.').waitFor();
     expect(problems).toEqual([]);

@@ -1,31 +1,23 @@
-import type { LabRunData } from '@mqlab/reports/run-data.ts';
-import { castOf, narrateStory } from '@mqlab/reports/story/narrate.ts';
+import { storyRunOf } from '@mqlab/reports/story/story-run.ts';
 import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { beforeAll, expect, test } from 'vitest';
 import { loadLab } from '../../kit/registry.ts';
 import { start } from './lab-program.ts';
 import { playMoments, playStory, replay, type StoryRequest } from './story-run.ts';
 
-const { written, recorded } = loadQuestions();
-const question = written.find(({ id }) => id === 'consume-once')!;
-const { witnesses } = [...recorded].find(({ lab }) => lab === 'dedup') as LabRunData;
-const witness = witnesses['set-nx-first']!;
-const token = /mq1\.[\w-]+/.exec(witness.replay)![0];
-const cast = castOf(question.texts.en);
-const told = narrateStory(witness, 'en', cast)!;
-const wish: StoryRequest = {
-  ...{ token, language: 'en', cast },
-  records: Object.keys(told.records),
-  prevented: witness.finding.checker,
-};
+const question = loadQuestions().written.find(({ id }) => id === 'consume-once')!;
+const run = storyRunOf(question.story!, 'failure', question.texts.en, 'en');
+const { token } = run;
+const told = run.scripts[0]!.narration;
+const wish: StoryRequest = { ...run, language: 'en' };
 
 // Loading these modules is slow, so do it once.
 beforeAll(() => Promise.all([loadLab('dedup'), import('@mqlab/core/sim-cluster/start-node.ts')]));
 
-test('a story that is run is the one that was recorded, with a scene for each step', async () => {
+test('a story that is run is the one that was written, with a scene for each step', async () => {
   const story = await playStory(wish, loadLab);
   expect(story.steps.map(({ text }) => text)).toEqual(told.steps.map(({ text }) => text));
-  expect(story).toMatchObject({ held: false, outcome: 'Order 17 was never paid.' });
+  expect(story).toMatchObject({ held: false, outcome: told.outcome });
   expect((await replay(story.token, loadLab)).historyHash).toBe(story.historyHash);
 
   const scenes = story.steps.map(({ scene }) => scene);
@@ -44,15 +36,16 @@ test('a story that is run is the one that was recorded, with a scene for each st
 
 test('another way to consume, and another moment of the crash, come out as the checkers say', async () => {
   const cured = await playStory({ ...wish, scenario: 'unique' }, loadLab);
-  expect(cured).toMatchObject({ held: true, outcome: 'Order 17 was paid once.' });
+  expect(cured).toMatchObject({ held: true, outcome: question.story!.fix.outcome.en });
   const idLast = await playStory({ ...wish, scenario: 'check-process-set', moment: 3 }, loadLab);
   expect(idLast.held).toBe(false);
   expect(idLast.end.harmed).toEqual({ 'order 17': ['paid-twice'] });
 
   const moments = [];
   for await (const moment of playMoments(wish, loadLab)) if (moment !== null) moments.push(moment);
-  expect(moments.map(({ held }) => held)).toEqual([true, false, true, true]);
-  expect(moments[1]!.after).toContain('writes the id of order 17');
+  expect(moments.map(({ held }) => held)).toEqual([true, true, false, true, true]);
+  expect(moments.map(({ isOriginal }) => isOriginal)).toEqual([false, false, true, false, false]);
+  expect(moments[2]!.after).toContain('writes the id of order 17');
 });
 
 test('the program answers by the question’s number, and says what went wrong', async () => {

@@ -2,17 +2,19 @@
  * Runs the plan of a replay token, optionally with another scenario or fault time, and returns a narration with one
  * scene per step.
  *
- * Without changes, the history is byte-identical to the original run. The lab's checkers decide the outcome.
+ * Without changes, the history is byte-identical to the original run, and the written story describes it. Other runs
+ * are narrated from their history. The lab's checkers decide the outcome.
  */
 
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { type Cast, type NarratedStep, type Narration, narrateStory } from '@mqlab/reports/story/narrate.ts';
+import type { Script } from '@mqlab/reports/story/story-run.ts';
 import type { Finding } from '../../kit/checkers/finding.ts';
-import { parseReplayToken, type Replay, tokenOfRun } from '../../kit/engine/replay-token.ts';
-import { certainFinding, type PlanRun, runPlan } from '../../kit/engine/run-plan.ts';
-import type { Lab } from '../../kit/lab.ts';
-import { nameInput, sharedInput } from '../../kit/records-file/input.ts';
-import { scenarioOf } from '../../kit/registry.ts';
+import { parseReplayToken } from '../../kit/engine/replay-token.ts';
+import { certainFinding, type PlanRun } from '../../kit/engine/run-plan.ts';
+import { type LoadLab, runToken } from '../../kit/engine/run-token.ts';
+import type { History } from '../../kit/history/history.ts';
+import { bindSteps, recordIdOf, valuesIn } from '../../kit/story/events.ts';
 import { placedStepsOf } from '../../kit/story/steps.ts';
 import { openSimTarget, SimTarget } from '../../kit/targets/sim-target.ts';
 import type { StoryScene } from '../snapshot.ts';
@@ -27,6 +29,8 @@ export interface StoryRequest {
   /** The records to follow if the run has no violation. `prevented` is the anomaly that the fix prevents. */
   readonly records: readonly string[];
   readonly prevented: string;
+  /** The written stories of the token's plan. */
+  readonly scripts?: readonly Script[];
   /** Defaults to the token's scenario. */
   readonly scenario?: string;
   /** The step or millisecond of the plan's last fault. Defaults to the plan's value. */
@@ -44,41 +48,8 @@ export type PlayedStory = Omit<Narration, 'steps'> & {
   readonly historyHash: string;
 };
 
-type LoadLab = (name: string) => Promise<Lab>;
-
-/** Cached, because hashing the input records is slow. */
-let inputName: string | undefined;
-
-/** Runs a token, optionally with another scenario or fault time. */
-async function rerun(
-  { token, scenario: wanted, moment }: Pick<StoryRequest, 'token' | 'scenario' | 'moment'>,
-  loadLab: LoadLab,
-  onTarget: (target: SimTarget) => void = () => {},
-): Promise<{ readonly run: PlanRun; readonly replay: Replay }> {
-  const given = parseReplayToken(token);
-  const input = await sharedInput();
-  inputName ??= nameInput(input);
-  if (inputName !== given.input) throw new Error('The token was created with different input records');
-  const scenario = scenarioOf(await loadLab(given.lab), wanted ?? given.scenario);
-  const plan = moment === undefined ? given.plan : movedTo(given.plan, moment);
-  const run = await runPlan(scenario, plan, {
-    target: 'sim',
-    client: 'mqlab',
-    seed: given.seed,
-    input,
-    options: {},
-    open: async (_kind, settings) => {
-      const target = await openSimTarget(settings);
-      if (target instanceof SimTarget) onTarget(target);
-      return target;
-    },
-  });
-  const { id, variant } = scenario;
-  return { run, replay: { ...given, scenario: id, variant, target: 'sim', client: 'mqlab', plan } };
-}
-
-export async function replay(token: string, loadLab: LoadLab): Promise<PlanRun> {
-  return (await rerun({ token }, loadLab)).run;
+export function replay(token: string, loadLab: LoadLab): Promise<PlanRun> {
+  return runToken(token, loadLab);
 }
 
 /** The story has no steps, because the fault occurred before its records were sent. */
@@ -90,34 +61,72 @@ export class EmptyStoryError extends Error {
 }
 
 export async function playStory(wish: StoryRequest, loadLab: LoadLab): Promise<PlayedStory> {
+  const given = parseReplayToken(wish.token);
+  const { scenario = given.scenario, moment } = wish;
   let timeline: ClusterTimeline | null = null;
-  const { run, replay } = await rerun(wish, loadLab, (target) => {
-    timeline = new ClusterTimeline(target);
+  const run = await runToken(wish.token, loadLab, {
+    scenario,
+    plan: moment === undefined ? undefined : movedTo(given.plan, moment),
+    open: async (_kind, settings) => {
+      const target = await openSimTarget(settings);
+      if (target instanceof SimTarget) timeline = new ClusterTimeline(target);
+      return target;
+    },
   });
-  return narrateWithScenes(run, tokenOfRun(replay, run.historyHash), timeline!, wish);
+  const finding = run.outcome.violations.length === 0 ? null : certainFinding(run);
+  const isUnchanged = moment === undefined || moment === momentOf(given.plan);
+  const script = isUnchanged ? wish.scripts?.find((each) => each.scenario === scenario) : undefined;
+  const told = script === undefined ? generated(run, finding, wish) : written(run.history, script);
+  return withScenes(run, finding, timeline!, told, wish.cast);
 }
 
-function narrateWithScenes(
-  { history, historyHash, outcome, results }: PlanRun,
-  token: string,
-  timeline: ClusterTimeline,
-  { language, cast, records, prevented }: StoryRequest,
-): PlayedStory {
-  const finding: Finding | null = outcome.violations.length === 0 ? null : certainFinding({ results });
-  const placed = placedStepsOf(history, finding, records);
+/** A narration, and for each of its steps the index of the operation after which the scene is shown. */
+type Told = { readonly narration: Narration; readonly operations: readonly number[] };
+
+/** The values of the records with these ids or values. */
+function valuesOf({ operations }: History, records: readonly string[]): string[] {
+  const values = new Set(operations.flatMap(valuesIn));
+  return [...values].filter((value) => records.includes(value) || records.includes(recordIdOf(value)));
+}
+
+function written(history: History, { narration, events }: Script): Told {
+  const operations = bindSteps(history, events);
+  const missing = narration.steps[operations.length];
+  if (missing !== undefined) throw new Error(`The step "${missing.text}" does not occur in this run`);
+  const names = narration.records;
+  const records = valuesOf(history, Object.keys(names)).map((value) => [value, names[recordIdOf(value)]!]);
+  return { narration: { ...narration, records: Object.fromEntries(records) }, operations };
+}
+
+function generated({ history }: PlanRun, finding: Finding | null, wish: StoryRequest): Told {
+  const { language, cast, records, prevented, token } = wish;
+  const placed = placedStepsOf(history, finding, valuesOf(history, records));
   const result = finding === null ? { prevented } : { finding: { checker: finding.name, detail: finding.story } };
   const narration = narrateStory({ steps: placed.map(({ step }) => step), replay: token, ...result }, language, cast);
   if (narration === undefined) throw new EmptyStoryError();
+  return { narration, operations: narration.steps.map(({ step }) => placed[step]!.at) };
+}
+
+function withScenes(
+  { history, historyHash, token }: PlanRun & { readonly token: string },
+  finding: Finding | null,
+  timeline: ClusterTimeline,
+  { narration, operations }: Told,
+  cast: Cast,
+): PlayedStory {
   const maker = new SceneMaker(history, Object.keys(narration.people));
   const named = (value: string): string => shownAs(value, narration.records);
   const isInStory = (value: string): boolean => value in narration.records;
+  const topicOf = (topic: string): string => cast.find(([id]) => id === `topic ${topic}`)?.[1] ?? topic;
   const logs = timeline.logsOf(new Set(Object.keys(narration.records)));
   const sceneAt = (index: number, finding: Finding | null): StoryScene => {
     const { nodes, partitions } = timeline.at(history.operations[index]!.time);
     const shown = partitions.filter(({ topic, partition }) => logs.has(`${topic}-${partition}`));
-    return renamed(maker.sceneAt(index, { nodes, partitions: shown }, finding), named, isInStory);
+    return renamed(maker.sceneAt(index, { nodes, partitions: shown }, finding), named, isInStory, topicOf);
   };
-  const steps = narration.steps.map((step): PlayedStep => ({ ...step, scene: sceneAt(placed[step.step]!.at, null) }));
+  const steps = narration.steps.map(
+    (step, index): PlayedStep => ({ ...step, scene: sceneAt(operations[index]!, null) }),
+  );
   const end = sceneAt(history.operations.length - 1, finding);
   const command = `npx mqlab lab run ${parseReplayToken(token).lab} --replay ${token}`;
   return { ...narration, steps, end, token, command, historyHash };
@@ -137,6 +146,7 @@ function renamed(
   scene: StoryScene,
   named: (value: string) => string,
   isInStory: (value: string) => boolean,
+  topicOf: (topic: string) => string,
 ): StoryScene {
   const all = <Each extends { readonly value: string }>(records: readonly Each[]): Each[] =>
     records.map((record) => ({ ...record, value: named(record.value) }));
@@ -144,7 +154,12 @@ function renamed(
     ...scene,
     partitions: scene.partitions.map((partition) => ({
       ...partition,
+      topic: topicOf(partition.topic),
       replicas: partition.replicas.map((replica) => ({ ...replica, records: all(replica.records ?? []) })),
+    })),
+    groups: scene.groups.map((group) => ({
+      ...group,
+      offsets: group.offsets.map((offset) => ({ ...offset, topic: topicOf(offset.topic) })),
     })),
     // Only the records of the story are tracked.
     people: scene.people.map((person) => ({
@@ -158,6 +173,8 @@ function renamed(
 
 export interface PlayedMoment {
   readonly moment: number;
+  /** Whether this is the time of the fault in the original plan. */
+  readonly isOriginal: boolean;
   /** The sentence of the step before the fault. Empty if the fault comes first. */
   readonly after: string;
   readonly held: boolean;
@@ -173,17 +190,22 @@ const MOMENTS_MAX = 16;
 export async function* playMoments(wish: StoryRequest, loadLab: LoadLab): AsyncGenerator<PlayedMoment | null> {
   const chosen = momentOf(parseReplayToken(wish.token).plan);
   if (chosen === null) return;
-  let last: string | null = null;
-  for (let moment = 0; moment < MOMENTS_MAX; moment++) {
-    const story = await playStory({ ...wish, moment }, loadLab).catch((error: unknown) => {
+  const playAt = async (moment: number) => {
+    const story = await playStory({ ...wish, moment, scripts: [] }, loadLab).catch((error: unknown) => {
       if (error instanceof EmptyStoryError) return null;
       throw error;
     });
     const { steps, held } = story ?? { steps: [], held: true };
     const faultIndex = steps.findLastIndex(({ isFault }) => isFault);
+    return { faultIndex, held, after: steps[faultIndex - 1]?.text ?? '' };
+  };
+  const { after: originalAfter } = await playAt(chosen);
+  let last: string | null = null;
+  for (let moment = 0; moment < MOMENTS_MAX; moment++) {
+    const { faultIndex, held, after } = await playAt(moment);
     if (faultIndex < 0 && moment > chosen) return;
-    const after = steps[faultIndex - 1]?.text ?? '';
-    yield faultIndex < 0 || after === last ? null : { moment, after, held };
+    const isOriginal = after === originalAfter;
+    yield faultIndex < 0 || after === last ? null : { moment: isOriginal ? chosen : moment, isOriginal, after, held };
     if (faultIndex >= 0) last = after;
   }
 }

@@ -114,12 +114,14 @@ export class StoryPlayer {
   #fill(played: PlayedStory, step: number): void {
     const { story } = this.#stepper;
     const { lanes, steps, held, outcome } = played;
-    const { decisive } = pageWordsOf(this.#language);
+    const mark = pageWordsOf(this.#language)[held ? 'differs' : 'decisive'];
     this.#played = played;
+    story.classList.toggle('held', held);
+    story.querySelector('[data-do=decisive]')!.textContent = pageWordsOf(this.#language).capitalize(mark);
     story.style.setProperty('--lanes', String(lanes.length));
     // These functions also generate the static page, and they escape all text.
     story.querySelector('.lanes')!.innerHTML = lanesHtml(lanes);
-    story.querySelector('ol')!.innerHTML = steps.map((each) => stepHtml(each, lanes.length, decisive)).join('');
+    story.querySelector('ol')!.innerHTML = steps.map((each) => stepHtml(each, lanes.length, mark)).join('');
     const caption = story.querySelector('figcaption')!;
     caption.className = held ? 'good' : 'bad';
     caption.textContent = `${held ? '✔' : '✘'} ${outcome}`;
@@ -155,10 +157,8 @@ export class StoryPlayer {
     const { ways, token } = this.#run;
     const { scenario, moment: selectedMoment } = this.#selected;
     const moments = this.#moments ?? [];
-    const steps = this.#played?.steps ?? [];
-    const fault = steps.findLastIndex(({ isFault }) => isFault);
-    const isSelected = ({ moment, after }: PlayedMoment): boolean =>
-      selectedMoment === undefined ? fault >= 0 && after === (steps[fault - 1]?.text ?? '') : moment === selectedMoment;
+    const isSelected = ({ moment, isOriginal }: PlayedMoment): boolean =>
+      selectedMoment === undefined ? isOriginal : moment === selectedMoment;
     const selectScenario = (id: string): void => {
       void this.#play({ scenario: id });
       this.#listMoments(id);

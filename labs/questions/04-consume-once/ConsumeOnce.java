@@ -23,7 +23,8 @@ class Before {
   @KafkaListener(topics = "orders", groupId = "payments")
   void pay(ConsumerRecord<String, String> order) {
     String eventId = new String(order.headers().lastHeader("event-id").value(), UTF_8);
-    if (!redis.opsForValue().setIfAbsent("id:" + eventId, "seen")) return;
+    if (redis.hasKey("id:" + eventId)) return;
+    redis.opsForValue().set("id:" + eventId, "seen");
     database.update("INSERT INTO payments VALUES (?, ?)", order.key(), order.value());
   }
   // #end
@@ -35,7 +36,7 @@ class Payments {
 
   Payments(JdbcTemplate database) {
     this.database = database;
-    database.execute("CREATE TABLE inbox (id VARCHAR PRIMARY KEY)");
+    database.execute("CREATE TABLE processed (id VARCHAR PRIMARY KEY)");
     database.execute("CREATE TABLE payments (id VARCHAR, cents VARCHAR)");
   }
 
@@ -44,7 +45,7 @@ class Payments {
   @KafkaListener(topics = "orders", groupId = "payments")
   public void pay(ConsumerRecord<String, String> order) {
     String eventId = new String(order.headers().lastHeader("event-id").value(), UTF_8);
-    int isNew = database.update("INSERT INTO inbox VALUES (?) ON CONFLICT DO NOTHING", eventId);
+    int isNew = database.update("INSERT INTO processed VALUES (?) ON CONFLICT DO NOTHING", eventId);
     if (isNew == 0) return;
     database.update("INSERT INTO payments VALUES (?, ?)", order.key(), order.value());
   }

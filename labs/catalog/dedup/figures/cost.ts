@@ -18,7 +18,7 @@ import { uniqueStoreName } from '../../../kit/stores/open-stores.ts';
 import { type DatabaseServer, inTransaction, type KeyValueServer } from '../../../kit/stores/store.ts';
 import { CHECK_PROCESS_SET, SET_NX_LEASE } from '../strategies/global-id.ts';
 import { INSERT, LOOK_UP_THEN_INSERT, UPSERT } from '../strategies/primary-key.ts';
-import { readFlight, type Stores, type Strategy } from '../strategies/strategy.ts';
+import { readOrder, type Stores, type Strategy } from '../strategies/strategy.ts';
 import { OUTBOX_RELAY, UNIQUE } from '../strategies/unique-constraint.ts';
 
 const MEASURED: readonly Strategy[] = [
@@ -65,7 +65,7 @@ export async function measurePrice(
     const flights = flightsOf(
       Array.from({ length: 4096 }, (_, at) => ({ key: at % 8 })),
       input,
-    ).map(readFlight);
+    ).map(readOrder);
     let next = 0;
     const handleFor = async (bench: Bench, ms: number): Promise<number[]> => {
       const took: number[] = [];

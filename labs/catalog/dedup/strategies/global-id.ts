@@ -2,59 +2,59 @@
  * C72: a global id in Redis, checked before processing. The id and the effect are in two systems, so one is always
  * written before the other.
  */
-import { DEPARTURES, departureOf, INSERT_DEPARTURE } from './primary-key.ts';
-import { countDepartures, type Flight, type Stores, type Strategy } from './strategy.ts';
+import { INSERT_PAYMENT, PAYMENTS, paymentOf } from './primary-key.ts';
+import { countPayments, type Order, type Stores, type Strategy } from './strategy.ts';
 
 /** How long a consumer may take for one record before another one may retry it. */
 export const LEASE_MS = 400;
 
 // #excerpt check-process-set
-async function checkProcessSet(flight: Flight, { database, redis }: Stores): Promise<void> {
-  if ((await redis.get(`id:${flight.id}`)) !== null) return;
-  await database.query(INSERT_DEPARTURE, departureOf(flight));
-  await redis.set(`id:${flight.id}`, 'done');
+async function checkProcessSet(order: Order, { database, redis }: Stores): Promise<void> {
+  if ((await redis.get(`id:${order.id}`)) !== null) return;
+  await database.query(INSERT_PAYMENT, paymentOf(order));
+  await redis.set(`id:${order.id}`, 'done');
 }
 // #end
 
 // #excerpt check-set-process
-async function checkSetProcess(flight: Flight, { database, redis }: Stores): Promise<void> {
-  if ((await redis.get(`id:${flight.id}`)) !== null) return;
-  await redis.set(`id:${flight.id}`, 'seen');
-  await database.query(INSERT_DEPARTURE, departureOf(flight));
+async function checkSetProcess(order: Order, { database, redis }: Stores): Promise<void> {
+  if ((await redis.get(`id:${order.id}`)) !== null) return;
+  await redis.set(`id:${order.id}`, 'seen');
+  await database.query(INSERT_PAYMENT, paymentOf(order));
 }
 // #end
 
 // #excerpt set-nx-first
-async function setNxFirst(flight: Flight, { database, redis }: Stores): Promise<void> {
+async function setNxFirst(order: Order, { database, redis }: Stores): Promise<void> {
   // Atomic: only one consumer wins. But the winner may crash before it writes the effect.
-  if (!(await redis.set(`id:${flight.id}`, 'seen', { onlyIfAbsent: true }))) return;
-  await database.query(INSERT_DEPARTURE, departureOf(flight));
+  if (!(await redis.set(`id:${order.id}`, 'seen', { onlyIfAbsent: true }))) return;
+  await database.query(INSERT_PAYMENT, paymentOf(order));
 }
 // #end
 
 // #excerpt set-nx-after
-async function setNxAfter(flight: Flight, { database, redis }: Stores): Promise<void> {
-  if ((await redis.get(`id:${flight.id}`)) !== null) return;
-  await database.query(INSERT_DEPARTURE, departureOf(flight));
+async function setNxAfter(order: Order, { database, redis }: Stores): Promise<void> {
+  if ((await redis.get(`id:${order.id}`)) !== null) return;
+  await database.query(INSERT_PAYMENT, paymentOf(order));
   // Returns false if another consumer was faster, but the row above is already written.
-  await redis.set(`id:${flight.id}`, 'done', { onlyIfAbsent: true });
+  await redis.set(`id:${order.id}`, 'done', { onlyIfAbsent: true });
 }
 // #end
 
 // #excerpt set-nx-lease
-async function setNxLease(flight: Flight, { database, redis, sleep }: Stores): Promise<void> {
-  const id = `id:${flight.id}`;
+async function setNxLease(order: Order, { database, redis, sleep }: Stores): Promise<void> {
+  const id = `id:${order.id}`;
   while (!(await redis.set(id, 'working', { onlyIfAbsent: true, expireMs: LEASE_MS }))) {
     if ((await redis.get(id)) === 'done') return;
     await sleep(LEASE_MS / 4);
   }
-  await database.query(INSERT_DEPARTURE, departureOf(flight));
+  await database.query(INSERT_PAYMENT, paymentOf(order));
   await redis.set(id, 'done');
 }
 // #end
 
 function strategy(id: string, title: string, handle: Strategy['handle']): Strategy {
-  return { id, title, tables: [DEPARTURES], handle, effects: countDepartures };
+  return { id, title, tables: [PAYMENTS], handle, effects: countPayments };
 }
 
 export const CHECK_PROCESS_SET = strategy('check-process-set', 'GET, process, SET', checkProcessSet);
@@ -67,10 +67,10 @@ export function checkProcessSetFor(expireMs: number): Strategy {
   return strategy(
     `check-process-set-${expireMs}`,
     'Redis: GET, process, SET PX',
-    async (flight, { database, redis }) => {
-      if ((await redis.get(`id:${flight.id}`)) !== null) return;
-      await database.query(INSERT_DEPARTURE, departureOf(flight));
-      await redis.set(`id:${flight.id}`, 'done', { expireMs });
+    async (order, { database, redis }) => {
+      if ((await redis.get(`id:${order.id}`)) !== null) return;
+      await database.query(INSERT_PAYMENT, paymentOf(order));
+      await redis.set(`id:${order.id}`, 'done', { expireMs });
     },
   );
 }

@@ -1,26 +1,26 @@
 /**
- * C71: naturally idempotent writes with Redis SET. The variants use a key per flight, a key per airport, and a key per
+ * C71: naturally idempotent writes with Redis SET. The variants use a key per order, a key per airport, and a key per
  * airport with a version check.
  */
-import type { Flight, Readers, Stores, Strategy } from './strategy.ts';
+import type { Order, Readers, Stores, Strategy } from './strategy.ts';
 
 // #excerpt set-per-flight
-async function setPerFlight(flight: Flight, { redis }: Stores): Promise<void> {
-  await redis.set(`departure:${flight.id}`, flight.text);
+async function setPerFlight(order: Order, { redis }: Stores): Promise<void> {
+  await redis.set(`departure:${order.id}`, order.text);
 }
 // #end
 
 // #excerpt set-latest
-async function setLatest(flight: Flight, { redis }: Stores): Promise<void> {
-  await redis.set(`latest:${flight.airport}`, flight.id);
+async function setLatest(order: Order, { redis }: Stores): Promise<void> {
+  await redis.set(`latest:${order.airport}`, order.id);
 }
 // #end
 
 // #excerpt set-latest-if-newer
-async function setLatestIfNewer(flight: Flight, { redis }: Stores): Promise<void> {
+async function setLatestIfNewer(order: Order, { redis }: Stores): Promise<void> {
   // A Lua script compares and sets atomically. The version comes from the source, because an offset changes on a
   // resend.
-  await redis.setIfNewer(`newest:${flight.airport}`, flight.sequence, flight.id);
+  await redis.setIfNewer(`newest:${order.airport}`, order.sequence, order.id);
 }
 // #end
 
@@ -28,9 +28,9 @@ async function setLatestIfNewer(flight: Flight, { redis }: Stores): Promise<void
 async function latest(
   prefix: string,
   { redis }: Readers,
-  flights: readonly Flight[],
+  orders: readonly Order[],
 ): Promise<readonly (readonly [string, number])[]> {
-  const airports = [...new Set(flights.map(({ airport }) => airport))].sort();
+  const airports = [...new Set(orders.map(({ airport }) => airport))].sort();
   const ids: string[] = [];
   for (const airport of airports) {
     const id = await redis.get(`${prefix}:${airport}`);
@@ -44,9 +44,9 @@ export const SET_PER_FLIGHT: Strategy = {
   title: 'SET, one key per record',
   tables: [],
   handle: setPerFlight,
-  effects: async ({ redis }, flights) => {
+  effects: async ({ redis }, orders) => {
     const counts: [string, number][] = [];
-    for (const { id } of flights) if ((await redis.get(`departure:${id}`)) !== null) counts.push([id, 1]);
+    for (const { id } of orders) if ((await redis.get(`departure:${id}`)) !== null) counts.push([id, 1]);
     return counts;
   },
 };
@@ -56,7 +56,7 @@ export const SET_LATEST: Strategy = {
   title: 'SET, latest value',
   tables: [],
   handle: setLatest,
-  effects: (readers, flights) => latest('latest', readers, flights),
+  effects: (readers, orders) => latest('latest', readers, orders),
 };
 
 export const SET_LATEST_IF_NEWER: Strategy = {
@@ -64,5 +64,5 @@ export const SET_LATEST_IF_NEWER: Strategy = {
   title: 'SET if newer (script)',
   tables: [],
   handle: setLatestIfNewer,
-  effects: (readers, flights) => latest('newest', readers, flights),
+  effects: (readers, orders) => latest('newest', readers, orders),
 };

@@ -2,50 +2,49 @@
  * C70: idempotence by the record's key. The variants are a plain insert, look-up-then-insert, an overwriting upsert and
  * an incrementing upsert.
  */
-import { countDepartures, countIds, type Flight, type Stores, type Strategy } from './strategy.ts';
+import { countIds, countPayments, type Order, type Stores, type Strategy } from './strategy.ts';
 
-/** The flight is an ordinary column, without a unique constraint. */
-export const DEPARTURES =
-  'CREATE TABLE departures (flight TEXT NOT NULL, airport TEXT NOT NULL, miles INTEGER NOT NULL)';
+/** The order is an ordinary column, without a unique constraint. */
+export const PAYMENTS = 'CREATE TABLE payments (order_id TEXT NOT NULL, airport TEXT NOT NULL, miles INTEGER NOT NULL)';
 /** Speeds up the lookup. The index is not unique. */
-const INDEX_OF_FLIGHTS = 'CREATE INDEX departures_of_flight ON departures (flight)';
-/** The flight is the primary key. */
-export const DEPARTURES_BY_FLIGHT =
-  'CREATE TABLE departures (flight TEXT PRIMARY KEY, airport TEXT NOT NULL, miles INTEGER NOT NULL)';
+const INDEX_OF_ORDERS = 'CREATE INDEX payments_of_order ON payments (order_id)';
+/** The order is the primary key. */
+export const PAYMENTS_BY_ORDER =
+  'CREATE TABLE payments (order_id TEXT PRIMARY KEY, airport TEXT NOT NULL, miles INTEGER NOT NULL)';
 export const BOARDS = 'CREATE TABLE boards (airport TEXT PRIMARY KEY, miles INTEGER NOT NULL, flights TEXT NOT NULL)';
 
-export const INSERT_DEPARTURE = 'INSERT INTO departures (flight, airport, miles) VALUES ($1, $2, $3)';
+export const INSERT_PAYMENT = 'INSERT INTO payments (order_id, airport, miles) VALUES ($1, $2, $3)';
 
-export function departureOf({ id, airport, miles }: Flight): readonly [string, string, number] {
+export function paymentOf({ id, airport, miles }: Order): readonly [string, string, number] {
   return [id, airport, miles];
 }
 
 // #excerpt insert
-async function insert(flight: Flight, { database }: Stores): Promise<void> {
-  await database.query(INSERT_DEPARTURE, departureOf(flight));
+async function insert(order: Order, { database }: Stores): Promise<void> {
+  await database.query(INSERT_PAYMENT, paymentOf(order));
 }
 // #end
 
-export const LOOK_UP_DEPARTURE = 'SELECT airport FROM departures WHERE flight = $1';
-export const UPDATE_DEPARTURE = 'UPDATE departures SET airport = $2, miles = $3 WHERE flight = $1';
+export const LOOK_UP_PAYMENT = 'SELECT airport FROM payments WHERE order_id = $1';
+export const UPDATE_PAYMENT = 'UPDATE payments SET airport = $2, miles = $3 WHERE order_id = $1';
 
 // #excerpt look-up-then-insert
-async function lookUpThenInsert(flight: Flight, { database }: Stores): Promise<void> {
-  const { rows } = await database.query(LOOK_UP_DEPARTURE, [flight.id]);
+async function lookUpThenInsert(order: Order, { database }: Stores): Promise<void> {
+  const { rows } = await database.query(LOOK_UP_PAYMENT, [order.id]);
   // Another consumer can run the same lookup before this insert.
-  if (rows.length === 0) await database.query(INSERT_DEPARTURE, departureOf(flight));
-  else await database.query(UPDATE_DEPARTURE, departureOf(flight));
+  if (rows.length === 0) await database.query(INSERT_PAYMENT, paymentOf(order));
+  else await database.query(UPDATE_PAYMENT, paymentOf(order));
 }
 // #end
 
-export const UPSERT_DEPARTURE =
-  'INSERT INTO departures (flight, airport, miles) VALUES ($1, $2, $3) ' +
-  'ON CONFLICT (flight) DO UPDATE SET airport = excluded.airport, miles = excluded.miles';
+export const UPSERT_PAYMENT =
+  'INSERT INTO payments (order_id, airport, miles) VALUES ($1, $2, $3) ' +
+  'ON CONFLICT (order_id) DO UPDATE SET airport = excluded.airport, miles = excluded.miles';
 
 // #excerpt upsert
-async function upsert(flight: Flight, { database }: Stores): Promise<void> {
-  // One statement: `flight` is the primary key, so the database decides between insert and update.
-  await database.query(UPSERT_DEPARTURE, departureOf(flight));
+async function upsert(order: Order, { database }: Stores): Promise<void> {
+  // One statement: `order_id` is the primary key, so the database decides between insert and update.
+  await database.query(UPSERT_PAYMENT, paymentOf(order));
 }
 // #end
 
@@ -54,34 +53,34 @@ export const UPSERT_ADD =
   "ON CONFLICT (airport) DO UPDATE SET miles = boards.miles + excluded.miles, flights = boards.flights || ' ' || excluded.flights";
 
 // #excerpt upsert-add
-async function upsertAdd(flight: Flight, { database }: Stores): Promise<void> {
+async function upsertAdd(order: Order, { database }: Stores): Promise<void> {
   // Atomic like the other upsert, but an increment is not idempotent.
-  await database.query(UPSERT_ADD, departureOf(flight));
+  await database.query(UPSERT_ADD, paymentOf(order));
 }
 // #end
 
 export const INSERT: Strategy = {
   id: 'insert',
   title: 'insert a row',
-  tables: [DEPARTURES],
+  tables: [PAYMENTS],
   handle: insert,
-  effects: countDepartures,
+  effects: countPayments,
 };
 
 export const LOOK_UP_THEN_INSERT: Strategy = {
   id: 'look-up-then-insert',
   title: 'look up, then insert',
-  tables: [DEPARTURES, INDEX_OF_FLIGHTS],
+  tables: [PAYMENTS, INDEX_OF_ORDERS],
   handle: lookUpThenInsert,
-  effects: countDepartures,
+  effects: countPayments,
 };
 
 export const UPSERT: Strategy = {
   id: 'upsert',
   title: 'upsert, overwriting',
-  tables: [DEPARTURES_BY_FLIGHT],
+  tables: [PAYMENTS_BY_ORDER],
   handle: upsert,
-  effects: countDepartures,
+  effects: countPayments,
 };
 
 export const UPSERT_ADDING: Strategy = {
@@ -94,3 +93,18 @@ export const UPSERT_ADDING: Strategy = {
     return countIds(rows.flatMap((row) => String(row.flights).split(' ')));
   },
 };
+
+/** @deprecated Use `PAYMENTS`. */
+export const DEPARTURES = PAYMENTS;
+/** @deprecated Use `PAYMENTS_BY_ORDER`. */
+export const DEPARTURES_BY_FLIGHT = PAYMENTS_BY_ORDER;
+/** @deprecated Use `INSERT_PAYMENT`. */
+export const INSERT_DEPARTURE = INSERT_PAYMENT;
+/** @deprecated Use `LOOK_UP_PAYMENT`. */
+export const LOOK_UP_DEPARTURE = LOOK_UP_PAYMENT;
+/** @deprecated Use `UPDATE_PAYMENT`. */
+export const UPDATE_DEPARTURE = UPDATE_PAYMENT;
+/** @deprecated Use `UPSERT_PAYMENT`. */
+export const UPSERT_DEPARTURE = UPSERT_PAYMENT;
+/** @deprecated Use `paymentOf`. */
+export const departureOf = paymentOf;

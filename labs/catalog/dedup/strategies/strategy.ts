@@ -6,10 +6,10 @@
 import type { SeenRecord } from '../../../kit/history/history.ts';
 import type { Database, DatabaseSession, KeyValueSession, KeyValueStore } from '../../../kit/stores/store.ts';
 
-/** A departure, such as `v0 ABQ→DAL 580 mi`. The id is globally unique. */
-export interface Flight {
+/** An order for a flight, such as `v0 ABQ→DAL 580 mi`. The id is globally unique. */
+export interface Order {
   readonly id: string;
-  /** The source's version number, which increases with every flight and is unchanged by a resend. */
+  /** The source's version number, which increases with every order and is unchanged by a resend. */
   readonly sequence: number;
   readonly airport: string;
   readonly miles: number;
@@ -23,7 +23,7 @@ export interface Stores {
   sleep(ms: number): Promise<void>;
 }
 
-export type Handler = (flight: Flight, stores: Stores) => Promise<void>;
+export type Handler = (order: Order, stores: Stores) => Promise<void>;
 
 /** Connections for the final read, which no fault affects. */
 export interface Readers {
@@ -39,25 +39,25 @@ export interface Strategy {
   readonly handle: Handler;
   /** Runs after each poll has been processed and committed, including empty polls. */
   readonly afterPoll?: (stores: Stores) => Promise<void>;
-  /** Counts the effects of each flight in the store. */
+  /** Counts the effects of each order in the store. */
   readonly effects: (
     readers: Readers,
-    flights: readonly Flight[],
+    orders: readonly Order[],
   ) => Promise<readonly (readonly [id: string, count: number])[]>;
 }
 
-export function readFlight({ key, value }: Pick<SeenRecord, 'key' | 'value'>): Flight {
+export function readOrder({ key, value }: Pick<SeenRecord, 'key' | 'value'>): Order {
   const [id = ''] = value.split(' ', 1);
   const miles = Number(/ (\d+) mi$/.exec(value)?.[1] ?? 0);
   return { id, sequence: Number(id.slice(1)), airport: key ?? '', miles, text: value };
 }
 
-/** Rows by flight. */
-export async function countDepartures({ database }: Readers): Promise<readonly (readonly [string, number])[]> {
+/** Rows by order. */
+export async function countPayments({ database }: Readers): Promise<readonly (readonly [string, number])[]> {
   const { rows } = await database.query(
-    'SELECT flight, CAST(count(*) AS INTEGER) AS times FROM departures GROUP BY flight ORDER BY flight',
+    'SELECT order_id, CAST(count(*) AS INTEGER) AS times FROM payments GROUP BY order_id ORDER BY order_id',
   );
-  return rows.map((row) => [String(row.flight), Number(row.times)]);
+  return rows.map((row) => [String(row.order_id), Number(row.times)]);
 }
 
 /** Occurrences in a list of ids. */
@@ -66,3 +66,10 @@ export function countIds(ids: readonly string[]): readonly (readonly [string, nu
   for (const id of ids) counts.set(id, (counts.get(id) ?? 0) + 1);
   return [...counts].sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
 }
+
+/** @deprecated Use `Order`. */
+export type Flight = Order;
+/** @deprecated Use `readOrder`. */
+export const readFlight = readOrder;
+/** @deprecated Use `countPayments`. */
+export const countDepartures = countPayments;

@@ -2,58 +2,58 @@
  * C73: a unique constraint. It works only if the id is inserted in the same transaction as the effect. Side effects
  * outside the database need an outbox, which is at-least-once.
  */
-import { DEPARTURES, departureOf, INSERT_DEPARTURE } from './primary-key.ts';
-import { countDepartures, countIds, type Flight, type Readers, type Stores, type Strategy } from './strategy.ts';
+import { INSERT_PAYMENT, PAYMENTS, paymentOf } from './primary-key.ts';
+import { countIds, countPayments, type Order, type Readers, type Stores, type Strategy } from './strategy.ts';
 
-export const PROCESSED = 'CREATE TABLE processed (flight TEXT PRIMARY KEY)';
-export const OUTBOX = 'CREATE TABLE outbox (flight TEXT PRIMARY KEY, sequence INTEGER NOT NULL)';
+export const PROCESSED = 'CREATE TABLE processed (order_id TEXT PRIMARY KEY)';
+export const OUTBOX = 'CREATE TABLE outbox (order_id TEXT PRIMARY KEY, sequence INTEGER NOT NULL)';
 
 /** If the id exists, no row is inserted and `changes` is 0. */
-export const INSERT_PROCESSED = 'INSERT INTO processed (flight) VALUES ($1) ON CONFLICT (flight) DO NOTHING';
+export const INSERT_PROCESSED = 'INSERT INTO processed (order_id) VALUES ($1) ON CONFLICT (order_id) DO NOTHING';
 
 // #excerpt unique-apart
-async function uniqueApart(flight: Flight, { database }: Stores): Promise<void> {
-  const { changes } = await database.query(INSERT_PROCESSED, [flight.id]);
+async function uniqueApart(order: Order, { database }: Stores): Promise<void> {
+  const { changes } = await database.query(INSERT_PROCESSED, [order.id]);
   if (changes === 0) return;
   // The id is committed. If the process crashes here, the effect is never written.
-  await database.query(INSERT_DEPARTURE, departureOf(flight));
+  await database.query(INSERT_PAYMENT, paymentOf(order));
 }
 // #end
 
 // #excerpt unique
-async function unique(flight: Flight, { database }: Stores): Promise<void> {
+async function unique(order: Order, { database }: Stores): Promise<void> {
   await database.transaction(async (transaction) => {
-    const { changes } = await transaction.query(INSERT_PROCESSED, [flight.id]);
+    const { changes } = await transaction.query(INSERT_PROCESSED, [order.id]);
     if (changes === 0) return;
-    await transaction.query(INSERT_DEPARTURE, departureOf(flight));
+    await transaction.query(INSERT_PAYMENT, paymentOf(order));
   });
 }
 // #end
 
 // #excerpt inbox-then-outside
-async function inboxThenOutside(flight: Flight, { database, redis }: Stores): Promise<void> {
+async function inboxThenOutside(order: Order, { database, redis }: Stores): Promise<void> {
   const isNew = await database.transaction(async (transaction) => {
-    const { changes } = await transaction.query(INSERT_PROCESSED, [flight.id]);
+    const { changes } = await transaction.query(INSERT_PROCESSED, [order.id]);
     if (changes === 0) return false;
-    await transaction.query(INSERT_DEPARTURE, departureOf(flight));
+    await transaction.query(INSERT_PAYMENT, paymentOf(order));
     return true;
   });
   // An e-mail, a payment or a remote call is not covered by the database transaction.
-  if (isNew) await redis.append('notices', flight.id);
+  if (isNew) await redis.append('notices', order.id);
 }
 // #end
 
-export const INSERT_OUTBOX = 'INSERT INTO outbox (flight, sequence) VALUES ($1, $2)';
-export const NEXT_IN_OUTBOX = 'SELECT flight FROM outbox ORDER BY sequence LIMIT 1';
-export const DELETE_OUTBOX = 'DELETE FROM outbox WHERE flight = $1';
+export const INSERT_OUTBOX = 'INSERT INTO outbox (order_id, sequence) VALUES ($1, $2)';
+export const NEXT_IN_OUTBOX = 'SELECT order_id FROM outbox ORDER BY sequence LIMIT 1';
+export const DELETE_OUTBOX = 'DELETE FROM outbox WHERE order_id = $1';
 
 // #excerpt outbox
-async function inboxAndOutbox(flight: Flight, { database }: Stores): Promise<void> {
+async function inboxAndOutbox(order: Order, { database }: Stores): Promise<void> {
   await database.transaction(async (transaction) => {
-    const { changes } = await transaction.query(INSERT_PROCESSED, [flight.id]);
+    const { changes } = await transaction.query(INSERT_PROCESSED, [order.id]);
     if (changes === 0) return;
-    await transaction.query(INSERT_DEPARTURE, departureOf(flight));
-    await transaction.query(INSERT_OUTBOX, [flight.id, flight.sequence]);
+    await transaction.query(INSERT_PAYMENT, paymentOf(order));
+    await transaction.query(INSERT_OUTBOX, [order.id, order.sequence]);
   });
 }
 
@@ -63,8 +63,8 @@ async function relay({ database, redis }: Stores): Promise<void> {
     const { rows } = await database.query(NEXT_IN_OUTBOX);
     const next = rows[0];
     if (next === undefined) return;
-    await redis.append('notices', String(next.flight));
-    await database.query(DELETE_OUTBOX, [String(next.flight)]);
+    await redis.append('notices', String(next.order_id));
+    await database.query(DELETE_OUTBOX, [String(next.order_id)]);
   }
 }
 // #end
@@ -76,24 +76,24 @@ async function countNotices({ redis }: Readers): Promise<readonly (readonly [str
 export const UNIQUE_APART: Strategy = {
   id: 'unique-apart',
   title: 'unique id, separate tx',
-  tables: [DEPARTURES, PROCESSED],
+  tables: [PAYMENTS, PROCESSED],
   handle: uniqueApart,
-  effects: countDepartures,
+  effects: countPayments,
 };
 
 export const UNIQUE: Strategy = {
   id: 'unique',
   title: 'unique id, same tx',
-  tables: [DEPARTURES, PROCESSED],
+  tables: [PAYMENTS, PROCESSED],
   handle: unique,
-  effects: countDepartures,
+  effects: countPayments,
 };
 
 /** The effect that is counted is the one outside the database. */
 export const INBOX_THEN_OUTSIDE: Strategy = {
   id: 'inbox-then-outside',
   title: 'inbox, external effect',
-  tables: [DEPARTURES, PROCESSED],
+  tables: [PAYMENTS, PROCESSED],
   handle: inboxThenOutside,
   effects: countNotices,
 };
@@ -101,7 +101,7 @@ export const INBOX_THEN_OUTSIDE: Strategy = {
 export const OUTBOX_RELAY: Strategy = {
   id: 'outbox',
   title: 'inbox, outbox, relay',
-  tables: [DEPARTURES, PROCESSED, OUTBOX],
+  tables: [PAYMENTS, PROCESSED, OUTBOX],
   handle: inboxAndOutbox,
   afterPoll: relay,
   effects: countNotices,

@@ -3,8 +3,6 @@
  * run. It is a separate process, because that loads all labs faster than the test runner.
  */
 
-import { wordsOf } from '@mqlab/reports/language/words.ts';
-import { castOf, narrateStory } from '@mqlab/reports/story/narrate.ts';
 import { storyRunOf } from '@mqlab/reports/story/story-run.ts';
 import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { replayToken } from '../../../kit/engine/replay-token.ts';
@@ -45,25 +43,19 @@ for (const name of labNames()) {
   known.push({ name: `${name} ${id}`, token, historyHash });
 }
 
-const { written, recorded } = loadQuestions();
-const labs = new Map(recorded.map((run) => [run.lab, run]));
 const problems: string[] = [];
 let ways = 0;
-for (const { id, texts } of written) {
+for (const { id, texts, story } of loadQuestions().written) {
+  if (story === undefined) continue;
   // Both languages have the same choices.
-  const text = texts.en;
-  const [, lab = '', name = ''] = /\{\{story:([\w-]+)\/([\w-]+)\}\}/.exec(text.source) ?? [];
-  const story = labs.get(lab)?.witnesses[name];
-  const told = story === undefined ? undefined : narrateStory(story, 'en', castOf(text));
-  if (story === undefined || told === undefined) continue;
-  const run = storyRunOf({ lab, name, story }, told, text, wordsOf('en'))!;
+  const run = storyRunOf(story, 'failure', texts.en, 'en');
   const held = new Set<boolean>();
   for (const [scenario] of run.ways) {
     ways++;
     try {
       held.add((await playStory({ ...run, scenario, language: 'en' }, loadLab)).held);
     } catch (error) {
-      problems.push(`${id}: ${lab}/${scenario}: ${error}`);
+      problems.push(`${id}: ${story.lab}/${scenario}: ${error}`);
     }
   }
   if (held.size < 2) problems.push(`${id}: whatever the reader chooses, the same comes of it`);

@@ -1,0 +1,34 @@
+/** Runs the plan of a replay token in the simulator, optionally with another scenario or plan. */
+
+import type { Lab } from '../lab.ts';
+import { nameInput, sharedInput } from '../records-file/input.ts';
+import { scenarioOf } from '../registry.ts';
+import { parseReplayToken, type Replay, tokenOfRun } from './replay-token.ts';
+import { type OpenTarget, type PlanRun, runPlan } from './run-plan.ts';
+
+export type LoadLab = (name: string) => Promise<Lab>;
+
+export interface Changes extends Partial<Pick<Replay, 'scenario' | 'plan'>> {
+  readonly open?: OpenTarget;
+}
+
+/** Cached, because hashing the input records is slow. */
+let inputName: string | undefined;
+
+/** @returns The run, and the token that replays it. */
+export async function runToken(
+  token: string,
+  loadLab: LoadLab,
+  changes: Changes = {},
+): Promise<PlanRun & { readonly token: string }> {
+  const given = parseReplayToken(token);
+  const input = await sharedInput();
+  inputName ??= nameInput(input);
+  if (inputName !== given.input) throw new Error('The token was created with different input records');
+  const scenario = scenarioOf(await loadLab(given.lab), changes.scenario ?? given.scenario);
+  const { plan = given.plan, open } = changes;
+  const where = { target: 'sim', client: 'mqlab' } as const;
+  const run = await runPlan(scenario, plan, { ...where, seed: given.seed, input, options: {}, open });
+  const replay = { ...given, ...where, scenario: scenario.id, variant: scenario.variant, plan };
+  return { ...run, token: tokenOfRun(replay, run.historyHash) };
+}
