@@ -43,11 +43,13 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
     return new Map([...found].flatMap(([key, each]) => (each instanceof Error ? [] : [[key, each.offset] as const])));
   };
 
-  const before = await offsets('last');
+  // Opens the connections, so that the two timed requests take about equally long.
+  await offsets('last');
   const began = performance.now();
+  const before = await offsets('last');
   await delay(sampleSeconds * 1000);
-  const after = await offsets('last');
   const seconds = (performance.now() - began) / 1000;
+  const after = await offsets('last');
   const directories = [...(await admin.describeLogDirs(brokers.map(({ nodeId }) => nodeId))).values()];
   const starts = await offsets('first');
   const sizes = new Map<string, number>();

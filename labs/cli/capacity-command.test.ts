@@ -109,10 +109,9 @@ test('the flags, JSON fields and line names of release 3dd8182 still work', asyn
   );
   const withValue = lines.filter(({ figure }) => Number.isFinite(figure?.value));
   expect(withValue.map(({ name }) => name)).toEqual(expect.arrayContaining(names));
-  expect(lines.find(({ name }) => name === 'brokers')).toMatchObject({
-    figure: { value: 3 },
-    notes: { label: 'borrowed' },
-  });
+  expect(lines.find(({ name }) => name === 'brokers')).toMatchObject({ figure: { value: 3 } });
+  for (const withRule of ['knee', 'brokers', 'disk', 'heap', 'page-cache', 'memory'])
+    expect(lines.find(({ name }) => name === withRule)).toMatchObject({ notes: { label: 'borrowed' } });
 });
 
 test('--measured accepts results of the capacity lab, and a saved plan', async () => {

@@ -96,7 +96,8 @@ function clusterFacts({ cluster, codecs }: Constants): Fact[] {
   const ratios = Object.entries(codecs).map(([name, { diskRatio }]) => `${name} ${formatNumber(diskRatio.median)}`);
   const text =
     `Log bytes per payload byte: ${ratios.join(', ')}. One partition with ${counted(cluster.replicas, 'replica')}: ` +
-    `at least ${rate(cluster.produceBytesPerSecond)} in and ${rate(cluster.fetchBytesPerSecond)} out`;
+    `at least ${rate(cluster.produceBytesPerSecond)} in and ${rate(cluster.fetchBytesPerSecond)} out. ` +
+    'A client cannot measure CPU time, disk throughput or link speed';
   return [['Measured', text]];
 }
 

@@ -8,7 +8,13 @@ import type { Figure } from '@mqlab/reports/run-data.ts';
 import { borrowed, derived, given } from '../figures.ts';
 import { DAY_SECONDS } from '../inputs.ts';
 import { line, type PlanLine, type PlanSection } from '../plan-line.ts';
-import { RULE_BROKER_BYTES_PER_SECOND, RULE_HEAP_BYTES, ruleOfThumb } from '../rule-of-thumb.ts';
+import {
+  RULE_BROKER_BYTES_PER_SECOND,
+  RULE_CACHED_SHARE,
+  RULE_HEAP_BYTES,
+  RULE_SEGMENT_BYTES,
+  ruleOfThumb,
+} from '../rule-of-thumb.ts';
 import type { Constant } from './constants.ts';
 import { type ConstraintName, cacheBytes, diskReadsOf, heapBytes } from './constraints.ts';
 import { sum } from './demand.ts';
@@ -242,7 +248,11 @@ function diskLines(
   ];
 }
 
-function memoryLines({ hardware, lagSeconds }: Question, { demand, survivors }: ClusterPlan): PlanLine[] {
+function memoryLines(
+  { hardware, lagSeconds }: Question,
+  { demand, survivors, partitions, brokers }: ClusterPlan,
+): PlanLine[] {
+  const ruleCache = Math.ceil(partitions / brokers) * RULE_SEGMENT_BYTES * RULE_CACHED_SHARE;
   const cache = (demand.peak.writes / survivors) * lagSeconds;
   const heap = borrowed(
     heapBytes(hardware),
@@ -256,7 +266,14 @@ function memoryLines({ hardware, lagSeconds }: Question, { demand, survivors }: 
       'Apache Kafka default heap',
       borrowed(2 ** 30, 'bytes', "KAFKA_HEAP_OPTS of Kafka's start script"),
     ),
-    calc('page-cache', 'page cache that covers the lag', cache, 'bytes', 'peak writes / surviving brokers × lag'),
+    calc(
+      'page-cache',
+      'page cache that covers the lag',
+      cache,
+      'bytes',
+      'peak writes / surviving brokers × lag',
+      thumb(ruleCache, 'bytes', 'leader partitions per broker × 1 GiB × 25 %'),
+    ),
     calc('page-cache-available', 'page cache available', cacheBytes(hardware), 'bytes', 'memory per broker − heap'),
     calc(
       'memory',
@@ -264,6 +281,7 @@ function memoryLines({ hardware, lagSeconds }: Question, { demand, survivors }: 
       heap.value + cache,
       'bytes',
       'heap + page cache that covers the lag',
+      thumb(RULE_HEAP_BYTES.min + ruleCache, 'bytes', 'heap + page cache'),
     ),
   ];
 }
