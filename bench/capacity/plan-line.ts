@@ -1,4 +1,5 @@
 import type { Figure } from '@mqlab/reports/run-data.ts';
+import { borrowed, derived } from './figures.ts';
 
 export interface PlanLine {
   /** A stable identifier for scripts, such as `brokers`. */
@@ -26,4 +27,21 @@ export function line(name: string, words: string, figure: Figure | null, notes?:
     ...(notes === undefined ? {} : { notes }),
     ...(figure === null ? { missing: missing ?? 'not measured' } : {}),
   };
+}
+
+/** A line that is calculated from others. */
+export function calc(
+  name: string,
+  words: string,
+  value: number,
+  unit: string,
+  formula: string,
+  rule?: Figure,
+): PlanLine {
+  return line(name, words, derived(value, unit, formula), rule);
+}
+
+/** The value according to a common rule of thumb. */
+export function thumb(value: number, unit: string, formula: string): Figure {
+  return borrowed(value, unit, `a common rule of thumb: ${formula}`);
 }

@@ -7,7 +7,8 @@ import { type LiveCluster, readLiveCluster } from '@mqlab/bench/capacity/live-cl
 import { withLoadTestLines } from '@mqlab/bench/capacity/load-test.ts';
 import type { Catalog } from '@mqlab/bench/capacity/model/catalog.ts';
 import { sum } from '@mqlab/bench/capacity/model/demand.ts';
-import { brokersForLoad, explainPlan } from '@mqlab/bench/capacity/model/explain.ts';
+import { explainPlan } from '@mqlab/bench/capacity/model/explain.ts';
+import { brokersForLoad } from '@mqlab/bench/capacity/model/explain-brokers.ts';
 import { DEFAULT_POLICY, type Question, scaled, type TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
 import { assessCluster, type ClusterPlan, sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { BACKGROUND_LOAD_MAX, MODEL_LIMITS, validationNote, warningsOf } from '@mqlab/bench/capacity/model/warnings.ts';

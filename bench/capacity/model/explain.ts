@@ -3,39 +3,19 @@
  *
  * Invariant: the names of the lines are part of the JSON output and never change.
  */
+
 import { formatQuantity } from '@mqlab/reports/format.ts';
-import type { Figure } from '@mqlab/reports/run-data.ts';
 import { borrowed, derived, given } from '../figures.ts';
 import { DAY_SECONDS } from '../inputs.ts';
-import { line, type PlanLine, type PlanSection } from '../plan-line.ts';
-import {
-  RULE_BROKER_BYTES_PER_SECOND,
-  RULE_CACHED_SHARE,
-  RULE_HEAP_BYTES,
-  RULE_SEGMENT_BYTES,
-  ruleOfThumb,
-} from '../rule-of-thumb.ts';
-import type { Constant } from './constants.ts';
-import { type ConstraintName, cacheBytes, diskReadsOf, heapBytes } from './constraints.ts';
+import { calc, line, type PlanLine, type PlanSection, thumb } from '../plan-line.ts';
+import { RULE_CACHED_SHARE, RULE_HEAP_BYTES, RULE_SEGMENT_BYTES, ruleOfThumb } from '../rule-of-thumb.ts';
+import { cacheBytes, heapBytes } from './constraints.ts';
 import { sum } from './demand.ts';
+import { brokerLines, cpuLimitLines, cpuLines } from './explain-brokers.ts';
 import { controllerSection, inputLines, type Origins } from './explain-inputs.ts';
 import type { Question } from './question.ts';
 import type { Recovery } from './recovery.ts';
 import { type ClusterPlan, MONTH_HOURS } from './size-cluster.ts';
-
-const FORMULAS: Readonly<Record<ConstraintName, string>> = {
-  'disk-size': '(retained + awaiting deletion) / brokers ≤ disk size × maximum fill',
-  'disk-throughput': '(peak writes + reads from disk) / surviving brokers ≤ target × disk throughput',
-  network: 'max(network in, network out) ≤ target × link speed × link efficiency',
-  cpu: 'busy cores / surviving brokers ≤ target × cores',
-  partitions: 'partitions × replicas / brokers ≤ the limit per broker',
-  availability: 'brokers ≥ replicas, and surviving brokers ≥ min(2, replicas)',
-};
-
-const calc = (name: string, words: string, value: number, unit: string, formula: string, rule?: Figure): PlanLine =>
-  line(name, words, derived(value, unit, formula), rule);
-const thumb = (value: number, unit: string, formula: string): Figure =>
-  borrowed(value, unit, `a common rule of thumb: ${formula}`);
 
 export function explainPlan(question: Question, plan: ClusterPlan, origins: Origins): PlanSection[] {
   return [
@@ -50,14 +30,6 @@ export function explainPlan(question: Question, plan: ClusterPlan, origins: Orig
     { title: 'Recovery', claim: '', lines: recoveryLines(plan) },
     { title: 'Cost per month', claim: '', lines: costLines(question, plan, origins) },
   ];
-}
-
-/** The brokers that are needed if availability does not matter. */
-export function brokersForLoad({ constraints, brokers, survivors }: ClusterPlan): number {
-  const needed = constraints.map(({ name, unit, utilization, limit }) =>
-    name === 'availability' ? 1 : (utilization / limit) * (unit === 'bytes' || unit === 'count' ? brokers : survivors),
-  );
-  return Math.ceil(Math.max(...needed) - 1e-9);
 }
 
 function loadLines({ topics }: Question, { demand }: ClusterPlan): PlanLine[] {
@@ -78,111 +50,6 @@ function loadLines({ topics }: Question, { demand }: ClusterPlan): PlanLine[] {
       'peak throughput × log bytes per payload byte',
     ),
     calc('peak-writes', 'peak writes', demand.peak.writes, 'bytes/s', 'peak ingress × replicas'),
-  ];
-}
-
-function brokerLines(question: Question, plan: ClusterPlan, { inputs, ruleInputs = inputs }: Origins): PlanLine[] {
-  const { brokers, survivors, constraints, demand } = plan;
-  const busiest = Math.max(...constraints.filter(({ unit }) => /\/s|cores/.test(unit)).map((c) => c.utilization));
-  const out = 'peak ingress × (replicas − 1 + consumer groups, + 1 with tiered storage) / surviving brokers';
-  const misses = 'one group × the share of its lag that the page cache does not cover';
-  const rule = thumb(ruleOfThumb(ruleInputs).brokers, 'count', '2 × (peak MB/s × replicas / 100) + 1, not rounded');
-  return [
-    ...constraints.map(({ name, brokers: needed }) =>
-      calc(
-        name === 'availability' ? 'brokers-by-safety' : `brokers-by-${name}`,
-        `brokers for ${name}`,
-        needed,
-        'count',
-        FORMULAS[name],
-      ),
-    ),
-    calc(
-      'brokers',
-      'brokers',
-      brokers,
-      'count',
-      'the highest of these, rounded up to a multiple of the zones, unless given',
-      rule,
-    ),
-    calc('survivors', 'surviving brokers', survivors, 'count', 'brokers − the tolerated failure, and at least 1'),
-    calc(
-      'network-in',
-      'network in per broker',
-      demand.peak.writes / survivors,
-      'bytes/s',
-      'peak writes / surviving brokers',
-    ),
-    calc('network-out', 'network out per broker', demand.peak.outbound / survivors, 'bytes/s', out),
-    calc('disk-reads', 'reads from disk, all brokers', diskReadsOf(question, demand, survivors), 'bytes/s', misses),
-    calc(
-      'utilization-one-down',
-      'utilization after the failure',
-      busiest * 100,
-      '%',
-      'the highest of disk throughput, network and CPU',
-    ),
-    calc('busy', 'fully loaded brokers at peak', busiest * survivors, 'count', 'that utilization × surviving brokers'),
-    calc(
-      'utilization',
-      'utilization with all brokers up',
-      (busiest * survivors * 100) / brokers,
-      '%',
-      'fully loaded brokers / brokers',
-    ),
-    calc(
-      'brokers-by-throughput',
-      'brokers for the load alone',
-      brokersForLoad(plan),
-      'count',
-      'without a spare for the failure',
-    ),
-  ];
-}
-
-function cpuLimitLines({ constants, tls, hardware, targetUtilization }: Question): PlanLine[] {
-  const costs = tls ? constants.tls : constants.plaintext;
-  const perCore = 1e9 / costs.produce.median;
-  const rule = thumb(RULE_BROKER_BYTES_PER_SECOND, 'bytes/s', 'throughput per broker');
-  return [
-    calc('knee', 'CPU limit of produce per core', perCore, 'bytes/s', '1 / produce cost', rule),
-    calc('broker-write', 'the same, at the lowest cost', 1e9 / costs.produce.min, 'bytes/s', '1 / lowest produce cost'),
-    calc('machine', 'CPU limit of produce per broker', perCore * hardware.cores, 'bytes/s', 'limit per core × cores'),
-    calc(
-      'broker-planned',
-      'the same, at the target utilization',
-      perCore * hardware.cores * targetUtilization,
-      'bytes/s',
-      'limit per broker × target',
-    ),
-    calc(
-      'machine-write',
-      'the same, at 100 % and the lowest cost',
-      (1e9 / costs.produce.min) * hardware.cores,
-      'bytes/s',
-      'cores / lowest produce cost',
-    ),
-    calc('broker-fetch', 'CPU limit of fetch per core', 1e9 / costs.fetch.median, 'bytes/s', '1 / fetch cost'),
-  ];
-}
-
-function cpuLines(question: Question, { demand }: ClusterPlan, origins: Origins): PlanLine[] {
-  const { constants, tls, topics } = question;
-  const costs = tls ? constants.tls : constants.plaintext;
-  const cost = (name: string, words: string, { median, min, max }: Constant, withTls = tls): PlanLine => {
-    const source = `${constants.system}, ${withTls ? 'with' : 'without'} TLS; range ${min} to ${max}`;
-    return line(name, words, { value: median, unit: 'CPU s/GB', label: origins.constantsLabel, source, min, max });
-  };
-  const codecs = [...new Set(topics.map(({ compression }) => compression))].filter((codec) => codec !== 'none');
-  const formula = 'peak ingress × (produce + (replicas − 1) × replication + consumer groups × fetch)';
-  return [
-    cost('cpu-produce', 'produce', costs.produce),
-    ...codecs.map((codec) =>
-      cost(`cpu-produce-${codec}`, `produce with ${codec}, per GB of payload`, constants.codecs[codec].produce, false),
-    ),
-    cost('cpu-replication', 'replication, per follower', costs.replication),
-    cost('cpu-fetch', 'fetch, per consumer group', costs.fetch),
-    calc('cpu-cores', 'busy cores at peak, all brokers', demand.peak.cores, 'count', formula),
   ];
 }
 
