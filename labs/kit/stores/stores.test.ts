@@ -1,13 +1,9 @@
 /** One contract for the embedded stores and the real ones; those are skipped, with the reason, where they are not installed. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { connect } from 'node:net';
-import { delimiter, join } from 'node:path';
-import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { Redis } from 'ioredis';
 import pg from 'pg';
 import { afterAll, describe, expect, test } from 'vitest';
 import { type PostgresServer, startPostgres, whyNoPostgres } from '../test/postgres-server.ts';
+import { type RedisServer, startRedis, whyNoRedis } from '../test/redis-server.ts';
 import { EmbeddedDatabase } from './embedded-database.ts';
 import { EmbeddedRedis } from './embedded-redis.ts';
 import { openPostgres } from './postgres.ts';
@@ -18,36 +14,16 @@ const TABLES = ['CREATE TABLE ids (id TEXT PRIMARY KEY, times INTEGER NOT NULL)'
 const ADD = 'INSERT INTO ids (id, times) VALUES ($1, $2) ON CONFLICT (id) DO NOTHING';
 const COUNT = 'SELECT CAST(count(*) AS INTEGER) AS rows FROM ids';
 
-const children: ChildProcess[] = [];
-afterAll(() => {
-  for (const child of children) child.kill('SIGKILL');
-});
+const redisServers: RedisServer[] = [];
+afterAll(() => Promise.all(redisServers.map((server) => server.stop())));
 
-function installed(program: string): boolean {
-  return (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, program)));
+async function newRedisUrl(): Promise<string> {
+  const server = await startRedis();
+  redisServers.push(server);
+  return server.url;
 }
 
-async function startRedis(): Promise<string> {
-  const [port] = (await freePorts(1)) as [number];
-  children.push(
-    spawn('redis-server', ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--appendonly', 'no'], {
-      stdio: 'ignore',
-    }),
-  );
-  await expect
-    .poll(
-      () =>
-        new Promise((resolve) => {
-          const socket = connect(port, '127.0.0.1', () => resolve(true)).on('error', () => resolve(false));
-          socket.on('connect', () => socket.destroy());
-        }),
-      { timeout: 5000 },
-    )
-    .toBe(true);
-  return `redis://127.0.0.1:${port}`;
-}
-
-const noRedis = installed('redis-server') ? null : 'redis-server is not installed';
+const noRedis = whyNoRedis();
 const noPostgres = whyNoPostgres();
 let postgres: Promise<PostgresServer> | undefined;
 afterAll(async () => (await postgres)?.stop());
@@ -129,7 +105,7 @@ const keyValues: readonly [string, string | null, () => Promise<KeyValueServer>,
   [
     'Redis',
     noRedis,
-    async () => openRedis(await startRedis(), 'test:'),
+    async () => openRedis(await newRedisUrl(), 'test:'),
     (ms) => new Promise((go) => setTimeout(go, ms)),
   ],
 ];
@@ -167,7 +143,7 @@ describe.each(keyValues)('%s', (_name, skipped, open, wait) => {
 test.skipIf(noRedis !== null)(
   'Redis: deletes only the keys that the run wrote, and rejects a prefix in use',
   async () => {
-    const url = await startRedis();
+    const url = await newRedisUrl();
     const user = new Redis(url);
     await user.mset('orders', '1', 'run:theirs', '2');
     const server = await openRedis(url, 'run:');

@@ -1,0 +1,25 @@
+// Builds every command of a Go module. MQLAB_GO_COMMAND selects the Go command.
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildOnce, cachePath, type Missing, runTool } from './build.ts';
+
+const BUILD_MS_MAX = 600_000;
+
+/**
+ * Returns a directory with one binary per command, named like the command's directory.
+ * @throws If the sources do not compile.
+ */
+export async function goBinaries(module: string): Promise<{ readonly directory: string } | Missing> {
+  const go = process.env.MQLAB_GO_COMMAND ?? 'go';
+  const files = globSync(['go.mod', '**/*.go'], { cwd: module }).sort();
+  const directory = cachePath('go', [...files, ...files.map((file) => readFileSync(join(module, file), 'utf8'))]);
+  const missing = await buildOnce(directory, async (partial) => {
+    const download = await runTool(go, ['mod', 'download'], BUILD_MS_MAX, module);
+    if (download.code !== 0) return { missing: `${go} mod download failed: ${download.text.trim().slice(-300)}` };
+    const args = ['build', '-mod=readonly', '-buildvcs=false', '-o', `${partial}/`, './...'];
+    const { code, text } = await runTool(go, args, BUILD_MS_MAX, module);
+    if (code !== 0) throw new Error(`${module} does not compile:\n${text}`);
+    return undefined;
+  });
+  return missing ?? { directory };
+}

@@ -1,0 +1,64 @@
+// Builds a small Java application from a `pom.xml` and the `*.java` files beside it. Maven downloads the jars that are
+// not in the local repository, unless MQLAB_JAVA=0.
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { buildOnce, cachePath, type Missing, runTool } from './build.ts';
+
+const OFFLINE_MS_MAX = 60_000;
+const ONLINE_MS_MAX = 180_000;
+const COMPILE_MS_MAX = 90_000;
+const JAVAC_FLAGS = ['-parameters', '-encoding', 'UTF-8', '-Xlint:all,-processing,-serial,-classfile', '-proc:none'];
+
+export type JavaApplication = { readonly classpath: string } | Missing;
+
+/**
+ * @param directory Contains `pom.xml` and the sources.
+ * @param others More source directories.
+ * @throws If the sources do not compile.
+ */
+export async function javaApplication(directory: string, others: readonly string[] = []): Promise<JavaApplication> {
+  if ((await runTool('javac', ['-version'], OFFLINE_MS_MAX)).code !== 0) return { missing: 'javac cannot be run' };
+  const jars = await resolveJars(join(directory, 'pom.xml'));
+  return 'missing' in jars ? jars : compile([directory, ...others], jars.classpath);
+}
+
+async function resolveJars(pom: string): Promise<JavaApplication> {
+  const file = `${cachePath('classpath', [readFileSync(pom, 'utf8')])}.txt`;
+  const cached = (): string | undefined => {
+    if (!existsSync(file)) return undefined;
+    const classpath = readFileSync(file, 'utf8').trim();
+    return classpath !== '' && classpath.split(delimiter).every((jar) => existsSync(jar)) ? classpath : undefined;
+  };
+  const classpath = cached();
+  if (classpath !== undefined) return { classpath };
+  const goal = ['-q', '-B', '-f', pom, 'dependency:build-classpath', `-Dmdep.outputFile=${file}`];
+  let missing = '';
+  // The download is tried twice, because two Maven processes can collide in an empty repository.
+  for (const online of process.env.MQLAB_JAVA === '0' ? [false] : [false, true, true]) {
+    const { code, text } = await runTool(
+      'mvn',
+      online ? goal : ['-o', ...goal],
+      online ? ONLINE_MS_MAX : OFFLINE_MS_MAX,
+    );
+    const found = cached();
+    if (found !== undefined) return { classpath: found };
+    missing = code === undefined ? 'mvn cannot be run' : `mvn resolved no classpath: ${text.trim().slice(-300)}`;
+    if (code === undefined || (online && code === null)) break;
+  }
+  return { missing };
+}
+
+async function compile(directories: readonly string[], classpath: string): Promise<JavaApplication> {
+  const sources = directories
+    .flatMap((directory) => readdirSync(directory).map((name) => join(directory, name)))
+    .filter((path) => path.endsWith('.java'))
+    .sort();
+  const classes = cachePath('classes', [classpath, ...sources.map((path) => readFileSync(path, 'utf8'))]);
+  await buildOnce(classes, async (partial) => {
+    const args = [...JAVAC_FLAGS, '-d', partial, '-cp', classpath, ...sources];
+    const { code, text } = await runTool('javac', args, COMPILE_MS_MAX);
+    if (code !== 0) throw new Error(`${directories[0]} does not compile:\n${text}`);
+    return undefined;
+  });
+  return { classpath: [classes, classpath].join(delimiter) };
+}
