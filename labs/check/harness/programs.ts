@@ -1,0 +1,36 @@
+// Builds the programs that the corpus and the client-defaults table check. Both keep one directory per language.
+import { join } from 'node:path';
+import type { Missing } from '@mqlab/bench/toolchains/build.ts';
+import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
+import { javaApplication } from '@mqlab/bench/toolchains/java.ts';
+import { pythonEnvironment } from '@mqlab/bench/toolchains/python.ts';
+
+export type Language = 'python' | 'node' | 'go' | 'java' | 'spring';
+
+/** Returns the command line of a program, given its file name, Go command or main class. */
+export type Launcher = (program: string) => string[];
+
+/** A check restarts the JVM many times, so these flags favor startup time over peak speed. */
+const JVM_FLAGS = ['-Xmx256m', '-Xshare:auto', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData'];
+
+/** Builds the programs in the `language` subdirectory of `root`. */
+export async function buildPrograms(root: string, language: Language): Promise<Launcher | Missing> {
+  const directory = join(root, language);
+  switch (language) {
+    case 'node':
+      return (program) => [process.execPath, join(directory, program)];
+    case 'python': {
+      const built = await pythonEnvironment(join(directory, 'requirements.txt'));
+      return 'missing' in built ? built : (program) => [built.python, join(directory, program)];
+    }
+    case 'go': {
+      const built = await goBinaries(directory);
+      return 'missing' in built ? built : (program) => [join(built.directory, program)];
+    }
+    case 'java':
+    case 'spring': {
+      const built = await javaApplication(directory);
+      return 'missing' in built ? built : (program) => ['java', ...JVM_FLAGS, '-cp', built.classpath, program];
+    }
+  }
+}

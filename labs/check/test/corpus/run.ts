@@ -1,0 +1,92 @@
+// Measures `mqlab check` on the corpus. See README.md. Exits with 1 if a verdict is not the expected one.
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { inParallel } from '../../harness/run-check.ts';
+import { Corpus, type CorpusResult } from './corpus.ts';
+import { SERVICES } from './services.ts';
+
+const USAGE =
+  'Usage: run.ts [NAME-PATTERN...] [--only bugs|correct] [--repeat N] [--parallel N] [--verbose] [--summary FILE] [-- CHECK FLAGS]';
+
+function usageError(message: string): never {
+  console.error(`${message}\n${USAGE}`);
+  process.exit(2);
+}
+
+function readArguments(argv: readonly string[]) {
+  const split = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  try {
+    const { values, positionals } = parseArgs({
+      args: argv.slice(0, split),
+      allowPositionals: true,
+      options: {
+        only: { type: 'string' },
+        repeat: { type: 'string', default: '1' },
+        parallel: { type: 'string', default: '1' },
+        verbose: { type: 'boolean' },
+        summary: { type: 'string' },
+      },
+    });
+    for (const flag of ['repeat', 'parallel'] as const) {
+      if (!/^[1-9]\d*$/.test(values[flag])) usageError(`--${flag} must be a positive integer, got ${values[flag]}`);
+    }
+    if (![undefined, 'bugs', 'correct'].includes(values.only)) {
+      usageError(`--only must be bugs or correct, got ${values.only}`);
+    }
+    return { ...values, patterns: positionals.map((text) => new RegExp(text)), checkFlags: argv.slice(split + 1) };
+  } catch (error) {
+    return usageError((error as Error).message);
+  }
+}
+
+function describe({ name, verdict, violations, faults, seconds, asExpected, expected, log }: CorpusResult): string {
+  const kinds = [...new Set(violations.map(({ kind }) => kind))].join(',');
+  const tried = faults === undefined ? '' : `${faults.tried}/${faults.total} faults`;
+  const columns = [
+    name.padEnd(34),
+    `${verdict} ${kinds}`.padEnd(16),
+    tried.padStart(13),
+    `${seconds.toFixed(1)} s`.padStart(8),
+  ];
+  return `${columns.join(' ')}  ${asExpected ? 'as expected' : `EXPECTED ${expected}: ${log}`}`;
+}
+
+const options = readArguments(process.argv.slice(2));
+const selected = SERVICES.filter(
+  ({ name, expected }) =>
+    (options.patterns.length === 0 || options.patterns.some((pattern) => pattern.test(name))) &&
+    (options.only === undefined || (options.only === 'correct') === (expected === 'pass')),
+);
+if (selected.length === 0) usageError(`No service matches. Services: ${SERVICES.map(({ name }) => name).join(', ')}`);
+
+const directory = mkdtempSync(join(tmpdir(), 'mqlab-corpus-'));
+const corpus = new Corpus(directory);
+const results: CorpusResult[] = [];
+// Ctrl-C also reaches the running checks. Wait for them, so that the stores are stopped.
+let interrupted = false;
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => void (interrupted = true));
+try {
+  // Build first, so that no compiler competes with a timed check.
+  for (const service of selected) await corpus.command(service);
+  const checks = Array.from({ length: Number(options.repeat) }, () => selected).flat();
+  const onOutput = options.verbose ? (text: string) => void process.stderr.write(text) : undefined;
+  await inParallel(checks, Number(options.parallel), async (service) => {
+    if (interrupted) return;
+    const result = await corpus.check(service, options.checkFlags, onOutput);
+    if ('missing' in result) return console.log(`${service.name.padEnd(34)} skipped: ${result.missing}`);
+    results.push(result);
+    console.log(describe(result));
+  });
+} finally {
+  await corpus.close();
+}
+
+const asExpected = results.filter((result) => result.asExpected).length;
+console.log(`${asExpected} of ${results.length} checks as expected. Logs and reports: ${directory}`);
+if (options.summary !== undefined) {
+  const summary = { cores: availableParallelism(), parallel: Number(options.parallel), asExpected, results };
+  writeFileSync(options.summary, `${JSON.stringify(summary, null, 2)}\n`);
+}
+process.exitCode = interrupted ? 130 : results.length > 0 && asExpected === results.length ? 0 : 1;
