@@ -1,5 +1,6 @@
 /** Chooses the CPU and disk constants of a plan: the recorded ones, those in a file, or a new measurement. */
 import { existsSync } from 'node:fs';
+import { zstdCompressSync } from 'node:zlib';
 import type { Figures } from '@mqlab/bench/capacity/figures.ts';
 import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
 import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
@@ -137,9 +138,23 @@ async function measureNow(flags: ConstantsFlags, inputs: CapacityInputs, cores: 
   const choice = await withCleanup(flags.bootstrapServer === undefined ? onThisMachine : onCluster).finally(() =>
     display.clear(),
   );
-  if (records.reduce((total, each) => total + Buffer.byteLength(each), 0) >= BATCH_BYTES) return choice;
-  const repeated = `The input is smaller than a batch (${BATCH_BYTES / 1024} KiB). Records were repeated, so they compressed too well.`;
-  return { ...choice, warnings: [repeated, ...(choice.warnings ?? [])] };
+  const warnings = [...(choice.warnings ?? [])];
+  const codecs = { ...choice.constants.codecs };
+  if (records.reduce((total, each) => total + Buffer.byteLength(each), 0) < BATCH_BYTES)
+    warnings.push(
+      `The input is smaller than a batch (${BATCH_BYTES / 1024} KiB). Records were repeated, so they compressed too well.`,
+    );
+  if (!compressesZstd()) {
+    codecs.zstd = RECORDED_CONSTANTS.codecs.zstd;
+    warnings.push(`Measuring zstd needs Node.js 22.15 or newer. Its costs are those recorded for ${SAMPLE_RECORDS}.`);
+  }
+  return { ...choice, constants: { ...choice.constants, codecs }, warnings };
+}
+
+/** On older Node versions, the client writes zstd frames without compressing them. */
+function compressesZstd(): boolean {
+  const text = Buffer.alloc(4096, 'abc');
+  return zstdCompressSync(text).length < text.length;
 }
 
 async function recordsOf({ input: file, encoding }: ConstantsFlags): Promise<string[]> {
