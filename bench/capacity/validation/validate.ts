@@ -17,7 +17,8 @@ const ERROR_CHARS_MAX = 4_000;
 export function cannotValidate(): string | null {
   const found = kafkaClasspath();
   if ('missing' in found) return found.missing;
-  const probe = 'ip link add a type veth peer name b && tc qdisc add dev a root tbf rate 1mbit burst 64kb latency 1s';
+  const probe =
+    'ip link add v0 type veth peer name v1 && tc qdisc add dev v0 root tbf rate 1mbit burst 64kb latency 1s';
   return spawnSync('unshare', [...NAMESPACES, 'sh', '-c', probe], { stdio: 'ignore' }).status === 0
     ? null
     : 'It needs Linux with user namespaces, and the programs unshare, ip and tc.';
