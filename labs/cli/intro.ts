@@ -3,6 +3,7 @@ import { called } from '@mqlab/core/cli/kit/called.ts';
 /** The text that `mqlab` prints without arguments. */
 export function intro(): string {
   const first: readonly (readonly [command: string, what: string])[] = [
+    ['check --example', 'Find the message that a buggy service loses'],
     ['lab run dedup', 'Reproduce a duplicate message and test the fixes'],
     ['report serve', 'Open the study guide and the lab reports'],
     ['broker', 'Start a Kafka-compatible broker on port 9092'],

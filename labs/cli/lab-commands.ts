@@ -3,6 +3,9 @@ import type { CommandSet } from '@mqlab/core/cli/kit/command-set.ts';
 /** The commands that this workspace provides. */
 export const labCommands: CommandSet = {
   commands: {
+    'Test your own service:': {
+      check: async () => (await import('./check.ts')).checkCommand(),
+    },
     'Learn:': {
       lab: async () => (await import('./lab-command.ts')).labCommand(),
       report: async () => (await import('./report.ts')).reportCommand(),
@@ -14,5 +17,5 @@ export const labCommands: CommandSet = {
       capacity: async () => (await import('./capacity.ts')).capacityCommand(),
     },
   },
-  usageErrors: ['UnknownLabError', 'InputError', 'ReplayTokenError', 'ExistingFileError'],
+  usageErrors: ['UnknownLabError', 'InputError', 'ReplayTokenError', 'ExistingFileError', 'CheckSetupError'],
 };

@@ -5,6 +5,7 @@ import { ExistingFileError, MARKDOWN_MARK, mayWrite } from '@mqlab/reports/gener
 
 const KINDS = {
   history: /^\{"history":\d+,"operations":/,
+  junit: /^<\?xml [^>]*>\s*<testsuites name="mqlab check"/,
   'bench-sim': /^\{\s*"bench": "sim",/,
   'mutations-json': /^\[\s*(\]\s*$|\{[\s\S]*"caughtBy":)/,
   'mutations-markdown': new RegExp(`^# Planted faults\\s+\\d+ of \\d+ |${MARKDOWN_MARK}\\s*$`),

@@ -7,4 +7,7 @@ export type { AnswerOf, DroppableApi, TestBroker } from '@mqlab/core/testing/tes
 export { startBroker, startCluster, type TestCluster, type TestKafka } from '@mqlab/core/testing/test-cluster.ts';
 export type { BrokerOptions, ClusterOptions, TopicSpec, TopicWanted } from '@mqlab/core/testing/test-options.ts';
 export { type ConsumerCheck, type ConsumerVerdict, checkConsumer } from '../check/check-consumer.ts';
+export { checkService } from '../check/service/check-service.ts';
+export type { Guarantee, ServiceCheck } from '../check/service/options.ts';
+export { CheckSetupError, type ServiceResult, type Violation } from '../check/service/result.ts';
 export { Admin, Consumer, Producer, ShareConsumer } from './clients.ts';

@@ -13,6 +13,7 @@ export interface CommandSet {
 
 /** The sections of `mqlab --help`, in order. */
 export const HELP_GROUPS = [
+  'Test your own service:',
   'Learn:',
   'Run a broker:',
   'Work with a cluster, this one or any Kafka:',

@@ -29,11 +29,16 @@ export async function evict(admin: Admin, groupId: string, member?: string): Pro
     const message = `"member" must be the member ID, instance ID or client ID of one of ${members}; got "${member}"`;
     throw new ControlError(400, message, 'member');
   }
-  for (const each of chosen) await remove(admin, group, each);
+  for (const each of chosen) await removeMember(admin, group, each);
   return chosen.map(({ memberId }) => memberId);
 }
 
-function remove({ calls }: Admin, { groupId, type }: GroupDescription, member: GroupMemberDescription): Promise<void> {
+/** Also removes a member that is still joining, which the group's description does not list. */
+export function removeMember(
+  { calls }: Admin,
+  { groupId, type }: Pick<GroupDescription, 'groupId' | 'type'>,
+  member: Pick<GroupMemberDescription, 'memberId' | 'groupInstanceId'>,
+): Promise<void> {
   const { memberId, groupInstanceId } = member;
   const heartbeat = { groupId, memberId, memberEpoch: LEAVE_EPOCH };
   return calls.atCoordinator('group', groupId, async (link) => {

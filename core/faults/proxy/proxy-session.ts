@@ -191,8 +191,13 @@ export class ProxySession {
     const { reader, clientId } = readHeader(Buffer.from(plan.frame), api, request.version);
     const message: Message = api.request.read(reader, request.version);
     let awaited: AwaitedResponse | undefined;
+    const follower = translator.follow?.(api, message);
     translator.onRequest(api, message, () => (awaited ??= broker.awaitResponse()).promise);
-    this.expect(request, plan, awaited);
+    const amend = (response: Message): Message => {
+      follower?.(response);
+      return plan.amend?.(response) ?? response;
+    };
+    this.expect(request, { ...plan, amend }, awaited);
     broker.connection.send(encodeRequest(api, request.version, request.correlationId, clientId, message));
   }
 
@@ -211,7 +216,9 @@ export class ProxySession {
     if (isKnown && (isChanged || rewriter.mustSee(api!, version))) {
       rewrite = (frame) => {
         awaited?.resolve(decodeResponse(api!, version, Buffer.from(frame)));
-        return ending === undefined ? rewriter.rewrite(api!, version, frame, amend) : [];
+        const rewritten = rewriter.rewrite(api!, version, frame, amend);
+        if (ending === undefined) return rewritten;
+        return rewritten instanceof Promise ? rewritten.then(() => []) : [];
       };
     }
     const filter = api?.key === Fetch.key && rewrite !== undefined && !isChanged ? fetchFilter : undefined;

@@ -18,4 +18,9 @@ export interface Translator {
    */
   onRequest(api: Api, request: Message, response: () => Promise<Message>): void;
   onResponse(api: Api, response: Message): void;
+  /**
+   * Called before `onRequest`. The function that it returns gets the response to this request after `onResponse`, even
+   * if a rule drops that response.
+   */
+  follow?(api: Api, request: Message): ((response: Message) => void) | undefined;
 }

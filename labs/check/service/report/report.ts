@@ -1,0 +1,94 @@
+/** The report of a check: Markdown with a sequence diagram per violation, and the same as one offline HTML page. */
+import { drawSequence } from '@mqlab/reports/charts/sequence.ts';
+import { darkRules } from '@mqlab/reports/charts/theme.ts';
+import { escapeXml, markdownCellCode, markdownFence, markdownText } from '@mqlab/reports/escape.ts';
+import { withMark } from '@mqlab/reports/generated-files.ts';
+import { markdownTable } from '@mqlab/reports/markdown-blocks.ts';
+import { renderFragment } from '@mqlab/reports/page/markdown-page.ts';
+import type { ServiceResult, Violation } from '../result.ts';
+import { headline, timeLine, violationLine } from './wording.ts';
+
+const STYLE = `
+body{font:16px/1.55 system-ui,sans-serif;max-width:62rem;margin:2rem auto;padding:0 1rem}
+.scroll,.picture,pre{display:block;overflow-x:auto}
+.picture svg{max-width:100%;height:auto}
+table{border-collapse:collapse}
+th,td{text-align:left;padding:.3rem .7rem;border-bottom:1px solid #8884}
+pre{background:#8882;padding:.7rem;border-radius:4px}
+@media (prefers-color-scheme:dark){${darkRules('.chart')}}`;
+
+export function reportPaths(name: string): string[] {
+  return [`${name}.md`, `${name}.html`];
+}
+
+/** Returns the content by relative path. Links to the study guide lead to the same directory. */
+export function reportFiles(result: ServiceResult, name: string): Map<string, string> {
+  const charts = new Map(result.violations.map((each) => [chartPathOf(name, each), diagramOf(result, each)]));
+  const forPage = markdownOf(result, name, (question) => `index.html#${question}`);
+  const { html } = renderFragment({ id: name, markdown: forPage }, charts);
+  const markdown = withMark(markdownOf(result, name, (question) => `${question}.md`));
+  return new Map([[`${name}.md`, markdown], [`${name}.html`, pageOf(headline(result), html)], ...charts]);
+}
+
+function chartPathOf(name: string, { kind }: Violation): string {
+  return `${name}-${kind}.svg`;
+}
+
+function diagramOf(result: ServiceResult, violation: Violation): string {
+  const names = new Set(violation.story.flatMap(({ from, to = '' }) => [from, to]));
+  const rank = (name: string): number =>
+    name === 'Kafka' || name === 'Caller' ? 0 : name.startsWith('Instance') ? 1 : 2;
+  const lanes = [...names].filter((name) => name !== '').sort((a, b) => rank(a) - rank(b));
+  return drawSequence(violationLine(result, violation), lanes, violation.story);
+}
+
+function markdownOf(result: ServiceResult, name: string, guide: (question: string) => string): string {
+  const { verdict, violations, runs, outOfReach, client, expect, ordered } = result;
+  const columns = ['Fault', 'What happens', 'Result', 'Seconds'].map((each) => ({ name: each }));
+  const rows = runs.map((run) => [
+    markdownCellCode(run.fault),
+    markdownText(run.description),
+    run.outcome,
+    String(run.seconds),
+  ]);
+  const blocks = [
+    `# ${verdict.toUpperCase()}: ${markdownText(headline(result))}`,
+    [
+      `- Guarantee: ${expect}${ordered ? ', in order per key' : ''}`,
+      ...(client === null ? [] : [`- Client: ${markdownText(client)}`]),
+      `- Time: ${timeLine(result)}`,
+    ].join('\n'),
+    ...violations.flatMap((violation) => [
+      `## What happened${violations.length > 1 ? `: ${violation.kind}` : ''}`,
+      `![Sequence diagram of the steps below](${chartPathOf(name, violation)})`,
+      violation.story.map(({ text }, at) => `${at + 1}. ${markdownText(text)}`).join('\n'),
+      `**Cause.** ${markdownText(violation.cause)}`,
+      `**Fix.** ${markdownText(violation.fix)} The [study guide](${guide(violation.question)}) explains why.`,
+      'To run this fault again:',
+      markdownFence(`npx mqlab check --replay ${violation.replay}`, 'sh'),
+    ]),
+    ...(runs.length === 0 ? [] : ['## Faults', markdownTable(columns, rows)]),
+    ...(outOfReach.length === 0
+      ? []
+      : ['## Not tried', outOfReach.map((text) => `- ${markdownText(text)}`).join('\n')]),
+  ];
+  return `${blocks.join('\n\n')}\n`;
+}
+
+function pageOf(title: string, body: string): string {
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; img-src data:">
+<link rel="icon" href="data:,">
+<title>${escapeXml(title)}</title>
+<style>${STYLE}</style>
+</head>
+<body>
+${body}</body>
+</html>
+`;
+}

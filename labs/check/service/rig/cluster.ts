@@ -1,0 +1,129 @@
+/**
+ * The Kafka cluster of a check, as mqlab itself uses it: the embedded broker, or the user's test cluster.
+ *
+ * Invariant: on the user's cluster every topic, group and transactional id has a prefix that is unique to the check.
+ * The service sees its own names, because its proxies translate them. Methods here take the service's names.
+ */
+import { ClusterResources } from '@mqlab/bench/cleanup/cluster-resources.ts';
+import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
+import { Admin } from '@mqlab/core/client/admin/admin.ts';
+import { fenceProducer } from '@mqlab/core/client/admin/transactions.ts';
+import { addressOf } from '@mqlab/core/client/client-config.ts';
+import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
+import { Producer } from '@mqlab/core/client/producer/producer.ts';
+import { removeMember } from '@mqlab/core/faults/control/members.ts';
+import type { Translator } from '@mqlab/core/faults/proxy/translator.ts';
+import type { Address } from '@mqlab/core/ports/network.ts';
+import { type RealPorts, realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
+import { namespaceTranslator } from '../../../kit/targets/namespace.ts';
+import { CheckSetupError } from '../result.ts';
+import type { Settings } from '../settings.ts';
+import type { Message } from './messages.ts';
+
+const CALL_MS_MAX = 15_000;
+/** The cluster's default. */
+const DEFAULT_REPLICATION = -1;
+const EMBEDDED_SETTINGS = { 'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1 };
+
+export interface Member {
+  readonly groupId: string;
+  readonly type: 'Classic' | 'Consumer';
+  readonly memberId: string;
+  readonly groupInstanceId: string | null;
+}
+
+export class Cluster {
+  readonly ports: RealPorts;
+  readonly bootstrap: readonly Address[];
+  readonly admin: Admin;
+  readonly namespace: Translator | undefined;
+  /** The last request that the namespace did not allow. */
+  rejection: string | null = null;
+  readonly #servers: string;
+  readonly #resources: ClusterResources | undefined;
+  readonly #producer: Producer;
+  readonly #topics = new Set<string>();
+  readonly #stop: () => Promise<void>;
+
+  private constructor(servers: string, ports: RealPorts, stop: () => Promise<void>, resources?: ClusterResources) {
+    this.ports = ports;
+    this.bootstrap = servers.split(',').map((each) => addressOf(each.trim()));
+    this.#servers = servers;
+    this.#stop = stop;
+    this.#resources = resources;
+    this.admin = new Admin(ports, { 'bootstrap.servers': servers, 'default.api.timeout.ms': CALL_MS_MAX });
+    this.#producer = new Producer(ports, { 'bootstrap.servers': servers, 'linger.ms': 2 });
+    this.namespace =
+      resources &&
+      namespaceTranslator(resources, ({ message }) => {
+        this.rejection = message;
+      });
+  }
+
+  static async open({ bootstrapServer: bootstrap, commandConfig, topicPrefix }: Settings): Promise<Cluster> {
+    if (bootstrap === undefined) {
+      const broker = await startBroker({ settings: EMBEDDED_SETTINGS });
+      return new Cluster(broker.bootstrapServers, realPorts(), () => broker.stop());
+    }
+    const ports = commandPorts(commandConfig);
+    const resources = new ClusterResources({ bootstrap, commandConfig, topicPrefix });
+    return new Cluster(bootstrap, ports, () => resources.remove(), resources);
+  }
+
+  /** Creates the topics, and the coordinator's topic, so that the service does not back off on its first attempt. */
+  async prepare(topics: ReadonlyMap<string, number>): Promise<void> {
+    try {
+      await this.#create(topics);
+      await this.admin.calls.atCoordinator('group', this.nameOf('mqlab-check'), async () => {});
+    } catch (error) {
+      throw new CheckSetupError(`Cannot create topics on ${this.#servers}: ${(error as Error).message}`);
+    }
+  }
+
+  /** Stands in for automatic topic creation, which the namespace turns off. */
+  createOnDemand(topic: string): void {
+    if (this.#resources === undefined || this.#topics.has(topic) || topic.startsWith('__')) return;
+    this.#create(new Map([[topic, 1]])).catch(() => {});
+  }
+
+  nameOf(name: string): string {
+    return (this.#resources?.prefix ?? '') + name;
+  }
+
+  /** Writes the messages together, so that a consumer fetches them as one batch. Returns their offsets. */
+  async produce(name: string, messages: readonly Message[]): Promise<number[]> {
+    const topic = this.nameOf(name);
+    await this.#producer.partitionsFor(topic);
+    const sends = messages.map(({ key, value, partition }) => this.#producer.send({ topic, key, value, partition }));
+    return (await Promise.all(sends)).map(({ offset }) => offset);
+  }
+
+  newReader(): Consumer<Buffer, Buffer> {
+    const settings = { 'isolation.level': 'read_committed', 'auto.offset.reset': 'earliest' } as const;
+    return new Consumer(this.ports, { 'bootstrap.servers': this.#servers, 'fetch.max.wait.ms': 100, ...settings });
+  }
+
+  /** Does at once what the session timeout would do. An error means that the member has been replaced or has left. */
+  async evict(member: Member): Promise<void> {
+    await removeMember(this.admin, { groupId: this.nameOf(member.groupId), type: member.type }, member).catch(() => {});
+  }
+
+  /** Does at once what the transaction timeout would do. */
+  async abortTransaction(transactionalId: string): Promise<void> {
+    await fenceProducer(this.admin.calls, this.nameOf(transactionalId)).catch(() => {});
+  }
+
+  async close(): Promise<void> {
+    await Promise.allSettled([this.#producer.close({ timeoutMs: 0 }), this.admin.close()]);
+    await this.#stop();
+  }
+
+  #create(topics: ReadonlyMap<string, number>): Promise<void> {
+    const specs = [...topics].map(([topic, partitions]) => {
+      this.#topics.add(topic);
+      return { name: this.nameOf(topic), partitions, replicationFactor: DEFAULT_REPLICATION };
+    });
+    return specs.length === 0 ? Promise.resolve() : (this.#resources ?? this.admin).createTopics(specs);
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * Starts the user's commands, each in its own process group, and signals them together with their children.
+ *
+ * Invariant: no process outlives `close`. If mqlab itself is killed, a watchdog shell kills the groups.
+ */
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
+
+/** Each line of its input lists the current groups. */
+const WATCHDOG = 'while read -r line; do groups=$line; done; for each in $groups; do kill -s KILL -- "-$each"; done';
+const OUTPUT_CHARACTERS_MAX = 64 * 1024 * 1024;
+
+export interface CommandResult {
+  /** Null if the command was killed at the time limit or could not start. */
+  readonly exitCode: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+export class Processes {
+  readonly #cwd: string;
+  readonly #running = new Map<ChildProcess, Promise<void>>();
+  readonly #watchdog: ChildProcess | null = null;
+  #isClosed = false;
+
+  constructor(cwd: string) {
+    this.#cwd = cwd;
+    if (!platformHas('posix-shell')) return;
+    this.#watchdog = spawn('/bin/sh', ['-c', WATCHDOG], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+    this.#watchdog.stdin!.on('error', () => {});
+  }
+
+  /** A string is run by the shell. Children that are left when its output closes are killed. */
+  start(command: string | readonly string[], env: NodeJS.ProcessEnv): ChildProcess {
+    if (this.#isClosed) throw new Error('The check has ended');
+    const options = { cwd: this.#cwd, env, detached: platformHas('process-groups') };
+    const child =
+      typeof command === 'string'
+        ? spawn(command, { ...options, shell: true })
+        : spawn(command[0]!, command.slice(1), options);
+    const closed = new Promise<void>((resolve) => {
+      child.on('error', () => {});
+      child.once('close', () => {
+        this.signal(child, 'SIGKILL');
+        this.#running.delete(child);
+        this.#updateWatchdog();
+        resolve();
+      });
+    });
+    this.#running.set(child, closed);
+    this.#updateWatchdog();
+    return child;
+  }
+
+  /** Runs a shell command to its end. */
+  async run(command: string, env: NodeJS.ProcessEnv, timeoutMs: number): Promise<CommandResult> {
+    const child = this.start(command, env);
+    const output = { stdout: '', stderr: '' };
+    child.stdin?.end();
+    for (const name of ['stdout', 'stderr'] as const) {
+      child[name]?.setEncoding('utf8').on('data', (text: string) => {
+        if (output[name].length < OUTPUT_CHARACTERS_MAX) output[name] += text;
+      });
+    }
+    const timer = setTimeout(() => this.kill(child), timeoutMs);
+    await this.#running.get(child);
+    clearTimeout(timer);
+    return { exitCode: child.exitCode, ...output };
+  }
+
+  signal(child: ChildProcess, signal: NodeJS.Signals): void {
+    const { pid } = child;
+    if (pid === undefined || !this.#running.has(child)) return;
+    if (!platformHas('process-groups')) {
+      if (child.exitCode === null) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
+      return;
+    }
+    // A child can start its own group, as `timeout` and some build tools do.
+    const hasExited = child.exitCode !== null || child.signalCode !== null;
+    const strays = hasExited ? [] : descendantsOf(pid).filter((each) => groupOf(each) !== pid);
+    for (const target of [-pid, ...strays]) {
+      try {
+        process.kill(target, signal);
+      } catch {
+        // It has already exited.
+      }
+    }
+  }
+
+  /** SIGKILL. A daemon that escaped cannot keep the output open. */
+  kill(child: ChildProcess): void {
+    this.signal(child, 'SIGKILL');
+    setTimeout(() => {
+      for (const stream of child.stdio) stream?.destroy();
+    }, 1000).unref();
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const child of this.#running.keys()) this.kill(child);
+    await Promise.all(this.#running.values());
+    const watchdog = this.#watchdog;
+    if (watchdog === null || watchdog.exitCode !== null || watchdog.signalCode !== null) return;
+    await new Promise((resolve) => watchdog.once('close', resolve).stdin!.end());
+  }
+
+  #updateWatchdog(): void {
+    const groups = [...this.#running.keys()].flatMap(({ pid }) => pid ?? []);
+    this.#watchdog?.stdin?.write(`${groups.join(' ')}\n`);
+  }
+}
+
+/** Empty without /proc. */
+function descendantsOf(pid: number): number[] {
+  try {
+    const lists = readdirSync(`/proc/${pid}/task`).map((task) => readOrEmpty(`/proc/${pid}/task/${task}/children`));
+    const children = lists.join(' ').match(/\d+/g) ?? [];
+    return children.map(Number).flatMap((child) => [child, ...descendantsOf(child)]);
+  } catch {
+    return [];
+  }
+}
+
+function groupOf(pid: number): number {
+  return Number(/\) \S+ \d+ (\d+)[^)]*$/.exec(readOrEmpty(`/proc/${pid}/stat`))?.[1]);
+}
+
+function readOrEmpty(path: string): string {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch {
+    return '';
+  }
+}

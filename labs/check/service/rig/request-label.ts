@@ -1,0 +1,27 @@
+/** Extracts a short, readable label from a request of any protocol. Labels are for stories and never decide a verdict. */
+
+const LABEL_CHARACTERS_MAX = 120;
+const HTTP_REQUEST = /^([A-Z]{3,7} [^\s?]+)\S* HTTP\/1\.[01]\r\n/;
+const REDIS_COMMAND = /^\*\d+\r\n\$/;
+/** A statement ends at the first binary byte. */
+const SQL =
+  /(?:INSERT|UPDATE|DELETE|SELECT|MERGE|WITH|CALL)\s[\t\n\r -~]+|(?:BEGIN|START TRANSACTION|COMMIT|ROLLBACK)\b/gi;
+
+export function isHttp(request: string): boolean {
+  return HTTP_REQUEST.test(request);
+}
+
+/** Empty for a binary request, such as the execution of a prepared statement. Headers and query strings are left out. */
+export function requestLabel(request: string): string {
+  const start = request.slice(0, 2000);
+  const label =
+    HTTP_REQUEST.exec(start)?.[1] ??
+    (REDIS_COMMAND.test(start) ? start.replace(/\r\n\*\d+\r\n/g, '; ').replace(/[*$]\d+\r\n/g, '') : undefined) ??
+    start.match(SQL)?.join('; ') ??
+    '';
+  const line = label
+    .replace(/[^ -~]+| {2,}/g, ' ')
+    .replace(/ +/g, ' ')
+    .trim();
+  return line.length > LABEL_CHARACTERS_MAX ? `${line.slice(0, LABEL_CHARACTERS_MAX - 1)}…` : line;
+}

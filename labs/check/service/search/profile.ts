@@ -1,0 +1,36 @@
+/** What the search knows about the service's behavior without faults. */
+import type { Call } from '../rig/conversation.ts';
+
+export interface ObservedPoint extends Pick<Call, 'channel' | 'label' | 'protocol'> {
+  readonly point: string;
+  /** No message in the middle of a batch had this point. */
+  readonly isAtEnd: boolean;
+}
+
+export interface Profile {
+  /** In the order in which they occurred. */
+  points: readonly ObservedPoint[];
+  /** From the delivery of a full batch until all its effects were visible. */
+  workMs: number;
+  /** Whether a commit follows the work at once. Otherwise the service commits on a timer, or never. */
+  commitsPromptly: boolean;
+  /** The batch for timed faults. It is large enough to keep a fast service busy. */
+  timed: { readonly size: number; readonly workMs: number };
+  /** How long a missing effect may still take after its message was last seen. */
+  lossGraceMs: number;
+  /** Why two instances cannot run together, once that has been seen. */
+  singleInstance: string | null;
+}
+
+/** The messages in a run of the search: three in each of two partitions. */
+export const FULL_SIZE = 6;
+
+export function initialProfile(): Profile {
+  const timed = { size: FULL_SIZE, workMs: 0 };
+  return { points: [], workMs: 0, commitsPromptly: false, timed, lossGraceMs: 5000, singleInstance: null };
+}
+
+/** A pause in the service's traffic that is too long to be the time between two steps of its handler. */
+export function quietMsOf({ workMs }: Profile): number {
+  return 100 + workMs / 3;
+}

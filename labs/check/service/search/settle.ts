@@ -1,0 +1,235 @@
+/**
+ * Waits until the service has finished with the messages of a run, and restarts it whenever it exits.
+ *
+ * The end is read from the service's fetches, commits and effects. A message without an effect is lost only when the
+ * service has moved past it and has then been ready and silent about it for a while. Otherwise the service is stuck.
+ */
+import type { Effect, EffectSource } from '../rig/effects.ts';
+import type { Message } from '../rig/messages.ts';
+import type { Rig } from '../rig/rig.ts';
+import type { Feed } from './feed.ts';
+import type { Injection } from './injection.ts';
+import { type Profile, quietMsOf } from './profile.ts';
+
+export const START_MS_MAX = 120_000;
+const READ_INTERVAL_MS_MIN = 40;
+const READ_INTERVAL_MS_MAX = 600;
+/** How long a service that commits promptly gets to repeat a commit. */
+const COMMIT_RETRY_MS = 700;
+/** Later traffic can make a service commit past a message, or flush a buffer. */
+const FOLLOW_UP_SIZES = [1, 12, 120];
+const FOLLOW_UP_AFTER_MS = 700;
+/** Longer than the usual interval of automatic commits. */
+const FOLLOW_UP_INTERVAL_MS = 6500;
+/** A service that exits this often without progress is in a crash loop. */
+const EXITS_MAX = 4;
+const DEAD_LETTER_TOPIC = /dl[qt]|dead.?letter/i;
+
+/** The effects of each message in one source, with their positions in it. */
+export type Reading = ReadonlyMap<Message, readonly (Effect & { readonly position: number })[]>;
+
+export interface Settled {
+  readonly readings: ReadonlyMap<EffectSource, Reading>;
+  /** The service has moved past them without an effect. */
+  readonly skipped: readonly Message[];
+  /** The service makes no progress on them. */
+  readonly stuck: readonly Message[];
+  /** When the last effect of the batch was first seen. */
+  readonly completeAtMs: number;
+  readonly readError: Error | null;
+}
+
+export interface Search {
+  readonly rig: Rig;
+  readonly feed: Feed;
+  readonly profile: Profile;
+}
+
+export async function readEffects({ sources, conversation }: Rig): Promise<Settled['readings']> {
+  const readings = new Map<EffectSource, Reading>();
+  for (const source of sources) {
+    const reading = new Map<Message, (Effect & { position: number })[]>();
+    const effects = await source.read().catch((error: Error) => {
+      throw new Error(`${source.flag} ${error.message}`);
+    });
+    effects.forEach((effect, position) => {
+      for (const message of conversation.messages.in(effect.text)) {
+        reading.set(message, [...(reading.get(message) ?? []), { ...effect, position }]);
+      }
+    });
+    readings.set(source, reading);
+  }
+  return readings;
+}
+
+export function isDeadLettered({ forwardedTo }: Message, { settings }: Rig): boolean {
+  return [...forwardedTo].some((topic) => topic !== settings.effectsTopic && DEAD_LETTER_TOPIC.test(topic));
+}
+
+/** Whether an effect is due and missing. A message that was not acknowledged must have all its effects or none. */
+export function isMissing(message: Message, readings: Settled['readings'], rig: Rig): boolean {
+  const found = [...readings.values()].filter((reading) => reading.has(message)).length;
+  return found < readings.size && (message.isAcknowledged || found > 0) && !isDeadLettered(message, rig);
+}
+
+export class Settling {
+  readonly #search: Search;
+  readonly #batch: readonly Message[];
+  readonly #injection: Injection | null;
+  readonly #mustHaveEffects: boolean;
+  #readings: Settled['readings'] = new Map();
+  #readError: Error | null = null;
+  #missing: readonly Message[];
+  #completeAtMs = 0;
+  #progressAtMs = performance.now();
+  #startsAtProgress: number;
+  #progress = '';
+  #followUps = 0;
+  #followUpAtMs = 0;
+
+  /** Without an injection, every message needs an effect whatever the guarantee. */
+  constructor(search: Search, batch: readonly Message[], injection: Injection | null) {
+    this.#search = search;
+    this.#batch = batch;
+    this.#missing = batch;
+    this.#injection = injection;
+    this.#mustHaveEffects = injection === null || search.rig.settings.expect !== 'at-most-once';
+    this.#startsAtProgress = search.rig.starts;
+  }
+
+  async wait(): Promise<Settled> {
+    const { rig, feed, profile } = this.#search;
+    let intervalMs = READ_INTERVAL_MS_MIN;
+    for (let readAtMs = 0; ; await rig.tick()) {
+      if (this.#injection?.isActive) {
+        this.#onProgress();
+        continue;
+      }
+      await rig.supervise();
+      const isOverdue = this.#isOverdue();
+      const isQuiet = performance.now() - rig.conversation.activeAtMs > quietMsOf(profile);
+      const isDue = performance.now() - readAtMs > (isQuiet && this.#isReady ? intervalMs : 4 * READ_INTERVAL_MS_MAX);
+      if (readAtMs === 0 && !isQuiet && !isOverdue) continue;
+      if ((feed.isBusy && !isOverdue) || !(isDue || isOverdue)) continue;
+      const activeAtMs = rig.conversation.activeAtMs;
+      const hasProgressed = await this.#read();
+      readAtMs = performance.now();
+      intervalMs = hasProgressed ? READ_INTERVAL_MS_MIN : Math.min(intervalMs * 1.5, READ_INTERVAL_MS_MAX);
+      if (this.#injection?.isActive) continue;
+      // The reading is final only if nothing happened while it was taken.
+      const isStill = isQuiet && this.#readError === null && rig.conversation.activeAtMs === activeAtMs;
+      if (isStill && this.#isReady && !this.#injection?.isPending && this.#isFinished()) return this.#result(false);
+      if (isOverdue && !hasProgressed) return this.#result(true);
+      if (isStill && this.#isReady) this.#followUp();
+    }
+  }
+
+  get #isReady(): boolean {
+    const { running } = this.#search.rig;
+    return running.length > 0 && running.at(-1)!.isReady;
+  }
+
+  /** Whether every message has been fetched or committed. */
+  get #isCaughtUp(): boolean {
+    const { conversation, running } = this.#search.rig;
+    return conversation.log.every(
+      ({ length }, partition) =>
+        conversation.committed(partition) >= length ||
+        running.some(({ positions }) => positions.get(partition)! >= length),
+    );
+  }
+
+  #onProgress(): void {
+    this.#progressAtMs = performance.now();
+    this.#startsAtProgress = this.#search.rig.starts;
+  }
+
+  #isOverdue(): boolean {
+    const { starts, latest, settings } = this.#search.rig;
+    if (starts - this.#startsAtProgress > EXITS_MAX) return true;
+    const isStarting = latest!.isAlive && latest!.readyAtMs === null;
+    const sinceMs = Math.max(this.#progressAtMs, latest!.readyAtMs ?? latest!.startedAtMs);
+    return performance.now() - sinceMs > (isStarting ? START_MS_MAX : settings.stuckTimeoutMs);
+  }
+
+  /** Returns whether the service has made progress on the batch. */
+  async #read(): Promise<boolean> {
+    const { rig } = this.#search;
+    try {
+      this.#readings = await readEffects(rig);
+      this.#readError = null;
+    } catch (error) {
+      // The database may be locked, or the service may not have created its table yet.
+      this.#readError = error as Error;
+      return false;
+    }
+    const missing = this.#batch.filter((message) => isMissing(message, this.#readings, rig));
+    if (missing.length < this.#missing.length) this.#completeAtMs = performance.now();
+    this.#missing = missing;
+    const progress = `${missing.length} ${this.#batch.filter((each) => rig.conversation.isCommitted(each)).length}`;
+    if (progress === this.#progress) return false;
+    this.#progress = progress;
+    this.#onProgress();
+    return true;
+  }
+
+  #isFinished(): boolean {
+    const { rig, profile } = this.#search;
+    const { conversation, settings } = rig;
+    const now = performance.now();
+    if (this.#mustHaveEffects && this.#missing.length > 0) {
+      return this.#missing.every((message) => {
+        const isInRetryTopic = [...message.forwardedTo].some((topic) => conversation.traits.fetchedTopics.has(topic));
+        const graceMs = isInRetryTopic ? 0.9 * settings.stuckTimeoutMs : profile.lossGraceMs;
+        return this.#isPassed(message) && now - Math.max(message.seenAtMs, rig.latest!.readyAtMs!) > graceMs;
+      });
+    }
+    if (conversation.isAllCommitted) return true;
+    // Waiting for an automatic commit would take most of the time. A later run finds what this one misses.
+    const hasHadTime = now - conversation.deliveryAtMs > 1.2 * profile.workMs;
+    return (
+      this.#isCaughtUp && hasHadTime && (!profile.commitsPromptly || now - conversation.activeAtMs > COMMIT_RETRY_MS)
+    );
+  }
+
+  /** Without commits, a later message that took effect shows that the service has moved on. */
+  #isPassed(message: Message): boolean {
+    const { rig, feed } = this.#search;
+    if (
+      rig.conversation.commitAtMs !== null ||
+      (message.places.length > 0 && rig.conversation.traits.apis.has('OffsetCommit'))
+    ) {
+      return rig.conversation.isCommitted(message);
+    }
+    if (message.places.length > 0 && performance.now() - rig.latest!.readyAtMs! < FOLLOW_UP_INTERVAL_MS) return false;
+    return feed.sent
+      .slice(feed.sent.lastIndexOf(message) + 1)
+      .some(
+        (later) =>
+          later.partition === message.partition && later.isAcknowledged && !isMissing(later, this.#readings, rig),
+      );
+  }
+
+  #followUp(): void {
+    const { rig, feed } = this.#search;
+    const size = FOLLOW_UP_SIZES[this.#followUps];
+    const waiting = this.#mustHaveEffects ? this.#missing.filter((message) => !this.#isPassed(message)) : [];
+    const now = performance.now();
+    const isTime = now - rig.conversation.activeAtMs > FOLLOW_UP_AFTER_MS && now > this.#followUpAtMs;
+    if (size === undefined || waiting.length === 0 || !isTime || !this.#isCaughtUp) return;
+    const partitions = [...new Set(waiting.map(({ partition }) => partition))];
+    const length = rig.settings.send === undefined ? size : 1;
+    feed.give(partitions.flatMap((each) => Array.from({ length }, () => rig.conversation.messages.next(each))));
+    this.#followUps++;
+    this.#followUpAtMs = now + FOLLOW_UP_INTERVAL_MS;
+  }
+
+  #result(isOverdue: boolean): Settled {
+    const { conversation } = this.#search.rig;
+    const missing = this.#mustHaveEffects ? this.#missing : [];
+    const skipped = missing.filter((message) => this.#isPassed(message));
+    const unfinished = missing.length > 0 ? missing : this.#batch.filter((each) => !conversation.isCommitted(each));
+    const stuck = isOverdue ? unfinished.filter((message) => !skipped.includes(message)) : [];
+    return { readings: this.#readings, skipped, stuck, completeAtMs: this.#completeAtMs, readError: this.#readError };
+  }
+}

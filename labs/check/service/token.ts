@@ -1,0 +1,32 @@
+/**
+ * Replay tokens: `mqc1.OPTIONS.FAULT`.
+ *
+ * A token never contains a command or a password, so it is safe to share and to run. `OPTIONS` is a hash under which
+ * the command line keeps the options on the machine that found the violation.
+ */
+import { createHash } from 'node:crypto';
+import type { ServiceCheck } from './options.ts';
+import { CheckSetupError } from './result.ts';
+import { FAULT_KINDS, type Fault } from './search/fault.ts';
+
+const TOKEN = /^mqc1\.([\da-f]{8})\.([\w-]+)$/;
+const POINT = /^[\w.#+:-]*$/;
+
+export function tokenOf(options: ServiceCheck, { kind, point, isAtEnd, variant }: Fault): string {
+  const fault = [kind, point, isAtEnd ? 'end' : '', variant ?? ''].join(' ').trimEnd();
+  return `mqc1.${optionsHash(options)}.${Buffer.from(fault).toString('base64url')}`;
+}
+
+export function optionsHash({ replay, onProgress, ...options }: ServiceCheck): string {
+  return createHash('sha256').update(JSON.stringify(options)).digest('hex').slice(0, 8);
+}
+
+export function parseToken(token: string): { readonly hash: string; readonly fault: Fault } {
+  const [, hash, encoded = ''] = TOKEN.exec(token.trim()) ?? [];
+  const [kind = '', point = '', end, variant] = Buffer.from(encoded, 'base64url').toString().split(' ');
+  if (hash === undefined || !(kind === 'none' || Object.hasOwn(FAULT_KINDS, kind)) || !POINT.test(point)) {
+    throw new CheckSetupError(`--replay ${token}: expected the complete token that a failed check printed (mqc1.…)`);
+  }
+  const fault = { kind: kind as Fault['kind'], point, isAtEnd: end === 'end' };
+  return { hash, fault: variant === 'http-503' ? { ...fault, variant } : fault };
+}

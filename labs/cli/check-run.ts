@@ -1,0 +1,90 @@
+/** Runs `mqlab check`: prints the result, and writes the reports. */
+import { existsSync } from 'node:fs';
+import { isAbsolute, join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
+import { Progress } from '@mqlab/core/cli/kit/progress.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
+import { checkService } from '../check/service/check-service.ts';
+import type { ServiceCheck } from '../check/service/options.ts';
+import { junitOf } from '../check/service/report/junit.ts';
+import { reportFiles, reportPaths } from '../check/service/report/report.ts';
+import { summaryLines } from '../check/service/report/summary.ts';
+import type { ServiceResult } from '../check/service/result.ts';
+import { type CheckFlags, optionsOf, saveOptions } from './check-options.ts';
+import { outputFile } from './output-file.ts';
+import { writeReports } from './write-reports.ts';
+
+const EXIT_CODES = { pass: 0, fail: 1, inconclusive: 3 } as const;
+/** In a pipe, one line of progress per this many runs. */
+const RUNS_PER_LINE = 8;
+
+export async function runCheck(words: readonly string[], flags: CheckFlags): Promise<void> {
+  if (flags.example && words.length > 0) throw new UsageError('--example cannot be used with a command');
+  if (flags.example) return withCleanup(() => runExample(flags));
+  const options = optionsOf(words, flags);
+  const { verdict } = await withCleanup(() => check(options, flags, 'check'));
+  process.exitCode = EXIT_CODES[verdict];
+}
+
+/** Succeeds if the bug is found and the fix passes. */
+async function runExample(flags: CheckFlags): Promise<void> {
+  const tell = flags.json ? note : say;
+  const of = (program: URL): ServiceCheck => ({
+    command: [process.execPath, fileURLToPath(program)],
+    topic: 'orders',
+    effectsHttp: true,
+    env: { PAYMENTS_URL: '{http}' },
+  });
+  tell('The example consumes orders and calls a payment API. It does not wait for the call before it polls again.\n');
+  const buggy = await check(of(new URL('../check/service/example/billing.ts', import.meta.url)), flags, 'check');
+  tell(
+    '\nThe fixed version waits for each call and commits afterward. A pass takes longer, because every fault is tried.\n',
+  );
+  const fixed = await check(
+    of(new URL('../check/service/example/billing-fixed.ts', import.meta.url)),
+    flags,
+    'check-fixed',
+  );
+  tell('\nTo check your own service the same way:');
+  tell('  npx mqlab check --topic orders --effects-http --env PAYMENTS_URL={http} -- node billing.js');
+  process.exitCode = buggy.verdict === 'fail' ? EXIT_CODES[fixed.verdict] : EXIT_CODES.fail;
+}
+
+async function check(options: ServiceCheck, { out, junit, json }: CheckFlags, name: string): Promise<ServiceResult> {
+  checkReportPaths(out, reportPaths(name));
+  const writeJunit = junit === undefined ? undefined : outputFile(junit, 'junit');
+  const progress = new Progress();
+  const onProgress: ServiceCheck['onProgress'] = ({ tried, total, text }) => {
+    if (process.stderr.isTTY || tried % RUNS_PER_LINE === 0) progress.show('check', tried, total, text);
+  };
+  const result = await checkService({ ...options, onProgress }).finally(() => progress.clear());
+  const shown = (file: string): string => {
+    const path = relative('.', join(out, file));
+    return path.startsWith('..') && isAbsolute(out) ? join(out, file) : path;
+  };
+  if (json) sayJson(result);
+  else {
+    const links = { report: shown(`${name}.html`), guide: (question: string) => shown(`${question}.md`) };
+    for (const line of summaryLines(result, links)) say(line);
+  }
+  writeJunit?.(junitOf(result));
+  writeReportFiles(out, reportFiles(result, name));
+  if (result.verdict === 'fail') await supportFailure(options, out, result);
+  return result;
+}
+
+/** The verdict stands even if these cannot be written. */
+async function supportFailure(options: ServiceCheck, out: string, { violations }: ServiceResult): Promise<void> {
+  try {
+    saveOptions(options);
+  } catch (error) {
+    note(`mqlab: to replay, repeat the options and the command. They could not be saved: ${(error as Error).message}`);
+  }
+  if (violations.every(({ question }) => existsSync(join(out, `${question}.md`)))) return;
+  await writeReports(out, { runs: [], onProblem: () => {} }).catch((error: Error) => {
+    note(`mqlab: the study guide was not written: ${error.message}`);
+  });
+}
