@@ -215,7 +215,7 @@ test('the type declarations carry the TSDoc', ({ skip }) => {
   const types = (path: string) => readFileSync(join(app, 'node_modules/mqlab/dist/types', `${path}.d.ts`), 'utf8');
   for (const path of [
     'labs/package/clients',
-    'labs/check/check-consumer',
+    'labs/check/consumer/check-consumer',
     'core/testing/test-cluster',
     'core/client/admin/admin',
   ])

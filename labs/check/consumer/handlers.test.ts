@@ -1,0 +1,482 @@
+/** Handlers that probe `checkConsumer`: every buggy one must fail in the right way, and every correct one must pass. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Redis } from 'ioredis';
+import pg from 'pg';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { type PostgresServer, startPostgres, whyNoPostgres } from '../../kit/test/postgres-server.ts';
+import { type RedisServer, startRedis, whyNoRedis } from '../../kit/test/redis-server.ts';
+import { type ConsumerCheck, checkConsumer } from './check-consumer.ts';
+import type { Handler } from './handler.ts';
+
+type Outcome = 'pass' | 'lost' | 'duplicated' | 'stuck';
+type Probe = readonly [name: string, Outcome, inTrace: string, Handler | Partial<ConsumerCheck>];
+
+function probe(store: () => Pick<ConsumerCheck, 'effects' | 'reset'> & Partial<ConsumerCheck>, probes: Probe[]): void {
+  test.each(probes)('%s: %s', async (_, outcome, inTrace, given) => {
+    const check = { ...store(), ...(typeof given === 'function' ? { handle: given } : given) };
+    const { verdict, trace, lost, duplicated, stuck, faults, reproduced } = await checkConsumer(check);
+    const found = Object.entries({ lost: lost.length, duplicated: duplicated.length, stuck }).filter(([, any]) => any);
+    expect([verdict, ...found.map(([kind]) => kind)], trace).toEqual(outcome === 'pass' ? ['pass'] : ['fail', outcome]);
+    expect(trace).toContain(inTrace);
+    if (outcome === 'pass') return;
+    expect(reproduced).toBeGreaterThan(0);
+    expect((await checkConsumer({ ...check, faults })).trace).toBe(trace);
+  });
+}
+
+const orders = (count: number): string[] => Array.from({ length: count }, (_, index) => `order-${index + 1}`);
+
+describe('an in-memory store', () => {
+  let rows: string[] = [];
+  let marks = new Set<unknown>();
+  const sync = {
+    has: (id: string) => rows.includes(id),
+    mark: (key: unknown) => !marks.has(key) && Boolean(marks.add(key)),
+    unmark: (key: unknown) => marks.delete(key),
+    add: (id: string) => void rows.push(id),
+    addOnce: (key: unknown, id = key as string) => void (sync.mark(key) && rows.push(id)),
+  };
+  // Like most drivers, these methods return a promise without being declared async.
+  const store = Object.freeze(
+    Object.fromEntries(
+      Object.entries(sync).map(([name, method]) => [name, (...args: [never]) => Promise.resolve(method(...args))]),
+    ) as { [Name in keyof typeof sync]: (...args: Parameters<(typeof sync)[Name]>) => Promise<unknown> },
+  );
+  /** A lazy, thenable query builder with private state, as in Knex. */
+  class Query {
+    #id = '';
+    #ignoresConflict = false;
+    insert(id: string): this {
+      this.#id = id;
+      return this;
+    }
+    onConflictIgnore(): this {
+      this.#ignoresConflict = true;
+      return this;
+    }
+    // biome-ignore lint/suspicious/noThenProperty: the builder is awaited.
+    then(resolve: (value: unknown) => unknown): unknown {
+      return (this.#ignoresConflict ? store.addOnce : store.add)(this.#id).then(resolve);
+    }
+  }
+  const table = (_name: string): Query => new Query();
+  const undoable = {
+    async transaction(work: (transaction: typeof store) => Promise<unknown>): Promise<void> {
+      while (!sync.mark('lock')) await sleep(1);
+      const saved = { rows: [...rows], marks: new Set(marks) };
+      try {
+        await work(store);
+      } catch (error) {
+        ({ rows, marks } = saved);
+        throw error;
+      } finally {
+        sync.unmark('lock');
+      }
+    },
+  };
+  const lookUpThenInsert: Handler = async ({ value }, { instrument }) =>
+    (await instrument(store).has(value)) || instrument(store).add(value);
+  const atomic: Handler = ({ value }, { instrument }) => instrument(store).addOnce(value);
+  const byOffset: Handler = ({ offset, value }, { instrument }) => instrument(store).addOnce(offset, value);
+  const insert: Handler = ({ value }, { instrument }) => instrument(store).add(value);
+  const withHeaders = {
+    records: ['a', 'b'].map((id) => ({ value: 'pay', headers: { id } })),
+    idOf: ({ headers }) => headers.id as string,
+  } satisfies Partial<ConsumerCheck>;
+
+  probe(
+    () => ({ effects: () => rows, reset: () => ([rows, marks] = [[], new Set()]) }),
+    [
+      ['a plain insert', 'duplicated', 'crashes after add', insert],
+      ['a plain insert, at least once', 'pass', 'Nothing was lost in', { handle: insert, expect: 'at-least-once' }],
+      ['commit first, at most once', 'pass', '', { handle: insert, commit: 'before', expect: 'at-most-once' }],
+      ['an atomic insert', 'pass', 'lost response: 4', atomic],
+      ['an atomic insert, 50 records', 'pass', 'duplicate: 50', { handle: atomic, records: orders(50) }],
+      ['an atomic insert, 500 records', 'pass', 'the first and the last', { handle: atomic, records: orders(500) }],
+      ['look up, then insert', 'duplicated', 'pauses after has', lookUpThenInsert],
+      ['the same, 500 records', 'duplicated', '248 more batches', { handle: lookUpThenInsert, records: orders(500) }],
+      [
+        'a bug on one record of 60',
+        'duplicated',
+        'order-47 took effect 2 times',
+        {
+          records: orders(60),
+          handle: ({ value, offset }, { instrument }) =>
+            instrument(store).addOnce(value === 'order-47' ? `order-${1000 + offset}` : value, value),
+        },
+      ],
+      [
+        'mark, then write, on a nested object',
+        'lost',
+        'crashes after mark',
+        async ({ value }, { instrument }) => {
+          const [shard] = instrument({ database: { shards: [store] } }).database.shards;
+          if (await shard!.mark(value)) await shard!.add(value);
+        },
+      ],
+      [
+        'mark, write, and unmark on an error',
+        'lost',
+        'crashes',
+        ({ value }, { instrument }) => {
+          if (!sync.mark(value)) return;
+          const client = instrument(sync);
+          try {
+            client.add(value);
+          } catch (error) {
+            client.unmark(value);
+            throw error;
+          }
+        },
+      ],
+      ['deduplication by offset', 'duplicated', 'A producer retry writes order-1 at offsets 0 and 4', byOffset],
+      ['the same, without duplicates', 'pass', '', { handle: byOffset, skipFaults: ['duplicate'] }],
+      [
+        'a swallowed error',
+        'lost',
+        'The call fails before it reaches the store',
+        ({ value }, { instrument }) =>
+          instrument(store)
+            .addOnce(value)
+            .catch(() => {}),
+      ],
+      [
+        'a retry with a new idempotency key',
+        'duplicated',
+        'the response is lost',
+        ({ value }, { instrument }) =>
+          instrument(store)
+            .addOnce(value)
+            .catch(() => instrument(store).addOnce(`${value}/retry`, value)),
+      ],
+      [
+        'an endless retry of a synchronous call',
+        'pass',
+        '',
+        ({ value }, { instrument }) => {
+          for (;;) {
+            try {
+              return instrument(sync).addOnce(value);
+            } catch {}
+          }
+        },
+      ],
+      [
+        'a write that is not awaited',
+        'lost',
+        'commits while its call to addOnce is pending',
+        ({ value }, { instrument }) => void instrument(store).addOnce(value),
+      ],
+      [
+        'a metric that is not awaited',
+        'pass',
+        '',
+        async ({ value }, { instrument }) => {
+          void (async () => await instrument({ count: async () => {} }).count())();
+          await instrument(store).addOnce(value);
+        },
+      ],
+      [
+        'a lock without expiry',
+        'stuck',
+        'order-1 fails on every attempt',
+        async ({ value }, { instrument }) => {
+          if (!(await instrument(store).mark('lock'))) throw new Error('locked');
+          await instrument(store).addOnce(value);
+          await instrument(store).unmark('lock');
+        },
+      ],
+      [
+        'spinning on a lock without expiry',
+        'stuck',
+        'calls without returning',
+        async ({ value }, { instrument }) => {
+          const client = instrument(store);
+          while (!(await client.mark('lock')));
+          await client.addOnce(value);
+          await client.unmark('lock');
+        },
+      ],
+      [
+        'a session lock, which a crash releases',
+        'pass',
+        '',
+        async ({ value }, { step, onExit }) => {
+          if (!sync.mark('lock')) throw new Error('locked');
+          let isHeld = true;
+          onExit(() => isHeld && sync.unmark('lock'));
+          const isNew = !sync.has(value);
+          await step('lookup');
+          if (isNew) sync.add(value);
+          isHeld = !sync.unmark('lock');
+        },
+      ],
+      [
+        'deduplication in memory',
+        'duplicated',
+        'crashes after it handled order-1',
+        {
+          createHandler: () => {
+            const seen = new Set<string>();
+            return ({ value }) => seen.has(value) || (seen.add(value) && sync.add(value));
+          },
+        },
+      ],
+      [
+        'a cache in front of an atomic insert',
+        'pass',
+        '',
+        {
+          createHandler: async ({ instrument }) => {
+            const [seen, client] = [new Set<string>(), instrument(store)];
+            return ({ value }) => seen.has(value) || (seen.add(value) && client.addOnce(value));
+          },
+        },
+      ],
+      ['a synchronous atomic insert', 'pass', '', ({ value }, { instrument }) => instrument(sync).addOnce(value)],
+      [
+        'a synchronous lookup, then insert',
+        'duplicated',
+        'pauses after has',
+        ({ value }, { instrument }) => instrument(sync).has(value) || instrument(sync).add(value),
+      ],
+      [
+        'a builder that ignores conflicts',
+        'pass',
+        'lost response: 4',
+        async ({ value }, { instrument }) => await instrument(table)('payments').insert(value).onConflictIgnore(),
+      ],
+      [
+        'a builder that does not',
+        'duplicated',
+        'crashes after insert',
+        ({ value }, { instrument }) => instrument(table)('payments').insert(value),
+      ],
+      [
+        'a transaction with a callback',
+        'pass',
+        '',
+        {
+          runs: 150,
+          records: orders(2),
+          handle: ({ value }, { instrument }) =>
+            instrument(undoable).transaction(async (client) => (await client.mark(value)) && client.add(value)),
+        },
+      ],
+      [
+        'concurrent writes',
+        'pass',
+        '',
+        ({ value }, { instrument }) => Promise.all([instrument(store).addOnce(value), instrument(store).mark('audit')]),
+      ],
+      [
+        'IDs in headers',
+        'pass',
+        '',
+        { ...withHeaders, handle: ({ headers }, { instrument }) => instrument(store).addOnce(headers.id) },
+      ],
+      [
+        'IDs in headers, deduplicated by value',
+        'lost',
+        'b is lost',
+        { ...withHeaders, handle: ({ headers, value }) => sync.addOnce(value, headers.id as string) },
+      ],
+    ],
+  );
+});
+
+const MARK = 'INSERT INTO inbox VALUES ($1) ON CONFLICT DO NOTHING';
+const PAY = 'INSERT INTO payments VALUES ($1)';
+const FIND = 'SELECT 1 FROM payments WHERE id = $1';
+const SCHEMA = 'CREATE TABLE inbox (id text PRIMARY KEY); CREATE TABLE payments (id text)';
+const CLEAR = 'DELETE FROM inbox; DELETE FROM payments';
+
+describe('SQLite', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'mqlab-check-consumer-'));
+  const file = join(directory, 'billing.db');
+  const database = new DatabaseSync(file);
+  database.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = OFF; ${SCHEMA}`);
+  afterAll(() => {
+    database.close();
+    rmSync(directory, { recursive: true });
+  });
+  const run = (client: DatabaseSync, sql: string, id: string) => client.prepare(sql).run({ $1: id }).changes;
+  const payOnce = (client: DatabaseSync, id: string): void => {
+    client.exec('BEGIN');
+    try {
+      if (run(client, MARK, id) === 1) run(client, PAY, id);
+      client.exec('COMMIT');
+    } catch (error) {
+      client.exec('ROLLBACK');
+      throw error;
+    }
+  };
+  const repository = {
+    open: async () => database.exec('BEGIN'),
+    mark: async (id: string) => run(database, MARK, id) === 1,
+    pay: async (id: string) => run(database, PAY, id),
+    save: async () => database.exec('COMMIT'),
+  };
+
+  probe(
+    () => ({
+      effects: () =>
+        database
+          .prepare('SELECT id FROM payments')
+          .all()
+          .map(({ id }) => id as string),
+      reset: () => database.exec(CLEAR),
+    }),
+    [
+      ['a transaction', 'pass', '', ({ value }, { instrument }) => payOnce(instrument(database), value)],
+      [
+        'a connection per member',
+        'pass',
+        '',
+        {
+          createHandler: ({ instrument, onExit }) => {
+            const own = new DatabaseSync(file);
+            own.exec('PRAGMA synchronous = OFF');
+            onExit(() => own.close());
+            return ({ value }) => payOnce(instrument(own), value);
+          },
+        },
+      ],
+      [
+        'a transaction with steps',
+        'pass',
+        '',
+        async ({ value }, { step }) => {
+          database.exec('BEGIN');
+          const isNew = run(database, MARK, value) === 1;
+          await step();
+          if (isNew) run(database, PAY, value);
+          await step();
+          database.exec('COMMIT');
+        },
+      ],
+      [
+        'a transaction behind a repository',
+        'pass',
+        '',
+        async ({ value }, { instrument }) => {
+          const client = instrument(repository);
+          await client.open();
+          if (await client.mark(value)) await client.pay(value);
+          await client.save();
+        },
+      ],
+      [
+        'no transaction',
+        'lost',
+        'crashes after run',
+        ({ value }, { instrument }) => run(instrument(database), MARK, value) && run(instrument(database), PAY, value),
+      ],
+      [
+        'an awaited lookup outside the transaction',
+        'duplicated',
+        'pauses after get',
+        async ({ value }, { instrument }) => {
+          const client = instrument(database);
+          if (await client.prepare(FIND).get({ $1: value })) return;
+          await client.exec('BEGIN');
+          await run(client, PAY, value);
+          await client.exec('COMMIT');
+        },
+      ],
+    ],
+  );
+});
+
+const [noPostgres, noRedis] = [whyNoPostgres(), whyNoRedis()];
+for (const reason of [noPostgres, noRedis]) if (reason !== null) console.warn(`skipped: ${reason}`);
+
+describe.skipIf(noPostgres !== null)('PostgreSQL', () => {
+  let server: PostgresServer;
+  let pool: pg.Pool;
+  let shared: pg.Client;
+  beforeAll(async () => {
+    server = await startPostgres();
+    pool = new pg.Pool({ connectionString: server.url, max: 4 });
+    shared = new pg.Client({ connectionString: server.url });
+    await shared.connect();
+    await pool.query(SCHEMA);
+  });
+  afterAll(async () => {
+    pool.on('error', () => {});
+    await Promise.all([pool.end(), shared.end()]);
+    await server.stop();
+  });
+  const transact = async (client: pg.ClientBase, guard: string, isNew: number, id: string): Promise<void> => {
+    await client.query('BEGIN');
+    try {
+      if ((await client.query(guard, [id])).rowCount === isNew) await client.query(PAY, [id]);
+      await client.query('COMMIT');
+    } catch (error) {
+      await client.query('ROLLBACK');
+      throw error;
+    }
+  };
+  const pooled =
+    (guard: string, isNew: number): Handler =>
+    async ({ value }, { instrument }) => {
+      const client = await instrument(pool).connect();
+      await transact(client, guard, isNew, value).finally(() => client.release());
+    };
+
+  probe(
+    () => ({
+      effects: async () => (await pool.query('SELECT id FROM payments')).rows.map(({ id }) => id),
+      reset: () => pool.query(CLEAR),
+      records: orders(1),
+      runs: 90,
+    }),
+    [
+      ['a transaction on a pool', 'pass', '', pooled(MARK, 1)],
+      [
+        'a transaction on one client',
+        'pass',
+        '',
+        ({ value }, { instrument }) => transact(instrument(shared), MARK, 1, value),
+      ],
+      ['a lookup in a read-committed transaction', 'duplicated', 'pauses after query "SELECT 1', pooled(FIND, 0)],
+    ],
+  );
+});
+
+describe.skipIf(noRedis !== null)('Redis', () => {
+  let server: RedisServer;
+  let redis: Redis;
+  beforeAll(async () => {
+    server = await startRedis();
+    redis = new Redis(server.url);
+  });
+  afterAll(async () => {
+    redis.disconnect();
+    await server.stop();
+  });
+
+  probe(
+    () => ({ effects: () => redis.hvals('payments'), reset: () => redis.flushall(), records: orders(2), runs: 150 }),
+    [
+      [
+        'an idempotent MULTI',
+        'pass',
+        '',
+        ({ value }, { instrument }) =>
+          instrument(redis).multi().hset('payments', value, value).sadd('seen', value).exec(),
+      ],
+      [
+        'SET NX, then write',
+        'lost',
+        'crashes after set',
+        async ({ value }, { instrument }) =>
+          (await instrument(redis).set(value, 1, 'NX')) && instrument(redis).hset('payments', value, value),
+      ],
+    ],
+  );
+});
