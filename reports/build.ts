@@ -1,5 +1,5 @@
 /**
- * Renders run data as reports: `<lab>.md`, `bench-<name>.md`, `index.md`, `charts/*.svg`, `data/*.json` and the offline
+ * Renders run data as reports: `<lab>.md`, `<lab>.zh.md`, `bench-<name>.md`, `index.md`, `charts/*.svg`, `data/*.json` and the offline
  * page `index.html`. `renderReports` returns the files, and `buildReports` also writes them.
  *
  * The same runs produce the same bytes in any order. If a template cannot be filled, no report is written, but the data
@@ -13,13 +13,16 @@ import { ExistingFileError, isGeneratedFile, withMark, writeReportFiles } from '
 import { isLanguage, type Language, languages, perLanguage } from './language/languages.ts';
 import { wordsOf } from './language/words.ts';
 import { checkRunData, readRunData, runDataText, runName, writeRunData } from './load-run-data.ts';
-import { chartPath, repeatedWitnesses, witnessChartName } from './markdown-blocks.ts';
+import { chartPath, repeatedWitnesses, reportFile, witnessChartName } from './markdown-blocks.ts';
+import { anchor } from './page/inline-markdown.ts';
 import { renderPage } from './page/page.ts';
 import { benchReportName, renderBench } from './render-bench.ts';
+import { chartName, type QuestionFile, renderEvidence } from './render-evidence.ts';
 import { renderIndex } from './render-index.ts';
-import { renderLab } from './render-lab.ts';
+import { type LabText, renderLab } from './render-lab.ts';
 import { type BenchRunData, benchRunSchema, type LabRunData, labRunSchema, type RunData } from './run-data.ts';
 import { questionProblems } from './study/check-question.ts';
+import { translatedRun } from './study/labels.ts';
 import type { Question, Questions } from './study/load-questions.ts';
 import { loadReference } from './study/reference.ts';
 import { cardsOf, studyFiles, summariesOf } from './study-site.ts';
@@ -46,16 +49,43 @@ export type BuildOptions = RenderOptions & {
   readonly outDir: string;
 };
 
-function textOf(run: LabRunData, options: RenderOptions): { template: string; origin: string } {
+/** The text template of a lab, if it has one. */
+function textOf(run: LabRunData, options: RenderOptions): LabText | undefined {
   const language = options.language ?? 'en';
-  const override = options.templates?.[run.lab];
-  const template = override ?? run.text[language];
+  const template = options.templates?.[run.lab] ?? run.text[language];
   if (template !== undefined) return { template, origin: `text.${language}.md of lab ${run.lab}` };
-  // In a translated study guide, the lab reports stay in English.
   if (options.questions !== undefined && run.text.en !== undefined)
     return { template: run.text.en, origin: `text.en.md of lab ${run.lab}` };
-  const languages = Object.keys(run.text).join(', ') || 'none';
-  throw new Error(`Lab ${run.lab} has no text in language "${language}"; available: ${languages}`);
+  const written = Object.keys(run.text);
+  if (written.length === 0 && isLanguage(language)) return undefined;
+  const available = written.length === 0 ? languages : written;
+  throw new Error(`Lab ${run.lab} has no text in language "${language}"; available: ${available.join(', ')}`);
+}
+
+/** The reports of one lab, and the charts of its translations. */
+function labReports(
+  run: LabRunData,
+  questions: readonly Question[],
+  options: RenderOptions,
+  charts: Map<string, string>,
+) {
+  const text = textOf(run, options);
+  if (text !== undefined) return [{ id: run.lab, file: reportFile(run.lab, 'en'), markdown: renderLab(run, text) }];
+  const fileOf: QuestionFile = ({ name }) => `${name}.md`;
+  return languages.map((language) => {
+    if (language !== 'en') {
+      for (const [name, chart] of Object.entries(translatedRun(run, language).charts)) {
+        const translated = chartName(name, language);
+        charts.set(chartPath(run.lab, translated), drawChart(chartId(run.lab, translated), chart));
+      }
+    }
+    const anchors = new Map([
+      ...languages.map((each) => [reportFile(run.lab, each), `#${anchor(run.lab, each)}`] as const),
+      ...questions.map((question) => [fileOf(question, language), `#${anchor(question.id, language)}`] as const),
+    ]);
+    const markdown = renderEvidence(run, language, questions, fileOf);
+    return { id: anchor(run.lab, language), file: reportFile(run.lab, language), markdown, language, anchors };
+  });
 }
 
 /** Orders labs by their lowest claim id. */
@@ -86,18 +116,22 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
     if (run.schema === labRunSchema)
       for (const [name, witness] of Object.entries(run.witnesses)) {
         if (isUnseen(run, name)) continue;
-        const chartName = witnessChartName(name);
-        charts.set(chartPath(report, chartName), drawWitness(chartId(report, chartName), witness));
+        const timeline = witnessChartName(name);
+        charts.set(chartPath(report, timeline), drawWitness(chartId(report, timeline), witness));
       }
   }
   const questions = writtenQuestions(labs, options);
   const claimsFile = questions.length === 0 ? 'index.md' : 'claims.md';
   const documents = [
-    { id: 'claims', markdown: renderIndex(labs, benches) },
-    ...labs.map((run) => ({ id: run.lab, markdown: renderLab(run, textOf(run, options)) })),
-    ...benches.map((run) => ({ id: benchReportName(run), markdown: renderBench(run) })),
+    { id: 'claims', file: claimsFile, markdown: renderIndex(labs, benches) },
+    ...labs.flatMap((run) => labReports(run, questions, options, charts)),
+    ...benches.map((run) => ({
+      id: benchReportName(run),
+      file: `${benchReportName(run)}.md`,
+      markdown: renderBench(run),
+    })),
   ];
-  for (const { id, markdown } of documents) files.set(id === 'claims' ? claimsFile : `${id}.md`, markdown);
+  for (const { file, markdown } of documents) files.set(file, markdown);
   for (const [path, svg] of charts) files.set(path, svg);
   for (const run of [...labs, ...benches]) files.set(`data/${runName(run)}.json`, runDataText(run));
   const byLab = quotedRuns(labs, options);

@@ -8,6 +8,8 @@
 import type { ChartSpec, Tone } from './chart-spec.ts';
 import { markdownCellCode, markdownCode, markdownFence, markdownText } from './escape.ts';
 import { formatFigureFully, formatNumber } from './format.ts';
+import type { Language } from './language/languages.ts';
+import { type ReportWords, reportWords } from './language/report-words.ts';
 import type {
   ClaimVerdict,
   CodeExcerpt,
@@ -41,12 +43,12 @@ const runSigns: Readonly<Record<RunVerdict, string>> = {
 
 export const toneSigns: Readonly<Record<Tone, string>> = { good: '✔', bad: '✘', warn: '▲', accent: '●', neutral: '' };
 
-export function claimVerdictText(verdict: ClaimVerdict): string {
-  return `${verdictSigns[verdict]} ${verdict}`;
+export function claimVerdictText(verdict: ClaimVerdict, words: ReportWords = reportWords.en): string {
+  return `${verdictSigns[verdict]} ${words.term(verdict)}`;
 }
 
-export function runVerdictText(verdict: RunVerdict): string {
-  return `${runSigns[verdict]} ${verdict}`;
+export function runVerdictText(verdict: RunVerdict, words: ReportWords = reportWords.en): string {
+  return `${runSigns[verdict]} ${words.term(verdict)}`;
 }
 
 export type Column = { readonly name: string; readonly align?: 'left' | 'right' };
@@ -88,6 +90,11 @@ export function tableBlock(table: Table, figures: Readonly<Record<string, Figure
   return `**${markdownText(table.title)}**\n\n${body}${note}`;
 }
 
+/** The file of a lab's report. English has no language suffix. */
+export function reportFile(lab: string, language: Language): string {
+  return language === 'en' ? `${lab}.md` : `${lab}.${language}.md`;
+}
+
 /** The path of a chart, relative to the report. Lab names have no dot, so the path is unique. */
 export function chartPath(report: string, name: string): string {
   return `charts/${report}.${name}.svg`;
@@ -125,23 +132,34 @@ export function repeatedWitnesses(witnesses: Readonly<Record<string, Witness>>):
 }
 
 /** A list item with the client, target and replay command of a repeated counterexample. */
-export function alsoSeenLine({ client, target, replay }: Witness): string {
-  return `- Also seen with ${markdownText(client)} on the ${markdownText(target)} target: ${markdownCode(replay)}`;
+export function alsoSeenLine({ client, target, replay }: Witness, words: ReportWords = reportWords.en): string {
+  return `- ${words.alsoSeen(markdownText(client), markdownText(target))}${markdownCode(replay)}`;
 }
 
-export function witnessBlock(report: string, name: string, witness: Witness): string {
-  const faults = witness.plan.filter((step) => step.kind === 'fault').length;
-  const operations = witness.plan.length - faults;
-  const shrunk = witness.shrunkFrom === undefined ? '' : `, shrunk from ${formatNumber(witness.shrunkFrom)} steps`;
+/** A counterexample. Its timeline and its plan are raw English text, so only the English report has them. */
+export function witnessBlock(
+  report: string,
+  name: string,
+  witness: Witness,
+  words: ReportWords = reportWords.en,
+): string {
+  const { title, claim, variant, target, client, finding, plan, shrunkFrom } = witness;
+  const faults = plan.filter((step) => step.kind === 'fault').length;
+  const narration = narrateStory(witness, words.language);
+  const isEnglish = words.language === 'en';
+  const shrunk = shrunkFrom === undefined ? '' : `, shrunk from ${formatNumber(shrunkFrom)} steps`;
   const count = (amount: number, one: string) => `${amount} ${one}${amount === 1 ? '' : 's'}`;
+  const raw = [
+    `![${markdownText(`Timeline: ${title}`)}](${chartPath(report, witnessChartName(name))})`,
+    `Plan (${count(plan.length - faults, 'operation')}, ${count(faults, 'fault')}${shrunk}), seed ${markdownCode(witness.seed)}:`,
+    markdownFence(plan.map((step) => `${step.kind === 'fault' ? '!' : ' '} ${step.text}`).join('\n'), 'text'),
+  ];
   return [
-    `**${markdownText(witness.title)}** (${witness.claim}, ${witness.variant}, ${markdownText(witness.target)} target, ${markdownText(witness.client)})`,
-    storyBlock(witness, narrateStory(witness, 'en')),
-    `✘ **${markdownText(witness.finding.checker)}**: ${markdownText(witness.finding.detail)}`,
-    `![${markdownText(`Timeline: ${witness.title}`)}](${chartPath(report, witnessChartName(name))})`,
-    `Plan (${count(operations, 'operation')}, ${count(faults, 'fault')}${shrunk}), seed ${markdownCode(witness.seed)}:`,
-    markdownFence(witness.plan.map((step) => `${step.kind === 'fault' ? '!' : ' '} ${step.text}`).join('\n'), 'text'),
-    'Replay:',
+    `**${markdownText(title)}** (${claim}, ${words.term(variant)}, ${markdownText(target)}, ${markdownText(client)})`,
+    storyBlock(witness, narration),
+    `✘ **${markdownText(finding.checker)}**: ${markdownText(isEnglish ? finding.detail : (narration?.outcome ?? finding.detail))}`,
+    ...(isEnglish ? raw : []),
+    words.replay,
     markdownFence(witness.replay, 'sh'),
   ].join('\n\n');
 }
@@ -169,7 +187,7 @@ function unique(values: readonly string[]): string[] {
 }
 
 /** The box of one claim: its verdict, text, scope, runs and replay commands. */
-export function verdictBox(run: LabRunData, claimId: string): string {
+export function verdictBox(run: LabRunData, claimId: string, words: ReportWords = reportWords.en): string {
   const claim = run.claims.find((entry) => entry.id === claimId);
   const rows = run.verdicts.filter((row) => row.claim === claimId);
   const first = rows[0];
@@ -178,21 +196,21 @@ export function verdictBox(run: LabRunData, claimId: string): string {
   const hasScenarios = rows.some((row) => row.scenario !== undefined);
   const table = markdownTable(
     [
-      { name: 'Variant' },
-      ...(hasScenarios ? [{ name: 'Scenario' }] : []),
-      { name: 'Result' },
-      { name: 'Expected' },
-      { name: 'Runs', align: 'right' },
-      { name: 'Target' },
-      { name: 'Client' },
-      { name: 'Seed' },
-      { name: 'Version' },
+      { name: words.columns.variant },
+      ...(hasScenarios ? [{ name: words.columns.scenario }] : []),
+      { name: words.columns.result },
+      { name: words.columns.expected },
+      { name: words.columns.runs, align: 'right' },
+      { name: words.columns.target },
+      { name: words.columns.client },
+      { name: words.columns.seed },
+      { name: words.columns.version },
     ],
     rows.map((row) => [
-      row.variant,
+      words.term(row.variant),
       ...(hasScenarios ? [markdownText(row.scenario ?? '')] : []),
-      foundText(row),
-      expectedText(row),
+      foundText(row, words),
+      expectedText(row, words),
       formatNumber(row.runs),
       markdownText(row.target),
       markdownText(row.client),
@@ -202,28 +220,32 @@ export function verdictBox(run: LabRunData, claimId: string): string {
   );
   return quoted(
     [
-      `**${verdictSigns[first.claimVerdict]} ${claim.id} · ${first.claimVerdict}**`,
+      `**${verdictSigns[first.claimVerdict]} ${claim.id} · ${words.term(first.claimVerdict)}**`,
       markdownText(claim.text),
-      ...unique(rows.map((row) => row.scope)).map((scope) => `**Scope:** ${markdownText(scope)}`),
+      ...unique(rows.map((row) => row.scope)).map((scope) => words.labeled(words.scope, markdownText(scope))),
       table,
-      ...measurementLines(rows),
-      ...exercisedLines(rows),
-      'Replay:',
+      ...(words.language === 'en' ? [...measurementLines(rows), ...exercisedLines(rows)] : []),
+      words.replay,
       markdownFence(replayLines(rows), 'sh'),
     ].join('\n\n'),
   );
 }
 
-function foundText(row: VerdictRow): string {
+function foundText(row: VerdictRow, words: ReportWords): string {
   const { measurement } = row;
-  if (measurement === undefined) return runVerdictText(row.verdict) + findingsText(row);
-  return claimVerdictText(measurement.found) + (measurement.outcome === 'skipped' ? '' : ` (${measurement.basis})`);
+  if (measurement === undefined) return runVerdictText(row.verdict, words) + findingsText(row);
+  return (
+    claimVerdictText(measurement.found, words) +
+    (measurement.outcome === 'skipped' ? '' : ` (${words.term(measurement.basis)})`)
+  );
 }
 
-function expectedText({ measurement, expected, verdict }: VerdictRow): string {
-  if (measurement === undefined) return expected === verdict ? 'as expected' : `**${expected}**`;
+function expectedText({ measurement, expected, verdict }: VerdictRow, { term }: ReportWords): string {
+  if (measurement === undefined) return expected === verdict ? term('as expected') : `**${term(expected)}**`;
   const { outcome } = measurement;
-  return outcome === 'as expected' || outcome === 'skipped' ? outcome : `**${measurement.expected.join(' or ')}**`;
+  return outcome === 'as expected' || outcome === 'skipped'
+    ? term(outcome)
+    : `**${measurement.expected.map(term).join(` ${term('or')} `)}**`;
 }
 
 /** The measured values that the scope does not already state. */

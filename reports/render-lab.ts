@@ -1,7 +1,8 @@
 /**
- * Renders the report of a lab in nine fixed sections, from its template and its run data.
+ * The parts of a lab's report, and the layout for a lab that has a text template. The labs in the catalog have none, and
+ * `render-evidence.ts` renders them. Run data of earlier releases has one.
  *
- * Results that the template does not place are still included. Counterexamples go to section 3, and other charts and
+ * Results that a template does not place are still included. Counterexamples go to section 3, and other charts and
  * tables go to the appendix.
  */
 import { markdownCellCode, markdownCode, markdownText } from './escape.ts';
@@ -14,6 +15,7 @@ import {
   formatQuantity,
   formatSpread,
 } from './format.ts';
+import { type ReportWords, reportWords } from './language/report-words.ts';
 import {
   alsoSeenLine,
   chartBlock,
@@ -49,7 +51,7 @@ export function renderLab(run: LabRunData, text: LabText): string {
     ...judgedClaims(run).map((claim) => verdictBox(run, claim)),
     '## 3 The minimal counterexample',
     prose('counterexample'),
-    ...counterexamples(run, placed),
+    ...counterexamples(run, reportWords.en, placed),
     '## 4 Root cause',
     prose('why'),
     '## 5 The fix',
@@ -87,19 +89,23 @@ function summaryLine(run: LabRunData): string {
   return words.length === 0 ? '' : `**Verdicts:** ${words.join(' · ')}`;
 }
 
-function counterexamples(run: LabRunData, placed: ReadonlySet<string>): string[] {
+/** @param placed The placeholders that a template has used. */
+export function counterexamples(
+  run: LabRunData,
+  words: ReportWords,
+  placed: ReadonlySet<string> = new Set(),
+): string[] {
   const names = Object.keys(run.witnesses);
-  if (names.length === 0)
-    return ['No run of this lab violated an invariant, so there is no counterexample. This is evidence, not proof.'];
+  if (names.length === 0) return [words.noCounterexample];
   const repeated = repeatedWitnesses(run.witnesses);
   const again = (name: string): string =>
     [...repeated]
       .filter(([, of]) => of === name)
-      .map(([other]) => alsoSeenLine(run.witnesses[other]!))
+      .map(([other]) => alsoSeenLine(run.witnesses[other]!, words))
       .join('\n');
   const blocks = names
     .filter((name) => !placed.has(`witness:${name}`) && !repeated.has(name))
-    .flatMap((name) => [witnessBlock(run.lab, name, run.witnesses[name]!), again(name)]);
+    .flatMap((name) => [witnessBlock(run.lab, name, run.witnesses[name]!, words), again(name)]);
   // Counterexamples that the template placed may also have repeats.
   const placedAgain = names.filter((name) => placed.has(`witness:${name}`)).map(again);
   return [...blocks, ...placedAgain].filter((block) => block !== '');
@@ -131,25 +137,32 @@ function fixTable(run: LabRunData): string {
   return `**Results with the fix, for the failing plans and for random plans**\n\n${table}`;
 }
 
-function priceTable(run: LabRunData): string {
+/** Whether the ranges of two measurements overlap. */
+function overlap(a: Figure, b: Figure): boolean {
+  const [low, high] = [Math.max(a.min ?? a.value, b.min ?? b.value), Math.min(a.max ?? a.value, b.max ?? b.value)];
+  return a.unit === b.unit && a.min !== undefined && b.min !== undefined && low <= high;
+}
+
+export function priceTable(run: LabRunData, words: ReportWords = reportWords.en): string {
   const rows = run.price ?? [];
   if (rows.length === 0) return '';
   const side = (figure: Figure) => `${formatFigure(figure)} ${formatSpread(figure)}`.trim();
   return markdownTable(
-    [
-      { name: 'Metric' },
-      { name: 'Before', align: 'right' },
-      { name: 'After', align: 'right' },
-      { name: 'Change', align: 'right' },
-    ],
+    words.costColumns.map((name, index) => ({ name, align: index === 0 ? 'left' : 'right' })),
     rows.map((row) => {
       const before = run.figures[row.before];
       const after = run.figures[row.after];
       if (before === undefined || after === undefined)
         throw new Error('A cost row refers to an unknown measurement: the run data was not validated');
-      return [markdownText(row.metric), side(before), side(after), formatChange(before, after)];
+      const change = overlap(before, after) ? words.withinNoise : formatChange(before, after);
+      return [markdownText(row.metric), side(before), side(after), change];
     }),
   );
+}
+
+/** The settings, environment, measurements and history of a run. */
+export function appendix(run: LabRunData): string[] {
+  return [clientTables(run), ...environment(run), figureTable(run.figures), history(run)];
 }
 
 function clientTables(run: LabRunData): string {
@@ -214,9 +227,9 @@ export function figureTable(figures: Readonly<Record<string, Figure>>): string {
   return `### All measurements\n\n${table}`;
 }
 
-export function limits(sentences: readonly string[]): string {
+export function limits(sentences: readonly string[], words: ReportWords = reportWords.en): string {
   if (sentences.length === 0) return '';
-  return `### Limits\n\n${sentences.map((sentence) => `- ${markdownText(sentence)}`).join('\n')}`;
+  return `### ${words.limits}\n\n${sentences.map((sentence) => `- ${markdownText(sentence)}`).join('\n')}`;
 }
 
 function history(run: LabRunData): string {

@@ -43,7 +43,12 @@ type SectionRules<Name extends string> = Readonly<Record<Name, { readonly requir
 
 export type Line = { readonly number: number; readonly text: string };
 export type Section<Name> = { readonly name: Name; readonly line: number; readonly lines: readonly Line[] };
-export type QuestionText = { readonly title: string; readonly parts: ReadonlyMap<PartName, Section<PartName>> };
+export type QuestionText = {
+  readonly title: string;
+  readonly parts: ReadonlyMap<PartName, Section<PartName>>;
+  /** In a translation: the dictionaries of the labs that the question quotes. */
+  readonly labLabels?: ReadonlyMap<string, string>;
+};
 
 /** The name of the `fix` section in earlier releases. It is still accepted. */
 export const OLD_FIX_NAME = 'cure';

@@ -93,11 +93,17 @@ function scenarioText(rows: readonly VerdictRow[], title: string): string {
   return `${title} → ${verdict} in ${runs}. ${wanted}`;
 }
 
+const TRAP = /^\*\*(Trap:)\*\*( .+)$/m;
 const ANSWER = /^#+ The 30-second answer\s+([\s\S]*?)\n\s*(?:\*\*Verdicts|#|>)/m;
 const SENTENCE = /[^.!?]+(?:[.!?](?![\s)*_"]|$)[^.!?]*)*[.!?][)*_"]*/g;
 
-/** Returns two sentences of a report's short answer: the first one, and the one with the most bold text. */
+/**
+ * Returns the trap that a report quotes from its question. For a report with a text template, returns two sentences of
+ * its short answer: the first one, and the one with the most bold text.
+ */
 export function lessonOf(page: string): string | null {
+  const trap = TRAP.exec(page);
+  if (trap !== null) return `${trap[1]}${trap[2]!.replaceAll('`', '')}`;
   const answer = ANSWER.exec(page)?.[1]?.replace(/\s+/g, ' ').trim();
   if (answer === undefined) return null;
   const sentences = (answer.match(SENTENCE) ?? [answer]).map((each) => each.trim());

@@ -4,8 +4,8 @@
  * Invariant: a lab has no state. A scenario's `run` only records what happened, and checkers judge it. All randomness
  * comes from the plan or `context.seed`. A scenario ends with a heal and a final read (`finish-run.ts`).
  *
- * A lab is a directory `labs/catalog/NAME/`. Its `lab.ts` exports it as `lab`, and `text.en.md` has the prose of its
- * report.
+ * A lab is a directory `labs/catalog/NAME/`. Its `lab.ts` exports it as `lab`. Its report is generated from the run,
+ * and the prose about its subject is in `labs/questions/`.
  */
 import type { ChartSpec } from '@mqlab/reports/chart-spec.ts';
 import type {

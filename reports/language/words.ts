@@ -146,7 +146,7 @@ const zh: typeof en = {
   anki: 'Anki 卡片',
   terms: '术语',
   claims: '所有说法和结论',
-  reports: '实验报告（英文）',
+  reports: '实验报告',
   themes: ['主题：跟随系统', '主题：浅色', '主题：深色'],
   skip: '跳到正文',
   mapColumns: ['位置', '后果', '发生了什么', '怎么避免'],

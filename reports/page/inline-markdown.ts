@@ -36,9 +36,9 @@ function parserOf(language: Language): InstanceType<typeof MarkdownIt> {
   markdown.renderer.rules.link_open = (tokens, index, options, _env, self) => {
     const token = tokens[index];
     const href = String(token?.attrGet('href') ?? '');
-    const [, number, name] = /^(\d+-)?([a-z][\w-]*)\.md$/.exec(href) ?? [];
+    const [, number, name, suffix] = /^(\d+-)?([a-z][\w-]*)(\.zh)?\.md$/.exec(href) ?? [];
     if (name === undefined) token?.attrSet('rel', 'noopener noreferrer');
-    else token?.attrSet('href', `#${number === undefined ? name : anchor(name, language)}`);
+    else token?.attrSet('href', `#${number === undefined && suffix === undefined ? name : anchor(name, language)}`);
     return self.renderToken(tokens, index, options);
   };
   return markdown;

@@ -6,6 +6,7 @@
  */
 import MarkdownIt from 'markdown-it';
 import { escapeXml } from '../escape.ts';
+import type { Language } from '../language/languages.ts';
 import { toneSigns, verdictSigns } from '../markdown-blocks.ts';
 
 type Token = ReturnType<InstanceType<typeof MarkdownIt>['parse']>[number];
@@ -14,14 +15,20 @@ export type PageDocument = {
   /** The file name without `.md`. It is the document's anchor and the prefix of its heading anchors. */
   readonly id: string;
   readonly markdown: string;
+  /** Default: English. */
+  readonly language?: Language;
+  /** The anchors of the other files that it links to, by file name. */
+  readonly anchors?: ReadonlyMap<string, string>;
 };
 
 export type Heading = { readonly id: string; readonly level: number; readonly text: string };
 export type Fragment = { readonly html: string; readonly headings: readonly Heading[] };
 
-const boxStart = new RegExp(
-  `^\\*\\*[${Object.values(verdictSigns).join('')}] C\\d+ · (${Object.keys(verdictSigns).join('|')})\\*\\*`,
-);
+/** The verdict of a box that starts with this text. */
+function verdictOfBox(start: string): string | undefined {
+  const sign = /^\*\*(\S) C\d+ · /.exec(start)?.[1];
+  return Object.entries(verdictSigns).find(([, each]) => each === sign)?.[0];
+}
 
 const signClasses: readonly (readonly [sign: string, className: string])[] = [
   [verdictSigns.confirmed, 'good'],
@@ -103,7 +110,7 @@ export function renderFragment(document: PageDocument, charts: ReadonlyMap<strin
       } else if (token.type === 'heading_close') token.tag = `h${Math.min(6, Number(token.tag.slice(1)) + 1)}`;
       else if (token.type === 'blockquote_open') {
         const first = state.tokens[index + 2];
-        const verdict = first?.type === 'inline' ? boxStart.exec(first.content)?.[1] : undefined;
+        const verdict = first?.type === 'inline' ? verdictOfBox(first.content) : undefined;
         token.attrSet('class', verdict === undefined ? 'question' : `verdict verdict-${slug(verdict)}`);
       } else if (token.type === 'td_open') {
         const content = inline?.type === 'inline' ? inline.content : '';
@@ -128,7 +135,7 @@ export function renderFragment(document: PageDocument, charts: ReadonlyMap<strin
   markdown.renderer.rules.link_open = (tokens, index, options, _env, self) => {
     const token = tokens[index];
     const href = String(token?.attrGet('href') ?? '');
-    const anchor = anchorOf(document.id, href);
+    const anchor = document.anchors?.get(href) ?? anchorOf(document.id, href);
     if (anchor !== undefined) token?.attrSet('href', anchor);
     else token?.attrSet('rel', 'noopener noreferrer');
     return self.renderToken(tokens, index, options);

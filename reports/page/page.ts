@@ -62,7 +62,7 @@ function reportHtml(document: PageDocument, charts: Page['charts'], language: La
   const { html, headings } = renderFragment(document, charts);
   const title = headings[0]?.text ?? document.id;
   const back = `<p class="crumb"><a href="#${home}" data-home>${escapeXml(wordsOf(language).allQuestions)}</a></p>`;
-  return `<section class="view report" lang="en">${back}<details><summary>${escapeXml(title)}</summary>\n${html}</details></section>`;
+  return `<section class="view report" lang="${document.language ?? 'en'}">${back}<details><summary>${escapeXml(title)}</summary>\n${html}</details></section>`;
 }
 
 function studyHtml(page: Page, language: Language): string {

@@ -11,8 +11,8 @@ import type { LabRunData, VerdictRow } from '../run-data.ts';
 import { storyHtml } from '../story/story-html.ts';
 import { storyRunOf } from '../story/story-run.ts';
 import { claimTextIn, commonClaimsOf } from '../study/common-claims.ts';
-import { codeSides, fillLines, fillPart, proseOf, type Sources } from '../study/fill.ts';
-import { labelled, labelsOf } from '../study/labels.ts';
+import { codeSides, fillLines, fillPart, proseOf, reportLanguage, type Sources } from '../study/fill.ts';
+import { labelled, labelsOf, translatedRun } from '../study/labels.ts';
 import { labsOf, listIn, type Question } from '../study/load-questions.ts';
 import { isRecorded } from '../study/recorded.ts';
 import { type PartName, splitAtHeadings } from '../template.ts';
@@ -169,7 +169,7 @@ function evidence(question: Question, sources: Sources): string {
   const summary = words.evidenceSummary(formatNumber(rows.length), formatNumber(clients.size), formatNumber(count));
   return `<details class="evidence"><summary>${escapeXml(words.headings.evidence)}: ${escapeXml(summary)}</summary>
 ${piecesHtml(fillPart(sources, 'evidence'), sources)}
-${found.map((run) => labEvidence(run, language)).join('\n')}
+${found.map((run) => labEvidence(translatedRun(run, language), language)).join('\n')}
 </details>`;
 }
 
@@ -184,12 +184,12 @@ function labEvidence(run: LabRunData, language: Language): string {
   const items = claims.map(({ claim, rows }) => {
     const also = [...new Set(rows.map(({ client, target }) => `${client} (${target})`))].join(', ');
     return `<dt>${escapeXml(words.labeled(words.verdicts[rows[0]!.claimVerdict], words.quoted(claimTextIn(claim, language))))}</dt>
-<dd lang="en">${escapeXml(rows[0]!.scope)}. ${escapeXml(also)}.<pre class="command"><code>${escapeXml(representative(rows).replay)}</code></pre></dd>`;
+<dd>${escapeXml(words.sentence(rows[0]!.scope))} <span lang="en">${escapeXml(also)}</span><pre class="command"><code>${escapeXml(representative(rows).replay)}</code></pre></dd>`;
   });
   const when = words.recorded(run.startedAt.slice(0, 10), run.machine.cpu);
   const name = isRecorded(run)
     ? `${run.lab} <small>(${escapeXml(when)})</small>`
-    : `<a href="#${run.lab}">${run.lab}</a>`;
+    : `<a href="#${anchor(run.lab, reportLanguage(run, language))}">${run.lab}</a>`;
   return `<h3>${name}</h3>
 <dl>${items.join('\n')}</dl>`;
 }

@@ -63,9 +63,7 @@ export function questionProblems(
 }
 
 function checkLabels(text: WrittenText, pieces: readonly Piece[], problems: string[]): void {
-  // The common labels apply only to a text that has the section.
-  const empty = { name: 'labels', line: 0, lines: [] } as const;
-  const labels = labelsOf({ ...text, parts: new Map([['labels', empty], ...text.parts]) }, problems);
+  const labels = labelsOf(text, problems);
   for (const piece of pieces) {
     if (piece.kind !== 'chart' && piece.kind !== 'table') continue;
     const missing = missingLabels(piece.kind === 'chart' ? piece.chart : piece.table, labels);

@@ -4,6 +4,7 @@
  */
 import type { Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
+import { reportFile } from '../markdown-blocks.ts';
 import {
   claimsOf,
   entryOf,
@@ -94,10 +95,16 @@ export function codeSides(sources: Sources): { side?: string; title?: string; pi
   });
 }
 
+/** A report that is rendered from a text template exists only in English. */
+export function reportLanguage(run: LabRunData, language: Language): Language {
+  return run.text.en === undefined ? language : 'en';
+}
+
 /** A link to the lab's report, or the lab's name if there is no report. */
-export function labLink(lab: string, { runs }: Sources): string {
+export function labLink(lab: string, { runs, language }: Sources): string {
   const run = runs.get(lab);
-  return run === undefined || isRecorded(run) ? `\`${lab}\`` : `[${lab}](${lab}.md)`;
+  if (run === undefined || isRecorded(run)) return `\`${lab}\``;
+  return `[${lab}](${reportFile(lab, reportLanguage(run, language))})`;
 }
 
 /** The verdict on a claim. It is inconclusive if the claim does not apply to the targets of the run. */

@@ -1,11 +1,16 @@
 /**
- * Translates the labels of charts and tables, which are English in run data. A question's `labels` section has one line
- * per label, such as `- look up, then insert = 先查后插`. A `#` matches any number.
+ * Translates the text in run data, which is English. Each lab has a dictionary, `zh/LAB.json` in the questions
+ * directory, and a question's `labels` section can add lines such as `- look up, then insert = 先查后插`.
  *
- * Numbers, setting names and common units need no translation. `missingLabels` reports every other untranslated label.
+ * In a key, `#` matches any number. In a translation, `#` is the next of those numbers and `{2}` is the second. Numbers,
+ * setting names and common units need no translation. Other text without a translation stays English.
  */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ChartSpec } from '../chart-spec.ts';
-import type { Table } from '../run-data.ts';
+import { QUESTIONS_DIRECTORY } from '../content.ts';
+import type { Language } from '../language/languages.ts';
+import type { LabRunData, Table } from '../run-data.ts';
 import { pairsOf, type QuestionText } from '../template.ts';
 
 export type Labels = ReadonlyMap<string, string>;
@@ -74,9 +79,20 @@ function isShared(text: string): boolean {
   return /^[\w./:@+-]*[=._:\d][\w./:=@+-]*$/.test(text);
 }
 
-/** A text without a `labels` section translates nothing. */
+/** The dictionary of a lab, with the common labels. */
+export function labLabels(lab: string, language: Language, directory: string = QUESTIONS_DIRECTORY): Labels {
+  if (language === 'en') return new Map();
+  const file = join(directory, language, `${lab}.json`);
+  const entries = existsSync(file) ? Object.entries<string>(JSON.parse(readFileSync(file, 'utf8'))) : [];
+  return new Map([...common, ...entries]);
+}
+
+/** The dictionaries of the labs that a text quotes, and its own labels. */
 export function labelsOf(text: QuestionText, problems: string[] = []): Labels {
-  return new Map([...(text.parts.has('labels') ? common : []), ...pairsOf(text, 'labels', problems)]);
+  return new Map([
+    ...(text.labLabels ?? (text.parts.has('labels') ? common : [])),
+    ...pairsOf(text, 'labels', problems),
+  ]);
 }
 
 function mapped<T>(value: T, change: (text: string) => string, isWord: boolean): T {
@@ -90,17 +106,43 @@ function mapped<T>(value: T, change: (text: string) => string, isWord: boolean):
 
 const number = /\p{Nd}[\p{Nd}.,]*(?<![.,])/gu;
 
-/** Returns the translation, or undefined if there is none. Numbers fill its `#` signs in order. */
+/** Returns the translation, or undefined if there is none. */
 function translated(text: string, labels: Labels): string | undefined {
   const whole = labels.get(text);
   if (whole !== undefined) return whole;
   const numbers = text.match(number) ?? [];
   let next = 0;
-  return labels.get(text.replace(number, '#'))?.replace(/#/g, () => numbers[next++] ?? '');
+  return labels
+    .get(text.replace(number, '#'))
+    ?.replace(/#|\{(\d+)\}/g, (_, nth?: string) => numbers[nth === undefined ? next++ : Number(nth) - 1] ?? '');
 }
 
 export function labelled<T extends ChartSpec | Table>(spec: T, labels: Labels): T {
   return mapped(spec, (text) => translated(text.trim(), labels) ?? text, false);
+}
+
+/** A run with the text of its report translated. */
+export function translatedRun(run: LabRunData, language: Language): LabRunData {
+  if (language === 'en') return run;
+  const labels = labLabels(run.lab, language);
+  const translate = (text: string): string => translated(text.trim(), labels) ?? text;
+  const each = <T>(entries: Readonly<Record<string, T>>, change: (entry: T) => T): Record<string, T> =>
+    Object.fromEntries(Object.entries(entries).map(([name, entry]) => [name, change(entry)]));
+  return {
+    ...run,
+    title: translate(run.title),
+    claims: run.claims.map((claim) => ({ ...claim, text: claim[language] ?? claim.text })),
+    verdicts: run.verdicts.map((row) => ({
+      ...row,
+      scope: translate(row.scope),
+      scenario: row.scenario === undefined ? undefined : translate(row.scenario),
+    })),
+    witnesses: each(run.witnesses, (witness) => ({ ...witness, title: translate(witness.title) })),
+    charts: each(run.charts, (chart) => ({ ...labelled(chart, labels), source: '' })),
+    tables: each(run.tables, (table) => labelled(table, labels)),
+    price: run.price?.map((row) => ({ ...row, metric: translate(row.metric) })),
+    limits: run.limits.map(translate),
+  };
 }
 
 /** The labels of a chart or table that have no translation. */

@@ -12,6 +12,7 @@ import { type Language, languages, perLanguage } from '../language/languages.ts'
 import type { CodeExcerpt, LabRunData } from '../run-data.ts';
 import { parseStory, STORY_FILE, type WrittenStory } from '../story/written-story.ts';
 import { namesIn, OLD_FIX_NAME, type PartName, parseQuestionText, type QuestionText } from '../template.ts';
+import { labLabels } from './labels.ts';
 import { loadRecorded } from './recorded.ts';
 
 export type WrittenText = QuestionText & {
@@ -90,7 +91,9 @@ function readText(directory: string, name: string, language: Language): WrittenT
   const problems: string[] = [];
   const source = readFileSync(join(directory, name, `text.${language}.md`), 'utf8');
   const text = parseQuestionText(source, problems);
-  return { ...text, origin: `${name}/text.${language}.md`, source, problems };
+  const labs = namesIn(source).flatMap((each) => /^(?:chart|table):([a-z0-9-]+)\//.exec(each)?.[1] ?? []);
+  const labels = new Map(labs.flatMap((lab) => [...labLabels(lab, language, directory)]));
+  return { ...text, labLabels: labels, origin: `${name}/text.${language}.md`, source, problems };
 }
 
 function readStory(directory: string, name: string): WrittenStory | undefined {

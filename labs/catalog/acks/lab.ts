@@ -71,7 +71,6 @@ export const lab: Lab = {
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
-  text: { en: new URL('./text.en.md', import.meta.url) },
   simulate: async (context) => (await import('./figures.ts')).simulateAcks(context),
   figures: async (context) => (await import('./figures.ts')).acksFigures(context),
   clients: CLIENTS,

@@ -63,7 +63,6 @@ export const lab: Lab = {
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
-  text: { en: new URL('./text.en.md', import.meta.url) },
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {
     'app/poll-loop.ts': ['finish-batch', 'leave-mid-batch'],

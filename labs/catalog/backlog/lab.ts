@@ -46,7 +46,6 @@ export const lab: Lab = {
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
-  text: { en: new URL('./text.en.md', import.meta.url) },
   simulate: async (context) => (await import('./figures.ts')).simulateBacklog(context),
   figures: async (context) => (await import('./figures.ts')).takeFigures(context),
   clients: CLIENTS,

@@ -55,7 +55,6 @@ export const lab: Lab = {
         'true if the id is inserted in the same transaction as the effect. In a separate transaction the effect can be lost, and side effects outside the database are not covered',
     },
   ],
-  text: { en: new URL('./text.en.md', import.meta.url) },
   simulate: async (context) => (await import('./figures/figures.ts')).simulateDedup(context),
   figures: async (context) => (await import('./figures/figures.ts')).dedupFigures(context),
   clients: CLIENTS,

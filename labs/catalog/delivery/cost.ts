@@ -175,8 +175,14 @@ function priceOf(cells: readonly Cell[]) {
   return {
     figures,
     charts: {
-      'price-throughput': bars('rate', 'Consumer throughput by transaction size', 'throughput', 'records/s'),
-      'price-p99': bars('p99', 'Time from one poll to the next', 'p99 time per poll', 'ms'),
+      'price-throughput': {
+        ...bars('rate', 'Consumer throughput by transaction size', 'throughput', 'records/s'),
+        caption: 'A transaction has a fixed cost, which matters most with one record per transaction.',
+      },
+      'price-p99': {
+        ...bars('p99', 'Time from one poll to the next', 'p99 time per poll', 'ms'),
+        caption: 'The time grows with the batch, because the consumer awaits each result.',
+      },
     },
     price: [
       ...SIZES.flatMap((size) =>

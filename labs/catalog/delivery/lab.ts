@@ -55,7 +55,6 @@ export const lab: Lab = {
         'true for results and offsets in one Kafka transaction, read with read_committed. Also true for a database that checks and updates the offset in the same transaction as the result. Side effects outside both are still duplicated',
     },
   ],
-  text: { en: new URL('./text.en.md', import.meta.url) },
   // Measurements are imported on demand, because campaign workers do not need them.
   figures: async (context) => (await import('./figures.ts')).deliveryFigures(context),
   clients: CLIENTS,

@@ -24,6 +24,13 @@ const ROUND_MS = 40;
 /** The replicated steps scan their log for each order, so keep it short. */
 const ORDERS_MAX = 20_000;
 
+const STEP_NAMES: Readonly<Record<string, string>> = {
+  flush: 'file + fsync',
+  partitions: '+ partitions',
+  copies: '+ replicas',
+  numbers: '+ deduplication',
+};
+
 export async function designFigures({ profile, input }: FigureContext): Promise<LabFigures> {
   const rates = await measureRounds(MEASURED, { rounds: ROUNDS[profile], warmupRounds: 1 }, (name) =>
     rateOf(DESIGNS[name], input),
@@ -36,11 +43,12 @@ export async function designFigures({ profile, input }: FigureContext): Promise<
   const chart: BarChart = {
     type: 'bar',
     title: 'The fsync dominates the cost',
-    caption: 'Real brokers batch many records into one fsync and recover most of the throughput.',
+    caption:
+      'The scale is logarithmic. Real brokers batch many records into one fsync and recover most of the throughput.',
     source: 'this machine’s disk, one process, sequential orders',
     x: { name: 'design step', unit: '' },
     y: { name: 'orders acknowledged', unit: 'records/s', scale: 'log' },
-    categories: MEASURED,
+    categories: MEASURED.map((name) => STEP_NAMES[name] ?? name),
     series: [{ name: 'orders acknowledged', values: MEASURED.map((name) => figures[`rate.${name}`]!.value) }],
   };
   return {

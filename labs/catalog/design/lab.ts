@@ -22,7 +22,6 @@ export const lab: Lab = {
         'true if the acknowledgement waits for a second replica, leaders have epochs and messages have sequence numbers. Partitions, sequential writes, replication and an election alone still lose and duplicate messages',
     },
   ],
-  text: { en: new URL('./text.en.md', import.meta.url) },
   figures: async (context) => (await import('./figures.ts')).designFigures(context),
   code: quotedCode(import.meta.url, {
     'steps/1-array.ts': ['array'],

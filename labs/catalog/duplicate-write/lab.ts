@@ -63,7 +63,6 @@ export const lab: Lab = {
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
-  text: { en: new URL('./text.en.md', import.meta.url) },
   // Measurements are imported on demand, because campaign workers do not need them.
   observe: async (context) => (await import('./figures/client-table.ts')).askClients(context),
   figures: async (context) => (await import('./figures/figures.ts')).duplicateFigures(context),

@@ -168,8 +168,14 @@ function priceOf(cells: readonly Cell[]): Price {
   return {
     figures,
     charts: {
-      'price-throughput': bars('rate', 'Throughput by transaction size', 'records/s'),
-      'price-p99': bars('p99', 'Latency by transaction size', 'ms'),
+      'price-throughput': {
+        ...bars('rate', 'Throughput by transaction size', 'records/s'),
+        caption: 'The scale is logarithmic. Larger transactions spread the fixed cost of a commit over more records.',
+      },
+      'price-p99': {
+        ...bars('p99', 'Latency by transaction size', 'ms'),
+        caption: 'Latency is measured from each record’s scheduled time, at half the maximum throughput.',
+      },
     },
     price: SIZES.flatMap((size) => [
       {

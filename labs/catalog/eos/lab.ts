@@ -60,7 +60,6 @@ export const lab: Lab = {
         'results and offsets are atomic across restarts under four conditions. Readers use read_committed, the consumer seeks back after an abort, zombies are fenced (by generation or by one id per partition), and the transactional id is stable. Delayed requests are fenced only with transaction.version 2. Nothing outside Kafka is covered',
     },
   ],
-  text: { en: new URL('./text.en.md', import.meta.url) },
   // Measurements are imported on demand, because campaign workers do not need them.
   figures: async (context) => (await import('./figures.ts')).eosFigures(context),
   clients: CLIENTS,

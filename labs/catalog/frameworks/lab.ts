@@ -25,7 +25,6 @@ export const lab: Lab = {
   scenarios: [],
   conclusions: [],
   measuredClaims: MEASURED_CLAIMS,
-  text: { en: new URL('./text.en.md', import.meta.url) },
   observe: async (context) => (await import('./figures.ts')).observeFrameworks(context),
   figures: async (context) => (await import('./figures.ts')).frameworkFigures(context),
   code,

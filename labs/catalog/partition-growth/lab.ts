@@ -37,7 +37,6 @@ export const lab: Lab = {
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
-  text: { en: new URL('./text.en.md', import.meta.url) },
   waitsLong: true,
   // Loaded lazily, because campaign workers do not need it.
   figures: async (context) => (await import('./figures/figures.ts')).growthFigures(context),

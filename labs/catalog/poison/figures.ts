@@ -95,6 +95,8 @@ function lagChart(ways: Simulated): LineChart {
   return {
     type: 'line',
     title: 'A poison message blocks its partition unless it is moved aside',
+    caption:
+      'With retries in place, lag grows until the fault is repaired. With parking, other keys continue, and parked messages do not count as lag.',
     source: `${VIRTUAL}; as shown by mqlab console`,
     x: { name: 'time', unit: 's' },
     y: { name: 'lag', unit: 'messages' },

@@ -25,7 +25,6 @@ export const lab: Lab = {
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
-  text: { en: new URL('./text.en.md', import.meta.url) },
   simulate: async (context) => (await import('./figures.ts')).simulatePoison(context),
   figures: async (context) => (await import('./figures.ts')).poisonFigures(context),
   clients: [usedClient('mqlab', { 'enable.auto.commit': 'false', acks: 'all' })],

@@ -112,6 +112,7 @@ function waysChart(rates: Readonly<Record<string, Figure>>): BarChart {
   return {
     type: 'bar',
     title: 'Synchronous sends are the slowest',
+    caption: 'The scale is logarithmic. A synchronous producer sends one record per request, so it cannot batch.',
     source: 'mqlab client, one local broker',
     x: { name: 'send mode', unit: '' },
     y: { name: 'throughput', unit: 'records/s', scale: 'log' },

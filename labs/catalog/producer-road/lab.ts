@@ -17,7 +17,6 @@ export const lab: Lab = {
   scenarios: [],
   conclusions: [],
   measuredClaims: MEASURED_CLAIMS,
-  text: { en: new URL('./text.en.md', import.meta.url) },
   simulate: async (context) => (await import('./simulate.ts')).simulateRoad(context),
   figures: async (context) => (await import('./figures.ts')).roadFigures(context),
   clients: [

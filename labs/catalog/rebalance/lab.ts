@@ -62,7 +62,6 @@ export const lab: Lab = {
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
-  text: { en: new URL('./text.en.md', import.meta.url) },
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {
     'app/background-work.ts': ['commit-late', 'commit-on-revoke'],

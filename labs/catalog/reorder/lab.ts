@@ -51,7 +51,6 @@ export const lab: Lab = {
         'one dropped connection with two requests in flight is enough. A client that retries each send independently reorders even with one request in flight, so the application must await each send',
     },
   ],
-  text: { en: new URL('./text.en.md', import.meta.url) },
   // Loaded lazily, because campaign workers do not need it.
   figures: async (context) => (await import('./figures/figures.ts')).reorderFigures(context),
   clients: CLIENTS,

@@ -31,7 +31,6 @@ export const lab: Lab = {
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
-  text: { en: new URL('./text.en.md', import.meta.url) },
   clients: [
     usedClient('mqlab', {
       'auto.offset.reset': 'earliest, with manual assignment',

@@ -36,7 +36,6 @@ export const lab: Lab = {
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
-  text: { en: new URL('./text.en.md', import.meta.url) },
   simulate: async (context) => (await import('./simulate.ts')).simulateModels(context),
   figures: async (context) => (await import('./figures.ts')).modelsFigures(context),
   clients: [
@@ -49,6 +48,7 @@ export const lab: Lab = {
   ],
   code: quotedCode(import.meta.url, {
     'app/services.ts': ['group', 'share'],
+    'scenarios.ts': ['one-group', 'two-groups'],
   }),
   limits: ['Share groups are tested only with the mqlab client, because the other clients do not support them.'],
 };

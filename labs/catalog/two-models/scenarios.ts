@@ -13,17 +13,21 @@ const BILLING = ['billing-1', 'billing-2'] as const;
 export const WAYS = {
   /** A copied configuration: two services, one group.id. */
   'one-group-for-two': {
+    // #excerpt one-group
     members: [
       { name: 'billing-1', group: 'shop' },
       { name: 'mail-1', group: 'shop' },
     ],
+    // #end
     partitions: 2,
   },
   'group-a-service': {
+    // #excerpt two-groups
     members: [
       { name: 'billing-1', group: 'billing' },
       { name: 'mail-1', group: 'mail' },
     ],
+    // #end
     partitions: 2,
   },
   /** A group.id derived from the host name: two instances, two groups. */

@@ -33,7 +33,6 @@ export const lab: Lab = {
   scenarios: [],
   conclusions: [],
   measuredClaims: MEASURED_CLAIMS,
-  text: { en: new URL('./text.en.md', import.meta.url) },
   figures: takeFigures,
   clients: [
     usedClient('mqlab', {

@@ -82,7 +82,7 @@ export function recordedTable(): Table {
   const { on, machine } = RECORDED_RUN;
   const missing = Object.entries(RECORDING.unavailable).map(([name, why]) => ` ${name} was not recorded: ${why}.`);
   return {
-    title: `The eight systems, recorded on ${on}`,
+    title: `Throughput and latency on one machine, recorded on ${on}`,
     columns: [
       { name: 'System' },
       { name: 'Acknowledged means' },
@@ -90,7 +90,8 @@ export function recordedTable(): Table {
       { name: 'Latency', unit: 'ms', align: 'right' },
       { name: 'Throughput kept with 1,000 topics', unit: '%', align: 'right' },
     ],
-    rows: RECORDED.map((system): TableCell[] => [
+    // mqlab is a test broker, not a product to choose. The lab's comparison table has its results.
+    rows: RECORDED.filter(({ title }) => title !== 'mqlab').map((system): TableCell[] => [
       `${system.title} ${system.version}`,
       system.confirmed,
       Math.round(median(system.recordsPerSecond)),

@@ -267,7 +267,8 @@ test('a machine with none of the systems is told what was recorded, with its mac
   }
   expect(RECORDED.map(({ name }) => name).sort()).toEqual(PEERS.map(({ name }) => name).sort());
   const table = recordedTable();
-  expect(table.rows).toHaveLength(8);
+  expect(table.rows).toHaveLength(7);
+  expect(JSON.stringify(table.rows)).not.toContain('mqlab');
   expect(`${table.title} ${table.note}`).toContain('EPYC');
 });
 
@@ -290,9 +291,10 @@ test('a duplicate hides no loss, and what was never confirmed is not missed', ()
   expect(judged(new Set(['a', 'b', 'c']), seen)).toEqual({ confirmed: 3, lost: 1, twice: 1 });
 });
 
-test('the words name figures that every run has', () => {
+test('the question quotes figures that every run has', () => {
   const figures = figuresOf({ systems: [system(OWN)], absent: [] });
-  const text = readFileSync(new URL('./text.en.md', import.meta.url), 'utf8');
-  for (const [, name] of text.matchAll(/\{\{figure:([\w-]+)/g)) expect(Object.keys(figures)).toContain(name);
-  expect(text).not.toContain('undefined');
+  const text = readFileSync(new URL('../../questions/02-which-queue/text.en.md', import.meta.url), 'utf8');
+  const names = [...text.matchAll(/\{\{figure:which-queue\/([\w-]+)/g)].map(([, name]) => name);
+  expect(names).not.toEqual([]);
+  expect(Object.keys(figures)).toEqual(expect.arrayContaining(names));
 });

@@ -28,8 +28,8 @@ export async function shopFigures(context: FigureContext): Promise<LabFigures> {
       'peak.failed.alone': count(peakAlone.failed),
       'peak.failed.queued': count(peakQueued.failed),
       'peak.recovered': { ...ms(peakQueued.recoveredMs), value: Math.round(peakQueued.recoveredMs / 1000), unit: 's' },
-      'peak.rate': { ...given(PEAK.peak, 'requests/s'), source: 'a tenth of the rate in the claim' },
-      'peak.capacity': { ...given(PEAK.capacity, 'requests/s'), source: 'a tenth of the rate in the claim' },
+      'peak.rate': { ...given(PEAK.peak, 'requests/s'), source: 'a setting of the simulation' },
+      'peak.capacity': { ...given(PEAK.capacity, 'requests/s'), source: 'a setting of the simulation' },
       'idle.short': { ...count(idleFetches['0']), unit: 'requests/s' },
       'idle.long': { ...count(idleFetches['500']), unit: 'requests/s' },
     },
@@ -47,6 +47,7 @@ function requestChart(title: string, { answeredMs, work }: Request): GanttChart 
   return {
     type: 'gantt',
     title,
+    caption: 'One order, in simulated time. The first row is the response time.',
     source: VIRTUAL,
     x: { name: 'time since the order', unit: 'ms', max: SERVICES.reduce((sum, name) => sum + WORK_MS[name], 50) },
     y: { name: 'who', unit: '' },

@@ -30,7 +30,6 @@ export const lab: Lab = {
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
-  text: { en: new URL('./text.en.md', import.meta.url) },
   simulate: async (context) => (await import('./simulate.ts')).simulateShop(context),
   figures: async (context) => (await import('./figures.ts')).shopFigures(context),
   clients: [usedClient('mqlab', { acks: 'all', 'linger.ms': '0', 'enable.auto.commit': 'false' })],
@@ -39,8 +38,8 @@ export const lab: Lab = {
     'app/service.ts': ['alone', 'together'],
   }),
   limits: [
-    'The services only wait for the times given in the claim. They have no databases or networks that fail.',
-    'The peak has a tenth of the rates in the claim and lasts one second. Queue depth and drain time grow with both.',
+    'The services only wait, for 300, 450 and 200 ms. They have no databases or networks that fail.',
+    'The peak is ten times the service’s capacity and lasts one second. Queue depth and drain time grow with both.',
     'An order may be processed twice after a crash. The `dedup` lab covers that.',
   ],
 };

@@ -18,7 +18,7 @@ import { REFUSALS, type Service } from './app/service.ts';
 import { type Order, relay, type Shop, type Tables, type TakeOrder, TOPIC } from './app/shop.ts';
 import type { ShopPlan } from './plan.ts';
 
-/** The processing time per service, as in the claim. */
+/** The processing time per service. */
 export const WORK_MS = { stock: 300, points: 450, mail: 200 } as const;
 export type ServiceName = keyof typeof WORK_MS;
 export const SERVICES = Object.keys(WORK_MS) as readonly ServiceName[];

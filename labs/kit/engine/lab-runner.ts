@@ -350,7 +350,7 @@ async function readText(lab: Lab): Promise<Record<string, string>> {
   return texts;
 }
 
-/** The versions of all clients of the lab. Its text may name one that did not run. */
+/** The versions of all clients of the lab. A question may name one that did not run. */
 function versionsOf(lab: Lab): Record<string, string> {
   const clients = new Set<ClientName>(['mqlab', ...lab.scenarios.flatMap((scenario) => scenario.clients)]);
   return Object.fromEntries([...clients].map((client) => [client, clientVersion(client)]));

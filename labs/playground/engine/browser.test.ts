@@ -18,7 +18,7 @@ const runs = promisify(execFile)(process.execPath, [program], { maxBuffer: 2 ** 
 test('every way that a question offers plays on its plan, and something changes', async () => {
   const { ways, problems } = await runs;
   expect(problems).toEqual([]);
-  expect(ways).toBeGreaterThanOrEqual(5);
+  expect(ways).toBeGreaterThan(20);
 }, 120_000);
 
 test.skipIf(chromiumPath === undefined)(

@@ -1,63 +1,78 @@
 package questions.lost;
 
-import java.util.concurrent.ExecutorService;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.springframework.context.annotation.Bean;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.stereotype.Component;
 import questions.Check;
 
-/** What breaks is compiled only: without `@Component` nobody listens. */
+@Component
+class Mailbox {
+  final List<String> receipts = new CopyOnWriteArrayList<>();
+  volatile boolean isDown = true;
+
+  /** The first attempt fails. */
+  void send(String order) {
+    if (isDown) {
+      isDown = false;
+      throw new IllegalStateException("The mail server is down");
+    }
+    receipts.add(order);
+  }
+}
+
+/** The bug is compiled but not run: without `@Component`, Spring starts no listener. */
 class Before {
-  private ExecutorService workers;
-  private JdbcTemplate database;
+  private Mailbox mailbox;
 
   // #excerpt before
-  @KafkaListener(topics = "parcels", groupId = "shipping")
-  void ship(String parcel) {
-    workers.submit(() -> database.update("INSERT INTO shipped VALUES (?)", parcel));
-  } // Spring commits the offset now. The work is still in memory.
+  @KafkaListener(topics = "paid-orders", groupId = "receipts")
+  void sendReceipt(String order, Consumer<?, ?> consumer) {
+    consumer.commitSync();
+    mailbox.send(order);
+  }
   // #end
 }
 
 @Component
-class Shipping {
-  private final JdbcTemplate database;
+class Receipts {
+  private final Mailbox mailbox;
 
-  Shipping(JdbcTemplate database) {
-    this.database = database;
-    database.execute("CREATE TABLE shipped (parcel VARCHAR)");
+  Receipts(Mailbox mailbox) {
+    this.mailbox = mailbox;
   }
 
   // #excerpt after
-  @KafkaListener(topics = "parcels", groupId = "shipping")
-  void ship(String parcel) {
-    database.update("INSERT INTO shipped VALUES (?)", parcel);
-  } // Spring commits the offset now. The work is done.
+  @KafkaListener(topics = "paid-orders", groupId = "receipts")
+  void sendReceipt(String order) {
+    mailbox.send(order);
+  } // Spring commits the offset after the listener returns.
   // #end
 }
 
-/** What was sent is shipped. */
+/** Every order gets its receipt, although the first attempt fails. */
 @Component
 class LostCheck implements Check {
   private final KafkaTemplate<String, String> kafka;
-  private final JdbcTemplate database;
+  private final Mailbox mailbox;
 
-  LostCheck(KafkaTemplate<String, String> kafka, JdbcTemplate database) {
+  LostCheck(KafkaTemplate<String, String> kafka, Mailbox mailbox) {
     this.kafka = kafka;
-    this.database = database;
+    this.mailbox = mailbox;
   }
 
   @Bean
-  static NewTopic parcels() {
-    return new NewTopic("parcels", 1, (short) 1);
+  static NewTopic paidOrders() {
+    return new NewTopic("paid-orders", 1, (short) 1);
   }
 
   @Override
   public void run() throws Exception {
-    for (String parcel : new String[] {"p1", "p2"}) kafka.send("parcels", parcel).get();
-    Check.eventually(2, () -> database.queryForObject("SELECT count(DISTINCT parcel) FROM shipped", Integer.class));
+    for (String order : List.of("17", "18")) kafka.send("paid-orders", order).get();
+    Check.eventually(List.of("17", "18"), () -> mailbox.receipts);
   }
 }

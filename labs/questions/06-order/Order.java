@@ -13,70 +13,70 @@ import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.stereotype.Component;
 import questions.Check;
 
-/** What breaks is compiled only: without `@Component` nobody listens. */
+/** The bug is compiled but not run: without `@Component`, Spring starts no listener. */
 class Pool {
   private ExecutorService pool;
-  private Moves moves;
+  private Orders orders;
 
   // #excerpt before
-  @KafkaListener(topics = "moves", groupId = "stock")
-  void move(ConsumerRecord<String, String> move) {
-    pool.submit(() -> moves.apply(move.key(), move.value()));
+  @KafkaListener(topics = "order-events", groupId = "order-status")
+  void apply(ConsumerRecord<String, String> event) {
+    pool.submit(() -> orders.apply(event.key(), event.value()));
   }
   // #end
 }
 
 @Component
-class Moves {
+class Orders {
   private final Map<String, List<String>> applied = new ConcurrentHashMap<>();
 
-  void apply(String article, String move) {
-    applied.computeIfAbsent(article, key -> new CopyOnWriteArrayList<>()).add(move);
+  void apply(String order, String event) {
+    applied.computeIfAbsent(order, key -> new CopyOnWriteArrayList<>()).add(event);
   }
 
-  List<String> of(String article) {
-    return applied.getOrDefault(article, List.of());
+  List<String> of(String order) {
+    return applied.getOrDefault(order, List.of());
   }
 }
 
 @Component
-class Stock {
-  private final Moves moves;
+class Status {
+  private final Orders orders;
 
-  Stock(Moves moves) {
-    this.moves = moves;
+  Status(Orders orders) {
+    this.orders = orders;
   }
 
   // #excerpt after
-  @KafkaListener(topics = "moves", groupId = "stock", concurrency = "4") // a thread for each partition
-  void move(ConsumerRecord<String, String> move) {
-    moves.apply(move.key(), move.value());
+  @KafkaListener(topics = "order-events", groupId = "order-status", concurrency = "4") // one thread per partition
+  void apply(ConsumerRecord<String, String> event) {
+    orders.apply(event.key(), event.value());
   }
   // #end
 }
 
-/** The moves of each article are applied in the order in which they were sent. */
+/** The events of each order are applied in the order in which they were sent. */
 @Component
 class OrderCheck implements Check {
   private final KafkaTemplate<String, String> kafka;
-  private final Moves moves;
+  private final Orders orders;
 
-  OrderCheck(KafkaTemplate<String, String> kafka, Moves moves) {
+  OrderCheck(KafkaTemplate<String, String> kafka, Orders orders) {
     this.kafka = kafka;
-    this.moves = moves;
+    this.orders = orders;
   }
 
   @Bean
-  static NewTopic moveTopic() {
-    return new NewTopic("moves", 4, (short) 1);
+  static NewTopic orderEvents() {
+    return new NewTopic("order-events", 4, (short) 1);
   }
 
   @Override
   public void run() throws Exception {
-    List<String> sent = List.of("in 5", "out 2", "out 3", "in 1");
-    for (String move : sent) {
-      for (String article : List.of("shirt", "shoe", "hat")) kafka.send("moves", article, move).get();
+    List<String> sent = List.of("placed", "paid", "canceled", "refunded");
+    for (String event : sent) {
+      for (String order : List.of("17", "18", "19")) kafka.send("order-events", order, event).get();
     }
-    for (String article : List.of("shirt", "shoe", "hat")) Check.eventually(sent, () -> moves.of(article));
+    for (String order : List.of("17", "18", "19")) Check.eventually(sent, () -> orders.of(order));
   }
 }

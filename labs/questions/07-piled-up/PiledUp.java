@@ -13,15 +13,15 @@ import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.stereotype.Component;
 import questions.Check;
 
-/** What breaks is compiled only: without `@Component` nobody listens. */
-class InTurn {
+/** The bug is compiled but not run: without `@Component`, Spring starts no listener. */
+class RoundRobin {
   private KafkaTemplate<String, String> kafka;
   private int turn = 0;
 
   // #excerpt before
-  @KafkaListener(topics = "bills", groupId = "billing")
-  void forward(ConsumerRecord<String, String> bill) {
-    kafka.send("bills-wide", turn++ % 10, bill.key(), bill.value());
+  @KafkaListener(topics = "late-orders", groupId = "dispatcher")
+  void forward(ConsumerRecord<String, String> order) {
+    kafka.send("late-orders-drain", turn++ % 10, order.key(), order.value());
   }
   // #end
 }
@@ -35,30 +35,30 @@ class Dispatcher {
   }
 
   // #excerpt after
-  @KafkaListener(topics = "bills", groupId = "billing")
-  void forward(ConsumerRecord<String, String> bill) throws Exception {
-    var copy = new ProducerRecord<>("bills-wide", bill.key(), bill.value());
-    copy.headers().add("origin", (bill.partition() + ":" + bill.offset()).getBytes(UTF_8));
-    kafka.send(copy).get(); // then the offset is committed
+  @KafkaListener(topics = "late-orders", groupId = "dispatcher")
+  void forward(ConsumerRecord<String, String> order) throws Exception {
+    var copy = new ProducerRecord<>("late-orders-drain", order.key(), order.value());
+    copy.headers().add("origin", (order.partition() + ":" + order.offset()).getBytes(UTF_8));
+    kafka.send(copy).get(); // Spring commits the offset after this returns.
   }
   // #end
 }
 
-/** What the wide topic has: by key the one partition, and the last bill with its origin. */
+/** Reads the temporary topic, and fails if a key appears in two partitions. */
 @Component
 class WideReader {
   final Map<String, Integer> partitions = new ConcurrentHashMap<>();
   final Map<String, String> origins = new ConcurrentHashMap<>();
 
-  @KafkaListener(topics = "bills-wide", groupId = "billing-wide")
-  void bill(ConsumerRecord<String, String> bill) {
-    Integer before = partitions.put(bill.key(), bill.partition());
-    if (before != null && before != bill.partition()) throw new IllegalStateException(bill.key() + " is in two partitions");
-    origins.put(bill.value(), new String(bill.headers().lastHeader("origin").value(), UTF_8));
+  @KafkaListener(topics = "late-orders-drain", groupId = "drain")
+  void order(ConsumerRecord<String, String> order) {
+    Integer before = partitions.put(order.key(), order.partition());
+    if (before != null && before != order.partition()) throw new IllegalStateException(order.key() + " is in two partitions");
+    origins.put(order.value(), new String(order.headers().lastHeader("origin").value(), UTF_8));
   }
 }
 
-/** Bills of one customer stay in one partition and know where they came from. */
+/** One customer's orders stay in one partition, and carry their origin. */
 @Component
 class PiledUpCheck implements Check {
   private final KafkaTemplate<String, String> kafka;
@@ -70,19 +70,19 @@ class PiledUpCheck implements Check {
   }
 
   @Bean
-  static NewTopic bills() {
-    return new NewTopic("bills", 1, (short) 1);
+  static NewTopic lateOrders() {
+    return new NewTopic("late-orders", 1, (short) 1);
   }
 
   @Bean
-  static NewTopic billsWide() {
-    return new NewTopic("bills-wide", 10, (short) 1);
+  static NewTopic lateOrdersDrain() {
+    return new NewTopic("late-orders-drain", 10, (short) 1);
   }
 
   @Override
   public void run() throws Exception {
-    for (int bill = 0; bill < 12; bill++) kafka.send("bills", "customer " + bill % 4, "bill " + bill).get();
-    Check.eventually("0:11", () -> reader.origins.get("bill 11"));
+    for (int order = 0; order < 12; order++) kafka.send("late-orders", "customer " + order % 4, "order " + order).get();
+    Check.eventually("0:11", () -> reader.origins.get("order 11"));
     Check.eventually(12, () -> reader.origins.size());
     Check.eventually(4, () -> reader.partitions.size());
   }

@@ -13,25 +13,25 @@ import org.springframework.stereotype.Component;
 import questions.Check;
 
 @Component
-class Parcels {
+class Orders {
   private final KafkaTemplate<String, String> kafka;
   final Queue<String> failed = new ConcurrentLinkedQueue<>();
 
-  Parcels(KafkaTemplate<String, String> kafka) {
+  Orders(KafkaTemplate<String, String> kafka) {
     this.kafka = kafka;
   }
 
   // #excerpt before
-  void sendOneByOne(List<String> parcels) throws Exception {
-    for (String parcel : parcels) kafka.send("post", parcel).get();
+  void sendOneByOne(List<String> orders) throws Exception {
+    for (String order : orders) kafka.send("new-orders", order).get();
   }
   // #end
 
   // #excerpt after
-  void send(List<String> parcels) {
-    for (String parcel : parcels) {
-      kafka.send("post", parcel).whenComplete((sent, error) -> {
-        if (error != null) failed.add(parcel); // to be sent again, or looked at
+  void send(List<String> orders) {
+    for (String order : orders) {
+      kafka.send("new-orders", order).whenComplete((sent, error) -> {
+        if (error != null) failed.add(order); // After a timeout, it may still be stored.
       });
     }
     kafka.flush();
@@ -39,32 +39,32 @@ class Parcels {
   // #end
 }
 
-/** Both ways deliver each parcel, and a record that no broker takes is heard of. */
+/** Both methods deliver every order, and a rejected record reaches the callback. */
 @Component
 class SendRoadCheck implements Check {
-  private final Parcels parcels;
+  private final Orders orders;
   private final AtomicInteger arrived = new AtomicInteger();
 
-  SendRoadCheck(Parcels parcels) {
-    this.parcels = parcels;
+  SendRoadCheck(Orders orders) {
+    this.orders = orders;
   }
 
   @Bean
-  static NewTopic parcelTopic() {
-    return new NewTopic("post", 1, (short) 1).configs(Map.of("max.message.bytes", "1000"));
+  static NewTopic newOrders() {
+    return new NewTopic("new-orders", 1, (short) 1).configs(Map.of("max.message.bytes", "1000"));
   }
 
-  @KafkaListener(topics = "post", groupId = "post-office")
-  void arrive(String parcel) {
+  @KafkaListener(topics = "new-orders", groupId = "order-count")
+  void arrive(String order) {
     arrived.incrementAndGet();
   }
 
   @Override
   public void run() throws Exception {
-    parcels.sendOneByOne(List.of("1", "2"));
-    parcels.send(List.of("3", "4", "5"));
+    orders.sendOneByOne(List.of("1", "2"));
+    orders.send(List.of("3", "4", "5"));
     Check.eventually(5, arrived::get);
-    parcels.send(List.of("x".repeat(10_000)));
-    Check.eventually(1, parcels.failed::size);
+    orders.send(List.of("x".repeat(10_000)));
+    Check.eventually(1, orders.failed::size);
   }
 }

@@ -12,61 +12,61 @@ import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.stereotype.Component;
 import questions.Check;
 
-/** The card company, which refuses one trip until somebody has repaired that. */
+/** The order store, which rejects one event until the fault is repaired. */
 @Component
-class Card {
-  final List<String> charged = new CopyOnWriteArrayList<>();
-  volatile String refused = "trip 1";
+class Orders {
+  final List<String> applied = new CopyOnWriteArrayList<>();
+  volatile String failing = "17 paid";
 
-  void charge(String trip) {
-    if (trip.equals(refused)) throw new IllegalStateException(trip + " cannot be charged");
-    charged.add(trip);
+  void apply(String event) {
+    if (event.equals(failing)) throw new IllegalStateException(event + " cannot be applied");
+    applied.add(event);
   }
 }
 
-/** What breaks is compiled only: without `@Component` nobody listens. */
+/** The bug is compiled but not run: without `@Component`, Spring starts no listener. */
 class Later {
-  private Card card;
+  private Orders orders;
 
   // #excerpt before
-  @RetryableTopic(attempts = "3") // then the dead letter topic
-  @KafkaListener(topics = "trips", groupId = "charging")
-  void charge(ConsumerRecord<String, String> trip) {
-    card.charge(trip.value());
+  @RetryableTopic(attempts = "3") // then the dead-letter topic
+  @KafkaListener(topics = "order-updates", groupId = "order-updater")
+  void apply(ConsumerRecord<String, String> event) {
+    orders.apply(event.value());
   }
   // #end
 }
 
 @Component
-class Charging {
-  private final Card card;
+class Updater {
+  private final Orders orders;
   private final Parked parked;
 
-  Charging(Card card, Parked parked) {
-    this.card = card;
+  Updater(Orders orders, Parked parked) {
+    this.orders = orders;
     this.parked = parked;
   }
 
   // #excerpt after
-  @KafkaListener(topics = "trips", groupId = "charging")
-  void charge(ConsumerRecord<String, String> trip) {
+  @KafkaListener(topics = "order-updates", groupId = "order-updater")
+  void apply(ConsumerRecord<String, String> event) {
     try {
-      if (parked.has(trip.key())) parked.add(trip);
-      else card.charge(trip.value());
-    } catch (IllegalStateException refused) {
-      parked.add(trip);
+      if (parked.has(event.key())) parked.add(event);
+      else orders.apply(event.value());
+    } catch (IllegalStateException failing) {
+      parked.add(event);
     }
   }
   // #end
 
-  /** From time to time: the first of each customer, and the next one when that is done. */
+  /** Retries the oldest parked event of each key. Run it on a schedule. */
   void tryAgain() {
     for (Parked.Row row : parked.oldest()) {
       try {
-        card.charge(row.trip());
+        orders.apply(row.event());
         parked.remove(row);
-      } catch (IllegalStateException refused) {
-        // It stays where it is, and so does its customer.
+      } catch (IllegalStateException failing) {
+        // The event stays parked, and so does its key.
       }
     }
   }
@@ -74,25 +74,25 @@ class Charging {
 
 @Component
 class Parked {
-  record Row(long place, String trip) {}
+  record Row(long place, String event) {}
 
   private final JdbcTemplate database;
 
   Parked(JdbcTemplate database) {
     this.database = database;
-    database.execute("CREATE TABLE parked (place BIGINT PRIMARY KEY, customer VARCHAR, trip VARCHAR)");
+    database.execute("CREATE TABLE parked (place BIGINT PRIMARY KEY, orderId VARCHAR, event VARCHAR)");
   }
 
-  boolean has(String customer) {
-    return count("WHERE customer = ?", customer) > 0;
+  boolean has(String orderId) {
+    return count("WHERE orderId = ?", orderId) > 0;
   }
 
-  void add(ConsumerRecord<String, String> trip) {
-    database.update("INSERT INTO parked VALUES (?, ?, ?) ON CONFLICT DO NOTHING", trip.offset(), trip.key(), trip.value());
+  void add(ConsumerRecord<String, String> event) {
+    database.update("INSERT INTO parked VALUES (?, ?, ?) ON CONFLICT DO NOTHING", event.offset(), event.key(), event.value());
   }
 
   List<Row> oldest() {
-    String first = "SELECT place, trip FROM parked WHERE place IN (SELECT min(place) FROM parked GROUP BY customer)";
+    String first = "SELECT place, event FROM parked WHERE place IN (SELECT min(place) FROM parked GROUP BY orderId)";
     return database.query(first, (row, at) -> new Row(row.getLong(1), row.getString(2)));
   }
 
@@ -105,39 +105,39 @@ class Parked {
   }
 }
 
-/** While trip 1 is refused the other customer is charged, and trip 3 waits behind it; then both are charged in their order. */
+/** While order 17 is blocked, order 18 proceeds. After the repair, the events of order 17 are applied in order. */
 @Component
 class KeepsFailingCheck implements Check {
   private final KafkaTemplate<String, String> kafka;
-  private final Card card;
+  private final Orders orders;
   private final Parked parked;
-  private final Charging charging;
+  private final Updater updater;
 
-  KeepsFailingCheck(KafkaTemplate<String, String> kafka, Card card, Parked parked, Charging charging) {
+  KeepsFailingCheck(KafkaTemplate<String, String> kafka, Orders orders, Parked parked, Updater updater) {
     this.kafka = kafka;
-    this.card = card;
+    this.orders = orders;
     this.parked = parked;
-    this.charging = charging;
+    this.updater = updater;
   }
 
   @Bean
-  static NewTopic trips() {
-    return new NewTopic("trips", 1, (short) 1);
+  static NewTopic orderUpdates() {
+    return new NewTopic("order-updates", 1, (short) 1);
   }
 
   @Override
   public void run() throws Exception {
-    kafka.send("trips", "customer A", "trip 1").get();
-    kafka.send("trips", "customer B", "trip 2").get();
-    kafka.send("trips", "customer A", "trip 3").get();
+    kafka.send("order-updates", "17", "17 paid").get();
+    kafka.send("order-updates", "18", "18 paid").get();
+    kafka.send("order-updates", "17", "17 canceled").get();
     Check.eventually(2, () -> parked.count(""));
-    Check.eventually(List.of("trip 2"), () -> card.charged);
-    charging.tryAgain();
+    Check.eventually(List.of("18 paid"), () -> orders.applied);
+    updater.tryAgain();
     Check.eventually(2, () -> parked.count(""));
-    card.refused = "none";
-    charging.tryAgain();
-    charging.tryAgain();
-    Check.eventually(List.of("trip 2", "trip 1", "trip 3"), () -> card.charged);
+    orders.failing = "none";
+    updater.tryAgain();
+    updater.tryAgain();
+    Check.eventually(List.of("18 paid", "17 paid", "17 canceled"), () -> orders.applied);
     Check.eventually(0, () -> parked.count(""));
   }
 }

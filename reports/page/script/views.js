@@ -36,7 +36,9 @@ function show(isMove) {
   const first = document.getElementById(anchorOf('questions')) ?? views[0];
   const view = target?.closest('.view') ?? first;
   if (!view) return;
-  if (view.lang && !view.classList.contains('report') && view.lang !== language()) setLanguage(view.lang);
+  // English reports are also shown to readers of Chinese, because some reports have no translation.
+  const isShared = view.classList.contains('report') && view.lang === 'en';
+  if (view.lang && !isShared && view.lang !== language()) setLanguage(view.lang);
   for (const each of views) each.classList.toggle('on', each === view);
   if (view.classList.contains('report')) view.querySelector(':scope > details').open = true;
   for (let folded = target?.closest('details'); folded; folded = folded.parentElement?.closest('details'))

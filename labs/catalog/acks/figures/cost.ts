@@ -181,12 +181,14 @@ function priceOf(cells: readonly Cell[]): Price {
       'price-throughput': {
         ...axes,
         title: `With three replicas, acks=all keeps ${percent(figures['ratio.all']!)} % of the throughput of acks=1, and an fsync per record keeps ${percent(figures['ratio.flush']!)} % of that`,
+        caption: 'Brokers and producer share one machine. Bars whose whiskers overlap do not differ measurably.',
         y: { name: 'throughput', unit: 'records/s' },
         series: [bars('rate', 'throughput')],
       },
       'price-latency': {
         ...axes,
         title: 'Latency of waiting for the leader, the ISR, or an fsync',
+        caption: 'Brokers and producer share one machine, so no network latency is included.',
         y: { name: 'latency', unit: 'ms', scale: 'log' },
         series: [bars('p50', 'p50'), bars('p99', 'p99')],
       },

@@ -136,8 +136,14 @@ function priceOf(rates: Results<Kind, number>, p99s: Results<Kind, number>): Pri
   return {
     figures,
     charts: {
-      'price-throughput': bars('rate', 'Throughput with and without idempotence', 'throughput', 'records/s'),
-      'price-p99': bars('p99', 'Latency with and without idempotence', 'p99 latency', 'ms'),
+      'price-throughput': {
+        ...bars('rate', 'Throughput with and without idempotence', 'throughput', 'records/s'),
+        caption: 'Both producers use acks=all. The whiskers span all rounds. If they overlap, the difference is noise.',
+      },
+      'price-p99': {
+        ...bars('p99', 'Latency with and without idempotence', 'p99 latency', 'ms'),
+        caption: 'Both producers use acks=all. A small difference between the bars is noise.',
+      },
     },
     price: [
       { metric: 'throughput', before: 'rate.plain', after: 'rate.idempotent' },

@@ -48,13 +48,13 @@ export interface PlainApplication extends Pick<Application, 'consumer' | 'stamp'
  */
 export class WorkFailed extends Error {}
 
-// #excerpt read-process-write
 export async function readProcessWrite(application: Application, setup: Setup): Promise<never> {
   const { consumer } = application;
   for (;;) {
     const records = await consumer.poll(POLL_MS);
     if (records.length === 0) continue;
     const producer = await application.producer();
+    // #excerpt read-process-write
     must(await producer.begin());
     try {
       for (const record of records) await process(record, producer, application, setup);
@@ -65,9 +65,9 @@ export async function readProcessWrite(application: Application, setup: Setup): 
       must(await producer.abort());
       if (setup.afterAbort === 'seek-back') await seekBack(consumer, records);
     }
+    // #end
   }
 }
-// #end
 
 async function process(
   record: SeenRecord,
@@ -91,25 +91,23 @@ async function seekBack(consumer: ConsumerDriver, records: readonly SeenRecord[]
 }
 // #end
 
-// #excerpt plain
 /** The same without a transaction: an idempotent producer, and then an offset commit. */
 export async function readProcessWritePlainly(application: PlainApplication): Promise<never> {
   const { consumer, plain: producer } = application;
   for (;;) {
+    // #excerpt plain
     const records = await consumer.poll(POLL_MS);
-    for (const record of records) {
-      const { key } = record;
-      must(
-        await producer.send({ topic: RESULTS, partition: NOTICES, key, value: application.stamp('notice', record) }),
-      );
-      must(
-        await producer.send({ topic: RESULTS, partition: RECEIPTS, key, value: application.stamp('receipt', record) }),
-      );
-    }
+    for (const record of records) await sendResults(record, producer, application);
     if (records.length > 0) must(await consumer.commit(nextOffsets(records)));
+    // #end
   }
 }
-// #end
+
+async function sendResults(record: SeenRecord, producer: ProducerDriver, { stamp }: PlainApplication): Promise<void> {
+  const { key } = record;
+  must(await producer.send({ topic: RESULTS, partition: NOTICES, key, value: stamp('notice', record) }));
+  must(await producer.send({ topic: RESULTS, partition: RECEIPTS, key, value: stamp('receipt', record) }));
+}
 
 function firstOffsets(records: readonly SeenRecord[]): CommitOffset[] {
   const first = new Map<string, CommitOffset>();

@@ -84,19 +84,20 @@ export function commitLate(consumer: () => ConsumerDriver, worker: Worker): Appl
 }
 // #end
 
-// #excerpt commit-on-revoke
 export function commitOnRevoke(consumer: () => ConsumerDriver, worker: Worker): Application {
   const background = new BackgroundWork(worker);
   return {
     get isBusy() {
       return background.isBusy;
     },
+    // #excerpt commit-on-revoke
     revoked: async (partitions) => {
       await background.settle(partitions);
       // If the commit is rejected, this member was removed, and the next owner reprocesses the records.
       const last = background.take(partitions);
       if (last.length > 0) await consumer().commit(last);
     },
+    // #end
     run: async () => {
       while (!worker.isStopping) {
         background.push(await consumer().poll(POLL_MS));
@@ -110,4 +111,3 @@ export function commitOnRevoke(consumer: () => ConsumerDriver, worker: Worker): 
     },
   };
 }
-// #end

@@ -101,7 +101,10 @@ function figuresOf(rows: readonly Row[]): LabFigures {
   ]);
   return {
     figures,
-    charts: { ...charts, ...(rows.length === 0 ? {} : { silence: silenceChart(rows) }) },
+    charts: {
+      ...charts,
+      ...(rows.length === 0 ? {} : { interrupted: interruptedChart(rows), silence: silenceChart(rows) }),
+    },
     tables: { leave: movesTable(rows, 'leave'), return: movesTable(rows, 'join'), assignments: assignmentsTable(rows) },
     price,
     verdicts: judgeMeasured(MEASURED_CLAIMS, Object.fromEntries(rows.map(({ id, play }) => [id, play.leave])), 'sim'),
@@ -181,6 +184,21 @@ function gantt({ title, client, target, play }: Row): GanttChart {
   };
 }
 
+function interruptedChart(rows: readonly Row[]): BarChart {
+  return {
+    type: 'bar',
+    horizontal: true,
+    title: 'Partitions revoked needlessly when a member leaves',
+    caption:
+      'One of three members leaves a group with six partitions. A bar counts the partitions that were revoked and then returned to the same member.',
+    source: 'one run per assignor: the classic protocol in the simulator, KIP-848 on real processes',
+    x: { name: 'assignor', unit: '' },
+    y: { name: 'revoked but not moved', unit: 'partitions', min: 0 },
+    categories: rows.map(({ title }) => title),
+    series: [{ name: 'revoked but not moved', values: rows.map(({ play }) => play.leave.interrupted) }],
+  };
+}
+
 function silenceChart(rows: readonly Row[]): BarChart {
   const of = (pick: (change: Change) => number): number[] => rows.map(({ play }) => pick(play.leave));
   return {
@@ -188,7 +206,7 @@ function silenceChart(rows: readonly Row[]): BarChart {
     horizontal: true,
     title: 'How long partitions pause when a member leaves',
     caption:
-      'The second bar is the pause of partitions that keep their owner. Cooperative protocols do not interrupt them.',
+      'Incremental protocols do not speed up the handover: a moved partition can pause longer. The first four bars are in simulated time, and KIP-848 ran on real processes with another client, so do not compare the two groups.',
     source: 'measured: the longest time between two deliveries from a partition during the rebalance',
     x: { name: 'assignor', unit: '' },
     y: { name: 'longest pause', unit: 'ms' },

@@ -131,6 +131,7 @@ function fetchChart(
   return {
     type: 'bar',
     title,
+    caption: 'This is mqlab’s broker, with the data in the page cache and TLS off.',
     source: both[0]!.source ?? '',
     x: { name: 'transfer from file to socket', unit: '' },
     y: { name, unit },

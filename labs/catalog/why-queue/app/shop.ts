@@ -39,8 +39,8 @@ export async function calls({ database, services }: Shop, order: Order): Promise
 // #excerpt queue
 export async function queue({ database, queue }: Shop, order: Order): Promise<void> {
   await database.write(({ orders }) => orders.set(order.id, order));
-  const answer = await queue.send({ topic: TOPIC, key: order.customer, value: order.id });
-  if (answer.outcome !== 'ok') throw new Error('the queue does not answer');
+  const { outcome } = await queue.send({ topic: TOPIC, key: order.customer, value: order.id });
+  if (outcome !== 'ok') throw new Error('the send failed');
 }
 // #end
 

@@ -1,0 +1,78 @@
+package questions.rebalance;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.springframework.context.annotation.Bean;
+import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.stereotype.Component;
+import questions.Check;
+
+/** Each payment takes 400 ms, so ten in one poll exceed the poll interval. */
+@Component
+class SlowPayments {
+  final List<String> paid = new CopyOnWriteArrayList<>();
+
+  void pay(String order) throws InterruptedException {
+    Thread.sleep(400);
+    paid.add(order);
+  }
+}
+
+/** The bug is compiled but not run: without `@Component`, Spring starts no listener. */
+class Before {
+  private SlowPayments payments;
+
+  // #excerpt before
+  @KafkaListener(topics = "slow-orders", groupId = "slow-payments",
+      properties = "max.poll.interval.ms=3000") // up to 500 records per poll
+  void pay(String order) throws InterruptedException {
+    payments.pay(order);
+  }
+  // #end
+}
+
+@Component
+class After {
+  private final SlowPayments payments;
+
+  After(SlowPayments payments) {
+    this.payments = payments;
+  }
+
+  // #excerpt after
+  @KafkaListener(topics = "slow-orders", groupId = "slow-payments",
+      properties = {"max.poll.interval.ms=3000", "max.poll.records=1"})
+  void pay(String order) throws InterruptedException {
+    payments.pay(order);
+  }
+  // #end
+}
+
+/** Ten slow orders are each paid once. */
+@Component
+class RebalanceCheck implements Check {
+  private final KafkaTemplate<String, String> kafka;
+  private final SlowPayments payments;
+
+  RebalanceCheck(KafkaTemplate<String, String> kafka, SlowPayments payments) {
+    this.kafka = kafka;
+    this.payments = payments;
+  }
+
+  @Bean
+  static NewTopic slowOrders() {
+    return new NewTopic("slow-orders", 1, (short) 1);
+  }
+
+  @Override
+  public void run() throws Exception {
+    List<String> orders = List.of("10", "11", "12", "13", "14", "15", "16", "17", "18", "19");
+    for (String order : orders) kafka.send("slow-orders", order);
+    Check.eventually(orders, () -> payments.paid);
+    // A redelivery would arrive before this order.
+    kafka.send("slow-orders", "20");
+    Check.eventually(10, () -> payments.paid.indexOf("20"));
+  }
+}

@@ -1,0 +1,98 @@
+/** The strings of lab reports. Text that comes from a run is translated by `study/labels.ts`. */
+import type { ClaimVerdict, RunVerdict } from '../run-data.ts';
+import type { Language } from './languages.ts';
+
+const en = {
+  language: 'en' as Language,
+  labeled: (label: string, text: string) => `**${label}:** ${text}`,
+  /** Verdicts, variants and other identifiers. */
+  term: (identifier: string) => identifier,
+  columns: {
+    variant: 'Variant',
+    scenario: 'Scenario',
+    result: 'Result',
+    expected: 'Expected',
+    runs: 'Runs',
+    target: 'Target',
+    client: 'Client',
+    seed: 'Seed',
+    version: 'Version',
+  },
+  costColumns: ['Metric', 'Before', 'After', 'Change'],
+  withinNoise: 'within the noise',
+  scope: 'Scope',
+  replay: 'Replay:',
+  alsoSeen: (client: string, target: string) => `Also seen with ${client} on the ${target} target: `,
+  lead: 'This report is generated from one run of the lab.',
+  explainedIn: 'The explanation is in the study guide:',
+  otherLanguage: '中文',
+  verdicts: 'Verdicts',
+  counterexamples: 'Counterexamples',
+  counterexamplesLead: 'Each was found by random search and then shrunk. The decisive step is in bold.',
+  noCounterexample:
+    'No run of this lab violated an invariant, so there is no counterexample. This is evidence, not proof.',
+  measurements: 'Measurements',
+  cost: 'Cost of the fix',
+  method: 'Method',
+  methodText:
+    'A scenario runs generated plans of operations and faults, and checkers judge each history. A `before` scenario is expected to fail, and an `after` scenario is expected to hold. The `sim` target runs mqlab’s broker in simulated time, and `local` runs it as real processes.',
+  limits: 'Limits',
+};
+
+const zhTerms: Readonly<Record<ClaimVerdict | RunVerdict, string> & Record<string, string>> = {
+  confirmed: '成立',
+  refuted: '不成立',
+  conditional: '有条件成立',
+  outdated: '已过时',
+  'not measurable here': '本机未测',
+  inconclusive: '暂无结论',
+  holds: '未发现违反',
+  violated: '违反',
+  'legal anomaly': 'Kafka 允许的异常',
+  measured: '实测',
+  recorded: '历史记录',
+  derived: '推算',
+  before: '修复前',
+  after: '修复后',
+  'as expected': '符合预期',
+  skipped: '已跳过',
+  or: '或',
+};
+
+const zh: typeof en = {
+  language: 'zh',
+  labeled: (label, text) => `**${label}**：${text}`,
+  term: (identifier) => zhTerms[identifier] ?? identifier,
+  columns: {
+    variant: '版本',
+    scenario: '场景',
+    result: '结果',
+    expected: '预期',
+    runs: '运行次数',
+    target: '目标',
+    client: '客户端',
+    seed: '种子',
+    version: 'broker',
+  },
+  costColumns: ['指标', '之前', '之后', '变化'],
+  withinNoise: '在误差范围内',
+  scope: '适用范围',
+  replay: '重放：',
+  alsoSeen: (client, target) => `在 ${target} 目标上用 ${client} 也能复现：`,
+  lead: '本报告由实验的一次运行生成。时间线、运行环境和全部测量值见英文版。',
+  explainedIn: '讲解见学习指南：',
+  otherLanguage: 'English',
+  verdicts: '结论',
+  counterexamples: '反例',
+  counterexamplesLead: '每个反例都由随机搜索发现，再缩减到最小。加粗的是关键一步。',
+  noCounterexample: '这个实验没有任何一次运行违反不变量，所以没有反例。这是证据，不是证明。',
+  measurements: '测量结果',
+  cost: '修复的代价',
+  method: '方法',
+  methodText:
+    '每个场景运行自动生成的操作和故障计划，再由检查器判定每份历史。修复前的场景预期会失败，修复后的预期不会。`sim` 目标按模拟时间运行 mqlab 的 broker，`local` 目标用真实进程运行它。',
+  limits: '局限',
+};
+
+export type ReportWords = typeof en;
+export const reportWords: Readonly<Record<Language, ReportWords>> = { en, zh };
