@@ -1,6 +1,6 @@
 /**
- * `npm run picture` takes the README's screenshot of the last generated page in headless Chromium. To choose another
- * page or section, run `npm run picture -- FILE#ID`.
+ * `npm run picture` takes the README's screenshot in headless Chromium: the front page of the last generated study guide,
+ * with records in flight. To choose another page or section, run `npm run picture -- FILE#ID`.
  */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -8,15 +8,38 @@ import { pathToFileURL } from 'node:url';
 import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 
 const REPORTS = resolve(import.meta.dirname, '../../reports');
-const [file = '', id = 'consume-once'] = (process.argv[2] ?? join(REPORTS, 'out/index.html')).split('#');
+const [file = '', id = ''] = (process.argv[2] ?? join(REPORTS, 'out/index.html')).split('#');
 if (chromiumPath === undefined)
   throw new Error('Chromium was not found. Run CHROMIUM=/path/to/chromium npm run picture');
 if (!existsSync(file)) throw new Error(`${file} does not exist. Run npm run labs first`);
 const browser = await launchChromium();
 try {
-  const page = await browser.newPage({ viewport: { width: 1100, height: 760 }, colorScheme: 'light' });
+  // With reduced motion, the demo stops at the same moment every time.
+  const page = await browser.newPage({
+    viewport: { width: 1100, height: 860 },
+    deviceScaleFactor: 1.5,
+    colorScheme: 'light',
+    locale: 'en-US',
+    reducedMotion: 'reduce',
+  });
   await page.goto(`${pathToFileURL(resolve(file)).href}#${id}`);
-  await page.waitForTimeout(500);
+  if (id === '') {
+    await page.waitForSelector('.on .demo .broker');
+    await page.emulateMedia({ reducedMotion: 'no-preference' });
+    // Play until the next records move, then drop the timer that would land them and hold them halfway.
+    await page.evaluate(`new Promise((resolve) => {
+      const setTimer = setTimeout;
+      window.setTimeout = (...args) => {
+        if (document.querySelector('.in-flight') === null) return setTimer(...args);
+        for (const flight of document.getAnimations()) {
+          flight.pause();
+          flight.currentTime = 340;
+        }
+        resolve();
+      };
+      document.querySelector('.on .demo .time button').click();
+    })`);
+  } else await page.waitForTimeout(500);
   await page.screenshot({ path: join(REPORTS, 'sample/page.png') });
 } finally {
   await browser.close();

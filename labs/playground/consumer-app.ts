@@ -34,6 +34,8 @@ const TIMES = {
 
 export class ConsumerApp {
   readonly name: string;
+  /** The offset after the last polled record, by partition. */
+  readonly positions = new Map<number, number>();
   readonly #target: Target;
   readonly #recorder: Recorder;
   readonly #settings: () => PlaySettings;
@@ -62,6 +64,7 @@ export class ConsumerApp {
 
   ended(): void {
     this.#inHand.clear();
+    this.positions.clear();
     this.#partitions = [];
   }
 
@@ -84,6 +87,8 @@ export class ConsumerApp {
         .assignment()
         .map(({ partition }) => partition)
         .sort((a, b) => a - b);
+      for (const partition of this.positions.keys())
+        if (!this.#partitions.includes(partition)) this.positions.delete(partition);
       const partitions = this.#partitions.map((partition) => ({ topic: TOPIC, partition }));
       const { generation } = consumer.groupMetadata();
       this.#recorder.note(this.name, { type: 'assign', group: GROUP, generation, partitions });
@@ -104,6 +109,7 @@ export class ConsumerApp {
         this.#recorder.note(this.name, { type: 'poll', records });
         const since = ports.clock.monotonic();
         for (const { key, value } of records) this.#inHand.set(value, { key, value, since });
+        for (const { partition, offset } of records) this.positions.set(partition, offset + 1);
         const { commit } = this.#settings();
         if (commit === 'before') await this.#commit(consumer, records);
         for (const record of records) await this.#pay(ports, record, consumer.groupMetadata().generation);

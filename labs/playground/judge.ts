@@ -33,6 +33,8 @@ export interface Judgement {
   readonly counts: Counts;
   readonly harmed: ReadonlyMap<string, readonly Harm[]>;
   readonly findings: readonly Finding[];
+  /** The orders with a final outcome: paid, sent to the dead-letter queue, lost or skipped. */
+  readonly settled: ReadonlySet<string>;
 }
 
 /** The current state of the cluster and its consumers. */
@@ -55,8 +57,10 @@ export function judge(history: History, { logs, committed, inHand }: Held): Judg
   const keyOf = new Map<string, string | null>();
   const outcomes = { sent: 0, acknowledged: 0, refused: 0 };
   const paid = new Set<string>();
+  const deadLetters: string[] = [];
   for (const { data, phase } of history.operations) {
     if (data.type === 'effect') paid.add(data.value);
+    if (data.type === 'dead-letter') deadLetters.push(data.value);
     if (data.type !== 'send') continue;
     keyOf.set(data.value, data.key);
     if (phase === 'invoke') outcomes.sent++;
@@ -83,18 +87,20 @@ export function judge(history: History, { logs, committed, inHand }: Held): Judg
     if (known === undefined) harmed.set(value, [harm]);
     else if (!known.includes(harm)) known.push(harm);
   }
-  const count = (...harms: readonly Harm[]): number =>
-    [...harmed.values()].filter((each) => each.some((harm) => harms.includes(harm))).length;
+  const withHarm = (...harms: readonly Harm[]): string[] =>
+    [...harmed].filter(([, each]) => each.some((harm) => harms.includes(harm))).map(([value]) => value);
+  const lost = withHarm('lost', 'unpaid');
   return {
     counts: {
       ...outcomes,
       paid: paid.size,
-      lost: count('lost', 'unpaid'),
-      doubled: count('stored-twice', 'paid-twice'),
-      overtaken: count('overtaken'),
+      lost: lost.length,
+      doubled: withHarm('stored-twice', 'paid-twice').length,
+      overtaken: withHarm('overtaken').length,
     },
     harmed,
     findings,
+    settled: new Set([...paid, ...deadLetters, ...lost]),
   };
 }
 

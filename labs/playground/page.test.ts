@@ -8,9 +8,11 @@ import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 import { orderingRun } from '@mqlab/reports/test/fixture.ts';
 import { lowContrast } from '@mqlab/reports/test/low-contrast.ts';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { enginePack } from './engine/engine.ts';
 import { replaySession } from './replay.ts';
+import { parsePlan } from './token.ts';
+import { TOUR } from './tour.ts';
 
 const STEPS_MAX = 80;
 
@@ -25,13 +27,22 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
     browser = await launchChromium();
   });
 
+  afterEach(async () => {
+    for (const context of browser.contexts()) await context.close();
+  });
+
   afterAll(async () => {
     await browser?.close();
     rmSync(folder, { recursive: true, force: true });
   });
 
   async function open(address: string, options: Parameters<Browser['newContext']>[0] = {}) {
-    const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, locale: 'en-US', ...options });
+    const context = await browser.newContext({
+      viewport: { width: 1280, height: 900 },
+      locale: 'en-US',
+      reducedMotion: 'reduce',
+      ...options,
+    });
     const page = await context.newPage();
     const messages: string[] = [];
     page.on('console', (message) => messages.push(message.text()));
@@ -41,7 +52,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
   }
 
   const count = (page: Page, name: string): Promise<string> => page.locator(`.on [data-count=${name}] dd`).innerText();
-  const broker = (id: number, action: string) => `.on .node[data-node="${id}"] button[data-action="${action}"]`;
+  const broker = (id: number, action: string) => `.on [data-box="${id}"] button[data-action="${action}"]`;
 
   /** Steps until the current sentence matches. */
   async function until(page: Page, told: RegExp): Promise<void> {
@@ -74,16 +85,16 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
 
   test('acks=all is refused once two leaders are dead, and an unclean election loses an order', async () => {
     const { page, messages } = await open('');
-    await page.click('.front .try a');
-    await page.click('.on .shop .main');
+    await page.click('.on .demo a[href="#play"]');
+    await page.click('.on .producer .main');
     await until(page, /acknowledgement for order 1/);
     await page.click(broker(1, 'kill'));
     await until(page, /Broker 2 becomes the leader of partition 0/);
-    await page.click('.on .shop .main');
+    await page.click('.on .producer .main');
     await until(page, /acknowledgement for order 2/);
     await page.click(broker(2, 'kill'));
     await until(page, /Broker 3 becomes the leader of partition 0/);
-    await page.click('.on .shop .main');
+    await page.click('.on .producer .main');
     await until(page, /order 3 is rejected: NOT_ENOUGH_REPLICAS/);
     expect(await count(page, 'lost')).toBe('0');
 
@@ -103,7 +114,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
     const [, token = ''] = new URL(page.url()).hash.split('play=');
     expect((await replaySession(token)).lines).toContain('1 lost, 0 duplicated, 0 out of order');
     const friend = await open(`#zh.play=${token}`, { viewport: { width: 390, height: 800 }, colorScheme: 'dark' });
-    await friend.page.waitForSelector('.on .node');
+    await friend.page.waitForSelector('.on .broker');
     expect(await friend.page.locator('.on .verdict').innerText()).toBe('✕ 订单 2：已确认，但日志里没有');
     expect(await friend.page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
     expect([...messages, ...friend.messages]).toEqual([]);
@@ -132,23 +143,79 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
     const { page, messages } = await open('#consume-once');
     await page.click('#consume-once a[href="#play=consume-once"]');
     await until(page, /Consumer 1 pays order 1/);
-    await page.click('.on .consumer .first');
-    await until(page, /The cluster is idle/);
-    await page.click('.on .consumer .first');
+    await page.click('.on .consumer .faults > button');
+    await page.waitForSelector('.on [data-wait=no-consumer]');
+    for (let steps = 0; steps < 3; steps++) await page.keyboard.press('ArrowRight');
+    await page.click('.on .consumer .faults > button');
     await until(page, /Consumer 1 pays order 1/);
     expect(await count(page, 'duplicated')).toBe('1');
     await page.keyboard.press('ArrowLeft');
     await page.waitForFunction(`document.querySelector('.on [data-count=duplicated] dd').innerText === '0'`);
-    await page.fill('.on .shop input[type=text]', '<img src=x onerror=alert(1)>');
-    await page.click('.on .shop .main');
+    await page.fill('.on .settings input[type=text]', '<img src=x onerror=alert(1)>');
+    await page.click('.on .producer .main');
     await until(page, /order 4/);
     expect(await page.locator('.on img').count()).toBe(0);
     await page.keyboard.press('1');
-    await page.waitForSelector('.on .node[data-node="1"][data-state=down]');
+    await page.waitForSelector('.on [data-box="1"][data-state=down]');
     for (const colorScheme of ['light', 'dark'] as const) {
       await page.emulateMedia({ colorScheme });
       expect(await page.evaluate(lowContrast), colorScheme).toEqual([]);
     }
     expect(messages).toEqual([]);
+  });
+
+  test('a blocked order names its obstacle and offers the remedy, and a timeout can be skipped', async () => {
+    const { page, messages } = await open('#play=play1.0:cut:1.0:send::1.4268');
+    expect(await page.innerText('.on .wait p')).toContain('consumer 1 still fetches from broker 1');
+    expect(await page.innerText('.on [data-metric=UnderReplicatedPartitions] dd')).toBe('1');
+    expect(await page.getAttribute('.on [data-ends="2 1"]', 'data-link')).toBe('broken');
+    await page.click('.on .wait button');
+    await until(page, /Consumer 1 pays order 1/);
+
+    await page.evaluate(`location.hash = 'play=play1.0:send::1.400:kill:1.10'`);
+    await page.click('.on [data-wait=election] button');
+    await page.waitForSelector('.on [data-box="2"] [data-role=leader]');
+    await page.dispatchEvent('.on [data-ends="2 3"]', 'click');
+    await page.waitForSelector('.on [data-box="3"][data-state=cut]');
+    expect(messages).toEqual([]);
+  });
+
+  test('the tour loses an order and then prevents the loss, and it solves no challenge', async () => {
+    const { page, messages } = await open('#play=tour', { reducedMotion: 'no-preference' });
+    await page.click('.on .producer [data-cue]');
+    await page.waitForSelector('.on .diagram .in-flight');
+    const lost: string[] = [];
+    for (let stop = 1; stop < TOUR.length; stop++) {
+      // While the tour plays, this key jumps to the next stop.
+      await page.keyboard.press('ArrowRight');
+      await page.waitForSelector(`.on [data-tour="${stop}"] .tour`);
+      const clock = `${(parsePlan(TOUR[stop]!.token).untilMs / 1000).toFixed(3)} s simulated`;
+      await page.locator('.on .clock').getByText(clock).waitFor();
+      lost.push(await count(page, 'lost'));
+      if (stop + 1 < TOUR.length) await page.click('.on .time .primary');
+    }
+    expect(lost.join('')).toBe('00011000');
+    expect(await count(page, 'paid')).toBe('2');
+    expect(await page.locator('.on .solved').count()).toBe(0);
+    expect(messages).toEqual([]);
+  });
+
+  test('the front page runs the system only while it is visible, and has an outline without JavaScript', async () => {
+    const { page, messages } = await open('', { reducedMotion: 'no-preference' });
+    await page.waitForSelector('.on .demo .in-flight');
+    await page.evaluate(`{
+      const post = Worker.prototype.postMessage;
+      Worker.prototype.postMessage = function (request) {
+        window.lastRequestMs = performance.now();
+        post.call(this, request);
+      };
+    }`);
+    await page.waitForFunction('window.lastRequestMs > 0');
+    await page.evaluate('scrollTo(0, document.body.scrollHeight)');
+    // This is longer than any pause of a running demo.
+    await page.waitForFunction('performance.now() - window.lastRequestMs > 2500');
+    expect(messages).toEqual([]);
+    const still = await open('', { javaScriptEnabled: false });
+    expect(await still.page.locator('.demo .sketch').first().isVisible()).toBe(true);
   });
 });

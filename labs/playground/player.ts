@@ -18,22 +18,33 @@ export type PlayRequest =
   | { readonly kind: 'open'; readonly token: string; readonly from?: string | null }
   | { readonly kind: 'do'; readonly command: Command }
   | { readonly kind: 'step' }
+  /** Like `step` for at most `msMax`, but it includes the events that are concurrent with the first one. */
+  | { readonly kind: 'hop'; readonly msMax: number }
+  /** Advances until the current wait is over, but by at most `msMax`. */
+  | { readonly kind: 'skip'; readonly msMax: number }
   | { readonly kind: 'run'; readonly ms: number }
   | { readonly kind: 'back' };
 
 export type PlayResponse = {
   readonly snapshot: PlaySnapshot | null;
   readonly canGoBack: boolean;
+  /** The time at which the opened token ends. */
+  readonly endMs?: number;
   /** Why the request was rejected. The session is unchanged in that case. */
   readonly error?: string;
 };
 
 const MOMENTS_MAX = 100;
+/** Less than the network latency, so no event of a hop is the result of a message that another one sent. */
+const CONCURRENT_MS = 7;
+/** A wait can end without an event, so it is checked this often. */
+const SKIP_STEP_MS = 250;
 
 export class Player {
   #session: Session | null = null;
   /** The plan before each step, newest last. */
   #moments: Plan[] = [];
+  #endMs = 0;
   #lastKind: PlayRequest['kind'] | null = null;
 
   async answer(request: PlayRequest): Promise<PlayResponse> {
@@ -46,15 +57,22 @@ export class Player {
     }
   }
 
+  async close(): Promise<void> {
+    await this.#session?.close();
+    this.#session = null;
+  }
+
   #response(): PlayResponse {
     const snapshot = this.#session === null ? null : takeSnapshot(this.#session);
-    return { snapshot, canGoBack: this.#moments.length > 0 };
+    return { snapshot, canGoBack: this.#moments.length > 0, endMs: this.#endMs };
   }
 
   async #act(request: PlayRequest): Promise<void> {
     if (request.kind === 'open') {
       const { token, from } = request;
-      await this.#go(parsePlan(token), parsePlan(from ?? token).untilMs);
+      const plan = parsePlan(token);
+      await this.#go(plan, parsePlan(from ?? token).untilMs);
+      this.#endMs = plan.untilMs;
       this.#moments = [];
       return;
     }
@@ -67,20 +85,37 @@ export class Player {
       return;
     }
     const before = session.wholePlan;
+    const events = session.happeningCount;
     if (request.kind === 'do') await session.do(request.command);
     else if (request.kind === 'run') await session.run(request.ms);
-    else await session.step();
-    // Consecutive `run` requests count as one step.
-    if (request.kind !== 'run' || this.#lastKind !== 'run') this.#moments.push(before);
+    else if (request.kind === 'step') await session.step();
+    else if (request.kind === 'skip') await skipWait(session, request.msMax);
+    else {
+      await session.step(request.msMax);
+      const leftMs = before.untilMs + request.msMax - session.timeMs;
+      if (session.happeningCount > events) await session.run(Math.min(CONCURRENT_MS, leftMs));
+    }
+    // Consecutive `run` requests count as one step. A hop without an event is not a step.
+    const isStep =
+      request.kind === 'hop' ? session.happeningCount > events : request.kind !== 'run' || this.#lastKind !== 'run';
+    if (isStep) this.#moments.push(before);
     if (this.#moments.length > MOMENTS_MAX) this.#moments.shift();
     this.#lastKind = request.kind;
   }
 
   async #go(plan: Plan, untilMs: number): Promise<void> {
-    await this.#session?.close();
-    this.#session = null;
+    await this.close();
     this.#session = await Session.open(plan);
     await this.#session.run(untilMs);
+  }
+}
+
+async function skipWait(session: Session, msMax: number): Promise<void> {
+  const endMs = session.timeMs + msMax;
+  const kind = takeSnapshot(session).wait?.kind;
+  while (kind !== undefined && session.timeMs < endMs && !session.isFull) {
+    await session.step(Math.min(SKIP_STEP_MS, endMs - session.timeMs));
+    if (takeSnapshot(session).wait?.kind !== kind) return;
   }
 }
 

@@ -7,6 +7,7 @@
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { Timer } from '@mqlab/core/ports/clock.ts';
+import type { KeyValue } from '@mqlab/reports/cluster-view/snapshot.ts';
 import type { Recorder } from '../kit/history/history.ts';
 import type { AppProcess, Target } from '../kit/targets/target.ts';
 import { PRODUCER } from './plan.ts';
@@ -28,6 +29,7 @@ export class ProducerApp {
   readonly #waiting = new Map<string, InFlight>();
   /** The settings that each order was sent with. */
   readonly sentWith = new Map<string, PlaySettings>();
+  readonly acknowledged: KeyValue[] = [];
   #app: AppProcess | null = null;
   #producer: Producer<string, string> | null = null;
   #orders = 0;
@@ -116,6 +118,7 @@ export class ProducerApp {
     producer.send({ topic: TOPIC, key, value }).then(
       ({ partition, offset }) => {
         this.#waiting.delete(value);
+        this.acknowledged.push({ key, value });
         this.#recorder.ok(call, { ...data, partition, ...(offset < 0 ? {} : { offset }) });
       },
       (error: unknown) => {

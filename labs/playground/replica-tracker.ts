@@ -30,9 +30,13 @@ interface TrackedPartition {
   leader: number | null;
   epoch: number;
   inSync: readonly number[];
+  /** The leader that reported `inSync`. */
+  inSyncOf: number | null;
 }
 
 export class ReplicaTracker {
+  /** Called when the ISR of a partition changes under the same leader. */
+  onIsrChange: (kind: 'shrink' | 'expand') => void = () => {};
   readonly #topic: string;
   readonly #nodes: readonly SimNode[];
   readonly #emit: (event: Omit<PlayEvent, 'at'>) => void;
@@ -78,6 +82,13 @@ export class ReplicaTracker {
     return this.#partitions.map(({ leader, replicas }) => (leader === null ? null : replicas.get(leader)!.records));
   }
 
+  /** The values in the leaders' logs. For a partition without a leader, those in any of its replicas. */
+  storedValues(): string[] {
+    return this.#partitions.flatMap(({ leader, replicas }) =>
+      (leader === null ? [...replicas.values()] : [replicas.get(leader)!]).flatMap(({ records }) => valuesOf(records)),
+    );
+  }
+
   /** Whether this many partitions exist, each with a leader and a full ISR. */
   isWhole(partitions: number, replicas: number): boolean {
     const isWhole = ({ leader, inSync }: TrackedPartition): boolean => leader !== null && inSync.length === replicas;
@@ -92,9 +103,10 @@ export class ReplicaTracker {
       leaderEpoch: epoch,
       replicas: [...replicas.values()]
         .sort((a, b) => a.node - b.node)
-        .map(({ node, records, logEndOffset, highWatermark }) => ({
+        .map(({ node, leads, records, logEndOffset, highWatermark }) => ({
           node,
           isInSync: inSync.includes(node),
+          isStaleLeader: leads && node !== leader && this.#runs(node),
           logEndOffset,
           highWatermark,
           records: records.slice(-RECORDS_SHOWN),
@@ -135,8 +147,11 @@ export class ReplicaTracker {
   }
 
   #setInSync(partition: TrackedPartition, nodes: readonly number[]): void {
-    const { inSync } = partition;
+    const { inSync, inSyncOf } = partition;
+    partition.inSyncOf = partition.leader;
     if (nodes.length === inSync.length && nodes.every((node) => inSync.includes(node))) return;
+    // As in Kafka, an ISR that changes in a leader election does not count as a shrink.
+    if (inSyncOf === partition.leader) this.onIsrChange(nodes.length < inSync.length ? 'shrink' : 'expand');
     partition.inSync = nodes.toSorted((a, b) => a - b);
     this.#emit({ kind: 'in-sync', partition: partition.partition, nodes: partition.inSync });
   }
@@ -144,7 +159,7 @@ export class ReplicaTracker {
   #partitionOf(index: number): TrackedPartition {
     while (this.#partitions.length <= index) {
       const partition = this.#partitions.length;
-      this.#partitions.push({ partition, replicas: new Map(), leader: null, epoch: -1, inSync: [] });
+      this.#partitions.push({ partition, replicas: new Map(), leader: null, epoch: -1, inSync: [], inSyncOf: null });
     }
     return this.#partitions[index]!;
   }

@@ -12,7 +12,7 @@ const PRODUCE = 0;
  * Request header: length i32, API key i16, version i16, correlation id i32. Response header: length i32, correlation id
  * i32.
  */
-const API_KEY_OFFSET = 4;
+export const API_KEY_OFFSET = 4;
 const REQUEST_CORRELATION_OFFSET = 8;
 const RESPONSE_CORRELATION_OFFSET = 4;
 const REQUESTS_MAX = 1000;
@@ -59,7 +59,7 @@ export class ResponseDropper {
 }
 
 /** Splits sent data into frames. The data is assumed to start at a frame boundary. */
-function* framesOf(data: Buffer): Generator<Buffer> {
+export function* framesOf(data: Buffer): Generator<Buffer> {
   for (let at = 0; at + REQUEST_CORRELATION_OFFSET <= data.length; ) {
     const end = at + 4 + data.readInt32BE(at);
     if (end <= at) return;

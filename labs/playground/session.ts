@@ -34,6 +34,7 @@ import { ReplicaTracker } from './replica-tracker.ts';
 import { ResponseDropper } from './response-dropper.ts';
 import { SettingsInForce } from './settings-in-force.ts';
 import type { PlayEvent, PlaySettings } from './snapshot.ts';
+import { Traffic } from './traffic.ts';
 
 /** The one-way network latency. It is high enough to be visible. */
 const LATENCY_MS = [8, 12] as const;
@@ -65,6 +66,8 @@ export class Session {
   readonly producer: ProducerApp;
   readonly consumers: readonly ConsumerApp[];
   readonly database: Database;
+  readonly traffic: Traffic;
+  readonly isrChanges: { readonly at: number; readonly kind: 'shrink' | 'expand' }[] = [];
   readonly #target: SimTarget;
   readonly #recorder: Recorder;
   readonly #responseDropper: ResponseDropper;
@@ -113,10 +116,12 @@ export class Session {
     this.#settings = new SettingsInForce(target, plan.settings, emit, () => this.producer.configure());
     const settings = (): PlaySettings => this.settings;
     this.watch = new ReplicaTracker(TOPIC, target.nodes, emit);
+    this.watch.onIsrChange = (kind) => this.isrChanges.push({ at: target.clock.monotonic() - this.#originMs, kind });
     this.database = new Database(target, recorder, settings);
     this.producer = new ProducerApp(target, recorder, settings);
     this.consumers = CONSUMERS.map((name) => new ConsumerApp(name, target, recorder, settings));
     this.actors = new Actors(target, recorder, [this.producer, ...this.consumers], emit);
+    this.traffic = new Traffic(target, [PRODUCER, ...CONSUMERS]);
     this.#responseDropper = new ResponseDropper(target.world.network, PRODUCER);
     const byProcess = new Map(target.nodes.map((node) => [node.process, node]));
     target.world.observer = (life) => {
@@ -204,11 +209,11 @@ export class Session {
     await this.#passTo(until);
   }
 
-  /** Advances to the next event or the next pending command. */
-  async step(): Promise<void> {
+  /** Advances to the next event or the next pending command, but by at most `msMax`. */
+  async step(msMax = STEP_MS_MAX): Promise<void> {
     const before = this.#happeningCount;
     const due = this.#upcoming[0]?.atMs ?? Number.POSITIVE_INFINITY;
-    const last = Math.min(this.#timeMs + STEP_MS_MAX, TIME_MS_MAX, due);
+    const last = Math.min(this.#timeMs + msMax, TIME_MS_MAX, due);
     await this.#pass({ until: () => this.#happeningCount > before, untilTimeMs: this.#originMs + last });
     const now = Math.ceil(this.#target.world.timeMs - this.#originMs);
     await this.run(Math.min(last, Math.max(this.#timeMs, now)) - this.#timeMs);
@@ -236,6 +241,7 @@ export class Session {
     await this.#pass({ untilTimeMs: this.#originMs });
     this.#recorder.operations.length = 0;
     this.happenings.length = 0;
+    this.isrChanges.length = 0;
     this.#happeningCount = 0;
     this.#emitted = 0;
   }

@@ -1,13 +1,18 @@
 /** The data that the worker sends to the playground's view and to the story player. It is plain JSON. Times are in ms. */
 import type { ClusterSnapshot, Harmed, KeyValue, ProcessState } from '@mqlab/reports/cluster-view/snapshot.ts';
+import type { Command } from './plan.ts';
 
 /** A record that an application has sent or received at the time `since` and has not finished with. */
 export type InFlight = KeyValue & { readonly since: number };
+
+/** The broker that a client sends its requests for a partition to. It can be a former leader. */
+export type Route = { readonly partition: number; readonly node: number };
 
 export type ConsumerSnapshot = {
   readonly name: string;
   readonly state: ProcessState;
   readonly partitions: readonly number[];
+  readonly sources: readonly Route[];
   /** Records that were received and not yet processed. */
   readonly inHand: readonly InFlight[];
 };
@@ -81,6 +86,46 @@ export type PlaySettings = {
   readonly failing: 'again' | 'aside';
 };
 
+/** Kafka's metrics by their own names. `records-lag-max` is null if no running consumer has a partition. */
+export type Metrics = {
+  readonly UnderReplicatedPartitions: number;
+  readonly UnderMinIsrPartitionCount: number;
+  readonly OfflinePartitionsCount: number;
+  readonly IsrShrinksPerSec: number;
+  readonly IsrExpandsPerSec: number;
+  readonly ActiveControllerCount: number;
+  readonly 'records-lag-max': number | null;
+};
+
+/** What a session is waiting for. `page/wait-words.ts` has a sentence for each kind. */
+export type Wait = {
+  readonly kind:
+    | 'controller'
+    | 'election'
+    | 'offline'
+    | 'isr-shrink'
+    | 'catch-up'
+    | 'min-isr'
+    | 'stopped'
+    | 'delivery-timeout'
+    | 'request-timeout'
+    | 'no-consumer'
+    | 'rebalance'
+    | 'backoff'
+    | 'poison'
+    | 'stale-leader'
+    | 'stalled'
+    | 'acknowledgement'
+    | 'fetch'
+    | 'payment';
+  readonly who?: number | string;
+  readonly node?: number;
+  readonly partition?: number;
+  readonly values?: readonly string[];
+  /** The command that removes the obstacle. Without one, the wait ends as time passes. */
+  readonly remedy?: Command;
+};
+
 export type PlaySnapshot = ClusterSnapshot & {
   readonly timeMs: number;
   readonly settings: PlaySettings;
@@ -90,7 +135,10 @@ export type PlaySnapshot = ClusterSnapshot & {
   readonly producer: {
     readonly state: ProcessState;
     readonly waiting: readonly InFlight[];
+    /** The newest acknowledged records, oldest first. */
+    readonly acknowledged: readonly KeyValue[];
     readonly isStreaming: boolean;
+    readonly targets: readonly Route[];
   };
   readonly consumers: readonly ConsumerSnapshot[];
   /** The newest rows, oldest first. */
@@ -98,9 +146,14 @@ export type PlaySnapshot = ClusterSnapshot & {
   readonly rowCount: number;
   readonly counts: Counts;
   readonly harmed: Harmed;
+  readonly metrics: Metrics;
+  /** Null only if no order is pending and the cluster has nothing left to do. */
+  readonly wait: Wait | null;
+  /** The simulated time since the last event. */
+  readonly quietMs: number;
   /** The newest events, oldest first. */
   readonly happenings: readonly PlayEvent[];
-  /** The number of events since the start, from which the view can emit which ones are new. */
+  /** The number of events since the start, from which the view can tell which ones are new. */
   readonly happeningCount: number;
   /** The challenge goals that are currently met. */
   readonly reached: readonly string[];

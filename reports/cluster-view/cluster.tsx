@@ -1,5 +1,4 @@
 /** Shows the brokers of a cluster with their replicas. Equal offsets are aligned, so a lagging replica is easy to see. */
-import type { ComponentChildren } from 'preact';
 import { vocabularyOf } from '../language/vocabulary.ts';
 import { wordsHook } from './language-context.ts';
 import { shortValue } from './short.ts';
@@ -29,7 +28,7 @@ function tintOf(key: string): string {
 }
 
 /** A record as a small square. `isPending` means that it is above the high watermark. */
-function Chip({ record, harmed, isPending }: { record: KeyValue; harmed: Harmed; isPending?: boolean }) {
+export function Chip({ record, harmed, isPending }: { record: KeyValue; harmed: Harmed; isPending?: boolean }) {
   const words = useWords();
   const { key, value } = record;
   const harms = Object.hasOwn(harmed, value) ? harmed[value]! : [];
@@ -95,11 +94,9 @@ function Log({
 type ClusterProps = {
   cluster: ClusterSnapshot;
   harmed?: Harmed;
-  /** Renders the controls of a node. Without it, the view is read-only. */
-  actions?: (node: NodeSnapshot, name: string) => ComponentChildren;
 };
 
-function NodeCard({ node, cluster: { partitions }, harmed = {}, actions }: ClusterProps & { node: NodeSnapshot }) {
+function NodeCard({ node, cluster: { partitions }, harmed = {} }: ClusterProps & { node: NodeSnapshot }) {
   const words = useWords();
   const name = node.isBroker ? words.broker(node.id) : words.controller;
   const led = partitions.filter(({ leader }) => leader === node.id).map(({ partition }) => partition);
@@ -125,7 +122,6 @@ function NodeCard({ node, cluster: { partitions }, harmed = {}, actions }: Clust
         <h3>{name}</h3>
         <span class="role">{node.isBroker ? role : words.controllerRole}</span>
         <span class="state">{states.filter(Boolean).join(' · ')}</span>
-        {actions?.(node, name)}
       </div>
       <div class="logs">
         {logs.map((log) => (

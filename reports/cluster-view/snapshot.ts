@@ -21,6 +21,8 @@ export type ReplicaSnapshot = {
   readonly node: number;
   /** Whether the leader has the replica in the ISR. */
   readonly isInSync: boolean;
+  /** Whether the replica still acts as the leader although another one has been elected. */
+  readonly isStaleLeader?: boolean;
   /** Null if unknown. For a node that is down, this is the last known value. */
   readonly logEndOffset: number | null;
   readonly highWatermark: number | null;

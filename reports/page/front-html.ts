@@ -6,7 +6,7 @@ import type { LabRunData } from '../run-data.ts';
 import type { Question, Summary } from '../study/load-questions.ts';
 import type { Danger, Reference } from '../study/reference.ts';
 import { anchor, blocksHtml, firstSentence, lineHtml, plain, trapHtml } from './inline-markdown.ts';
-import { playCard } from './playground-html.ts';
+import { frontDemoHtml } from './playground-html.ts';
 
 export function frontHtml(
   summaries: readonly Summary[],
@@ -28,9 +28,9 @@ export function frontHtml(
   return `<section class="view front" id="${anchor('questions', language)}" lang="${language}">
 <h1 tabindex="-1">${escapeXml(words.title)}</h1>
 <p class="lead">${escapeXml(words.lead)}</p>
+${isPlayed ? frontDemoHtml(language) : ''}
 <ol class="cards">
 ${cards('first')}
-${isPlayed ? playCard(language) : ''}
 </ol>
 ${depth === '' ? '' : `<h2>${escapeXml(words.depth)}</h2>\n<ol class="cards more">\n${depth}\n</ol>`}
 ${mapHtml(reference, summaries, language)}

@@ -25,7 +25,7 @@ import { questionHtml } from './question-html.ts';
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
 const styleSheets = [
   ...['page.css', 'story.css', 'report.css', '../cluster-view/cluster-view.css'].map(read),
-  readFileSync(join(PLAYGROUND_DIRECTORY, 'playground.css'), 'utf8'),
+  ...['playground.css', 'diagram.css'].map((name) => readFileSync(join(PLAYGROUND_DIRECTORY, name), 'utf8')),
 ].join('\n');
 const scripts = ['views.js', 'search.js', 'engine.js', 'player.js', 'playground.js', 'planner.js', 'quiz.js']
   .map((name) => read(`script/${name}`))

@@ -55,8 +55,9 @@ export function playgroundHtml(summaries: readonly Summary[], language: Language
   });
   return `<section class="view playground scripted" id="${anchor('play', language)}" lang="${language}">
 <p class="crumb"><a href="#${anchor('questions', language)}">${escapeXml(wordsOf(language).allQuestions)}</a></p>
-<h1 tabindex="-1">${string('title')}</h1>
+<div class="heading"><h1 tabindex="-1">${string('title')}</h1>${tourLink(language)}</div>
 <p class="lead situation">${string('lead')}</p>
+<p class="note">${string('engine')}</p>
 <div class="result"></div>
 <div class="place"><p class="note starting">${string('starting')}</p></div>
 <h2>${string('challenges')}</h2>
@@ -78,11 +79,34 @@ export function playLink(question: string, language: Language): string {
   return `<p class="scripted"><a class="button" href="#${anchor('play', language)}=${question}">${stringHtml('link', language)}</a></p>`;
 }
 
-/** The playground's card on the front page. */
-export function playCard(language: Language): string {
-  return `<li class="try scripted"><a href="#${anchor('play', language)}"><strong>${stringHtml('title', language)}</strong></a>
-<p>${stringHtml('card', language)}</p></li>`;
+/** A static outline of the system. It is shown without JavaScript, and until the engine has started. */
+function sketchHtml(language: Language): string {
+  const box = (x: number, y: number, width: number, label: string): string =>
+    `<rect x="${x}" y="${y}" width="${width}" height="50" rx="9"/><text x="${x + width / 2}" y="${y + 31}">${label}</text>`;
+  const brokers = ['leader', 'follower', 'follower'].map((role, at) =>
+    box(200, 5 + at * 75, 200, `${wordsOf(language).broker(at + 1)} · ${role}`),
+  );
+  return `<svg class="sketch" viewBox="0 0 600 210" role="img" aria-label="${stringHtml('sketch', language)}">
+<path d="M125 22h74m-8-5l8 5-8 5M200 42h-24v138h23m-8-5l8 5-8 5M176 105h23m-8-5l8 5-8 5M400 30h74m-8-5l8 5-8 5M535 55v99m-5-8l5 8 5-8"/>
+${box(5, 5, 120, stringHtml('producer', language))}${brokers.join('')}
+${box(475, 5, 120, stringHtml('consumer', language))}${box(475, 155, 120, stringHtml('database', language))}
+</svg>`;
 }
+
+const tourLink = (language: Language): string =>
+  `<a class="button primary" href="#${anchor('play', language)}=tour">${stringHtml('tour', language)}</a>`;
+
+/** The running system on the front page. `script/playground.js` starts it. */
+export function frontDemoHtml(language: Language): string {
+  return `<figure class="demo">
+<figcaption class="scripted">${tourLink(language)} <a class="button" href="#${anchor('play', language)}">${stringHtml('open', language)}</a>
+<span class="note">${stringHtml('engine', language)}</span></figcaption>
+<div class="place">${sketchHtml(language)}</div>
+</figure>`;
+}
+
+/** @deprecated Use `frontDemoHtml`. */
+export const playCard = frontDemoHtml;
 
 /** The container of the capacity planner's form, which `script/planner.js` renders. */
 export function plannerHtml(language: Language): string {

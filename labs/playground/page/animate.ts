@@ -1,35 +1,9 @@
-/** Animates records as they move between processes. The animation is cosmetic and honors `prefers-reduced-motion`. */
-import type { PlayEvent } from '../snapshot.ts';
+/** Animates records as they move through a story. The animation is cosmetic and honors `prefers-reduced-motion`. */
 
 const DURATION_MS = 420;
 export const ANIMATIONS_MAX = 8;
 
-/** Animates the records of new events. Call it after the scene has been rendered. */
-export function animateEvents(scene: Element, events: readonly PlayEvent[]): void {
-  const moves = events.flatMap((event) => {
-    const [from, to] = routeOf(event).map((selector) => scene.querySelector(selector));
-    return from && to ? (event.values ?? []).map((value) => ({ from, to, value })) : [];
-  });
-  for (const { from, to, value } of moves.slice(0, ANIMATIONS_MAX)) {
-    const chipIn = (parent: Element) => chipsIn(parent).findLast((chip) => chip.dataset.value === value);
-    const target = chipIn(to);
-    if (target !== undefined) animateMove(scene, chipIn(from) ?? from, target);
-  }
-}
-
-/** The selectors of the source and the destination, or an empty list if no record moves. */
-function routeOf({ kind, who, partition = 0 }: PlayEvent): string[] {
-  const leader = `.node:has(.log[data-partition="${partition}"][data-leads])`;
-  const node = `.node[data-node="${who}"]`;
-  const consumer = `.consumer[data-who="${who}"]`;
-  const routes: Partial<Record<PlayEvent['kind'], string[]>> = {
-    stored: ['.shop', node],
-    copied: [leader, node],
-    received: [leader, consumer],
-    paid: [consumer, '.payments'],
-  };
-  return routes[kind] ?? [];
-}
+export const prefersStillness = (): boolean => matchMedia('(prefers-reduced-motion: reduce)').matches;
 
 export function chipsIn(parent: Element): HTMLElement[] {
   return [...parent.querySelectorAll<HTMLElement>('.chip[data-value]')];
@@ -37,7 +11,7 @@ export function chipsIn(parent: Element): HTMLElement[] {
 
 /** Moves a copy of the chip `to` from `from` to its position. `scene` must contain both. */
 export function animateMove(scene: Element, from: Element, to: HTMLElement): void {
-  if (matchMedia('(prefers-reduced-motion: reduce)').matches) return;
+  if (prefersStillness()) return;
   const start = from.getBoundingClientRect();
   const end = to.getBoundingClientRect();
   const origin = scene.getBoundingClientRect();

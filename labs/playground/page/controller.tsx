@@ -1,48 +1,44 @@
-/**
- * Drives a playground session in the worker and renders its snapshots.
- *
- * At most one request is in flight. Anything the reader does in the meantime is queued. In `play` mode, each tick
- * advances to the next event, however far away it is in simulated time. Time stops when the cluster is idle.
- */
+/** Connects the playground's view to its playback, and leads through the guided tour. */
 import { LanguageContext } from '@mqlab/reports/cluster-view/language-context.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { render } from 'preact';
-import type { Command } from '../plan.ts';
-import type { PlayRequest, PlayResponse } from '../player.ts';
-import type { PlayEvent, PlaySnapshot } from '../snapshot.ts';
-import { animateEvents } from './animate.ts';
-import { type Control, type Mode, PlayView } from './play-view.tsx';
+import { CONTROLLER, type Command } from '../plan.ts';
+import type { PlayRequest } from '../player.ts';
+import type { PlaySnapshot } from '../snapshot.ts';
+import { TOUR } from '../tour.ts';
+import { type Control, PlayView } from './play-view.tsx';
+import { Playback } from './playback.ts';
 
 export type Host = {
   readonly post: (request: PlayRequest) => void;
-  /** `isDemo` is true while a challenge's solution is being shown. */
-  readonly onSnapshot: (snapshot: PlaySnapshot, isDemo: boolean) => void;
+  /** `script` says whether the tour or a challenge's solution issues the commands. */
+  readonly onSnapshot: (snapshot: PlaySnapshot, script: 'tour' | 'demo' | null) => void;
   readonly copyLink: (token: string) => Promise<void>;
 };
 
-const TICK_MS = 900;
-const FAST_TICK_MS = 50;
-/** The cluster is idle after this much simulated time without an event. */
-const IDLE_MS = 3000;
-
 export class Controller {
+  readonly playback: Playback;
   readonly #host: Host;
   #container: { readonly element: Element; readonly language: Language } | null = null;
-  #inFlight: PlayRequest | null = null;
-  #queue: PlayRequest[] = [];
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  #response: PlayResponse = { snapshot: null, canGoBack: false };
-  #newEvents: readonly PlayEvent[] = [];
   #opened: { readonly token: string; readonly from: string | null } = { token: '', from: null };
   #isDemo = false;
-  #mode: Mode = 'paused';
+  /** The stop that the tour is at or on its way to. */
+  #tour: { readonly stop: number; readonly hasArrived: boolean } | null = null;
   /** Whether the reader paused explicitly. If so, a command does not resume playback. */
   #isHeld = false;
-  #lastEventMs = 0;
-  #isIdle = false;
+  #reported: PlaySnapshot | null = null;
 
   constructor(host: Host) {
     this.#host = host;
+    this.playback = new Playback({
+      post: host.post,
+      render: () => this.#render(),
+      diagram: () => this.#container?.element.querySelector('.diagram'),
+      onEnd: () => {
+        this.#tour &&= { ...this.#tour, hasArrived: true };
+        this.#render();
+      },
+    });
   }
 
   /** Opens a session. If `from` is a prefix of `token`, the session starts there and plays the rest as a demo. */
@@ -50,9 +46,18 @@ export class Controller {
     this.#opened = { token, from };
     this.#isDemo = from !== null;
     this.#isHeld = false;
-    this.#mode = from === null ? 'paused' : 'play';
-    this.#queue = [];
-    this.#enqueue({ kind: 'open', token, from });
+    this.#tour = null;
+    this.playback.open(token, from);
+  }
+
+  /** Goes to a stop of the tour, either by playing the way there or immediately. */
+  tourTo(stop: number, isPlayed = false): void {
+    const { token, from } = TOUR[stop]!;
+    this.#opened = { token: 'play1', from: null };
+    this.#isDemo = true;
+    this.#isHeld = false;
+    this.#tour = { stop, hasArrived: !isPlayed };
+    this.playback.open(token, isPlayed ? from : null, isPlayed);
   }
 
   /** Moves the view to another element and language. The session continues. */
@@ -63,9 +68,7 @@ export class Controller {
 
   /** Stops time while the playground is not visible. */
   suspend(): void {
-    clearTimeout(this.#timer);
-    this.#mode = 'paused';
-    this.#render();
+    this.playback.setMode('paused');
   }
 
   /** Handles a keyboard shortcut. Returns false if the key is not one. */
@@ -73,78 +76,55 @@ export class Controller {
     const click = (selector: string) => this.#container?.element.querySelector<HTMLElement>(selector)?.click();
     if (key === 'ArrowRight') this.#control('step');
     else if (key === 'ArrowLeft') this.#control('back');
-    else if (key === 'p') this.#control(this.#mode === 'paused' ? 'play' : 'paused');
-    else if (key === 's') click('.shop .main');
-    else if (/^[123]$/.test(key)) click(`.node[data-node="${key}"] .first`);
+    else if (key === 'p') this.#control(this.playback.mode === 'paused' ? 'play' : 'paused');
+    else if (key === 's') click('.producer .main');
+    else if (key === 'n') click('.wait button');
+    else if (/^[0-3]$/.test(key)) click(`[data-box="${key === '0' ? CONTROLLER : key}"] .faults > button`);
     else return false;
     return true;
   }
 
-  receive(response: PlayResponse): void {
-    const { snapshot } = response;
-    const previous = this.#response.snapshot;
-    // An invalid token yields an error without a snapshot.
-    this.#response = { ...response, snapshot: snapshot ?? previous };
-    this.#newEvents = [];
-    if (snapshot !== null) {
-      const added = snapshot.happeningCount - (previous ?? snapshot).happeningCount;
-      const isForward = added > 0 && snapshot.timeMs >= previous!.timeMs;
-      if (isForward && this.#mode !== 'fast') this.#newEvents = snapshot.happenings.slice(-added);
-      if (added !== 0 || this.#inFlight?.kind === 'open') this.#lastEventMs = snapshot.timeMs;
-      const isBusy = snapshot.upcoming > 0 || snapshot.producer.isStreaming;
-      this.#isIdle = !isBusy && snapshot.timeMs - this.#lastEventMs >= IDLE_MS;
-      this.#host.onSnapshot(snapshot, this.#isDemo);
-    }
-    this.#inFlight = null;
-    this.#render();
-    const scene = this.#container?.element.querySelector('.scene');
-    if (scene) animateEvents(scene, this.#newEvents);
-    this.#sendNext();
-  }
-
   #control(control: Control): void {
+    const { playback } = this;
+    const tour = this.#tour;
     if (control === 'restart') return this.open(this.#opened.token, this.#opened.from);
-    if (control === 'step' || control === 'back') {
-      this.#mode = 'paused';
-      return this.#enqueue({ kind: control });
+    if (control === 'skip') return playback.skip();
+    if (control === 'leave-tour') return this.open('play1');
+    if (tour === null && (control === 'step' || control === 'back')) return playback.step(control);
+    if (control === 'back') return this.tourTo(Math.max(0, tour!.stop - 1));
+    if (control === 'step') {
+      if (!tour!.hasArrived) return this.tourTo(tour!.stop);
+      return tour!.stop + 1 < TOUR.length ? this.tourTo(tour!.stop + 1, true) : this.open('play1');
     }
+    if (tour?.hasArrived) return;
     this.#isHeld = control === 'paused';
-    this.#isIdle = false;
-    this.#mode = control === this.#mode ? 'paused' : control;
-    this.#render();
-    this.#sendNext();
+    playback.setMode(control === playback.mode ? 'paused' : control);
   }
 
-  /** Playback resumes after a command, so that the reader sees its effect. */
+  get #cue(): Command | undefined {
+    return this.#tour?.hasArrived ? TOUR[this.#tour.stop + 1]?.cue : undefined;
+  }
+
+  /** The command that the tour asks for continues it. Any other command ends it and keeps the session. */
   #command(command: Command): void {
+    if (JSON.stringify(command) === JSON.stringify(this.#cue)) return this.#control('step');
     this.#isDemo = false;
-    if (!this.#isHeld && this.#mode === 'paused') this.#mode = 'play';
-    this.#enqueue({ kind: 'do', command });
-  }
-
-  #enqueue(request: PlayRequest): void {
-    this.#isIdle = false;
-    this.#queue.push(request);
-    this.#sendNext();
-  }
-
-  #sendNext(): void {
-    clearTimeout(this.#timer);
-    if (this.#inFlight !== null) return;
-    this.#inFlight = this.#queue.shift() ?? null;
-    if (this.#inFlight !== null) return this.#host.post(this.#inFlight);
-    if (this.#mode === 'paused' || this.#isIdle || this.#response.snapshot?.isFull) return;
-    const isFast = this.#mode === 'fast';
-    const tick = (): void => this.#enqueue(isFast ? { kind: 'run', ms: FAST_TICK_MS } : { kind: 'step' });
-    this.#timer = setTimeout(tick, isFast ? FAST_TICK_MS : TICK_MS);
+    this.#tour = null;
+    // Playback resumes, so that the reader sees the effect.
+    if (!this.#isHeld && this.playback.mode === 'paused') this.playback.mode = 'play';
+    this.playback.do(command);
   }
 
   #render(): void {
-    const { snapshot, canGoBack, error } = this.#response;
-    if (this.#container === null || (snapshot === null && error === undefined)) return;
+    const { response, drawn, latest, mode } = this.playback;
+    const { snapshot, canGoBack, error } = response;
+    if (drawn !== null && drawn !== this.#reported)
+      this.#host.onSnapshot(drawn, this.#tour !== null ? 'tour' : this.#isDemo ? 'demo' : null);
+    this.#reported = drawn;
+    if (this.#container === null || (drawn === null && error === undefined)) return;
     const { element, language } = this.#container;
     element.querySelector('.starting')?.remove();
-    if (snapshot === null)
+    if (snapshot === null || drawn === null)
       return render(
         <p class="bad" role="alert">
           {error}
@@ -154,10 +134,9 @@ export class Controller {
     render(
       <LanguageContext value={language}>
         <PlayView
-          {...{ snapshot, canGoBack, error }}
-          newEvents={this.#newEvents}
-          mode={this.#mode}
-          isIdle={this.#isIdle}
+          {...{ snapshot, drawn, latest, mode, canGoBack, error }}
+          tour={this.#tour}
+          cue={this.#cue}
           onControl={(control) => this.#control(control)}
           onCommand={(command) => this.#command(command)}
           copyLink={() => this.#host.copyLink(snapshot.token)}

@@ -27,14 +27,14 @@ function sentenceOf({ kind, who, values = [], partition, text = '', nodes = [] }
   return words.capitalize(sentence);
 }
 
-function nameOf(who: string, words: Words): string {
+export function nameOf(who: string, words: Words): string {
   if (who === PRODUCER) return words.producer;
   if (who === String(CONTROLLER)) return words.controller;
   return who.startsWith('c') ? words.consumer(who.slice(1)) : words.broker(Number(who));
 }
 
 /** Translates the token form of a setting, such as `minInSync=2`. */
-function settingText(text: string, words: Words): string {
+export function settingText(text: string, words: Words): string {
   const [name = '', value = ''] = text.split('=');
   return `${words.settings[name as keyof Words['settings']] ?? name} = ${words.values[value] ?? value}`;
 }

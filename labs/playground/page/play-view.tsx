@@ -1,117 +1,118 @@
-/** The playground's view: the latest events, the time controls, the counters, the scene and the event log. */
-import { replayCommand, shortValue } from '@mqlab/reports/cluster-view/short.ts';
-import { useState } from 'preact/hooks';
+/** The playground's view: the narration or the tour, the time controls, the diagram, the settings and the event log. */
+import { replayCommand } from '@mqlab/reports/cluster-view/short.ts';
+import { useRef, useState } from 'preact/hooks';
 import type { Command } from '../plan.ts';
 import type { PlayEvent, PlaySnapshot } from '../snapshot.ts';
+import { TOUR } from '../tour.ts';
+import { ControlsContext, Settings } from './controls.tsx';
 import { describeEvents } from './describe-event.ts';
-import { Scene } from './scene.tsx';
-import { useWords, type Words } from './words.ts';
+import { Diagram, Legend } from './diagram.tsx';
+import type { Mode } from './playback.ts';
+import { Counts, seconds, sentenceOf, WaitLine } from './status.tsx';
+import { useWords } from './words.ts';
 
-/** `play` advances by one event at a time. `fast` advances in real time. */
-export type Mode = 'paused' | 'play' | 'fast';
-export type Control = 'back' | 'step' | 'restart' | Mode;
+/** During the tour, `step` and `back` move between its stops. */
+export type Control = 'back' | 'step' | 'skip' | 'restart' | 'leave-tour' | Mode;
 
 type Props = {
   snapshot: PlaySnapshot;
-  /** The events that the latest step added. */
-  newEvents: readonly PlayEvent[];
+  /** The state before the records that are in flight have landed. */
+  drawn: PlaySnapshot;
+  latest: readonly PlayEvent[];
   canGoBack: boolean;
   mode: Mode;
-  /** Whether nothing more will happen without a command. */
-  isIdle: boolean;
   error: string | undefined;
+  tour: { readonly stop: number; readonly hasArrived: boolean } | null;
+  cue: Command | undefined;
   onControl: (control: Control) => void;
   onCommand: (command: Command) => void;
   copyLink: () => Promise<void>;
 };
 
 const EVENTS_SHOWN = 30;
-const SENTENCES_MAX = 3;
 const COPIED_MS = 1500;
 
-const seconds = (ms: number): string => (ms / 1000).toFixed(3);
-
-/** Describes the most recent anomaly that the checkers found. */
-function verdictOf({ harmed }: PlaySnapshot, words: Words): string {
-  const [value, harms] = Object.entries(harmed).at(-1) ?? [];
-  if (value === undefined || harms === undefined) return '';
-  const order = words.capitalize(words.orders([shortValue(value)]).trim());
-  return `✕ ${words.labeled(order, words.list(harms.map((harm) => words.harms[harm])))}`;
+function TimeControls({ tour, mode, canGoBack, snapshot, onControl }: Props) {
+  const words = useWords();
+  const button = (control: Control, label: string, attributes = {}) => (
+    <button type="button" onClick={() => onControl(control)} {...attributes}>
+      {label}
+    </button>
+  );
+  const play = mode === 'paused' ? button('play', words.play) : button('paused', words.pause);
+  const next = tour !== null && (TOUR[tour.stop + 1]?.action[words.language] ?? words.tourEnd);
+  return (
+    <div class="time">
+      {tour === null ? (
+        <>
+          {button('back', words.back, { disabled: !canGoBack })}
+          {button('step', words.step)}
+          {play}
+          {button('fast', words.realTime, { 'aria-pressed': mode === 'fast' })}
+        </>
+      ) : (
+        <>
+          {button('back', words.back, { disabled: tour.stop === 0 })}
+          {tour.hasArrived ? button('step', `${next} →`, { class: 'primary' }) : play}
+          {button('leave-tour', words.tourLeave, { class: 'plain' })}
+        </>
+      )}
+      <span class="clock">{words.clock(seconds(snapshot.timeMs))}</span>
+    </div>
+  );
 }
 
-export function PlayView({
-  snapshot,
-  newEvents,
-  canGoBack,
-  mode,
-  isIdle,
-  error,
-  onControl,
-  onCommand,
-  copyLink,
-}: Props) {
+export function PlayView(props: Props) {
+  const { snapshot, drawn, latest, error, tour, cue, onControl, onCommand, copyLink } = props;
   const words = useWords();
+  const keyInput = useRef<HTMLInputElement>(null);
   const [isCopied, setCopied] = useState(false);
   const copy = async (): Promise<void> => {
     await copyLink();
     setCopied(true);
     setTimeout(() => setCopied(false), COPIED_MS);
   };
-  const latest = describeEvents(newEvents.length > 0 ? newEvents : snapshot.happenings.slice(-1), words)
-    .slice(-SENTENCES_MAX)
-    .map(({ sentence }) => sentence)
-    .join(' ');
-  const { acknowledged, paid, lost, doubled, overtaken } = snapshot.counts;
-  const counts = [
-    ['acknowledged', words.acknowledged, acknowledged, 'good'],
-    ['paid', words.paid, paid, 'good'],
-    ['lost', words.anomalies.lost, lost, 'bad'],
-    ['duplicated', words.anomalies.duplicated, doubled, 'bad'],
-    ['reordered', words.anomalies.reordered, overtaken, 'bad'],
-  ] as const;
+  const send = (count: number): void => onCommand({ do: 'send', key: keyInput.current!.value.trim() || null, count });
   const log = describeEvents(snapshot.happenings, words).reverse().slice(0, EVENTS_SHOWN);
   return (
-    <div class="play">
-      <div class="now">
-        <p class="sentence" role="status">
-          {error ?? (snapshot.isFull ? words.full : isIdle || latest === '' ? words.idle : latest)}
-        </p>
-        <p class="verdict" role="status">
-          {verdictOf(snapshot, words)}
-        </p>
-        <div class="time">
-          <button type="button" disabled={!canGoBack} onClick={() => onControl('back')}>
-            {words.back}
-          </button>
-          <button type="button" onClick={() => onControl('step')}>
-            {words.step}
-          </button>
-          <button type="button" onClick={() => onControl(mode === 'paused' ? 'play' : 'paused')}>
-            {mode === 'paused' ? words.play : words.pause}
-          </button>
-          <button type="button" aria-pressed={mode === 'fast'} onClick={() => onControl('fast')}>
-            {words.realTime}
-          </button>
-          <span class="clock">{words.clock(seconds(snapshot.timeMs))}</span>
+    <ControlsContext value={{ run: onCommand, send, cue }}>
+      <div class="play system" data-tour={tour?.stop}>
+        <div class="now">
+          <div class="narration" role="status">
+            {tour?.hasArrived ? (
+              <p class="tour">
+                <b>
+                  {tour.stop + 1}/{TOUR.length}
+                </b>{' '}
+                {TOUR[tour.stop]!.say[words.language]}
+              </p>
+            ) : (
+              <>
+                <p class="sentence">{error ?? sentenceOf(snapshot, latest, words)}</p>
+                <WaitLine
+                  snapshot={drawn}
+                  onSkip={() => onControl('skip')}
+                  onRemedy={snapshot.upcoming === 0 && tour === null ? onCommand : undefined}
+                />
+              </>
+            )}
+          </div>
+          <TimeControls {...props} />
         </div>
+        <Diagram snapshot={drawn} />
+        <Counts snapshot={drawn} />
+        <Legend />
       </div>
-      <div class="score">
-        <dl class="counts">
-          {counts.map(([name, label, count, tone]) => (
-            <div key={name} data-count={name} class={count > 0 ? tone : 'none'}>
-              <dd>{count}</dd>
-              <dt>{label}</dt>
-            </div>
-          ))}
-        </dl>
+      <Settings snapshot={snapshot} keyInput={keyInput} />
+      <p class="session">
         <button type="button" onClick={() => onControl('restart')}>
           {words.restart}
         </button>
         <button type="button" onClick={copy}>
           {isCopied ? words.copied : words.copyLink}
         </button>
-      </div>
-      <Scene snapshot={snapshot} onCommand={onCommand} />
+        <span class="note keys">{words.keys}</span>
+      </p>
       <details class="history">
         <summary>{words.eventLog}</summary>
         <ol class="events">
@@ -123,7 +124,6 @@ export function PlayView({
         </ol>
         <code>{replayCommand(snapshot.token)}</code>
       </details>
-      <p class="note keys">{words.keys}</p>
-    </div>
+    </ControlsContext>
   );
 }

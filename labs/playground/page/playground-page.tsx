@@ -23,6 +23,8 @@ export type PlaygroundHost = {
 
 const TOKEN = /^play1[\w.:=-]*$/;
 const DEFAULT_TOKEN = 'play1';
+const TOUR_NAME = 'tour';
+const TOUR_HEIGHT_PX = 720;
 /** Browsers throttle `history.replaceState`, so the URL is updated only this long after the last change. */
 const URL_DELAY_MS = 300;
 
@@ -42,7 +44,7 @@ class PlaygroundPage {
     this.#solved = new Set((host.storage.get('solved') ?? '').split(' ').filter(Boolean));
     this.controller = new Controller({
       post,
-      onSnapshot: (snapshot, isDemo) => this.#onSnapshot(snapshot, isDemo),
+      onSnapshot: (snapshot, script) => this.#onSnapshot(snapshot, script),
       copyLink: (token) => copy(new URL(`#${this.#visible?.id ?? 'play'}=${token}`, location.href).href),
     });
     for (const section of host.sections) section.addEventListener('click', (event) => this.#onClick(event));
@@ -71,7 +73,11 @@ class PlaygroundPage {
       section.querySelector('.situation')!.textContent = lead[section.lang as Language];
       render(null, section.querySelector('.result')!);
     }
-    this.controller.open(token, from);
+    if (name !== TOUR_NAME) return this.controller.open(token, from);
+    this.controller.tourTo(0);
+    // On a small screen, the heading would push the diagram out of view.
+    if (innerHeight < TOUR_HEIGHT_PX || innerWidth < innerHeight)
+      this.#visible?.querySelector('.place')!.scrollIntoView();
   }
 
   #onClick({ target }: Event): void {
@@ -92,11 +98,12 @@ class PlaygroundPage {
     if (this.controller.pressKey(key)) event.preventDefault();
   }
 
-  #onSnapshot({ token, reached }: PlaySnapshot, isDemo: boolean): void {
-    this.#token = token;
+  #onSnapshot({ token, reached }: PlaySnapshot, script: 'tour' | 'demo' | null): void {
+    this.#token = script === 'tour' ? this.#start.token : token;
+    if (script !== 'tour' && this.#start.name === TOUR_NAME) this.#start = { name: '', token: DEFAULT_TOKEN };
     this.#updateUrl();
     const challenge = content.challenges.find(({ goal }) => goal === reached.find((each) => !this.#solved.has(each)));
-    if (isDemo || challenge === undefined) return;
+    if (script !== null || challenge === undefined) return;
     for (const goal of reached) this.#solved.add(goal);
     this.#host.storage.set('solved', [...this.#solved].join(' '));
     this.#markSolved();
@@ -141,7 +148,7 @@ export function openPlayground(host: PlaygroundHost): PlaygroundPage {
       );
     }
   };
-  const onMessage = (response: PlayResponse): void => page.controller.receive(response);
+  const onMessage = (response: PlayResponse): void => page.controller.playback.receive(response);
   const worker = host.engine.start<PlayRequest, PlayResponse>('playground', { onMessage, onError }).catch(() => null);
   // The reader can start a challenge before the worker is running.
   const page = new PlaygroundPage(host, (request) => void worker.then((running) => running?.post(request)));

@@ -13,3 +13,27 @@
   // The initial section was shown before this listener was added.
   document.querySelector('.playground.on')?.dispatchEvent(new CustomEvent('shown'));
 })();
+
+// Runs the demo on the front page while it is visible. The engine is unpacked only after the page has been painted.
+(() => {
+  const visible = new Set();
+  let demo;
+  const whenIdle = () => new Promise((resolve) => (window.requestIdleCallback ?? setTimeout)(resolve));
+  const current = () => (document.hidden ? null : ([...visible][0] ?? null));
+  async function update() {
+    if (demo === undefined) await whenIdle();
+    if (demo === undefined && current() === null) return;
+    // If the browser cannot run the engine, the static outline stays.
+    demo ??= engine
+      .view()
+      .then(({ FrontDemo }) => FrontDemo.start(engine))
+      .catch(() => null);
+    (await demo)?.show(current());
+  }
+  const observer = new IntersectionObserver((entries) => {
+    for (const { target, isIntersecting } of entries) visible[isIntersecting ? 'add' : 'delete'](target);
+    update();
+  });
+  for (const place of document.querySelectorAll('.demo .place')) observer.observe(place);
+  document.addEventListener('visibilitychange', update);
+})();
