@@ -145,6 +145,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
     await until(page, /Consumer 1 pays order 1/);
     await page.click('.on .consumer .faults > button');
     await page.waitForSelector('.on [data-wait=no-consumer]');
+    await page.keyboard.press('p');
     for (let steps = 0; steps < 3; steps++) await page.keyboard.press('ArrowRight');
     await page.click('.on .consumer .faults > button');
     await until(page, /Consumer 1 pays order 1/);

@@ -77,7 +77,7 @@ class PlaygroundPage {
     this.controller.tourTo(0);
     // On a small screen, the heading would push the diagram out of view.
     if (innerHeight < TOUR_HEIGHT_PX || innerWidth < innerHeight)
-      this.#visible?.querySelector('.place')!.scrollIntoView();
+      this.#visible?.querySelector('.place')?.scrollIntoView();
   }
 
   #onClick({ target }: Event): void {
