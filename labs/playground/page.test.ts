@@ -148,6 +148,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in the page', () => 
     await page.keyboard.press('p');
     for (let steps = 0; steps < 3; steps++) await page.keyboard.press('ArrowRight');
     await page.click('.on .consumer .faults > button');
+    await page.waitForSelector('.on .consumer[data-state=up]');
     await until(page, /Consumer 1 pays order 1/);
     expect(await count(page, 'duplicated')).toBe('1');
     await page.keyboard.press('ArrowLeft');

@@ -1,6 +1,5 @@
 /** The data that the worker sends to the playground's view and to the story player. It is plain JSON. Times are in ms. */
 import type { ClusterSnapshot, Harmed, KeyValue, ProcessState } from '@mqlab/reports/cluster-view/snapshot.ts';
-import type { Command } from './plan.ts';
 
 /** A record that an application has sent or received at the time `since` and has not finished with. */
 export type InFlight = KeyValue & { readonly since: number };
@@ -97,6 +96,11 @@ export type Metrics = {
   readonly 'records-lag-max': number | null;
 };
 
+/** A command that ends a wait. */
+export type Remedy =
+  | { readonly do: 'start' | 'resume' | 'join' | 'free-disk'; readonly who: string }
+  | { readonly do: 'set'; readonly name: 'failing'; readonly value: 'aside' };
+
 /** What a session is waiting for. `page/wait-words.ts` has a sentence for each kind. */
 export type Wait = {
   readonly kind:
@@ -123,7 +127,7 @@ export type Wait = {
   readonly partition?: number;
   readonly values?: readonly string[];
   /** The command that removes the obstacle. Without one, the wait ends as time passes. */
-  readonly remedy?: Command;
+  readonly remedy?: Remedy;
 };
 
 export type PlaySnapshot = ClusterSnapshot & {

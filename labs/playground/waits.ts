@@ -6,27 +6,27 @@
  */
 import type { PartitionSnapshot, ProcessState } from '@mqlab/reports/cluster-view/snapshot.ts';
 import { BROKE } from './database.ts';
-import { BROKERS, CONSUMERS, CONTROLLER, type Command, PRODUCER } from './plan.ts';
-import type { PlaySnapshot, Wait } from './snapshot.ts';
+import { BROKERS, CONSUMERS, CONTROLLER, PRODUCER } from './plan.ts';
+import type { PlaySnapshot, Remedy, Wait } from './snapshot.ts';
 
 type State = Pick<PlaySnapshot, 'nodes' | 'partitions' | 'producer' | 'consumers' | 'settings'> & {
   /** The orders whose outcome is still open, oldest first. */
   readonly pending: readonly string[];
 };
 
-type Remedy = Extract<Command, { who: string }>;
+type Recovery = Extract<Remedy, { who: string }>;
 
 /** Longer than any timeout of the brokers and the clients in a session. */
 const STALLED_MS = 5000;
 const REMEDIES = { down: 'start', off: 'start', paused: 'resume', cut: 'join' } as const;
 
 /** The command that brings a process back, if it needs one. */
-function remedyFor(who: string | number, state: ProcessState, isDiskFull = false): Remedy | undefined {
+function remedyFor(who: string | number, state: ProcessState, isDiskFull = false): Recovery | undefined {
   if (state === 'up' || state === 'starting') return undefined;
   return { do: isDiskFull && state === 'down' ? 'free-disk' : REMEDIES[state], who: String(who) };
 }
 
-function nodeRemedy({ nodes }: State, ids: readonly number[]): Remedy | undefined {
+function nodeRemedy({ nodes }: State, ids: readonly number[]): Recovery | undefined {
   return ids
     .map((id) => nodes.find((node) => node.id === id)!)
     .map(({ id, state, isDiskFull }) => remedyFor(id, state, isDiskFull))

@@ -1,7 +1,6 @@
 /** The lines around the diagram: what has just happened, what is being waited for, and the checkers' counts. */
 import { shortValue } from '@mqlab/reports/cluster-view/short.ts';
-import type { Command } from '../plan.ts';
-import type { PlayEvent, PlaySnapshot, Wait } from '../snapshot.ts';
+import type { PlayEvent, PlaySnapshot, Remedy, Wait } from '../snapshot.ts';
 import { describeEvents, nameOf, settingText } from './describe-event.ts';
 import { isIdle } from './playback.ts';
 import { useWaitWords } from './wait-words.ts';
@@ -24,13 +23,12 @@ export function sentenceOf(snapshot: PlaySnapshot, latest: readonly PlayEvent[],
     .join(' ');
 }
 
-function remedyLabel(remedy: Command, words: Words): string {
+function remedyLabel(remedy: Remedy, words: Words): string {
   if (remedy.do === 'set') return words.capitalize(settingText(`${remedy.name}=${remedy.value}`, words));
-  if (!('who' in remedy) || remedy.do === 'lose-answer') return '';
   return words.actOn(words.actions[remedy.do], words.inSentence(nameOf(remedy.who, words)));
 }
 
-type WaitProps = { snapshot: PlaySnapshot; onSkip?: () => void; onRemedy?: ((remedy: Command) => void) | undefined };
+type WaitProps = { snapshot: PlaySnapshot; onSkip?: () => void; onRemedy?: ((remedy: Remedy) => void) | undefined };
 
 /** Offers the wait's remedy if it has one, or else to skip ahead. */
 export function WaitLine({ snapshot: { wait, quietMs }, onSkip, onRemedy }: WaitProps) {
