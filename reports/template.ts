@@ -46,6 +46,8 @@ export type Section<Name> = { readonly name: Name; readonly line: number; readon
 export type QuestionText = {
   readonly title: string;
   readonly parts: ReadonlyMap<PartName, Section<PartName>>;
+  /** The names in the question's story. */
+  readonly cast?: readonly (readonly [id: string, name: string])[];
   /** In a translation: the dictionaries of the labs that the question quotes. */
   readonly labLabels?: ReadonlyMap<string, string>;
 };

@@ -37,7 +37,7 @@ function cleaned(svg: string, id: string, height: number): string {
 }
 
 export const axisLook = {
-  axisLine: { show: true, lineStyle: { color: color.axis } },
+  axisLine: { show: true, onZero: false, lineStyle: { color: color.axis } },
   axisTick: { show: true, lineStyle: { color: color.axis } },
   axisLabel: { color: color.muted, fontSize, hideOverlap: true },
   splitLine: { show: true, lineStyle: { color: color.grid } },

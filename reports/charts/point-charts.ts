@@ -55,7 +55,7 @@ export function drawLine(id: string, chart: LineChart): string {
   const body = plot(id, height, {
     grid: grid(chart),
     xAxis: valueAxis(chart.x, 'x'),
-    yAxis: valueAxis(chart.y, 'y'),
+    yAxis: yAxisOf(chart),
     series: chart.series.map((series, index) => ({
       type: 'line',
       data: series.points,
@@ -85,7 +85,7 @@ export function drawScatter(id: string, chart: ScatterChart): string {
   const body = plot(id, height, {
     grid: grid(chart),
     xAxis: valueAxis(chart.x, 'x'),
-    yAxis: valueAxis(chart.y, 'y'),
+    yAxis: yAxisOf(chart),
     series: chart.series.map((series, index) => ({
       type: 'scatter',
       data: series.points,
@@ -101,4 +101,9 @@ export function drawScatter(id: string, chart: ScatterChart): string {
 function scatterSwatch(index: number, fill: string): string {
   const paths = ['M7 2a5 5 0 1 0 .01 0Z', 'M7 1L13 7L7 13L1 7Z', 'M7 1L13 12H1Z', 'M2 2H12V12H2Z'];
   return `<path d="${paths[index % paths.length]}" fill="${fill}"/>`;
+}
+
+/** The axis title goes above the letters of the marks. */
+function yAxisOf(chart: LineChart | ScatterChart): Option {
+  return { ...valueAxis(chart.y, 'y'), nameGap: Number(grid(chart).top) - 20 };
 }

@@ -83,7 +83,11 @@ function pieceHtml(piece: Piece, sources: Sources): string {
     case 'story':
       return storyHtml(piece.narration, language, storyRunOf(question.story!, piece.side, text, language));
     case 'chart': {
-      const chart = { ...labelled(piece.chart, labelsOf(text)), source: '' };
+      const { caption, ...rest } = labelled(piece.chart, labelsOf(text));
+      // The page omits the source line, but still says that a result is simulated.
+      const isSimulated = /simulat/.test(piece.chart.source ?? '') && !/real processes/.test(piece.chart.source ?? '');
+      const note = [caption, isSimulated ? wordsOf(language).simulated : undefined].filter(Boolean).join(' ');
+      const chart = { ...rest, caption: note || undefined, source: '' };
       return chartHtml(`${language}-${question.id}-${piece.lab}-${piece.name}`.replace(/[^\w-]/g, '-'), chart);
     }
     case 'table':

@@ -7,6 +7,7 @@
 import type { Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
 import type { FixedRun, StoryStep, Witness } from '../run-data.ts';
+import type { QuestionText } from '../template.ts';
 import { type Phrases, phrasesOf } from './phrases.ts';
 
 /** Lanes for the external systems that processes call. */
@@ -131,7 +132,9 @@ export function narrateStory(story: Narratable, language: Language, cast: Cast =
 
 /** The name of a process (`c1`, `c1/w2`, `node 2`) or of a record (`record 3`) that the cast does not rename. */
 function defaultName(id: string, isOnly: boolean, { names }: Phrases): string {
-  const [, kind = id, number = ''] = /\/(w)(\d+)$/.exec(id) ?? /^([a-z]+) ?(\d+)/.exec(id) ?? [];
+  const [, kind = id, number = ''] = /\/(w)(\d+)$/.exec(id) ?? /^([a-z]+)[ -]?(\d+)/.exec(id) ?? [];
+  // `broker` is the only broker, and `broker-2` is one of several.
+  if (kind === 'broker' && number !== '') return names.node!.replace('{number}', number);
   const name = (isOnly ? names[`only ${kind}`] : undefined) ?? (Object.hasOwn(names, kind) ? names[kind]! : id);
   return name.replace('{number}', number).replace('{letter}', 'ABCDEFGH'[Number(number) - 1] ?? number);
 }
@@ -194,6 +197,9 @@ function byRole(a: string, b: string): number {
   const role = (id: string): number => (id.startsWith('p') ? 0 : /^(node|broker)/.test(id) ? 2 : 1);
   return role(a) - role(b) || (a < b ? -1 : a > b ? 1 : 0);
 }
+
+/** @deprecated Use `castIn` with the question's story. */
+export const castOf = (text: QuestionText): Cast => text.cast ?? [];
 
 /** @deprecated Use `narrateStory`. */
 export const tellStory = narrateStory;

@@ -39,7 +39,7 @@ export type WrittenStory = Readonly<Record<StorySide, WrittenRun>> & {
 };
 
 const REPLAY = /^Scenario `([\w-]+)\/([\w-]+)`, replay `(mq1\.[\w-]+)`/m;
-const RECORD_ID = /^[vf]\d+$/;
+const RECORD_ID = /^(?:[vf]\d+|record .+)$/;
 const unquoted = (cell: string): string => cell.replace(/^`|`$/g, '');
 
 /** @throws Error if the file is malformed. The message starts with `origin`. */
@@ -91,7 +91,7 @@ export function narrationOf(story: WrittenStory, side: StorySide, language: Lang
   const laneOf = (id: string): number => lanes.findIndex(([lane]) => lane === id);
   const places = placeNames(language, cast);
   return {
-    lanes: lanes.map(([, name]) => name),
+    lanes: lanes.map(([, name]) => name.replace(/^the /, '')),
     steps: steps.map(({ actor, target, events, text, isMarked }, step) => ({
       step,
       text: text[language],
@@ -104,7 +104,9 @@ export function narrationOf(story: WrittenStory, side: StorySide, language: Lang
     held: side === 'fix',
     replay: `npx mqlab lab run ${story.lab} --replay ${token}`,
     people: Object.fromEntries(lanes.filter(([id]) => !Object.hasOwn(places, id))),
-    records: Object.fromEntries(cast.filter(([id]) => RECORD_ID.test(id))),
+    records: Object.fromEntries(
+      cast.filter(([id]) => RECORD_ID.test(id)).map(([id, name]) => [id.replace(/^record /, ''), name]),
+    ),
     places,
   };
 }

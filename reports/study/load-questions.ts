@@ -10,7 +10,7 @@ import { extractCode } from '../code-excerpt.ts';
 import { QUESTIONS_DIRECTORY } from '../content.ts';
 import { type Language, languages, perLanguage } from '../language/languages.ts';
 import type { CodeExcerpt, LabRunData } from '../run-data.ts';
-import { parseStory, STORY_FILE, type WrittenStory } from '../story/written-story.ts';
+import { castIn, parseStory, STORY_FILE, type WrittenStory } from '../story/written-story.ts';
 import { namesIn, OLD_FIX_NAME, type PartName, parseQuestionText, type QuestionText } from '../template.ts';
 import { labLabels } from './labels.ts';
 import { loadRecorded } from './recorded.ts';
@@ -74,13 +74,17 @@ export function loadQuestions(directory: string = QUESTIONS_DIRECTORY): Question
       continue;
     }
     const isFix = (part: string): boolean => part === 'fix' || part === OLD_FIX_NAME;
+    const story = readStory(directory, name);
     written.push({
       name,
       id: name.replace(/^\d+-/, ''),
       group,
       without: without.flatMap((part) => (isFix(part) ? ['fix', OLD_FIX_NAME as PartName] : [part])),
-      texts: perLanguage((language) => readText(directory, name, language)),
-      story: readStory(directory, name),
+      texts: perLanguage((language) => ({
+        ...readText(directory, name, language),
+        cast: story && castIn(story, language),
+      })),
+      story,
       java: readJava(join(directory, name)),
     });
   }

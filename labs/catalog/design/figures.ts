@@ -42,6 +42,7 @@ export async function designFigures({ profile, input }: FigureContext): Promise<
   }
   const chart: BarChart = {
     type: 'bar',
+    horizontal: true,
     title: 'The fsync dominates the cost',
     caption:
       'The scale is logarithmic. Real brokers batch many records into one fsync and recover most of the throughput.',

@@ -111,6 +111,7 @@ function waysChart(rates: Readonly<Record<string, Figure>>): BarChart {
   const of = (pick: (figure: Figure) => number) => SHOWN.map((name) => pick(rates[`rate.${name}`]!));
   return {
     type: 'bar',
+    horizontal: true,
     title: 'Synchronous sends are the slowest',
     caption: 'The scale is logarithmic. A synchronous producer sends one record per request, so it cannot batch.',
     source: 'mqlab client, one local broker',

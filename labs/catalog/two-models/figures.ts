@@ -72,7 +72,8 @@ function lanesChart(simulated: Simulated): LanesChart {
   return {
     type: 'lanes',
     title: 'Members of one group share the messages, and separate groups each receive all',
-    caption: 'With two partitions, the third member of a consumer group is idle. A share group keeps all three busy.',
+    caption:
+      'With two partitions, one of a consumer group’s three members is idle. A share group keeps all three busy.',
     source: VIRTUAL,
     x: { name: 'time since the first message', unit: 'ms' },
     y: { name: 'consumer', unit: '' },

@@ -63,7 +63,8 @@ function peakChart({ peakAlone, peakQueued }: Simulated): ChartSpec {
   return {
     type: 'line',
     title: 'The same backlog, with and without a queue',
-    caption: 'Without a queue, most of this work is for customers whose requests have timed out.',
+    caption:
+      'The lines coincide, because a queue adds no capacity. Without a queue, most of this work is for customers whose requests have timed out.',
     source: VIRTUAL,
     x: { name: 'time', unit: 's' },
     y: { name: 'requests waiting', unit: '' },

@@ -87,6 +87,8 @@ export class SceneMaker {
     const { data, phase, process, time } = operation;
     const person = this.#people.get(process) ?? this.#people.get(memberOf(process));
     if (data.type === 'fault') return this.#applyFault(data.kind, data.detail);
+    // The application is running again, even if it had nothing left to do.
+    if (data.type === 'drained') for (const each of this.#people.values()) each.state = 'up';
     if (data.type === 'crash') return person === undefined ? undefined : fall(person);
     // Starting an operation proves that a process is running. A completion does not.
     if (person !== undefined && phase !== 'info' && operation.invoked === undefined) person.state = 'up';

@@ -40,7 +40,7 @@ export interface StoryRequest {
 export type PlayedStep = NarratedStep & { readonly scene: StoryScene };
 export type PlayedStory = Omit<Narration, 'steps'> & {
   readonly steps: readonly PlayedStep[];
-  /** The scene after all faults have healed. */
+  /** The scene of the outcome. */
   readonly end: StoryScene;
   /** Replays this run. */
   readonly token: string;
@@ -81,7 +81,12 @@ export async function playStory(wish: StoryRequest, loadLab: LoadLab): Promise<P
 }
 
 /** A narration, and for each of its steps the index of the operation after which the scene is shown. */
-type Told = { readonly narration: Narration; readonly operations: readonly number[] };
+type Told = {
+  readonly narration: Narration;
+  readonly operations: readonly number[];
+  /** The operation after which the final scene is shown. */
+  readonly last: number;
+};
 
 /** The values of the records with these ids or values. */
 function valuesOf({ operations }: History, records: readonly string[]): string[] {
@@ -95,7 +100,7 @@ function written(history: History, { narration, events }: Script): Told {
   if (missing !== undefined) throw new Error(`The step "${missing.text}" does not occur in this run`);
   const names = narration.records;
   const records = valuesOf(history, Object.keys(names)).map((value) => [value, names[recordIdOf(value)]!]);
-  return { narration: { ...narration, records: Object.fromEntries(records) }, operations };
+  return { narration: { ...narration, records: Object.fromEntries(records) }, operations, last: operations.at(-1)! };
 }
 
 function generated({ history }: PlanRun, finding: Finding | null, wish: StoryRequest): Told {
@@ -104,14 +109,15 @@ function generated({ history }: PlanRun, finding: Finding | null, wish: StoryReq
   const result = finding === null ? { prevented } : { finding: { checker: finding.name, detail: finding.story } };
   const narration = narrateStory({ steps: placed.map(({ step }) => step), replay: token, ...result }, language, cast);
   if (narration === undefined) throw new EmptyStoryError();
-  return { narration, operations: narration.steps.map(({ step }) => placed[step]!.at) };
+  const operations = narration.steps.map(({ step }) => placed[step]!.at);
+  return { narration, operations, last: history.operations.length - 1 };
 }
 
 function withScenes(
   { history, historyHash, token }: PlanRun & { readonly token: string },
   finding: Finding | null,
   timeline: ClusterTimeline,
-  { narration, operations }: Told,
+  { narration, operations, last }: Told,
   cast: Cast,
 ): PlayedStory {
   const maker = new SceneMaker(history, Object.keys(narration.people));
@@ -127,7 +133,7 @@ function withScenes(
   const steps = narration.steps.map(
     (step, index): PlayedStep => ({ ...step, scene: sceneAt(operations[index]!, null) }),
   );
-  const end = sceneAt(history.operations.length - 1, finding);
+  const end = sceneAt(last, finding);
   const command = `npx mqlab lab run ${parseReplayToken(token).lab} --replay ${token}`;
   return { ...narration, steps, end, token, command, historyHash };
 }

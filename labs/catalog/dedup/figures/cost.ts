@@ -149,7 +149,8 @@ function priceOf(benches: readonly Bench[], stores: string): Price {
       type: 'bar',
       horizontal: true,
       title,
-      caption: 'The whiskers span all rounds.',
+      caption:
+        'One record per transaction, with embedded stores. The whiskers span all rounds, so overlapping ones show no difference.',
       source: `measured: ${source}`,
       x: { name: 'strategy', unit: '' },
       y: { name: metric === 'p99' ? 'p99 latency per record' : 'throughput', unit },

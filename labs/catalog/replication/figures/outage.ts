@@ -90,10 +90,10 @@ function longest(times: readonly number[], from: number): number {
 }
 
 const WORDS: Readonly<Record<Ending, string>> = {
-  stop: 'shut down cleanly',
-  kill: 'killed (kill −9)',
-  'kill-both': 'killed while it was the active controller',
-  power: 'powered off',
+  stop: 'shutdown',
+  kill: 'crash',
+  'kill-both': 'crash, controller too',
+  power: 'power loss',
 };
 
 const nameOf = ({ target, ending, sessionMs }: Outage): string => `outage.${target}.${ending}.${sessionMs}`;
@@ -119,9 +119,9 @@ export function outageChart(outages: readonly Outage[]): BarChart {
     caption:
       'A controlled shutdown moves leadership first. A killed leader is detected when its session expires. A leader that loses power does not close its connections, so its clients also wait for a timeout.',
     source: 'measured in simulated time (sim) or on real processes (local); three replicas, acks=all',
-    x: { name: 'the leader is …', unit: '' },
+    x: { name: 'leader failure (target, session timeout)', unit: '' },
     y: { name: 'write outage', unit: 'ms', min: 0 },
-    categories: outages.map((each) => `${WORDS[each.ending]}, ${each.target}, session ${each.sessionMs} ms`),
+    categories: outages.map((each) => `${WORDS[each.ending]} (${each.target}, ${each.sessionMs / 1000} s)`),
     series: [{ name: 'outage', values: outages.map(({ ms }) => ms) }],
     horizontal: true,
   };
