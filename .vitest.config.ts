@@ -13,6 +13,7 @@ const withProcesses = [
   'labs/kit/mutations/mutation.test.ts',
   'core/cli/',
   'core/test/kafka-scripts/',
+  'labs/check/service/',
   'labs/cli/',
   'core/testing/',
   'labs/package/',

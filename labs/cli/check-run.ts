@@ -1,6 +1,5 @@
 /** Runs `mqlab check`: prints the result, and writes the reports. */
-import { existsSync } from 'node:fs';
-import { isAbsolute, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
@@ -15,7 +14,6 @@ import { summaryLines } from '../check/service/report/summary.ts';
 import type { ServiceResult } from '../check/service/result.ts';
 import { type CheckFlags, optionsOf, saveOptions } from './check-options.ts';
 import { outputFile } from './output-file.ts';
-import { writeReports } from './write-reports.ts';
 
 const EXIT_CODES = { pass: 0, fail: 1, inconclusive: 3 } as const;
 /** In a pipe, one line of progress per this many runs. */
@@ -61,30 +59,16 @@ async function check(options: ServiceCheck, { out, junit, json }: CheckFlags, na
     if (process.stderr.isTTY || tried % RUNS_PER_LINE === 0) progress.show('check', tried, total, text);
   };
   const result = await checkService({ ...options, onProgress }).finally(() => progress.clear());
-  const shown = (file: string): string => {
-    const path = relative('.', join(out, file));
-    return path.startsWith('..') && isAbsolute(out) ? join(out, file) : path;
-  };
+  const report = join(out, `${name}.html`);
+  const nearby = relative('.', report);
   if (json) sayJson(result);
-  else {
-    const links = { report: shown(`${name}.html`), guide: (question: string) => shown(`${question}.md`) };
-    for (const line of summaryLines(result, links)) say(line);
-  }
+  else for (const line of summaryLines(result, nearby.startsWith('..') ? report : nearby)) say(line);
   writeJunit?.(junitOf(result));
   writeReportFiles(out, reportFiles(result, name));
-  if (result.verdict === 'fail') await supportFailure(options, out, result);
-  return result;
-}
-
-/** The verdict stands even if these cannot be written. */
-async function supportFailure(options: ServiceCheck, out: string, { violations }: ServiceResult): Promise<void> {
   try {
-    saveOptions(options);
+    if (result.verdict === 'fail') saveOptions(options);
   } catch (error) {
     note(`mqlab: to replay, repeat the options and the command. They could not be saved: ${(error as Error).message}`);
   }
-  if (violations.every(({ question }) => existsSync(join(out, `${question}.md`)))) return;
-  await writeReports(out, { runs: [], onProblem: () => {} }).catch((error: Error) => {
-    note(`mqlab: the study guide was not written: ${error.message}`);
-  });
+  return result;
 }

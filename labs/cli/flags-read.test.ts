@@ -158,7 +158,7 @@ const VALUES: Readonly<Record<string, string>> = {
 };
 
 /** They start processes that stay, or measure for long. */
-const NOT_HERE = /^(broker|cluster|lab .*|bench .*|perf .*|report .*|capacity|quorum .*-controller)$/;
+const NOT_HERE = /^(broker|cluster|lab .*|bench .*|perf .*|report .*|capacity|check|quorum .*-controller)$/;
 
 const shapes = everyCommand(await quietProgram(undefined, allCommands)).flatMap((each) => {
   const path = pathOf(each).split(' ').slice(1).join(' ');

@@ -28,13 +28,13 @@ export function reportCommand(): Command {
     });
   report
     .command('serve')
-    .description('Serve the report directory on 127.0.0.1')
+    .description('Serve the report directory on 127.0.0.1. Builds the study guide if it is missing')
     .option('--out <dir>', 'The report directory', REPORTS_OUT)
     .option('--port <n>', 'The HTTP port, or 0 for any free port', '8080')
     .action(async ({ out, port }: { out: string; port: string }) => {
       const { serveReports } = await import('@mqlab/reports/index.ts');
-      if (!existsSync(join(out, 'index.html')))
-        throw new UsageError(`No index.html in ${out}. Run \`mqlab lab run --all\` first.`);
+      // Without any lab run, the guide quotes the recorded results.
+      if (!existsSync(join(out, 'index.html'))) await writeReports(out, { runs: [] });
       const server = await serveReports({ directory: out, port: wholeNumber('--port', port, 0, 65_535) });
       console.log(`ready ${server.url}`);
       const stop = (): void => void server.close().then(() => process.exit(0));

@@ -51,7 +51,7 @@ function resultOf(search: FaultSearch, options: ServiceCheck): ServiceResult {
         attempts,
         replay: tokenOf(options, run.fault),
         messages: run.batch.length,
-        story: storyOf(sighting, run, rig.settings),
+        story: storyOf(sighting, run),
         ...diagnose({ sighting, run, search, client }),
       }),
     );

@@ -57,6 +57,7 @@ function factsOf({ sighting, run, search, client }: Evidence) {
     isAcknowledged: message.isAcknowledged,
     isCommitted: commitAt < Infinity,
     isCommittedAfterSignal: commitAt > faultAt('SIGTERM', 'SIGINT'),
+    hasGivenUp: faultAt('gives up') < commitAt,
     isRedelivered: deliveries.length > 1,
     readers: new Set(deliveries.map(({ process }) => process)).size,
     exits: operations.filter(({ data }) => data.type === 'fault' && data.kind === 'exit').length,
@@ -84,7 +85,7 @@ function lostByConsumer(facts: Facts): Diagnosis {
       `Resume from an offset that is stored with the work. ${fixes.commit}`,
     );
   }
-  if (isFailure && facts.exits === 0) {
+  if ((isFailure || facts.hasGivenUp) && facts.exits === 0) {
     const fix =
       'Retry the failed call, or exit without committing. Send a message that keeps failing to a dead-letter topic.';
     return of('A call failed, and the service committed past the message without completing it.', fix, 'keeps-failing');

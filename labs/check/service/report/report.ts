@@ -6,7 +6,7 @@ import { withMark } from '@mqlab/reports/generated-files.ts';
 import { markdownTable } from '@mqlab/reports/markdown-blocks.ts';
 import { renderFragment } from '@mqlab/reports/page/markdown-page.ts';
 import type { ServiceResult, Violation } from '../result.ts';
-import { headline, timeLine, violationLine } from './wording.ts';
+import { guideUrl, headline, timeLine, violationLine } from './wording.ts';
 
 const STYLE = `
 body{font:16px/1.55 system-ui,sans-serif;max-width:62rem;margin:2rem auto;padding:0 1rem}
@@ -21,13 +21,12 @@ export function reportPaths(name: string): string[] {
   return [`${name}.md`, `${name}.html`];
 }
 
-/** Returns the content by relative path. Links to the study guide lead to the same directory. */
+/** Returns the content by relative path. */
 export function reportFiles(result: ServiceResult, name: string): Map<string, string> {
   const charts = new Map(result.violations.map((each) => [chartPathOf(name, each), diagramOf(result, each)]));
-  const forPage = markdownOf(result, name, (question) => `index.html#${question}`);
-  const { html } = renderFragment({ id: name, markdown: forPage }, charts);
-  const markdown = withMark(markdownOf(result, name, (question) => `${question}.md`));
-  return new Map([[`${name}.md`, markdown], [`${name}.html`, pageOf(headline(result), html)], ...charts]);
+  const markdown = markdownOf(result, name);
+  const { html } = renderFragment({ id: name, markdown }, charts);
+  return new Map([[`${name}.md`, withMark(markdown)], [`${name}.html`, pageOf(headline(result), html)], ...charts]);
 }
 
 function chartPathOf(name: string, { kind }: Violation): string {
@@ -42,7 +41,7 @@ function diagramOf(result: ServiceResult, violation: Violation): string {
   return drawSequence(violationLine(result, violation), lanes, violation.story);
 }
 
-function markdownOf(result: ServiceResult, name: string, guide: (question: string) => string): string {
+function markdownOf(result: ServiceResult, name: string): string {
   const { verdict, violations, runs, outOfReach, client, expect, ordered } = result;
   const columns = ['Fault', 'What happens', 'Result', 'Seconds'].map((each) => ({ name: each }));
   const rows = runs.map((run) => [
@@ -63,7 +62,8 @@ function markdownOf(result: ServiceResult, name: string, guide: (question: strin
       `![Sequence diagram of the steps below](${chartPathOf(name, violation)})`,
       violation.story.map(({ text }, at) => `${at + 1}. ${markdownText(text)}`).join('\n'),
       `**Cause.** ${markdownText(violation.cause)}`,
-      `**Fix.** ${markdownText(violation.fix)} The [study guide](${guide(violation.question)}) explains why.`,
+      `**Fix.** ${markdownText(violation.fix)}`,
+      `The [study guide](${guideUrl(violation)}) explains the background. Start it with \`npx mqlab report serve\`.`,
       'To run this fault again:',
       markdownFence(`npx mqlab check --replay ${violation.replay}`, 'sh'),
     ]),

@@ -5,14 +5,13 @@ import type { StoryLine } from '../result.ts';
 import type { RequestData } from '../rig/conversation.ts';
 import type { Sighting } from '../search/judge.ts';
 import type { Run } from '../search/run.ts';
-import type { Settings } from '../settings.ts';
 
 const KAFKA = 'Kafka';
 const CALLER = 'Caller';
 const ENDINGS = ['SIGKILL', 'exit'];
 
 /** The operations that concern the violation, in order. */
-export function operationsOf({ history, finding }: Sighting): Operation[] {
+function operationsOf({ history, finding }: Sighting): Operation[] {
   // The effects were read at the end, so their place in the history says nothing about when they happened.
   const operations = history.operations.filter(({ data }) => data.type !== 'effect');
   const observed = { operations, overflowed: false };
@@ -20,7 +19,7 @@ export function operationsOf({ history, finding }: Sighting): Operation[] {
   return steps.map(({ at }) => history.operations[at]!);
 }
 
-export function storyOf(sighting: Sighting, run: Run, settings: Settings): StoryLine[] {
+export function storyOf(sighting: Sighting, run: Run): StoryLine[] {
   const lines: StoryLine[] = [];
   const ended = new Set<string>();
   const written = new Set<string>();
@@ -38,8 +37,24 @@ export function storyOf(sighting: Sighting, run: Run, settings: Settings): Story
       isSame && lines.at(-1)!.from === line.from && process !== CALLER && line.text.startsWith(`${process} `);
     lines.push(canShorten ? { ...line, text: `It${line.text.slice(process.length)}` } : line);
   }
-  const text = outcomeOf(sighting, run, settings);
-  return [...lines, { text, from: '', label: text, isFault: true }];
+  const text = outcomeOf(sighting, run);
+  return [...renumbered(lines), { text, from: '', label: text, isFault: true }];
+}
+
+/** The instances of a story count from 1, however many the search has started. */
+function renumbered(lines: readonly StoryLine[]): StoryLine[] {
+  const numbers = new Map<string, string>();
+  const rename = (text: string): string =>
+    text.replace(/\bInstance \d+/g, (name) => {
+      if (!numbers.has(name)) numbers.set(name, `Instance ${numbers.size + 1}`);
+      return numbers.get(name)!;
+    });
+  return lines.map(({ from, to, text, ...line }) => ({
+    ...line,
+    from: rename(from),
+    ...(to === undefined ? {} : { to: rename(to) }),
+    text: rename(text),
+  }));
 }
 
 function lineOf({ process, data }: Operation, hasEnded: boolean, hasFault: boolean): StoryLine | null {
@@ -84,7 +99,7 @@ function lineOf({ process, data }: Operation, hasEnded: boolean, hasFault: boole
   }
 }
 
-function outcomeOf({ kind, finding, history }: Sighting, { settled }: Run, { stuckTimeoutMs }: Settings): string {
+function outcomeOf({ kind, finding, history }: Sighting, { settled }: Run): string {
   const [id, other] = finding.values;
   if (kind === 'duplicated') return finding.story;
   if (kind === 'reordered') return `${other} took effect before ${id}, which was sent first with the same key.`;
@@ -101,5 +116,5 @@ function outcomeOf({ kind, finding, history }: Sighting, { settled }: Run, { stu
   const exits = history.operations.filter(({ data }) => data.type === 'fault' && data.kind === 'exit').length;
   return exits > 2
     ? `The service exited ${exits} times and never got past ${id}.`
-    : `The service made no progress on ${id} for ${stuckTimeoutMs / 1000} s.`;
+    : `The service made no progress on ${id} for ${Math.round(settled.idleMs / 1000)} s.`;
 }

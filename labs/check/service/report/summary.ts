@@ -1,21 +1,15 @@
 /** The result for the terminal. */
 import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
 import type { ServiceResult, Violation } from '../result.ts';
-import { headline, timeLine, triedLines, violationLine } from './wording.ts';
+import { guideUrl, headline, timeLine, triedLines, violationLine } from './wording.ts';
 
 const WIDTH = 110;
 const NAME_WIDTH = 8;
 
-export interface Links {
-  readonly report: string;
-  /** The address of a question in the study guide. */
-  guide(question: string): string;
-}
-
-export function summaryLines(result: ServiceResult, links: Links): string[] {
+export function summaryLines(result: ServiceResult, report: string): string[] {
   const { verdict, violations, client, outOfReach } = result;
-  const last = [field('Time', timeLine(result)), `Report  ${links.report}`];
-  if (verdict === 'fail') return [...violations.flatMap((each) => violationLines(result, each, links)), ...last];
+  const last = [field('Time', timeLine(result)), `Report  ${report}`];
+  if (verdict === 'fail') return [...violations.flatMap((each) => violationLines(result, each)), ...last];
   const tried = triedLines(result).map(([kind, points]) => hanging(`  ${kind.padEnd(18)}`, points));
   return [
     hanging(`${verdict.toUpperCase()}  `, headline(result)),
@@ -27,7 +21,7 @@ export function summaryLines(result: ServiceResult, links: Links): string[] {
   ];
 }
 
-function violationLines(result: ServiceResult, violation: Violation, links: Links): string[] {
+function violationLines(result: ServiceResult, violation: Violation): string[] {
   return [
     hanging('FAIL  ', violationLine(result, violation)),
     '',
@@ -36,7 +30,7 @@ function violationLines(result: ServiceResult, violation: Violation, links: Link
     field('Cause', violation.cause),
     ...(result.client === null ? [] : [field('Client', result.client)]),
     field('Fix', violation.fix),
-    `Study   ${links.guide(violation.question)}`,
+    `Study   ${guideUrl(violation)} (after npx mqlab report serve)`,
     `Replay  npx mqlab check --replay ${violation.replay}`,
     ...(violation === result.violations.at(-1) ? [] : ['']),
   ];

@@ -35,3 +35,8 @@ export function timeLine({ seconds, time, starts }: ServiceResult): string {
   const count = starts === 1 ? '1 start' : `${starts} starts`;
   return `${seconds} s: ${time.startup} s for ${count} of the service, ${time.faults} s in faults, ${time.other} s for processing and commits`;
 }
+
+/** Where `mqlab report serve` shows a question by default. */
+export function guideUrl({ question }: Violation): string {
+  return `http://127.0.0.1:8080/#${question}`;
+}

@@ -19,6 +19,8 @@ const GATHER_MS = 2;
 const QUEUED_BYTES_MAX = 1024 * 1024;
 /** More requests without an id than this belong to something else, such as a poll. */
 const FOLLOWING_MAX = 6;
+/** A ping or a goodbye in the protocols of PostgreSQL and MySQL. */
+const EMPTY_PACKET_BYTES = 5;
 /** How long the dependency may work on the last request of a closed connection. */
 const LINGER_MS = 1000;
 const UNAVAILABLE = 'HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\nConnection: close\r\n\r\n';
@@ -60,7 +62,7 @@ export class DependencyProxy {
 class ProxiedConnection {
   readonly #route: Route;
   readonly #client: Socket;
-  readonly #server: Socket;
+  #server!: Socket;
   #queued: Buffer[] = [];
   #state: 'idle' | 'gathering' | 'holding' | 'closed' = 'idle';
   #awaitsResponse = false;
@@ -73,18 +75,24 @@ class ProxiedConnection {
   constructor(route: Route, client: Socket) {
     this.#route = route;
     this.#client = client;
-    this.#server = connect({ ...route.address, noDelay: true, autoSelectFamily: true });
   }
 
   start(): void {
-    const [client, server] = [this.#client, this.#server];
-    for (const socket of [client, server]) socket.on('error', () => {});
+    const client = this.#client;
+    client.on('error', () => {});
     client.on('data', (chunk: Buffer) => this.#onRequestBytes(chunk));
     client.on('end', () => this.#onClientEnd()).on('close', () => this.#onClientEnd());
-    client.on('drain', () => server.resume());
-    server.on('data', (chunk: Buffer) => this.#onResponseBytes(chunk));
-    server.on('drain', () => client.resume());
-    server.on('close', () => client.destroySoon());
+    client.on('drain', () => this.#server.resume());
+    this.#connect();
+  }
+
+  #connect(): void {
+    this.#server = connect({ ...this.#route.address, noDelay: true, autoSelectFamily: true })
+      .on('error', () => {})
+      .on('data', (chunk: Buffer) => this.#onResponseBytes(chunk))
+      .on('drain', () => this.#client.resume())
+      // A server may close a connection that is idle only because its request is held.
+      .on('close', () => this.#state !== 'holding' && this.#client.destroySoon());
   }
 
   #onRequestBytes(chunk: Buffer): void {
@@ -116,6 +124,7 @@ class ProxiedConnection {
   #report(text: string): Action {
     const { name, instance, conversation } = this.#route;
     this.#requested = conversation.messages.in(text);
+    if (text.length <= EMPTY_PACKET_BYTES && this.#requested.length === 0) return 'pass';
     const points = this.#pointsOfRequest();
     const isOpaque = !conversation.traits.readableDependencies.has(name);
     const label = isOpaque ? '' : requestLabel(text);
@@ -151,6 +160,8 @@ class ProxiedConnection {
   #release(request: Buffer): void {
     // The close of a killed instance may not have been noticed yet.
     if (this.#state !== 'holding' || !this.#route.instance.isAlive) return;
+    if (this.#server.destroyed && !isHttp(request.toString('latin1'))) return this.#fail('disconnect');
+    if (this.#server.destroyed) this.#connect();
     this.#forward(request);
     this.#route.conversation.touch(this.#requested);
     this.#state = 'gathering';
@@ -182,6 +193,14 @@ class ProxiedConnection {
 
   #onClientEnd(): void {
     if (this.#state === 'closed') return;
+    const { name, instance, conversation } = this.#route;
+    if (this.#state === 'holding' && instance.isAlive) {
+      conversation.noteFault(
+        instance.name,
+        'gives up',
+        `${instance.name} closed its connection to ${name} without a response.`,
+      );
+    }
     // Bytes that were sent before the close still arrive, unless they are held.
     this.#dispatch();
     this.#state = 'closed';

@@ -94,7 +94,7 @@ async function awaitFirstSend(search: Search): Promise<void> {
   for (;;) {
     const batch = await giveBatch(search, 1);
     if (batch[0]!.isAcknowledged) {
-      rig.blindStartMs = usesPort(rig.settings) ? 0 : performance.now() - rig.latest!.startedAtMs;
+      rig.blindStartMs = usesPort(rig.settings) ? 0 : 1.2 * (performance.now() - rig.latest!.startedAtMs);
       return void (await settle(search, batch));
     }
     if (!rig.latest!.isAlive) throw new CheckSetupError(explainStart(rig));
@@ -152,7 +152,7 @@ function pointsOf(calls: readonly Call[], batch: readonly Message[], readable: R
   const points: ObservedPoint[] = [];
   const inMiddle = seen.filter(({ message }) => middles.includes(message));
   // The first message of a process also prepares statements and loads scripts.
-  const atEnd = seen.filter(({ message }) => message !== batch[0] && !middles.includes(message));
+  const atEnd = seen.filter(({ message }) => middles.includes(batch[batch.indexOf(message) - 1]!));
   for (const each of [...inMiddle, ...atEnd]) {
     const { channel, label, protocol } = each.call;
     const { point } = each;

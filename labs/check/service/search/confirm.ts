@@ -5,7 +5,7 @@ import type { Sighting } from './judge.ts';
 import { fullSizeOf, type Run, recover, run } from './run.ts';
 import { isMissing, readEffects, type Search } from './settle.ts';
 
-export const ATTEMPTS = 3;
+const ATTEMPTS = 3;
 
 export interface Confirmed {
   /** The last run that showed the violation. */
@@ -26,6 +26,8 @@ export async function confirm(
   const sizes = sizesOf(search, fault, kind);
   let best = first;
   let last = first.run;
+  const { profile } = search;
+  const { stuckMs } = profile;
   for (const size of sizes) {
     let reproduced = 0;
     for (let attempts = 1; attempts <= ATTEMPTS; attempts++) {
@@ -34,11 +36,14 @@ export async function confirm(
       const sighting = last.sightings.find((each) => each.kind === kind);
       if (sighting === undefined && size !== sizes.at(-1)) break;
       if (sighting !== undefined) reproduced++;
+      // Two runs have now shown that waiting does not help.
+      if (kind === 'stuck' && reproduced > 0) profile.stuckMs = Math.min(stuckMs, stuckMs / 5 + 2 * profile.workMs);
       best = { ...(sighting === undefined ? best : { run: last, sighting }), reproduced, attempts };
       onStep(best);
     }
     if (reproduced === ATTEMPTS) break;
   }
+  profile.stuckMs = stuckMs;
   if (last.settled.stuck.length > 0) await recover(search);
   return best;
 }

@@ -23,10 +23,12 @@ export function enumerate({ rig, profile }: Search): Enumeration {
   const hasGroup = !isSend && traits.groups.size > 0;
   const work = profile.points.filter(isWork);
   const calls = work.filter(({ protocol }) => protocol !== 'kafka');
+  const httpCalls = calls.filter(({ protocol }) => protocol === 'http');
   const produces = work.filter(({ protocol }) => protocol === 'kafka');
   const seenCommits = profile.points.filter(({ channel }) => COMMIT_APIS.includes(channel));
   // The baseline does not wait for an automatic commit.
   const commits: Place[] = seenCommits.length > 0 || !hasGroup ? seenCommits : [{ point: 'OffsetCommit#1' }];
+  const isOnTimer = hasGroup && !profile.commitsPromptly;
   const isBlind = !isSend && work.length === 0;
   const timed = (shares: readonly number[]): Place[] =>
     isBlind ? shares.map((each) => ({ point: TIMED + each })) : [];
@@ -45,31 +47,25 @@ export function enumerate({ rig, profile }: Search): Enumeration {
     ...of('evict', hasGroup ? commits : []),
   ];
   const all = [
-    ...of('hold-then-kill', firstHold),
-    ...of('kill-after', isBlind && hasGroup && !profile.commitsPromptly ? [{ point: BUSY_COMMIT }] : []),
-    ...of('kill-after', [...work, ...acknowledged]),
-    ...(profile.commitsPromptly || isSend ? atCommits : []),
+    ...of('hold-then-kill', isOnTimer || isSend ? firstHold : []),
+    ...of('kill-after', isBlind && isOnTimer ? [{ point: BUSY_COMMIT }] : []),
     ...of('kill-before', work),
+    ...of('kill-after', [...work, ...acknowledged]),
+    ...(isOnTimer ? [] : atCommits),
     ...of('kill-after', timed(KILL_TIMES)),
     ...of('duplicate', isSend ? [] : [{ point: 'adjacent' }, { point: 'later' }]),
     ...of('dependency-error', calls),
-    ...of(
-      'dependency-error',
-      calls.filter(({ protocol }) => protocol === 'http'),
-      { variant: 'http-503' },
-    ),
+    ...of('dependency-error', httpCalls, { variant: 'http-503' }),
     ...of('lost-response', work),
     ...of('slow-call', work),
     ...of('retriable-error', produces),
     ...of('leader-change', [...produces, ...(isSend ? [] : [{ point: 'Fetch#1' }])]),
     ...of('sigterm', [...midBatch, ...acknowledged]),
-    ...of(
-      'zombie',
-      hasGroup ? [...work.toReversed(), ...timed(PAUSE_TIMES), ...(profile.commitsPromptly ? commits : [])] : [],
-    ),
-    ...of('hold-then-kill', lastHold),
+    ...of('zombie', hasGroup ? [...work.toReversed(), ...timed(PAUSE_TIMES), ...(isOnTimer ? [] : commits)] : []),
+    // A service that commits by itself may have left automatic commits on as well.
+    ...of('hold-then-kill', isOnTimer || isSend ? lastHold : [...firstHold, ...lastHold]),
     ...of('sigint', midBatch),
-    ...(profile.commitsPromptly || isSend ? [] : atCommits),
+    ...(isOnTimer ? atCommits : []),
     ...of('join', hasGroup ? midBatch : []),
     ...of('leave', hasGroup ? midBatch : []),
   ];

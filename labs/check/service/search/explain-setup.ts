@@ -33,6 +33,7 @@ function startProblem(rig: Rig): string {
       'Pass {bootstrap} in an argument or with --env NAME={bootstrap}. If the address is hard-coded, add --port 9092.'
     );
   }
+  if (apis.has('ShareGroupHeartbeat')) return `${service} uses a share group, which mqlab check does not support.`;
   if (isSkippingBacklog(rig)) {
     return startsAtEnd
       ? `${service} skipped the messages that were written before it started, because it has ` +

@@ -18,6 +18,8 @@ export interface Profile {
   timed: { readonly size: number; readonly workMs: number };
   /** How long a missing effect may still take after its message was last seen. */
   lossGraceMs: number;
+  /** How long the service may make no progress. */
+  stuckMs: number;
   /** Why two instances cannot run together, once that has been seen. */
   singleInstance: string | null;
 }
@@ -25,9 +27,17 @@ export interface Profile {
 /** The messages in a run of the search: three in each of two partitions. */
 export const FULL_SIZE = 6;
 
-export function initialProfile(): Profile {
+export function initialProfile(stuckMs: number): Profile {
   const timed = { size: FULL_SIZE, workMs: 0 };
-  return { points: [], workMs: 0, commitsPromptly: false, timed, lossGraceMs: 5000, singleInstance: null };
+  return {
+    points: [],
+    workMs: 0,
+    commitsPromptly: false,
+    timed,
+    lossGraceMs: stuckMs / 2,
+    stuckMs,
+    singleInstance: null,
+  };
 }
 
 /** A pause in the service's traffic that is too long to be the time between two steps of its handler. */

@@ -4,6 +4,7 @@
  * The instance that a run leaves behind serves the next one, so a restart is paid for once.
  */
 import { debuglog } from 'node:util';
+import type { History } from '../../../kit/history/history.ts';
 import { operationText } from '../../../kit/story/story.ts';
 import type { Message } from '../rig/messages.ts';
 import { BUSY_COMMIT, type Fault, faultName, TIMED } from './fault.ts';
@@ -56,18 +57,10 @@ export async function run(search: Search, fault: Fault, size: number, since?: nu
     const settled = await new Settling(search, batch, injection).wait();
     if (settled.readError !== null) throw new UnreadableError(settled.readError.message);
     const own = feed.sent.slice(first);
-    const last = fault.point === BUSY_COMMIT ? await settleBacklog(search, own, injection) : settled;
+    const last = fault.point === BUSY_COMMIT ? await new Settling(search, own, injection).wait() : settled;
     const sightings = judge(rig, feed.sent.slice(since ?? first), last, injection.message?.id);
     const hasFired = fault.kind === 'none' || (injection.hasFired && !isAlone);
-    debug(
-      faultName(fault),
-      size,
-      hasFired ? 'fired' : 'not reached',
-      sightings.map(({ kind, ids }) => `${kind}: ${ids}`),
-    );
-    for (const { time, process, data } of debug.enabled ? conversation.history.operations : []) {
-      debug('  %d %s: %s', Math.round(time), process, operationText(data));
-    }
+    if (debug.enabled) trace(`${faultName(fault)}${hasFired ? '' : ', not reached'}`, conversation.history);
     return { fault, size, hasFired, batch: own, sightings, settled: last, endedAtMs: performance.now() };
   } finally {
     injection.end();
@@ -78,12 +71,13 @@ export async function run(search: Search, fault: Fault, size: number, since?: nu
 /** The effects could not be read, so nothing can be said about the run. */
 export class UnreadableError extends Error {}
 
-function withDuplicate(batch: readonly Message[], { point }: Fault): Message[] {
-  return point === 'adjacent' ? batch.toSpliced(1, 0, batch[0]!) : [...batch, batch[0]!];
+function trace(title: string, { operations }: History): void {
+  const lines = operations.map(({ time, process, data }) => `  ${Math.round(time)} ${process}: ${operationText(data)}`);
+  debug('%s', [title, ...lines].join('\n'));
 }
 
-function settleBacklog(search: Search, messages: readonly Message[], injection: Injection): Promise<Settled> {
-  return new Settling(search, messages, injection).wait();
+function withDuplicate(batch: readonly Message[], { point }: Fault): Message[] {
+  return point === 'adjacent' ? batch.toSpliced(1, 0, batch[0]!) : [...batch, batch[0]!];
 }
 
 /** An instance that shares its identity with a newer one is fenced. Its operator would stop it. */
@@ -103,7 +97,7 @@ async function arrange({ rig, profile }: Search, count: 1 | 2): Promise<void> {
   for (const older of rig.running.slice(0, -count)) older.kill();
   await rig.until(() => rig.instances.length === rig.running.length, START_MS_MAX);
   await rig.supervise();
-  await rig.until(() => rig.running.every(({ isReady }) => isReady), START_MS_MAX);
+  await rig.until(() => rig.running.length === 0 || rig.running.some(({ isReady }) => isReady), START_MS_MAX);
   if (count === 1 || profile.singleInstance !== null) return;
   if (rig.running.length < 2) await rig.startInstance();
   const isSharing = (): boolean => rig.running.every(({ positions }) => positions.size > 0);

@@ -40,11 +40,14 @@ export const SCRIPTS: Readonly<Record<Fault['kind'], Script>> = {
 
   'hold-then-kill': (moment) => async () => {
     const isSend = moment.rig.settings.send !== undefined;
-    if (!(await hold(moment, isSend ? ACKNOWLEDGEMENT_WAIT_MS : COMMIT_WAIT_MS + moment.profile.workMs))) kill(moment);
+    const holdMs = isSend ? ACKNOWLEDGEMENT_WAIT_MS : COMMIT_WAIT_MS + moment.profile.workMs;
+    note(moment, 'delayed', `${capital(requestName(moment))} was delayed.`);
+    if (!(await killIfDone(moment, () => false, holdMs))) kill(moment, ' before the request arrived');
   },
 
   'kill-before': (moment) => async () => {
-    if (!(await hold(moment, isCommit(moment) ? 0 : SHORT_HOLD_MS))) kill(moment);
+    const isOvertaken = await killIfDone(moment, () => false, isCommit(moment) ? 0 : SHORT_HOLD_MS);
+    if (!isOvertaken) kill(moment, ` before ${requestName(moment)} arrived`);
   },
 
   // Killing at once has the same effect as killing when the response arrives, and leaves no race.
@@ -106,7 +109,10 @@ export const SCRIPTS: Readonly<Record<Fault['kind'], Script>> = {
     const when = isRequest(moment) ? ` before ${requestName(moment)} went out` : timing(moment);
     note(moment, 'paused', `${instance.name} was paused${when}, and lost its partitions.`);
     await instance.evict();
-    await workOf(moment, await startSecond(moment, (second) => second.isReady));
+    // It cannot fetch while the paused instance has offsets in an open transaction.
+    const isUp = ({ isReady, joinAtMs }: Instance): boolean =>
+      isReady || (joinAtMs !== null && performance.now() - joinAtMs > HEARTBEAT_WAIT_MS + moment.rig.startMs / 2);
+    await workOf(moment, await startSecond(moment, isUp));
     instance.signal('SIGCONT');
     note(moment, 'resumes', `${instance.name} resumed.`);
   },
@@ -170,15 +176,10 @@ function isDeclaredDone({ rig, message }: Moment): boolean {
 }
 
 /** Keeps the request pending. Kills the instance and returns true if it declares the message done meanwhile. */
-async function hold(moment: Moment, msMax: number): Promise<boolean> {
-  if (isRequest(moment)) note(moment, 'delayed', `${capital(requestName(moment))} was delayed.`);
-  return killIfDone(moment, () => false, msMax);
-}
-
 async function killIfDone(moment: Moment, isOver: () => boolean, msMax: number): Promise<boolean> {
   const isOvertaken = (): boolean => isRequest(moment) && isDeclaredDone(moment);
   await moment.rig.until(() => isOvertaken() || isOver() || !moment.call.instance.isAlive, msMax);
-  if (isOvertaken()) kill(moment, ' while the request was still pending');
+  if (isOvertaken()) kill(moment, ` while ${requestName(moment)} was still pending`);
   return isOvertaken();
 }
 

@@ -13,7 +13,7 @@ import { enumerate } from './enumerate.ts';
 import { channelOf, type Fault, faultName } from './fault.ts';
 import { Feed } from './feed.ts';
 import { initialProfile, type Profile } from './profile.ts';
-import { fullSizeOf, type Run, recover, run, UnreadableError } from './run.ts';
+import { fullSizeOf, type Run, run, UnreadableError } from './run.ts';
 import type { Search } from './settle.ts';
 
 export interface Attempted {
@@ -25,7 +25,7 @@ export interface Attempted {
 export class FaultSearch implements Search {
   readonly rig: Rig;
   readonly feed: Feed;
-  readonly profile: Profile = initialProfile();
+  readonly profile: Profile;
   readonly outOfReach: string[] = [];
   faults: Attempted[] = [];
   /** By kind of violation. */
@@ -39,6 +39,7 @@ export class FaultSearch implements Search {
   constructor(rig: Rig) {
     this.rig = rig;
     this.feed = new Feed(rig);
+    this.profile = initialProfile(rig.settings.stuckTimeoutMs);
   }
 
   get tried(): number {
@@ -58,6 +59,8 @@ export class FaultSearch implements Search {
     } catch (error) {
       if (error instanceof UnreadableError) this.interruption = `The effects could not be read: ${error.message}`;
       else if (error instanceof TimeLimitError) {
+        // A timeout that has not been repeated proves nothing.
+        for (const kind of ['lost', 'stuck']) if (this.found.get(kind)?.reproduced === 0) this.found.delete(kind);
         this.interruption = `The time limit of ${this.rig.settings.timeLimitMs / 1000} s ended the search. Raise --time-limit.`;
       } else throw error;
     }
@@ -120,15 +123,19 @@ export class FaultSearch implements Search {
       if (confirmed.reproduced > 0) break;
     }
     this.#since = this.feed.sent.length;
-    if (sighting.kind === 'lost' && !(await isStillLost(this, first))) {
-      this.profile.lossGraceMs = 0.9 * this.rig.settings.stuckTimeoutMs;
-      if (earlier === undefined) this.found.delete('lost');
-      else this.found.set('lost', earlier);
+    const isLate = sighting.kind === 'lost' && !(await isStillLost(this, first));
+    // A client's backoff can exceed the timeout once.
+    const isStall = sighting.kind === 'stuck' && confirmed.reproduced === 0;
+    if (isLate) this.profile.lossGraceMs = 0.9 * this.profile.stuckMs;
+    if (isStall)
+      this.outOfReach.push(`The service stalled once after ${faultName(result.fault)}. This did not repeat.`);
+    if (isLate || isStall) {
+      this.found.delete(sighting.kind);
+      if (earlier !== undefined) this.found.set(sighting.kind, earlier);
       return false;
     }
-    const culprit = this.faults.find(({ fault }) => fault === confirmed.run.fault);
+    const culprit = this.faults.find(({ fault }) => faultName(fault) === faultName(confirmed.run.fault));
     if (culprit !== undefined) culprit.outcome = 'fail';
-    if (confirmed.reproduced === 0 && result.settled.stuck.length > 0) await recover(this);
     return confirmed.reproduced > 0;
   }
 
@@ -142,6 +149,8 @@ function suspectsOf(result: Run, previous: Run | undefined): Fault[] {
   const { fault, batch, hasFired, sightings } = result;
   const { kind, ids } = sightings[0]!;
   const isOwn = hasFired && batch.some(({ id }) => ids.includes(id));
+  // Without a loss, the long wait for a commit added nothing.
+  if (isOwn && fault.kind === 'hold-then-kill' && kind !== 'lost') return [{ ...fault, kind: 'kill-before' }, fault];
   if (previous === undefined || (isOwn && kind !== 'stuck')) return [fault];
   return isOwn ? [fault, previous.fault] : [previous.fault, fault];
 }

@@ -36,6 +36,8 @@ export interface Settled {
   readonly stuck: readonly Message[];
   /** When the last effect of the batch was first seen. */
   readonly completeAtMs: number;
+  /** How long the service had made no progress at the end. */
+  readonly idleMs: number;
   readonly readError: Error | null;
 }
 
@@ -84,6 +86,9 @@ export class Settling {
   #progressAtMs = performance.now();
   #startsAtProgress: number;
   #progress = '';
+  /** The number of messages with an effect in each source, and when it last changed. */
+  #sizes = '';
+  #effectAtMs = 0;
   #followUps = 0;
   #followUpAtMs = 0;
 
@@ -124,9 +129,14 @@ export class Settling {
     }
   }
 
+  /** When an instance last became ready, or null if none is. With two instances, one may have no partition. */
+  get #readyAtMs(): number | null {
+    const times = this.#search.rig.running.filter(({ isReady }) => isReady).map(({ readyAtMs }) => readyAtMs!);
+    return times.length === 0 ? null : Math.max(...times);
+  }
+
   get #isReady(): boolean {
-    const { running } = this.#search.rig;
-    return running.length > 0 && running.at(-1)!.isReady;
+    return this.#readyAtMs !== null;
   }
 
   /** Whether every message has been fetched or committed. */
@@ -145,14 +155,13 @@ export class Settling {
   }
 
   #isOverdue(): boolean {
-    const { starts, latest, settings } = this.#search.rig;
-    if (starts - this.#startsAtProgress > EXITS_MAX) return true;
-    const isStarting = latest!.isAlive && latest!.readyAtMs === null;
-    const sinceMs = Math.max(this.#progressAtMs, latest!.readyAtMs ?? latest!.startedAtMs);
-    return performance.now() - sinceMs > (isStarting ? START_MS_MAX : settings.stuckTimeoutMs);
+    const { rig, profile } = this.#search;
+    if (rig.starts - this.#startsAtProgress > EXITS_MAX) return true;
+    const sinceMs = Math.max(this.#progressAtMs, this.#readyAtMs ?? rig.latest!.startedAtMs);
+    return performance.now() - sinceMs > (this.#isReady ? profile.stuckMs : START_MS_MAX);
   }
 
-  /** Returns whether the service has made progress on the batch. */
+  /** Returns whether the service has made progress. */
   async #read(): Promise<boolean> {
     const { rig } = this.#search;
     try {
@@ -166,7 +175,10 @@ export class Settling {
     const missing = this.#batch.filter((message) => isMissing(message, this.#readings, rig));
     if (missing.length < this.#missing.length) this.#completeAtMs = performance.now();
     this.#missing = missing;
-    const progress = `${missing.length} ${this.#batch.filter((each) => rig.conversation.isCommitted(each)).length}`;
+    const committed = this.#batch.filter((each) => rig.conversation.isCommitted(each));
+    const sizes = [...this.#readings.values()].map(({ size }) => size).join();
+    if (sizes !== this.#sizes) [this.#sizes, this.#effectAtMs] = [sizes, performance.now()];
+    const progress = `${sizes} ${missing.length} ${committed.length}`;
     if (progress === this.#progress) return false;
     this.#progress = progress;
     this.#onProgress();
@@ -175,13 +187,13 @@ export class Settling {
 
   #isFinished(): boolean {
     const { rig, profile } = this.#search;
-    const { conversation, settings } = rig;
+    const { conversation } = rig;
     const now = performance.now();
     if (this.#mustHaveEffects && this.#missing.length > 0) {
       return this.#missing.every((message) => {
         const isInRetryTopic = [...message.forwardedTo].some((topic) => conversation.traits.fetchedTopics.has(topic));
-        const graceMs = isInRetryTopic ? 0.9 * settings.stuckTimeoutMs : profile.lossGraceMs;
-        return this.#isPassed(message) && now - Math.max(message.seenAtMs, rig.latest!.readyAtMs!) > graceMs;
+        const graceMs = isInRetryTopic ? 0.9 * profile.stuckMs : profile.lossGraceMs;
+        return this.#isPassed(message) && now - Math.max(message.seenAtMs, this.#readyAtMs!) > graceMs;
       });
     }
     if (conversation.isAllCommitted) return true;
@@ -201,7 +213,7 @@ export class Settling {
     ) {
       return rig.conversation.isCommitted(message);
     }
-    if (message.places.length > 0 && performance.now() - rig.latest!.readyAtMs! < FOLLOW_UP_INTERVAL_MS) return false;
+    if (message.places.length > 0 && performance.now() - this.#readyAtMs! < FOLLOW_UP_INTERVAL_MS) return false;
     return feed.sent
       .slice(feed.sent.lastIndexOf(message) + 1)
       .some(
@@ -211,11 +223,14 @@ export class Settling {
   }
 
   #followUp(): void {
-    const { rig, feed } = this.#search;
+    const { rig, feed, profile } = this.#search;
     const size = FOLLOW_UP_SIZES[this.#followUps];
     const waiting = this.#mustHaveEffects ? this.#missing.filter((message) => !this.#isPassed(message)) : [];
     const now = performance.now();
-    const isTime = now - rig.conversation.activeAtMs > FOLLOW_UP_AFTER_MS && now > this.#followUpAtMs;
+    // A slow handler must not get more work. The baseline does not know yet how slow it is.
+    const idleMsMin = this.#injection === null ? FOLLOW_UP_INTERVAL_MS : FOLLOW_UP_AFTER_MS + profile.workMs / 2;
+    const isTime =
+      now - Math.max(rig.conversation.activeAtMs, this.#effectAtMs) > idleMsMin && now > this.#followUpAtMs;
     if (size === undefined || waiting.length === 0 || !isTime || !this.#isCaughtUp) return;
     const partitions = [...new Set(waiting.map(({ partition }) => partition))];
     const length = rig.settings.send === undefined ? size : 1;
@@ -230,6 +245,13 @@ export class Settling {
     const skipped = missing.filter((message) => this.#isPassed(message));
     const unfinished = missing.length > 0 ? missing : this.#batch.filter((each) => !conversation.isCommitted(each));
     const stuck = isOverdue ? unfinished.filter((message) => !skipped.includes(message)) : [];
-    return { readings: this.#readings, skipped, stuck, completeAtMs: this.#completeAtMs, readError: this.#readError };
+    return {
+      readings: this.#readings,
+      skipped,
+      stuck,
+      completeAtMs: this.#completeAtMs,
+      idleMs: performance.now() - this.#progressAtMs,
+      readError: this.#readError,
+    };
   }
 }

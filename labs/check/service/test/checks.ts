@@ -1,0 +1,25 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { TestContext } from 'vitest';
+import type { ServiceCheck } from '../options.ts';
+
+export const SERVICE = fileURLToPath(new URL('./service.ts', import.meta.url));
+
+export function directoryFor({ onTestFinished }: TestContext): string {
+  const directory = mkdtempSync(join(tmpdir(), 'mqlab-check-test-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+/** Options for `service.ts` with these behaviors. With `http`, its effects are requests. */
+export function optionsFor(context: TestContext, behaviors: string, more: Partial<ServiceCheck> = {}): ServiceCheck {
+  const cwd = directoryFor(context);
+  const file = join(cwd, 'effects');
+  const names = behaviors.split(' ');
+  const effects = names.includes('http')
+    ? { effectsHttp: true, env: { URL: '{http}' } }
+    : { effects: () => (existsSync(file) ? readFileSync(file, 'utf8') : '') };
+  return { command: [process.execPath, SERVICE, ...names], cwd, topic: 'orders', stuckTimeout: 8, ...effects, ...more };
+}

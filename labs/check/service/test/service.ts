@@ -1,0 +1,63 @@
+// A consumer with one behavior per name in its arguments. It appends effects to a file, or posts them to {http}.
+import { spawn } from 'node:child_process';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Consumer } from '../../../package/clients.ts';
+
+const has = (name: string) => process.argv.includes(name);
+const linesOf = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').filter(Boolean) : []);
+const append = (file: string, id: string) => appendFileSync(file, `${id}\n`);
+
+if (has('children')) {
+  const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { detached: true, stdio: 'ignore' });
+  append('pids', `${process.pid}\n${child.pid}`);
+}
+const consumer = new Consumer({
+  'bootstrap.servers': has('hard-coded') ? `localhost:${process.env.KAFKA_PORT}` : process.env.KAFKA_BOOTSTRAP_SERVERS!,
+  'group.id': 'billing',
+  'auto.offset.reset': has('latest') ? 'latest' : 'earliest',
+  'enable.auto.commit': has('auto-commit'),
+  'auto.commit.interval.ms': 1500,
+  ...(has('kip-848') ? { 'group.protocol': 'consumer' } : { 'heartbeat.interval.ms': 300 }),
+  ...(has('static') ? { 'group.instance.id': 'billing-0' } : {}),
+});
+consumer.subscribe([has('other-topic') ? 'payments' : 'orders']);
+
+async function post(id: string) {
+  const headers: Record<string, string> = has('idempotent') ? { 'Idempotency-Key': id } : {};
+  const response = await fetch(`${process.env.URL}/charges`, { method: 'POST', headers, body: id });
+  if (!response.ok) throw new Error(`HTTP ${response.status}`);
+}
+
+async function handle(id: string) {
+  if (has('slow')) await sleep(150);
+  if (has('no-id')) return append('effects', 'paid');
+  if (has('inbox')) return append('inbox', id);
+  if (has('crash-on-repeat') && linesOf('effects').includes(id)) throw new Error(`duplicate key ${id}`);
+  if (has('mark-first')) {
+    if (linesOf('marks').includes(id)) return;
+    append('marks', id);
+    await sleep(80);
+  }
+  if (process.env.URL === undefined) return append('effects', id);
+  await (has('swallow') ? post(id).catch(() => {}) : post(id));
+}
+
+// The inbox is durable, and a slow worker drains it. It runs once at startup only after a long delay.
+if (has('inbox')) {
+  const drain = () => {
+    for (const id of linesOf('inbox')) if (!linesOf('effects').includes(id)) append('effects', id);
+  };
+  setTimeout(() => setInterval(drain, 50), existsSync('inbox') ? 3000 : 0);
+}
+
+let queue = Promise.resolve();
+for (;;) {
+  const records = await consumer.poll(100);
+  const ids: string[] = records.map(({ value }) => JSON.parse(String(value))[process.env.FIELD ?? 'id']);
+  if (has('commit-first') && ids.length > 0) await consumer.commitSync();
+  if (has('concurrent')) await Promise.all(ids.map((id, at) => sleep(15 * at).then(() => handle(id))));
+  else if (has('hand-off')) for (const id of ids) queue = queue.then(() => handle(id));
+  else for (const id of ids) await handle(id);
+  if (!has('auto-commit') && ids.length > 0) await consumer.commitSync();
+}
