@@ -10,7 +10,7 @@ import { optionsFor } from './test/checks.ts';
 
 describe.concurrent('checkService', { timeout: 180_000 }, () => {
   test.for([
-    ['http hand-off auto-commit', { faults: 'hold-then-kill' }, 'lost', /automatic commit/],
+    ['http hand-off auto-commit', { faults: 'hold-then-kill' }, 'lost', /before the work had finished/],
     ['http swallow', { faults: 'dependency-error' }, 'lost', /A call failed/],
     ['commit-first slow', { faults: 'kill-after' }, 'lost', /committed before the work/],
     ['http', { faults: 'kill-after' }, 'duplicated', /redelivered/],
@@ -41,8 +41,8 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
     ['http idempotent static', { faults: 'zombie,join,leave,kill-after' }],
     ['http idempotent', { faults: 'join,leave', partitions: 1 }],
     ['http', { faults: 'kill-after,duplicate', expect: 'at-least-once' }],
-    ['http commit-first', { faults: 'kill-after,duplicate', expect: 'at-most-once' }],
-    ['inbox', { faults: 'kill-before,sigterm' }],
+    ['http commit-first', { faults: '-hold-then-kill,-join,-leave', expect: 'at-most-once' }],
+    ['inbox', { faults: 'kill-before,sigterm', stuckTimeout: 20 }],
   ] as const)('passes "%s" with %j', async ([behaviors, more], context) => {
     const { verdict, violations, faults, seconds } = await checkService(optionsFor(context, behaviors, more));
     context.expect({ verdict, violations }).toEqual({ verdict: 'pass', violations: [] });

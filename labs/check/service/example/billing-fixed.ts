@@ -2,9 +2,9 @@
  * The service of `billing.ts`, fixed. It waits for each charge and commits afterward. On any error it exits, and the
  * next instance gets the order again. The idempotency key makes that safe.
  */
-import { Consumer } from '../../../package/clients.ts';
+import { Consumer, realPorts } from '@mqlab/core';
 
-const consumer = new Consumer({
+const consumer = new Consumer(realPorts(), {
   'bootstrap.servers': process.env.KAFKA_BOOTSTRAP_SERVERS!,
   'group.id': 'billing',
   'auto.offset.reset': 'earliest',

@@ -4,9 +4,9 @@
  * It has a common bug: the handler starts the charge and does not wait for it. The automatic commit can then store the
  * offset of an order that has not been charged.
  */
-import { Consumer } from '../../../package/clients.ts';
+import { Consumer, realPorts } from '@mqlab/core';
 
-const consumer = new Consumer({
+const consumer = new Consumer(realPorts(), {
   'bootstrap.servers': process.env.KAFKA_BOOTSTRAP_SERVERS!,
   'group.id': 'billing',
   'auto.offset.reset': 'earliest',

@@ -3,8 +3,8 @@ import type { Operation } from '../../../kit/history/history.ts';
 import type { Violation } from '../result.ts';
 import { channelOf } from '../search/fault.ts';
 import type { Sighting } from '../search/judge.ts';
+import type { Search } from '../search/profile.ts';
 import type { Run } from '../search/run.ts';
-import type { Search } from '../search/settle.ts';
 import { type ClientFixes, GENERIC } from './clients.ts';
 
 type Diagnosis = Pick<Violation, 'cause' | 'fix' | 'question'>;

@@ -103,6 +103,12 @@ export class Conversation {
     for (const message of messages) message.seenAtMs = this.activeAtMs;
   }
 
+  ready(instance: Instance): void {
+    if (instance.readyAtMs !== null) return;
+    this.touch();
+    instance.readyAtMs = this.activeAtMs;
+  }
+
   /** Counts an event on a channel, and returns its point for each message of the current run. */
   pointsOf(channel: string, messages: readonly Message[]): Map<Message, string> {
     const current = messages.filter((message) => this.batch.has(message));

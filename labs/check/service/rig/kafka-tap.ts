@@ -53,7 +53,8 @@ export class KafkaTap implements Translator {
   readonly #instance: Instance;
   /** The input topic. A service that gets its messages from `--send` has none. */
   readonly #topic: string | undefined;
-  #offsetsInTransaction: GroupOffset[] = [];
+  readonly #fetched = new Set<number>();
+  readonly #offsetsInTransaction: GroupOffset[] = [];
 
   constructor(parts: TapParts) {
     this.#parts = parts;
@@ -180,13 +181,22 @@ export class KafkaTap implements Translator {
       this.#conversation.traits.fetchedTopics.add(topic);
       if (topic === this.#topic) for (const each of entry.partitions) offsets.set(each.partition, each.fetchOffset);
     }
-    for (const [partition, offset] of offsets) this.#instance.onFetch(partition, offset);
+    for (const [partition, offset] of offsets) this.#onPosition(partition, offset);
     return ({ responses }: ResponseOf<typeof Fetch>) => {
       const own = responses.find((entry) => topicOf(entry, this.#conversation) === this.#topic);
       for (const { partitionIndex, records } of this.#instance.isAlive ? (own?.partitions ?? []) : []) {
         this.#onRecords(partitionIndex, offsets.get(partitionIndex) ?? 0, records);
       }
     };
+  }
+
+  #onPosition(partition: number, offset: number): void {
+    const instance = this.#instance;
+    if (!this.#fetched.has(partition))
+      this.#conversation.note(instance.name, { type: 'seek', topic: this.#topic!, partition, offset });
+    this.#fetched.add(partition);
+    instance.positions.set(partition, offset);
+    this.#conversation.ready(instance);
   }
 
   #onRecords(partition: number, from: number, bytes: unknown): void {

@@ -25,7 +25,8 @@ import {
   topicEffects,
 } from './effects.ts';
 import { type Addresses, environmentOf, substitute } from './environment.ts';
-import { Instance } from './instance.ts';
+import type { Instance } from './instance.ts';
+import { launch, type Surroundings } from './launch.ts';
 import { Messages } from './messages.ts';
 import { type CommandResult, Processes } from './processes.ts';
 
@@ -35,7 +36,7 @@ const CONNECT_MS_MAX = 5000;
 
 export class TimeLimitError extends Error {}
 
-export class Rig {
+export class Rig implements Surroundings {
   readonly settings: Settings;
   readonly conversation: Conversation;
   readonly processes: Processes;
@@ -48,6 +49,8 @@ export class Rig {
   /** The instance that was started last, even if it has ended. */
   latest: Instance | undefined;
   previous: Instance | undefined;
+  /** The server of `--effects-http`. */
+  httpPort: number | undefined;
   starts = 0;
   /** The longest time that an instance took to become ready. */
   startMs = 0;
@@ -60,7 +63,6 @@ export class Rig {
   /** Run in reverse order. */
   readonly #closers: (() => unknown)[] = [];
   #cleanup: RegisteredCleanup | undefined;
-  #httpPort: number | undefined;
   #tickAtMs = this.startedAtMs;
   #isClosed = false;
 
@@ -84,24 +86,17 @@ export class Rig {
   }
 
   async startInstance(): Promise<Instance> {
-    const { settings, cluster, conversation, processes } = this;
-    const instance = await Instance.start(`Instance ${++this.starts}`, {
-      settings,
-      cluster,
-      conversation,
-      processes,
-      httpPort: this.#httpPort,
-      onOutput: (text) => {
-        this.isSpring ||= /:: Spring Boot ::|springframework\.kafka|\bo\.s\.k\./.test(text);
-        if (settings.effectsStdout?.test(text)) this.#output.add({ text });
-      },
-      isInUse: (id) => this.running.some(({ transactionalIds }) => transactionalIds.has(id)),
-    });
+    const instance = await launch(`Instance ${++this.starts}`, this);
     this.previous = this.latest;
     this.latest = instance;
     this.instances.push(instance);
     void instance.ended.then(() => this.instances.splice(this.instances.indexOf(instance), 1));
     return instance;
+  }
+
+  onOutput(text: string): void {
+    this.isSpring ||= /:: Spring Boot ::|springframework\.kafka|\bo\.s\.k\./.test(text);
+    if (this.settings.effectsStdout?.test(text)) this.#output.add({ text });
   }
 
   /** Starts an instance if there is none, as a process supervisor would. */
@@ -175,7 +170,7 @@ export class Rig {
     if (settings.effectsStdout !== undefined) this.sources.push(this.#output);
     if (settings.effectsHttp) {
       const source = await httpEffects(this.conversation.messages);
-      this.#httpPort = source.port;
+      this.httpPort = source.port;
       this.sources.push(source);
     }
     for (const source of this.sources) this.#closers.push(() => source.close?.());

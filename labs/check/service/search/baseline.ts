@@ -7,9 +7,10 @@ import { explainEffects, explainStart, isSkippingBacklog } from './explain-setup
 import { COMMIT_APIS, NO_FAULT } from './fault.ts';
 import { middlesOf } from './injection.ts';
 import { judge } from './judge.ts';
-import { FULL_SIZE, type ObservedPoint } from './profile.ts';
+import { FULL_SIZE, type ObservedPoint, type Search, START_MS_MAX } from './profile.ts';
+import { isMissing, readEffects } from './readings.ts';
 import type { Run } from './run.ts';
-import { isMissing, readEffects, type Search, type Settled, Settling, START_MS_MAX } from './settle.ts';
+import { type Settled, Settling } from './settle.ts';
 
 const PROMPT_COMMIT_MS = 400;
 /** How long a service that has connected may take to join its group, and then to fetch. */
@@ -56,7 +57,7 @@ export async function baseline(search: Search): Promise<Run> {
   const duplicate = sightings.find(({ kind }) => kind === 'duplicated');
   if (duplicate !== undefined) throw new CheckSetupError(await explainEffects(search, batch, settled));
   if (sightings.length === 0 && settings.send === undefined && !profile.points.some(isWork)) await calibrate(search);
-  return { fault: NO_FAULT, size: FULL_SIZE, hasFired: true, batch, sightings, settled, endedAtMs: performance.now() };
+  return { fault: NO_FAULT, size: FULL_SIZE, hasFired: true, batch, sightings, settled };
 }
 
 /** A request by which the handler does its work. */

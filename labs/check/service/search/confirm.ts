@@ -2,8 +2,9 @@
 import type { ViolationKind } from '../result.ts';
 import { BUSY_COMMIT, type Fault, TIMED } from './fault.ts';
 import type { Sighting } from './judge.ts';
+import type { Search } from './profile.ts';
+import { isMissing, readEffects } from './readings.ts';
 import { fullSizeOf, type Run, recover, run } from './run.ts';
-import { isMissing, readEffects, type Search } from './settle.ts';
 
 const ATTEMPTS = 3;
 
@@ -27,7 +28,9 @@ export async function confirm(
   let best = first;
   let last = first.run;
   const { profile } = search;
-  const { stuckMs } = profile;
+  const { stuckMs, lossGraceMs } = profile;
+  // The first run has shown that the effect does not come late.
+  if (kind === 'lost') profile.lossGraceMs = 300 + 2 * profile.workMs;
   for (const size of sizes) {
     let reproduced = 0;
     for (let attempts = 1; attempts <= ATTEMPTS; attempts++) {
@@ -43,7 +46,7 @@ export async function confirm(
     }
     if (reproduced === ATTEMPTS) break;
   }
-  profile.stuckMs = stuckMs;
+  Object.assign(profile, { stuckMs, lossGraceMs });
   if (last.settled.stuck.length > 0) await recover(search);
   return best;
 }
@@ -59,13 +62,16 @@ function sizesOf(search: Search, fault: Fault, kind: ViolationKind): number[] {
 }
 
 /**
- * A service may do its work long after it has committed, from an inbox table or a retry queue. Waits until the first
- * sighting of a loss is old enough, and returns whether its effects are still missing.
+ * A service may do its work long after it has committed, when a periodic job reads an inbox or outbox table. Leaves the
+ * service alone for long enough, and returns whether the effects are still missing.
  */
-export async function isStillLost({ rig }: Search, { run: { settled, endedAtMs } }: Confirmed): Promise<boolean> {
+export async function isStillLost({ rig }: Search, { settled: { skipped, readings } }: Run): Promise<boolean> {
   const { stuckTimeoutMs, send } = rig.settings;
-  await rig.supervise();
-  await rig.until(() => false, endedAtMs + stuckTimeoutMs * (send === undefined ? 0.5 : 0.75) - performance.now());
-  const readings = await readEffects(rig).catch(() => settled.readings);
-  return settled.skipped.some((message) => isMissing(message, readings, rig));
+  const sinceMs = Math.max(
+    ...rig.running.map(({ readyAtMs }) => readyAtMs ?? 0),
+    ...skipped.map(({ seenAtMs }) => seenAtMs),
+  );
+  await rig.until(() => false, sinceMs + stuckTimeoutMs * (send === undefined ? 0.3 : 0.6) - performance.now());
+  const latest = await readEffects(rig).catch(() => readings);
+  return skipped.some((message) => isMissing(message, latest, rig));
 }

@@ -2,8 +2,7 @@
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { isWork } from './baseline.ts';
 import { ACKNOWLEDGED, BUSY_COMMIT, COMMIT_APIS, type Fault, type FaultKind, TIMED } from './fault.ts';
-import type { ObservedPoint } from './profile.ts';
-import type { Search } from './settle.ts';
+import type { ObservedPoint, Search } from './profile.ts';
 
 /** Spread over the batch, and over the steps of the handler for any number of messages. */
 const KILL_TIMES = [0.09, 0.31, 0.53, 0.21, 0.44, 0.66, 0.14, 0.37, 0.61, 0.27];
@@ -48,7 +47,7 @@ export function enumerate({ rig, profile }: Search): Enumeration {
   ];
   const all = [
     ...of('hold-then-kill', isOnTimer || isSend ? firstHold : []),
-    ...of('kill-after', isBlind && isOnTimer ? [{ point: BUSY_COMMIT }] : []),
+    ...of('kill-after', isBlind && hasGroup ? [{ point: BUSY_COMMIT }] : []),
     ...of('kill-before', work),
     ...of('kill-after', [...work, ...acknowledged]),
     ...(isOnTimer ? [] : atCommits),

@@ -1,7 +1,9 @@
 /** Says why the run without faults did not work, and what to change. Each message ends with the service's output. */
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
-import { isMissing, type Search, type Settled } from './settle.ts';
+import type { Search } from './profile.ts';
+import { isMissing } from './readings.ts';
+import type { Settled } from './settle.ts';
 
 const OUTPUT_LINES_SHOWN = 15;
 const LINE_CHARACTERS_SHOWN = 200;

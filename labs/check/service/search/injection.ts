@@ -2,11 +2,10 @@
 import type { Action, Call } from '../rig/conversation.ts';
 import type { Message } from '../rig/messages.ts';
 import { BUSY_COMMIT, COMMIT_APIS, channelOf, type Fault, TIMED } from './fault.ts';
+import { COMMIT_WAIT_MS, type Search } from './profile.ts';
+import { isMissing, readEffects } from './readings.ts';
 import { type Moment, SCRIPTS } from './scripts.ts';
-import { isMissing, readEffects, type Search } from './settle.ts';
 
-/** How long to wait for an automatic commit. Every client's default interval is 5 s or less. */
-export const COMMIT_WAIT_MS = 5800;
 const BUSY_MESSAGES_MAX = 3000;
 
 export class Injection {

@@ -8,7 +8,8 @@ import { type History, Recorder } from '../../../kit/history/history.ts';
 import type { ViolationKind } from '../result.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
-import type { Reading, Settled } from './settle.ts';
+import type { Reading } from './readings.ts';
+import type { Settled } from './settle.ts';
 
 /** The name of the input in a history of `--send`, which has no topic. */
 const SENT = 'sent';

@@ -1,5 +1,7 @@
 /** What the search knows about the service's behavior without faults. */
 import type { Call } from '../rig/conversation.ts';
+import type { Rig } from '../rig/rig.ts';
+import type { Feed } from './feed.ts';
 
 export interface ObservedPoint extends Pick<Call, 'channel' | 'label' | 'protocol'> {
   readonly point: string;
@@ -24,6 +26,16 @@ export interface Profile {
   singleInstance: string | null;
 }
 
+/** What every step of the search works with. */
+export interface Search {
+  readonly rig: Rig;
+  readonly feed: Feed;
+  readonly profile: Profile;
+}
+
+export const START_MS_MAX = 120_000;
+/** How long to wait for an automatic commit. The default interval of common clients is at most 5 s. */
+export const COMMIT_WAIT_MS = 5800;
 /** The messages in a run of the search: three in each of two partitions. */
 export const FULL_SIZE = 6;
 

@@ -10,8 +10,8 @@ import type { Message } from '../rig/messages.ts';
 import { BUSY_COMMIT, type Fault, faultName, TIMED } from './fault.ts';
 import { Injection } from './injection.ts';
 import { judge, type Sighting } from './judge.ts';
-import { FULL_SIZE } from './profile.ts';
-import { type Search, type Settled, Settling, START_MS_MAX } from './settle.ts';
+import { FULL_SIZE, type Search, START_MS_MAX } from './profile.ts';
+import { type Settled, Settling } from './settle.ts';
 
 /** Gives two copies of a message time to race in a concurrent handler. */
 const DUPLICATE_DELAY_MS = 20;
@@ -27,7 +27,6 @@ export interface Run {
   readonly batch: readonly Message[];
   readonly sightings: readonly Sighting[];
   readonly settled: Settled;
-  readonly endedAtMs: number;
 }
 
 export function fullSizeOf({ point }: Fault, { profile }: Search): number {
@@ -61,7 +60,7 @@ export async function run(search: Search, fault: Fault, size: number, since?: nu
     const sightings = judge(rig, feed.sent.slice(since ?? first), last, injection.message?.id);
     const hasFired = fault.kind === 'none' || (injection.hasFired && !isAlone);
     if (debug.enabled) trace(`${faultName(fault)}${hasFired ? '' : ', not reached'}`, conversation.history);
-    return { fault, size, hasFired, batch: own, sightings, settled: last, endedAtMs: performance.now() };
+    return { fault, size, hasFired, batch: own, sightings, settled: last };
   } finally {
     injection.end();
     if (profile.singleInstance !== null) for (const older of rig.running.slice(0, -1)) older.kill();

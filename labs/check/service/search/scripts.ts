@@ -9,9 +9,7 @@ import type { Instance } from '../rig/instance.ts';
 import { RETRIABLE_ERRORS } from '../rig/kafka-faults.ts';
 import type { Message } from '../rig/messages.ts';
 import { ACKNOWLEDGED, COMMIT_APIS, type Fault } from './fault.ts';
-import { COMMIT_WAIT_MS } from './injection.ts';
-import { quietMsOf } from './profile.ts';
-import type { Search } from './settle.ts';
+import { COMMIT_WAIT_MS, quietMsOf, type Search } from './profile.ts';
 
 /** Long enough for other threads to finish their messages and commit. */
 const SHORT_HOLD_MS = 250;
@@ -233,9 +231,12 @@ async function duringRebalance(
 ): Promise<void> {
   const { rig, call, profile } = moment;
   const { instance } = call;
-  const stalled = Promise.withResolvers<void>();
+  let resume = (): void => {};
+  const stalled = new Promise<void>((resolve) => {
+    resume = resolve;
+  });
   const isWork = (other: Call): boolean => other.protocol !== 'kafka' || other.channel === 'Produce';
-  rig.conversation.intercept = (other) => (other.instance === instance && isWork(other) ? stalled.promise : 'pass');
+  rig.conversation.intercept = (other) => (other.instance === instance && isWork(other) ? stalled : 'pass');
   try {
     if (isRequest(moment))
       note(moment, 'delayed', `${capital(requestName(moment))} was delayed, and so were those after it.`);
@@ -250,7 +251,7 @@ async function duringRebalance(
   } finally {
     rig.conversation.intercept = () => 'pass';
     release();
-    stalled.resolve();
+    resume();
   }
   // The rest of the rebalance belongs to this run.
   await rig.until(

@@ -12,9 +12,9 @@ import { type Confirmed, confirm, isStillLost } from './confirm.ts';
 import { enumerate } from './enumerate.ts';
 import { channelOf, type Fault, faultName } from './fault.ts';
 import { Feed } from './feed.ts';
-import { initialProfile, type Profile } from './profile.ts';
+import { initialProfile, type Profile, type Search } from './profile.ts';
+import { isMissing, readEffects } from './readings.ts';
 import { fullSizeOf, type Run, run, UnreadableError } from './run.ts';
-import type { Search } from './settle.ts';
 
 export interface Attempted {
   readonly fault: Fault;
@@ -60,7 +60,7 @@ export class FaultSearch implements Search {
       if (error instanceof UnreadableError) this.interruption = `The effects could not be read: ${error.message}`;
       else if (error instanceof TimeLimitError) {
         // A timeout that has not been repeated proves nothing.
-        for (const kind of ['lost', 'stuck']) if (this.found.get(kind)?.reproduced === 0) this.found.delete(kind);
+        if (this.found.get('stuck')?.reproduced === 0) this.found.delete('stuck');
         this.interruption = `The time limit of ${this.rig.settings.timeLimitMs / 1000} s ended the search. Raise --time-limit.`;
       } else throw error;
     }
@@ -107,7 +107,9 @@ export class FaultSearch implements Search {
   async #examine(result: Run): Promise<boolean> {
     const previous = this.#previous;
     this.#previous = result;
-    const [sighting] = result.sightings;
+    const isLate = result.sightings[0]?.kind === 'lost' && !(await isStillLost(this, result));
+    if (isLate) this.profile.lossGraceMs = 0.9 * this.profile.stuckMs;
+    const sighting = result.sightings[isLate ? 1 : 0];
     if (sighting === undefined) return false;
     const first: Confirmed = { run: result, sighting, reproduced: 0, attempts: 0 };
     const earlier = this.found.get(sighting.kind);
@@ -118,18 +120,12 @@ export class FaultSearch implements Search {
     };
     keep(first);
     let confirmed = first;
-    for (const suspect of suspectsOf(result, previous)) {
+    for (const suspect of suspectsOf(first, previous)) {
       confirmed = await confirm(this, confirmed, suspect, keep);
       if (confirmed.reproduced > 0) break;
     }
     this.#since = this.feed.sent.length;
-    const isLate = sighting.kind === 'lost' && !(await isStillLost(this, first));
-    // A client's backoff can exceed the timeout once.
-    const isStall = sighting.kind === 'stuck' && confirmed.reproduced === 0;
-    if (isLate) this.profile.lossGraceMs = 0.9 * this.profile.stuckMs;
-    if (isStall)
-      this.outOfReach.push(`The service stalled once after ${faultName(result.fault)}. This did not repeat.`);
-    if (isLate || isStall) {
+    if (await this.#isFalseAlarm(result, confirmed)) {
       this.found.delete(sighting.kind);
       if (earlier !== undefined) this.found.set(sighting.kind, earlier);
       return false;
@@ -139,15 +135,27 @@ export class FaultSearch implements Search {
     return confirmed.reproduced > 0;
   }
 
+  async #isFalseAlarm(first: Run, { sighting: { kind }, reproduced }: Confirmed): Promise<boolean> {
+    if (kind === 'lost') {
+      const readings = await readEffects(this.rig).catch(() => first.settled.readings);
+      if (first.settled.skipped.some((message) => isMissing(message, readings, this.rig))) return false;
+      this.profile.lossGraceMs = 0.9 * this.profile.stuckMs;
+      return true;
+    }
+    if (kind !== 'stuck' || reproduced > 0) return false;
+    // A client's backoff can exceed the timeout once.
+    this.outOfReach.push(`The service stalled once after ${faultName(first.fault)}. This did not repeat.`);
+    return true;
+  }
+
   #report(text: string): void {
     this.rig.settings.onProgress?.({ tried: this.tried, total: this.faults.length, text });
   }
 }
 
 /** A violation can show up one run late. The fault of the run whose message it concerns is tried first. */
-function suspectsOf(result: Run, previous: Run | undefined): Fault[] {
-  const { fault, batch, hasFired, sightings } = result;
-  const { kind, ids } = sightings[0]!;
+function suspectsOf({ run: { fault, batch, hasFired }, sighting }: Confirmed, previous: Run | undefined): Fault[] {
+  const { kind, ids } = sighting;
   const isOwn = hasFired && batch.some(({ id }) => ids.includes(id));
   // Without a loss, the long wait for a commit added nothing.
   if (isOwn && fault.kind === 'hold-then-kill' && kind !== 'lost') return [{ ...fault, kind: 'kill-before' }, fault];

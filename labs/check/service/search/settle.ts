@@ -4,14 +4,11 @@
  * The end is read from the service's fetches, commits and effects. A message without an effect is lost only when the
  * service has moved past it and has then been ready and silent about it for a while. Otherwise the service is stuck.
  */
-import type { Effect, EffectSource } from '../rig/effects.ts';
 import type { Message } from '../rig/messages.ts';
-import type { Rig } from '../rig/rig.ts';
-import type { Feed } from './feed.ts';
 import type { Injection } from './injection.ts';
-import { type Profile, quietMsOf } from './profile.ts';
+import { quietMsOf, type Search, START_MS_MAX } from './profile.ts';
+import { isMissing, type Readings, readEffects } from './readings.ts';
 
-export const START_MS_MAX = 120_000;
 const READ_INTERVAL_MS_MIN = 40;
 const READ_INTERVAL_MS_MAX = 600;
 /** How long a service that commits promptly gets to repeat a commit. */
@@ -23,13 +20,9 @@ const FOLLOW_UP_AFTER_MS = 700;
 const FOLLOW_UP_INTERVAL_MS = 6500;
 /** A service that exits this often without progress is in a crash loop. */
 const EXITS_MAX = 4;
-const DEAD_LETTER_TOPIC = /dl[qt]|dead.?letter/i;
-
-/** The effects of each message in one source, with their positions in it. */
-export type Reading = ReadonlyMap<Message, readonly (Effect & { readonly position: number })[]>;
 
 export interface Settled {
-  readonly readings: ReadonlyMap<EffectSource, Reading>;
+  readonly readings: Readings;
   /** The service has moved past them without an effect. */
   readonly skipped: readonly Message[];
   /** The service makes no progress on them. */
@@ -41,45 +34,12 @@ export interface Settled {
   readonly readError: Error | null;
 }
 
-export interface Search {
-  readonly rig: Rig;
-  readonly feed: Feed;
-  readonly profile: Profile;
-}
-
-export async function readEffects({ sources, conversation }: Rig): Promise<Settled['readings']> {
-  const readings = new Map<EffectSource, Reading>();
-  for (const source of sources) {
-    const reading = new Map<Message, (Effect & { position: number })[]>();
-    const effects = await source.read().catch((error: Error) => {
-      throw new Error(`${source.flag} ${error.message}`);
-    });
-    effects.forEach((effect, position) => {
-      for (const message of conversation.messages.in(effect.text)) {
-        reading.set(message, [...(reading.get(message) ?? []), { ...effect, position }]);
-      }
-    });
-    readings.set(source, reading);
-  }
-  return readings;
-}
-
-export function isDeadLettered({ forwardedTo }: Message, { settings }: Rig): boolean {
-  return [...forwardedTo].some((topic) => topic !== settings.effectsTopic && DEAD_LETTER_TOPIC.test(topic));
-}
-
-/** Whether an effect is due and missing. A message that was not acknowledged must have all its effects or none. */
-export function isMissing(message: Message, readings: Settled['readings'], rig: Rig): boolean {
-  const found = [...readings.values()].filter((reading) => reading.has(message)).length;
-  return found < readings.size && (message.isAcknowledged || found > 0) && !isDeadLettered(message, rig);
-}
-
 export class Settling {
   readonly #search: Search;
   readonly #batch: readonly Message[];
   readonly #injection: Injection | null;
   readonly #mustHaveEffects: boolean;
-  #readings: Settled['readings'] = new Map();
+  #readings: Readings = new Map();
   #readError: Error | null = null;
   #missing: readonly Message[];
   #completeAtMs = 0;

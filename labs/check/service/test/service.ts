@@ -2,7 +2,8 @@
 import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Consumer } from '../../../package/clients.ts';
+import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 
 const has = (name: string) => process.argv.includes(name);
 const linesOf = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').filter(Boolean) : []);
@@ -12,7 +13,7 @@ if (has('children')) {
   const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { detached: true, stdio: 'ignore' });
   append('pids', `${process.pid}\n${child.pid}`);
 }
-const consumer = new Consumer({
+const consumer = new Consumer(realPorts(), {
   'bootstrap.servers': has('hard-coded') ? `localhost:${process.env.KAFKA_PORT}` : process.env.KAFKA_BOOTSTRAP_SERVERS!,
   'group.id': 'billing',
   'auto.offset.reset': has('latest') ? 'latest' : 'earliest',
