@@ -1,4 +1,4 @@
-/** The exports of the `mqlab` package: the clients, Kafka for tests, and `checkConsumer`. */
+/** The exports of the `mqlab` package: the clients, Kafka for tests, `checkService` and `checkConsumer`. */
 export * from '@mqlab/core';
 export type { Control } from '@mqlab/core/faults/control/control.ts';
 export type { RuleStatus } from '@mqlab/core/faults/fault-engine.ts';

@@ -13,6 +13,7 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
     ['http hand-off auto-commit', { faults: 'hold-then-kill' }, 'lost', /before the work had finished/],
     ['http swallow', { faults: 'dependency-error' }, 'lost', /A call failed/],
     ['commit-first slow', { faults: 'kill-after' }, 'lost', /committed before the work/],
+    ['http seek-to-end', { faults: 'kill-before', existingGroup: true }, 'lost', /no commit had passed/],
     ['http', { faults: 'kill-after' }, 'duplicated', /redelivered/],
     ['http', { faults: 'duplicate' }, 'duplicated', /by its id/],
     ['http', { faults: 'zombie' }, 'duplicated', /Two instances/],

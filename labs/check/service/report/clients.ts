@@ -5,6 +5,8 @@ export interface ClientFixes {
   readonly commit: string;
   /** Wait for the broker's acknowledgement. */
   readonly flush: string;
+  /** For a client whose default ignores committed offsets. */
+  readonly resume?: string;
   readonly acks: string;
   readonly idempotence: string;
 }
@@ -100,6 +102,7 @@ const KNOWN: readonly (readonly [pattern: RegExp, name: string, fixes: Partial<C
     {
       commit: 'Pass autocommit: false to consume(), and await message.commit() after the work has finished.',
       flush: 'Await send().',
+      resume: "Pass mode: 'committed' to consume().",
       acks: 'Pass acks: ProduceAcks.ALL.',
       idempotence: 'Create the producer with idempotent: true.',
     },

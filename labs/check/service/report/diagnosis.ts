@@ -39,9 +39,9 @@ function factsOf({ sighting, run, search, client }: Evidence) {
   const faultAt = (...kinds: string[]): number =>
     firstOf(({ data }) => data.type === 'fault' && kinds.includes(data.kind));
   const [place] = message.places;
-  const commitAt = firstOf(
-    ({ data }) => data.type === 'commit' && data.partition === place?.partition && data.offset > place.offset,
-  );
+  const isPast = ({ partition, offset }: { partition: number; offset: number }): boolean =>
+    partition === place?.partition && offset > place.offset;
+  const commitAt = firstOf(({ data }) => data.type === 'commit' && isPast(data));
   const deliveries = operations.filter(
     ({ data }) => data.type === 'poll' && data.records.some(({ value }) => value === id),
   );
@@ -55,7 +55,7 @@ function factsOf({ sighting, run, search, client }: Evidence) {
     commitsOffsetsInTransaction: conversation.traits.apis.has('TxnOffsetCommit'),
     commitsOnTimer: !search.profile.commitsPromptly,
     isAcknowledged: message.isAcknowledged,
-    isCommitted: commitAt < Infinity,
+    isSkippedOnResume: firstOf(({ data }) => data.type === 'seek' && isPast(data)) < commitAt,
     isCommittedAfterSignal: commitAt > faultAt('SIGTERM', 'SIGINT'),
     hasGivenUp: faultAt('gives up') < commitAt,
     isRedelivered: deliveries.length > 1,
@@ -65,7 +65,8 @@ function factsOf({ sighting, run, search, client }: Evidence) {
 }
 
 function weakAcks({ fault, isAtProduce, producer, fixes }: Facts): Diagnosis | null {
-  if (fault !== 'leader-change' || !isAtProduce || producer === null || producer.acks === -1) return null;
+  if (!isAtProduce || producer === null || producer.acks === -1) return null;
+  if (producer.acks === 1 && fault !== 'leader-change') return null;
   const cause = `The producer uses acks=${producer.acks}, so a record counts as sent before it is replicated.`;
   return { cause, fix: fixes.acks, question: 'lost' };
 }
@@ -79,11 +80,9 @@ function lostByConsumer(facts: Facts): Diagnosis {
     const cause = 'The message was marked as processed before its work was done, so it was skipped when it came again.';
     return of(cause, ATOMIC, 'consume-once');
   }
-  if (!facts.isCommitted) {
-    return of(
-      'The service resumed after the message, although it had not processed it.',
-      `Resume from an offset that is stored with the work. ${fixes.commit}`,
-    );
+  if (facts.isSkippedOnResume) {
+    const fix = `Resume from the committed offset, not from the end of the topic. ${fixes.resume ?? ''}`.trim();
+    return of('After the restart, the service started past the message, although no commit had passed it.', fix);
   }
   if ((isFailure || facts.hasGivenUp) && facts.exits === 0) {
     const fix =

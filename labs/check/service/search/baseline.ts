@@ -39,8 +39,10 @@ export async function baseline(search: Search): Promise<Run> {
   // A consumer must find messages that were written while it was down.
   let batch = settings.send === undefined ? await giveBatch(search, FULL_SIZE) : [];
   await start(search);
-  if (settings.send !== undefined) {
-    await awaitFirstSend(search);
+  // One that ignores the group's offsets has skipped them. The search then shows what that loses in a restart.
+  if (settings.send !== undefined || isSkippingBacklog(rig)) {
+    if (settings.send !== undefined) await awaitFirstSend(search);
+    else await rig.until(() => rig.latest!.positions.size === settings.partitions, PROMPT_COMMIT_MS);
     conversation.beginRun();
     batch = await giveBatch(search, FULL_SIZE);
   }
@@ -85,7 +87,8 @@ async function start({ rig }: Search): Promise<void> {
       instance.isReady || !instance.isAlive || now - signAtMs > (traits.apis.size > 0 ? JOIN_MS_MAX : SILENCE_MS_MAX)
     );
   }, START_MS_MAX);
-  if (!instance.isReady || isSkippingBacklog(rig)) throw new CheckSetupError(explainStart(rig));
+  const isAllowed = rig.settings.existingGroup === true && traits.startsAtEnd;
+  if (!instance.isReady || (isSkippingBacklog(rig) && !isAllowed)) throw new CheckSetupError(explainStart(rig));
 }
 
 /** A service whose port is unknown or opens early is ready when it first acknowledges a message. */

@@ -47,11 +47,10 @@ export function enumerate({ rig, profile }: Search): Enumeration {
   ];
   const all = [
     ...of('hold-then-kill', isOnTimer || isSend ? firstHold : []),
-    ...of('kill-after', isBlind && hasGroup ? [{ point: BUSY_COMMIT }] : []),
     ...of('kill-before', work),
     ...of('kill-after', [...work, ...acknowledged]),
     ...(isOnTimer ? [] : atCommits),
-    ...of('kill-after', timed(KILL_TIMES)),
+    ...of('kill-after', [...(isBlind && hasGroup ? [{ point: BUSY_COMMIT }] : []), ...timed(KILL_TIMES)]),
     ...of('duplicate', isSend ? [] : [{ point: 'adjacent' }, { point: 'later' }]),
     ...of('dependency-error', calls),
     ...of('dependency-error', httpCalls, { variant: 'http-503' }),

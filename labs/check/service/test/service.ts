@@ -22,7 +22,9 @@ const consumer = new Consumer(realPorts(), {
   ...(has('kip-848') ? { 'group.protocol': 'consumer' } : { 'heartbeat.interval.ms': 300 }),
   ...(has('static') ? { 'group.instance.id': 'billing-0' } : {}),
 });
-consumer.subscribe([has('other-topic') ? 'payments' : 'orders']);
+consumer.subscribe([has('other-topic') ? 'payments' : 'orders'], {
+  onPartitionsAssigned: (partitions) => void (has('seek-to-end') && consumer.seekToEnd(partitions)),
+});
 
 async function post(id: string) {
   const headers: Record<string, string> = has('idempotent') ? { 'Idempotency-Key': id } : {};
