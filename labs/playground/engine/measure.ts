@@ -61,7 +61,7 @@ try {
     const began = performance.now();
     const { ask } = await begin('playground');
     window.ask = ask;
-    await ask({ kind: 'open', token: 'play1', watch: false });
+    await ask({ kind: 'open', token: 'play1' });
     const took = performance.now() - began;
     await ask({ kind: 'do', command: { do: 'stream', everyMs: ${AN_ORDER_EVERY_MS} } });
     return took;

@@ -2,7 +2,7 @@
 import { LanguageContext } from '@mqlab/reports/cluster-view/language-context.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { render } from 'preact';
-import { CONTROLLER, type Command } from '../plan.ts';
+import type { Command } from '../plan.ts';
 import type { PlayRequest } from '../player.ts';
 import type { PlaySnapshot } from '../snapshot.ts';
 import { TOUR } from '../tour.ts';
@@ -79,7 +79,7 @@ export class Controller {
     else if (key === 'p') this.#control(this.playback.mode === 'paused' ? 'play' : 'paused');
     else if (key === 's') click('.producer .main');
     else if (key === 'n') click('.wait button');
-    else if (/^[0-3]$/.test(key)) click(`[data-box="${key === '0' ? CONTROLLER : key}"] .faults > button`);
+    else if (/^[123]$/.test(key)) click(`[data-box="${key}"] .faults > button`);
     else return false;
     return true;
   }

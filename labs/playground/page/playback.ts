@@ -24,7 +24,7 @@ export type PlaybackHost = {
 const FLIGHT_MS = 650;
 const FAST_FLIGHT_MS = 250;
 /** The pause after records have landed, after a minor event, and after an event that the reader needs time to read. */
-const DWELL_MS = { landed: 200, minor: 450, major: 1300 } as const;
+const DWELL_MS = { landed: 150, minor: 400, major: 1100 } as const;
 const MAJOR: readonly PlayEvent['kind'][] = [
   'leader',
   'no-leader',
@@ -35,8 +35,9 @@ const MAJOR: readonly PlayEvent['kind'][] = [
   'cut-back',
 ];
 const TICK_MS = 100;
+const FAST_TICK_MS_MAX = 400;
 /** The simulated time per tick during a wait. */
-const WAIT_TICK_MS = 35;
+const WAIT_TICK_MS = 50;
 const SKIP_MS_MAX = 10_000;
 /** Time stops after this much simulated time without an event. A wait may still hide a running timeout. */
 const IDLE_MS = { withoutWait: 3000, withRemedy: 6000 } as const;
@@ -58,6 +59,7 @@ export class Playback {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #flights: readonly Animation[] = [];
   #stopsAtEnd = false;
+  #postedAtMs = 0;
 
   constructor(host: PlaybackHost) {
     this.#host = host;
@@ -137,7 +139,10 @@ export class Playback {
     this.#host.render();
     if (this.#inFlight !== null) return;
     this.#inFlight = this.#queue.shift() ?? null;
-    if (this.#inFlight !== null) return this.#host.post(this.#inFlight);
+    if (this.#inFlight !== null) {
+      this.#postedAtMs = performance.now();
+      return this.#host.post(this.#inFlight);
+    }
     if (snapshot === null) return;
     if (this.#leftMs() === 0) {
       this.#stopsAtEnd = false;
@@ -148,7 +153,9 @@ export class Playback {
     const isBlocked = wait?.remedy !== undefined && quietMs >= IDLE_MS.withRemedy && upcoming === 0;
     if (this.mode === 'paused' || isFull || (!this.#stopsAtEnd && (isBlocked || isIdle(snapshot)))) return;
     const msMax = Math.min(wait === null || wait.remedy !== undefined ? TICK_MS : WAIT_TICK_MS, this.#leftMs());
-    const tick: PlayRequest = this.mode === 'fast' ? { kind: 'run', ms: TICK_MS } : { kind: 'hop', msMax };
+    // In real time, a tick also covers the time that the previous one took.
+    const runMs = Math.min(FAST_TICK_MS_MAX, Math.round(delayMs + performance.now() - this.#postedAtMs));
+    const tick: PlayRequest = this.mode === 'fast' ? { kind: 'run', ms: runMs } : { kind: 'hop', msMax };
     this.#timer = setTimeout(() => this.#enqueue(tick), delayMs);
   }
 }
