@@ -15,7 +15,7 @@ export const seconds = (ms: number): string => (ms / 1000).toFixed(3);
 
 export function sentenceOf(snapshot: PlaySnapshot, latest: readonly PlayEvent[], words: Words): string {
   if (snapshot.isFull) return words.full;
-  if (isIdle(snapshot) || snapshot.happeningCount === 0) return words.idle;
+  if (isIdle(snapshot) || snapshot.happeningCount + snapshot.upcoming === 0) return words.idle;
   const described = describeEvents(latest, words);
   return (described.length > 0 ? described : describeEvents(snapshot.happenings, words).slice(-1))
     .slice(-SENTENCES_MAX)
