@@ -10,6 +10,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { drawChart, drawWitness } from './charts/draw.ts';
 import { ExistingFileError, isGeneratedFile, withMark, writeReportFiles } from './generated-files.ts';
+import { guideFile } from './guide-markdown.ts';
 import { isLanguage, type Language, languages, perLanguage } from './language/languages.ts';
 import { wordsOf } from './language/words.ts';
 import { checkRunData, readRunData, runDataText, runName, writeRunData } from './load-run-data.ts';
@@ -32,7 +33,7 @@ export type RenderOptions = {
   readonly questions?: Questions;
   /** Called for each question that has no text yet, and for each problem in a question. */
   readonly onProblem?: (problem: string) => void;
-  /** The language of the Markdown files. Defaults to `en`. */
+  /** The language of the files named `NAME.md`. The other language is in `NAME.LANGUAGE.md`. Defaults to `en`. */
   readonly language?: string;
   /** Templates by lab name. They override the text in the run data. */
   readonly templates?: Readonly<Record<string, string>>;
@@ -48,6 +49,10 @@ export type BuildOptions = RenderOptions & {
   readonly runs?: readonly RunData[];
   readonly outDir: string;
 };
+
+function primaryLanguage({ language = 'en' }: RenderOptions): Language {
+  return isLanguage(language) ? language : 'en';
+}
 
 /** The text template of a lab, if it has one. */
 function textOf(run: LabRunData, options: RenderOptions): LabText | undefined {
@@ -71,7 +76,7 @@ function labReports(
 ) {
   const text = textOf(run, options);
   if (text !== undefined) return [{ id: run.lab, file: reportFile(run.lab, 'en'), markdown: renderLab(run, text) }];
-  const fileOf: QuestionFile = ({ name }) => `${name}.md`;
+  const fileOf: QuestionFile = ({ name }, language) => guideFile(name, language, primaryLanguage(options));
   return languages.map((language) => {
     if (language !== 'en') {
       for (const [name, chart] of Object.entries(translatedRun(run, language).charts)) {
@@ -135,12 +140,14 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
   for (const [path, svg] of charts) files.set(path, svg);
   for (const run of [...labs, ...benches]) files.set(`data/${runName(run)}.json`, runDataText(run));
   const byLab = quotedRuns(labs, options);
-  const language = isLanguage(options.language ?? 'en') ? ((options.language ?? 'en') as Language) : 'en';
+  const language = primaryLanguage(options);
   const reference = loadReference();
   const cards = perLanguage((each) => cardsOf(questions, byLab, each));
   if (questions.length > 0) {
-    for (const [path, text] of studyFiles(questions, reference, byLab, language)) files.set(path, text);
-    for (const each of languages) files.set(`anki.${each}.txt`, cards[each]);
+    for (const each of languages) {
+      for (const [path, text] of studyFiles(questions, reference, byLab, each, language)) files.set(path, text);
+      files.set(`anki.${each}.txt`, cards[each]);
+    }
   }
   for (const [path, text] of files) if (path.endsWith('.md')) files.set(path, withMark(text));
   const page = {

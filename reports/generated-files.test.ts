@@ -18,6 +18,14 @@ const read = (path: string): string => readFileSync(join(outDir, path), 'utf8');
 const build = (options = {}): string[] =>
   buildReports({ runs: [orderingRun, microRun], runDataDir: join(outDir, 'data'), outDir, ...options });
 
+/** Earlier releases wrote no mark, no link to the other language, and no name for the glossary's last column. */
+function asEarlierRelease(markdown: string): string {
+  return markdown
+    .replace(`\n${MARKDOWN_MARK}\n`, '')
+    .replace(/^\[(?:中文|English)\]\(.*\n\n/m, '')
+    .replace(/\| (?:Meaning|含义) \|/, '|  |');
+}
+
 function put(path: string, text: string): void {
   mkdirSync(dirname(join(outDir, path)), { recursive: true });
   writeFileSync(join(outDir, path), text);
@@ -63,7 +71,7 @@ test.each(['en', 'zh'])(
     const written = build({ questions, language });
     build({ questions, language });
     const markdown = written.filter((path) => path.endsWith('.md'));
-    for (const path of markdown) put(path, read(path).replace(`\n${MARKDOWN_MARK}\n`, ''));
+    for (const path of markdown) put(path, asEarlierRelease(read(path)));
     expect(read('index.md')).not.toContain(MARKDOWN_MARK);
     expect(build({ questions, language })).toEqual(written);
     expect(read('index.md')).toContain(MARKDOWN_MARK);

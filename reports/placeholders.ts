@@ -6,12 +6,14 @@
  * `study/fill.ts`. An unknown name is reported together with the allowed names.
  */
 import type { ChartSpec } from './chart-spec.ts';
+import type { Diagram } from './charts/diagram.ts';
 import { markdownText } from './escape.ts';
 import { formatFigure, formatFigureFully, formatNumber, formatSpread } from './format.ts';
 import { type Words, wordsOf } from './language/words.ts';
-import { chartBlock, codeBlock, tableBlock, verdictBox, witnessBlock } from './markdown-blocks.ts';
+import { chartBlock, chartPath, codeBlock, tableBlock, verdictBox, witnessBlock } from './markdown-blocks.ts';
 import type { CodeExcerpt, Figure, LabRunData, Table } from './run-data.ts';
 import type { Narration } from './story/narrate.ts';
+import { storyMarkdown } from './story/story-markdown.ts';
 import type { StorySide } from './story/written-story.ts';
 import {
   type Line,
@@ -34,6 +36,7 @@ export type Piece =
       readonly table: Table;
       readonly figures: LabRunData['figures'];
     }
+  | { readonly kind: 'diagram'; readonly name: string; readonly diagram: Diagram }
   | { readonly kind: 'code'; readonly code: CodeExcerpt }
   /** The run has no result for the placeholder. */
   | { readonly kind: 'absent'; readonly why: string };
@@ -149,20 +152,16 @@ export function fillPlaceholders(lines: readonly Line[], { inline, block }: Kind
   return pieces;
 }
 
-function stepList({ steps }: Narration): string {
-  return steps.map(({ text, isDecisive }, index) => `${index + 1}. ${isDecisive ? `**${text}**` : text}`).join('\n');
-}
-
 export function pieceMarkdown(piece: Piece): string {
   switch (piece.kind) {
     case 'text':
       return piece.markdown;
     case 'absent':
       return `*${markdownText(piece.why)}*`;
-    case 'story': {
-      const { narration } = piece;
-      return `${stepList(narration)}\n\n${narration.held ? '✔' : '✘'} **${narration.outcome}**`;
-    }
+    case 'story':
+      return storyMarkdown(piece.narration);
+    case 'diagram':
+      return `![${markdownText(piece.diagram.title)}](${chartPath('diagram', piece.name)})`;
     case 'chart':
       return chartBlock(piece.lab, piece.name, piece.chart);
     case 'table':

@@ -24,6 +24,7 @@ export const questionParts = {
   answer: { required: true },
   terms: { required: true },
   trap: { required: true },
+  diagram: { required: false },
   claims: { required: true },
   break: { required: true },
   fix: { required: true },

@@ -84,7 +84,7 @@ test('the summary has one row per lab and names every problem', () => {
 
 test('every lab has a lesson of two sentences on its page', () => {
   const pages = readdirSync(SAMPLE).filter(
-    (name) => name.endsWith('.md') && !/^(?:bench-|index|claims|terms|\d)/.test(name),
+    (name) => name.endsWith('.md') && !/^(?:bench-|index|claims|terms|study-guide|\d)/.test(name),
   );
   expect(pages.length).toBeGreaterThan(10);
   for (const name of pages) {

@@ -17,7 +17,7 @@ export function reportCommand(): Command {
     .command('build')
     .description('Render the reports from the run data in DIR/data')
     .option('--out <dir>', 'The report directory', REPORTS_OUT)
-    .option('--lang <language>', 'The language of the study guide: en or zh', 'en')
+    .option('--lang <language>', 'The language of the page and of the files named NAME.md: en or zh', 'en')
     .action(async ({ out, lang }: { out: string; lang: string }) => {
       const language = oneOf('--lang', lang, ['en', 'zh']);
       const data = join(out, 'data');

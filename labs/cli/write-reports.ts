@@ -17,7 +17,7 @@ type Options = {
 export async function checkReportDirectory(out: string, reports: readonly string[]): Promise<void> {
   const { checkReportPaths } = await import('@mqlab/reports/generated-files.ts');
   const ofReports = reports.flatMap((name) => [`${name}.md`, `data/${name}.json`]);
-  checkReportPaths(out, ['index.html', 'index.md', 'claims.md', 'terms.md', ...ofReports]);
+  checkReportPaths(out, ['index.html', 'index.md', 'claims.md', 'terms.md', 'study-guide.md', ...ofReports]);
 }
 
 /** Returns the paths written, relative to `out`. */

@@ -496,6 +496,87 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [id: string, kinds: s
         '有了分区、顺序写、多副本和选主，队列就既能扩展又不丢消息。',
       ],
     ],
+    '12 Delayed messages': [
+      [
+        'C101',
+        'B',
+        'A consumer can delay a message by sleeping until it is due.',
+        '消费者 sleep 到点再处理，就能实现延迟消息。',
+      ],
+      [
+        'C102',
+        'B',
+        'A TTL with a dead-letter exchange delivers each message on time.',
+        'TTL 加死信交换机，每条消息都能按时投递。',
+      ],
+      ['C103', 'B', 'Delay levels can deliver a message after any delay.', '用延迟级别可以实现任意时长的延迟。'],
+      [
+        'C104',
+        'B',
+        'A timing wheel fires every timer, whatever its delay.',
+        '不管延迟多久，时间轮都能触发每一个定时任务。',
+      ],
+    ],
+    '13 Keys and hot partitions': [
+      ['C105', 'F', 'Adding partitions fixes a hot key.', '增加分区就能解决热点 key。'],
+      [
+        'C106',
+        'B',
+        'Salting a hot key spreads its load and keeps its order.',
+        '给热点 key 加盐，既能分散负载，又能保持顺序。',
+      ],
+      [
+        'C107',
+        'B',
+        'A compound key spreads a hot key without breaking the order.',
+        '用组合 key 打散热点，不会破坏顺序。',
+      ],
+    ],
+    '14 The database and the queue': [
+      [
+        'C108',
+        'B',
+        'With the two writes in the right order, the database and the queue stay consistent.',
+        '只要写库和发消息的顺序对，两边就能保持一致。',
+      ],
+      [
+        'C109',
+        'B',
+        'A Kafka transaction makes the database write and the send atomic.',
+        'Kafka 事务能保证写库和发消息的原子性。',
+      ],
+      ['C110', 'B', 'An outbox publishes each event exactly once.', '用了本地消息表，每个事件只会发送一次。'],
+      [
+        'C111',
+        'B',
+        'A half message with check-back is delivered only if the local transaction commits.',
+        '半消息加事务回查，能保证本地事务提交了消息才投递。',
+      ],
+      ['C116', 'B', 'CDC delivers each database change exactly once.', 'CDC 对每条数据库变更只投递一次。'],
+    ],
+    '15 Back pressure': [
+      [
+        'C112',
+        'B',
+        'When consumers fall behind, Kafka slows the producers down.',
+        '消费者跟不上时，Kafka 会让生产者慢下来。',
+      ],
+      ['C113', 'B', 'Sending is asynchronous, so it never blocks.', '发送是异步的，所以不会阻塞。'],
+    ],
+    '16 RabbitMQ': [
+      [
+        'C114',
+        'B',
+        'A publisher confirm means that the message is in a queue.',
+        '收到 publisher confirm，就说明消息已经进了队列。',
+      ],
+      [
+        'C115',
+        'B',
+        'In a RabbitMQ cluster, a queue stays available when one node fails.',
+        'RabbitMQ 集群挂掉一个节点，队列仍然可用。',
+      ],
+    ],
   };
 
 export const CLAIMS: readonly ClaimText[] = Object.entries(SECTIONS).flatMap(([group, claims]) =>
@@ -513,6 +594,7 @@ const byId = new Map(CLAIMS.map((claim) => [claim.id, claim]));
 /** Returns the text of a claim. An unknown id is a bug in the calling lab. */
 export function claim(id: string): ClaimText {
   const found = byId.get(id);
-  if (found === undefined) throw new Error(`Unknown claim ${id}. Claim ids range from C01 to C97`);
+  if (found === undefined)
+    throw new Error(`Unknown claim ${id}. Claim ids range from ${CLAIMS[0]!.id} to ${CLAIMS.at(-1)!.id}`);
   return found;
 }

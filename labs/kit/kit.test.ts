@@ -129,9 +129,9 @@ test('the command of a row that figures decided names the profile that it takes 
   ]);
 });
 
-test('there are 73 claims with ids of their own, and an unknown id is an error', () => {
+test('claim ids are unique, and an unknown id is an error', () => {
   expect(new Set(CLAIMS.map(({ id }) => id)).size).toBe(CLAIMS.length);
-  expect(CLAIMS.every(({ id, kinds }) => /^C\d\d$/.test(id) && kinds.length > 0)).toBe(true);
+  expect(CLAIMS.every(({ id, kinds }) => /^C\d{2,3}$/.test(id) && kinds.length > 0)).toBe(true);
   expect(claim('C73').kinds).toEqual(['B']);
   expect(() => claim('C99')).toThrow('Unknown claim C99');
 });

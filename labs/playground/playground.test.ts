@@ -137,7 +137,9 @@ test('the cures hold: idempotence against a lost answer, a unique number against
 });
 
 test('each question has a situation that can be played', async () => {
-  const asked = loadQuestions().written.map(({ id }) => id);
+  // These are about systems that the playground does not have.
+  const elsewhere = ['connect-streams', 'dual-write', 'delayed-messages', 'rabbitmq', 'client-defaults'];
+  const asked = loadQuestions().written.flatMap(({ id }) => (elsewhere.includes(id) ? [] : id));
   expect(asked.filter((id) => !situations.some(({ question }) => question === id))).toEqual([]);
   for (const { question, token } of situations) {
     const session = await replay(token);

@@ -4,10 +4,11 @@ import { languages } from '@mqlab/reports/language/languages.ts';
 import { ankiText } from '@mqlab/reports/study/anki.ts';
 import { questionProblems, wordsMax } from '@mqlab/reports/study/check-question.ts';
 import { commonClaimsOf } from '@mqlab/reports/study/common-claims.ts';
+import { countWords } from '@mqlab/reports/study/count-words.ts';
 import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { labsOf, visibleWords } from '@mqlab/reports/study/question-markdown.ts';
 import { loadReference } from '@mqlab/reports/study/reference.ts';
-import { cardsOf, studyFiles } from '@mqlab/reports/study-site.ts';
+import { cardsOf, flashCards, studyFiles } from '@mqlab/reports/study-site.ts';
 import { describe, expect, test } from 'vitest';
 import { claim } from '../kit/claims.ts';
 
@@ -50,6 +51,14 @@ describe('the reference pages', () => {
     for (const other of others) expect(shape(other)).toEqual(shape(first));
   });
 
+  test('the study paths name existing questions, and the longest has each once', () => {
+    const ids = written.map(({ id }) => id);
+    const paths = reference.paths.map(({ steps }) => steps.flatMap(({ questions }) => questions));
+    expect(paths).toHaveLength(3);
+    for (const path of paths) expect(ids).toEqual(expect.arrayContaining(path));
+    expect(paths.at(-1)!.toSorted()).toEqual(ids.toSorted());
+  });
+
   test('terms have a name and a meaning in every language', () => {
     expect(reference.terms.length).toBeGreaterThan(20);
     for (const { name, meaning } of reference.terms)
@@ -83,6 +92,34 @@ test.each(languages)('%s: Anki reads the cards', (language) => {
   }
   expect(new Set(notes.map(([id]) => id)).size).toBe(notes.length);
 });
+
+/** The start of a question that continues an earlier one, such as "And RabbitMQ?". */
+const CONTINUATION =
+  /^(?:(?:And|But|So|Then|What about|How about|It|That|This|They)\b|那|还有|然后|它|这[个样些]|.{0,12}呢？$)/;
+/** A reference to something that only the page shows. */
+const PAGE_REFERENCE =
+  /\b(?:the (?:table|chart|story|code) (?:above|below)|see (?:above|below))\b|[上下][图表]|见[上下]文/i;
+const FRONT_WORDS_MIN = 3;
+
+function standsAlone(front: string): boolean {
+  return !CONTINUATION.test(front) && countWords(front) >= FRONT_WORDS_MIN;
+}
+
+test.each(languages)('%s: every flash card makes sense alone', (language) => {
+  const cards = flashCards(written, runs, language);
+  expect(cards.filter(({ front }) => !standsAlone(front)).map(({ front }) => front)).toEqual([]);
+  expect(new Set(cards.map(({ front }) => front)).size).toBe(cards.length);
+  for (const { id, tag, context, back } of cards) {
+    expect(back, id).not.toMatch(PAGE_REFERENCE);
+    expect(back, id).not.toMatch(/\{\{|<a |…/);
+    if (id !== tag) expect(context).toContain(cards.find((main) => main.id === tag)!.front);
+  }
+});
+
+test.each(['And RabbitMQ?', 'What about the consumer side?', 'Why?', '那 RabbitMQ 怎么做？', 'RabbitMQ 呢？'])(
+  '“%s” does not make sense alone',
+  (front) => expect(standsAlone(front)).toBe(false),
+);
 
 test('a card with quotes, tabs and lines stays one note', () => {
   const text = ankiText([{ id: 'a', front: 'say "hello"', back: '<p class="x">one\n\ttwo</p>', tag: 'b' }], 'en');

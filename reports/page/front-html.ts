@@ -3,7 +3,7 @@ import { escapeXml } from '../escape.ts';
 import type { Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
 import type { LabRunData } from '../run-data.ts';
-import type { Question, Summary } from '../study/load-questions.ts';
+import { type Question, questionGroups, type Summary } from '../study/load-questions.ts';
 import type { Danger, Reference } from '../study/reference.ts';
 import { anchor, blocksHtml, firstSentence, lineHtml, plain, trapHtml } from './inline-markdown.ts';
 import { frontDemoHtml } from './playground-html.ts';
@@ -21,7 +21,10 @@ export function frontHtml(
       .filter(({ question }) => question.group === group)
       .map((each) => card(each, language))
       .join('\n');
-  const depth = cards('depth');
+  const later = questionGroups.slice(1).map((group) => {
+    const items = cards(group);
+    return items === '' ? '' : `<h2>${escapeXml(words.groups[group])}</h2>\n<ol class="cards more">\n${items}\n</ol>`;
+  });
   const to = (id: string, label: string): string =>
     `<li><a href="#${anchor(id, language)}">${escapeXml(label)}</a></li>`;
   const newest = runs.toSorted((a, b) => (a.startedAt < b.startedAt ? 1 : -1))[0];
@@ -29,10 +32,11 @@ export function frontHtml(
 <h1 tabindex="-1">${escapeXml(words.title)}</h1>
 <p class="lead">${escapeXml(words.lead)}</p>
 ${isPlayed ? frontDemoHtml(language) : ''}
+${pathsHtml(reference, summaries, language)}
 <ol class="cards">
 ${cards('first')}
 </ol>
-${depth === '' ? '' : `<h2>${escapeXml(words.depth)}</h2>\n<ol class="cards more">\n${depth}\n</ol>`}
+${later.join('\n')}
 ${mapHtml(reference, summaries, language)}
 <ul class="tools">
 <li class="scripted"><button type="button" data-go="quiz">${escapeXml(words.quiz)}</button></li>
@@ -49,6 +53,24 @@ function card({ question, title, answer, trap }: Summary, language: Language): s
   return `<li><a href="#${anchor(question.id, language)}"><strong>${escapeXml(plain(title))}</strong></a>
 <p>${lineHtml(firstSentence(answer), language)}</p>
 ${trapHtml(trap, language)}</li>`;
+}
+
+/** The study paths are collapsed, so that the questions stay on the first screen. */
+function pathsHtml({ paths }: Reference, summaries: readonly Summary[], language: Language): string {
+  const link = (id: string): string[] =>
+    summaries
+      .filter(({ question }) => question.id === id)
+      .map(({ title }) => `<li><a href="#${anchor(id, language)}">${escapeXml(plain(title))}</a></li>`);
+  const items = paths.map(({ title, steps }) => {
+    const list = steps.map(({ text, questions }) => {
+      const links = questions.flatMap(link).join('');
+      return `<li>${lineHtml(text[language], language)}${links === '' ? '' : `<ul>${links}</ul>`}</li>`;
+    });
+    return `<details name="paths-${language}"><summary>${escapeXml(title[language])}</summary><ul>${list.join('\n')}</ul></details>`;
+  });
+  return `<section class="paths" id="${anchor('paths', language)}"><h2>${escapeXml(wordsOf(language).paths)}</h2>
+${items.join('\n')}
+</section>`;
 }
 
 const signs = { lost: '✕', duplicated: '2×', reordered: '⇄' } as const;
@@ -89,7 +111,7 @@ export function termsHtml({ terms }: Reference, language: Language): string {
 </section>`;
 }
 
-/** The cheat sheet, which prints on two pages. */
+/** The cheat sheet: all answers and traps, for printing. */
 export function sheetHtml(summaries: readonly Summary[], reference: Reference, language: Language): string {
   const words = wordsOf(language);
   const answers = summaries.map(

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { buildReports } from '../build.ts';
 import { wordsMax } from '../study/check-question.ts';
 import { countWords } from '../study/count-words.ts';
-import { loadQuestions } from '../study/load-questions.ts';
+import { listIn, loadQuestions } from '../study/load-questions.ts';
 import { hostileRun, microRun, orderingRun } from '../test/fixture.ts';
 import { lowContrast } from '../test/low-contrast.ts';
 import { chromiumPath, launchChromium } from './chromium.ts';
@@ -180,22 +180,62 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     await page.close();
   });
 
-  test('the quiz hides its answers, brings back what was missed, and remembers', async () => {
-    const { page } = await open({ at: 'quiz' });
-    const first = (await shown(page, '.quiz h1'))[0]!;
-    expect(await shown(page, '.quiz .say')).toEqual([]);
+  test.each(['en', 'zh'] as const)('%s: the quiz is a mock interview with key terms', async (language) => {
+    const { page } = await open({ at: language === 'en' ? 'quiz' : 'zh.quiz' });
+    const [first, second, third] = titles(language);
+    const card = async () => ({
+      title: (await shown(page, '.quiz h1'))[0],
+      context: (await shown(page, '.context'))[0],
+    });
+    expect(await shown(page, '.quiz .say, .quiz .key-terms')).toEqual([]);
     await page.keyboard.press('Space');
     expect((await shown(page, '.quiz .say'))[0]!.length).toBeGreaterThan(40);
+    const terms = listIn(written[0]!.texts[language], 'terms');
+    expect(await shown(page, '.key-terms label')).toEqual(terms);
+    expect(await shown(page, '.quiz :is([data-do=show], [data-do=again])')).toEqual([]);
+    await page.locator('.key-terms input:visible').first().check();
+    expect(await shown(page, '.key-terms output')).toEqual([`1 / ${terms.length}`]);
     await page.keyboard.press('1');
-    const next: string[] = [];
-    for (let turn = 0; turn < 4; turn++) {
-      next.push((await shown(page, '.quiz h1'))[0]!);
+    const cards = [];
+    for (let turn = 0; turn < 7; turn++) {
+      cards.push(await card());
       await page.keyboard.press('Space');
       await page.keyboard.press('3');
     }
-    expect(next.indexOf(first)).toBe(3);
+    const followUpTo = (title: string | undefined) => ({ context: expect.stringContaining(title!) });
+    // The missed question returns after the next topic.
+    const topics = [followUpTo(first), followUpTo(first), { title: second }, followUpTo(second), followUpTo(second)];
+    expect(cards).toMatchObject([...topics, { title: first }, { title: third }]);
+    // The three known topics move to the end.
     await page.reload();
-    expect((await shown(page, '.quiz h1'))[0]).not.toBe(next[0]);
+    expect((await card()).title).toBe(titles(language)[3]);
+    await page.close();
+  });
+
+  test('the quiz asks all follow-ups on request, skips topics, and starts a new round', async () => {
+    const { page } = await open({ at: 'quiz' });
+    await page.keyboard.press('Space');
+    await page.click('.quiz.on [data-do=more]');
+    const asked = new Set<string>();
+    for (await page.keyboard.press('3'); (await shown(page, '.quiz h1'))[0] !== titles('en')[1]; ) {
+      asked.add((await shown(page, '.quiz h1'))[0]!);
+      await page.keyboard.press('Space');
+      await page.keyboard.press('3');
+    }
+    expect(asked.size).toBe(await page.locator(`#${written[0]!.id} .ask`).count());
+    for (const _ of written.slice(1)) await page.locator('.quiz.on [data-do=skip]').dispatchEvent('click');
+    await page.click('.quiz.on [data-do=again]');
+    expect(await shown(page, '.quiz h1')).toEqual([titles('en')[1]]);
+    await page.close();
+  });
+
+  test('a study path leads to its questions', async () => {
+    const { page } = await open();
+    await page.locator('.paths summary:visible').first().click();
+    const link = page.locator('.paths a:visible').first();
+    const title = await link.textContent();
+    await link.click();
+    await expect.poll(() => shown(page, 'h1')).toEqual([title]);
     await page.close();
   });
 
@@ -253,10 +293,10 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     await page.close();
   });
 
-  test.each(['sheet', 'zh.sheet'])('%s prints on two pages', async (at) => {
+  test.each(['sheet', 'zh.sheet'])('%s prints on two double-sided sheets', async (at) => {
     const { page } = await open({ at });
     const pdf = await page.pdf({ preferCSSPageSize: true });
-    expect(pdf.toString('latin1').match(/\/Type\s*\/Page\b/g)!.length).toBeLessThanOrEqual(2);
+    expect(pdf.toString('latin1').match(/\/Type\s*\/Page\b/g)!.length).toBeLessThanOrEqual(4);
     await page.close();
   });
 

@@ -113,12 +113,24 @@ function quizHtml(language: Language): string {
   const answers = words.quizGrades.map(
     (label, at) => `<button type="button" data-grade="${at}">${escapeXml(label)} <kbd>${at + 1}</kbd></button>`,
   );
-  return `<section class="view quiz scripted" id="${anchor('quiz', language)}" lang="${language}" data-done="${escapeXml(words.quizDone)}" data-left="${escapeXml(words.quizProgress)}">
+  const button = (name: string, label: string, key = ''): string =>
+    `<button type="button" data-do="${name}">${escapeXml(label)}${key === '' ? '' : ` <kbd>${key}</kbd>`}</button>`;
+  const strings = {
+    done: words.quizDone,
+    left: words.quizProgress,
+    main: words.quizMain,
+    'follow-up': words.labeled(words.followUpTo, ''),
+    retry: words.quizRetry,
+  };
+  const data = Object.entries(strings).map(([name, text]) => `data-${name}="${escapeXml(text)}"`);
+  return `<section class="view quiz scripted" id="${anchor('quiz', language)}" lang="${language}" ${data.join(' ')}>
 <p class="crumb"><a href="#${anchor('questions', language)}">${escapeXml(words.allQuestions)}</a></p>
 <p class="lead">${escapeXml(words.quizLead)}</p>
-<div class="card" aria-live="polite"><h1 tabindex="-1"></h1><div class="say" hidden></div></div>
-<p><button type="button" data-do="show">${escapeXml(words.quizShow)} <kbd>␣</kbd></button></p>
+<div class="card" aria-live="polite"><p class="context"></p><h1 tabindex="-1"></h1><div class="say" hidden></div></div>
+<fieldset class="key-terms" hidden><legend>${escapeXml(words.quizTerms)} <output></output></legend><div class="boxes"></div></fieldset>
 <p class="grades" hidden>${answers.join(' ')}</p>
+<p>${button('show', words.quizShow, '␣')} ${button('again', words.quizAgain)}</p>
+<p class="others">${button('skip', words.quizSkip)} ${button('more', words.quizMore)} <a class="read">${escapeXml(words.quizRead)}</a></p>
 <p class="note"></p>
 </section>`;
 }

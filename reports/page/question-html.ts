@@ -1,5 +1,6 @@
 /** Renders a question as HTML in one language. `template.ts` defines its sections. */
 import type { ChartSpec } from '../chart-spec.ts';
+import { drawDiagram, translatedDiagram } from '../charts/diagram.ts';
 import { drawChart } from '../charts/draw.ts';
 import { atWidth } from '../charts/theme.ts';
 import { escapeXml } from '../escape.ts';
@@ -12,6 +13,7 @@ import { storyHtml } from '../story/story-html.ts';
 import { storyRunOf } from '../story/story-run.ts';
 import { claimTextIn, commonClaimsOf } from '../study/common-claims.ts';
 import { codeSides, fillLines, fillPart, proseOf, reportLanguage, type Sources } from '../study/fill.ts';
+import { followUpTerms } from '../study/key-terms.ts';
 import { labelled, labelsOf, translatedRun } from '../study/labels.ts';
 import { labsOf, listIn, type Question } from '../study/load-questions.ts';
 import { isRecorded } from '../study/recorded.ts';
@@ -41,15 +43,18 @@ export function questionHtml(question: Question, sources: Sources, place: Questi
     other === undefined
       ? '<span></span>'
       : `<a href="#${anchor(other.id, language)}"><small>${escapeXml(label)}</small> ${escapeXml(plain(other.texts[language].title))}</a>`;
-  return `<article class="view question" id="${anchor(question.id, language)}" lang="${language}" data-key="${question.id}" data-search="${escapeXml(searchWords(question))}">
+  const hasDiagram = text.parts.has('diagram');
+  const tryIt = place.isPlayed === true ? playLink(question.id, language) + plannerLink(question.id, language) : '';
+  return `<article class="view question" id="${anchor(question.id, language)}" lang="${language}" data-key="${question.id}"${termsData(listIn(text, 'terms'))} data-search="${escapeXml(searchWords(question))}">
 <p class="crumb"><a href="#${anchor('questions', language)}">${escapeXml(words.allQuestions)}</a></p>
 <h1 tabindex="-1">${escapeXml(plain(text.title))}</h1>
 <div class="say">${part('answer')}</div>
 ${trapHtml(proseOf(fillPart(sources, 'trap')), language)}
+${hasDiagram ? part('diagram') + tryIt : ''}
 ${headed('claims', claimsHtml(sources))}
 ${headed('break', part('break'))}
 ${headed('fix', fixHtml(sources))}
-${place.isPlayed === true ? playLink(question.id, language) + plannerLink(question.id, language) : ''}
+${hasDiagram ? '' : tryIt}
 ${headed('code', codeHtml(sources))}
 ${headed('next', followUps(question, sources))}
 <details class="depth"><summary>${escapeXml(words.headings.depth)}</summary>${part('depth')}</details>
@@ -57,6 +62,11 @@ ${headed('cost', part('cost'))}
 ${evidence(question, sources)}
 <nav class="turn" aria-label="${escapeXml(words.allQuestions)}">${link(place.before, words.previous)}${link(place.after, words.next)}</nav>
 </article>`;
+}
+
+/** The key terms of a card, for the quiz. */
+function termsData(terms: readonly string[]): string {
+  return ` data-terms="${escapeXml(JSON.stringify(terms))}"`;
 }
 
 function searchWords(question: Question): string {
@@ -89,6 +99,10 @@ function pieceHtml(piece: Piece, sources: Sources): string {
       const note = [caption, isSimulated ? wordsOf(language).simulated : undefined].filter(Boolean).join(' ');
       const chart = { ...rest, caption: note || undefined, source: '' };
       return chartHtml(`${language}-${question.id}-${piece.lab}-${piece.name}`.replace(/[^\w-]/g, '-'), chart);
+    }
+    case 'diagram': {
+      const svg = drawDiagram(translatedDiagram(piece.diagram, labelsOf(text)));
+      return `<figure class="picture diagram">${svg.replace(/<style>[\s\S]*?<\/style>/, '')}</figure>`;
     }
     case 'table':
       return tableHtml(labelled(piece.table, labelsOf(text)), piece.figures);
@@ -153,10 +167,11 @@ export function followUpsOf(question: Question, sources: Sources): FollowUp[] {
 }
 
 function followUps(question: Question, sources: Sources): string {
+  const { questions, language } = sources;
   return followUpsOf(question, sources)
     .map(
-      ({ question: asked, answer }, at) =>
-        `<details class="ask" data-key="${question.id}.${at + 1}"><summary>${lineHtml(asked, sources.language)}</summary>${blocksHtml(answer, sources.language)}</details>`,
+      (followUp, at) =>
+        `<details class="ask" data-key="${question.id}.${at + 1}"${termsData(followUpTerms(followUp, questions, language))}><summary>${lineHtml(followUp.question, language)}</summary>${blocksHtml(followUp.answer, language)}</details>`,
     )
     .join('\n');
 }

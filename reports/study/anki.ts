@@ -5,7 +5,14 @@
 import { escapeXml } from '../escape.ts';
 import type { Language } from '../language/languages.ts';
 
-export type Card = { readonly id: string; readonly front: string; readonly back: string; readonly tag: string };
+export type Card = {
+  readonly id: string;
+  /** Plain text that is shown in small print above the question. */
+  readonly context?: string;
+  readonly front: string;
+  readonly back: string;
+  readonly tag: string;
+};
 
 /** `front` is plain text, and `back` is HTML. */
 export function ankiText(cards: readonly Card[], language: Language): string {
@@ -18,9 +25,10 @@ export function ankiText(cards: readonly Card[], language: Language): string {
     '#columns:ID\tFront\tBack\tTags',
     '#tags column:4',
   ];
-  const notes = cards.map(({ id, front, back, tag }) =>
-    [`mqlab-${language}-${id}`, escapeXml(front), back, `mqlab ${tag}`].map(field).join('\t'),
-  );
+  const notes = cards.map(({ id, context, front, back, tag }) => {
+    const above = context === undefined ? '' : `<small>${escapeXml(context)}</small><br>`;
+    return [`mqlab-${language}-${id}`, above + escapeXml(front), back, `mqlab ${tag}`].map(field).join('\t');
+  });
   return `${[...header, ...notes].join('\n')}\n`;
 }
 

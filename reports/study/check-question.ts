@@ -2,6 +2,8 @@
  * Validates a question: its required sections, their structure, the length limits, and that all languages use the same
  * placeholders. A question without problems renders completely.
  */
+
+import { untranslatedIn } from '../charts/diagram.ts';
 import { languages } from '../language/languages.ts';
 import type { Piece } from '../placeholders.ts';
 import type { LabRunData } from '../run-data.ts';
@@ -65,13 +67,15 @@ export function questionProblems(
 function checkLabels(text: WrittenText, pieces: readonly Piece[], problems: string[]): void {
   const labels = labelsOf(text, problems);
   for (const piece of pieces) {
-    if (piece.kind !== 'chart' && piece.kind !== 'table') continue;
-    const missing = missingLabels(piece.kind === 'chart' ? piece.chart : piece.table, labels);
+    if (piece.kind !== 'chart' && piece.kind !== 'table' && piece.kind !== 'diagram') continue;
+    const missing =
+      piece.kind === 'diagram'
+        ? untranslatedIn(piece.diagram, labels)
+        : missingLabels(piece.kind === 'chart' ? piece.chart : piece.table, labels);
     if (missing.length === 0) continue;
     const lines = missing.map((label) => `- ${label} = `).join('\n');
-    problems.push(
-      `${piece.kind} ${piece.lab}/${piece.name} has labels that are not translated in "## labels":\n${lines}`,
-    );
+    const name = piece.kind === 'diagram' ? piece.name : `${piece.lab}/${piece.name}`;
+    problems.push(`${piece.kind} ${name} has labels that are not translated in "## labels":\n${lines}`);
   }
 }
 

@@ -54,6 +54,7 @@ function questionKinds(sources: Sources): Kinds {
     block: {
       ...block,
       java: (name) => ({ kind: 'code', code: entryOf(question.java, 'Java excerpt', name) }),
+      diagram: (name) => ({ kind: 'diagram', name, diagram: entryOf(question.diagrams, 'diagram', name) }),
       story: (name) => {
         const side = storySides.find((each) => each === name);
         if (side === undefined)
@@ -101,7 +102,7 @@ export function reportLanguage(run: LabRunData, language: Language): Language {
 }
 
 /** A link to the lab's report, or the lab's name if there is no report. */
-export function labLink(lab: string, { runs, language }: Sources): string {
+export function labLink(lab: string, { runs, language }: Pick<Sources, 'runs' | 'language'>): string {
   const run = runs.get(lab);
   if (run === undefined || isRecorded(run)) return `\`${lab}\``;
   return `[${lab}](${reportFile(lab, reportLanguage(run, language))})`;

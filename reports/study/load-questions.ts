@@ -5,7 +5,8 @@
  * Problems in a text are stored with it, and `check-question.ts` reports them.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { type Diagram, parseDiagram } from '../charts/diagram.ts';
 import { extractCode } from '../code-excerpt.ts';
 import { QUESTIONS_DIRECTORY } from '../content.ts';
 import { type Language, languages, perLanguage } from '../language/languages.ts';
@@ -21,19 +22,23 @@ export type WrittenText = QuestionText & {
   readonly problems: readonly string[];
 };
 
+/** The groups of the front page, in order. */
+export const questionGroups = ['first', 'depth', 'practice'] as const;
+
 export type Question = {
   /** The directory name, such as `04-consume-once`. */
   readonly name: string;
   /** The anchor on the page and the name in `{{question:…}}`, such as `consume-once`. */
   readonly id: string;
-  /** The group on the front page: the basic questions, or Kafka in depth. */
-  readonly group: 'first' | 'depth';
+  readonly group: (typeof questionGroups)[number];
   /** Required sections that this question omits. */
   readonly without: readonly PartName[];
   readonly texts: Readonly<Record<Language, WrittenText>>;
   readonly story?: WrittenStory;
   /** Java excerpts by name. */
   readonly java: Readonly<Record<string, CodeExcerpt>>;
+  /** SVG drawings by file name, without the extension. */
+  readonly diagrams?: Readonly<Record<string, Diagram>>;
 };
 
 export type Questions = {
@@ -86,6 +91,7 @@ export function loadQuestions(directory: string = QUESTIONS_DIRECTORY): Question
       })),
       story,
       java: readJava(join(directory, name)),
+      diagrams: readDiagrams(join(directory, name)),
     });
   }
   return { written, gaps, recorded: loadRecorded(directory) };
@@ -116,6 +122,13 @@ export function labsOf({ story, texts: { en } }: Question): string[] {
   const claims = (en.parts.get('claims')?.lines ?? []).map(({ text }) => /^### ([a-z0-9-]+)\//.exec(text)?.[1]);
   const quoted = namesIn(en.source).map((name) => /^[a-z]+:([a-z0-9-]+)\//.exec(name)?.[1]);
   return [...new Set([story?.lab, ...claims, ...quoted])].filter((lab) => lab !== undefined);
+}
+
+function readDiagrams(directory: string): Record<string, Diagram> {
+  const paths = readdirSync(directory).flatMap((file) => (file.endsWith('.svg') ? join(directory, file) : []));
+  return Object.fromEntries(
+    paths.map((path) => [basename(path, '.svg'), parseDiagram(readFileSync(path, 'utf8'), path)]),
+  );
 }
 
 function readJava(directory: string): Record<string, CodeExcerpt> {

@@ -2,26 +2,57 @@
  * Renders a question as a Markdown file. It collapses the same sections as the HTML page, so `visibleWords` applies to
  * both.
  */
-import { markdownText } from '../escape.ts';
+
+import { drawDiagram, translatedDiagram } from '../charts/diagram.ts';
+import { drawChart } from '../charts/draw.ts';
+import { escapeXml, markdownText } from '../escape.ts';
 import { type Words, wordsOf } from '../language/words.ts';
+import { chartPath } from '../markdown-blocks.ts';
 import { type Piece, pieceMarkdown } from '../placeholders.ts';
 import { type PartName, splitAtHeadings } from '../template.ts';
 import { commonClaimsOf } from './common-claims.ts';
 import { countWords } from './count-words.ts';
 import { codeSides, fillLines, fillPart, labLink, partLines, type Sources } from './fill.ts';
 import { labelled, labelsOf } from './labels.ts';
-import { labsOf, type Question } from './load-questions.ts';
+import { labsOf, listIn, type Question } from './load-questions.ts';
 
-export function questionMarkdown(question: Question, sources: Sources): string {
+/** Lines that a Markdown file has in place of the page's quiz and buttons. They do not count as visible words. */
+export type Extras = { readonly hasTerms?: boolean; readonly playLink?: string };
+
+/** A translated image is a separate file, with the language in its name. */
+function translated(piece: Piece, { question, language }: Sources): Piece {
+  const labels = labelsOf(question.texts[language]);
+  if (piece.kind === 'table') return { ...piece, table: labelled(piece.table, labels) };
+  if (language === 'en' || (piece.kind !== 'chart' && piece.kind !== 'diagram')) return piece;
+  const name = `${piece.name}.${language}`;
+  return piece.kind === 'chart'
+    ? { ...piece, name, chart: { ...labelled(piece.chart, labels), source: '' } }
+    : { ...piece, name, diagram: translatedDiagram(piece.diagram, labels) };
+}
+
+/** The SVG files that a question's Markdown shows, by path. They include the charts of recorded runs. */
+export function imagesOf(sources: Sources): [path: string, svg: string][] {
+  const names = [...sources.question.texts[sources.language].parts.keys()];
+  return names
+    .flatMap((name) => fillPart(sources, name))
+    .map((piece) => translated(piece, sources))
+    .flatMap((piece): [string, string][] => {
+      if (piece.kind === 'diagram') return [[chartPath('diagram', piece.name), drawDiagram(piece.diagram)]];
+      if (piece.kind !== 'chart') return [];
+      const id = `${piece.lab}-${piece.name}`.replace(/[^\w-]/g, '-');
+      return [[chartPath(piece.lab, piece.name), drawChart(id, piece.chart)]];
+    });
+}
+
+export function questionMarkdown(
+  question: Question,
+  sources: Sources,
+  { hasTerms, playLink = '' }: Extras = {},
+): string {
   const { language } = sources;
   const text = question.texts[language];
   const words = wordsOf(language);
-  const labels = labelsOf(text);
-  const render = (piece: Piece): string => {
-    if (piece.kind === 'table') return pieceMarkdown({ ...piece, table: labelled(piece.table, labels) });
-    if (piece.kind !== 'chart' || language === 'en') return pieceMarkdown(piece);
-    return pieceMarkdown({ ...piece, name: `${piece.name}.${language}`, chart: labelled(piece.chart, labels) });
-  };
+  const render = (piece: Piece): string => pieceMarkdown(translated(piece, sources));
   const part = (name: PartName): string[] => fillPart(sources, name).map(render);
   const section = (name: keyof Words['headings'], body = part(name)): string[] =>
     body.length === 0 ? [] : [`## ${words.headings[name]}`, ...body];
@@ -35,20 +66,26 @@ export function questionMarkdown(question: Question, sources: Sources): string {
   ]);
   const followUps = splitAtHeadings(partLines(sources, 'next')).map(({ heading, lines }) => {
     const answer = fillLines(lines, sources).map(render).join('\n\n');
-    return heading === undefined ? answer : collapsed(markdownText(heading.text), answer);
+    return heading === undefined
+      ? answer
+      : collapsed(escapeXml(heading.text).replace(/`([^`]+)`/g, '<code>$1</code>'), answer);
   });
   const claims = commonClaimsOf(sources).flatMap(({ quote, explanation }) => [`> ${quote}`, explanation]);
   const labs = labsOf(question).map((lab) => `- ${labLink(lab, sources)}`);
   const blocks = [
     `# ${text.title}`,
     ...part('answer'),
+    hasTerms ? words.labeled(`**${words.keyTerms}**`, words.list(listIn(text, 'terms').map(markdownText))) : '',
     `**${words.trap}** ${part('trap').join(' ')}`,
+    ...part('diagram'),
+    text.parts.has('diagram') ? playLink : '',
     ...section('claims', claims),
     ...section('break'),
     ...section('fix', fix),
+    text.parts.has('diagram') ? '' : playLink,
     ...section('code', code),
     ...section('next', followUps),
-    collapsed(words.headings.depth, part('depth').join('\n\n')),
+    collapsed(`<b>${words.headings.depth}</b>`, part('depth').join('\n\n')),
     ...section('cost'),
     collapsed(words.headings.evidence, [...part('evidence'), labs.join('\n')].join('\n\n')),
   ];
@@ -62,11 +99,13 @@ export { labsOf };
 export function visibleWords(question: Question, sources: Sources): number {
   const visible = questionMarkdown(question, sources)
     .replace(/<details>\s*<summary>([\s\S]*?)<\/summary>[\s\S]*?<\/details>/g, '$1')
+    .replace(/```mermaid[\s\S]*?```/g, '')
     .replace(/!\[([^\]]*)\]\([^)]*\)/g, '')
     .replace(/\]\([^)]*\)/g, ']');
   return countWords(visible);
 }
 
+/** `summary` is HTML, because Markdown is not parsed inside the tag. */
 function collapsed(summary: string, body: string): string {
   return `<details>\n<summary>${summary}</summary>\n\n${body}\n\n</details>`;
 }

@@ -1,5 +1,5 @@
 /**
- * Loads the study guide's reference pages from their Markdown tables: the glossary, and the map of places where a
+ * Loads the study guide's reference pages from their Markdown tables: the glossary, the study paths, and the map of places where a
  * message can be lost, duplicated or reordered.
  */
 import { readFileSync } from 'node:fs';
@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { QUESTIONS_DIRECTORY, tableRows } from '../content.ts';
 import { type Bilingual, type Language, perLanguage } from '../language/languages.ts';
 import { type Anomaly, anomalies } from '../language/words.ts';
+import { loadPaths, type StudyPath } from './paths.ts';
 
 /** One row of the map. The texts are Markdown. */
 export type Danger = {
@@ -20,7 +21,11 @@ export type Danger = {
 
 export type DangerMap = { readonly title: string; readonly lead: string; readonly dangers: readonly Danger[] };
 export type Term = { readonly name: Bilingual; readonly meaning: Bilingual };
-export type Reference = { readonly maps: Readonly<Record<Language, DangerMap>>; readonly terms: readonly Term[] };
+export type Reference = {
+  readonly maps: Readonly<Record<Language, DangerMap>>;
+  readonly terms: readonly Term[];
+  readonly paths: readonly StudyPath[];
+};
 
 export function loadMap(language: Language, directory: string = QUESTIONS_DIRECTORY): DangerMap {
   const origin = `text.map.${language}.md`;
@@ -44,5 +49,5 @@ export function loadTerms(directory: string = QUESTIONS_DIRECTORY): Term[] {
 }
 
 export function loadReference(): Reference {
-  return { maps: perLanguage((language) => loadMap(language)), terms: loadTerms() };
+  return { maps: perLanguage((language) => loadMap(language)), terms: loadTerms(), paths: loadPaths() };
 }

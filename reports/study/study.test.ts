@@ -128,7 +128,7 @@ test('a question without its texts is a gap, and the reports are made all the sa
   const said: string[] = [];
   const files = renderReports([orderingRun], { questions, onProblem: (problem) => said.push(problem) });
   expect(said).toContain('not written yet: 02-later: text.en.md, text.zh.md');
-  expect(files.get('01-order.md')).toMatch(/^# How do you keep order\?\n\nOne key/);
+  expect(files.get('01-order.md')).toMatch(/^# How do you keep order\?\n\n.*\(01-order.zh.md\).*\n\nOne key/);
   expect(files.has('02-later.md')).toBe(false);
 });
 

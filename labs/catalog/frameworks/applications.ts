@@ -14,6 +14,7 @@ export const FRAMEWORKS = {
   spring: 'Spring Boot',
   nestjs: 'NestJS',
   streams: 'Kafka Streams',
+  connect: 'Kafka Connect',
 } as const;
 export type Framework = keyof typeof FRAMEWORKS;
 

@@ -32,7 +32,7 @@ export async function frameworkFigures({ observed }: FigureContext): Promise<Lab
   });
   return {
     figures: { held: count(shown.filter(({ held }) => held).length), shown: count(shown.length) },
-    tables: { applications: applicationsTable(shown, isNow) },
+    tables: { applications: applicationsTable(shown, isNow), pipelines: pipelinesTable(shown) },
     verdicts: judgeMeasured(MEASURED_CLAIMS, { shown, recorded }, 'local', 'the client of each framework'),
     limits: NAMES.filter((name) => !isNow(name)).map(
       (name) => `${FRAMEWORKS[name]} did not run this time: ${RECORDED_ON}.`,
@@ -55,5 +55,15 @@ function applicationsTable(shown: readonly Shown[], isNow: (framework: Framework
       held ? { text: 'yes', tone: 'good' } : { text: 'no', tone: 'bad' },
     ]),
     note: NAMES.map((name) => `${nameOf(name)}: ${isNow(name) ? 'run now' : RECORDED_ON}.`).join(' '),
+  };
+}
+
+/** The checks of Kafka's own frameworks, which the study guide quotes. */
+function pipelinesTable(shown: readonly Shown[]): Table {
+  const own = shown.filter(({ framework }) => framework === 'streams' || framework === 'connect');
+  return {
+    ...applicationsTable(own, () => true),
+    title: 'Kafka Streams and Kafka Connect through restarts and crashes',
+    note: 'The Apache Kafka libraries ran against the mqlab broker. Streams used exactly_once_v2, and Connect its default delivery guarantee.',
   };
 }

@@ -1,5 +1,5 @@
 /**
- * The lab `frameworks`: Spring Boot, NestJS and Kafka Streams applications on the mqlab broker (C96).
+ * The lab `frameworks`: Spring Boot, NestJS, Kafka Streams and Kafka Connect on the mqlab broker (C96).
  *
  * The tests in `core/test/frameworks/` judge them. NestJS always runs, and the Java applications run in the full
  * profile.
@@ -19,7 +19,7 @@ async function code(): Promise<Record<string, CodeExcerpt>> {
 
 export const lab: Lab = {
   name: 'frameworks',
-  title: 'Spring Boot, NestJS and Kafka Streams',
+  title: 'Spring Boot, NestJS, Kafka Streams and Kafka Connect',
   question: 'Do application frameworks work with this broker as they do with Apache Kafka?',
   claims: ['C96'],
   scenarios: [],

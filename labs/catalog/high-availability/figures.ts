@@ -35,7 +35,7 @@ export async function availabilityFigures(context: FigureContext): Promise<LabFi
   return {
     figures,
     charts: { writes: writesChart(all) },
-    tables: { systems: systemsTable(all) },
+    tables: { systems: systemsTable(all), rabbitmq: rabbitmqTable(all) },
     verdicts: judgeMeasured(MEASURED_CLAIMS, all, context.profile === 'full' ? 'local' : 'sim'),
     limits: SYSTEMS.filter((system) => all[system].isRecorded).map(
       (system) => `${TITLES[system]} did not run this time: ${RECORDED_ON}.`,
@@ -69,8 +69,9 @@ function recorded(): Record<System, Taken> {
 }
 
 /** @deprecated Use `MEASURED_CLAIMS` in `verdicts.ts`. */
-export function conclude(all: Values): Conclusion[] {
-  return MEASURED_CLAIMS.map(({ claim, judge }) => ({ claim, ...judge(all)! }));
+export function conclude(all: Omit<Values, 'rabbitmq-unasked'>): Conclusion[] {
+  const claims = MEASURED_CLAIMS.filter(({ claim }) => claim === 'C46' || claim === 'C94');
+  return claims.map(({ claim, judge }) => ({ claim, ...judge(all as Values)! }));
 }
 
 function writesChart(all: All): LineChart {
@@ -112,6 +113,15 @@ function systemsTable(all: All): Table {
       all[system].outage.lost === 0 ? 'none' : { text: formatNumber(all[system].outage.lost), tone: 'bad' },
     ]),
     note: `One message every ${TIMES.gapMs} ms. The node was restarted after ${TIMES.downMs / 1_000} s, so a longer outage means that there was no failover. Clients retry every ${RETRY_MS} ms. ${sourcesOf(all)}.`,
+  };
+}
+
+function rabbitmqTable(all: All): Table {
+  const table = systemsTable(all);
+  return {
+    ...table,
+    rows: table.rows.filter((_, at) => SYSTEMS[at]!.startsWith('rabbitmq')),
+    note: `The node was restarted after ${TIMES.downMs / 1_000} s, so a longer outage means that there was no failover.`,
   };
 }
 

@@ -1,6 +1,6 @@
 /**
  * The lab `high-availability`: the write outage and the loss when a node of mqlab, Apache Kafka or RabbitMQ fails under
- * load (C46, C94).
+ * load (C46, C94, C114, C115).
  *
  * A system that does not run is shown with its recorded result, machine and date.
  */
@@ -13,7 +13,7 @@ export const lab: Lab = {
   name: 'high-availability',
   title: 'A node fails under load',
   question: 'A broker fails. How long are writes unavailable, and what is lost?',
-  claims: ['C46', 'C94'],
+  claims: ['C46', 'C94', 'C114', 'C115'],
   scenarios: [],
   conclusions: [],
   measuredClaims: MEASURED_CLAIMS,

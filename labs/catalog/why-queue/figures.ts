@@ -5,6 +5,7 @@ import type { ChartSpec, GanttChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured, measured, VIRTUAL } from '../../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../../kit/lab.ts';
+import { bufferChart, PRESSURE } from './back-pressure.ts';
 import { OWN_WRITE_MS, SERVICES, WORK_MS } from './run.ts';
 import { PEAK, type Request, type Simulated } from './simulate.ts';
 import { MEASURED_CLAIMS } from './verdicts.ts';
@@ -13,7 +14,7 @@ const SENDS = { quick: 200, full: 2_000 } as const;
 
 export async function shopFigures(context: FigureContext): Promise<LabFigures> {
   const simulated = context.simulated as Simulated;
-  const { calls, queue, peakAlone, peakQueued, idleFetches } = simulated;
+  const { calls, queue, peakAlone, peakQueued, idleFetches, consumerStalls, brokerStalls } = simulated;
   const ms = (value: number): Figure => measured(Math.round(value), 'ms');
   const count = (value: number): Figure => measured(value);
   const given = (value: number, unit: string): Figure => ({ value, unit, label: 'given', source: 'the claim' });
@@ -30,6 +31,11 @@ export async function shopFigures(context: FigureContext): Promise<LabFigures> {
       'peak.recovered': { ...ms(peakQueued.recoveredMs), value: Math.round(peakQueued.recoveredMs / 1000), unit: 's' },
       'peak.rate': { ...given(PEAK.peak, 'requests/s'), source: 'a setting of the simulation' },
       'peak.capacity': { ...given(PEAK.capacity, 'requests/s'), source: 'a setting of the simulation' },
+      'pressure.lag': count(consumerStalls.lagMax),
+      'pressure.blocked.consumer': ms(consumerStalls.blockedMs),
+      'pressure.blocked.broker': ms(brokerStalls.blockedMs),
+      'pressure.failed': count(brokerStalls.failed),
+      'pressure.max-block': { ...given(PRESSURE.maxBlockMs, 'ms'), source: 'max.block.ms of this run' },
       'idle.short': { ...count(idleFetches['0']), unit: 'requests/s' },
       'idle.long': { ...count(idleFetches['500']), unit: 'requests/s' },
     },
@@ -37,6 +43,7 @@ export async function shopFigures(context: FigureContext): Promise<LabFigures> {
       'request-calls': requestChart('With direct calls, the customer waits for every service', calls),
       'request-queue': requestChart('With a queue, the customer waits only for the shop’s own write', queue),
       peak: peakChart(simulated),
+      buffer: bufferChart(simulated),
     },
     verdicts: judgeMeasured(MEASURED_CLAIMS, simulated, 'sim'),
   };

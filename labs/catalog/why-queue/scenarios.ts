@@ -6,6 +6,7 @@ import { type OwnParts, scenario } from '../../kit/scenario.ts';
 import { alone, together } from './app/service.ts';
 import { calls, outbox, queue } from './app/shop.ts';
 import { allOrNone, answered, eachPart } from './checks.ts';
+import { DUAL_WRITE_SCENARIOS } from './dual-write/scenarios.ts';
 import { describePlan, type PlanLimits, planArbitrary, type ShopPlan } from './plan.ts';
 import { NEWCOMER, runShop, type Way } from './run.ts';
 
@@ -122,4 +123,5 @@ export const SCENARIOS: readonly Scenario<ShopPlan>[] = [
     exercised: ['sold out'],
     fixes: 'sold-out',
   }),
+  ...DUAL_WRITE_SCENARIOS,
 ];

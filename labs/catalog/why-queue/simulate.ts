@@ -14,6 +14,7 @@ import { runPlan } from '../../kit/engine/run-plan.ts';
 import type { Operation } from '../../kit/history/history.ts';
 import type { SimulateContext } from '../../kit/lab.ts';
 import type { SimTarget } from '../../kit/targets/sim-target.ts';
+import { type BackPressure, simulateBackPressure } from './back-pressure.ts';
 import { type ServiceName, WORK_MS } from './run.ts';
 import { SCENARIOS } from './scenarios.ts';
 
@@ -52,7 +53,7 @@ export interface Peak {
   readonly recoveredMs: number;
 }
 
-export interface Simulated {
+export interface Simulated extends BackPressure {
   readonly calls: Request;
   readonly queue: Request;
   readonly peakAlone: Peak;
@@ -70,6 +71,7 @@ export async function simulateShop({ seed, input, options }: SimulateContext): P
   };
   const world = { seed, broker: QUICK_GROUPS };
   return {
+    ...(await simulateBackPressure(seed)),
     calls: await request('calls-service-down'),
     queue: await request('queue-service-down'),
     peakAlone: await inSimulator(world, peakWithoutQueue),

@@ -1,4 +1,4 @@
-/** Judges C02, C03 and C08 from simulated runs. Virtual time has no noise. */
+/** Judges C02, C03, C08, C112 and C113 from simulated runs. Virtual time has no noise. */
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import { type MeasuredClaim, verdictIf } from '../../kit/measured-claim.ts';
 import type { Peak, Simulated } from './simulate.ts';
@@ -7,6 +7,8 @@ import type { Peak, Simulated } from './simulate.ts';
 const FACTOR_MIN = 10;
 /** The service is overloaded if at least this share of the requests fails. */
 const FAILED_SHARE_MIN = 0.5;
+/** The consumer has fallen behind if its lag reaches this many records. */
+const LAG_MIN = 100;
 
 const ms = (value: number): string => formatQuantity(Math.round(value), 'ms');
 
@@ -46,6 +48,22 @@ export const MEASURED_CLAIMS: readonly MeasuredClaim<Simulated>[] = [
       scope:
         `${peakAlone.failed} requests failed when pushed to the service and ${peakQueued.failed} when it pulled them; ` +
         `an idle consumer sent ${short} fetch requests per second without long polling and ${long} with it`,
+    }),
+  },
+  {
+    claim: 'C112',
+    expected: ['refuted'],
+    judge: ({ consumerStalls: { lagMax, blockedMs, failed } }) => ({
+      verdict: lagMax < LAG_MIN ? 'inconclusive' : verdictIf(blockedMs > 0 || failed > 0, 'confirmed'),
+      scope: `the lag reached ${lagMax} records, the longest send blocked for ${ms(blockedMs)}, and ${failed} sends failed`,
+    }),
+  },
+  {
+    claim: 'C113',
+    expected: ['refuted'],
+    judge: ({ brokerStalls: { blockedMs, failed } }) => ({
+      verdict: verdictIf(blockedMs === 0, 'confirmed'),
+      scope: `while the broker was stalled, the longest send blocked for ${ms(blockedMs)}, and ${failed} sends failed`,
     }),
   },
 ];

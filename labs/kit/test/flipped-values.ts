@@ -124,10 +124,13 @@ export const VALUES: Readonly<Record<string, LabValues>> = {
       kafka: outage(9_000),
       'rabbitmq-quorum': outage(200),
       'rabbitmq-classic': outage(24_000),
+      'rabbitmq-unasked': { outage: { unavailableMs: 24_000, lost: 1_000 } },
     },
     flips: {
       C46: [{ mqlab: outage(24_000) }, { 'mqlab/outage/lost': 1 }, { kafka: outage(24_000) }],
       C94: [{ 'rabbitmq-classic': outage(200) }, { 'rabbitmq-quorum': outage(24_000) }],
+      C114: [{ 'rabbitmq-unasked/outage/lost': 0 }, { 'rabbitmq-classic/outage/lost': 1 }],
+      C115: [{ 'rabbitmq-classic': outage(200) }, { 'rabbitmq-quorum': outage(24_000) }],
     },
   },
   ordering: {
@@ -260,6 +263,10 @@ export const VALUES: Readonly<Record<string, LabValues>> = {
     noisy: { C56: { 'figures/fetch.cpu.copy': range(0.2, 0.35, 0.7) } },
     skipped: { C55: { isInMemory: true }, C56: { sendfileSkipped: 'no sendfile' }, C58: {} },
   },
+  'hot-partition': {
+    passing: { hottestKey: 0.05, byPartitions: [{ partitions: 96, busiest: 0.07 }] },
+    flips: { C105: [{ 'byPartitions/0/busiest': 0.011 }] },
+  },
   'two-models': {
     passing: [{ groups: 1, partitions: 2, messages: 6, offsets: [3, 3], stored: 6 }],
     flips: { C60: [{ '0/offsets': [3, 2] }] },
@@ -296,11 +303,16 @@ export const VALUES: Readonly<Record<string, LabValues>> = {
       peakAlone: { sent: 1_110, failed: 979 },
       peakQueued: { sent: 1_110, failed: 0, recoveredMs: 10_000 },
       idleFetches: { 0: 1_800, 500: 2 },
+      consumerStalls: { lagMax: 500, blockedMs: 0, failed: 0 },
+      brokerStalls: { blockedMs: 2_000, failed: 1 },
     },
     flips: {
       C02: [{ 'queue/answeredMs': 958 }],
       C03: [{ 'peakQueued/failed': 500 }, { 'peakAlone/failed': 0 }],
       C08: [{ 'idleFetches/500': 1_800 }, { 'peakAlone/failed': 0 }],
+      C112: [{ 'consumerStalls/blockedMs': 50 }],
+      C113: [{ 'brokerStalls/blockedMs': 0 }],
     },
+    noisy: { C112: { 'consumerStalls/lagMax': 0 } },
   },
 };

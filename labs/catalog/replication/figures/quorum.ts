@@ -94,7 +94,6 @@ export async function measureQuorum(target: Target, sessionMs: number): Promise<
 /** Writes to partition 0 while the leader of partition 1 is killed. */
 async function stage(title: string, shape: Shape, target: Target, sessionMs: number, other: number): Promise<Stage> {
   const { clock } = target;
-  const controller = await target.controller();
   const { app } = shape;
   const producer = await app.client('mqlab').producer({ acks: -1, lingerMs: 0, requestTimeoutMs: 2000 });
   let written = 0;
@@ -111,6 +110,8 @@ async function stage(title: string, shape: Shape, target: Target, sessionMs: num
     ),
     sleep(clock, SESSIONS * sessionMs).then(() => false),
   ]);
+  // Read it only now, because a controller that has lost its majority resigns after a timeout.
+  const controller = await target.controller();
   const before = await stateOf(target, TOPIC, other);
   await target.killBroker(before.leader!);
   const elected = await until(

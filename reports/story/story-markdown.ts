@@ -1,0 +1,42 @@
+/** Renders a story as Markdown: numbered steps, the outcome, and a Mermaid sequence diagram with the same numbers. */
+import { markdownFence } from '../escape.ts';
+import type { NarratedStep, Narration } from './narrate.ts';
+
+/** The width of a label in the diagram. A Chinese character counts twice. */
+const LABEL_COLUMNS = 30;
+/** Translucent, so that they work in light and dark themes. */
+const MARK_COLORS = { failure: 'rgba(204, 67, 67, 0.15)', fix: 'rgba(34, 133, 86, 0.15)' } as const;
+/** A Latin word, or one Chinese character with the punctuation that must stay on its line. */
+const WORD = /\s*[“（]?(?:\p{Script=Han}|[^\s\p{Script=Han}，。、：；！？”）]+)[，。、：；！？”）]*[.,]?|\s*\S/gu;
+
+const columnsOf = (text: string): number => text.length + (text.match(/[\u2e80-\uffef]/g)?.length ?? 0);
+
+/** Wraps a label, because Mermaid cannot wrap Chinese, and escapes what Mermaid reads as syntax or markup. */
+function label(text: string, columns = LABEL_COLUMNS): string {
+  const lines = [''];
+  for (const [word] of text.replaceAll('`', '').replace(/\s+/g, ' ').matchAll(WORD)) {
+    if (lines.at(-1) !== '' && columnsOf(lines.at(-1) + word) > columns) lines.push(word.trimStart());
+    else lines[lines.length - 1] += word;
+  }
+  return lines.map((line) => line.replace(/[#;<>&%$]/g, (sign) => `#${sign.charCodeAt(0)};`)).join('<br/>');
+}
+
+export function sequenceDiagram({ lanes, steps, held }: Narration): string {
+  const stepLines = ({ from = 0, to, text, isFault, isDecisive }: NarratedStep, at: number): string[] => {
+    const words = label(`${at + 1}. ${text}`);
+    const line =
+      to === undefined || to === from
+        ? `Note over L${from}: ${words}`
+        : `L${from}${isFault ? '-x' : '->>'}L${to}: ${words}`;
+    return isDecisive ? [`rect ${MARK_COLORS[held ? 'fix' : 'failure']}`, `  ${line}`, 'end'] : [line];
+  };
+  const isUsed = (lane: number): boolean => steps.some(({ from = 0, to }) => from === lane || to === lane);
+  const participants = lanes.flatMap((name, lane) => (isUsed(lane) ? `participant L${lane} as ${label(name)}` : []));
+  return ['sequenceDiagram', ...participants, ...steps.flatMap(stepLines)].join('\n  ');
+}
+
+export function storyMarkdown(story: Narration): string {
+  const steps = story.steps.map(({ text, isDecisive }, at) => `${at + 1}. ${isDecisive ? `**${text}**` : text}`);
+  const outcome = `${story.held ? '✔' : '✘'} **${story.outcome}**`;
+  return [steps.join('\n'), outcome, markdownFence(sequenceDiagram(story), 'mermaid')].join('\n\n');
+}

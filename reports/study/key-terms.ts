@@ -1,0 +1,31 @@
+/** The terms that the quiz and the flash cards show with an answer. */
+import type { Language } from '../language/languages.ts';
+import { listIn, type Question } from './load-questions.ts';
+
+const FOLLOW_UP_TERMS_MAX = 6;
+
+/** Whether a text contains a term. An English term must start a word, and may end in a plural. */
+function contains(text: string, term: string): boolean {
+  const pattern = term.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  return new RegExp(`(?<![a-z0-9._-])${pattern}s?(?![a-z0-9_-]|\\.[a-z])`, 'i').test(text);
+}
+
+/**
+ * A follow-up lists no terms, so they are derived: the settings and commands in its answer, and the required terms of
+ * any question that the answer uses. A term that the follow-up itself gives away does not count.
+ */
+export function followUpTerms(
+  followUp: { readonly question: string; readonly answer: string },
+  questions: readonly Question[],
+  language: Language,
+): string[] {
+  const answer = followUp.answer.replace(/\[[^\]]*\]\([^)]*\)/g, '').replace(/\s+/g, ' ');
+  const names = [...answer.matchAll(/`([^` ]+)`/g)].map(([, name]) => name!);
+  const required = questions.flatMap(({ texts }) => listIn(texts[language], 'terms'));
+  const found = [...names, ...required.filter((term) => contains(answer, term))];
+  const terms = [...new Map(found.map((term) => [term.toLowerCase(), term])).values()];
+  return terms
+    .filter((term) => !contains(followUp.question, term))
+    .filter((term) => !terms.some((other) => other.length > term.length && contains(other, term)))
+    .slice(0, FOLLOW_UP_TERMS_MAX);
+}

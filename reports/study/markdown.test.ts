@@ -1,0 +1,92 @@
+/** Renders the guide's Markdown as a code host does, and looks for anything that a reader would see as broken. */
+import MarkdownIt from 'markdown-it';
+import { describe, expect, test } from 'vitest';
+import { renderReports } from '../build.ts';
+import { languages } from '../language/languages.ts';
+import type { Narration } from '../story/narrate.ts';
+import { sequenceDiagram } from '../story/story-markdown.ts';
+import { loadQuestions } from './load-questions.ts';
+
+const questions = loadQuestions();
+const { written, recorded } = questions;
+const markdown = new MarkdownIt({ html: true });
+const isGuide = (path: string): boolean => /^(?:\d\d-[\w-]+|index|terms|study-guide)(?:\.\w+)?\.md$/.test(path);
+
+/** The statements that `sequenceDiagram` may write. A label has `#`, `;` and `<` only in entities and line breaks. */
+const LABEL = '(?:[^#;<>]|#\\d+;|<br/>)+';
+const STATEMENT = new RegExp(
+  `^(?:participant L\\d+ as ${LABEL}|(?:Note over L\\d+|L\\d+(?:->>|-x)L\\d+): ${LABEL}|rect rgba\\([\\d., ]+\\)|end)$`,
+);
+
+function problemsIn(path: string, files: ReadonlyMap<string, string>): string[] {
+  const html = markdown.render(files.get(path)!);
+  const isBroken = (target: string): boolean => {
+    const [file = '', anchor] = target.split('#');
+    if (file === '') return !html.includes(`id="${anchor}"`);
+    return !/^https:/.test(file) && !files.has(file);
+  };
+  const links = [...html.matchAll(/ (?:href|src)="([^"]*)"/g)].map(([, target]) => target!).filter(isBroken);
+  const prose = html.replace(/<(pre|code)[ >][\s\S]*?<\/\1>|<[^>]*>/g, '');
+  const syntax = prose.match(/.{0,20}(?:\\|\*\*|`|\]\(|\bundefined\b|\bNaN\b|^\|.*\|$).{0,20}/gm) ?? [];
+  const diagrams = [...files.get(path)!.matchAll(/^```mermaid\nsequenceDiagram\n([\s\S]*?)\n```/gm)];
+  const statements = diagrams.flatMap(([, body]) => body!.split('\n')).filter((line) => !STATEMENT.test(line.trim()));
+  return [...links, ...syntax, ...(html.match(/\{\{.{0,30}/g) ?? []), ...statements].map((each) => `${path}: ${each}`);
+}
+
+const { isExcerpt: _, ...dedup } = recorded.find(({ lab }) => lab === 'dedup')!;
+
+// Drawing the charts of all questions takes several seconds.
+describe.each([
+  { name: 'no lab was run', runs: [], language: 'en' },
+  { name: 'only dedup was run', runs: [dedup], language: 'en' },
+  { name: 'Chinese is the primary language', runs: [dedup], language: 'zh' },
+])('$name', { timeout: 180_000 }, ({ runs, language }) => {
+  let rendered: Map<string, string> | undefined;
+  const render = (): Map<string, string> => (rendered ??= renderReports(runs, { questions, language }));
+  const fileOf = (name: string, of: string): string => (of === language ? `${name}.md` : `${name}.${of}.md`);
+
+  test('no link is broken, no chart is missing, and no syntax shows', () => {
+    const files = render();
+    const pages = [...files.keys()].filter(isGuide);
+    expect(pages).toHaveLength(languages.length * (written.length + 3));
+    expect(pages.flatMap((path) => problemsIn(path, files))).toEqual([]);
+  });
+
+  test.each(languages)('%s: each question has its file and its place in the index and the whole guide', (of) => {
+    const files = render();
+    for (const { name, texts, story } of written) {
+      const page = files.get(fileOf(name, of))!;
+      expect(page.split('\n')[0]).toBe(`# ${texts[of].title}`);
+      expect(page.match(/```mermaid/g) ?? [], name).toHaveLength(story === undefined ? 0 : 2);
+      expect(files.get(fileOf('index', of))).toContain(`](${fileOf(name, of)})`);
+      expect(files.get(fileOf('study-guide', of))).toContain(`\n## ${texts[of].title}\n`);
+    }
+  });
+});
+
+test('the check finds each kind of damage', () => {
+  const damage = ['[a](b.md)', '![a](c.svg)', '[a](#d)', '{{given:1}}', '<summary>a\\_b</summary>', '**对。**是'];
+  for (const text of [...damage, '```mermaid\nsequenceDiagram\n  L0->>L1: a; b\n```'])
+    expect(problemsIn('a.md', new Map([['a.md', text]])), text).toHaveLength(1);
+});
+
+test('a sequence diagram numbers, wraps and escapes its steps, and omits unused lanes', () => {
+  const step = { step: 0, isFault: false, isDecisive: false };
+  const story = {
+    lanes: ['the shop', 'Redis', 'Kafka'],
+    held: false,
+    steps: [
+      { ...step, from: 0, to: 2, text: 'Send `a#1`; <b> & the rest of a long sentence.' },
+      { ...step, from: 0, isFault: true, isDecisive: true, text: '还没写支付记录的时候，消费者就宕机了。' },
+    ],
+  } as Partial<Narration> as Narration;
+  expect(sequenceDiagram(story).split('\n  ')).toEqual([
+    'sequenceDiagram',
+    'participant L0 as the shop',
+    'participant L2 as Kafka',
+    'L0->>L2: 1. Send a#35;1#59; #60;b#62; #38; the rest of<br/>a long sentence.',
+    'rect rgba(204, 67, 67, 0.15)',
+    '  Note over L0: 2. 还没写支付记录的时候，消费<br/>者就宕机了。',
+    'end',
+  ]);
+});

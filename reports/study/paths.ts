@@ -1,0 +1,25 @@
+/** Loads the study paths, which say what to read in an hour, an evening or a week. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { QUESTIONS_DIRECTORY, tableRows } from '../content.ts';
+import type { Bilingual } from '../language/languages.ts';
+
+/** `text` is Markdown, and `questions` are question ids. */
+export type PathStep = { readonly text: Bilingual; readonly questions: readonly string[] };
+export type StudyPath = { readonly title: Bilingual; readonly steps: readonly PathStep[] };
+
+const FILE = 'text.paths.md';
+
+/** Each path is a heading `## English / 中文` and a table of steps. A step without questions has `-` in that column. */
+export function loadPaths(directory: string = QUESTIONS_DIRECTORY): StudyPath[] {
+  const [, ...sections] = readFileSync(join(directory, FILE), 'utf8').split(/^## /m);
+  return sections.map((section) => {
+    const [, en, zh] = /^(.+) \/ (.+)/.exec(section) ?? [];
+    if (zh === undefined) throw new Error(`${FILE}: expected a heading "## English / 中文"`);
+    const steps = tableRows(section, FILE, 3).map(([en, zh, ids]) => ({
+      text: { en: en!, zh: zh! },
+      questions: ids === '-' ? [] : ids!.split(/,\s*/),
+    }));
+    return { title: { en: en!, zh }, steps };
+  });
+}
