@@ -82,7 +82,8 @@ const en = {
       list === '' ? `${who} is assigned no partitions.` : `${who} is assigned partition ${list}.`,
     leader: ({ who, partition }) => `${who} becomes the leader of ${partition}.`,
     'no-leader': ({ partition }) => `${partition} has no leader.`,
-    'in-sync': ({ list, partition }) => `The ISR of ${partition} is now broker ${list}.`,
+    'in-sync': ({ list, partition }) =>
+      `The ISR of ${partition} is now ${list.includes(' and ') ? 'brokers' : 'broker'} ${list}.`,
     started: ({ who }) => `${who} is up again.`,
     failed: ({ who }) => `${who} has shut down.`,
     setting: ({ text }) => `Setting changed: ${text}`,
