@@ -1,6 +1,6 @@
 /**
- * `npm run picture` takes the README's screenshot in headless Chromium: the front page of the last generated study guide,
- * with records in flight. To choose another page or section, run `npm run picture -- FILE#ID`.
+ * `npm run picture` takes the README's screenshot in headless Chromium: the front page of the last generated study
+ * guide, with records in flight. To choose another page or section, run `npm run picture -- FILE#ID`.
  */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';

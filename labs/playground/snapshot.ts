@@ -1,4 +1,6 @@
-/** The data that the worker sends to the playground's view and to the story player. It is plain JSON. Times are in ms. */
+/**
+ * The data that the worker sends to the playground's view and to the story player. It is plain JSON. Times are in ms.
+ */
 import type { ClusterSnapshot, Harmed, KeyValue, ProcessState } from '@mqlab/reports/cluster-view/snapshot.ts';
 
 /** A record that an application has sent or received at the time `since` and has not finished with. */

@@ -1,4 +1,6 @@
-/** The diagram of a session: the producer, the cluster, the consumer group, the database, their links and the metrics. */
+/**
+ * The diagram of a session: the producer, the cluster, the consumer group, the database, their links and the metrics.
+ */
 import { Chip, Chips, flag } from '@mqlab/reports/cluster-view/cluster.tsx';
 import type { ProcessState } from '@mqlab/reports/cluster-view/snapshot.ts';
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';

@@ -1,6 +1,6 @@
 /**
- * Moves records along the diagram's links. Each flight stands for an event of the simulation. It starts while the diagram
- * still shows the state before the event, and the new state is drawn when it lands.
+ * Moves records along the diagram's links. Each flight stands for an event of the simulation. It starts while the
+ * diagram still shows the state before the event, and the new state is drawn when it lands.
  */
 import { shortValue } from '@mqlab/reports/cluster-view/short.ts';
 import { PRODUCER } from '../plan.ts';

@@ -1,8 +1,8 @@
 /**
  * Drives a session in the worker and paces it for the eye.
  *
- * At most one request is in flight. Anything the reader does in the meantime is queued. In `play` mode, time advances one
- * network hop at a time and stands still while the records of that hop move. Between events it runs on, slowed down
+ * At most one request is in flight. Anything the reader does in the meantime is queued. In `play` mode, time advances
+ * one network hop at a time and pauses while the records of that hop move. Between events it continues, at half speed
  * during a wait. It stops when nothing more can happen without a command.
  */
 import type { Command } from '../plan.ts';

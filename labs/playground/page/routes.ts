@@ -1,6 +1,6 @@
 /**
- * The geometry of the diagram's links. CSS lays out the boxes, and a route is measured from their positions, so the same
- * code serves the wide layout and the stacked one. Coordinates are pixels from the diagram's top left corner.
+ * The geometry of the diagram's links. CSS lays out the boxes, and a route is measured from their positions, so the
+ * same code serves the wide layout and the stacked one. Coordinates are pixels from the diagram's top left corner.
  */
 export type Point = readonly [x: number, y: number];
 export type LinkKind = 'produce' | 'replicate' | 'fetch' | 'write';
