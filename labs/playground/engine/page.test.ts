@@ -61,7 +61,7 @@ describe.skipIf(chromiumPath === undefined)('a story in the page', () => {
     await story.getByRole('button', { name: 'Change one thing' }).click();
     await story.getByLabel('Id and work in one transaction').check();
     await outcome.getByText('Order 17 was paid once.').waitFor();
-    await story.getByLabel('Process without deduplication').check();
+    await story.getByLabel('Record the payment, then write the id to Redis').check();
     await outcome.getByText('Order 17 was paid twice.').waitFor();
     await story.getByLabel('After “The consumer reads order 17”').check();
     await outcome.getByText('Order 17 was paid once.').waitFor();
