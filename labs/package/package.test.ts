@@ -152,25 +152,40 @@ describe.each(nodes)('on %s', { concurrent: nodes.length === 1 }, (node) => {
     expect(existsSync(join(app, 'mqlab-reports/index.html'))).toBe(true);
   });
 
-  test('the first commands of the README run a lab and serve its report', async ({ skip, onTestFinished }) => {
+  test('the first commands of the README check a service, run a lab and serve its report', async ({
+    skip,
+    onTestFinished,
+  }) => {
     if (problem !== null) skip(problem);
     const block = /```sh\n([\s\S]*?)```/.exec(readFileSync(join(TOP, 'README.md'), 'utf8'))![1]!;
     const commands = [...block.matchAll(/^npx mqlab ([^#\n]+)/gm)].map((match) => match[1]!.trim().split(' '));
-    expect(commands.map((args) => args.slice(0, 2).join(' '))).toEqual(['lab run', 'report serve']);
+    expect(commands.map((args) => args.slice(0, 2).join(' '))).toEqual(['check --example', 'lab run', 'report serve']);
     const cwd = mkdtempSync(join(app, 'first-'));
     const mqlab = join(app, 'node_modules/.bin/mqlab');
-    const lab = await run(node, [mqlab, ...commands[0]!], node, cwd);
+    const [check, lab] = await Promise.all([0, 1].map((at) => run(node, [mqlab, ...commands[at]!], node, cwd)));
+    expect(check.code, check.output + check.errors).toBe(0);
+    expect(check.output).toMatch(/FAIL {2}billing\.js lost [\s\S]*PASS {2}billing-fixed\.js/);
+    expect(existsSync(join(cwd, 'mqlab-reports/check.html'))).toBe(true);
     // 3 means inconclusive, which a measurement can be on a busy machine.
     expect([0, 3], lab.output + lab.errors).toContain(lab.code);
     expect(existsSync(join(cwd, 'mqlab-reports/index.html'))).toBe(true);
-    const server = spawn(node, [mqlab, ...commands[1]!], { cwd, stdio: ['ignore', 'pipe', 'inherit'] });
+    const server = spawn(node, [mqlab, ...commands[2]!], { cwd, stdio: ['ignore', 'pipe', 'inherit'] });
     onTestFinished(() => void server.kill('SIGKILL'));
     let url: string | undefined;
     for await (const line of createInterface({ input: server.stdout })) {
       url = /http:\/\/\S+/.exec(line)?.[0];
       if (url !== undefined) break;
     }
-    expect(await (await fetch(url!)).text()).toContain(commands[0]![2]);
+    expect(await (await fetch(url!)).text()).toContain(commands[1]![2]);
+  });
+
+  test('checkService needs nothing that an older Node.js lacks', async ({ skip }) => {
+    if (problem !== null) skip(problem);
+    const program = `require('mqlab').checkService({
+        command: [process.execPath, 'node_modules/mqlab/dist/labs/check/service/example/billing.js'],
+        topic: 'orders', effectsHttp: true, env: { PAYMENTS_URL: '{http}' }, faults: 'join',
+      }).then(({ violations: [{ kind, story }] }) => console.log(kind, story.length > 3));`;
+    expect(await expectRun(node, ['-e', program], node)).toBe('lost true\n');
   });
 
   test('the library adds nothing to built-in objects', async ({ skip }) => {

@@ -3,6 +3,7 @@ import { CheckSetupError } from '../result.ts';
 import type { Call } from '../rig/conversation.ts';
 import { usesPort } from '../rig/environment.ts';
 import type { Message } from '../rig/messages.ts';
+import { TimeLimitError } from '../rig/rig.ts';
 import { explainEffects, explainStart, isSkippingBacklog } from './explain-setup.ts';
 import { COMMIT_APIS, NO_FAULT } from './fault.ts';
 import { middlesOf } from './injection.ts';
@@ -14,9 +15,10 @@ import { type Settled, Settling } from './settle.ts';
 
 const PROMPT_COMMIT_MS = 400;
 /** How long a service that has connected may take to join its group, and then to fetch. */
-const JOIN_MS_MAX = 25_000;
+const JOIN_MS_MAX = 20_000;
 /** How long a service that prints nothing and has not connected may take. */
 const SILENCE_MS_MAX = 30_000;
+const CANNOT_CONNECT = /refused|could not be established|brokers are down|NoBrokersAvailable|unable to connect/i;
 const TIMED_WORK_MS_MIN = 400;
 const TIMED_SIZE_MAX = 400;
 const OPAQUE_POINTS_MAX = 8;
@@ -79,14 +81,19 @@ async function start({ rig }: Search): Promise<void> {
   const instance = await rig.startInstance();
   let sign = '';
   let signAtMs = performance.now();
-  await rig.until(() => {
+  const isOver = (): boolean => {
     const now = performance.now();
-    const latest = traits.apis.size > 0 ? String(traits.apis.size) : instance.output.join();
+    const output = instance.output.join();
+    const latest = traits.apis.size > 0 ? String(traits.apis.size) : output;
     if (latest !== sign) [sign, signAtMs] = [latest, now];
-    return (
-      instance.isReady || !instance.isAlive || now - signAtMs > (traits.apis.size > 0 ? JOIN_MS_MAX : SILENCE_MS_MAX)
-    );
-  }, START_MS_MAX);
+    if (instance.isReady || !instance.isAlive) return true;
+    if (traits.apis.size > 0) return now - signAtMs > JOIN_MS_MAX;
+    return now - signAtMs > SILENCE_MS_MAX || (CANNOT_CONNECT.test(output) && now - instance.startedAtMs > JOIN_MS_MAX);
+  };
+  await rig.until(isOver, START_MS_MAX).catch((error: unknown) => {
+    // After this long, the explanation is more useful than "inconclusive".
+    if (!(error instanceof TimeLimitError) || performance.now() - instance.startedAtMs < JOIN_MS_MAX / 2) throw error;
+  });
   const isAllowed = rig.settings.existingGroup === true && traits.startsAtEnd;
   if (!instance.isReady || (isSkippingBacklog(rig) && !isAllowed)) throw new CheckSetupError(explainStart(rig));
 }
