@@ -76,6 +76,18 @@ test('a violation is repeated three times', async () => {
   expect(verdict).toMatchObject({ faults: [{ at: 2, kind: 'crash' }], reproduced: 3, attempts: 3 });
 });
 
+test('a violation that does not repeat is still reported', async () => {
+  const check = idempotent();
+  let hasSwallowed = false;
+  const handle: ConsumerCheck['handle'] = (record, faultPoints) =>
+    (check.handle!(record, faultPoints) as Promise<void>).catch((error) => {
+      if (hasSwallowed) throw error;
+      hasSwallowed = true;
+    });
+  const verdict = await checkConsumer({ ...check, handle });
+  expect(verdict).toMatchObject({ verdict: 'fail', lost: ['order-1'], reproduced: 1, attempts: 3 });
+});
+
 test('a bug that needs two faults is found', async () => {
   const check = idempotent();
   const handle: ConsumerCheck['handle'] = async (record, faultPoints) => {

@@ -81,6 +81,8 @@ async function search(check: ConsumerCheck, runner: Runner): Promise<ConsumerVer
   );
   const singles = singleFaults(records, kinds);
   const runsMax = isReplay ? 1 : (check.runs ?? Math.max(RUNS_MIN, 1 + singles.length));
+  /** A violation that depends on timing. It is reported unless a later one fails every time. */
+  let flaky: ConsumerVerdict | undefined;
   let runs = isReplay ? 0 : 1;
   for (const faults of isReplay ? [check.faults!] : plansOf(singles, check.seed ?? 1)) {
     if (runs >= runsMax) break;
@@ -91,9 +93,13 @@ async function search(check: ConsumerCheck, runner: Runner): Promise<ConsumerVer
     }
     runs++;
     const run = await runner.run(faults);
-    if (run.violations.length > 0) return confirm(runner, run, faults, runs, baseline.violations.length === 0);
+    if (run.violations.length === 0) continue;
+    const verdict = await confirm(runner, run, faults, runs, baseline.violations.length === 0);
+    if (verdict.reproduced === verdict.attempts || verdict.verdict !== 'fail') return verdict;
+    if (verdict.reproduced > (flaky?.reproduced ?? 0)) flaky = verdict;
   }
 
+  if (flaky !== undefined) return { ...flaky, runs };
   if (isReplay)
     return verdictOf({ verdict: 'pass', runs, faults: check.faults, trace: 'The replayed run did not fail.' });
   if (runs <= singles.length) {

@@ -79,7 +79,7 @@ export class Connections {
     } else if (BEGIN_SQL.test(sql)) {
       this.#begin(client, () => invoke(client, method, 'ROLLBACK'));
     } else if (TRANSACTION_METHOD.test(method) && !args.some((arg) => typeof arg === 'function')) {
-      const owner = isNew && rollbackMethodOf(result) !== undefined ? result : client;
+      const owner = isNew && has(result, 'commit') ? result : client;
       const rollback = rollbackMethodOf(owner);
       if (owner !== client || BEGIN_METHOD.test(method)) this.#begin(owner, () => rollback && invoke(owner, rollback));
     }

@@ -24,7 +24,9 @@ function probe(store: () => Pick<ConsumerCheck, 'effects' | 'reset'> & Partial<C
     expect(trace).toContain(inTrace);
     if (outcome === 'pass') return;
     expect(reproduced).toBeGreaterThan(0);
-    expect((await checkConsumer({ ...check, faults })).trace).toBe(trace);
+    // On a real server, the moment at which a paused member resumes depends on timing.
+    const events = (text: string): string[] => text.split('\n').toSorted();
+    expect(events((await checkConsumer({ ...check, faults })).trace)).toEqual(events(trace));
   });
 }
 
@@ -77,6 +79,16 @@ describe('an in-memory store', () => {
         sync.unmark('lock');
       }
     },
+  };
+  let undo = (): void => {};
+  const session = {
+    ...store,
+    begin: async () => {
+      const saved = { rows: [...rows], marks: new Set(marks) };
+      undo = () => void ({ rows, marks } = saved);
+    },
+    commit: async () => {},
+    rollback: async () => undo(),
   };
   const lookUpThenInsert: Handler = async ({ value }, { instrument }) =>
     (await instrument(store).has(value)) || instrument(store).add(value);
@@ -268,6 +280,27 @@ describe('an in-memory store', () => {
         },
       ],
       [
+        'a lookup in a transaction object without rollback',
+        'duplicated',
+        'pauses after has',
+        async ({ value }, { instrument }) => {
+          const begin = async () => ({ has: store.has, commit: store.add });
+          const transaction = await instrument({ begin }).begin();
+          if (!(await transaction.has(value))) await transaction.commit(value);
+        },
+      ],
+      [
+        'begin, commit and rollback on one client',
+        'pass',
+        '',
+        async ({ value }, { instrument }) => {
+          const client = instrument(session);
+          await client.begin();
+          if (await client.mark(value)) await client.add(value);
+          await client.commit();
+        },
+      ],
+      [
         'concurrent writes',
         'pass',
         '',
@@ -443,7 +476,7 @@ describe.skipIf(noPostgres !== null)('PostgreSQL', () => {
         '',
         ({ value }, { instrument }) => transact(instrument(shared), MARK, 1, value),
       ],
-      ['a lookup in a read-committed transaction', 'duplicated', 'pauses after query "SELECT 1', pooled(FIND, 0)],
+      ['a lookup in a read-committed transaction', 'duplicated', 'member 1 pauses', pooled(FIND, 0)],
     ],
   );
 });
