@@ -13,8 +13,15 @@ export type Launcher = (program: string) => string[];
 /** A check restarts the JVM many times, so these flags favor startup time over peak speed. */
 const JVM_FLAGS = ['-Xmx256m', '-Xshare:auto', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData'];
 
-/** Builds the programs in the `language` subdirectory of `root`. */
-export async function buildPrograms(root: string, language: Language): Promise<Launcher | Missing> {
+/**
+ * Builds the programs in the `language` subdirectory of `root`.
+ * @param jvmSources More source directories for the Java and Spring programs.
+ */
+export async function buildPrograms(
+  root: string,
+  language: Language,
+  jvmSources: readonly string[] = [],
+): Promise<Launcher | Missing> {
   const directory = join(root, language);
   switch (language) {
     case 'node':
@@ -29,7 +36,7 @@ export async function buildPrograms(root: string, language: Language): Promise<L
     }
     case 'java':
     case 'spring': {
-      const built = await javaApplication(directory);
+      const built = await javaApplication(directory, jvmSources);
       return 'missing' in built ? built : (program) => ['java', ...JVM_FLAGS, '-cp', built.classpath, program];
     }
   }

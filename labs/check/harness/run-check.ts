@@ -4,15 +4,16 @@ import { once } from 'node:events';
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Violation, ViolationKind } from '../service/result.ts';
 
 const CLI = fileURLToPath(new URL('../../../core/cli/mqlab.js', import.meta.url));
 
-export type ViolationKind = 'lost' | 'duplicated' | 'reordered' | 'stuck';
+export type { ViolationKind };
 
 export interface CheckOutcome {
   /** `error` means that the command printed no verdict. */
   readonly verdict: 'pass' | 'fail' | 'inconclusive' | 'error';
-  readonly violations: readonly { readonly kind: ViolationKind; readonly fault: unknown }[];
+  readonly violations: readonly Violation[];
   readonly faults?: { readonly tried: number; readonly total: number };
   readonly exitCode: number | null;
   /** Wall-clock time of the whole command. */
@@ -35,7 +36,7 @@ export async function runCheck(
   directory: string,
   onOutput?: (text: string) => void,
 ): Promise<CheckOutcome> {
-  const args = [CLI, 'check', '--json', ...flags, '--', ...command];
+  const args = [CLI, 'check', '--json', '--out', directory, ...flags, '--', ...command];
   const log = join(directory, 'check.log');
   writeFileSync(log, `$ ${[process.execPath, ...args].map(shellQuote).join(' ')}\n`);
   const started = performance.now();

@@ -1,0 +1,33 @@
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { CLIENTS } from './clients.ts';
+import { PAGE, renderPage } from './page.ts';
+import { type RecordedRow, readRecorded } from './recorded.ts';
+
+const rows = readRecorded();
+
+test('the page shows the recorded results', async () => {
+  await expect(renderPage(rows)).toMatchFileSnapshot(fileURLToPath(PAGE));
+});
+
+test('every client is recorded in both roles, with its pinned version and its present change', () => {
+  const expected = CLIENTS.flatMap((client) =>
+    (['consumer', 'producer'] as const).map((role) => {
+      const { code, change = null } = client[role];
+      return { client: client.name, version: client.version, role, code, change };
+    }),
+  );
+  expect(rows, 'Run: npm run client-defaults').toMatchObject(expected);
+});
+
+test('the page does not say "No" unless a check that forbids the violation has passed', () => {
+  const faults = { tried: 3, total: 9 };
+  const row: RecordedRow = {
+    ...rows.find(({ role }) => role === 'producer')!,
+    defaults: [
+      { expect: 'exactly-once', verdict: 'inconclusive', violations: [], faults },
+      { expect: 'at-most-once', verdict: 'pass', violations: [], faults },
+    ],
+  };
+  expect(renderPage([row])).toContain('| Inconclusive | No (3 faults) |');
+});

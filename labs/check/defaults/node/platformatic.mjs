@@ -1,0 +1,17 @@
+import { Consumer, Producer, stringDeserializers, stringSerializers } from '@platformatic/kafka';
+import { brokers, handle, isConsumer, safe, serve } from './app.mjs';
+
+const client = { clientId: 'billing', bootstrapBrokers: brokers };
+
+if (isConsumer) {
+  const consumer = new Consumer({ ...client, groupId: 'billing', deserializers: stringDeserializers });
+  const change = safe ? { autocommit: false } : {};
+  // The default mode ignores committed offsets, so it fails even without a fault.
+  for await (const message of await consumer.consume({ topics: ['orders'], mode: 'committed', ...change })) {
+    await handle(message.value);
+    if (safe) await message.commit();
+  }
+} else {
+  const producer = new Producer({ ...client, serializers: stringSerializers, ...(safe ? { idempotent: true } : {}) });
+  serve((value) => producer.send({ messages: [{ topic: 'orders', value }] }));
+}
