@@ -100,7 +100,7 @@ const tourLink = (language: Language): string =>
 export function frontDemoHtml(language: Language): string {
   return `<figure class="demo">
 <figcaption class="scripted">${tourLink(language)} <a class="button" href="#${anchor('play', language)}">${stringHtml('open', language)}</a>
-<span class="note">${stringHtml('engine', language)}</span></figcaption>
+<span class="note">${stringHtml('simulated', language)}</span></figcaption>
 <div class="place">${sketchHtml(language)}</div>
 </figure>`;
 }
