@@ -33,6 +33,9 @@ test('over the same faults one topic loses and the other waits', async () => {
   expect(figures['replicas.lost.2']!.value).toBe(0);
   expect(figures['replicas.waited.2']!.value).toBeGreaterThan(figures['replicas.waited.1']!.value);
   expect(charts['replicas-min-1']!.series.every(({ points }) => points.length > 1)).toBe(true);
+  // Each point is the value at its time, so the log starts empty and grows.
+  const logEnds = charts['replicas-min-1']!.series[1]!.points.map(([, offset]) => offset);
+  expect(logEnds.slice(0, 3)).toEqual([0, 1, 2]);
 }, 60_000);
 
 test('the map: safe rows hold, and unclean elections lose', async () => {

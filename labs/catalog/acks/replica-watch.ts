@@ -82,7 +82,7 @@ export class ReplicaWatch {
     this.#last.set(id, text);
     const state = { atMs: this.#target.clock.monotonic(), node: id, view, inSyncReplicas: isr };
     this.#now.set(id, state);
-    if (this.states.length < STATES_MAX) this.states.push(state);
+    if (this.states.length < STATES_MAX) this.states.push({ ...state, view: view && copyOf(view) });
     if (!isFirst) this.#note(state);
   }
 
@@ -94,6 +94,11 @@ export class ReplicaWatch {
       : `follows: end ${logEndOffset}, HW ${highWatermark}`;
     this.#recorder.note(`node ${node}`, { type: 'store', text });
   }
+}
+
+/** A node's view is live, so a recorded state needs a copy. */
+function copyOf({ isLeader, leaderEpoch, logEndOffset, highWatermark }: LogView): ReplicaState['view'] {
+  return { isLeader, leaderEpoch, logEndOffset, highWatermark };
 }
 
 function viewOf(view: NodeView | undefined, topic: string): LogView | null {

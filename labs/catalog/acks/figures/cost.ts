@@ -189,7 +189,7 @@ function priceOf(cells: readonly Cell[]): Price {
         ...axes,
         title: 'Latency of waiting for the leader, the ISR, or an fsync',
         caption: 'Brokers and producer share one machine, so no network latency is included.',
-        y: { name: 'latency', unit: 'ms', scale: 'log' },
+        y: { name: 'latency', unit: 'ms' },
         series: [bars('p50', 'p50'), bars('p99', 'p99')],
       },
     },

@@ -100,7 +100,7 @@ function replicasOf(played: Played, seeds: number): Replicas {
       'replicas-min-2': chartOf(MIN_2, played, {
         title: 'min.insync.replicas=2: the same faults at the same times',
         caption:
-          'With one replica in the ISR, the leader rejects writes until a second one rejoins. The records that it acknowledged earlier were only in its page cache, and survived this power loss by chance.',
+          'With one replica in the ISR, the high watermark stops and nothing is acknowledged. The next leader has every acknowledged record, and the producer’s retries succeed.',
         source,
       }),
     },

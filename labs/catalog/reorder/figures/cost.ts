@@ -145,7 +145,7 @@ function priceOf(cells: readonly Cell[]) {
         type: 'bar',
         title: 'Throughput of one producer to one partition',
         caption:
-          'With one request in flight, the producer sends one batch per round trip. Idempotence has no measurable cost.',
+          'With one request in flight, the producer sends one batch per round trip. Idempotence still allows five.',
         source: 'one broker process, the mqlab client, batch.size 16 KiB',
         x: { name: 'setting', unit: '' },
         y: { name: 'throughput', unit: 'records/s' },
