@@ -118,8 +118,8 @@ export const CLIENTS: readonly Client[] = [
     program: 'platformatic.mjs',
     version: installed('@platformatic/kafka'),
     consumer: {
-      code: "`consume({ mode: 'committed' })`",
-      change: 'Set `autocommit: false`, and call `message.commit()` after the work',
+      code: '`for await` over `consume()`',
+      change: "Set `mode: 'committed'` and `autocommit: false`, and call `message.commit()` after the work",
     },
     producer: { code: '`await send()`', change: 'Set `idempotent: true`' },
   },

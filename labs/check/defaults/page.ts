@@ -65,8 +65,8 @@ consumer can receive a message twice, so the handler must be idempotent with any
 
 ${results(rows, 'consumer')}
 
-The @platformatic/kafka program departs from the defaults in one setting. The default \`mode\`, \`latest\`, ignores committed
-offsets, so it skips every message that is written while the consumer is down.
+@platformatic/kafka needs both settings. Its default \`mode\` ignores committed offsets, so it skips every message that is
+written while the consumer is down. Its \`autocommit\` commits messages when they are fetched.
 
 ## Producers
 

@@ -5,9 +5,8 @@ const client = { clientId: 'billing', bootstrapBrokers: brokers };
 
 if (isConsumer) {
   const consumer = new Consumer({ ...client, groupId: 'billing', deserializers: stringDeserializers });
-  const change = safe ? { autocommit: false } : {};
-  // The default mode ignores committed offsets, so it fails even without a fault.
-  for await (const message of await consumer.consume({ topics: ['orders'], mode: 'committed', ...change })) {
+  const change = safe ? { mode: 'committed', autocommit: false } : {};
+  for await (const message of await consumer.consume({ topics: ['orders'], ...change })) {
     await handle(message.value);
     if (safe) await message.commit();
   }
