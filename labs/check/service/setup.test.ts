@@ -1,7 +1,9 @@
+import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { describe, expect, test } from 'vitest';
 import { freePorts } from '../../../core/local-cluster/free-ports.ts';
 import { checkService } from './check-service.ts';
 import { clientOf } from './report/clients.ts';
+import { QUESTIONS } from './report/diagnosis.ts';
 import { parseDependency } from './rig/dependency-address.ts';
 import { requestLabel } from './rig/request-label.ts';
 import { settingsOf } from './settings.ts';
@@ -52,6 +54,10 @@ test('prefers the software name to a client id', () => {
   expect(clientOf(new Set(['kafkajs', 'software kgo v1.2.0']), false)?.title).toBe('franz-go v1.2.0');
   expect(clientOf(new Set(['software apache-kafka-java 4.3.1']), true)?.commit).toContain('@KafkaListener');
   expect(clientOf(new Set(['billing']), false)).toBeNull();
+});
+
+test('every diagnosis links to a question of the study guide', () => {
+  expect(loadQuestions().written.map(({ id }) => id)).toEqual(expect.arrayContaining([...QUESTIONS]));
 });
 
 test('a token carries the fault and none of the options', () => {

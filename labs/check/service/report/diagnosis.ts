@@ -7,7 +7,20 @@ import type { Search } from '../search/profile.ts';
 import type { Run } from '../search/run.ts';
 import { type ClientFixes, GENERIC } from './clients.ts';
 
-type Diagnosis = Pick<Violation, 'cause' | 'fix' | 'question'>;
+/** The questions of the study guide that a diagnosis can link to. */
+export const QUESTIONS = [
+  'lost',
+  'consume-once',
+  'stored-twice',
+  'exactly-once',
+  'rebalance',
+  'order',
+  'keeps-failing',
+  'dual-write',
+] as const;
+
+type Question = (typeof QUESTIONS)[number];
+type Diagnosis = Pick<Violation, 'cause' | 'fix'> & { readonly question: Question };
 
 interface Evidence {
   readonly sighting: Sighting;
@@ -17,7 +30,7 @@ interface Evidence {
 }
 
 const ATOMIC = 'Record the id and do the work in one atomic step, such as one transaction with a unique key on the id.';
-const OUTBOX = 'Write the event to an outbox table in the same transaction, and publish it from there.';
+const OUTBOX = 'Write the event to an outbox table in the same transaction as the data, and publish it from there.';
 const TRANSACTION = 'Write the output and the offsets in one Kafka transaction (sendOffsetsToTransaction).';
 
 export function diagnose(evidence: Evidence): Diagnosis {
@@ -48,6 +61,7 @@ function factsOf({ sighting, run, search, client }: Evidence) {
   return {
     fault: run.fault.kind,
     isAtProduce: channelOf(run.fault.point) === 'Produce',
+    hasDatabase: conversation.traits.readableDependencies.size > 0,
     isSend: settings.send !== undefined,
     isOutputTopic: settings.effectsTopic !== undefined && message.forwardedTo.has(settings.effectsTopic),
     fixes: client ?? GENERIC,
@@ -73,7 +87,7 @@ function weakAcks({ fault, isAtProduce, producer, fixes }: Facts): Diagnosis | n
 
 function lostByConsumer(facts: Facts): Diagnosis {
   const { fault, fixes } = facts;
-  const of = (cause: string, fix: string, question = 'lost'): Diagnosis => ({ cause, fix, question });
+  const of = (cause: string, fix: string, question: Question = 'lost'): Diagnosis => ({ cause, fix, question });
   const isFailure = ['dependency-error', 'lost-response', 'retriable-error', 'leader-change'].includes(fault);
   if (weakAcks(facts) !== null) return weakAcks(facts)!;
   if (facts.isRedelivered) {
@@ -111,24 +125,25 @@ function lostByConsumer(facts: Facts): Diagnosis {
 
 function lostByProducer(facts: Facts): Diagnosis {
   if (weakAcks(facts) !== null) return weakAcks(facts)!;
-  if (!facts.isAcknowledged) {
-    return {
-      cause: 'The database and Kafka are written separately, and only one write happened.',
-      fix: OUTBOX,
-      question: 'lost',
-    };
+  const { isAcknowledged, hasDatabase, fixes } = facts;
+  const outbox = `${OUTBOX} ${fixes.flush} Mark or delete the row only after that.`;
+  if (!isAcknowledged) {
+    const cause = 'The database and Kafka are written separately, and only one of the writes happened.';
+    return { cause, fix: outbox, question: 'dual-write' };
   }
-  return {
-    cause:
-      'The service acknowledged the message or marked it as sent before Kafka had stored it, and never sent it again.',
-    fix: `${facts.fixes.flush} Acknowledge the caller or mark the outbox row only after that.`,
-    question: 'lost',
-  };
+  const cause = 'The service acknowledged the message before Kafka had stored it, and did not send it again.';
+  return hasDatabase
+    ? { cause, fix: outbox, question: 'dual-write' }
+    : { cause, fix: `${fixes.flush} Acknowledge the caller only after that.`, question: 'lost' };
 }
 
 function duplicated(facts: Facts): Diagnosis {
   const { fault, producer } = facts;
-  const of = (cause: string, fix = ATOMIC, question = 'consume-once'): Diagnosis => ({ cause, fix, question });
+  const of = (cause: string, fix = ATOMIC, question: Question = 'consume-once'): Diagnosis => ({
+    cause,
+    fix,
+    question,
+  });
   if (fault === 'duplicate')
     return of('The service does not recognize a message by its id, so a second copy takes effect again.');
   if (facts.isAtProduce && fault === 'lost-response' && !facts.isRedelivered && facts.exits === 0) {
@@ -199,7 +214,11 @@ function reordered({ fault, isAtProduce, fixes }: Facts): Diagnosis {
 }
 
 function stuck({ exits, isRedelivered, fault }: Facts): Diagnosis {
-  const of = (cause: string, fix: string, question = 'keeps-failing'): Diagnosis => ({ cause, fix, question });
+  const of = (cause: string, fix: string, question: Question = 'keeps-failing'): Diagnosis => ({
+    cause,
+    fix,
+    question,
+  });
   if (exits > 2 || (fault === 'duplicate' && !isRedelivered)) {
     const fix =
       'Treat a message that was already processed as a success. Send one that keeps failing to a dead-letter topic.';

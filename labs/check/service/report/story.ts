@@ -101,7 +101,7 @@ function lineOf({ process, data }: Operation, hasEnded: boolean, hasFault: boole
 
 function outcomeOf({ kind, finding, history }: Sighting, { settled }: Run): string {
   const [id, other] = finding.values;
-  if (kind === 'duplicated') return finding.story;
+  if (kind === 'duplicated') return finding.story.replace(/ 2 times\.$/, ' twice.');
   if (kind === 'reordered') return `${other} took effect before ${id}, which was sent first with the same key.`;
   if (kind === 'lost') {
     const sources = [...settled.readings].map(([{ flag }, reading]) => ({

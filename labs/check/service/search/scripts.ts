@@ -112,7 +112,7 @@ export const SCRIPTS: Readonly<Record<Fault['kind'], Script>> = {
       isReady || (joinAtMs !== null && performance.now() - joinAtMs > HEARTBEAT_WAIT_MS + moment.rig.startMs / 2);
     await workOf(moment, await startSecond(moment, isUp));
     instance.signal('SIGCONT');
-    note(moment, 'resumes', `${instance.name} resumed.`);
+    note(moment, 'resumes', `${instance.name} resumed${isRequest(moment) ? ', and its request went out' : ''}.`);
   },
 
   join: (moment) => (release) =>
