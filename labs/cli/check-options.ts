@@ -7,10 +7,14 @@ import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { optionsHash, parseToken } from '../check/service/token.ts';
 
-type Plain = Omit<ServiceCheck, 'command' | 'cwd' | 'env' | 'dependencies' | 'port' | 'partitions' | 'onProgress'>;
+type Plain = Omit<
+  ServiceCheck,
+  'command' | 'cwd' | 'env' | 'dependencies' | 'headers' | 'port' | 'partitions' | 'onProgress'
+>;
 
 export interface CheckFlags extends Plain {
   readonly dependency?: readonly string[];
+  readonly header?: readonly string[];
   readonly env?: readonly string[];
   readonly port?: string;
   readonly partitions?: string;
@@ -22,7 +26,7 @@ export interface CheckFlags extends Plain {
 }
 
 export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceCheck {
-  const { dependency, env, port, partitions, config, example, junit, json, out, ...plain } = flags;
+  const { dependency, header, env, port, partitions, config, example, junit, json, out, ...plain } = flags;
   const isBareReplay = plain.replay !== undefined && words.length === 0 && config === undefined;
   const base = isBareReplay ? savedOptions(plain.replay!) : config === undefined ? {} : fileOptions(config);
   // A command line in one pair of quotes.
@@ -37,6 +41,7 @@ export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceC
     ...(dependency === undefined
       ? {}
       : { dependencies: { ...base.dependencies, ...pairsOf('--dependency', dependency) } }),
+    ...(header === undefined ? {} : { headers: { ...base.headers, ...pairsOf('--header', header) } }),
     ...(env === undefined ? {} : { env: { ...base.env, ...pairsOf('--env', env) } }),
     command: words.length === 0 ? (base.command ?? []) : isLine ? words[0]! : words,
   };
@@ -70,8 +75,10 @@ function fileOptions(path: string): Partial<ServiceCheck> {
   const entries = Object.entries(content).map(([key, value]: [string, unknown]) => {
     const name = key
       .replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase())
-      .replace(/^dependency$/, 'dependencies');
-    const isPairs = (name === 'dependencies' || name === 'env') && (typeof value === 'string' || Array.isArray(value));
+      .replace(/^dependency$/, 'dependencies')
+      .replace(/^header$/, 'headers');
+    const isPairs =
+      ['dependencies', 'headers', 'env'].includes(name) && (typeof value === 'string' || Array.isArray(value));
     return [name, isPairs ? pairsOf(`--config ${path}: ${key}`, [value].flat().map(String)) : value];
   });
   const options = Object.fromEntries(entries) as Partial<ServiceCheck>;

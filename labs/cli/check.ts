@@ -27,6 +27,9 @@ export function checkCommand(): Command {
       '--input',
       '--send',
     ),
+    flag('--header <name=value>', 'A header of each message. {id} and {uuid} are replaced, as in --message. Repeatable')
+      .many()
+      .not('--send'),
     flag('--input <file>', 'Take the messages from a CSV, JSON or NDJSON file').not('--send'),
     flag('--id <field>', 'The field of --input that identifies a message'),
     flag(

@@ -162,7 +162,8 @@ describe.each(nodes)('on %s', { concurrent: nodes.length === 1 }, (node) => {
     expect(commands.map((args) => args.slice(0, 2).join(' '))).toEqual(['check --example', 'lab run', 'report serve']);
     const cwd = mkdtempSync(join(app, 'first-'));
     const mqlab = join(app, 'node_modules/.bin/mqlab');
-    const [check, lab] = await Promise.all([0, 1].map((at) => run(node, [mqlab, ...commands[at]!], node, cwd)));
+    const first = (at: number) => run(node, [mqlab, ...commands[at]!], node, cwd);
+    const [check, lab] = await Promise.all([first(0), first(1)]);
     expect(check.code, check.output + check.errors).toBe(0);
     expect(check.output).toMatch(/FAIL {2}billing\.js lost [\s\S]*PASS {2}billing-fixed\.js/);
     expect(existsSync(join(cwd, 'mqlab-reports/check.html'))).toBe(true);

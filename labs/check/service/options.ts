@@ -19,6 +19,8 @@ export interface ServiceCheck {
   readonly partitions?: number;
   /** The message, with `{id}` in place of its id. Default: `{"id":"{id}"}`. */
   readonly message?: string;
+  /** The headers of each message. `{id}` is replaced here too, and `{uuid}` by one UUID per message. */
+  readonly headers?: Readonly<Record<string, string>>;
   /** A CSV, JSON or NDJSON file of messages, in place of `message`. */
   readonly input?: string;
   /** The field of `input` that identifies a message. */

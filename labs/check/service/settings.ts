@@ -22,6 +22,7 @@ const TYPES: Readonly<Record<keyof ServiceCheck, readonly Type[]>> = {
   topic: ['string'],
   partitions: ['number'],
   message: ['string'],
+  headers: ['object'],
   input: ['string'],
   id: ['string'],
   existingGroup: ['boolean'],
@@ -91,6 +92,9 @@ export function settingsOf(options: ServiceCheck): Settings {
   if (options.topicPrefix !== undefined) checkedTopicPrefix(options.topicPrefix);
   const cwd = resolve(options.cwd ?? '.');
   if (!statSync(cwd, { throwIfNoEntry: false })?.isDirectory()) fail(`cwd ${cwd}: no such directory`);
+  for (const [name, value] of Object.entries(options.headers ?? {})) {
+    if (typeof value !== 'string') fail(`--header ${name}: expected a string, got ${JSON.stringify(value)}`);
+  }
   checkVariables('--env', options.env);
   checkVariables('--dependency', options.dependencies);
   return {

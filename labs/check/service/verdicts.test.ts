@@ -69,12 +69,22 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
       .toEqual({ verdict: 'inconclusive', reason: context.expect.stringContaining('4 s') });
   });
 
-  test('serves a hard-coded port, a group at "latest", and messages from a file', async (context) => {
+  test('serves a hard-coded port, a group at "latest", and messages from a file with headers', async (context) => {
     const [port] = await freePorts(1);
-    const options = optionsFor(context, 'hard-coded latest', { port: port!, existingGroup: true, faults: 'duplicate' });
+    const options = optionsFor(context, 'hard-coded latest headers', {
+      port: port!,
+      existingGroup: true,
+      faults: 'duplicate',
+    });
     writeFileSync(join(options.cwd!, 'in.csv'), '\ufeffinvoice;total\r\nINV-1;5\r\nINV-12;7\r\n');
     const env = { KAFKA_PORT: String(port), FIELD: 'invoice' };
-    const { violations } = await checkService({ ...options, env, input: 'in.csv', id: 'invoice' });
+    const { violations } = await checkService({
+      ...options,
+      env,
+      headers: { event: '{uuid}', of: '{id}' },
+      input: 'in.csv',
+      id: 'invoice',
+    });
     context
       .expect(violations)
       .toMatchObject([{ kind: 'duplicated', ids: [context.expect.stringMatching(/^INV-\d+$/)] }]);

@@ -95,7 +95,9 @@ export class Cluster {
   async produce(name: string, messages: readonly Message[]): Promise<number[]> {
     const topic = this.nameOf(name);
     await this.#producer.partitionsFor(topic);
-    const sends = messages.map(({ key, value, partition }) => this.#producer.send({ topic, key, value, partition }));
+    const sends = messages.map(({ key, value, headers, partition }) =>
+      this.#producer.send({ topic, key, value, headers, partition }),
+    );
     return (await Promise.all(sends)).map(({ offset }) => offset);
   }
 

@@ -4,7 +4,7 @@
  * Invariant: an id is never used twice, and never occurred in the effects before the check. Runs therefore need no
  * reset between them.
  */
-import { randomInt } from 'node:crypto';
+import { randomInt, randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
 import { type InputRecord, readInput } from '../../../kit/records-file/input.ts';
 import type { Settings } from '../settings.ts';
@@ -13,6 +13,7 @@ export interface Message {
   readonly id: string;
   readonly key: string;
   readonly value: string;
+  readonly headers: readonly { readonly key: string; readonly value: Buffer }[];
   readonly partition: number;
   /** Where it is in the input topic. A duplicate has several places, and a message from `--send` has none. */
   readonly places: { readonly partition: number; readonly offset: number }[];
@@ -62,10 +63,23 @@ export class Messages {
   }
 
   next(partition: number): Message {
-    const { id, value } = this.#input.length > 0 ? this.#fromInput() : this.#generate();
-    const key = this.#settings.ordered ? `customer-${partition + 1}` : id;
-    const message = { id, key, value, partition, places: [], isAcknowledged: false, seenAtMs: 0 };
-    this.#byId.set(id, { ...message, forwardedTo: new Set() });
+    const uuid = randomUUID();
+    const fill = (template: string, id: string): string =>
+      template.replace(/\{(id|uuid)\}/g, (_, name) => (name === 'id' ? id : uuid));
+    const { message = DEFAULT_MESSAGE, headers = {}, ordered } = this.#settings;
+    const record = this.#input.length > 0 ? this.#fromInput() : null;
+    const id = record?.id ?? this.#newId();
+    this.#byId.set(id, {
+      id,
+      key: ordered ? `customer-${partition + 1}` : id,
+      value: record?.value ?? fill(message, id),
+      headers: Object.entries(headers).map(([key, value]) => ({ key, value: Buffer.from(fill(value, id)) })),
+      partition,
+      places: [],
+      isAcknowledged: false,
+      seenAtMs: 0,
+      forwardedTo: new Set(),
+    });
     this.#pattern = null;
     return this.#byId.get(id)!;
   }
@@ -81,11 +95,11 @@ export class Messages {
     return this.#byId.has(id) || (this.#earlierEffects !== '' && patternOf([id]).test(this.#earlierEffects));
   }
 
-  #generate(): Pick<Message, 'id' | 'value'> {
+  #newId(): string {
     let id: string;
     do id = `order-${++this.#number}`;
     while (this.#isUsed(id));
-    return { id, value: (this.#settings.message ?? DEFAULT_MESSAGE).replaceAll('{id}', id) };
+    return id;
   }
 
   /** After the last record, the records are used again with new ids of the same form. */

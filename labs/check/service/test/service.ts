@@ -58,6 +58,9 @@ let queue = Promise.resolve();
 for (;;) {
   const records = await consumer.poll(100);
   const ids: string[] = records.map(({ value }) => JSON.parse(String(value))[process.env.FIELD ?? 'id']);
+  const headers = records.map((each) => each.headers.map(({ key, value }) => `${key}=${value}`).join());
+  if (has('headers') && !headers.every((text) => /^event=[\da-f-]{36},of=INV-\d+$/.test(text)))
+    throw new Error(`${headers}`);
   if (has('commit-first') && ids.length > 0) await consumer.commitSync();
   if (has('concurrent')) await Promise.all(ids.map((id, at) => sleep(15 * at).then(() => handle(id))));
   else if (has('hand-off')) for (const id of ids) queue = queue.then(() => handle(id));
