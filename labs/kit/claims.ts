@@ -577,6 +577,26 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [id: string, kinds: s
         'RabbitMQ 集群挂掉一个节点，队列仍然可用。',
       ],
     ],
+    '17 Client defaults': [
+      [
+        'C117',
+        'B',
+        'With default settings, a consumer processes every message at least once.',
+        '用默认配置，消费者对每条消息至少处理一次。',
+      ],
+      [
+        'C118',
+        'B',
+        'With default settings, a successful send survives a leader change.',
+        '用默认配置，发送成功的消息在切换 leader 后也不会丢。',
+      ],
+      [
+        'C119',
+        'B',
+        'With default settings, a producer writes each message only once.',
+        '用默认配置，生产者不会把一条消息写两次。',
+      ],
+    ],
   };
 
 export const CLAIMS: readonly ClaimText[] = Object.entries(SECTIONS).flatMap(([group, claims]) =>

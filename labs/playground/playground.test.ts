@@ -137,7 +137,7 @@ test('the cures hold: idempotence against a lost answer, a unique number against
 });
 
 test('each question has a situation that can be played', async () => {
-  // These are about systems that the playground does not have.
+  // These are about systems and clients that the playground does not have.
   const elsewhere = ['connect-streams', 'dual-write', 'delayed-messages', 'rabbitmq', 'client-defaults'];
   const asked = loadQuestions().written.flatMap(({ id }) => (elsewhere.includes(id) ? [] : id));
   expect(asked.filter((id) => !situations.some(({ question }) => question === id))).toEqual([]);

@@ -102,7 +102,7 @@ function pieceHtml(piece: Piece, sources: Sources): string {
     }
     case 'diagram': {
       const svg = drawDiagram(translatedDiagram(piece.diagram, labelsOf(text)));
-      return `<figure class="picture diagram">${svg.replace(/<style>[\s\S]*?<\/style>/, '')}</figure>`;
+      return `<figure class="picture drawing">${svg.replace(/<style>[\s\S]*?<\/style>/, '')}</figure>`;
     }
     case 'table':
       return tableHtml(labelled(piece.table, labelsOf(text)), piece.figures);

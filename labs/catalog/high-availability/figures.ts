@@ -117,10 +117,12 @@ function systemsTable(all: All): Table {
 }
 
 function rabbitmqTable(all: All): Table {
-  const table = systemsTable(all);
   return {
-    ...table,
-    rows: table.rows.filter((_, at) => SYSTEMS[at]!.startsWith('rabbitmq')),
+    ...systemsTable(all),
+    rows: SYSTEMS.filter((system) => system.startsWith('rabbitmq')).map((system) => {
+      const { version, outage } = all[system];
+      return [TITLES[system], version, `${(outage.unavailableMs / 1_000).toFixed(1)} s`, outage.confirmed, outage.lost];
+    }),
     note: `The node was restarted after ${TIMES.downMs / 1_000} s, so a longer outage means that there was no failover.`,
   };
 }

@@ -263,6 +263,14 @@ export const VALUES: Readonly<Record<string, LabValues>> = {
     noisy: { C56: { 'figures/fetch.cpu.copy': range(0.2, 0.35, 0.7) } },
     skipped: { C55: { isInMemory: true }, C56: { sendfileSkipped: 'no sendfile' }, C58: {} },
   },
+  'client-defaults': {
+    passing: ['yes', 'no'].map((is) => ({ consumerLoses: is, producerLoses: is, producerDuplicates: is })),
+    flips: {
+      C117: [{ '0/consumerLoses': 'no' }, { '1/consumerLoses': 'yes' }],
+      C118: [{ '0/producerLoses': 'no' }],
+      C119: [{ '0/producerDuplicates': 'no' }],
+    },
+  },
   'hot-partition': {
     passing: { hottestKey: 0.05, byPartitions: [{ partitions: 96, busiest: 0.07 }] },
     flips: { C105: [{ 'byPartitions/0/busiest': 0.011 }] },

@@ -35,7 +35,8 @@ const DRAIN_MS_MAX = 30_000;
 export async function runDualWrite(plan: ShopPlan, context: RunContext, way: Way): Promise<void> {
   const { target, recorder, client } = context;
   const admin = await target.app('operator').client(client).admin();
-  for (const topic of [app.ORDERS, app.HALF]) await admin.createTopic(topic, 1);
+  await admin.createTopic(app.ORDERS, 1);
+  if (way.shop === 'half-message') await admin.createTopic(app.HALF, 1);
   await admin.close();
   const requests = Array.from({ length: plan.orders }, (_, at) => `v${at}`);
   const log: string[] = [];
