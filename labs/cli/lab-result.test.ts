@@ -1,12 +1,10 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { renderEvidence } from '@mqlab/reports/render-evidence.ts';
 import type { Measurement, VerdictRow } from '@mqlab/reports/run-data.ts';
+import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { orderingRun } from '@mqlab/reports/test/fixture.ts';
 import { expect, test } from 'vitest';
 import { labResult, lessonOf } from './lab-result.ts';
 import { summaryTable, totalLine } from './lab-summary.ts';
-
-const SAMPLE = join(import.meta.dirname, '../../reports/sample');
 
 const broken = {
   ...orderingRun.verdicts[0]!,
@@ -82,14 +80,19 @@ test('the summary has one row per lab and names every problem', () => {
   expect(totalLine([broken], 0)).toBe('1 verdict in 0 s: all as expected.');
 });
 
-test('every lab has a lesson of two sentences on its page', () => {
-  const pages = readdirSync(SAMPLE).filter(
-    (name) => name.endsWith('.md') && !/^(?:bench-|index|claims|terms|study-guide|\d)/.test(name),
+test('the lesson of a lab is the trap of its question, as plain text', () => {
+  const { written, recorded } = loadQuestions();
+  const lessons = new Map(
+    recorded.map((run) => [run.lab, lessonOf(renderEvidence(run, 'en', written, ({ name }) => `${name}.md`))]),
   );
-  expect(pages.length).toBeGreaterThan(10);
-  for (const name of pages) {
-    const lesson = lessonOf(readFileSync(join(SAMPLE, name), 'utf8'));
-    expect(lesson, name).toMatch(/^[A-Z"][^*`]{60,600}[.!?]$/);
-  }
+  expect(lessons.get('dedup')).toContain('Trap: An id in Redis is not atomic');
+  const found = [...lessons.values()].filter((lesson) => lesson !== null);
+  expect(found.length).toBeGreaterThan(10);
+  for (const lesson of found) expect(lesson).toMatch(/^Trap: [^*`]{40,300}\.$/);
   expect(lessonOf('# Nothing')).toBeNull();
+});
+
+test('the lesson of a report with a text template is two sentences of its short answer', () => {
+  const page = '### The 30-second answer\n\nIt can fail. Here is why. Use a **unique** `id`.\n\n## 2 Verdicts';
+  expect(lessonOf(page)).toBe('It can fail. Use a unique id.');
 });
