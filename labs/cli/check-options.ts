@@ -12,7 +12,14 @@ type Plain = Omit<
   'command' | 'cwd' | 'env' | 'dependencies' | 'headers' | 'port' | 'partitions' | 'onProgress'
 >;
 
-export interface CheckFlags extends Plain {
+/** Where the result goes. */
+export interface Output {
+  readonly out?: string | undefined;
+  readonly junit?: string | undefined;
+  readonly json?: boolean | undefined;
+}
+
+export interface CheckFlags extends Plain, Output {
   readonly dependency?: readonly string[];
   readonly header?: readonly string[];
   readonly env?: readonly string[];
@@ -20,13 +27,10 @@ export interface CheckFlags extends Plain {
   readonly partitions?: string;
   readonly config?: string;
   readonly example?: boolean;
-  readonly junit?: string;
-  readonly json?: boolean;
-  readonly out: string;
 }
 
-export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceCheck {
-  const { dependency, header, env, port, partitions, config, example, junit, json, out, ...plain } = flags;
+export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceCheck & Output {
+  const { dependency, header, env, port, partitions, config, example, ...plain } = flags;
   const isBareReplay = plain.replay !== undefined && words.length === 0 && config === undefined;
   const base = isBareReplay ? savedOptions(plain.replay!) : config === undefined ? {} : fileOptions(config);
   // A command line in one pair of quotes.
@@ -67,7 +71,7 @@ function savedOptions(token: string): Partial<ServiceCheck> {
 }
 
 /** Keys may be written as options (`effectsTopic`) or as flags (`effects-topic`). Commands run in the file's directory. */
-function fileOptions(path: string): Partial<ServiceCheck> {
+function fileOptions(path: string): Partial<ServiceCheck> & Output {
   const content = readJson('--config', path);
   if (typeof content !== 'object' || content === null || Array.isArray(content)) {
     throw new UsageError(`--config ${path}: expected a JSON object, such as {"topic": "orders"}`);
@@ -81,14 +85,15 @@ function fileOptions(path: string): Partial<ServiceCheck> {
       ['dependencies', 'headers', 'env'].includes(name) && (typeof value === 'string' || Array.isArray(value));
     return [name, isPairs ? pairsOf(`--config ${path}: ${key}`, [value].flat().map(String)) : value];
   });
-  const options = Object.fromEntries(entries) as Partial<ServiceCheck>;
+  const options: Record<string, unknown> = Object.fromEntries(entries);
   const cwd = resolve(dirname(path), String(options.cwd ?? '.'));
-  const { commandConfig } = options;
-  return {
-    ...options,
-    cwd,
-    ...(typeof commandConfig === 'string' ? { commandConfig: resolve(cwd, commandConfig) } : {}),
-  };
+  for (const name of ['commandConfig', 'out', 'junit'].filter((each) => options[each] !== undefined)) {
+    const value = options[name];
+    if (typeof value !== 'string') throw new UsageError(`--config ${path}: "${name}" must be a path`);
+    options[name] = resolve(cwd, value);
+  }
+  if (typeof options.message === 'object') options.message = JSON.stringify(options.message);
+  return { ...options, cwd };
 }
 
 function pairsOf(flag: string, texts: readonly string[]): Record<string, string> {

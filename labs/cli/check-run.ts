@@ -12,7 +12,7 @@ import { junitOf } from '../check/service/report/junit.ts';
 import { reportFiles, reportPaths } from '../check/service/report/report.ts';
 import { summaryLines } from '../check/service/report/summary.ts';
 import type { ServiceResult } from '../check/service/result.ts';
-import { type CheckFlags, optionsOf, saveOptions } from './check-options.ts';
+import { type CheckFlags, type Output, optionsOf, saveOptions } from './check-options.ts';
 import { outputFile } from './output-file.ts';
 
 const EXIT_CODES = { pass: 0, fail: 1, inconclusive: 3 } as const;
@@ -22,8 +22,8 @@ const RUNS_PER_LINE = 8;
 export async function runCheck(words: readonly string[], flags: CheckFlags): Promise<void> {
   if (flags.example && words.length > 0) throw new UsageError('--example cannot be used with a command');
   if (flags.example) return withCleanup(() => runExample(flags));
-  const options = optionsOf(words, flags);
-  const { verdict } = await withCleanup(() => check(options, flags, 'check'));
+  const { out, junit, json, ...options } = optionsOf(words, flags);
+  const { verdict } = await withCleanup(() => check(options, { out, junit, json }, 'check'));
   process.exitCode = EXIT_CODES[verdict];
 }
 
@@ -51,7 +51,8 @@ async function runExample(flags: CheckFlags): Promise<void> {
   process.exitCode = buggy.verdict === 'fail' ? EXIT_CODES[fixed.verdict] : EXIT_CODES.fail;
 }
 
-async function check(options: ServiceCheck, { out, junit, json }: CheckFlags, name: string): Promise<ServiceResult> {
+async function check(options: ServiceCheck, output: Output, name: string): Promise<ServiceResult> {
+  const { out = 'mqlab-reports', junit, json } = output;
   checkReportPaths(out, reportPaths(name));
   const writeJunit = junit === undefined ? undefined : outputFile(junit, 'junit');
   const progress = new Progress();

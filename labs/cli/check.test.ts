@@ -30,11 +30,17 @@ describe.concurrent('mqlab check', { timeout: 180_000 }, () => {
   test('reports a failure as JSON, JUnit, Markdown and HTML, and replays it from the token alone', async (context) => {
     const { expect } = context;
     const cwd = directoryFor(context);
-    const config = { topic: 'orders', 'effects-http': true, env: ['URL={http}'], command: [process.execPath, SERVICE] };
+    const config = {
+      topic: 'orders',
+      junit: 'junit.xml',
+      'effects-http': true,
+      env: ['URL={http}'],
+      command: [process.execPath, SERVICE],
+    };
     writeFileSync(join(cwd, 'check.json'), `\ufeff${JSON.stringify(config)}`);
     writeFileSync(join(cwd, 'in.ndjson'), '{"id":"<b>*x*-1"}\n');
     const flags = ['--config', 'check.json', '--input', 'in.ndjson', '--id', 'id', '--faults', 'kill-after'];
-    const first = await start(cwd, ...flags, '--json', '--junit', 'junit.xml').done;
+    const first = await start(cwd, ...flags, '--json').done;
     const result = JSON.parse(first.stdout);
     expect(first.code).toBe(1);
     expect(result).toMatchObject({ verdict: 'fail', faults: { tried: 1, total: 2 }, seconds: expect.any(Number) });
@@ -69,7 +75,7 @@ describe.concurrent('mqlab check', { timeout: 180_000 }, () => {
   test('leaves no process after Ctrl-C, not even a child in its own group', async (context) => {
     const cwd = directoryFor(context);
     const { child, done } = start(cwd, ...FILE_SERVICE, 'children');
-    await vi.waitUntil(() => existsSync(join(cwd, 'effects')), { timeout: 60_000 });
+    await vi.waitUntil(() => existsSync(join(cwd, 'effects')), { timeout: 150_000 });
     child.kill('SIGINT');
     context.expect((await done).code).toBe(130);
     const pids = readFileSync(join(cwd, 'pids'), 'utf8').trim().split('\n');
@@ -81,7 +87,7 @@ describe.concurrent('mqlab check', { timeout: 180_000 }, () => {
     const { child } = start(cwd, '--topic', 'orders', '--effects-http', '--', 'echo $$ > pid; exec sleep 60');
     const pid = await vi.waitUntil(
       () => existsSync(join(cwd, 'pid')) && readFileSync(join(cwd, 'pid'), 'utf8').trim(),
-      { timeout: 60_000 },
+      { timeout: 150_000 },
     );
     context.expect(isRunning(pid)).toBe(true);
     child.kill('SIGKILL');

@@ -1,7 +1,6 @@
 /** The flags of `mqlab check`. `check-run.ts` runs it. */
 import { TOPIC_PREFIX_HELP } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { command, flag } from '@mqlab/core/cli/kit/flags.ts';
-import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import type { Command } from 'commander';
 import { FAULT_KINDS } from '../check/service/search/fault.ts';
 import type { CheckFlags } from './check-options.ts';
@@ -71,7 +70,7 @@ export function checkCommand(): Command {
         ...ofService.map(({ long }) => long!),
       ),
       ...ofService,
-      flag('--out <dir>', 'The report directory').default(REPORTS_OUT),
+      flag('--out <dir>', 'The report directory (default: mqlab-reports)'),
       flag('--json', 'Print the result as one line of JSON'),
     ],
   })

@@ -110,7 +110,7 @@ function outcomeOf({ kind, finding, history }: Sighting, { settled }: Run): stri
     }));
     const [present, absent] = [sources.find(({ has }) => has), sources.find(({ has }) => !has)!];
     return present === undefined
-      ? `${id} never took effect.`
+      ? `${id} never appeared in the effects.`
       : `${id} is in ${present.flag}, but not in ${absent.flag}.`;
   }
   const exits = history.operations.filter(({ data }) => data.type === 'fault' && data.kind === 'exit').length;

@@ -23,6 +23,8 @@ const FOLLOWING_MAX = 6;
 const EMPTY_PACKET_BYTES = 5;
 /** How long the dependency may work on the last request of a closed connection. */
 const LINGER_MS = 1000;
+/** Requests that only set up a connection or a transaction. They can contain a password. */
+const SESSION = /^(AUTH|HELLO|CLIENT|PING|INFO|SELECT|BEGIN|START)\b/i;
 const UNAVAILABLE = 'HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\nConnection: close\r\n\r\n';
 
 interface Route {
@@ -131,6 +133,13 @@ class ProxiedConnection {
     for (const { id } of isOpaque ? [] : points.keys()) {
       const sentence = label === '' ? `sent a request for ${id} to ${name}` : `sent "${label}" to ${name}`;
       conversation.note(instance.name, { type: 'store', text: sentence, value: id, to: name, label: label || id });
+    }
+    // The handler's first request need not contain the id.
+    const isLeading = points.size === 0 && this.#requested.length === 0 && instance.positions.size > 0;
+    if (isLeading && label !== '' && !SESSION.test(label) && conversation.firstDeliveryAtMs !== null) {
+      const isFirst = conversation.count(`leading ${instance.name} ${name}`) === 1;
+      if (isFirst)
+        conversation.note(instance.name, { type: 'store', text: `sent "${label}" to ${name}`, to: name, label });
     }
     return conversation.call({ instance, channel: name, label, points, protocol: isHttp(text) ? 'http' : 'unknown' });
   }

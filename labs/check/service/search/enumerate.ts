@@ -94,6 +94,12 @@ export function enumerate({ rig, profile }: Search): Enumeration {
       'Kills inside the handler were only timed, because no request of the handler passed through a --dependency.',
     );
   }
+  if (calls.length > 1 && settings.effects !== undefined) {
+    outOfReach.push(
+      `Writes that --effects does not list. The handler makes ${calls.length} requests per message, and a counter or a ` +
+        'balance among them can be wrong although the listed effects are right.',
+    );
+  }
   if (isSend && calls.length === 0) {
     outOfReach.push(
       'No fault was injected between the steps of the service that are not Produce requests. Add --dependency.',

@@ -25,8 +25,12 @@ function startProblem(rig: Rig): string {
   if (cluster.rejection !== null) return `${service} cannot be checked with --bootstrap-server. ${cluster.rejection}.`;
   if (exit?.startsWith('could not')) return `${service} did not start: it ${exit}. Check the command after --.`;
   if (exit !== null) {
-    const stage = apis.size === 0 ? 'before it connected to Kafka' : 'before it was ready';
-    return `${service} did not start: it ${exit} ${stage}. It must keep running in the foreground.`;
+    if (apis.size > 0)
+      return `${service} did not start: it ${exit} before it was ready. It must keep running in the foreground.`;
+    return (
+      `${service} did not start: it ${exit} before it connected to Kafka. It gets the broker's address in ` +
+      'KAFKA_BOOTSTRAP_SERVERS. For another variable, add --env NAME={bootstrap}.'
+    );
   }
   if (send !== undefined) return `${service} never listened on the port that it got as {port}.`;
   if (apis.size === 0) {

@@ -142,9 +142,12 @@ function isRequest({ afterMs, fault }: Moment): boolean {
   return afterMs === undefined && fault.point !== ACKNOWLEDGED;
 }
 
-function requestName({ call, message }: Moment): string {
+function requestName({ call, message, fault }: Moment): string {
   if (call.channel === 'Fetch') return 'the next Fetch request';
   const request = call.protocol === 'kafka' ? `the ${call.channel} request` : `the request to ${call.channel}`;
+  // A request without an id may already be for the next message.
+  if (fault.point.includes('+') && call.label !== '')
+    return `the request "${call.label.split(' ')[0]}" to ${call.channel}`;
   return message === null ? request : `${request} for ${message.id}`;
 }
 
