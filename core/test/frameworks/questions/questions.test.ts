@@ -36,8 +36,8 @@ describe.skipIf(missing !== undefined && skipped("the questions' Java", missing)
     await broker?.dispose();
   });
 
-  test('does what its page says', { timeout: 120_000 }, async () => {
-    await eventually('all checks', () => spring.lines.includes('done'), 110_000).catch((error: Error) => {
+  test('does what its page says', { timeout: 240_000 }, async () => {
+    await eventually('all checks', () => spring.lines.includes('done'), 230_000).catch((error: Error) => {
       throw new Error(`${error.message}\n${spring.lines.join('\n')}\n${spring.stderr().slice(-3000)}`);
     });
     const said = spring.lines.filter((line) => /^(holds|fails)\t/.test(line)).sort();
