@@ -2,6 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Admin } from '@mqlab/core/client/admin/admin.ts';
 import type { TopicMetadata } from '@mqlab/core/client/metadata.ts';
+import { availableDiskBytes } from './live-disks.ts';
 import { sum } from './model/demand.ts';
 import type { TopicLoad } from './model/question.ts';
 
@@ -9,7 +10,7 @@ export interface LiveCluster {
   readonly brokers: number;
   /** The number of distinct `broker.rack` values, and at least 1. */
   readonly zones: number;
-  /** The smallest disk of any broker, or null if a broker does not report its size. */
+  /** The logs plus the free space of the broker that has the least, or null if a broker does not report its space. */
   readonly diskBytes: number | null;
   /** The rates are log bytes, so compression is already included. */
   readonly topics: readonly TopicLoad[];
@@ -50,7 +51,8 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
   await delay(sampleSeconds * 1000);
   const seconds = (performance.now() - began) / 1000;
   const after = await offsets('last');
-  const directories = [...(await admin.describeLogDirs(brokers.map(({ nodeId }) => nodeId))).values()];
+  const byBroker = await admin.describeLogDirs(brokers.map(({ nodeId }) => nodeId));
+  const directories = [...byBroker.values()];
   const starts = await offsets('first');
   const sizes = new Map<string, number>();
   for (const { topic, partition, sizeBytes } of directories.flat().flatMap(({ replicas }) => replicas))
@@ -95,14 +97,18 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
     };
   };
   const loads = topics.map(loadOf);
-  const disks = directories.map((each) =>
-    each.some((dir) => dir.totalBytes < 0) ? 0 : sum(each, (d) => d.totalBytes),
+  const diskBytes = availableDiskBytes(
+    brokers.flatMap(({ nodeId, host }) =>
+      (byBroker.get(String(nodeId)) ?? []).map(({ totalBytes, usableBytes, replicas }) => {
+        return { broker: nodeId, host, totalBytes, usableBytes, logBytes: sum(replicas, (each) => each.sizeBytes) };
+      }),
+    ),
   );
   const named = `${unbounded.slice(0, 3).join(', ')}${unbounded.length > 3 ? ` and ${unbounded.length - 3} more` : ''}`;
   return {
     brokers: brokers.length,
     zones: new Set(brokers.map(({ rack }) => rack)).size,
-    diskBytes: Math.min(...disks) > 0 ? Math.min(...disks) : null,
+    diskBytes,
     topics: loads,
     warnings: [
       ...(unbounded.length > 0

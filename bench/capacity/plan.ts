@@ -37,7 +37,8 @@ const INSTANCE = CATALOG.instances.get(DEFAULT_INSTANCE)!;
 export function questionOf(inputs: CapacityInputs, loadTest: Readonly<Figures> = {}): Question {
   const { users, messagesPerUser, cores, targetUtilization, lagSeconds, compression, ...topic } = inputs;
   const bytesPerSecond = (users * messagesPerUser * topic.recordBytes) / DAY_SECONDS;
-  const hardware = cores === null ? INSTANCE : { ...INSTANCE, name: 'custom', cores, dollarsPerHour: null };
+  const hardware =
+    cores === null ? INSTANCE : { ...INSTANCE, name: 'custom', cores, dollarsPerHour: null, freeReplication: false };
   return {
     ...DEFAULT_POLICY,
     tolerate: topic.replicas === 1 ? 0 : 1,

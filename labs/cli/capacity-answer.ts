@@ -5,7 +5,8 @@ import { type CapacityInputs, DAY_SECONDS } from '@mqlab/bench/capacity/inputs.t
 import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
 import { type LiveCluster, readLiveCluster } from '@mqlab/bench/capacity/live-cluster.ts';
 import { withLoadTestLines } from '@mqlab/bench/capacity/load-test.ts';
-import type { Catalog } from '@mqlab/bench/capacity/model/catalog.ts';
+import { CATALOG, type Catalog } from '@mqlab/bench/capacity/model/catalog.ts';
+import { partitionsOf } from '@mqlab/bench/capacity/model/constraints.ts';
 import { sum } from '@mqlab/bench/capacity/model/demand.ts';
 import { explainPlan } from '@mqlab/bench/capacity/model/explain.ts';
 import { brokersForLoad } from '@mqlab/bench/capacity/model/explain-brokers.ts';
@@ -17,6 +18,7 @@ import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { RECORDED_LOAD_TEST } from '../catalog/capacity/recorded.ts';
+import { assumedHardware, assumedPrices } from './capacity-assumptions.ts';
 import { chooseConstants } from './capacity-constants.ts';
 import { durationSeconds, parseCapacityFlags } from './capacity-inputs.ts';
 import {
@@ -49,11 +51,12 @@ export interface Answer {
 const SAMPLE_SECONDS_MAX = 3600;
 
 export async function answerOf(flags: QuestionFlags): Promise<Answer> {
-  const { catalog, overrides, source, ...chosen } = hardwareOf(flags);
+  const isLive = flags.bootstrapServer !== undefined && !flags.measure;
+  const { catalog, prices, overrides, source, ...chosen } = hardwareOf(flags, isLive);
   const policy = policyOf(flags);
   const specified = { ...parseCapacityFlags(flags).inputs, ...policy, ...overrides };
   const askedBrokers = countOf('--brokers', flags.brokers, 100_000);
-  const live = flags.bootstrapServer === undefined || flags.measure ? null : await liveClusterOf(flags);
+  const live = isLive ? await liveClusterOf(flags) : null;
   const brokers = askedBrokers ?? live?.brokers;
   const hasLoad = hasRate(flags) || flags.workload !== undefined || live !== null;
   const mode = brokers === undefined ? 'size' : hasLoad ? 'headroom' : 'maximum';
@@ -81,7 +84,7 @@ export async function answerOf(flags: QuestionFlags): Promise<Answer> {
     tolerate,
     topics,
     hardware,
-    prices: catalog.prices,
+    prices,
     constants,
   };
   let plan = planOf(question, brokers);
@@ -105,11 +108,14 @@ export async function answerOf(flags: QuestionFlags): Promise<Answer> {
   });
   const { system, machine, backgroundLoad, method } = constants;
   const shared = backgroundLoad > BACKGROUND_LOAD_MAX ? ' that was shared with other programs' : '';
+  const known = [...Object.keys(overrides), ...(liveDisk === null ? [] : ['diskBytes'])];
   const notes = [
-    ...(flags.instance === undefined ? assumedHardware(Object.keys(overrides), liveDisk !== null, source) : []),
+    ...warningsOf(question, plan),
     ...(live?.warnings ?? []),
     ...(choice.warnings ?? []),
-    ...warningsOf(question, plan),
+    ...(liveDisk === null ? [] : ['The disk size is the logs plus the free space of the broker that has the least.']),
+    ...(flags.instance === undefined ? [assumedHardware(hardware, known, source)] : []),
+    ...(catalog.prices === CATALOG.prices && !hardware.freeReplication ? assumedPrices(question, plan) : []),
     (constants.cluster === undefined ? '' : 'A client cannot measure the CPU time of your brokers. ') +
       `CPU costs were measured for ${system} on a ${machine.cores}-core machine${shared}.` +
       (isRecorded ? ' Use --measure to measure yours.' : ''),
@@ -137,7 +143,11 @@ export function jsonOf({ mode, question, plan, inputs, sections, loadTest, limit
     brokersByThroughput: brokersForLoad(plan),
     mode,
     inputs,
-    topics: demand.topics.map(({ topic, diskRatio, partitions }) => ({ ...topic, diskRatio, partitions })),
+    topics: demand.topics.map((each) => ({
+      ...each.topic,
+      diskRatio: each.diskRatio,
+      partitions: partitionsOf(each, plan.brokers),
+    })),
     traffic: { average: demand.average, peak: demand.peak },
     hardware,
     policy,
@@ -203,21 +213,4 @@ function equivalentInputs(flags: QuestionFlags, topics: readonly TopicLoad[]): C
     retentionSeconds: mean((each) => each.retentionSeconds),
     consumerGroups: mean((each) => each.consumerGroups),
   };
-}
-
-const HARDWARE_FLAGS = {
-  cores: '--cores',
-  memoryBytes: '--memory',
-  diskBytes: '--disk-size',
-  diskBytesPerSecond: '--disk-throughput',
-  networkBytesPerSecond: '--network',
-} as const;
-
-function assumedHardware(given: readonly string[], knowsDisk: boolean, source: string): string[] {
-  const missing = Object.entries(HARDWARE_FLAGS)
-    .filter(([name]) => !given.includes(name) && !(knowsDisk && name === 'diskBytes'))
-    .map(([, flag]) => flag);
-  return missing.length === 0
-    ? []
-    : [`Assumed machine: ${source}. Change it with --instance or ${missing.join(', ')}.`];
 }

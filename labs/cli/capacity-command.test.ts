@@ -11,8 +11,9 @@ import { entryOf, type Recording } from '../kit/recording.ts';
 import labRun from '../questions/recorded/capacity.json' with { type: 'json' };
 import { allCommands } from './all-commands.ts';
 import { answerOf, jsonOf } from './capacity-answer.ts';
-import { writeCapacityReport } from './capacity-report.ts';
+import { capacityReport, writeCapacityReport } from './capacity-report.ts';
 import { summaryText } from './capacity-summary.ts';
+import { inputTablesText } from './capacity-topics.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'mqlab-capacity-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -37,7 +38,7 @@ async function capacity(flags: string): Promise<string> {
 test('the classic example needs three brokers, and the rule of thumb is beside it', async () => {
   const text = await capacity('--users 1e6 --messages-per-user 100');
   expect(text.split('\n')[0]).toBe('You need 3 brokers. Bottleneck: availability.');
-  expect(text).toMatch(/rule of thumb .* gives 2\.42 brokers/);
+  expect(text).toMatch(/rule of thumb .* gives 3 brokers \(2\.42 rounded up\)/);
   expect(text).toContain('Assumed machine: kafka.m7g.2xlarge');
   expect(await capacity('--replicas 2')).toContain('You need 3 brokers');
 });
@@ -142,10 +143,75 @@ test('--workload adds up its topics, with the flags as defaults', async () => {
     { name: 'orders', ingress: '10MB/s', retention: '1d', 'consumer-groups': 4, partitions: 12 },
     { name: 'logs', 'messages-per-second': 20_000, bytes: 1000, replicas: 2 },
   ];
-  const { demand, partitions } = (await answerOf({ workload: file('w.json', { topics }), retention: '2d' })).plan;
+  const { demand, partitions, brokers } = (await answerOf({ workload: file('w.json', { topics }), retention: '2d' }))
+    .plan;
   expect(demand.retainedBytes / ((10e6 * 3 + 20e6 * 2 * 2) * 86_400)).toBeCloseTo(1.01);
   expect(demand.peak.reads / 60e6).toBeCloseTo(1.01);
-  expect(partitions).toBe(15);
+  expect(partitions).toBe(12 + Math.ceil(9 / brokers) * brokers);
+});
+
+const flat = (text: string): string => text.replace(/\s+/g, ' ');
+const SHOP = [
+  { name: 'clickstream', ingress: '180MB/s', 'peak-factor': 2.5, retention: '3d', 'consumer-groups': 4 },
+  { name: 'orders', 'messages-per-second': 2000, bytes: '1.5KB', retention: '30d', 'consumer-groups': 2 },
+  { name: 'logs', ingress: '60MB/s', retention: '24h', 'consumer-groups': 1 },
+];
+const shop = { workload: file('shop.json', { topics: SHOP }), zones: '3', tolerate: 'zone', tls: true };
+
+test('the summary of several topics has their partitions, both drain times and only the billed traffic', async () => {
+  const answer = await answerOf(shop);
+  const text = flat(summaryText(answer));
+  expect(text).toContain('You need 66 brokers');
+  expect(text).toContain('Partitions 264: clickstream 132, orders 66, logs 66');
+  expect(jsonOf(answer)).toMatchObject({ topics: [{ partitions: 132 }, { partitions: 66 }, { partitions: 66 }] });
+  // clickstream: 182 MB/s × 3,600 s / (132 × 10 MB/s − 182 MB/s).
+  expect(answer.plan.drain!.seconds).toBeCloseTo(575, -1);
+  expect(text).toMatch(/consumers at 10 MB\/s per partition.*the brokers need at least 142 s/);
+  expect(text).toContain('491 MB/s is replication (not billed)');
+  const clients = (2 / 3) * (180e6 * 5 + 3e6 * 3 + 60e6 * 2) * 1.01;
+  expect(answer.plan.cost.crossZone / ((clients * 730 * 3600 * 0.02) / 2 ** 30)).toBeCloseTo(1);
+});
+
+test('the report and --explain list the topics and settings, and instance types have equal disks', async () => {
+  const answer = await answerOf({ ...shop, fetchFromFollower: true });
+  const markdown = capacityReport(answer).get('capacity-plan.md')!;
+  for (const text of [flat(markdown.replaceAll('|', ' ').replaceAll('\\', '')), flat(inputTablesText(answer))]) {
+    expect(text).toContain('orders 3 MB/s 1 1,500 B none 3 2');
+    expect(text).toMatch(/orders 30 days – 7\.8\d* TB 66 /);
+    expect(text).toContain('Sized for one zone down TLS on Follower fetching on');
+  }
+  expect(markdown.match(/[\d.]+ TB disk at/g)).toEqual(Array(7).fill('4 TB disk at'));
+});
+
+test.each([
+  [1, /orders has partitions of 7\.8\d* TB, which do not fit a disk.*at least 20/],
+  [10, /orders has partitions of 78\d GB, which exceed 10 % of a disk/],
+  [54, /orders cannot load 66 brokers evenly with a partition count of 54/],
+  [70, /orders cannot load 66 brokers evenly/],
+  [66, /^(?!.*Topic orders)/],
+])('a given count of %d partitions is checked', async (partitions, warning) => {
+  const topics = SHOP.map((each) => (each.name === 'orders' ? { ...each, partitions } : each));
+  expect(flat(summaryText(await answerOf({ ...shop, workload: file('fixed.json', { topics }) })))).toMatch(warning);
+});
+
+test('the storage is the sum over the brokers, with the segments that await deletion', async () => {
+  const answer = await answerOf({ ingress: '1MB/s', retention: '1h' });
+  // 3 × (1.01 MB/s × 3,600 s + 1 GiB).
+  expect(flat(summaryText(answer))).toMatch(/disk-size 4\.71 GB .*Storage 14\.1 GB/);
+});
+
+test('a lag that does not fit the memory gets a warning', async () => {
+  const tiered = await answerOf({ ...shop, localRetention: '6h', fetchFromFollower: true });
+  expect(summaryText(tiered)).toContain('Memory is too small for the lag');
+  expect(summaryText(await answerOf(shop))).not.toContain('Memory is too small');
+});
+
+test("a custom machine lists its assumed values, and its disks have no price without the broker's", async () => {
+  const flags = '--brokers 6 --cores 16 --network 10Gbit/s --disk-size 8TB';
+  const text = flat(await capacity(flags));
+  expect(text).toContain('Assumed from kafka.m7g.2xlarge: --memory 32 GiB, --disk-throughput 328 MB/s, at most 2,000');
+  expect(text).not.toMatch(/Assumed machine|\$/);
+  expect(flat(await capacity(`${flags} --broker-price 1`))).toContain('Assumed AWS prices per GiB: disks $0.1');
 });
 
 test.each([
@@ -166,7 +232,7 @@ test.each([
 
 test("the report has four charts, escapes names, and does not overwrite a user's file", async () => {
   const rack = { cores: 24, memory: '128GiB', diskSize: '24TB', diskThroughput: '1GB/s', network: '25Gbit/s' };
-  const instances = file('instances.json', { instances: { '<b>|rack': rack } });
+  const instances = file('instances.json', { instances: { '<b>|rack': { ...rack, dollarsPerHour: 1 } } });
   const answer = await answerOf({ ingress: '100MB/s', instances, instance: '<b>|rack' });
   const out = join(directory, 'report');
   writeCapacityReport(out, answer);
@@ -190,6 +256,9 @@ test('--bootstrap-server reads rates, retention and groups, and creates nothing'
     const send = () => producer.send({ topic: 'a-1', value: Buffer.alloc(10_000) });
     await send();
     const before = [await admin.listTopics({ includeInternal: true }), await admin.listGroups()];
+    const idle = summaryText(await answerOf({ bootstrapServer: kafka.bootstrapServers, sample: '0.1s' }));
+    expect(idle).toContain('the headroom is unknown');
+    expect(idle).not.toMatch(/bottleneck$|Assumed machine|disks \$/m);
     timer = setInterval(send, 20);
     const answer = await answerOf({ bootstrapServer: kafka.bootstrapServers, sample: '1s' });
     const topic = answer.question.topics.find(({ name }) => name === 'a-1')!;

@@ -8,7 +8,7 @@ import {
   parseFile,
 } from '@mqlab/bench/capacity/model/catalog.ts';
 import type { Compression } from '@mqlab/bench/capacity/model/constants.ts';
-import type { Hardware, Policy, TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
+import type { Hardware, Policy, Prices, TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
 import { parseRate, parseSize } from '@mqlab/bench/capacity/model/units.ts';
 import type { ClientFlags } from '@mqlab/core/cli/kit/client-options.ts';
 import { readJson } from '@mqlab/core/cli/kit/text-file.ts';
@@ -130,12 +130,14 @@ export function policyOf(flags: QuestionFlags): Partial<Policy> {
 export interface ChosenHardware {
   readonly catalog: Catalog;
   readonly hardware: Hardware;
+  readonly prices: Prices;
   /** The values that flags replace in the instance type. */
   readonly overrides: Partial<Hardware>;
   readonly source: string;
 }
 
-export function hardwareOf(flags: QuestionFlags): ChosenHardware {
+/** @param isLive Whether the brokers are those of a running cluster, whose type is unknown without `--instance`. */
+export function hardwareOf(flags: QuestionFlags, isLive = false): ChosenHardware {
   const file = flags.instances;
   const catalog =
     file === undefined ? CATALOG : parseCatalog(`--instances ${file}`, readJson('--instances', file), CATALOG);
@@ -153,12 +155,17 @@ export function hardwareOf(flags: QuestionFlags): ChosenHardware {
     ),
   });
   // The disk size is priced separately. Any other change describes a machine whose price is unknown.
-  const isChanged = (flags.cores ?? flags.memory ?? flags.diskThroughput ?? flags.network) !== undefined;
+  const isChanged =
+    (flags.cores ?? flags.memory ?? flags.diskThroughput ?? flags.network) !== undefined ||
+    (isLive && flags.instance === undefined);
   const { source, ...base } = instance;
-  const hardware = { ...base, ...(isChanged ? { name: 'custom', dollarsPerHour: null } : {}), ...overrides };
-  // The report compares all instance types with the same disk, if one was given.
-  const instances = new Map(
-    [...catalog.instances].map(([name, each]) => [name, { ...each, diskBytes: overrides.diskBytes ?? each.diskBytes }]),
-  );
-  return { catalog: { ...catalog, instances }, hardware, overrides, source: `${instance.name} (${source})` };
+  const hardware = {
+    ...base,
+    ...(isChanged ? { name: 'custom', dollarsPerHour: null, freeReplication: false } : {}),
+    ...overrides,
+  };
+  // The built-in price of a disk says nothing about a machine that has no price.
+  const isUnpriced = hardware.dollarsPerHour === null && catalog.prices === CATALOG.prices;
+  const prices = isUnpriced ? { ...catalog.prices, diskPerGibMonth: null } : catalog.prices;
+  return { catalog, hardware, prices, overrides, source: `${instance.name} (${source})` };
 }

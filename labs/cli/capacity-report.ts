@@ -21,7 +21,9 @@ import {
   headline,
   resultFacts,
   setupFacts,
+  size,
 } from './capacity-summary.ts';
+import { inputTables } from './capacity-topics.ts';
 
 const REPORT = 'capacity-plan';
 const SOURCE = 'calculated by the capacity model';
@@ -51,7 +53,7 @@ function utilizationChart({ plan, question }: Answer): ChartSpec {
   };
 }
 
-/** Returns no charts for a cluster without traffic. */
+/** Returns no charts for a cluster without traffic, and no cost chart for a machine without any price. */
 function growthCharts({ question }: Answer): Record<string, ChartSpec> {
   const load = sum(question.topics, (each) => each.bytesPerSecond) / 1e6;
   if (load === 0) return {};
@@ -66,10 +68,12 @@ function growthCharts({ question }: Answer): Record<string, ChartSpec> {
     series: [{ name, step: true, points: plans.map(([x, plan]) => [x, of(plan)]) }],
   });
   const costTitle = question.hardware.dollarsPerHour === null ? 'Cost by load, without the brokers' : 'Cost by load';
+  const byLoad = chart('Brokers by load', 'brokers', '', ({ brokers }) => brokers);
+  if (question.prices.diskPerGibMonth === null) return { brokers: byLoad };
   return {
-    brokers: chart('Brokers by load', 'brokers', '', ({ brokers }) => brokers),
+    brokers: byLoad,
     cost: chart(costTitle, 'cost', 'USD per month', ({ cost }) =>
-      Math.round((cost.brokers ?? 0) + cost.disks + cost.tieredStorage + cost.crossZone),
+      Math.round((cost.brokers ?? 0) + cost.disks! + cost.tieredStorage + cost.crossZone),
     ),
   };
 }
@@ -77,10 +81,12 @@ function growthCharts({ question }: Answer): Record<string, ChartSpec> {
 /** Returns the report and its charts by path. */
 export function capacityReport(answer: Answer): Map<string, string> {
   const { question, plan, catalog, sections, limits } = answer;
-  const options = [...catalog.instances.values()].map((hardware) => ({
-    hardware,
-    ...sizeCluster({ ...question, hardware }),
-  }));
+  // With different disks, the comparison would mostly be one of disk sizes.
+  const { diskBytes } = question.hardware;
+  const options = [...catalog.instances.values()].map((instance) => {
+    const hardware = { ...instance, diskBytes };
+    return { hardware, ...sizeCluster({ ...question, hardware, prices: catalog.prices }) };
+  });
   const growth = growthCharts(answer);
   const charts: Record<string, ChartSpec> = {
     utilization: utilizationChart(answer),
@@ -105,11 +111,13 @@ export function capacityReport(answer: Answer): Map<string, string> {
     [...setupFacts(answer), ...resultFacts(answer)]
       .map(([label, text]) => `- **${label}:** ${markdownText(text)}`)
       .join('\n'),
+    ...inputTables(answer).flatMap(({ title, head, rows }) => [`## ${title}`, tableOf(head, rows)]),
     '## Constraints',
     chart('utilization'),
     tableOf(CONSTRAINT_COLUMNS, plan.constraints.map(constraintRow)),
     ...(Object.keys(growth).length === 0 ? [] : ['## Growth', ...Object.keys(growth).map(chart)]),
     '## Instance types',
+    `Every type has the disk size of this plan, ${size(diskBytes)} per broker.`,
     chart('instances'),
     tableOf(
       ['Instance type', 'Hardware', 'Brokers', 'Bottleneck', 'Cost per month', 'Rebuild'],

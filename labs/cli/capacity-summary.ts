@@ -1,9 +1,10 @@
 /** The first screen of `mqlab capacity`: the answer, the utilization of each constraint, and the assumptions. */
 import type { Constants } from '@mqlab/bench/capacity/model/constants.ts';
+import { partitionsOf } from '@mqlab/bench/capacity/model/constraints.ts';
 import { sum } from '@mqlab/bench/capacity/model/demand.ts';
 import type { Hardware, Question, TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
 import type { Recovery } from '@mqlab/bench/capacity/model/recovery.ts';
-import { type Constraint, sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
+import { type ClusterPlan, type Constraint, sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
 import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
@@ -17,11 +18,11 @@ const LABEL_WIDTH = 12;
 const LINES_MAX = 39;
 
 const quantity = (value: number, unit: string): string => formatQuantity(value, unit).replace('\u00a0', ' ');
-const size = (bytes: number): string => quantity(bytes, 'bytes');
-const rate = (bytesPerSecond: number): string => quantity(bytesPerSecond, 'bytes/s');
+export const size = (bytes: number): string => quantity(bytes, 'bytes');
+export const rate = (bytesPerSecond: number): string => quantity(bytesPerSecond, 'bytes/s');
 const percent = (share: number): string => `${formatNumber(Math.round(share * 100))} %`;
 const counted = (count: number, noun: string): string => `${formatNumber(count)} ${noun}${count === 1 ? '' : 's'}`;
-const time = (seconds: number): string => {
+export const time = (seconds: number): string => {
   if (seconds >= 2 * 86_400) return `${formatNumber(seconds / 86_400)} days`;
   return seconds === 3600 ? '1 h' : quantity(seconds, 's');
 };
@@ -33,6 +34,10 @@ export function hardwareText(each: Hardware): string {
     `${size(each.diskBytes)} disk at ${rate(each.diskBytesPerSecond)}, ` +
     `${formatNumber((each.networkBytesPerSecond * 8) / 1e9)} Gbit/s`
   );
+}
+
+function isIdle({ topics }: Question): boolean {
+  return topics.every((each) => each.bytesPerSecond === 0);
 }
 
 export function headline({ mode, question, plan }: Answer): string {
@@ -47,7 +52,7 @@ export function headline({ mode, question, plan }: Answer): string {
     return `${cluster} ${are} not enough. You need ${formatNumber(needed)}. Bottleneck: ${bottleneck}.`;
   }
   if (mode === 'maximum') return `${cluster} ${sustain} ${rate(average)} on average. Bottleneck: ${bottleneck}.`;
-  if (headroom === null || average === 0) return `${cluster} had no traffic, so the headroom is unknown.`;
+  if (headroom === null || isIdle(question)) return `${cluster} had no traffic, so the headroom is unknown.`;
   const most = `${formatNumber(headroom.factor)} times this load (${rate(average * headroom.factor)} on average)`;
   return `${cluster} ${sustain} ${most}. Bottleneck: ${bottleneck}.`;
 }
@@ -69,6 +74,49 @@ function recoveryText(recovery: Recovery, what: string): string {
   if (recovery.seconds === null)
     return `never finishes, because the load leaves no spare capacity (${recovery.limitedBy})`;
   return `at least ${time(recovery.seconds)} ${what} (${size(recovery.bytes)}, limited by ${recovery.limitedBy})`;
+}
+
+function drainText(
+  { outageSeconds, topics, partitionBytesPerSecond }: Question,
+  drain: Recovery,
+  byBrokers: Recovery,
+): string {
+  const outage = `after a consumer outage of ${time(outageSeconds)}`;
+  if (drain.limitedBy !== 'consumers') return recoveryText(drain, `to catch up ${outage}`);
+  const read = topics.filter(({ consumerGroups }) => consumerGroups > 0);
+  const speeds = new Set(
+    read.map((each) =>
+      each.consumerMsPerRecord === null
+        ? `${rate(partitionBytesPerSecond)} per partition`
+        : 'the given processing time',
+    ),
+  );
+  const result = drain.seconds === null ? 'never catches up' : `${time(drain.seconds)} to catch up`;
+  return (
+    `${result} ${outage} (${size(drain.bytes)}), with consumers at ${[...speeds].join(' or ')}. ` +
+    `With faster consumers, the brokers need at least ${time(byBrokers.seconds!)} (${byBrokers.limitedBy})`
+  );
+}
+
+function partitionsText({ partitions, demand: { topics }, brokers }: ClusterPlan): string {
+  const total = formatNumber(partitions);
+  if (topics.length === 1) return total;
+  const each = topics.map((one) => `${one.topic.name} ${formatNumber(partitionsOf(one, brokers))}`).join(', ');
+  const listed = `${total}: ${each}`;
+  return listed.length <= WIDTH - LABEL_WIDTH
+    ? listed
+    : `${total} in ${counted(topics.length, 'topic')}, listed by --explain`;
+}
+
+function crossZoneText({ hardware, fetchFromFollower }: Question, { demand: { average } }: ClusterPlan): string {
+  const total = `${rate(average.crossZone)} on average${fetchFromFollower ? ' with follower fetching' : ''}`;
+  if (average.crossZoneReplication === 0) return total;
+  return `${total}, of which ${rate(average.crossZoneReplication)} is replication (${hardware.freeReplication ? 'not billed' : 'billed'})`;
+}
+
+function ruleText(brokers: number): string {
+  const rounded = Number.isInteger(brokers) ? '' : ` (${formatNumber(brokers)} rounded up)`;
+  return `the rule of thumb 2 × (peak × replicas / 100 MB/s) + 1 gives ${Math.ceil(brokers)} brokers${rounded}`;
 }
 
 function loadText({ topics }: Question): string {
@@ -119,12 +167,12 @@ function smallerClusters(question: Question, brokers: number): string {
 }
 
 export function resultFacts({ mode, question, plan, inputs, sections }: Answer): Fact[] {
-  const { demand, cost, rebuild, drain, headroom } = plan;
+  const { demand, cost, rebuild, drain, drainByBrokers, headroom } = plan;
   const value = (name: string): number =>
     sections.flatMap(({ lines }) => lines).find((l) => l.name === name)!.figure!.value;
   const parts = Object.entries({
     brokers: cost.brokers ?? 0,
-    disks: cost.disks,
+    disks: cost.disks ?? 0,
     'tiered storage': cost.tieredStorage,
     'cross-zone traffic': cost.crossZone,
   }).flatMap(([name, amount]) => (amount > 0 ? [`${name} ${dollars(amount)}`] : []));
@@ -138,29 +186,23 @@ export function resultFacts({ mode, question, plan, inputs, sections }: Answer):
         'Headroom',
         `${formatNumber(headroom.factor)} × this load, until ${headroom.limitedBy} reaches its limit`,
       ],
-    ['Storage', `${size(demand.retainedBytes)} on the brokers, which needs ${diskEach}${tiered}`],
-    ['Partitions', formatNumber(plan.partitions)],
+    ['Storage', `${size(demand.retainedBytes + demand.expiredBytes)} on the brokers, which needs ${diskEach}${tiered}`],
+    ['Partitions', partitionsText(plan)],
     [
       'Memory',
-      `${size(value('heap'))} heap, and ${size(value('page-cache'))} of page cache to serve ${time(question.lagSeconds)} of lag`,
+      `${size(value('heap'))} heap and ${size(value('page-cache-available'))} of page cache. Serving ${time(question.lagSeconds)} of lag from memory takes ${size(value('page-cache'))}`,
     ],
-    question.zones > 1 && ['Cross-zone', `${rate(demand.average.crossZone)} on average`],
+    question.zones > 1 && ['Cross-zone', crossZoneText(question, plan)],
     [
       'Cost',
       cost.total === null
-        ? `per month: ${parts.join(', ')}. Add the brokers with --broker-price`
+        ? `unknown without --broker-price${parts.length === 0 ? '' : `. Known parts per month: ${parts.join(', ')}`}`
         : `${dollars(cost.total)} per month: ${parts.join(', ')}`,
     ],
     rebuild !== null && ['Rebuild', recoveryText(rebuild, 'to refill a replaced broker')],
-    drain !== null && [
-      'Drain',
-      recoveryText(drain, `to catch up after a consumer outage of ${time(question.outageSeconds)}`),
-    ],
+    drain !== null && ['Drain', drainText(question, drain, drainByBrokers!)],
     ['Controllers', '3, on separate small machines'],
-    mode === 'size' && [
-      'Compare',
-      `the rule of thumb 2 × (peak × replicas / 100 MB/s) + 1 gives ${formatNumber(ruleOfThumb(inputs).brokers)} brokers`,
-    ],
+    mode === 'size' && ['Compare', ruleText(ruleOfThumb(inputs).brokers)],
   ];
   return facts.filter((fact) => fact !== false);
 }
@@ -174,7 +216,7 @@ export function summaryText(answer: Answer): string {
   const facts = (all: readonly Fact[]): string[] => all.flatMap(([label, text]) => hanging(label, text, LABEL_WIDTH));
   const rows = plan.constraints.map((each) => [
     ...constraintRow(each),
-    each.holds ? (each.name === plan.bottleneck ? '<- bottleneck' : '') : '<- not met',
+    each.holds ? (each.name === plan.bottleneck && !isIdle(question) ? '<- bottleneck' : '') : '<- not met',
   ]);
   const lines = [
     headline(answer),

@@ -106,6 +106,8 @@ async function run(flags: Flags): Promise<void> {
     console.log(summaryText(answer));
     if (flags.explain) {
       const { planText } = await import('./capacity-print.ts');
+      const { inputTablesText } = await import('./capacity-topics.ts');
+      console.log(`\n${inputTablesText(answer).trimEnd()}`);
       const { isTTY, columns = 100 } = process.stdout;
       const sections = answer.sections.map((each) => ({ ...each, lines: each.lines.filter(({ figure }) => figure) }));
       const color = isTTY === true && process.env.NO_COLOR === undefined;

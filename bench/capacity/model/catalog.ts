@@ -36,6 +36,7 @@ const fileSchema = v.strictObject({
       network: v.string(),
       partitions: v.optional(count, 4000),
       dollarsPerHour: v.optional(price),
+      freeReplication: v.optional(v.boolean(), false),
     }),
   ),
 });
@@ -70,6 +71,7 @@ export function parseCatalog(name: string, json: unknown, base?: Catalog): Catal
       networkBytesPerSecond: parseRate(`${at} network`, each.network),
       partitionsMax: each.partitions,
       dollarsPerHour: each.dollarsPerHour ?? null,
+      freeReplication: each.freeReplication,
       source,
     });
   }

@@ -57,9 +57,9 @@ export function survivorsOf(question: Question, brokers: number): number {
   return Math.max(1, brokers - failedOf(question, brokers));
 }
 
-/** A plan for one topic gives every broker the same number of leaders. Several topics even each other out. */
-export function partitionsOf(demand: Demand, each: TopicDemand, brokers: number): number {
-  const isRounded = demand.topics.length === 1 && each.topic.partitions === undefined;
+/** Every broker leads the same number of partitions of a major topic. Small topics even each other out. */
+export function partitionsOf(each: TopicDemand, brokers: number): number {
+  const isRounded = each.isMajor && each.topic.partitions === undefined;
   return isRounded ? Math.ceil(each.partitions / brokers) * brokers : each.partitions;
 }
 
@@ -96,7 +96,7 @@ export function usageOf(name: ConstraintName, question: Question, all: Demand, b
     case 'cpu':
       return usage(peak.cores / survivors, hardware.cores, 'cores', target);
     case 'partitions': {
-      const replicas = sum(all.topics, (each) => partitionsOf(all, each, brokers) * each.topic.replicas);
+      const replicas = sum(all.topics, (each) => partitionsOf(each, brokers) * each.topic.replicas);
       return usage(Math.ceil(replicas / brokers), hardware.partitionsMax, 'count', 1);
     }
     case 'availability':

@@ -15,6 +15,8 @@ export interface Traffic {
   /** Sent to followers, consumers and tiered storage. */
   readonly outbound: number;
   readonly crossZone: number;
+  /** The part of `crossZone` that goes to followers. */
+  readonly crossZoneReplication: number;
   readonly cores: number;
 }
 
@@ -24,7 +26,13 @@ export interface TopicDemand {
   readonly partitionsByWrites: number;
   /** Consumers per group. */
   readonly consumers: number;
+  readonly partitionsBySize: number;
+  /** The given count, or the fewest that the load needs. `partitionsOf` adapts it to the number of brokers. */
   readonly partitions: number;
+  /** One copy of the data that the topic retains on the brokers. */
+  readonly localBytes: number;
+  /** Whether the topic is so large a part of the load that every broker must carry an equal share of it. */
+  readonly isMajor: boolean;
 }
 
 export interface Demand {
@@ -44,6 +52,11 @@ export interface Demand {
 /** Kafka's default `segment.ms`. */
 const SEGMENT_SECONDS = 7 * 86_400;
 
+/** The largest share of a disk for one partition. Larger partitions are too coarse to balance the disks. */
+export const PARTITION_DISK_SHARE = 0.1;
+/** The share of the peak traffic or of the stored data from which a topic is major. */
+const MAJOR_SHARE = 0.05;
+
 /** Rounds up, but not because of floating-point error. */
 export function roundUp(value: number): number {
   return Math.ceil(value * (1 - 1e-12));
@@ -62,7 +75,7 @@ function diskRatioOf({ diskRatio, compression, recordBytes }: TopicLoad, constan
   return 1 + ((measured - 1) * (constants.cluster ?? constants).recordBytes) / recordBytes;
 }
 
-function topicDemand(topic: TopicLoad, question: Question): TopicDemand {
+function topicDemand(topic: TopicLoad, question: Question): Omit<TopicDemand, 'isMajor'> {
   const diskRatio = diskRatioOf(topic, question.constants);
   const peak = topic.bytesPerSecond * topic.peakFactor;
   const partitionsByWrites = Math.max(1, roundUp((peak * diskRatio) / question.partitionBytesPerSecond));
@@ -71,8 +84,31 @@ function topicDemand(topic: TopicLoad, question: Question): TopicDemand {
     topic.consumerMsPerRecord === null
       ? partitionsByWrites
       : Math.max(1, roundUp(busyConsumers / question.targetUtilization));
-  const needed = Math.max(partitionsByWrites, topic.consumerGroups === 0 ? 1 : consumers);
-  return { topic, diskRatio, partitionsByWrites, consumers, partitions: topic.partitions ?? needed };
+  const { retentionSeconds, localRetentionSeconds = retentionSeconds, logBytes = 0 } = topic;
+  const seconds = Math.min(retentionSeconds, localRetentionSeconds);
+  const localBytes = Math.max(logBytes, topic.bytesPerSecond * diskRatio * seconds);
+  const partitionsBySize = Math.max(1, roundUp(localBytes / (question.hardware.diskBytes * PARTITION_DISK_SHARE)));
+  const needed = Math.max(partitionsByWrites, partitionsBySize, topic.consumerGroups === 0 ? 1 : consumers);
+  const partitions = topic.partitions ?? needed;
+  return { topic, diskRatio, partitionsByWrites, consumers, partitionsBySize, partitions, localBytes };
+}
+
+/** The busiest topic is always major, so that every broker leads a partition. */
+function topicDemands(question: Question): TopicDemand[] {
+  const topics = question.topics.map((topic) => topicDemand(topic, question));
+  const traffic = topics.map(
+    ({ topic, diskRatio }) =>
+      topic.bytesPerSecond * topic.peakFactor * diskRatio * (topic.replicas + topic.consumerGroups),
+  );
+  const stored = topics.map(({ topic, localBytes }) => localBytes * topic.replicas);
+  const large = (values: readonly number[]): boolean[] => {
+    // The tolerance keeps a share that is exactly at the threshold on the same side when the load is scaled.
+    const threshold = sum(values, (value) => value) * MAJOR_SHARE * (1 - 1e-9);
+    return values.map((value) => value > threshold);
+  };
+  const [byTraffic, bySize] = [large(traffic), large(stored)];
+  const busiest = traffic.reduce((best, value, i) => (value > traffic[best]! ? i : best), 0);
+  return topics.map((each, i) => ({ ...each, isMajor: i === busiest || byTraffic[i]! || bySize[i]! }));
 }
 
 function trafficOf(topics: readonly TopicDemand[], question: Question, isPeak: boolean): Traffic {
@@ -88,6 +124,8 @@ function trafficOf(topics: readonly TopicDemand[], question: Question, isPeak: b
       : constants.codecs[compression].produce.median / diskRatio +
         Math.max(0, costs.produce.median - constants.plaintext.produce.median);
   const elsewhere = (zones - 1) / zones;
+  // Rack-aware placement assigns the replicas to the zones in turn, starting at the leader's.
+  const remoteFollowers = (replicas: number): number => replicas - Math.ceil(replicas / zones);
   return {
     ingress: total(() => 1),
     writes: total(({ replicas }) => replicas),
@@ -95,11 +133,10 @@ function trafficOf(topics: readonly TopicDemand[], question: Question, isPeak: b
     oneGroupReads: total(({ consumerGroups }) => Math.min(1, consumerGroups)),
     outbound: total((topic) => topic.replicas - 1 + topic.consumerGroups + (isTiered(topic) ? 1 : 0)),
     crossZone: total(({ replicas, consumerGroups }) => {
-      // Rack-aware placement assigns the replicas to the zones in turn, starting at the leader's.
-      const followers = replicas - Math.ceil(replicas / zones);
       const withoutReplica = fetchFromFollower ? Math.max(0, zones - replicas) / zones : elsewhere;
-      return elsewhere + followers + withoutReplica * consumerGroups;
+      return elsewhere + remoteFollowers(replicas) + withoutReplica * consumerGroups;
     }),
+    crossZoneReplication: total(({ replicas }) => remoteFollowers(replicas)),
     cores:
       total(
         (topic, diskRatio) =>
@@ -115,16 +152,13 @@ export function isTiered({ localRetentionSeconds, retentionSeconds }: TopicLoad)
 }
 
 export function demandOf(question: Question): Demand {
-  const topics = question.topics.map((topic) => topicDemand(topic, question));
+  const topics = topicDemands(question);
   const rate = ({ topic, diskRatio }: TopicDemand): number => topic.bytesPerSecond * diskRatio;
   return {
     topics,
     average: trafficOf(topics, question, false),
     peak: trafficOf(topics, question, true),
-    retainedBytes: sum(topics, (each) => {
-      const { retentionSeconds, localRetentionSeconds = retentionSeconds, logBytes = 0, replicas } = each.topic;
-      return Math.max(logBytes, rate(each) * Math.min(retentionSeconds, localRetentionSeconds)) * replicas;
-    }),
+    retainedBytes: sum(topics, (each) => each.localBytes * each.topic.replicas),
     expiredBytes: sum(
       topics,
       (each) => Math.min(each.partitions * question.segmentBytes, rate(each) * SEGMENT_SECONDS) * each.topic.replicas,

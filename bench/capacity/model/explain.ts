@@ -10,7 +10,7 @@ import { DAY_SECONDS } from '../inputs.ts';
 import { calc, line, type PlanLine, type PlanSection, thumb } from '../plan-line.ts';
 import { RULE_CACHED_SHARE, RULE_HEAP_BYTES, RULE_SEGMENT_BYTES, ruleOfThumb } from '../rule-of-thumb.ts';
 import { cacheBytes, heapBytes } from './constraints.ts';
-import { sum } from './demand.ts';
+import { PARTITION_DISK_SHARE, sum } from './demand.ts';
 import { brokerLines, cpuLimitLines, cpuLines } from './explain-brokers.ts';
 import { controllerSection, inputLines, type Origins } from './explain-inputs.ts';
 import type { Question } from './question.ts';
@@ -183,16 +183,23 @@ function partitionLines(question: Question, { demand, partitions }: ClusterPlan)
       'peak rate × processing time / target, or else one per partition',
     ),
     calc(
+      'partitions-by-size',
+      'partitions for disk size',
+      sum(demand.topics, (t) => t.partitionsBySize),
+      'count',
+      `one copy of the retained data / ${PARTITION_DISK_SHARE * 100} % of a disk`,
+    ),
+    calc(
       'partitions',
       'partitions',
       partitions,
       'count',
-      'the higher of the two unless given; for a single topic, a multiple of the brokers',
+      'per topic, the highest of these unless given; for a large topic, a multiple of the brokers',
     ),
   ];
 }
 
-function recoveryLines({ rebuild, drain }: ClusterPlan): PlanLine[] {
+function recoveryLines({ rebuild, drain, drainByBrokers }: ClusterPlan): PlanLine[] {
   const time = (name: string, words: string, recovery: Recovery | null, what: string): PlanLine => {
     if (recovery === null || recovery.seconds === null)
       return line(name, words, null, undefined, recovery === null ? 'does not apply' : 'never catches up');
@@ -202,6 +209,7 @@ function recoveryLines({ rebuild, drain }: ClusterPlan): PlanLine[] {
   return [
     time('rebuild', 'rebuild a broker', rebuild, 'per broker'),
     time('drain', 'drain the backlog', drain, 'of backlog'),
+    time('drain-by-brokers', 'the same, if only the brokers limit it', drainByBrokers, 'of backlog'),
   ];
 }
 
@@ -215,6 +223,13 @@ function costLines(
   const crossing = 'average ingress × (share of producers, followers and consumers in another zone than their source)';
   return [
     calc('cross-zone', 'average traffic between zones', demand.average.crossZone, 'bytes/s', crossing),
+    calc(
+      'cross-zone-replication',
+      'of which replication',
+      demand.average.crossZoneReplication,
+      'bytes/s',
+      'average ingress × followers in another zone',
+    ),
     dollars('cost-brokers', 'brokers', cost.brokers, `brokers × $${hardware.dollarsPerHour} × ${MONTH_HOURS} h`),
     dollars(
       'cost-disks',
@@ -223,7 +238,12 @@ function costLines(
       `brokers × disk size × $${prices.diskPerGibMonth} per GiB (${pricesSource})`,
     ),
     dollars('cost-tiered', 'tiered storage', cost.tieredStorage, `$${prices.tieredPerGibMonth} per GiB`),
-    dollars('cost-cross-zone', 'traffic between zones', cost.crossZone, `$${prices.crossZonePerGib} per GiB`),
+    dollars(
+      'cost-cross-zone',
+      'traffic between zones',
+      cost.crossZone,
+      `$${prices.crossZonePerGib} per GiB, ${hardware.freeReplication ? 'without replication, which is not billed' : 'including replication'}`,
+    ),
     dollars('cost', 'total', cost.total, 'without controllers'),
   ];
 }

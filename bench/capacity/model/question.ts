@@ -37,11 +37,14 @@ export interface Hardware {
   readonly partitionsMax: number;
   /** Without the disk. Null if unknown. */
   readonly dollarsPerHour: number | null;
+  /** Whether replication between zones is free of charge, as on Amazon MSK. Default: false. */
+  readonly freeReplication?: boolean;
 }
 
 /** In US dollars. */
 export interface Prices {
-  readonly diskPerGibMonth: number;
+  /** Null if unknown. */
+  readonly diskPerGibMonth: number | null;
   readonly tieredPerGibMonth: number;
   /** The sum of the sender's and the receiver's charge. */
   readonly crossZonePerGib: number;

@@ -32,8 +32,8 @@ export function rebuildOf(question: Question, demand: Demand, brokers: number): 
   ]);
 }
 
-/** All consumer groups stop for `outageSeconds`, then catch up while writes continue. Null without consumers. */
-export function drainOf(question: Question, demand: Demand, brokers: number): Recovery | null {
+/** The drain that the brokers allow, however fast the consumers are. Null without consumers. */
+export function drainByBrokersOf(question: Question, demand: Demand, brokers: number): Recovery | null {
   const { hardware, outageSeconds, constants } = question;
   const { reads, writes, outbound, cores } = demand.average;
   if (reads === 0) return null;
@@ -45,12 +45,28 @@ export function drainOf(question: Question, demand: Demand, brokers: number): Re
   ];
   if (writes * outageSeconds > brokers * cacheBytes(hardware))
     bounds.push(['disk-throughput', bytes, brokers * hardware.diskBytesPerSecond - writes - reads]);
-  for (const each of demand.topics) {
-    const { consumerMsPerRecord, consumerGroups, recordBytes, bytesPerSecond } = each.topic;
-    if (consumerMsPerRecord === null || consumerGroups === 0) continue;
-    const consumers = Math.min(each.consumers, partitionsOf(demand, each, brokers));
-    const processed = (consumers * recordBytes * 1000) / consumerMsPerRecord;
-    bounds.push(['consumers', bytesPerSecond * outageSeconds, processed - bytesPerSecond]);
-  }
   return slowest(bytes, bounds);
+}
+
+/**
+ * All consumer groups stop for `outageSeconds`, then catch up while writes continue. Null without consumers.
+ *
+ * Without a processing time, a group reads each partition at `partitionBytesPerSecond`.
+ */
+export function drainOf(question: Question, demand: Demand, brokers: number): Recovery | null {
+  const byBrokers = drainByBrokersOf(question, demand, brokers);
+  if (byBrokers === null || byBrokers.seconds === null) return byBrokers;
+  const bounds = demand.topics
+    .filter(({ topic }) => topic.consumerGroups > 0)
+    .map((each): Bound => {
+      const { consumerMsPerRecord, recordBytes, bytesPerSecond } = each.topic;
+      const partitions = partitionsOf(each, brokers);
+      const processed =
+        consumerMsPerRecord === null
+          ? (partitions * question.partitionBytesPerSecond) / each.diskRatio
+          : (Math.min(each.consumers, partitions) * recordBytes * 1000) / consumerMsPerRecord;
+      return ['consumers', bytesPerSecond * question.outageSeconds, processed - bytesPerSecond];
+    });
+  const byConsumers = slowest(byBrokers.bytes, bounds);
+  return byConsumers.seconds === null || byConsumers.seconds > byBrokers.seconds ? byConsumers : byBrokers;
 }

@@ -3,9 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { RECORDED_CONSTANTS } from '../kafka/recorded.ts';
 import { CATALOG, DEFAULT_INSTANCE, parseCatalog } from './catalog.ts';
 import { COMPRESSIONS } from './constants.ts';
+import { partitionsOf } from './constraints.ts';
 import { DEFAULT_POLICY, type Hardware, type Policy, type Question, scaled, type TopicLoad } from './question.ts';
 import { assessCluster, sizeCluster } from './size-cluster.ts';
-import { parseRate, parseSize } from './units.ts';
+import { durationSeconds, parseRate, parseSize } from './units.ts';
 
 const [DAY, MIB, AMPLE] = [86_400, 2 ** 20, 1e18];
 
@@ -100,8 +101,22 @@ describe('formulas', () => {
   test('a rebuild and a drain use the bandwidth that the load leaves', () => {
     const plan = assessCluster(question({ retentionSeconds: 1000 }, { networkBytesPerSecond: 300e6 }), 3);
     expect(plan.rebuild).toEqual({ bytes: 100e9, seconds: 500, limitedBy: 'network' });
-    expect(plan.drain).toEqual({ bytes: 360e9, seconds: 600, limitedBy: 'network' });
+    expect(plan.drainByBrokers).toEqual({ bytes: 360e9, seconds: 600, limitedBy: 'network' });
+    // 12 partitions at 10 MB/s leave 20 MB/s.
+    expect(plan.drain).toEqual({ bytes: 360e9, seconds: 18_000, limitedBy: 'consumers' });
     expect(assessCluster(question({}, { networkBytesPerSecond: 100e6 }), 3).rebuild!.seconds).toBeNull();
+  });
+
+  test('free replication leaves only the traffic of clients in the cross-zone cost', () => {
+    const cost = (freeReplication: boolean): number =>
+      sizeCluster(question({}, { freeReplication }, { zones: 3 })).cost.crossZone;
+    expect(cost(true) / cost(false)).toBeCloseTo((2 / 3 + 2 / 3) / (2 / 3 + 2 + 2 / 3));
+  });
+
+  test('thousands of small topics are not each spread over all brokers', () => {
+    const one = question({ bytesPerSecond: 1000 }, { partitionsMax: 4000 });
+    const plan = sizeCluster({ ...one, topics: Array(3000).fill(one.topics[0]) });
+    expect([plan.brokers, plan.partitions]).toEqual([3, 3002]);
   });
 
   test('slow consumers set the partitions and the drain time', () => {
@@ -162,6 +177,27 @@ describe('properties', () => {
     fc.assert(property, options);
   });
 
+  test('a partition fills at most a tenth of a disk, and every broker leads an equal share of each large topic', () => {
+    const property = fc.property(questions, (asked) => {
+      const { brokers, demand, partitions } = sizeCluster(asked);
+      expect(partitions).toBeGreaterThanOrEqual(brokers);
+      for (const each of demand.topics) {
+        const count = partitionsOf(each, brokers);
+        expect(each.localBytes / count).toBeLessThanOrEqual(asked.hardware.diskBytes * 0.100001);
+        if (each.localBytes * each.topic.replicas >= demand.retainedBytes * 0.05) expect(count % brokers).toBe(0);
+      }
+    });
+    fc.assert(property, options);
+  });
+
+  test('a drain is never faster than the brokers allow', () => {
+    const property = fc.property(questions, (asked) => {
+      const { drain, drainByBrokers } = sizeCluster(asked);
+      expect(drain?.seconds ?? Infinity).toBeGreaterThanOrEqual(drainByBrokers?.seconds ?? Infinity);
+    });
+    fc.assert(property, options);
+  });
+
   test('more load never needs fewer brokers', () => {
     const property = fc.property(questions, between(100, 500), (asked, percent) => {
       expect(sizeCluster(scaled(asked, percent / 100)).brokers).toBeGreaterThanOrEqual(sizeCluster(asked).brokers);
@@ -191,6 +227,12 @@ describe('units and the catalog', () => {
 
   test.each(['100M', '100', '-5MB/s', '0MB/s', '100Mb/s', '100MB', '1e99MB/s', ''])('"%s" is not a rate', (text) => {
     expect(() => parseRate('--ingress', text)).toThrow(/^--ingress .*such as 100MB\/s/);
+  });
+
+  test('M is not a unit of time, but other spellings of minutes and other capitals are', () => {
+    expect(() => durationSeconds('--retention', '1M')).toThrow(/^--retention 1M: .*1min.*30d/);
+    const seconds = ['1m', '1 MIN', '1H', '1D', '1W'].map((text) => durationSeconds('--retention', text));
+    expect(seconds).toEqual([60, 60, 3600, DAY, 7 * DAY]);
   });
 
   test('a size needs a unit', () => {

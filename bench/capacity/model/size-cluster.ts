@@ -10,7 +10,7 @@ import {
 } from './constraints.ts';
 import { type Demand, demandOf, sum } from './demand.ts';
 import { type Question, scaled } from './question.ts';
-import { drainOf, type Recovery, rebuildOf } from './recovery.ts';
+import { drainByBrokersOf, drainOf, type Recovery, rebuildOf } from './recovery.ts';
 
 export interface Constraint extends Usage {
   /** The fewest brokers that satisfy this constraint alone. */
@@ -21,8 +21,10 @@ export interface Constraint extends Usage {
 export interface Cost {
   /** Null if the price of a broker is unknown. `total` is then null too. */
   readonly brokers: number | null;
-  readonly disks: number;
+  /** Null if the price of a disk is unknown. `total` is then null too. */
+  readonly disks: number | null;
   readonly tieredStorage: number;
+  /** Without replication, if that is free of charge. */
   readonly crossZone: number;
   readonly total: number | null;
 }
@@ -45,7 +47,10 @@ export interface ClusterPlan {
   readonly partitions: number;
   readonly cost: Cost;
   readonly rebuild: Recovery | null;
+  /** Limited by the brokers or by the consumers, whichever are slower. */
   readonly drain: Recovery | null;
+  /** The drain if the consumers were infinitely fast. */
+  readonly drainByBrokers: Recovery | null;
   readonly demand: Demand;
 }
 
@@ -93,10 +98,11 @@ export function assessCluster(question: Question, brokers: number): ClusterPlan 
     bottleneck: constraints.at(-1)!.holds ? (headroom?.limitedBy ?? 'partitions') : 'availability',
     constraints,
     headroom,
-    partitions: sum(demand.topics, (each) => partitionsOf(demand, each, brokers)),
+    partitions: sum(demand.topics, (each) => partitionsOf(each, brokers)),
     cost: costOf(question, demand, brokers),
     rebuild: rebuildOf(question, demand, brokers),
     drain: drainOf(question, demand, brokers),
+    drainByBrokers: drainByBrokersOf(question, demand, brokers),
     demand,
   };
 }
@@ -138,9 +144,10 @@ function headroomOf(question: Question, brokers: number): Headroom | null {
 
 function costOf({ hardware, prices }: Question, demand: Demand, count: number): Cost {
   const brokers = hardware.dollarsPerHour === null ? null : count * hardware.dollarsPerHour * MONTH_HOURS;
-  const disks = ((count * hardware.diskBytes) / GIB) * prices.diskPerGibMonth;
+  const disks = prices.diskPerGibMonth === null ? null : ((count * hardware.diskBytes) / GIB) * prices.diskPerGibMonth;
   const tieredStorage = (demand.tieredBytes / GIB) * prices.tieredPerGibMonth;
-  const crossZone = ((demand.average.crossZone * MONTH_HOURS * 3600) / GIB) * prices.crossZonePerGib;
-  const total = brokers === null ? null : brokers + disks + tieredStorage + crossZone;
+  const billed = demand.average.crossZone - (hardware.freeReplication ? demand.average.crossZoneReplication : 0);
+  const crossZone = ((billed * MONTH_HOURS * 3600) / GIB) * prices.crossZonePerGib;
+  const total = brokers === null || disks === null ? null : brokers + disks + tieredStorage + crossZone;
   return { brokers, disks, tieredStorage, crossZone, total };
 }

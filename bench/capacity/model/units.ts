@@ -45,9 +45,13 @@ const UNITS: readonly (readonly [name: RegExp, seconds: number])[] = [
   [/^w(eeks?)?$/, 604_800],
 ];
 
-/** Parses `3d`, `72h`, `1.5d` or `3 days` into seconds. */
+/** Parses `3d`, `72h`, `1.5d` or `3 days` into seconds. Rejects `1M`, which many tools read as a month. */
 export function durationSeconds(flag: string, text: string): number {
   const match = /^(\d+(?:\.\d+)?)\s*([a-z]+)$/i.exec(text.trim());
+  if (match?.[2] === 'M')
+    throw new UsageError(
+      `${flag} ${text}: M could mean minutes or months. Write ${match[1]}min, or a number of days such as 30d`,
+    );
   const unit = UNITS.find(([name]) => name.test(match?.[2]?.toLowerCase() ?? ''))?.[1];
   const seconds = Number(match?.[1]) * (unit ?? Number.NaN);
   if (seconds > 0 && Number.isFinite(seconds)) return seconds;

@@ -1,8 +1,8 @@
 /** What a reader of a plan must know before relying on it. */
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import { SAMPLE_RECORDS } from './constants.ts';
-import { minIsr } from './constraints.ts';
-import { isTiered } from './demand.ts';
+import { cacheBytes, diskReadsOf, minIsr } from './constraints.ts';
+import { isTiered, PARTITION_DISK_SHARE, type TopicDemand } from './demand.ts';
 import type { Question } from './question.ts';
 import type { ClusterPlan } from './size-cluster.ts';
 
@@ -38,9 +38,61 @@ export function validationNote(
   return `This plan is ${where}. Load-test it before you buy.`;
 }
 
+/** The most that the busiest broker may lead of a major topic, relative to the average broker. */
+const LEADER_SKEW_MAX = 1.25;
+
+/** Checks the partition counts that the user or a live cluster fixed. One warning per problem names the first topic. */
+function partitionWarnings(question: Question, { demand, brokers }: ClusterPlan): string[] {
+  const { hardware, diskFill, partitionBytesPerSecond } = question;
+  const fixed = demand.topics.filter(({ topic }) => topic.partitions !== undefined);
+  const warning = (applies: (each: TopicDemand) => boolean, problem: (each: TopicDemand) => string): string[] => {
+    const [first, ...others] = fixed.filter(applies);
+    if (first === undefined) return [];
+    const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
+    return [`Topic ${first.topic.name}${more} ${problem(first)}.`];
+  };
+  const bytesOf = (each: TopicDemand): number => each.localBytes / each.partitions;
+  const fits = (each: TopicDemand): boolean => bytesOf(each) <= hardware.diskBytes * diskFill;
+  const tooLarge = (why: string) => (each: TopicDemand) =>
+    `has partitions of ${formatQuantity(bytesOf(each), 'bytes')}, which ${why}. Use at least ${each.partitionsBySize}`;
+  const isSkewed = ({ isMajor, partitions, localBytes }: TopicDemand): boolean =>
+    isMajor &&
+    localBytes > 0 &&
+    (partitions < brokers || Math.ceil(partitions / brokers) > (partitions / brokers) * LEADER_SKEW_MAX);
+  return [
+    ...warning((each) => !fits(each), tooLarge('do not fit a disk, so this plan does not hold')),
+    ...warning(
+      (each) => fits(each) && each.partitions < each.partitionsBySize,
+      tooLarge(`exceed ${PARTITION_DISK_SHARE * 100} % of a disk and are hard to balance`),
+    ),
+    ...warning(
+      isSkewed,
+      ({ partitions }) =>
+        `cannot load ${brokers} brokers evenly with a partition count of ${partitions}. Use a multiple of ${brokers}`,
+    ),
+    ...warning(
+      (each) => each.partitions < each.partitionsByWrites,
+      (each) =>
+        `exceeds ${formatQuantity(partitionBytesPerSecond, 'bytes/s')} per partition at peak. ` +
+        `Use at least ${each.partitionsByWrites} partitions`,
+    ),
+  ];
+}
+
+function memoryWarnings(question: Question, { demand, survivors }: ClusterPlan): string[] {
+  const perBroker = demand.peak.writes / survivors;
+  const available = cacheBytes(question.hardware);
+  if (perBroker * question.lagSeconds <= available) return [];
+  const reads = formatQuantity(diskReadsOf(question, demand, survivors) / survivors, 'bytes/s');
+  return [
+    `Memory is too small for the lag: the page cache holds ${formatQuantity(available / perBroker, 's')} of peak ` +
+      `writes. The plan includes ${reads} of disk reads per broker for the rest.`,
+  ];
+}
+
 export function warningsOf(question: Question, plan: ClusterPlan): string[] {
   const { topics, tolerate, zones, constants, outageSeconds } = question;
-  const warnings: string[] = [];
+  const warnings = partitionWarnings(question, plan);
   const fewest = topics.reduce((least, { replicas }) => Math.min(least, replicas), Number.POSITIVE_INFINITY);
   const lost = tolerate === 'zone' ? Math.ceil(fewest / zones) : tolerate;
   if (fewest === 1)
@@ -50,6 +102,7 @@ export function warningsOf(question: Question, plan: ClusterPlan): string[] {
       `The failure can leave ${Math.max(0, fewest - lost)} of a partition's ${fewest} replicas. ` +
         'With min.insync.replicas=2, writes to it stop.',
     );
+  warnings.push(...memoryWarnings(question, plan));
   if (topics.some((each) => each.compression !== 'none') && constants.payload.startsWith(SAMPLE_RECORDS))
     warnings.push(`The compression ratio is that of ${constants.payload}. Measure yours with --measure --input FILE.`);
   const cpu = plan.constraints.find(({ name }) => name === 'cpu')!;

@@ -24,14 +24,16 @@ const en = {
   columns: ['Constraint', 'Used / limit', 'Brokers needed'],
   facts: [
     'Partitions: ',
-    'Cost per month: ',
+    'Cost per month (MSK does not bill replication between zones): ',
     'Shortest time to rebuild a broker: ',
-    'Shortest time to drain a one-hour backlog: ',
+    'Time to drain a one-hour backlog at up to 10 MB/s per partition: ',
+    'Shortest drain time that the brokers allow: ',
   ],
   answer: (brokers: string, bottleneck: string) => `Brokers: ${brokers}. Bottleneck: ${bottleneck}.`,
   invalid: (field: string, example: string) => `${field}: expected a value such as ${example}.`,
   tooLarge: 'No number of brokers can carry this load.',
   never: 'never',
+  smallMemory: 'The page cache does not cover five minutes of lag. The plan includes the reads from disk.',
   limits:
     'Load-test a plan before you rely on it. The CPU costs were measured on a shared two-core machine, and the ' +
     'compression ratios are those of repetitive JSON. This command shows all formulas and limits:',
@@ -62,11 +64,18 @@ const zh: PlannerWords = {
     availability: '可用性',
   },
   columns: ['约束', '使用率 / 上限', '所需 broker 数'],
-  facts: ['分区数：', '月度成本：', '重建一个 broker 的最短耗时：', '消化一小时积压的最短耗时：'],
+  facts: [
+    '分区数：',
+    '月度成本（MSK 不收取跨可用区的副本复制流量费）：',
+    '重建一个 broker 的最短耗时：',
+    '消化一小时积压的耗时（每个分区最多 10 MB/s）：',
+    '仅受 broker 限制时的最短消化耗时：',
+  ],
   answer: (brokers, bottleneck) => `需要 ${brokers} 个 broker。瓶颈：${bottleneck}。`,
   invalid: (field, example) => `${field}：取值无效，示例：${example}。`,
   tooLarge: '负载过大，增加 broker 也无法承载。',
   never: '无法完成',
+  smallMemory: '页缓存不足以容纳 5 分钟的消费延迟，方案已计入由此产生的磁盘读取。',
   limits:
     '采用方案前请先压测。CPU 开销是在一台共享的双核机器上测得的，压缩率来自重复度较高的 JSON。运行下面的命令可以查看全部公式和限制：',
 };

@@ -6,6 +6,7 @@
 import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
 import { CATALOG, DEFAULT_INSTANCE } from '@mqlab/bench/capacity/model/catalog.ts';
 import { COMPRESSIONS, type Compression } from '@mqlab/bench/capacity/model/constants.ts';
+import { diskReadsOf } from '@mqlab/bench/capacity/model/constraints.ts';
 import { DEFAULT_POLICY, type Question } from '@mqlab/bench/capacity/model/question.ts';
 import type { Recovery } from '@mqlab/bench/capacity/model/recovery.ts';
 import { type ClusterPlan, sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
@@ -81,9 +82,11 @@ function questionOf(values: Values): Question {
 }
 
 function Result({ values, words }: { values: Values; words: PlannerWords }): JSX.Element {
+  let question: Question;
   let plan: ClusterPlan;
   try {
-    plan = sizeCluster(questionOf(values));
+    question = questionOf(values);
+    plan = sizeCluster(question);
   } catch (error) {
     if (!(error instanceof InvalidField || error instanceof RangeError)) throw error;
     const field = error instanceof InvalidField ? error.field : null;
@@ -96,6 +99,7 @@ function Result({ values, words }: { values: Values; words: PlannerWords }): JSX
     `$${formatNumber(Math.round(plan.cost.total!))}`,
     time(plan.rebuild),
     time(plan.drain),
+    time(plan.drainByBrokers),
   ];
   // Values that parse contain no shell syntax.
   const flags = FIELDS.map((field) => `--${field} ${values[field].replace(/\s/g, '')}`);
@@ -128,6 +132,7 @@ function Result({ values, words }: { values: Values; words: PlannerWords }): JSX
           </li>
         ))}
       </ul>
+      {diskReadsOf(question, plan.demand, plan.survivors) > 0 && <p>{words.smallMemory}</p>}
       <p>{words.limits}</p>
       <p>
         <code>npx mqlab capacity {flags.join(' ')} --explain</code>

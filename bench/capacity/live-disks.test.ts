@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { availableDiskBytes } from './live-disks.ts';
+
+const directory = (broker: number, host: string, usableBytes = 69e9) => ({
+  broker,
+  host,
+  totalBytes: 271e9,
+  usableBytes,
+  logBytes: 1e9,
+});
+
+test('space that other data occupies is not available', () => {
+  expect(availableDiskBytes([directory(1, 'a'), directory(2, 'b', 100e9)])).toBe(70e9);
+});
+
+test('directories on one volume share its free space, and separate volumes add up', () => {
+  expect(availableDiskBytes([1, 2, 3].map((broker) => directory(broker, 'a')))).toBe(24e9);
+  expect(availableDiskBytes([directory(1, 'a'), directory(1, 'a')])).toBe(71e9);
+  expect(availableDiskBytes([directory(1, 'a'), directory(1, 'a', 29e9)])).toBe(100e9);
+});
+
+test('the space is unknown if a broker does not report it', () => {
+  expect(availableDiskBytes([directory(1, 'a'), directory(2, 'b', -1)])).toBeNull();
+});
