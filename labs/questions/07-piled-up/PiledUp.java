@@ -39,7 +39,7 @@ class Dispatcher {
   void forward(ConsumerRecord<String, String> order) throws Exception {
     var copy = new ProducerRecord<>("late-orders-drain", order.key(), order.value());
     copy.headers().add("origin", (order.partition() + ":" + order.offset()).getBytes(UTF_8));
-    kafka.send(copy).get(); // Spring commits the offset after this returns.
+    kafka.send(copy).get(); // Spring commits afterward. For speed, wait per batch.
   }
   // #end
 }
