@@ -50,7 +50,7 @@ const zhTerms: Readonly<Record<ClaimVerdict | RunVerdict, string> & Record<strin
   violated: '违反',
   'legal anomaly': 'Kafka 允许的异常',
   measured: '实测',
-  recorded: '历史记录',
+  recorded: '此前实测',
   derived: '推算',
   before: '修复前',
   after: '修复后',

@@ -51,7 +51,7 @@ const en = {
   evidenceSummary: (verdicts: string, clients: string, runs: string) =>
     `${verdicts} verdicts, ${clients} ${clients === '1' ? 'client' : 'clients'}, ${runs} replayable runs`,
   title: 'Message queue interview questions, tested',
-  lead: 'The questions are in the order of a typical interview. The answers were tested with injected faults against mqlab’s Kafka-compatible broker, which also runs in the playground.',
+  lead: 'The questions are in the order of a typical interview. Each has evidence from a run, mostly with injected faults against mqlab’s Kafka-compatible broker, which also runs in the playground.',
   groups: { first: 'The classic questions', depth: 'Kafka in depth', practice: 'Design and operations' },
   paths: 'Study paths',
   wholeGuide: 'The whole guide in one file',
@@ -100,7 +100,7 @@ const zhUnits: readonly (readonly [RegExp, string])[] = [
   [/\(measured\)/g, '（实测）'],
   [/\(derived\)/g, '（推算）'],
   [/\(borrowed\)/g, '（引用）'],
-  [/\(recorded\)/g, '（历史记录）'],
+  [/ ?\(recorded\)/g, '（此前实测）'],
   [/\(given\)/g, '（给定）'],
 ];
 
@@ -146,8 +146,8 @@ const zh: typeof en = {
   previous: '上一题',
   next: '下一题',
   evidenceSummary: (verdicts, clients, runs) => `${verdicts} 条结论，${clients} 种客户端，${runs} 次运行，都可以重放`,
-  title: '消息队列面试题：每个答案都跑过',
-  lead: '按面试时的提问顺序排列。答案都在 mqlab 自己的 Kafka 兼容 broker 上用故障注入验证过，动手实验里运行的也是它。',
+  title: '消息队列面试题：用实验说话',
+  lead: '按面试时的提问顺序排列。每道题都附有实验结果，大多来自对 mqlab 自己的 Kafka 兼容 broker 注入故障，动手实验里运行的也是它。',
   groups: { first: '经典八问', depth: '深入 Kafka', practice: '方案设计与运维' },
   paths: '学习路线',
   wholeGuide: '单文件完整版',
