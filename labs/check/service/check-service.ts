@@ -75,6 +75,11 @@ function resultOf(search: FaultSearch, options: ServiceCheck): ServiceResult {
       outcome,
       seconds: secondsOf(ms),
     })),
+    points: Object.fromEntries(
+      search.profile.points.flatMap(({ point, label, protocol }) =>
+        protocol === 'kafka' || label === '' ? [] : [[point, label]],
+      ),
+    ),
     outOfReach: search.outOfReach,
     time: { startup: secondsOf(startup), faults: secondsOf(inFaults), other: secondsOf(totalMs - startup - inFaults) },
     starts: rig.starts,

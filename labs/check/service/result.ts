@@ -41,7 +41,7 @@ export interface TriedFault {
 }
 
 export interface ServiceResult {
-  /** `pass` only if every fault was tried. */
+  /** `pass` only if every fault was tried or is listed in `outOfReach`. */
   readonly verdict: 'pass' | 'fail' | 'inconclusive';
   readonly violations: readonly Violation[];
   readonly faults: { readonly tried: number; readonly total: number };
@@ -55,6 +55,8 @@ export interface ServiceResult {
   /** Why the verdict is `inconclusive`. */
   readonly reason: string | null;
   readonly runs: readonly TriedFault[];
+  /** The request behind each point in a dependency, where it is readable. */
+  readonly points: Readonly<Record<string, string>>;
   /** What the check could not try, and why. */
   readonly outOfReach: readonly string[];
   /** Seconds spent waiting for instances to start, with a fault in progress, and on everything else. */

@@ -164,12 +164,15 @@ function millisecondsOf(flag: string, given: number | string): number {
   return durationSeconds(flag, /^[\d.]+$/.test(text) && Number(text) > 0 ? `${text}s` : text) * 1000;
 }
 
-/** The script or main class if there is one, otherwise the program. */
+/** The script or main class if there is one, otherwise the program or the task of a build tool. */
 function nameOf(command: string | readonly string[]): string {
   const words = typeof command === 'string' ? command.trim().split(/\s+/) : command;
   const script = words.find((word) => /^[^:;=]+\.(py|[cm]?[jt]s|go|rb|php|sh|java|dll)$/.test(word));
   const classPath = words.findIndex((word) => /^-(cp|classpath|-class-path)$/.test(word));
   const jar = words.includes('-jar') ? words[words.indexOf('-jar') + 1] : undefined;
   const mainClass = classPath < 0 ? undefined : words.slice(classPath + 2).find((word) => !word.startsWith('-'));
-  return basename(script ?? jar ?? mainClass ?? words[0]!);
+  const isTask = /^(npm|pnpm|yarn|mvnw?|gradlew?|make|go|cargo|dotnet)$/.test(basename(words[0]!));
+  const program = isTask ? [basename(words[0]!), ...words.slice(1, 3)].join(' ') : basename(words[0]!);
+  const main = script ?? jar ?? mainClass;
+  return main === undefined ? program : basename(main);
 }

@@ -43,6 +43,17 @@ test.for([
   expect([`${dependency.address.host}:${dependency.address.port}`, dependency.withPort(1)]).toEqual([address, proxied]);
 });
 
+test('names a service by its script, main class or task', () => {
+  const commands = [
+    valid.command,
+    ['java', '-cp', 'a.jar', '-Xmx1g', 'shop.Main'],
+    'npm start',
+    ['./bin/billing', '-v'],
+  ];
+  const names = commands.map((command) => settingsOf({ ...valid, command }).service);
+  expect(names).toEqual(['billing.py', 'shop.Main', 'npm start', 'billing']);
+});
+
 test('labels requests without their headers and query strings', () => {
   expect(requestLabel('POST /pay?key=secret HTTP/1.1\r\nAuthorization: secret\r\n\r\n{}')).toBe('POST /pay');
   expect(requestLabel('*3\r\n$4\r\nSADD\r\n$4\r\npaid\r\n$7\r\norder-2\r\n')).toBe('SADD paid order-2');

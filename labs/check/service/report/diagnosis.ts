@@ -30,7 +30,9 @@ interface Evidence {
 }
 
 const ATOMIC = 'Record the id and do the work in one atomic step, such as one transaction with a unique key on the id.';
-const OUTBOX = 'Write the event to an outbox table in the same transaction as the data, and publish it from there.';
+const OUTBOX =
+  'Keep the event in an outbox, written atomically with the data (in one SQL transaction, or MULTI in Redis). ' +
+  'Remove it only after Kafka has acknowledged it.';
 const TRANSACTION = 'Write the output and the offsets in one Kafka transaction (sendOffsetsToTransaction).';
 
 export function diagnose(evidence: Evidence): Diagnosis {
@@ -126,12 +128,13 @@ function lostByConsumer(facts: Facts): Diagnosis {
 function lostByProducer(facts: Facts): Diagnosis {
   if (weakAcks(facts) !== null) return weakAcks(facts)!;
   const { isAcknowledged, hasDatabase, fixes } = facts;
-  const outbox = `${OUTBOX} ${fixes.flush} Mark or delete the row only after that.`;
+  const outbox = `${OUTBOX} ${fixes.flush} An outbox can publish an event twice.`;
   if (!isAcknowledged) {
     const cause = 'The database and Kafka are written separately, and only one of the writes happened.';
     return { cause, fix: outbox, question: 'dual-write' };
   }
-  const cause = 'The service acknowledged the message before Kafka had stored it, and did not send it again.';
+  const cause =
+    'The service had acknowledged the message, but kept nothing from which to send it again when Kafka did not get it.';
   return hasDatabase
     ? { cause, fix: outbox, question: 'dual-write' }
     : { cause, fix: `${fixes.flush} Acknowledge the caller only after that.`, question: 'lost' };

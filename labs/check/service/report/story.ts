@@ -99,6 +99,10 @@ function lineOf({ process, data }: Operation, hasEnded: boolean, hasFault: boole
   }
 }
 
+function placeOf(flag: string): string {
+  return flag === '--effects-topic' ? 'the output topic' : `what ${flag} lists`;
+}
+
 function outcomeOf({ kind, finding, history }: Sighting, { settled }: Run): string {
   const [id, other] = finding.values;
   if (kind === 'duplicated') return finding.story.replace(/ 2 times\.$/, ' twice.');
@@ -111,7 +115,7 @@ function outcomeOf({ kind, finding, history }: Sighting, { settled }: Run): stri
     const [present, absent] = [sources.find(({ has }) => has), sources.find(({ has }) => !has)!];
     return present === undefined
       ? `${id} never appeared in the effects.`
-      : `${id} is in ${present.flag}, but not in ${absent.flag}.`;
+      : `${id} is in ${placeOf(present.flag)}, but not in ${placeOf(absent.flag)}.`;
   }
   const exits = history.operations.filter(({ data }) => data.type === 'fault' && data.kind === 'exit').length;
   return exits > 2

@@ -11,9 +11,11 @@ export function summaryLines(result: ServiceResult, report: string): string[] {
   const last = [field('Time', timeLine(result)), `Report  ${report}`];
   if (verdict === 'fail') return [...violations.flatMap((each) => violationLines(result, each)), ...last];
   const tried = triedLines(result).map(([kind, points]) => hanging(`  ${kind.padEnd(18)}`, points));
+  const points = Object.entries(result.points).map(([point, label]) => hanging(`  ${point.padEnd(17)} `, label));
   return [
     hanging(`${verdict.toUpperCase()}  `, headline(result)),
     ...(tried.length === 0 ? [] : ['', 'Tried', ...tried]),
+    ...(points.length === 0 ? [] : ['', 'Requests', ...points]),
     ...(outOfReach.length === 0 ? [] : ['', 'Not tried', ...outOfReach.map((text) => hanging('  - ', text))]),
     '',
     ...(client === null ? [] : [field('Client', client)]),
