@@ -13,7 +13,7 @@ import { allCommands } from './all-commands.ts';
 import { answerOf, jsonOf } from './capacity-answer.ts';
 import { capacityReport, writeCapacityReport } from './capacity-report.ts';
 import { summaryText } from './capacity-summary.ts';
-import { inputTablesText } from './capacity-topics.ts';
+import { inputTablesText, shownSections } from './capacity-topics.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'mqlab-capacity-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -80,6 +80,12 @@ test('with every warning, the summary has at most 40 lines of 100 columns', asyn
   expect(lines.length).toBeLessThanOrEqual(40);
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(100);
   expect(lines.join(' ').replace(/ +/g, ' ')).toMatch(/writes to it stop.*validated/);
+});
+
+test('with the longest results, the summary still has at most 40 lines', async () => {
+  const load = '--ingress 2.1GB/s --bytes 100 --compression lz4 --compression-ratio 3:1 --consumer-ms-per-record 1';
+  const cluster = '--retention 30d --local-retention 10d --zones 3 --tolerate 2 --cores 16 --broker-price 1 --lag 2h';
+  expect((await capacity(`${load} ${cluster}`)).split('\n').length).toBeLessThanOrEqual(40);
 });
 
 test('the flags, JSON fields and line names of release 3dd8182 still work', async () => {
@@ -214,7 +220,103 @@ test("a custom machine lists its assumed values, and its disks have no price wit
   expect(flat(await capacity(`${flags} --broker-price 1`))).toContain('Assumed AWS prices per GiB: disks $0.1');
 });
 
+const TELEMETRY = [
+  {
+    name: 'telemetry',
+    'messages-per-second': 4e5,
+    bytes: 200,
+    'peak-factor': 2,
+    retention: '5d',
+    'consumer-groups': 3,
+  },
+  { name: 'payments', 'messages-per-second': 500, bytes: '2KB', retention: '90d', 'consumer-groups': 2 },
+];
+const rack = {
+  ...{ workload: file('telemetry.json', { topics: TELEMETRY }), tolerate: '2', outage: '2h' },
+  ...{ cores: '24', memory: '128GiB', network: '25Gbit/s', diskSize: '12TB', diskThroughput: '900MB/s' },
+};
+
+test('the summary and the report say that the disk size counts all brokers', async () => {
+  const answer = await answerOf(rack);
+  const heading = 'with 2 brokers down (disk-size and partitions count all 16 brokers)';
+  expect(flat(summaryText(answer))).toContain(`${heading}: Constraint`);
+  expect(flat(summaryText(answer))).toContain('disk-size 8.28 TB');
+  expect(capacityReport(answer).get('capacity-plan.md')).toContain(`${heading}. Kafka does not move the replicas`);
+});
+
+test('each topic has the consumers and the rate that the drain time uses', async () => {
+  const answer = await answerOf(rack);
+  expect(flat(inputTablesText(answer))).toMatch(/telemetry 47,\d+ records\/s 32 .* payments 4,9\d+ records\/s 16 /);
+  expect(shownSections(answer).flatMap(({ lines }) => lines.map(({ name }) => name))).not.toContain('per-consumer');
+  const slow = await answerOf({ ...rack, consumerMsPerRecord: '0.2' });
+  expect(slow.plan.drain!.seconds).toBeCloseTo((4e5 * 7200) / (267 * 5000 - 4e5));
+  expect(flat(summaryText(slow))).toContain('the 267 consumers that the peak of telemetry needs, on 272 partitions');
+  expect(flat(inputTablesText(slow))).toContain('telemetry 5,000 records/s 267 (as the peak needs) 272');
+  expect(summaryText(slow).split('\n').length).toBeLessThan(40);
+});
+
+test('a given compression ratio replaces the measured one', async () => {
+  const flags = '--ingress 90MB/s --compression zstd --compression-ratio 3:1';
+  const plan = JSON.parse(await capacity(`${flags} --json`));
+  expect(plan.traffic.average.ingress).toBeCloseTo(30e6);
+  expect(plan.sections.flatMap(({ lines }: { lines: unknown }) => lines)).toContainEqual(
+    expect.objectContaining({ name: 'disk-factor', figure: expect.objectContaining({ label: 'given' }) }),
+  );
+  expect(plan.limits.join()).not.toContain('The compression ratio is that of');
+  const fields = [{ 'compression-ratio': 4 }, {}, { compression: 'none' }];
+  const topics = fields.map((each, i) => ({ name: `t${i}`, ingress: '1MB/s', ...each }));
+  const answer = await answerOf({ workload: file('ratio.json', { topics }), compressionRatio: '2' });
+  expect(answer.plan.demand.topics.map(({ diskRatio }) => diskRatio)).toEqual([0.25, 0.5, expect.closeTo(1.01)]);
+  expect(inputTablesText(answer)).toContain('4:1 (given)');
+  expect(answer.notes.join()).toContain('Name the codec');
+});
+
 test.each([
+  [rack, 4],
+  [{ ingress: '50MB/s', zones: '2', tolerate: 'zone' }, 4],
+  [{ ingress: '50MB/s', replicas: '2' }, 3],
+])('a failure that stops writes is beside the answer, with its fix (%#)', async (flags, replicas) => {
+  const text = summaryText(await answerOf(flags));
+  const fixed = await answerOf({ ...flags, replicas: String(replicas) });
+  expect(flat(text.split('\n\n')[0]!)).toContain(
+    `writes to it stop. A replication factor of ${replicas} keeps writes going. It needs ${fixed.plan.brokers} brokers.`,
+  );
+  expect(text.match(/min\.insync/g)).toHaveLength(1);
+  expect(summaryText(fixed)).not.toContain('min.insync');
+});
+
+test('only a plan with several zones mentions traffic between them', async () => {
+  const report = async (zones: string) => capacityReport(await answerOf({ ...rack, zones })).get('capacity-plan.md');
+  expect(await report('1')).not.toMatch(/cross-zone|between zones/i);
+  expect(await report('3')).toContain('Cross-zone replication');
+});
+
+test('the report has its command, and marks the prices of other machines as a comparison', async () => {
+  const flags = `--ingress 1MB/s --cores 24 --tls --out ${join(directory, 'own')}`;
+  await capacity(flags);
+  const markdown = readFileSync(join(directory, 'own', 'capacity-plan.md'), 'utf8');
+  expect(markdown).toContain(`npx mqlab capacity ${flags}\n`);
+  expect(markdown).toContain('prices are for comparison only');
+  const args = ['--bootstrap-server', 'me:secret@a:1,b:2', '--workload', 'my load.json'];
+  const onMsk = capacityReport(await answerOf({}), args).get('capacity-plan.md');
+  expect(onMsk).toContain("--bootstrap-server a:1,b:2 --workload 'my load.json'");
+  expect(onMsk).not.toMatch(/secret|for comparison/);
+});
+
+test('a small load gets the cheapest machine that also holds', async () => {
+  const load = '--users 1M --messages-per-user 100';
+  const [, price, flags] = /^Cheaper +(\S+) per month with (.*)$/m.exec(await capacity(load))!;
+  expect(flags).toBe('--instance kafka.m7g.large --disk-size 500GB');
+  const cheaper = flat(await capacity(`${load} ${flags}`));
+  expect(cheaper).toContain('You need 3 brokers');
+  expect(cheaper).toContain(`Cost ${price} per month`);
+  expect(cheaper).not.toContain('Cheaper');
+});
+
+test.each([
+  ['--compression-ratio 0.3', '--compression-ratio 0.3: expected uncompressed size to compressed size'],
+  ['--compression-ratio 1:3', 'such as 3 or 3:1'],
+  ['--compression none --compression-ratio 3', 'needs a compression type other than none'],
   ['--ingress 100M', '--ingress 100M: expected a positive rate with a unit, such as 100MB/s'],
   ['--ingress=-5MB/s', '--ingress -5MB/s: expected a positive rate'],
   ['--brokers 2', '--brokers 2: a replication factor of 3 needs at least 3 brokers'],

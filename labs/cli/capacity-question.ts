@@ -19,7 +19,7 @@ import { type CapacityFlags, durationSeconds, numberWithin, parseCapacityFlags }
 
 type Texts<Name extends string> = { readonly [Key in Name]?: string };
 
-type TopicFlags = CapacityFlags & Texts<'ingress' | 'messagesPerSecond' | 'localRetention'>;
+type TopicFlags = CapacityFlags & Texts<'ingress' | 'messagesPerSecond' | 'localRetention' | 'compressionRatio'>;
 
 export type QuestionFlags = TopicFlags &
   ConstantsFlags &
@@ -51,6 +51,17 @@ export function inputsOf(flags: CapacityFlags): CapacityInputs {
   return { ...PLAN_INPUTS, ...parseCapacityFlags(flags).inputs };
 }
 
+/** Parses `3` or `3:1`. */
+function compressionRatioOf({ compression, compressionRatio }: TopicFlags): number | undefined {
+  if (compressionRatio === undefined) return undefined;
+  const ratio = Number(/^(\d+(?:\.\d+)?)(?:\s*:\s*1)?$/.exec(compressionRatio.trim())?.[1]);
+  const given = `--compression-ratio ${compressionRatio}`;
+  if (!(ratio >= 1 && ratio <= 1000))
+    throw new UsageError(`${given}: expected uncompressed size to compressed size, from 1 to 1,000, such as 3 or 3:1`);
+  if (compression === 'none' && ratio > 1) throw new UsageError(`${given}: needs a compression type other than none`);
+  return ratio;
+}
+
 export function topicOf(name: string, flags: TopicFlags): TopicLoad {
   const inputs = inputsOf(flags);
   const { recordBytes, replicas, retentionSeconds, consumerGroups, consumerMsPerRecord } = inputs;
@@ -75,12 +86,13 @@ export function topicOf(name: string, flags: TopicFlags): TopicLoad {
     consumerGroups,
     consumerMsPerRecord,
     compression: inputs.compression as Compression,
+    compressionRatio: compressionRatioOf(flags),
   };
 }
 
 const TOPIC_FIELDS = [
   ...['ingress', 'messages-per-second', 'bytes', 'peak-factor', 'replicas', 'retention', 'local-retention'],
-  ...['compression', 'consumer-groups', 'consumer-ms-per-record', 'partitions'],
+  ...['compression', 'compression-ratio', 'consumer-groups', 'consumer-ms-per-record', 'partitions'],
 ];
 const field = v.optional(v.pipe(v.union([v.string(), v.number()]), v.transform(String)));
 const workloadSchema = v.strictObject({
@@ -101,7 +113,10 @@ export function workloadOf(file: string, flags: TopicFlags): TopicLoad[] {
     try {
       if ((own.ingress === undefined) === (own.messagesPerSecond === undefined))
         throw new UsageError('expected either "ingress" or "messages-per-second", such as "ingress": "10MB/s"');
-      return { ...topicOf(name, { ...flags, ...own }), partitions: countOf('partitions', partitions, 1e6) };
+      // An uncompressed topic does not inherit the ratio of the others.
+      const { compressionRatio: _, ...withoutRatio } = flags;
+      const defaults = own.compression === 'none' ? withoutRatio : flags;
+      return { ...topicOf(name, { ...defaults, ...own }), partitions: countOf('partitions', partitions, 1e6) };
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       throw new UsageError(`--workload ${file}: topic ${name}: ${error.message.replace(/^--/, '')}`);

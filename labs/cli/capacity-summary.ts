@@ -1,10 +1,13 @@
 /** The first screen of `mqlab capacity`: the answer, the utilization of each constraint, and the assumptions. */
+
+import { cheapestOf } from '@mqlab/bench/capacity/model/cheapest.ts';
 import type { Constants } from '@mqlab/bench/capacity/model/constants.ts';
 import { partitionsOf } from '@mqlab/bench/capacity/model/constraints.ts';
 import { sum } from '@mqlab/bench/capacity/model/demand.ts';
 import type { Hardware, Question, TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
-import type { Recovery } from '@mqlab/bench/capacity/model/recovery.ts';
+import { groupOf, type Recovery } from '@mqlab/bench/capacity/model/recovery.ts';
 import { type ClusterPlan, type Constraint, sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
+import { replicasForWrites, writeStopWarning } from '@mqlab/bench/capacity/model/warnings.ts';
 import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
 import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
@@ -61,6 +64,30 @@ export function failureText({ tolerate }: Question): string {
   return tolerate === 0 ? 'all brokers up' : `${tolerate === 'zone' ? 'one zone' : counted(tolerate, 'broker')} down`;
 }
 
+/** Returns the warning that the tolerated failure stops writes, with the size of a cluster in which it does not. */
+export function writeStopText({ mode, question }: Answer): string | null {
+  const warning = writeStopWarning(question);
+  if (warning === null || mode !== 'size') return warning;
+  const needed = replicasForWrites(question);
+  const topics = question.topics.map((each) => ({
+    ...each,
+    replicas: each.replicas > 1 ? Math.max(each.replicas, needed) : 1,
+  }));
+  return `${warning} It needs ${counted(sizeCluster({ ...question, topics }).brokers, 'broker')}.`;
+}
+
+/** Kafka does not move the replicas of a failed broker, so the failure changes only throughput and CPU. */
+export function constraintsHeading({ question, plan }: Answer): string {
+  const spread =
+    question.tolerate === 0 ? '' : ` (disk-size and partitions count all ${counted(plan.brokers, 'broker')})`;
+  return `At peak, with ${failureText(question)}${spread}`;
+}
+
+export function compressionText({ compression, compressionRatio }: TopicLoad): string {
+  if (compressionRatio === undefined) return compression;
+  return `${compression === 'none' ? '' : `${compression} `}${compressionRatio}:1 (given)`;
+}
+
 export const CONSTRAINT_COLUMNS = ['Constraint', 'Per broker', 'Capacity', 'Used', 'Limit', 'Brokers needed'];
 
 export function constraintRow({ name, demand, capacity, unit, utilization, limit, brokers }: Constraint): string[] {
@@ -76,24 +103,28 @@ function recoveryText(recovery: Recovery, what: string): string {
   return `at least ${time(recovery.seconds)} ${what} (${size(recovery.bytes)}, limited by ${recovery.limitedBy})`;
 }
 
-function drainText(
-  { outageSeconds, topics, partitionBytesPerSecond }: Question,
-  drain: Recovery,
-  byBrokers: Recovery,
-): string {
-  const outage = `after a consumer outage of ${time(outageSeconds)}`;
+/** Describes the consumers of the topic that takes longest to catch up. */
+function slowestConsumersText(question: Question, { demand, brokers }: ClusterPlan): string {
+  const { each, consumers } = demand.topics
+    .filter(({ topic }) => topic.consumerGroups > 0)
+    .map((each) => ({ each, ...groupOf(each, question, brokers) }))
+    .map((group) => ({ ...group, busy: group.each.topic.bytesPerSecond / group.bytesPerSecond }))
+    .reduce((slowest, group) => (group.busy > slowest.busy ? group : slowest));
+  if (each.topic.consumerMsPerRecord === null)
+    return `consumers at ${rate(question.partitionBytesPerSecond)} per partition`;
+  const partitions = partitionsOf(each, brokers);
+  const topic = demand.topics.length > 1 ? ` of ${each.topic.name}` : '';
+  return consumers < partitions
+    ? `the ${counted(consumers, 'consumer')} that the peak${topic} needs, on ${counted(partitions, 'partition')}`
+    : `${counted(consumers, 'consumer')}${topic}, one per partition`;
+}
+
+function drainText(question: Question, plan: ClusterPlan, drain: Recovery, byBrokers: Recovery): string {
+  const outage = `after a consumer outage of ${time(question.outageSeconds)}`;
   if (drain.limitedBy !== 'consumers') return recoveryText(drain, `to catch up ${outage}`);
-  const read = topics.filter(({ consumerGroups }) => consumerGroups > 0);
-  const speeds = new Set(
-    read.map((each) =>
-      each.consumerMsPerRecord === null
-        ? `${rate(partitionBytesPerSecond)} per partition`
-        : 'the given processing time',
-    ),
-  );
   const result = drain.seconds === null ? 'never catches up' : `${time(drain.seconds)} to catch up`;
   return (
-    `${result} ${outage} (${size(drain.bytes)}), with consumers at ${[...speeds].join(' or ')}. ` +
+    `${result} ${outage} (${size(drain.bytes)}), with ${slowestConsumersText(question, plan)}. ` +
     `With faster consumers, the brokers need at least ${time(byBrokers.seconds!)} (${byBrokers.limitedBy})`
   );
 }
@@ -123,7 +154,8 @@ function loadText({ topics }: Question): string {
   const [average, peak] = [sum(topics, (t) => t.bytesPerSecond), sum(topics, (t) => t.bytesPerSecond * t.peakFactor)];
   const rates = `${rate(average)} on average, ${rate(peak)} at peak`;
   if (topics.length > 1) return `${rates}, ${counted(topics.length, 'topic')}`;
-  const { replicas, retentionSeconds, consumerGroups, compression } = topics[0]!;
+  const { replicas, retentionSeconds, consumerGroups } = topics[0]!;
+  const compression = compressionText(topics[0]!);
   const retention = retentionSeconds === 0 ? 'no retention limit' : `retention ${time(retentionSeconds)}`;
   const codec = compression === 'none' ? '' : `, ${compression}`;
   return `${rates}, ${counted(replicas, 'replica')}, ${retention}, ${counted(consumerGroups, 'consumer group')}${codec}`;
@@ -166,7 +198,18 @@ function smallerClusters(question: Question, brokers: number): string {
     .join(', or ');
 }
 
-export function resultFacts({ mode, question, plan, inputs, sections }: Answer): Fact[] {
+/** If availability alone needs the brokers, smaller machines may carry the load too. */
+function cheaperMachine({ mode, question, plan, catalog }: Answer): string {
+  if (mode !== 'size' || plan.bottleneck !== 'availability' || plan.cost.total === null) return '';
+  const offer = cheapestOf(question, plan.brokers, catalog.instances.values());
+  if (offer === null || Math.round(offer.dollarsPerMonth) >= Math.round(plan.cost.total)) return '';
+  const { name, diskBytes } = offer.hardware;
+  return `${dollars(offer.dollarsPerMonth)} per month with --instance ${name} --disk-size ${size(diskBytes).replace(' ', '')}`;
+}
+
+export function resultFacts(answer: Answer): Fact[] {
+  const { mode, question, plan, inputs, sections } = answer;
+  const cheaper = cheaperMachine(answer);
   const { demand, cost, rebuild, drain, drainByBrokers, headroom } = plan;
   const value = (name: string): number =>
     sections.flatMap(({ lines }) => lines).find((l) => l.name === name)!.figure!.value;
@@ -199,8 +242,9 @@ export function resultFacts({ mode, question, plan, inputs, sections }: Answer):
         ? `unknown without --broker-price${parts.length === 0 ? '' : `. Known parts per month: ${parts.join(', ')}`}`
         : `${dollars(cost.total)} per month: ${parts.join(', ')}`,
     ],
+    cheaper !== '' && ['Cheaper', cheaper],
     rebuild !== null && ['Rebuild', recoveryText(rebuild, 'to refill a replaced broker')],
-    drain !== null && ['Drain', drainText(question, drain, drainByBrokers!)],
+    drain !== null && ['Drain', drainText(question, plan, drain, drainByBrokers!)],
     ['Controllers', '3, on separate small machines'],
     mode === 'size' && ['Compare', ruleText(ruleOfThumb(inputs).brokers)],
   ];
@@ -218,19 +262,21 @@ export function summaryText(answer: Answer): string {
     ...constraintRow(each),
     each.holds ? (each.name === plan.bottleneck && !isIdle(question) ? '<- bottleneck' : '') : '<- not met',
   ]);
+  const stop = writeStopText(answer);
   const lines = [
     headline(answer),
+    ...(stop === null ? [] : hanging('', stop, 0)),
     '',
     ...facts(setupFacts(answer)),
     '',
-    `At peak, with ${failureText(question)}:`,
+    `${constraintsHeading(answer)}:`,
     ...table([...CONSTRAINT_COLUMNS, ''], rows).split('\n'),
     '',
     ...facts(resultFacts(answer)),
     '',
   ];
   // The last note says how far the model is validated, so it is never the one that is left out.
-  const bullets = notes.map((note) => hanging('-', note, 2));
+  const bullets = notes.filter((note) => !stop?.startsWith(note)).map((note) => hanging('-', note, 2));
   const more = (count: number): string[] => (count > 0 ? [`- ${counted(count, 'more note')}: see --explain.`] : []);
   let shown = bullets.slice(0, -1);
   const all = (): string[] => [
@@ -240,7 +286,10 @@ export function summaryText(answer: Answer): string {
     ...bullets.at(-1)!,
   ];
   while (all().length > LINES_MAX && shown.length > 0) shown = shown.slice(0, -1);
+  // If the results alone are too long, the blank lines are left out too.
+  const isTight = all().length > LINES_MAX;
   return all()
+    .filter((line) => !isTight || line !== '')
     .map((line) => line.trimEnd())
     .join('\n');
 }

@@ -1,16 +1,48 @@
 /** The topics and the cluster-wide settings of a plan, for `--explain` and the report. */
 import { partitionsOf } from '@mqlab/bench/capacity/model/constraints.ts';
 import { isTiered } from '@mqlab/bench/capacity/model/demand.ts';
+import { groupOf } from '@mqlab/bench/capacity/model/recovery.ts';
+import type { PlanSection } from '@mqlab/bench/capacity/plan.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
 import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import type { Answer } from './capacity-answer.ts';
-import { failureText, rate, size, time } from './capacity-summary.ts';
+import { compressionText, failureText, rate, size, time } from './capacity-summary.ts';
 
 export interface InputTable {
   readonly title: string;
   readonly head: readonly string[];
   readonly rows: readonly (readonly string[])[];
+}
+
+const CROSS_ZONE_LINES = ['cross-zone', 'cross-zone-replication', 'cost-cross-zone'];
+
+/** Returns the lines that apply. The table of consumers replaces `per-consumer`, which fits only one topic. */
+export function shownSections({ sections, question }: Answer): PlanSection[] {
+  const hidden = ['per-consumer', ...(question.zones > 1 ? [] : CROSS_ZONE_LINES)];
+  return sections.map((each) => ({
+    ...each,
+    lines: each.lines.filter(({ name, figure }) => figure !== null && !hidden.includes(name)),
+  }));
+}
+
+/** Returns no table if no topic has consumers. */
+function consumerTables({ question, plan }: Pick<Answer, 'question' | 'plan'>): InputTable[] {
+  const rows = plan.demand.topics
+    .filter(({ topic }) => topic.consumerGroups > 0)
+    .map((each) => {
+      const { name, recordBytes, consumerMsPerRecord } = each.topic;
+      const { consumers, bytesPerSecond } = groupOf(each, question, plan.brokers);
+      const isForPeak = consumerMsPerRecord !== null && consumers === each.consumers;
+      return [
+        name,
+        `${formatNumber(bytesPerSecond / consumers / recordBytes)} records/s`,
+        `${formatNumber(consumers)} (${isForPeak ? 'as the peak needs' : 'one per partition'})`,
+        formatNumber(partitionsOf(each, plan.brokers)),
+      ];
+    });
+  const head = ['Topic', 'Throughput per consumer', 'Consumers per group', 'Partitions'];
+  return rows.length === 0 ? [] : [{ title: 'Consumers that drain the backlog', head, rows }];
 }
 
 /** Together with the section `Inputs`, these tables hold every input that changes the result. */
@@ -26,7 +58,7 @@ export function inputTables({ question, plan }: Answer): InputTable[] {
         rate(topic.bytesPerSecond),
         formatNumber(topic.peakFactor),
         `${formatNumber(topic.recordBytes)} B`,
-        topic.compression,
+        compressionText(topic),
         formatNumber(topic.replicas),
         formatNumber(topic.consumerGroups),
         topic.consumerMsPerRecord === null ? '–' : `${topic.consumerMsPerRecord} ms`,
@@ -48,6 +80,7 @@ export function inputTables({ question, plan }: Answer): InputTable[] {
         ];
       }),
     },
+    ...consumerTables({ question, plan }),
     {
       title: 'Cluster settings',
       head: ['Setting', 'Value'],
@@ -55,7 +88,9 @@ export function inputTables({ question, plan }: Answer): InputTable[] {
         ['Sized for', failureText(question)],
         ['TLS', onOff(question.tls)],
         ['Follower fetching', onOff(question.fetchFromFollower)],
-        ['Cross-zone replication', question.hardware.freeReplication ? 'not billed' : 'billed'],
+        ...(question.zones > 1
+          ? [['Cross-zone replication', question.hardware.freeReplication ? 'not billed' : 'billed']]
+          : []),
       ],
     },
   ];

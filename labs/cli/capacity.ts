@@ -28,6 +28,7 @@ export function capacityCommand(): Command {
     .option('--retention <time>', 'Retention time, such as 3d or 72h (default: 3d)')
     .option('--local-retention <time>', 'Use tiered storage, and keep data on the brokers for this long')
     .option('--compression <type>', 'Compression: none, gzip, snappy, lz4 or zstd (default: none)')
+    .option('--compression-ratio <ratio>', 'Known compression ratio, such as 3:1 (default: measured for the type)')
     .option('--consumer-groups <n>', 'Number of consumer groups that each read every message (default: 1)')
     .option('--consumer-ms-per-record <ms>', 'Processing time per record (default: consumers keep up with a partition)')
     .option('--lag <time>', 'Consumer lag to plan for. Lag beyond the page cache is read from disk (default: 5m)')
@@ -68,7 +69,7 @@ export function capacityCommand(): Command {
       if (command.args.length > 0)
         throw new UsageError(`Unexpected argument ${command.args[0]}: mqlab capacity accepts only flags`);
       rejectLoadOfLiveCluster(flags, command);
-      await run(flags);
+      await run(flags, argumentsOf(command));
     });
   return ruled(capacity, {
     '--ingress': { not: [...BY_USERS, '--messages-per-second'] },
@@ -89,7 +90,7 @@ function rejectLoadOfLiveCluster({ bootstrapServer, measure, topicPrefix }: Flag
   if (bootstrapServer === undefined && topicPrefix !== undefined)
     throw new UsageError('--topic-prefix requires --bootstrap-server');
   if (bootstrapServer === undefined || measure) return;
-  const ofLoad = [...RATES, ...OF_TOPICS, '--workload', '--consumer-ms-per-record'];
+  const ofLoad = [...RATES, ...OF_TOPICS, '--workload', '--compression-ratio', '--consumer-ms-per-record'];
   const given = command.options.find(
     (option) => ofLoad.includes(option.long!) && command.getOptionValue(option.attributeName()) !== undefined,
   );
@@ -97,7 +98,16 @@ function rejectLoadOfLiveCluster({ bootstrapServer, measure, topicPrefix }: Flag
     throw new UsageError(`${given.long} cannot be used with --bootstrap-server, which reads the load from the cluster`);
 }
 
-async function run(flags: Flags): Promise<void> {
+/** Returns the flags that the user gave, in the order of the help. */
+function argumentsOf(command: Command): string[] {
+  return command.options.flatMap((option) => {
+    const value: unknown = command.getOptionValue(option.attributeName());
+    if (command.getOptionValueSource(option.attributeName()) !== 'cli') return [];
+    return typeof value === 'string' ? [option.long!, value] : [option.long!];
+  });
+}
+
+async function run(flags: Flags, args: readonly string[]): Promise<void> {
   const { answerOf, jsonOf } = await import('./capacity-answer.ts');
   const answer = await answerOf(flags);
   if (flags.json) console.log(JSON.stringify(jsonOf(answer)));
@@ -106,13 +116,13 @@ async function run(flags: Flags): Promise<void> {
     console.log(summaryText(answer));
     if (flags.explain) {
       const { planText } = await import('./capacity-print.ts');
-      const { inputTablesText } = await import('./capacity-topics.ts');
+      const { inputTablesText, shownSections } = await import('./capacity-topics.ts');
       console.log(`\n${inputTablesText(answer).trimEnd()}`);
       const { isTTY, columns = 100 } = process.stdout;
-      const sections = answer.sections.map((each) => ({ ...each, lines: each.lines.filter(({ figure }) => figure) }));
+      const sections = shownSections(answer);
       const color = isTTY === true && process.env.NO_COLOR === undefined;
       process.stdout.write(`\n${planText({ ...answer, sections }, answer.question.constants, { columns, color })}`);
     } else console.log('Use --explain for the formulas, or --out DIR for a report with charts.');
   }
-  if (flags.out !== undefined) (await import('./capacity-report.ts')).writeCapacityReport(flags.out, answer);
+  if (flags.out !== undefined) (await import('./capacity-report.ts')).writeCapacityReport(flags.out, answer, args);
 }

@@ -67,8 +67,12 @@ export function sum<T>(items: readonly T[], of: (item: T) => number): number {
 }
 
 /** Without compression, the overhead is a fixed number of bytes per record. */
-function diskRatioOf({ diskRatio, compression, recordBytes }: TopicLoad, constants: Constants): number {
+function diskRatioOf(
+  { diskRatio, compression, compressionRatio, recordBytes }: TopicLoad,
+  constants: Constants,
+): number {
   if (diskRatio !== undefined) return diskRatio;
+  if (compressionRatio !== undefined) return 1 / compressionRatio;
   const measured = constants.codecs[compression].diskRatio.median;
   // A ratio below 1 without compression means that the brokers compress.
   if (compression !== 'none' || measured < 1) return measured;

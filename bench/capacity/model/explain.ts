@@ -61,6 +61,12 @@ function diskLines(
   const payload = sum(topics, (each) => each.bytesPerSecond);
   const total = (demand.retainedBytes + demand.expiredBytes) / diskFill;
   const ratio = `${constants.cluster === undefined ? constants.system : 'your cluster'} with ${constants.payload}; the record overhead is scaled to the message size`;
+  const factor = payload === 0 ? 1 : demand.average.ingress / payload;
+  const known = topics.filter(({ compressionRatio }) => compressionRatio !== undefined).length;
+  const diskFactor =
+    known === topics.length
+      ? given(factor, 'ratio', '1 / the specified compression ratio')
+      : derived(factor, 'ratio', known === 0 ? ratio : `1 / the compression ratio where specified, or else ${ratio}`);
   const rule = thumb(
     ruleOfThumb(origins.ruleInputs ?? origins.inputs).diskBytes,
     'bytes',
@@ -68,13 +74,7 @@ function diskLines(
   );
   return [
     calc('bytes-per-day', 'payload per day', payload * DAY_SECONDS, 'bytes', 'messages per day × message size'),
-    calc(
-      'disk-factor',
-      'log bytes per payload byte',
-      payload === 0 ? 1 : demand.average.ingress / payload,
-      'ratio',
-      ratio,
-    ),
+    line('disk-factor', 'log bytes per payload byte', diskFactor),
     calc(
       'stored-per-day',
       'stored per day',
@@ -163,7 +163,7 @@ function partitionLines(question: Question, { demand, partitions }: ClusterPlan)
     line('per-partition', 'throughput per partition', borrowed(perPartition, 'bytes/s', 'a cautious rule of thumb')),
     calc(
       'per-consumer',
-      'throughput per consumer',
+      topics.length === 1 ? 'throughput per consumer' : 'throughput per consumer, lowest of all topics',
       slowest,
       'records/s',
       '1 / processing time, or else the throughput of one partition',
@@ -177,7 +177,7 @@ function partitionLines(question: Question, { demand, partitions }: ClusterPlan)
     ),
     calc(
       'consumers',
-      'consumers per group',
+      'consumers per group for the peak',
       sum(demand.topics, (t) => t.consumers),
       'count',
       'peak rate × processing time / target, or else one per partition',

@@ -16,6 +16,8 @@ export interface TopicLoad {
   readonly consumerGroups: number;
   readonly consumerMsPerRecord: number | null;
   readonly compression: Compression;
+  /** Payload bytes per log byte, if the user knows it. It replaces the measured ratio of the compression type. */
+  readonly compressionRatio?: number | undefined;
   /** Default: as many as the load needs. */
   readonly partitions?: number | undefined;
   /** Log bytes per payload byte. Default: the measured ratio of the compression type. */

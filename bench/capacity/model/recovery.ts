@@ -1,6 +1,6 @@
 /** The time to rebuild a broker and to drain a backlog. Both use all the bandwidth that the average load leaves. */
 import { cacheBytes, partitionsOf, usableLink } from './constraints.ts';
-import type { Demand } from './demand.ts';
+import type { Demand, TopicDemand } from './demand.ts';
 import type { Question } from './question.ts';
 
 export interface Recovery {
@@ -48,6 +48,23 @@ export function drainByBrokersOf(question: Question, demand: Demand, brokers: nu
   return slowest(bytes, bounds);
 }
 
+/** One consumer group of a topic while it drains a backlog. */
+export interface Group {
+  readonly consumers: number;
+  /** The payload that all its consumers process. */
+  readonly bytesPerSecond: number;
+}
+
+/** With a processing time, a group has the consumers that the peak needs. Without one, it has one per partition. */
+export function groupOf(each: TopicDemand, question: Question, brokers: number): Group {
+  const { consumerMsPerRecord, recordBytes } = each.topic;
+  const partitions = partitionsOf(each, brokers);
+  if (consumerMsPerRecord === null)
+    return { consumers: partitions, bytesPerSecond: (partitions * question.partitionBytesPerSecond) / each.diskRatio };
+  const consumers = Math.min(each.consumers, partitions);
+  return { consumers, bytesPerSecond: (consumers * recordBytes * 1000) / consumerMsPerRecord };
+}
+
 /**
  * All consumer groups stop for `outageSeconds`, then catch up while writes continue. Null without consumers.
  *
@@ -59,12 +76,8 @@ export function drainOf(question: Question, demand: Demand, brokers: number): Re
   const bounds = demand.topics
     .filter(({ topic }) => topic.consumerGroups > 0)
     .map((each): Bound => {
-      const { consumerMsPerRecord, recordBytes, bytesPerSecond } = each.topic;
-      const partitions = partitionsOf(each, brokers);
-      const processed =
-        consumerMsPerRecord === null
-          ? (partitions * question.partitionBytesPerSecond) / each.diskRatio
-          : (Math.min(each.consumers, partitions) * recordBytes * 1000) / consumerMsPerRecord;
+      const { bytesPerSecond } = each.topic;
+      const processed = groupOf(each, question, brokers).bytesPerSecond;
       return ['consumers', bytesPerSecond * question.outageSeconds, processed - bytesPerSecond];
     });
   const byConsumers = slowest(byBrokers.bytes, bounds);

@@ -1,7 +1,7 @@
 /** What a reader of a plan must know before relying on it. */
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import { SAMPLE_RECORDS } from './constants.ts';
-import { cacheBytes, diskReadsOf, minIsr } from './constraints.ts';
+import { cacheBytes, diskReadsOf } from './constraints.ts';
 import { isTiered, PARTITION_DISK_SHARE, type TopicDemand } from './demand.ts';
 import type { Question } from './question.ts';
 import type { ClusterPlan } from './size-cluster.ts';
@@ -90,21 +90,45 @@ function memoryWarnings(question: Question, { demand, survivors }: ClusterPlan):
   ];
 }
 
+function replicasLeft({ tolerate, zones }: Question, replicas: number): number {
+  return Math.max(0, replicas - (tolerate === 'zone' ? Math.ceil(replicas / zones) : tolerate));
+}
+
+/** Returns the lowest replication factor that leaves two in-sync replicas after the tolerated failure. */
+export function replicasForWrites({ tolerate, zones }: Question): number {
+  return tolerate === 'zone' ? Math.ceil((2 * zones) / (zones - 1)) : 2 + tolerate;
+}
+
+/** Returns null if every replicated topic accepts writes after the tolerated failure. */
+export function writeStopWarning(question: Question): string | null {
+  const needed = replicasForWrites(question);
+  const fewest = question.topics.reduce(
+    (least, { replicas }) => (replicas > 1 ? Math.min(least, replicas) : least),
+    needed,
+  );
+  if (fewest === needed) return null;
+  return (
+    `The failure can leave ${replicasLeft(question, fewest)} of a partition's ${fewest} replicas. ` +
+    `With min.insync.replicas=2, writes to it stop. A replication factor of ${needed} keeps writes going.`
+  );
+}
+
 export function warningsOf(question: Question, plan: ClusterPlan): string[] {
-  const { topics, tolerate, zones, constants, outageSeconds } = question;
+  const { topics, constants, outageSeconds } = question;
   const warnings = partitionWarnings(question, plan);
-  const fewest = topics.reduce((least, { replicas }) => Math.min(least, replicas), Number.POSITIVE_INFINITY);
-  const lost = tolerate === 'zone' ? Math.ceil(fewest / zones) : tolerate;
-  if (fewest === 1)
+  if (topics.some(({ replicas }) => replicas === 1))
     warnings.push('With one replica, a failed broker makes its partitions unavailable and can lose data.');
-  else if (fewest - lost < minIsr(fewest))
-    warnings.push(
-      `The failure can leave ${Math.max(0, fewest - lost)} of a partition's ${fewest} replicas. ` +
-        'With min.insync.replicas=2, writes to it stop.',
-    );
+  const stop = writeStopWarning(question);
+  if (stop !== null) warnings.push(stop);
   warnings.push(...memoryWarnings(question, plan));
-  if (topics.some((each) => each.compression !== 'none') && constants.payload.startsWith(SAMPLE_RECORDS))
-    warnings.push(`The compression ratio is that of ${constants.payload}. Measure yours with --measure --input FILE.`);
+  const isSampled = topics.some((each) => each.compression !== 'none' && each.compressionRatio === undefined);
+  if (isSampled && constants.payload.startsWith(SAMPLE_RECORDS))
+    warnings.push(
+      `The compression ratio is that of ${constants.payload}. ` +
+        'Set yours with --compression-ratio, or measure it with --measure --input FILE.',
+    );
+  if (topics.some((each) => each.compression === 'none' && (each.compressionRatio ?? 1) > 1))
+    warnings.push('The CPU time for compressed batches is not included. Name the codec with --compression.');
   const cpu = plan.constraints.find(({ name }) => name === 'cpu')!;
   if (cpu.utilization > 0.05 && topics.some(({ recordBytes }) => recordBytes < constants.recordBytes / 2))
     warnings.push(`CPU costs were measured with ${constants.recordBytes} B records. Smaller records cost more per GB.`);
