@@ -339,7 +339,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [id: string, kinds: s
         'C70',
         'B',
         'Looking up the primary key, and updating instead of inserting, makes a consumer idempotent.',
-        '先按主键查，有就更新，没有就插入，消费就幂等了。',
+        '先按业务 ID 查，有就更新，没有就插入，消费就幂等了。',
       ],
       [
         'C71',
