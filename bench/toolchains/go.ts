@@ -1,5 +1,5 @@
 // Builds every command of a Go module. MQLAB_GO_COMMAND selects the Go command.
-import { globSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildOnce, cachePath, type Missing, runTool } from './build.ts';
 
@@ -11,7 +11,9 @@ const BUILD_MS_MAX = 600_000;
  */
 export async function goBinaries(module: string): Promise<{ readonly directory: string } | Missing> {
   const go = process.env.MQLAB_GO_COMMAND ?? 'go';
-  const files = globSync(['go.mod', '**/*.go'], { cwd: module }).sort();
+  const files = readdirSync(module, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file === 'go.mod' || file.endsWith('.go'))
+    .sort();
   const directory = cachePath('go', [...files, ...files.map((file) => readFileSync(join(module, file), 'utf8'))]);
   const missing = await buildOnce(directory, async (partial) => {
     const download = await runTool(go, ['mod', 'download'], BUILD_MS_MAX, module);

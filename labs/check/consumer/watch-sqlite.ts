@@ -3,6 +3,11 @@
  * repository class, where `instrument` cannot see the transaction that a crash must roll back.
  */
 
+/** Node 20 has neither the module nor its types. */
+interface Sqlite {
+  readonly DatabaseSync: { readonly prototype: Record<'exec' | 'prepare', (sql: string) => unknown> };
+}
+
 let watchers = 0;
 let restore = (): void => {};
 
@@ -13,7 +18,8 @@ let restore = (): void => {};
 export function watchSqlite(onUse: (database: object) => void): () => void {
   // Loading the module prints a warning on some Node.js versions, so it is watched only if it is already loaded.
   const isLoaded = (process as { moduleLoadList?: string[] }).moduleLoadList?.includes('NativeModule sqlite');
-  const prototype = isLoaded ? process.getBuiltinModule?.('node:sqlite')?.DatabaseSync.prototype : undefined;
+  const sqlite = isLoaded ? (process.getBuiltinModule?.('node:sqlite') as Sqlite | undefined) : undefined;
+  const prototype = sqlite?.DatabaseSync.prototype;
   if (prototype === undefined) return () => {};
   if (watchers++ === 0) {
     const originals = { exec: prototype.exec, prepare: prototype.prepare };

@@ -108,7 +108,8 @@ export class Rig implements Surroundings {
   async tick(): Promise<void> {
     await sleep(TICK_MS);
     const now = performance.now();
-    if (this.#isClosed || now - this.startedAtMs > this.settings.timeLimitMs) throw new TimeLimitError();
+    if (this.#isClosed) throw new Error('The check was interrupted');
+    if (now - this.startedAtMs > this.settings.timeLimitMs) throw new TimeLimitError();
     const { latest } = this;
     if (latest?.readyAtMs) this.startMs = Math.max(this.startMs, latest.readyAtMs - latest.startedAtMs);
     if (latest?.isAlive && latest.readyAtMs === null) this.spentMs.startup += now - this.#tickAtMs;
