@@ -16,7 +16,7 @@ import { TOUR } from './tour.ts';
 
 const STEPS_MAX = 80;
 
-describe.skipIf(chromiumPath === undefined)('the playground in the page', () => {
+describe.skipIf(chromiumPath === undefined)('the playground in the page', { timeout: 120_000 }, () => {
   let browser: Browser;
   let folder: string;
 

@@ -74,7 +74,7 @@ describe.skipIf(chromiumPath === undefined)('a story in the page', () => {
     await page.setViewportSize({ width: 390, height: 844 });
     await story.getByRole('button', { name: '换个条件再跑' }).click();
     await story.getByLabel('ID 和业务放在同一个事务里').check();
-    await story.locator('figcaption').getByText('订单 17 只付款一次。').waitFor();
+    await story.locator('figcaption').getByText('订单 17 只扣款一次。').waitFor();
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
     expect(problems).toEqual([]);
     await page.close();
