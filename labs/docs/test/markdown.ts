@@ -21,6 +21,15 @@ export const MANUALS = PAGES.filter((path) => path === 'README.md' || /^\w+\/doc
 
 export const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
+/** As GitHub derives it from a heading. */
+function anchorOf({ children }: { children: readonly { content: string }[] | null }): string {
+  const text = (children ?? []).map(({ content }) => content).join('');
+  return text
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N} _-]/gu, '')
+    .replaceAll(' ', '-');
+}
+
 export function parse(text: string) {
   const tokens = markdown.parse(text, {});
   const inline = tokens.flatMap(({ children }) => children ?? []);
@@ -29,14 +38,6 @@ export function parse(text: string) {
     links: inline.flatMap((token) => String(token.attrGet('href') ?? token.attrGet('src') ?? '') || []),
     spans: inline.filter(({ type }) => type === 'code_inline').map(({ content }) => content),
     blocks: tokens.filter(({ type }) => type === 'fence').map(({ info, content }) => ({ info, content })),
-    /** As GitHub derives them from headings. */
-    anchors: headings.map(({ children }) =>
-      (children ?? [])
-        .map(({ content }) => content)
-        .join('')
-        .toLowerCase()
-        .replace(/[^\p{L}\p{N} _-]/gu, '')
-        .replaceAll(' ', '-'),
-    ),
+    anchors: [...headings.map(anchorOf), ...[...text.matchAll(/^<a id="([^"]+)"><\/a>$/gm)].map(([, id]) => id!)],
   };
 }
