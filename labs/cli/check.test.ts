@@ -82,9 +82,10 @@ describe.concurrent('mqlab check', { timeout: 180_000 }, () => {
     await vi.waitFor(() => context.expect(pids.filter(isRunning)).toEqual([]), { timeout: 5000 });
   });
 
+  // The service waits first, because the watchdog learns of a process only after it has started.
   test('kills the service when it is killed itself', async (context) => {
     const cwd = directoryFor(context);
-    const { child } = start(cwd, '--topic', 'orders', '--effects-http', '--', 'echo $$ > pid; exec sleep 60');
+    const { child } = start(cwd, '--topic', 'orders', '--effects-http', '--', 'sleep 2; echo $$ > pid; exec sleep 60');
     const pid = await vi.waitUntil(
       () => existsSync(join(cwd, 'pid')) && readFileSync(join(cwd, 'pid'), 'utf8').trim(),
       { timeout: 150_000 },

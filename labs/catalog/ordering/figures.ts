@@ -280,7 +280,7 @@ function throughputCharts(
       type: 'line',
       title: 'Speed-up by number of queues, and its limit',
       caption:
-        'The dashed lines are all records divided by those in the fullest queue. That is the limit for any dispatcher that keeps per-key order. A small excess is noise.',
+        'The dashed lines are all records divided by those in the fullest queue. That is the limit with this assignment of keys to queues. A small excess is noise.',
       source: 'measured (I/O-bound work, medians) and derived (dashed)',
       x: { name: 'queues, one worker each', unit: '' },
       y: { name: 'speed-up over one queue', unit: '', min: 0 },
