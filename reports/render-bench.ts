@@ -59,13 +59,15 @@ function resultTable(results: readonly BenchResult[]): string {
     markdownText(result.system === result.version ? result.system : `${result.system} ${result.version}`),
     formatQuantity(result.median, result.unit),
     formatSpread({ ...result, value: result.median }),
-    ...(isCompared
-      ? [
-          result.ratioToKafka === undefined ? '–' : formatQuantity(result.ratioToKafka, 'ratio'),
-          result.pairs === undefined ? '–' : formatNumber(result.pairs),
-        ]
-      : []),
+    ...(isCompared ? [ratioCell(result), result.pairs === undefined ? '–' : formatNumber(result.pairs)] : []),
     result.betterIs,
   ]);
   return markdownTable(columns, rows);
+}
+
+function ratioCell({ ratioToKafka, ratioRange }: BenchResult): string {
+  if (ratioToKafka === undefined) return '–';
+  const ratio = formatQuantity(ratioToKafka, 'ratio');
+  if (ratioRange === undefined || ratioRange.min === ratioRange.max) return ratio;
+  return `${ratio} ${formatSpread({ value: ratioToKafka, unit: 'ratio', ...ratioRange })}`;
 }

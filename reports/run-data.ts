@@ -321,7 +321,9 @@ const benchResult = object({
   samples: count,
   /** In a comparison, the number of runs that were interleaved with runs of Kafka. */
   pairs: v.optional(count),
+  /** The median and the range of the per-round ratios. */
   ratioToKafka: v.optional(number),
+  ratioRange: v.optional(object({ min: number, max: number })),
 });
 
 export type BenchRunData = TypeOf<typeof benchRunShape>;

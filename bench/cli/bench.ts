@@ -5,6 +5,7 @@ import { oneOf } from '@mqlab/core/cli/kit/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
 import { cleanUpOnSignals } from '../cleanup/with-cleanup.ts';
+import { warnIfBusy } from '../conditions.ts';
 import { benchCompareCommand, benchInstallCommand } from './compare.ts';
 import { benchCoresCommand } from './cores.ts';
 import { benchGoalsCommand } from './goals.ts';
@@ -40,6 +41,7 @@ export function benchCommand(writeReports: ReportWriter, more: readonly Command[
       const { formatQuantity } = await import('@mqlab/reports/index.ts');
       const progress = new Progress();
       const profile = oneOf('--profile', flags.profile, ['quick', 'full']);
+      await warnIfBusy();
       const data = await runMicro({
         profile,
         replay: `npx mqlab bench micro --profile ${profile}`,

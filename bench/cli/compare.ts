@@ -1,9 +1,11 @@
 import { join } from 'node:path';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
+import { table } from '@mqlab/core/cli/kit/table.ts';
 import { oneOf, UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import type { BenchResult } from '@mqlab/reports/run-data.ts';
 import { Command } from 'commander';
+import { warnIfBusy } from '../conditions.ts';
 import { withJsonName } from './json-names.ts';
 import { repeatable } from './repeatable.ts';
 import type { ReportWriter } from './report-writer.ts';
@@ -64,7 +66,9 @@ async function compare(flags: CompareFlags, writeReports: ReportWriter): Promise
   const pairs =
     flags.pairs === undefined ? (quick ? PAIRS_QUICK : PAIRS) : wholeNumber('--pairs', flags.pairs, 1, PAIRS_MAX);
   const { runCompare } = await import('../compare/run-compare.ts');
+  const { QUICK_CAUTION } = await import('../compare/report.ts');
   const { jsonLine } = await import('../compare/samples.ts');
+  await warnIfBusy();
   const progress = new Progress();
   const data = await runCompare({
     workloads,
@@ -90,6 +94,7 @@ async function compare(flags: CompareFlags, writeReports: ReportWriter): Promise
   if (flags.json) for (const result of data.results) console.log(jsonLine(withJsonName(result)));
   else await print(data.results);
   for (const limit of data.limits.slice(2)) process.stderr.write(`${limit}\n`);
+  if (quick) process.stderr.write(`${QUICK_CAUTION}\n`);
   await writeReports(flags.out, { runs: [data] });
   if (!flags.json) console.log(`Report: ${join(flags.out, 'bench-compare.md')} and ${join(flags.out, 'index.html')}`);
 }
@@ -100,13 +105,19 @@ async function print(results: readonly BenchResult[]): Promise<void> {
     group.endsWith(workload) ? group : `${group} (${workload})`;
   for (const [heading, rows] of Map.groupBy(results, headingOf)) {
     console.log(`\n${heading}`);
-    for (const { metric, system, unit, median, min, max, ratioToKafka } of rows) {
-      const value = formatQuantity(median, unit).padStart(19);
+    const cells = rows.map((row) => {
+      const { metric, system, unit, median, min, max } = row;
       const range = min === max ? '' : `${formatQuantity(min, unit)} to ${formatQuantity(max, unit)}`;
-      const ratio = ratioToKafka === undefined || system === 'kafka' ? '' : `${ratioToKafka.toFixed(2)} × Kafka`;
-      console.log(`${metric.padEnd(52)} ${system.padEnd(16)} ${value}  ${ratio.padStart(14)}  ${range}`.trimEnd());
-    }
+      return [metric, system, formatQuantity(median, unit), range, ratioText(row)];
+    });
+    console.log(table(['METRIC', 'SYSTEM', 'MEDIAN', 'RANGE', 'RATIO (RANGE)'], cells));
   }
+}
+
+function ratioText({ system, ratioToKafka, ratioRange }: BenchResult): string {
+  if (ratioToKafka === undefined || ratioRange === undefined || system === 'kafka') return '';
+  const { min, max } = ratioRange;
+  return `${ratioToKafka.toFixed(2)} × Kafka${min === max ? '' : ` (${min.toFixed(2)} to ${max.toFixed(2)})`}`;
 }
 
 export function benchInstallCommand(): Command {

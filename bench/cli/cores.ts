@@ -1,6 +1,7 @@
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { Command } from 'commander';
+import { warnIfBusy } from '../conditions.ts';
 
 /** The flags of `mqlab bench cores`. */
 interface CoresFlags {
@@ -28,6 +29,7 @@ async function run(flags: CoresFlags): Promise<void> {
   };
   const { COST_RATIO_MAX, measureCores } = await import('../cores/cores.ts');
   const { withMemoryReserve } = await import('../load/memory-reserve.ts');
+  await warnIfBusy();
   const progress = new Progress();
   const measured = await withMemoryReserve(() =>
     measureCores({ ...options, progress: (text) => progress.show('bench cores', 0, 0, text) }),

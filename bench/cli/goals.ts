@@ -4,6 +4,7 @@ import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { oneOf, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
+import { warnIfBusy } from '../conditions.ts';
 import { commitOf } from './against.ts';
 import { jsonName } from './json-names.ts';
 import { repeatable } from './repeatable.ts';
@@ -49,6 +50,7 @@ async function goals(flags: GoalsFlags, writeReports: ReportWriter): Promise<voi
   const against = flags.against === undefined ? undefined : await commitOf(flags.against);
   const { runGoals } = await import('../goals/run-goals.ts');
   const { formatGoal, formatLostGoals, formatOutcomes } = await import('../goals/report.ts');
+  await warnIfBusy();
   const progress = new Progress();
   const quick = flags.quick === true;
   const partFlags = flags.part.map((name) => ` --part ${name}`).join('');

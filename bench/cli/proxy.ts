@@ -1,6 +1,7 @@
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { Command } from 'commander';
+import { warnIfBusy } from '../conditions.ts';
 import type { Spread } from '../measure/statistics.ts';
 
 /** The flags of `mqlab bench proxy`. */
@@ -26,6 +27,7 @@ async function run(flags: ProxyFlags): Promise<void> {
     '../proxy/proxy-overhead.ts'
   );
   const { withMemoryReserve } = await import('../load/memory-reserve.ts');
+  await warnIfBusy();
   const progress = new Progress();
   const measured = await withMemoryReserve(() =>
     measureProxyOverhead({ pairs, measureMs, progress: (text) => progress.show('bench proxy', 0, 0, text) }),

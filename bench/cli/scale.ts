@@ -6,6 +6,7 @@ import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
 import { checkedTopicPrefix, TOPIC_PREFIX_HELP } from '../cleanup/topic-prefix.ts';
 import { withCleanup } from '../cleanup/with-cleanup.ts';
+import { warnIfBusy } from '../conditions.ts';
 import { withJsonName } from './json-names.ts';
 import type { ReportWriter } from './report-writer.ts';
 
@@ -49,6 +50,7 @@ async function run(flags: ScaleFlags, writeReports: ReportWriter): Promise<void>
     if (!PARTS.some((each) => each === part))
       throw new UsageError(`--only ${part}: expected a comma-separated list of ${PARTS.join(', ')}`);
   }
+  await warnIfBusy();
   const progress = new Progress();
   const data = await runScale({
     profile: flags.quick === true ? 'quick' : 'full',

@@ -2,6 +2,7 @@
 import { formatNumber } from '@mqlab/reports/format.ts';
 import type { BenchRunData, Figure, Machine, Table } from '@mqlab/reports/run-data.ts';
 import { benchRunSchema } from '@mqlab/reports/run-data.ts';
+import { BACKGROUND_LOAD_MAX } from '../measure/rounds.ts';
 import { median } from '../measure/statistics.ts';
 import type { Peer } from '../peers/peer.ts';
 import { compareCharts } from './charts.ts';
@@ -13,6 +14,8 @@ import type { CompareWorkload } from './workload.ts';
 
 export interface CompareReport {
   readonly machine: Machine;
+  /** Versions to list besides those of the systems. */
+  readonly programs?: Readonly<Record<string, string>>;
   readonly startedAt: Date;
   readonly durationMs: number;
   readonly replay: string;
@@ -35,7 +38,7 @@ compression. It is also given without Java's JIT compiler, whose share falls the
 
 export const ABOUT = `Several systems run the same workload on one machine. After a warm-up they are measured in interleaved rounds (A B, B A,
 A B). Each system keeps its process and data directory for the whole workload, and each round uses new topics. A result
-is the median of the rounds with its range. The ratio to Kafka is computed per round, and the table shows its median.
+is the median of the rounds with its range. The ratio to Kafka is computed per round, and shown with its range too.
 
 Throughput is measured in a closed loop with a limit on unacknowledged bytes. Latency is measured in an open loop from
 each record's intended send time, which avoids coordinated omission, and is recorded in an HdrHistogram. It includes the
@@ -62,10 +65,10 @@ export function compareRunData(report: CompareReport): BenchRunData {
     kind: 'compare',
     bench: 'compare',
     title: 'System comparison',
-    about: ABOUT,
+    about: [...cautionsOf(report), ABOUT].join('\n\n'),
     replay: report.replay,
     machine: report.machine,
-    versions: versionsOf(systems),
+    versions: { ...versionsOf(systems), ...report.programs },
     startedAt: report.startedAt.toISOString(),
     durationMs: report.durationMs,
     settings,
@@ -81,6 +84,19 @@ export function versionsOf(
   systems: readonly { readonly peer: Peer; readonly version: string }[],
 ): Record<string, string> {
   return Object.fromEntries(systems.map(({ peer, version }) => [peer.name, version]));
+}
+
+export const QUICK_CAUTION = 'A run with --quick is a smoke test. It is too short to compare the systems.';
+
+/** The reasons not to rely on a run, as paragraphs for the top of its report. */
+export function cautionsOf({ settings, backgroundLoad }: Pick<CompareReport, 'settings' | 'backgroundLoad'>): string[] {
+  const cautions = [
+    ...(settings.size === 'quick' ? [QUICK_CAUTION] : []),
+    ...((backgroundLoad ?? 0) > BACKGROUND_LOAD_MAX
+      ? ['Other programs competed for the CPUs during this run. Repeat it on an idle machine.']
+      : []),
+  ];
+  return cautions.map((text) => `**${text}**`);
 }
 
 /** The name of the figure with the share of the CPUs that other programs used, in percent. */

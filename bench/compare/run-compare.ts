@@ -1,5 +1,6 @@
 /** Implements `mqlab bench compare`: finds the systems, measures them and returns run data. */
 import type { BenchRunData } from '@mqlab/reports/run-data.ts';
+import { programVersions } from '../conditions.ts';
 import { withMemoryReserve } from '../load/memory-reserve.ts';
 import { backgroundLoadMeter } from '../load/process-usage.ts';
 import { thisMachine } from '../machine.ts';
@@ -83,6 +84,7 @@ async function compare(options: RunCompareOptions, touched: string): Promise<Ben
   if (isNeutral) await measureCeilings({ workloads, pairs: Math.min(pairs, 3), progress }, recorder, failures);
   return compareRunData({
     machine: thisMachine(),
+    programs: programVersions(),
     startedAt,
     durationMs: performance.now() - began,
     replay: options.replay,

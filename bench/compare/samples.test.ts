@@ -13,6 +13,7 @@ test('the ratio is taken pair by pair, not between medians', () => {
   const samples = [...of('mqlab', [10, 40, 20]), ...of('kafka', [10, 10, 10])];
   const [mqlab, kafka] = figuresOf(samples);
   expect(mqlab).toMatchObject({ system: 'mqlab', median: 20, min: 10, max: 40, pairs: 3, ratioToKafka: 2 });
+  expect(mqlab!.ratioRange).toEqual({ min: 1, max: 4 });
   expect(kafka).toMatchObject({ system: 'kafka', median: 10, ratioToKafka: 1 });
   const uneven = figuresOf([...of('mqlab', [1, 2, 30]), ...of('kafka', [1, 1, 10])])[0]!;
   expect(uneven.ratioToKafka).toBe(2);
@@ -75,4 +76,21 @@ test('run data of a comparison are accepted by the reports, with pictures, and t
   expect(page).toMatch(/400.MB\/s/);
   expect(Object.keys(data.charts)).toEqual(['produce-throughput', 'latency-records-1k-at-50-of-its-maximum']);
   expect(files.get('charts/bench-compare.produce-throughput.svg')).toContain('<svg');
+});
+
+test('the report gives the range of a ratio, and says first if the run was quick or the machine busy', () => {
+  const page = (size: string, backgroundLoad: number) => {
+    const data = compareRunData({
+      machine: { cpu: 'c', cores: 2, memoryBytes: 1e9, kernel: 'k', node: 'v26' },
+      ...{ startedAt: new Date(0), durationMs: 1, replay: 'npx mqlab bench compare', pairs: 3 },
+      ...{ workloads: [], systems: [], skipped: [], failures: [], settings: { size }, backgroundLoad },
+      samples: [...of('mqlab', [10, 40, 20]), ...of('kafka', [10, 10, 10])],
+    });
+    checkRunData(data, 'the comparison');
+    return renderReports([data]).get('bench-compare.md')!;
+  };
+  expect(page('full', 0.05)).toContain('| 2× (1–4) |');
+  expect(page('full', 0.05)).not.toMatch(/smoke test|Other programs competed/);
+  expect(page('quick', 0.05)).toMatch(/^# .*\n\n\*\*A run with --quick is a smoke test/);
+  expect(page('full', 0.5)).toMatch(/^# .*\n\n\*\*Other programs competed/);
 });

@@ -43,7 +43,7 @@ export function figuresOf(samples: readonly Sample[]): BenchResult[] {
       version,
       ...spread,
       pairs: own.length,
-      ...(ratio === null ? {} : { ratioToKafka: ratio.median }),
+      ...(ratio === null ? {} : { ratioToKafka: ratio.median, ratioRange: { min: ratio.min, max: ratio.max } }),
     };
   });
 }

@@ -88,6 +88,9 @@ test('a file for Kafka’s tools is validated, and may not take the name of anot
     expect(() => load({ compression: 'brotli' })).toThrow(/compression "brotli"; allowed: "none", "gzip"/);
     expect(() => load({ client: 'java' })).toThrow('client "java"; allowed: "kafka-tools"');
     expect(() => load({ client: undefined })).toThrow('client is missing; allowed: "kafka-tools"');
+    expect(() => load({ recordsPerSecond: 100 })).toThrow(
+      'megabytes 200 at recordsPerSecond 100; allowed: a round of at most 300 seconds',
+    );
     expect(() => load({}, 'zstd')).toThrow('two workloads are named zstd');
   } finally {
     rmSync(directory, { recursive: true, force: true });

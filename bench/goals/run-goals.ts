@@ -6,6 +6,7 @@ import { Recorder } from '../compare/recorder.ts';
 import { findSystems, type Skipped, type System } from '../compare/session.ts';
 import { PAYLOAD_SETTING } from '../compare/tools/production.ts';
 import { productionWorkloads } from '../compare/workload.ts';
+import { programVersions } from '../conditions.ts';
 import { withMemoryReserve } from '../load/memory-reserve.ts';
 import { backgroundLoadMeter } from '../load/process-usage.ts';
 import { thisMachine } from '../machine.ts';
@@ -75,6 +76,7 @@ async function measureGoals(options: RunGoalsOptions, touched: string, other?: S
     .filter(({ goal, value }) => goal.demand !== undefined || value !== null);
   const data = goalsRunData({
     machine: thisMachine(),
+    programs: programVersions(),
     startedAt,
     durationMs: performance.now() - began,
     replay: options.replay,

@@ -6,6 +6,9 @@
  */
 import { pairedRatios, type Spread, spreadOf } from './statistics.ts';
 
+/** Above this share of the CPUs used by other programs, the machine counts as shared. */
+export const BACKGROUND_LOAD_MAX = 0.2;
+
 export interface Round {
   /** Measured rounds count from 0. Warm-up rounds have negative indexes. */
   readonly index: number;

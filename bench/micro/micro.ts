@@ -5,6 +5,7 @@ import { benchRunSchema } from '@mqlab/reports/run-data.ts';
 import { Bench } from 'tinybench';
 import { thisMachine } from '../machine.ts';
 import { medianFigure, spreadOf } from '../measure/statistics.ts';
+import { thisRelease } from '../release.ts';
 import { microTasks } from './tasks.ts';
 import { measureTransfer, type TransferPair } from './transfer.ts';
 
@@ -76,7 +77,7 @@ export async function runMicro(options: MicroOptions): Promise<BenchRunData> {
     about: ABOUT,
     replay: options.replay,
     machine: thisMachine(),
-    versions: { mqlab: version },
+    versions: { mqlab: thisRelease() },
     startedAt: startedAt.toISOString(),
     durationMs: Date.now() - startedAt.getTime(),
     settings: {

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { type BenchRunData, benchRunSchema } from '@mqlab/reports/run-data.ts';
 import { thisMachine } from '../machine.ts';
+import { thisRelease } from '../release.ts';
 import { measureScale, type ScaleParts } from './scale.ts';
 import { PARTITIONS_PER_TOPIC, PLANS } from './scale-plan.ts';
 import { scaleCharts, scaleResults } from './scale-results.ts';
@@ -45,7 +46,7 @@ export async function runScale(options: ScaleRunOptions): Promise<BenchRunData> 
     about: ABOUT,
     replay: options.replay,
     machine: thisMachine(),
-    versions: { mqlab: version },
+    versions: { mqlab: thisRelease() },
     startedAt: startedAt.toISOString(),
     durationMs: Date.now() - startedAt.getTime(),
     settings: {

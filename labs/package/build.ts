@@ -7,11 +7,11 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, resolve } from 'node:path';
+import { readManifest } from '@mqlab/bench/release.ts';
 import { type OutputOptions, type RolldownOptions, rolldown } from 'rolldown';
 import { bundlePage } from '../console/bundle-page.ts';
 import { SHIPPED_SCRIPT } from '../console/page-files.ts';
 import { labNames } from '../kit/registry.ts';
-import { readManifest } from '../kit/release.ts';
 import { bundleEngine } from '../playground/engine/bundle.ts';
 import { SHIPPED } from '../playground/engine/engine.ts';
 import { licencesOf } from './licences.ts';

@@ -7,8 +7,6 @@ import { isTiered, PARTITION_DISK_SHARE, type TopicDemand } from './demand.ts';
 import type { Question } from './question.ts';
 import type { ClusterPlan } from './size-cluster.ts';
 
-/** Above this share of the CPUs used by other programs, the machine counts as shared. */
-export const BACKGROUND_LOAD_MAX = 0.2;
 const BROKERS_USUAL_MAX = 200;
 
 /** The cluster of the validation. Links of 16 Mbit/s keep three brokers network-bound on two shared cores. */

@@ -59,7 +59,7 @@ export async function measureFloors(
 
 /** Workloads with the same key send the same requests to the sink. */
 function producerKey({ workload, payload }: ToolLoad): string {
-  return JSON.stringify([producerProperties(workload), payload.name]);
+  return JSON.stringify([producerProperties(workload), workload.recordsPerSecond, payload.name]);
 }
 
 function producerOnly(load: ToolLoad): ToolLoad {

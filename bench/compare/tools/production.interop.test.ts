@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { recordPayload } from '../../payload.ts';
 import { kafkaToolsMissing, withKafkaTools } from '../../peers/kafka/tools.ts';
 import { mqlabBroker } from '../../peers/mqlab/mqlab.ts';
+import { thisRelease } from '../../release.ts';
 import { runCompare } from '../run-compare.ts';
 import { loadWorkloads } from '../workload.ts';
 
@@ -12,13 +13,19 @@ test('Kafka’s tools run three replicas, TLS, zstd and a consumer group togethe
 }, async (context) => {
   if (missing !== null) context.skip(missing);
   const data = await runCompare({
-    workloads: loadWorkloads(['all-together']).map((workload) => ({ ...workload, megabytes: 2 })),
+    workloads: loadWorkloads(['all-together']).map((workload) => ({
+      ...workload,
+      megabytes: 2,
+      recordsPerSecond: 1000,
+    })),
     peers: [mqlabBroker],
     ...{ pairs: 1, quick: true, neutral: false, replay: 'replay', progress: () => {}, onSkipped: () => {} },
   });
   expect(data.limits.slice(2)).toEqual([]);
   const result = (name: string) => data.results.find(({ metric }) => metric === name)!.median;
   expect(result('produce and consume CPU time per GB')).toBeGreaterThan(0);
+  expect(result('produce rate')).toBeLessThan(1100);
+  expect(data.versions).toEqual({ mqlab: thisRelease(), Java: expect.stringMatching(/ \d+/) });
   expect(result('log bytes per payload byte')).toBeGreaterThan(0.1);
   expect(result('log bytes per payload byte')).toBeLessThan(0.4);
   expect(data.tables.floors!.rows).toEqual([

@@ -74,7 +74,8 @@ async function transfer(session: Session, topic: string, load: ToolLoad): Promis
   // Only a cluster has client settings. Its other brokers are idle.
   const pids = clientSettings === undefined ? all : all.slice(0, workload.replicationFactor);
   const { records, bytes } = sizeOf(load);
-  const run: ToolRun = { address, topic, records, settings: clientSettings ?? {} };
+  const { recordsPerSecond } = workload;
+  const run: ToolRun = { address, topic, records, recordsPerSecond, settings: clientSettings ?? {} };
   const withCpu = async <Result>(name: string, work: () => Promise<Result>): Promise<[Result, Metrics]> => {
     const stopwatch = cpuStopwatch(pids);
     const result = await work();
@@ -108,7 +109,7 @@ async function transfer(session: Session, topic: string, load: ToolLoad): Promis
     'produce throughput': produced.bytesPerSecond,
     'produce rate': produced.recordsPerSecond,
     ...produceCpu,
-    // In a closed loop, this latency is mostly time in the producer's buffer and not in the server.
+    // Without a fixed rate, this latency is mostly time in the producer's buffer and not in the server.
     'acknowledged p50 by ProducerPerformance': produced.p50Ms,
     'acknowledged p99 by ProducerPerformance': produced.p99Ms,
     'acknowledged p99.9 by ProducerPerformance': produced.p999Ms,

@@ -6,7 +6,9 @@ import {
   checkProperties,
   DESCRIPTION,
   integer,
+  integerOr,
   NAME,
+  WorkloadError,
   YES_OR_NO,
 } from '../../load/workload-checks.ts';
 
@@ -30,6 +32,8 @@ export interface ToolWorkload {
   readonly lingerMs: number;
   /** A consumer group reads the topic after the producer (`backlog`) or at the same time (`live`). */
   readonly consumer: (typeof CONSUMERS)[number];
+  /** At `max`, latency is mostly time in the producer's buffer. A fixed rate makes it comparable between systems. */
+  readonly recordsPerSecond: number | 'max';
   /** The payload per round, before compression. */
   readonly megabytes: number;
 }
@@ -46,16 +50,33 @@ const PROPERTIES: Readonly<Record<keyof ToolWorkload, Check>> = {
   batchBytes: integer(1, 1_000_000),
   lingerMs: integer(0, 10_000),
   consumer: among(CONSUMERS),
+  recordsPerSecond: integerOr('max', 1, 100_000_000),
   megabytes: integer(1, 10_000),
 };
 
+/** Well below the time after which a tool is killed. */
+const ROUND_SECONDS_MAX = 300;
+const QUICK_ROUND_SECONDS = 2;
+/** An order is about 1 KB. */
+const RECORDS_PER_MEGABYTE = 1_000;
+
 export function parseToolWorkload(value: unknown, origin: string): ToolWorkload {
-  return checkProperties<ToolWorkload>(value, PROPERTIES, origin);
+  const workload = checkProperties<ToolWorkload>(value, PROPERTIES, origin);
+  const { megabytes, recordsPerSecond } = workload;
+  if (megabytes > megabytesIn(ROUND_SECONDS_MAX, workload))
+    throw new WorkloadError(
+      `${origin}: megabytes ${megabytes} at recordsPerSecond ${recordsPerSecond}; allowed: a round of at most ${ROUND_SECONDS_MAX} seconds`,
+    );
+  return workload;
+}
+
+function megabytesIn(seconds: number, { recordsPerSecond: rate }: ToolWorkload): number {
+  return rate === 'max' ? Number.POSITIVE_INFINITY : (rate * seconds) / RECORDS_PER_MEGABYTE;
 }
 
 /** Shortens a workload for `--quick`. */
 export function shortenedToolWorkload(workload: ToolWorkload): ToolWorkload {
-  return { ...workload, megabytes: Math.min(workload.megabytes, 10) };
+  return { ...workload, megabytes: Math.min(workload.megabytes, 10, megabytesIn(QUICK_ROUND_SECONDS, workload)) };
 }
 
 export function producerProperties({ acks, batchBytes, lingerMs, compression }: ToolWorkload): Record<string, string> {

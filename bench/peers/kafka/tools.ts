@@ -33,6 +33,8 @@ export interface ToolRun {
   readonly address: string;
   readonly topic: string;
   readonly records: number;
+  /** The producer's rate. Default: no limit. */
+  readonly recordsPerSecond?: number | 'max';
   /** Client properties. */
   readonly settings: Readonly<Record<string, string>>;
 }
@@ -79,9 +81,11 @@ export class KafkaTools {
   }
 
   /** @throws Error unless all records were acknowledged. */
-  async produce({ address, topic, records, settings }: ToolRun, payload: Payload): Promise<ProducerPerformance> {
+  async produce(run: ToolRun, payload: Payload): Promise<ProducerPerformance> {
+    const { address, topic, records, recordsPerSecond = 'max', settings } = run;
     const output = await this.#producer.run('org.apache.kafka.tools.ProducerPerformance', [
-      ...['--bootstrap-server', address, '--topic', topic, '--num-records', String(records), '--throughput', '-1'],
+      ...['--bootstrap-server', address, '--topic', topic, '--num-records', String(records)],
+      ...['--throughput', recordsPerSecond === 'max' ? '-1' : String(recordsPerSecond)],
       ...['--payload-file', this.fileOf(payload).path, '--payload-delimiter', '\\x1e'],
       ...['--command-config', this.#configFile('producer', settings), '--reporting-interval', '600000'],
     ]);

@@ -233,10 +233,12 @@ describe.skipIf(needsOwned)('edges', { timeout: 60_000 }, () => {
     const groupId = freshName('w46');
     await findCoordinator(wire, groupId);
     const opaque = [Buffer.from(Array.from({ length: 256 }, (_, i) => 255 - i)), Buffer.alloc(0)];
+    // Both members get their ids first, so that their joins are sent within the initial delay on a slow machine too.
+    const ids = await Promise.all([wire, other].map((at) => at.ask(JoinGroup, 9, joinBody(groupId, ''))));
     const began = Date.now();
-    const first = await join(wire, groupId, { metadata: opaque[0]! });
-    const second = await join(other, groupId, { metadata: opaque[1]! });
-    const [one, two] = [await first.answer(), await second.answer()];
+    const first = wire.send(JoinGroup, 9, joinBody(groupId, ids[0]!.memberId, { metadata: opaque[0]! }));
+    const second = other.send(JoinGroup, 9, joinBody(groupId, ids[1]!.memberId, { metadata: opaque[1]! }));
+    const [one, two] = [await first(), await second()];
     expect(Date.now() - began).toBeGreaterThanOrEqual(initialDelayMs - 10);
     expect([one.generationId, two.generationId]).toEqual([1, 1]);
     const [leader, follower] = one.leader === one.memberId ? [one, two] : [two, one];

@@ -2,7 +2,7 @@
  * Detects that a replay differs from the run that created its token, which can happen after a change to the broker, a
  * client or a lab.
  */
-import { commitOf, thisRelease } from '../release.ts';
+import { commitOf, thisRelease } from '@mqlab/bench/release.ts';
 import type { OtherHistory } from '../verdict.ts';
 import { olderTokenOf } from './older-tokens.ts';
 import type { Replay } from './replay-token.ts';

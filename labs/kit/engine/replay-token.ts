@@ -5,9 +5,9 @@
  * the plan itself, so it survives changes to the search.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { thisRelease } from '@mqlab/bench/release.ts';
 import { CLIENT_NAMES, type ClientName } from '../drivers/driver.ts';
 import { canonicalJson } from '../history/history-text.ts';
-import { thisRelease } from '../release.ts';
 import { TARGET_KINDS, type TargetKind } from '../targets/target.ts';
 
 export interface Replay {

@@ -1,5 +1,5 @@
+import { thisRelease } from '@mqlab/bench/release.ts';
 import { expect, test } from 'vitest';
-import { thisRelease } from '../release.ts';
 import { verdictLine } from '../verdict.ts';
 import { parseReplayToken, replayToken, tokenOfRun } from './replay-token.ts';
 import { runReplay } from './run-replay.ts';

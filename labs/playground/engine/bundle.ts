@@ -9,16 +9,16 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { readManifest } from '@mqlab/bench/release.ts';
 import { standIns } from '@mqlab/core/ports/browser/stand-ins.ts';
 import { rolldown } from 'rolldown';
 import { bundleView } from '../../kit/bundle-view.ts';
 import { packageFolder } from '../../kit/package-folder.ts';
 import { labNames } from '../../kit/registry.ts';
-import { readManifest } from '../../kit/release.ts';
 
 const TOP = resolve(import.meta.dirname, '../../..');
 /** Files of this project that the worker reads to narrate stories. */
-const OWN_FILES = ['reports/package.json', 'labs/questions/text.phrases.md'];
+const OWN_FILES = ['labs/package.json', 'reports/package.json', 'labs/questions/text.phrases.md'];
 const ENTRY = '\0engine';
 /** Third-party files: manifests for version numbers, the input records, and SQLite. */
 const CARRIED = [
@@ -37,7 +37,7 @@ export async function bundleEngine(modules = new Set<string>()): Promise<Buffer>
   const files: [path: string, bytes: Buffer][] = [
     ['engine.js', Buffer.from(await bundleScript(modules))],
     ['view.js', Buffer.from(await bundleView(join(TOP, 'labs/playground/page/entry.ts'), modules, 'view'))],
-    ['/labs/package.json', Buffer.from(JSON.stringify(readManifest()))],
+    ['/bench/package.json', Buffer.from(JSON.stringify(readManifest()))],
     ...OWN_FILES.map((path): [string, Buffer] => [`/${path}`, readFileSync(join(TOP, path))]),
     ...CARRIED.map((path): [string, Buffer] => {
       const [, name = '', rest = ''] = /^((?:@[^/]+\/)?[^/]+)\/(.*)$/.exec(path) ?? [];
