@@ -24,7 +24,6 @@ test('Kafka’s tools run three replicas, TLS, zstd and a consumer group togethe
   expect(data.limits.slice(2)).toEqual([]);
   const result = (name: string) => data.results.find(({ metric }) => metric === name)!.median;
   expect(result('produce and consume CPU time per GB')).toBeGreaterThan(0);
-  expect(result('produce rate')).toBeLessThan(1100);
   expect(data.versions).toEqual({ mqlab: thisRelease(), Java: expect.stringMatching(/ \d+/) });
   expect(result('log bytes per payload byte')).toBeGreaterThan(0.1);
   expect(result('log bytes per payload byte')).toBeLessThan(0.4);

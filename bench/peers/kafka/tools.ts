@@ -80,16 +80,23 @@ export class KafkaTools {
     return file;
   }
 
-  /** @throws Error unless all records were acknowledged. */
+  /**
+   * At a fixed rate, the result leaves out the first quarter of the records. They would dominate the tail latency,
+   * because they wait for the producer to connect.
+   *
+   * @throws Error unless all records were acknowledged.
+   */
   async produce(run: ToolRun, payload: Payload): Promise<ProducerPerformance> {
     const { address, topic, records, recordsPerSecond = 'max', settings } = run;
+    const warmup = recordsPerSecond === 'max' ? 0 : Math.floor(records / 4);
     const output = await this.#producer.run('org.apache.kafka.tools.ProducerPerformance', [
       ...['--bootstrap-server', address, '--topic', topic, '--num-records', String(records)],
       ...['--throughput', recordsPerSecond === 'max' ? '-1' : String(recordsPerSecond)],
+      ...(warmup > 0 ? ['--warmup-records', String(warmup)] : []),
       ...['--payload-file', this.fileOf(payload).path, '--payload-delimiter', '\\x1e'],
       ...['--command-config', this.#configFile('producer', settings), '--reporting-interval', '600000'],
     ]);
-    return complete(parseProducerPerformance(output), records, output);
+    return complete(parseProducerPerformance(output), records - warmup, output);
   }
 
   /**
