@@ -7,7 +7,7 @@ import { type KafkaTools, withKafkaTools } from '../peers/kafka/tools.ts';
 import type { Recorder } from './recorder.ts';
 import { Session, type System } from './session.ts';
 import { measureFloors } from './tools/floors.ts';
-import { measureToolRounds, type Step, stepsOf } from './tools/tool-rounds.ts';
+import { measureToolRounds, type Step, stepOf } from './tools/tool-rounds.ts';
 import type { ToolLoad } from './tools/tool-run.ts';
 import { TOOL_CLIENT } from './tools/tool-workload.ts';
 
@@ -71,7 +71,7 @@ export async function measureWithTools(options: NeutralOptions, recorder: Record
       },
     }),
   );
-  const steps = [...stepsOf(loads, () => GROUP), endToEndStep(tools, options)];
+  const steps = [...loads.map((load) => stepOf(GROUP, load)), endToEndStep(tools, options)];
   const systems = options.systems.filter(({ peer }) => peer.speaksKafka);
   const open = (system: System): Promise<Session> => Session.open(system, false);
   await measureToolRounds({ systems, open, steps, pairs, progress }, { recorder, failures });

@@ -4,6 +4,7 @@ import { kafkaToolsMissing, withKafkaTools } from '../../peers/kafka/tools.ts';
 import { mqlabBroker } from '../../peers/mqlab/mqlab.ts';
 import { thisRelease } from '../../release.ts';
 import { runCompare } from '../run-compare.ts';
+import { Session } from '../session.ts';
 import { loadWorkloads } from '../workload.ts';
 
 const missing = kafkaToolsMissing();
@@ -13,11 +14,7 @@ test('Kafka’s tools run three replicas, TLS, zstd and a consumer group togethe
 }, async (context) => {
   if (missing !== null) context.skip(missing);
   const data = await runCompare({
-    workloads: loadWorkloads(['all-together']).map((workload) => ({
-      ...workload,
-      megabytes: 2,
-      recordsPerSecond: 1000,
-    })),
+    workloads: loadWorkloads(['all-together']).map((workload) => ({ ...workload, megabytes: 2 })),
     peers: [mqlabBroker],
     ...{ pairs: 1, quick: true, neutral: false, replay: 'replay', progress: () => {}, onSkipped: () => {} },
   });
@@ -39,5 +36,20 @@ test('a tool that fails is reported, and values survive the payload file', { tim
     expect(tools.fileOf(payload).meanBytes).toBe(6);
     const run = { address: '127.0.0.1:1', topic: 't', records: 1, settings: { acks: 'some' } };
     await expect(tools.produce(run, payload)).rejects.toThrow(/ProducerPerformance exited with 1/);
+  });
+});
+
+test('a fixed rate paces the producer, and the result leaves out its start', { timeout: 120_000 }, async (context) => {
+  if (missing !== null) context.skip(missing);
+  const session = await Session.open({ peer: mqlabBroker, version: '0' }, false);
+  context.onTestFinished(() => session.close());
+  const [topic] = await session.newTopics(1, 1);
+  await withKafkaTools(async (tools) => {
+    const payload = recordPayload(['order'], 'real', 'one record');
+    const run = { address: session.running.address, topic: topic!.name, records: 400, settings: {} };
+    expect((await tools.produce(run, payload)).records).toBe(400);
+    const began = performance.now();
+    expect((await tools.produce({ ...run, recordsPerSecond: 200 }, payload)).records).toBe(300);
+    expect(performance.now() - began).toBeGreaterThan(1_900);
   });
 });

@@ -12,7 +12,7 @@ import { REFERENCE } from '../samples.ts';
 import { Session, type System } from '../session.ts';
 import { rehearseStart } from '../start-up.ts';
 import { measureFloors } from './floors.ts';
-import { measureToolRounds, stepsOf } from './tool-rounds.ts';
+import { measureToolRounds, stepOf } from './tool-rounds.ts';
 import type { ToolWorkload } from './tool-workload.ts';
 
 export interface ProductionOptions {
@@ -37,9 +37,9 @@ export async function measureProduction(options: ProductionOptions, findings: Fi
   const loads = options.workloads.map((workload) => ({ tools, workload, payload }));
   for (const [tls, some] of Map.groupBy(loads, ({ workload }) => workload.tls)) {
     const brokers = Math.max(...some.map(({ workload }) => workload.replicationFactor));
-    const steps = stepsOf(some, ({ workload }) => `Workload ${workload.name}`).map((step, at) => ({
-      ...step,
-      isFor: (system: System) => runs(system, some[at]!.workload),
+    const steps = some.map((load) => ({
+      ...stepOf(`Workload ${load.workload.name}`, load),
+      isFor: (system: System) => runs(system, load.workload),
     }));
     const open = (system: System): Promise<Session> => Session.openCluster(system, { brokers, tls });
     await measureToolRounds({ systems, open, steps, pairs, progress }, findings);

@@ -30,38 +30,20 @@ export interface ToolRounds {
 const WARMUP_ROUNDS = 2;
 /**
  * A JIT compiler optimizes a method after some thousand calls, and a round with full batches has too few requests for
- * that. So the first warm-up round sends little data, uncompressed and with one record of 1 KB per batch. With half as
- * much, Kafka's CPU time for three replicas still fell by two fifths during the measured rounds.
+ * that. So the first warm-up round sends little data, with one record of 1 KB per batch. With half as much, Kafka's CPU
+ * time for three replicas still fell by two fifths during the measured rounds.
  */
 export function firstWarmupOf(load: ToolLoad): ToolLoad {
-  const megabytes = Math.min(40, load.workload.megabytes / 4);
-  return { ...load, workload: { ...load.workload, compression: 'none', batchBytes: 1_500, megabytes } };
+  const { workload } = load;
+  return { ...load, workload: { ...workload, batchBytes: 1_500, megabytes: Math.min(40, workload.megabytes / 4) } };
 }
 
-/**
- * Returns the steps of loads that run on the same servers. Loads with the same replication factor cause the same
- * requests, so each server runs the first warm-up round only for the largest of them.
- */
-export function stepsOf(loads: readonly ToolLoad[], groupOf: (load: ToolLoad) => string): Step[] {
-  const replicasOf = ({ workload }: ToolLoad): number => workload.replicationFactor;
-  const largestFirst = loads.toSorted((a, b) => b.workload.megabytes - a.workload.megabytes);
-  const warmups = new Map(
-    [...Map.groupBy(largestFirst, replicasOf)].map(([replicas, [largest]]) => [
-      replicas,
-      { load: firstWarmupOf(largest!), done: new Set<Session>() },
-    ]),
-  );
-  return loads.map((load) => ({
-    group: groupOf(load),
+export function stepOf(group: string, load: ToolLoad): Step {
+  return {
+    group,
     workload: load.workload.name,
-    async run(session, { index }) {
-      if (index !== -WARMUP_ROUNDS) return runToolWorkload(session, load);
-      const warmup = warmups.get(replicasOf(load))!;
-      if (warmup.done.has(session)) return {};
-      warmup.done.add(session);
-      return runToolWorkload(session, warmup.load);
-    },
-  }));
+    run: (session, { index }) => runToolWorkload(session, index === -WARMUP_ROUNDS ? firstWarmupOf(load) : load),
+  };
 }
 
 export async function measureToolRounds(options: ToolRounds, { recorder, failures }: Findings): Promise<void> {
