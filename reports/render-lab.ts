@@ -191,11 +191,10 @@ function unplacedBlocks(run: LabRunData, placed: ReadonlySet<string>): string[] 
 /** The table of the machine, versions and settings. Benchmark reports also use it. */
 export function environment(run: RunData): string[] {
   const machine = run.machine;
+  const durationName = 'bench' in run ? 'Duration' : 'Time in searches and measurements';
   const rows: [string, string][] = [
     ['Started', formatInstant(run.startedAt)],
-    ...(run.durationMs === undefined
-      ? []
-      : [['Time in searches and measurements', formatQuantity(run.durationMs, 'ms')] as [string, string]]),
+    ...(run.durationMs === undefined ? [] : [[durationName, formatQuantity(run.durationMs, 'ms')] as [string, string]]),
     ['CPU', `${markdownText(machine.cpu)}, ${formatNumber(machine.cores)} cores`],
     ['Memory', formatQuantity(machine.memoryBytes, 'bytes')],
     ['Operating system', markdownText(machine.kernel)],

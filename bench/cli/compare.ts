@@ -66,10 +66,10 @@ async function compare(flags: CompareFlags, writeReports: ReportWriter): Promise
   const pairs =
     flags.pairs === undefined ? (quick ? PAIRS_QUICK : PAIRS) : wholeNumber('--pairs', flags.pairs, 1, PAIRS_MAX);
   const { runCompare } = await import('../compare/run-compare.ts');
-  const { QUICK_CAUTION } = await import('../compare/report.ts');
   const { jsonLine } = await import('../compare/samples.ts');
   await warnIfBusy();
   const progress = new Progress();
+  const cautions: string[] = [];
   const data = await runCompare({
     workloads,
     peers: flags.system.length === 0 ? peers : peers.filter(({ name }) => flags.system.includes(name)),
@@ -85,6 +85,7 @@ async function compare(flags: CompareFlags, writeReports: ReportWriter): Promise
       ...(flags.tools ? [] : ['--no-tools']),
     ].join(' '),
     progress: (text) => progress.show('bench compare', 0, 0, text),
+    onCaution: (text) => cautions.push(text),
     onSkipped: ({ name, why }) => {
       progress.clear();
       process.stderr.write(`Skipped ${name}: ${why}\n`);
@@ -93,8 +94,7 @@ async function compare(flags: CompareFlags, writeReports: ReportWriter): Promise
   progress.clear();
   if (flags.json) for (const result of data.results) console.log(jsonLine(withJsonName(result)));
   else await print(data.results);
-  for (const limit of data.limits.slice(2)) process.stderr.write(`${limit}\n`);
-  if (quick) process.stderr.write(`${QUICK_CAUTION}\n`);
+  for (const limit of [...data.limits.slice(2), ...cautions]) process.stderr.write(`${limit}\n`);
   await writeReports(flags.out, { runs: [data] });
   if (!flags.json) console.log(`Report: ${join(flags.out, 'bench-compare.md')} and ${join(flags.out, 'index.html')}`);
 }

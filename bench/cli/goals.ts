@@ -58,6 +58,7 @@ async function goals(flags: GoalsFlags, writeReports: ReportWriter): Promise<voi
   const { lines, data, failures } = await runGoals({
     peers,
     parts: parts.filter(({ name, isOptional }) => (flags.part.length === 0 ? !isOptional : flags.part.includes(name))),
+    isSubset: flags.part.length > 0,
     pairs,
     quick,
     against,

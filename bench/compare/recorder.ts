@@ -36,6 +36,8 @@ const METRICS: readonly (readonly [name: string, metric: Metric])[] = [
   ['memory idle', LOWER('bytes')],
   ['memory peak', LOWER('bytes')],
   ['CPU usage idle', LOWER('%')],
+  ['CPU usage of the brokers', LOWER('cores')],
+  ['CPU usage of the machine', LOWER('%')],
   ['bytes by sendfile', HIGHER('bytes')],
   ['bytes by copy', LOWER('bytes')],
 ];

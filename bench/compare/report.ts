@@ -9,6 +9,7 @@ import { compareCharts } from './charts.ts';
 import type { Floor } from './recorder.ts';
 import { figuresOf, OURS, type Sample } from './samples.ts';
 import type { Skipped, System } from './session.ts';
+import { MACHINE_LOAD } from './tools/tool-run.ts';
 import type { ToolWorkload } from './tools/tool-workload.ts';
 import type { CompareWorkload } from './workload.ts';
 
@@ -36,19 +37,39 @@ export const ABOUT_TOOLS = `Kafka's ProducerPerformance and ConsumerPerformance 
 latter send JSON to a cluster. For both, CPU time is that of the brokers that hold the topic, per GB of payload before
 compression. It is also given without Java's JIT compiler, whose share falls the longer a broker runs.`;
 
-export const ABOUT = `Several systems run the same workload on one machine. After a warm-up they are measured in interleaved rounds (A B, B A,
+const ABOUT_ROUNDS = `Several systems run the same workload on one machine. After a warm-up they are measured in interleaved rounds (A B, B A,
 A B). Each system keeps its process and data directory for the whole workload, and each round uses new topics. A result
-is the median of the rounds with its range. The ratio to Kafka is computed per round, and shown with its range too.
+is the median of the rounds with its range. The ratio to Kafka is computed per round, and shown with its range too.`;
 
-Throughput is measured in a closed loop with a limit on unacknowledged bytes. Latency is measured in an open loop from
-each record's intended send time, which avoids coordinated omission, and is recorded in an HdrHistogram. It includes the
-load generator's delay, which is also reported separately. Payloads are random text. CPU time and memory come from /proc
-and cover all processes of a server.
+const ABOUT_GENERATOR = `With mqlab's load generator, throughput is measured in a closed loop with a limit on unacknowledged bytes. Latency is
+measured in an open loop from each record's intended send time, which avoids coordinated omission, and is recorded in an
+HdrHistogram. It includes the load generator's delay, which is also reported separately. Payloads are random text. CPU
+time and memory come from /proc and cover all processes of a server.`;
 
-${ABOUT_TOOLS}
+const ABOUT_PRODUCTION = `A production workload runs on one broker per replica. With three or more, \`min.insync.replicas\` is 2. TLS applies to
+clients and to replication. ProducerPerformance measures latency from the actual send time, in whole milliseconds, so it
+does not correct for coordinated omission.`;
 
-Dirty pages are flushed to disk before each measurement. Kafka and mqlab release the page cache of a deleted topic
+const ABOUT_FLOOR = `The floor estimates the least CPU time that a broker needs. It is that of a server that only reads requests and responds
+(the null sink), plus steps such as the checksum and the write. It omits the handling of fetch requests.`;
+
+const ABOUT_CACHE = `Dirty pages are flushed to disk before each measurement. Kafka and mqlab release the page cache of a deleted topic
 immediately. Consumers read data that was just written, so it comes from the page cache.`;
+
+export const ABOUT = [ABOUT_ROUNDS, ABOUT_GENERATOR, ABOUT_TOOLS, ABOUT_CACHE].join('\n\n');
+
+/** Describes only the methods that the run used. */
+function methodOf({ workloads, floors = [] }: CompareReport): string[] {
+  const production = workloads.filter((workload) => 'client' in workload);
+  return [
+    ABOUT_ROUNDS,
+    ...(production.length < workloads.length ? [ABOUT_GENERATOR] : []),
+    ABOUT_TOOLS,
+    ...(production.length > 0 ? [ABOUT_PRODUCTION] : []),
+    ...(floors.length > 0 ? [ABOUT_FLOOR] : []),
+    ABOUT_CACHE,
+  ];
+}
 
 const LIMITS = [
   'Clients and servers share the cores of one machine and communicate over loopback.',
@@ -65,7 +86,7 @@ export function compareRunData(report: CompareReport): BenchRunData {
     kind: 'compare',
     bench: 'compare',
     title: 'System comparison',
-    about: [...cautionsOf(report), ABOUT].join('\n\n'),
+    about: [...cautionsOf(report).map((text) => `**${text}**`), ...methodOf(report)].join('\n\n'),
     replay: report.replay,
     machine: report.machine,
     versions: { ...versionsOf(systems), ...report.programs },
@@ -86,17 +107,30 @@ export function versionsOf(
   return Object.fromEntries(systems.map(({ peer, version }) => [peer.name, version]));
 }
 
-export const QUICK_CAUTION = 'A run with --quick is a smoke test. It is too short to compare the systems.';
+/** From this CPU usage of the machine on, in percent, threads often wait for a CPU. */
+const SATURATED_PERCENT = 85;
 
-/** The reasons not to rely on a run, as paragraphs for the top of its report. */
-export function cautionsOf({ settings, backgroundLoad }: Pick<CompareReport, 'settings' | 'backgroundLoad'>): string[] {
-  const cautions = [
-    ...(settings.size === 'quick' ? [QUICK_CAUTION] : []),
+/** The reasons not to rely on a run. */
+export function cautionsOf({
+  settings,
+  backgroundLoad,
+  samples,
+}: Pick<CompareReport, 'settings' | 'backgroundLoad' | 'samples'>): string[] {
+  const saturated = figuresOf(samples).filter(
+    ({ metric, median }) => metric === MACHINE_LOAD && median >= SATURATED_PERCENT,
+  );
+  return [
+    ...(settings.size === 'quick'
+      ? ['A run with --quick is a smoke test. It is too short to compare the systems.']
+      : []),
     ...((backgroundLoad ?? 0) > BACKGROUND_LOAD_MAX
       ? ['Other programs competed for the CPUs during this run. Repeat it on an idle machine.']
       : []),
+    ...saturated.map(
+      ({ workload, system }) =>
+        `The CPUs were saturated while ${system} ran the workload ${workload}, so its latencies include waiting for a CPU. Compare latency on a machine with more cores.`,
+    ),
   ];
-  return cautions.map((text) => `**${text}**`);
 }
 
 /** The name of the figure with the share of the CPUs that other programs used, in percent. */

@@ -7,12 +7,13 @@ import { thisMachine } from '../machine.ts';
 import { orderPayload } from '../orders.ts';
 import type { Payload } from '../payload.ts';
 import { kafkaToolsMissing, withKafkaTools } from '../peers/kafka/tools.ts';
+import { mqlab, mqlabBroker } from '../peers/mqlab/mqlab.ts';
 import type { Peer } from '../peers/peer.ts';
 import { measureCeilings, nullSink } from './ceiling.ts';
 import { type Findings, measureStartUps, measureWorkload } from './compare.ts';
 import { measureWithTools, toolSettings } from './performance-tools.ts';
 import { Recorder } from './recorder.ts';
-import { compareRunData } from './report.ts';
+import { cautionsOf, compareRunData } from './report.ts';
 import { findSystems, type Skipped } from './session.ts';
 import { measureProduction, PAYLOAD_SETTING } from './tools/production.ts';
 import { shortenedToolWorkload, type ToolWorkload } from './tools/tool-workload.ts';
@@ -30,6 +31,8 @@ export interface RunCompareOptions {
   readonly replay: string;
   readonly progress: (text: string) => void;
   readonly onSkipped: (skipped: Skipped) => void;
+  /** Receives each reason not to rely on the results, after the last measurement. */
+  readonly onCaution?: (text: string) => void;
 }
 
 const NEUTRAL_RECORDS = { full: 1_000_000, quick: 50_000 };
@@ -50,7 +53,11 @@ async function compare(options: RunCompareOptions, touched: string): Promise<Ben
   const production = options.workloads.flatMap((each) =>
     'client' in each ? (quick ? shortenedToolWorkload(each) : each) : [],
   );
-  const peers = workloads.length > 0 ? options.peers : options.peers.filter(({ speaksKafka }) => speaksKafka);
+  // A production workload starts single brokers, and the report lists the settings of the peer.
+  const peers =
+    workloads.length > 0
+      ? options.peers
+      : options.peers.flatMap((peer) => (peer === mqlab ? mqlabBroker : peer.speaksKafka ? peer : []));
   const { systems, skipped } = await findSystems(peers);
   const isNeutral = options.neutral && workloads.length > 0;
   const toolsMissing = isNeutral || production.length > 0 ? kafkaToolsMissing() : null;
@@ -82,7 +89,7 @@ async function compare(options: RunCompareOptions, touched: string): Promise<Ben
       settings[PAYLOAD_SETTING] = payload.name;
     });
   if (isNeutral) await measureCeilings({ workloads, pairs: Math.min(pairs, 3), progress }, recorder, failures);
-  return compareRunData({
+  const report = {
     machine: thisMachine(),
     programs: programVersions(),
     startedAt,
@@ -97,5 +104,7 @@ async function compare(options: RunCompareOptions, touched: string): Promise<Ben
     backgroundLoad: backgroundLoad(),
     failures,
     settings,
-  });
+  };
+  for (const text of cautionsOf(report)) options.onCaution?.(text);
+  return compareRunData(report);
 }

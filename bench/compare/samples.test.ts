@@ -79,18 +79,23 @@ test('run data of a comparison are accepted by the reports, with pictures, and t
 });
 
 test('the report gives the range of a ratio, and says first if the run was quick or the machine busy', () => {
-  const page = (size: string, backgroundLoad: number) => {
+  const page = (size: string, backgroundLoad: number, machineLoad = 50) => {
     const data = compareRunData({
       machine: { cpu: 'c', cores: 2, memoryBytes: 1e9, kernel: 'k', node: 'v26' },
       ...{ startedAt: new Date(0), durationMs: 1, replay: 'npx mqlab bench compare', pairs: 3 },
       ...{ workloads: [], systems: [], skipped: [], failures: [], settings: { size }, backgroundLoad },
-      samples: [...of('mqlab', [10, 40, 20]), ...of('kafka', [10, 10, 10])],
+      samples: [
+        ...of('mqlab', [10, 40, 20]),
+        ...of('kafka', [10, 10, 10]),
+        ...of('kafka', [machineLoad]).map((each) => ({ ...each, metric: 'CPU usage of the machine', unit: '%' })),
+      ],
     });
     checkRunData(data, 'the comparison');
     return renderReports([data]).get('bench-compare.md')!;
   };
   expect(page('full', 0.05)).toContain('| 2× (1–4) |');
-  expect(page('full', 0.05)).not.toMatch(/smoke test|Other programs competed/);
+  expect(page('full', 0.05)).not.toMatch(/smoke test|Other programs competed|saturated/);
+  expect(page('full', 0.05, 95)).toContain('**The CPUs were saturated while kafka ran the workload w,');
   expect(page('quick', 0.05)).toMatch(/^# .*\n\n\*\*A run with --quick is a smoke test/);
   expect(page('full', 0.5)).toMatch(/^# .*\n\n\*\*Other programs competed/);
 });

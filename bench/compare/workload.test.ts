@@ -89,7 +89,7 @@ test('a file for Kafka’s tools is validated, and may not take the name of anot
     expect(() => load({ client: 'java' })).toThrow('client "java"; allowed: "kafka-tools"');
     expect(() => load({ client: undefined })).toThrow('client is missing; allowed: "kafka-tools"');
     expect(() => load({ recordsPerSecond: 100 })).toThrow(
-      'megabytes 200 at recordsPerSecond 100; allowed: a round of at most 300 seconds',
+      'megabytes 200; allowed: at most 30, which takes 300 seconds at recordsPerSecond 100',
     );
     expect(() => load({}, 'zstd')).toThrow('two workloads are named zstd');
   } finally {

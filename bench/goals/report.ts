@@ -50,7 +50,7 @@ export function goalsRunData(report: GoalsReport): BenchRunData {
     kind: 'compare',
     bench: 'goals',
     title: 'Performance goals',
-    about: [...cautionsOf(report), ABOUT, ...(lost === null ? [] : [lost])].join('\n\n'),
+    about: [...cautionsOf(report).map((text) => `**${text}**`), ABOUT, ...(lost === null ? [] : [lost])].join('\n\n'),
     replay: report.replay,
     machine: report.machine,
     versions: { ...versionsOf(systems), ...report.programs },

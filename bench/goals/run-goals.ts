@@ -23,6 +23,8 @@ import { goalsRunData } from './report.ts';
 export interface RunGoalsOptions {
   readonly peers: readonly Peer[];
   readonly parts: readonly Part[];
+  /** The user selected the parts, so the report leaves out the goals of the others. */
+  readonly isSubset?: boolean;
   readonly pairs: number;
   readonly quick: boolean;
   /** A commit whose broker is measured in the same rounds and evaluated too. */
@@ -88,7 +90,7 @@ async function measureGoals(options: RunGoalsOptions, touched: string, other?: S
     floors,
     backgroundLoad: backgroundLoad(),
     failures,
-    lines,
+    lines: options.isSubset ? lines.filter(({ outcome }) => outcome !== 'not measured') : lines,
     settings: {
       size: quick ? 'quick' : 'full',
       parts: seconds.join(', '),

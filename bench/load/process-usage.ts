@@ -104,6 +104,13 @@ export function backgroundLoadMeter(): () => number | null {
   return () => Math.max(0, othersSeconds() - before) / ((performance.now() - beganMs) / 1000) / cpus().length;
 }
 
+/** Returns a function that reports the share of all CPUs that was not idle since this call. */
+export function machineLoadMeter(): () => number {
+  const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
+  const [beganMs, before] = [performance.now(), idleMs()];
+  return () => Math.max(0, 1 - (idleMs() - before) / (performance.now() - beganMs) / cpus().length);
+}
+
 /** Makes `rssBytesPeak` start again from the current RSS. If the kernel does not allow that, it keeps the old peak. */
 export function resetPeakRss(pids: readonly number[]): void {
   try {

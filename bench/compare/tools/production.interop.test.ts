@@ -14,13 +14,21 @@ test('Kafka’s tools run three replicas, TLS, zstd and a consumer group togethe
 }, async (context) => {
   if (missing !== null) context.skip(missing);
   const data = await runCompare({
-    workloads: loadWorkloads(['all-together']).map((workload) => ({ ...workload, megabytes: 2 })),
+    workloads: loadWorkloads(['all-together']).map((workload) => ({
+      ...workload,
+      megabytes: 2,
+      recordsPerSecond: 5000,
+    })),
     peers: [mqlabBroker],
     ...{ pairs: 1, quick: true, neutral: false, replay: 'replay', progress: () => {}, onSkipped: () => {} },
   });
   expect(data.limits.slice(2)).toEqual([]);
   const result = (name: string) => data.results.find(({ metric }) => metric === name)!.median;
   expect(result('produce and consume CPU time per GB')).toBeGreaterThan(0);
+  expect(result('CPU usage of the brokers')).toBeGreaterThan(0);
+  expect(result('CPU usage of the machine')).toBeGreaterThan(0);
+  expect(data.about).toContain('from the actual send time');
+  expect(data.about).not.toContain('intended send time');
   expect(data.versions).toEqual({ mqlab: thisRelease(), Java: expect.stringMatching(/ \d+/) });
   expect(result('log bytes per payload byte')).toBeGreaterThan(0.1);
   expect(result('log bytes per payload byte')).toBeLessThan(0.4);

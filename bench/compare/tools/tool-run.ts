@@ -10,7 +10,7 @@ import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { cachedWindow } from '../../load/cached-window.ts';
 import { withPrefaultedMemory } from '../../load/memory-reserve.ts';
 import { cacheSegments, writeBack } from '../../load/page-cache.ts';
-import { cpuStopwatch, diskBytesRead, resetPeakRss, usageOfAll } from '../../load/process-usage.ts';
+import { cpuStopwatch, diskBytesRead, machineLoadMeter, resetPeakRss, usageOfAll } from '../../load/process-usage.ts';
 import { awaitLeaders, logBytesOn } from '../../load/transfer.ts';
 import type { Payload } from '../../payload.ts';
 import type { KafkaTools, ToolRun } from '../../peers/kafka/tools.ts';
@@ -22,6 +22,7 @@ export const DRAIN_CPU = 'drain CPU time per GB';
 export const LIVE_CPU = 'produce and consume CPU time per GB';
 /** The suffix of a CPU metric that leaves out a JVM's compiler threads. V8's compiler always counts. */
 export const WITHOUT_JIT = ' without Java’s JIT compiler';
+export const MACHINE_LOAD = 'CPU usage of the machine';
 export const LOG_RATIO = 'log bytes per payload byte';
 
 /** The results by metric. Null where this platform cannot measure it. */
@@ -102,9 +103,11 @@ async function transfer(session: Session, topic: string, load: ToolLoad): Promis
       await tools.abort();
       throw error;
     });
-  const [[produced], produceCpu] = await withPrefaultedMemory(() =>
-    withCpu(isLive ? 'produce and consume CPU time' : 'produce CPU time', produce),
-  );
+  const [[produced], produceCpu] = await withPrefaultedMemory(async () => {
+    const usage = recordsPerSecond === 'max' ? null : usageMeter(pids);
+    const [result, cpu] = await withCpu(isLive ? 'produce and consume CPU time' : 'produce CPU time', produce);
+    return [result, { ...cpu, ...usage?.() }] as const;
+  });
   const metrics: Metrics = {
     'produce throughput': produced.bytesPerSecond,
     'produce rate': produced.recordsPerSecond,
@@ -128,4 +131,17 @@ async function transfer(session: Session, topic: string, load: ToolLoad): Promis
     });
   }
   return { ...metrics, 'memory peak': usageOfAll(pids)?.rssBytesPeak ?? null };
+}
+
+/** At a fixed rate, CPU usage says more than CPU time per GB. It also shows whether latency includes waiting for a CPU. */
+function usageMeter(pids: readonly number[]): () => Metrics {
+  const [beganMs, stopwatch, machineLoad] = [performance.now(), cpuStopwatch(pids), machineLoadMeter()];
+  return () => {
+    const [used, seconds] = [stopwatch(), (performance.now() - beganMs) / 1000];
+    return {
+      'CPU usage of the brokers': used && used.all / seconds,
+      [`CPU usage of the brokers${WITHOUT_JIT}`]: used && used.withoutJit / seconds,
+      [MACHINE_LOAD]: machineLoad() * 100,
+    };
+  };
 }

@@ -50,7 +50,7 @@ const PROPERTIES: Readonly<Record<keyof ToolWorkload, Check>> = {
   batchBytes: integer(1, 1_000_000),
   lingerMs: integer(0, 10_000),
   consumer: among(CONSUMERS),
-  recordsPerSecond: integerOr('max', 1, 100_000_000),
+  recordsPerSecond: integerOr('max', 10, 100_000_000),
   megabytes: integer(1, 10_000),
 };
 
@@ -63,9 +63,10 @@ const RECORDS_PER_MEGABYTE = 1_000;
 export function parseToolWorkload(value: unknown, origin: string): ToolWorkload {
   const workload = checkProperties<ToolWorkload>(value, PROPERTIES, origin);
   const { megabytes, recordsPerSecond } = workload;
-  if (megabytes > megabytesIn(ROUND_SECONDS_MAX, workload))
+  const megabytesMax = Math.floor(megabytesIn(ROUND_SECONDS_MAX, workload));
+  if (megabytes > megabytesMax)
     throw new WorkloadError(
-      `${origin}: megabytes ${megabytes} at recordsPerSecond ${recordsPerSecond}; allowed: a round of at most ${ROUND_SECONDS_MAX} seconds`,
+      `${origin}: megabytes ${megabytes}; allowed: at most ${megabytesMax}, which takes ${ROUND_SECONDS_MAX} seconds at recordsPerSecond ${recordsPerSecond}`,
     );
   return workload;
 }
