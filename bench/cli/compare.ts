@@ -105,7 +105,8 @@ async function print(results: readonly BenchResult[]): Promise<void> {
     group.endsWith(workload) ? group : `${group} (${workload})`;
   for (const [heading, rows] of Map.groupBy(results, headingOf)) {
     console.log(`\n${heading}`);
-    const cells = rows.map((row) => {
+    const byMetric = [...Map.groupBy(rows, ({ metric }) => metric).values()].flat();
+    const cells = byMetric.map((row) => {
       const { metric, system, unit, median, min, max } = row;
       const range = min === max ? '' : `${formatQuantity(min, unit)} to ${formatQuantity(max, unit)}`;
       return [metric, system, formatQuantity(median, unit), range, ratioText(row)];

@@ -2,7 +2,7 @@
 import type { BarChart, ChartSpec, LineChart } from '@mqlab/reports/chart-spec.ts';
 import type { BenchResult } from '@mqlab/reports/run-data.ts';
 import { START_UP } from './start-up.ts';
-import { LIVE_CPU } from './tools/tool-run.ts';
+import { LIVE_CPU, WITHOUT_JIT } from './tools/tool-run.ts';
 
 const SOURCE = 'measured on this machine in interleaved rounds; median and range';
 const MB = 1e6;
@@ -20,7 +20,14 @@ export function compareCharts(results: readonly BenchResult[]): Record<string, C
     'drain-throughput': bars(results, 'drain throughput', 'Backlog drain throughput', 'throughput', 'MB/s', MB),
     'produce-cpu': bars(results, 'produce CPU time per GB', 'Server CPU time, produce', 'CPU time per GB', 's', 1),
     'drain-cpu': bars(results, 'drain CPU time per GB', 'Server CPU time, backlog drain', 'CPU time per GB', 's', 1),
-    'live-cpu': bars(results, LIVE_CPU, 'Server CPU time, produce and consume', 'CPU time per GB', 's', 1),
+    'live-cpu': bars(
+      results,
+      LIVE_CPU + WITHOUT_JIT,
+      'Server CPU time without JIT compilation, produce and consume',
+      'CPU time per GB',
+      's',
+      1,
+    ),
     'memory-peak': bars(results, 'memory peak', 'Peak memory', 'resident memory', 'MB', MB),
     'start-up': bars(
       results,

@@ -48,10 +48,11 @@ time and memory come from /proc and cover all processes of a server.`;
 
 const ABOUT_PRODUCTION = `A production workload runs on one broker per replica. With three or more, \`min.insync.replicas\` is 2. TLS applies to
 clients and to replication. ProducerPerformance measures latency from the actual send time, in whole milliseconds, so it
-does not correct for coordinated omission.`;
+does not correct for coordinated omission. Latency ends at the acknowledgement: end-to-end latency is not measured.`;
 
 const ABOUT_FLOOR = `The floor estimates the least CPU time that a broker needs. It is that of a server that only reads requests and responds
-(the null sink), plus steps such as the checksum and the write. It omits the handling of fetch requests.`;
+(the null sink), plus steps such as the checksum and the write. It omits the handling of fetch requests. With
+replicas or a live consumer, much of the distance to it cannot be removed.`;
 
 const ABOUT_CACHE = `Dirty pages are flushed to disk before each measurement. Kafka and mqlab release the page cache of a deleted topic
 immediately. Consumers read data that was just written, so it comes from the page cache.`;
@@ -73,7 +74,7 @@ function methodOf({ workloads, floors = [] }: CompareReport): string[] {
 
 const LIMITS = [
   'Clients and servers share the cores of one machine and communicate over loopback.',
-  'The load generator’s timers have a resolution of about 1 ms. Latencies far below that cannot be distinguished from its delay.',
+  'The timers of mqlab’s load generator have a resolution of about 1 ms. Latencies far below that cannot be distinguished from its delay.',
 ];
 
 export function compareRunData(report: CompareReport): BenchRunData {
@@ -116,8 +117,12 @@ export function cautionsOf({
   backgroundLoad,
   samples,
 }: Pick<CompareReport, 'settings' | 'backgroundLoad' | 'samples'>): string[] {
-  const saturated = figuresOf(samples).filter(
-    ({ metric, median }) => metric === MACHINE_LOAD && median >= SATURATED_PERCENT,
+  const loads = samples.filter(({ metric }) => metric === MACHINE_LOAD);
+  const saturated = [...Map.groupBy(loads, ({ workload, system }) => `${workload} on ${system}`)].flatMap(
+    ([where, rounds]) => {
+      const count = rounds.filter(({ value }) => value >= SATURATED_PERCENT).length;
+      return count === 0 ? [] : `${count} of ${rounds.length} rounds of ${where}`;
+    },
   );
   return [
     ...(settings.size === 'quick'
@@ -126,10 +131,11 @@ export function cautionsOf({
     ...((backgroundLoad ?? 0) > BACKGROUND_LOAD_MAX
       ? ['Other programs competed for the CPUs during this run. Repeat it on an idle machine.']
       : []),
-    ...saturated.map(
-      ({ workload, system }) =>
-        `The CPUs were saturated while ${system} ran the workload ${workload}, so its latencies include waiting for a CPU. Compare latency on a machine with more cores.`,
-    ),
+    ...(saturated.length > 0
+      ? [
+          `The CPUs were saturated in ${saturated.join(', and ')}. Those latencies include waiting for a CPU, so compare latency on a machine with more cores.`,
+        ]
+      : []),
   ];
 }
 

@@ -95,7 +95,7 @@ test('the report gives the range of a ratio, and says first if the run was quick
   };
   expect(page('full', 0.05)).toContain('| 2× (1–4) |');
   expect(page('full', 0.05)).not.toMatch(/smoke test|Other programs competed|saturated/);
-  expect(page('full', 0.05, 95)).toContain('**The CPUs were saturated while kafka ran the workload w,');
+  expect(page('full', 0.05, 95)).toContain('**The CPUs were saturated in 1 of 1 rounds of w on kafka.');
   expect(page('quick', 0.05)).toMatch(/^# .*\n\n\*\*A run with --quick is a smoke test/);
   expect(page('full', 0.5)).toMatch(/^# .*\n\n\*\*Other programs competed/);
 });

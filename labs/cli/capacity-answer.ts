@@ -118,7 +118,8 @@ export async function answerOf(flags: QuestionFlags): Promise<Answer> {
     ...(flags.instance === undefined ? [assumedHardware(hardware, known, source)] : []),
     ...(catalog.prices === CATALOG.prices && !hardware.freeReplication ? assumedPrices(question, plan) : []),
     (constants.cluster === undefined ? '' : 'A client cannot measure the CPU time of your brokers. ') +
-      `CPU costs were measured for ${system} on a ${machine.cores}-core machine${shared}.` +
+      `CPU costs were measured for ${system} on a ${machine.cores}-core machine${shared}. ` +
+      'They assume large batches, and can be several times higher at low rates.' +
       (isRecorded ? ' Use --measure to measure yours.' : ''),
     validationNote(question, plan),
   ];

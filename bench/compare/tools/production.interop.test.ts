@@ -25,7 +25,10 @@ test('Kafka’s tools run three replicas, TLS, zstd and a consumer group togethe
   expect(data.limits.slice(2)).toEqual([]);
   const result = (name: string) => data.results.find(({ metric }) => metric === name)!.median;
   expect(result('produce and consume CPU time per GB')).toBeGreaterThan(0);
-  expect(result('CPU usage of the brokers')).toBeGreaterThan(0);
+  const gigabytesPerSecond = result('produce throughput') / 1e9;
+  expect(result('CPU usage of the brokers')).toBeCloseTo(
+    result('produce and consume CPU time per GB') * gigabytesPerSecond,
+  );
   expect(result('CPU usage of the machine')).toBeGreaterThan(0);
   expect(data.about).toContain('from the actual send time');
   expect(data.about).not.toContain('intended send time');

@@ -103,15 +103,25 @@ async function transfer(session: Session, topic: string, load: ToolLoad): Promis
       await tools.abort();
       throw error;
     });
-  const [[produced], produceCpu] = await withPrefaultedMemory(async () => {
-    const usage = recordsPerSecond === 'max' ? null : usageMeter(pids);
-    const [result, cpu] = await withCpu(isLive ? 'produce and consume CPU time' : 'produce CPU time', produce);
-    return [result, { ...cpu, ...usage?.() }] as const;
+  const cpuName = isLive ? 'produce and consume CPU time' : 'produce CPU time';
+  const [[[produced], produceCpu], machineLoad] = await withPrefaultedMemory(async () => {
+    const meter = machineLoadMeter();
+    return [await withCpu(cpuName, produce), meter()] as const;
   });
+  const coresOf = (suffix: string): number | null => {
+    const secondsPerGb = produceCpu[`${cpuName} per GB${suffix}`];
+    return secondsPerGb == null ? null : (secondsPerGb * produced.bytesPerSecond) / 1e9;
+  };
   const metrics: Metrics = {
     'produce throughput': produced.bytesPerSecond,
     'produce rate': produced.recordsPerSecond,
     ...produceCpu,
+    // At a fixed rate, CPU time per GB depends on the rate, and latency on whether a CPU was free.
+    ...(recordsPerSecond !== 'max' && {
+      'CPU usage of the brokers': coresOf(''),
+      [`CPU usage of the brokers${WITHOUT_JIT}`]: coresOf(WITHOUT_JIT),
+      [MACHINE_LOAD]: machineLoad * 100,
+    }),
     // Without a fixed rate, this latency is mostly time in the producer's buffer and not in the server.
     'acknowledged p50 by ProducerPerformance': produced.p50Ms,
     'acknowledged p99 by ProducerPerformance': produced.p99Ms,
@@ -131,17 +141,4 @@ async function transfer(session: Session, topic: string, load: ToolLoad): Promis
     });
   }
   return { ...metrics, 'memory peak': usageOfAll(pids)?.rssBytesPeak ?? null };
-}
-
-/** At a fixed rate, CPU usage says more than CPU time per GB. It also shows whether latency includes waiting for a CPU. */
-function usageMeter(pids: readonly number[]): () => Metrics {
-  const [beganMs, stopwatch, machineLoad] = [performance.now(), cpuStopwatch(pids), machineLoadMeter()];
-  return () => {
-    const [used, seconds] = [stopwatch(), (performance.now() - beganMs) / 1000];
-    return {
-      'CPU usage of the brokers': used && used.all / seconds,
-      [`CPU usage of the brokers${WITHOUT_JIT}`]: used && used.withoutJit / seconds,
-      [MACHINE_LOAD]: machineLoad() * 100,
-    };
-  };
 }
