@@ -57,6 +57,7 @@ replicas or a live consumer, much of the distance to it cannot be removed.`;
 const ABOUT_CACHE = `Dirty pages are flushed to disk before each measurement. Kafka and mqlab release the page cache of a deleted topic
 immediately. Consumers read data that was just written, so it comes from the page cache.`;
 
+/** @deprecated A report describes only the methods that its run used. */
 export const ABOUT = [ABOUT_ROUNDS, ABOUT_GENERATOR, ABOUT_TOOLS, ABOUT_CACHE].join('\n\n');
 
 /** Describes only the methods that the run used. */
@@ -111,12 +112,24 @@ export function versionsOf(
 /** From this CPU usage of the machine on, in percent, threads often wait for a CPU. */
 const SATURATED_PERCENT = 85;
 
+/** `node:zlib` has zstd from Node.js 22.15 and 23.8 on. */
+function hasNativeZstd(nodeVersion: string): boolean {
+  const [major = 0, minor = 0] = nodeVersion.slice(1).split('.').map(Number);
+  return major > 23 || (major === 23 && minor >= 8) || (major === 22 && minor >= 15);
+}
+
+interface Conditions extends Pick<CompareReport, 'settings' | 'backgroundLoad' | 'samples'> {
+  readonly machine: Pick<Machine, 'node'>;
+  readonly workloads?: CompareReport['workloads'];
+}
+
 /** The reasons not to rely on a run. */
-export function cautionsOf({
-  settings,
-  backgroundLoad,
-  samples,
-}: Pick<CompareReport, 'settings' | 'backgroundLoad' | 'samples'>): string[] {
+export function cautionsOf(report: Conditions): string[] {
+  const { settings, backgroundLoad, samples, machine, workloads = [] } = report;
+  const isZstdSlow =
+    !hasNativeZstd(machine.node) &&
+    samples.some(({ system }) => system === OURS) &&
+    workloads.some((workload) => 'client' in workload && workload.compression === 'zstd');
   const loads = samples.filter(({ metric }) => metric === MACHINE_LOAD);
   const saturated = [...Map.groupBy(loads, ({ workload, system }) => `${workload} on ${system}`)].flatMap(
     ([where, rounds]) => {
@@ -130,6 +143,9 @@ export function cautionsOf({
       : []),
     ...((backgroundLoad ?? 0) > BACKGROUND_LOAD_MAX
       ? ['Other programs competed for the CPUs during this run. Repeat it on an idle machine.']
+      : []),
+    ...(isZstdSlow
+      ? [`Node.js ${machine.node} has no native zstd, so mqlab used a much slower decoder. Use Node.js 24 or newer.`]
       : []),
     ...(saturated.length > 0
       ? [

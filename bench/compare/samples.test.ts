@@ -1,8 +1,8 @@
 import { checkRunData, renderReports } from '@mqlab/reports/index.ts';
 import { expect, test } from 'vitest';
-import { compareRunData } from './report.ts';
+import { cautionsOf, compareRunData } from './report.ts';
 import { figuresOf, jsonLine, type Sample } from './samples.ts';
-import { loadWorkload } from './workload.ts';
+import { loadWorkload, loadWorkloads } from './workload.ts';
 
 const base = { group: 'g', workload: 'w', metric: 'produce throughput', unit: 'bytes/s', betterIs: 'higher' } as const;
 const of = (system: string, values: readonly number[]): Sample[] =>
@@ -98,4 +98,14 @@ test('the report gives the range of a ratio, and says first if the run was quick
   expect(page('full', 0.05, 95)).toContain('**The CPUs were saturated in 1 of 1 rounds of w on kafka.');
   expect(page('quick', 0.05)).toMatch(/^# .*\n\n\*\*A run with --quick is a smoke test/);
   expect(page('full', 0.5)).toMatch(/^# .*\n\n\*\*Other programs competed/);
+});
+
+test('a zstd workload on a Node.js without native zstd gets a caution', () => {
+  const cautions = (node: string, workload: string, system = 'mqlab') =>
+    cautionsOf({ machine: { node }, settings: {}, workloads: loadWorkloads([workload]), samples: of(system, [1]) });
+  expect(cautions('v20.20.2', 'zstd')).toEqual([expect.stringContaining('v20.20.2 has no native zstd')]);
+  expect(cautions('v22.14.0', 'all-together')).toHaveLength(1);
+  expect(cautions('v22.15.0', 'zstd')).toEqual([]);
+  expect(cautions('v20.20.2', 'lz4')).toEqual([]);
+  expect(cautions('v20.20.2', 'zstd', 'kafka')).toEqual([]);
 });
