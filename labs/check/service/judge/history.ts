@@ -76,6 +76,7 @@ export interface RequestEvent {
   /** Set when the dependency responds. */
   outcome?: string;
   isError?: boolean;
+  respondedAtMs?: number;
 }
 
 export interface FaultEvent {

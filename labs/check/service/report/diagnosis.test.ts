@@ -195,6 +195,24 @@ test('the trace of a violation shows each SQL statement with its result, and mer
   ]);
 });
 
+test('the trace shows the result of a held request after the requests of the instance that overtook it', () => {
+  const held = { ...request('m1'), outcome: 'INSERT 0 0', respondedAtMs: 5.5 };
+  const overtaking = second({ ...request('m1'), outcome: 'INSERT 0 1', respondedAtMs: 4.5 });
+  const { story } = diagnosed(
+    'zombie',
+    [fetch(1), held, fault('paused'), second(fetch(1)), overtaking, fault('resumes')],
+    2,
+  );
+  expect(story.map(({ text }) => text).slice(1, -1)).toEqual([
+    'It sent "INSERT m1" to DB.',
+    'paused.',
+    'Instance 2 fetched m1 from orders-0 (offset 1).',
+    'It sent "INSERT m1" to DB (result: INSERT 0 1).',
+    'resumes.',
+    'DB responded to "INSERT m1" of Instance 1 (result: INSERT 0 0).',
+  ]);
+});
+
 test.for(['confluent-kafka-javascript 1.2.0', 'librdkafka 2.8.0'])(
   'a service that uses %s gets the generic auto-commit advice, not that for the Python client',
   (software) => {

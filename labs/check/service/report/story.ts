@@ -1,7 +1,15 @@
 /** Tells the steps of a history that concern one message. Every sentence stands for an observed event. */
 import { groupBy } from '../group-by.ts';
 import { blockerOf } from '../judge/blocker.ts';
-import { type Event, eventsOf, finalReadOf, type History, isPast, type Place } from '../judge/history.ts';
+import {
+  type Event,
+  eventsOf,
+  finalReadOf,
+  type History,
+  isPast,
+  type Place,
+  type RequestEvent,
+} from '../judge/history.ts';
 import type { StoryLine } from '../result.ts';
 import type { Sighting } from '../search/judge.ts';
 import { outcomeOf } from './outcome.ts';
@@ -19,6 +27,13 @@ const LOG_LINES_MAX = 8;
 const LOG_CHARACTERS_MAX = 240;
 const NOTABLE = /error|exception|fail|fatal|panic|warn|drop|skip|giv(e|ing) up|exhaust|crash|timeout|timed out/i;
 
+interface LateResponse
+  extends Pick<Event, 'process' | 'atMs'>,
+    Required<Pick<RequestEvent, 'to' | 'label' | 'outcome'>> {
+  readonly type: 'response';
+}
+type Step = Event | LateResponse;
+
 /** The second argument is not used, and is accepted for programs written against release 3f08882. */
 export function storyOf(sighting: Sighting, _run?: unknown): StoryLine[] {
   const { history } = sighting;
@@ -26,7 +41,7 @@ export function storyOf(sighting: Sighting, _run?: unknown): StoryLine[] {
     new Set(eventsOf(history, 'commit').map(({ group, topic }) => `${group} ${topic}`)).size >
     new Set(eventsOf(history, 'commit').map(({ topic }) => topic)).size;
   const ended = new Set<string>();
-  const lines = eventsAbout(sighting).map((event) => {
+  const lines = withLateResponses(eventsAbout(sighting)).map((event) => {
     const line = lineOf(event, idsOf(sighting), ended.has(event.process), hasGroups);
     if (event.type === 'fault' && ENDINGS.includes(event.label)) ended.add(event.process);
     return line;
@@ -147,6 +162,22 @@ function eventsAbout(sighting: Sighting): Event[] {
   });
 }
 
+/** A result gets its own step if another instance sent a request while the request was pending, because it may depend on that. */
+function withLateResponses(events: readonly Event[]): Step[] {
+  const steps = events.flatMap((event): Step[] => {
+    if (event.type !== 'request' || !event.outcome) return [event];
+    const { process, atMs, to, label, outcome, respondedAtMs = atMs } = event;
+    const isBetween = (other: Event): boolean =>
+      other.type === 'request' && other.process !== process && other.atMs > atMs && other.atMs < respondedAtMs;
+    if (!events.some(isBetween)) return [event];
+    return [
+      { ...event, outcome: '' },
+      { type: 'response', process, atMs: respondedAtMs, to, label, outcome },
+    ];
+  });
+  return steps.sort((a, b) => a.atMs - b.atMs);
+}
+
 function placesOf(history: History, ids: readonly string[]): Place[] {
   const own = finalReadOf(history).messages.filter(({ id }) => ids.includes(id));
   const fetched = eventsOf(history, 'fetch').flatMap(({ topic, partition, records }) =>
@@ -155,7 +186,7 @@ function placesOf(history: History, ids: readonly string[]): Place[] {
   return [...own.flatMap(({ places }) => places), ...fetched];
 }
 
-function lineOf(event: Event, ids: readonly string[], hasEnded: boolean, hasGroups: boolean): StoryLine {
+function lineOf(event: Step, ids: readonly string[], hasEnded: boolean, hasGroups: boolean): StoryLine {
   const { process: from } = event;
   const line = (text: string, label: string, to?: string): StoryLine => ({
     text,
@@ -204,6 +235,15 @@ function lineOf(event: Event, ids: readonly string[], hasEnded: boolean, hasGrou
       const outcome = event.outcome ? ` (result: ${event.outcome})` : '';
       return line(`${from} sent ${what} to ${event.to}${outcome}.`, event.label || own(event.ids), event.to);
     }
+    case 'response':
+      return {
+        ...line(
+          `${event.to} responded to "${event.label}" of ${from} (result: ${event.outcome}).`,
+          event.outcome,
+          from,
+        ),
+        from: event.to,
+      };
     case 'produce':
       return line(`${from} sent ${own(event.ids)} to topic ${event.topic}.`, `Produce ${own(event.ids)}`, KAFKA);
     case 'send':

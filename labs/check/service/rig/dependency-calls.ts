@@ -107,7 +107,8 @@ export class DependencyCalls {
   #onResponse({ request, text, outcome, isError }: Response): void {
     const { name, conversation } = this.#channel;
     const { event, messages = [] } = this.#sent.get(request) ?? {};
-    if (event !== undefined && !event.isError) Object.assign(event, { outcome, isError });
+    if (event !== undefined && !event.isError)
+      Object.assign(event, { outcome, isError, respondedAtMs: performance.now() });
     const found = this.#onText(text, messages);
     if (isError || ['session', 'begin', 'read', 'rollback'].includes(request.role)) return;
     if (this.#decoder.protocol === 'http' || this.#decoder.protocol === 'http2') {
