@@ -11,10 +11,10 @@ import { PAGE, renderPage } from './page.ts';
 import { type Guarantee, RECORDED, type RecordedCheck, type RecordedRow, readRecorded } from './recorded.ts';
 
 /** The table has no column for the faults that only give warnings. */
-const NO_WARNINGS = '--faults=-poison,-tombstone,-add-partition';
+const NO_WARNINGS = '--faults=-poison,-tombstone,-add-partition,-denied';
 const FLAGS: Readonly<Record<Role, readonly string[]>> = {
   consumer: ['--topic', 'orders', '--existing-group', '--effects-http', '--env', 'PAYMENTS_URL={http}', NO_WARNINGS],
-  producer: ['--send', POST_ORDER, '--effects-topic', 'orders', '--env', 'PORT={port}'],
+  producer: ['--send', POST_ORDER, '--effects-topic', 'orders', '--env', 'PORT={port}', NO_WARNINGS],
 };
 const ALL = CLIENTS.flatMap((client) =>
   (['consumer', 'producer'] as const).map((role) => ({ client, role, name: `${client.name} ${role}` })),

@@ -56,6 +56,7 @@ export interface Warning {
     | 'poison'
     | 'add-partition'
     | 'aborted'
+    | 'denied'
     | 'offset-reset'
     | 'dead-letter'
     | 'stall'

@@ -4,6 +4,7 @@ export const aborted: FaultPlugin = {
   description: 'A record of a transaction that its producer aborts.',
   phase: 'last',
   warning: 'aborted',
+  risks: ['aborted'],
   smallerSizes: () => [],
 
   points({ isFirst, search: { rig, feed } }) {

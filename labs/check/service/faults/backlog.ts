@@ -7,6 +7,9 @@ export const POLL_RECORDS = 500;
 /** The first partition gets most of a backlog, so that it alone has more than one poll. */
 const FIRST_SHARE = 0.87;
 const FULL = 600;
+/** For a handler that is this fast. It fills the queues inside clients and services, which often hold 1,000. */
+const LARGE = 5000;
+const LARGE_MESSAGE_MS_MAX = 1.5;
 const SMALLEST = 12;
 /** A full backlog is given if it takes no longer than this. Otherwise it is scaled to `SCALED_MS`. */
 const FULL_MS_MAX = 15_000;
@@ -19,6 +22,7 @@ const PILOT_SIZE_MAX = 90;
 
 function sizeOf(search: Search): number {
   const messageMs = messageMsOf(search.profile);
+  if (messageMs <= LARGE_MESSAGE_MS_MAX && search.profile.messageMs !== null) return LARGE;
   if (FULL * messageMs <= FULL_MS_MAX) return FULL;
   const ms = Math.max(SCALED_MS, 1.6 * intervalToOutlast(search));
   // A service that keeps the order of each key needs several keys for each request in flight.
@@ -55,7 +59,7 @@ export const backlog: FaultPlugin = {
   phase: 'waiting',
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'start' }] : []),
   size: sizeOf,
-  smallerSizes: (_, size) => (size === FULL ? [4 * SMALLEST] : []),
+  smallerSizes: (_, size) => (size < FULL ? [] : [4 * SMALLEST, FULL].filter((each) => each < size)),
 
   async load(scene) {
     const { rig, profile } = scene;
@@ -70,7 +74,8 @@ export const backlog: FaultPlugin = {
     // On a busy machine the pilot can overestimate the handler. A backlog that drains too soon is given again, larger.
     for (let size = pilot; sizeOf(scene) > GROWTH_MIN * size; ) {
       size = sizeOf(scene);
-      const ms = await drain(scene, size, size === FULL ? 0 : 0.8 * size * profile.messageMs);
+      const soonMs = size === LARGE ? 0 : size * (size === FULL ? LARGE_MESSAGE_MS_MAX : 0.8 * profile.messageMs);
+      const ms = await drain(scene, size, soonMs);
       if (ms === null) return;
       profile.messageMs = Math.max(1, ms / size);
     }

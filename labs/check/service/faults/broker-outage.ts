@@ -8,13 +8,32 @@ const EXTENSION = 1.2;
 /** Each pause of such a client is between these multiples of the one before. */
 const GROWTH_MIN = 1.5;
 const NEXT_GAP_MAX = 3;
+/** Clients hide a shorter outage from an idle service. */
+const IDLE_OUTAGE_MS_MIN = 10_000;
 
 export const brokerOutage: FaultPlugin = {
   description:
     'The broker is unreachable for half of --outage. Then the coordinator is unavailable for at least as long.',
   phase: 'waiting',
-  points: ({ produces, midBatch }) => (produces.length > 0 ? produces.slice(0, 1) : midBatch),
+  points: ({ produces, midBatch, isConsumer, search }) => [
+    ...(produces.length > 0 ? produces.slice(0, 1) : midBatch),
+    ...(isConsumer && search.rig.settings.outageMs > IDLE_OUTAGE_MS_MIN ? [{ point: 'idle' }] : []),
+  ],
   smallerSizes: () => [],
+
+  /** A consumer that is at work waits in its commit. An idle one gets the error from its poll. */
+  async load(scene) {
+    const { rig, feed, profile, fault, size } = scene;
+    const { conversation, settings } = rig;
+    const outage = beginOutage(scene, KAFKA, 'down', ({ service }) => service === (fault.service ?? ''));
+    const text = `The broker was unreachable for ${settings.outageMs / 1000} s, while the service was idle.`;
+    conversation.noteFault(KAFKA, 'broker down', text);
+    conversation.noteFailedCall();
+    await rig.wait(settings.outageMs).finally(() => conversation.outages.delete(outage));
+    profile.limits.outageMs = settings.outageMs;
+    for (const instance of rig.running) instance.expireSilentMembers();
+    scene.give(feed.create(size));
+  },
 
   inject: (moment) => async (release) => {
     const { rig, call } = moment;

@@ -1,18 +1,39 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Interceptor } from '../rig/conversation.ts';
+import { awaitEffects } from '../rig/readings.ts';
+import { takesEffect } from './lost-response.ts';
 import type { FaultPlugin } from './plugin.ts';
 import { isWork } from './profile.ts';
+import { hold, note, requestName } from './steps.ts';
 
 const CALLERS = 12;
 /** The latency of a real network, which makes the requests of different callers overlap. */
 const LATENCY_MS = 60;
+/** Apart from the service's own work, how long a second caller may take. It may be waiting for the first one's lock. */
+const OVERTAKING_MS = 800;
 
 export const concurrent: FaultPlugin = {
   description: 'No fault, but several --send commands at once.',
   phase: 'no restart',
-  points: ({ isFirst, search }) => (isFirst && !search.feed.source.isLog ? [{ point: 'callers' }] : []),
-  size: () => CALLERS,
+  points({ isFirst, calls, search }) {
+    const commit = calls.find((each) => each.role === 'commit' && takesEffect(each));
+    return isFirst && !search.feed.source.isLog ? [{ point: 'callers' }, ...(commit ? [commit] : [])] : [];
+  },
+  size: (_, { point }) => (point === 'callers' ? CALLERS : 1),
   smallerSizes: () => [],
+
+  /** Transactions then commit in another order than the one in which they took their sequence numbers. */
+  inject: (moment) => async () => {
+    const { rig, feed, profile } = moment;
+    const second = feed.createIn(0);
+    Object.assign(second, { key: second.id });
+    note(moment, 'delayed', `${requestName(moment)} was delayed, and another caller sent ${second.id}.`);
+    moment.overtakeWith(second);
+    const msMax = OVERTAKING_MS + 2 * profile.workMs;
+    await hold(moment, () => second.isAcknowledged, msMax);
+    const isComplete = second.isAcknowledged && (await awaitEffects(rig, [second], msMax)) !== null;
+    note(moment, 'arrives', `The delayed request arrived${isComplete ? ` after ${second.id} had taken effect` : ''}.`);
+  },
 
   async load(scene) {
     const { rig, feed, size, profile } = scene;

@@ -83,14 +83,15 @@ export async function stopGracefully(search: Search, instance: Instance, sentenc
 }
 
 /** Stops an instance that is no longer needed. If crashes are not being checked, it must not look like one. */
-export async function retire(search: Search, instance: Instance): Promise<void> {
+export async function retire(search: Search, instance: Instance, reason?: string): Promise<void> {
   const { conversation, settings } = search.rig;
+  const when = reason === undefined ? ' while it was idle' : `, because ${reason}`;
   if (settings.replay === undefined && settings.faults.selected.some((kind) => kind.includes('kill'))) {
     instance.kill();
-    return conversation.noteFault(instance.name, 'removed', `${instance.name} was killed (SIGKILL) while it was idle.`);
+    return conversation.noteFault(instance.name, 'removed', `${instance.name} was killed (SIGKILL)${when}.`);
   }
   await search.rig.until(() => conversation.isAllCommitted, COMMIT_WAIT_MS);
-  await stopGracefully(search, instance, 'got SIGTERM while it was idle');
+  await stopGracefully(search, instance, `got SIGTERM${when}`);
 }
 
 /** Stalls all work of the instance while `change` causes a rebalance, until the instance has had time to react. */

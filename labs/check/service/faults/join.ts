@@ -14,6 +14,8 @@ export const join: FaultPlugin = {
   description:
     'A second instance joins the group, in the middle of a batch, during steady traffic or while records are buffered.',
   phase: 'waiting',
+  // A rebalance may move either partition, so it starts while both have work left.
+  hitsAnyMessage: true,
   points({ hasGroup, midBatch, isFirst, search }) {
     const isBuffering = isFirst && search.profile.bufferMs >= BUFFER_MS_MIN;
     return hasGroup ? [...(isBuffering ? [{ point: BUFFERED }] : []), ...midBatch, { point: TRAFFIC }] : [];

@@ -10,6 +10,7 @@ export const leave: FaultPlugin = {
   description: 'A second instance leaves the group, in the middle of a batch or during steady traffic.',
   phase: 'waiting',
   needsPair: true,
+  hitsAnyMessage: true,
   points: ({ hasGroup, midBatch }) => (hasGroup ? [...midBatch, { point: TRAFFIC }] : []),
   whyImpossible: () => platformLacks('sigterm'),
   smallerSizes: () => [],

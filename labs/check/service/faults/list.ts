@@ -4,6 +4,7 @@ import { addPartition } from './add-partition.ts';
 import { backlog } from './backlog.ts';
 import { brokerOutage } from './broker-outage.ts';
 import { concurrent } from './concurrent.ts';
+import { denied } from './denied.ts';
 import { dependencyError } from './dependency-error.ts';
 import { duplicate } from './duplicate.ts';
 import { evict } from './evict.ts';
@@ -14,6 +15,7 @@ import { killBefore } from './kill-before.ts';
 import { leaderChange } from './leader-change.ts';
 import { leave } from './leave.ts';
 import { lostResponse } from './lost-response.ts';
+import { newGroup } from './new-group.ts';
 import { outage } from './outage.ts';
 import { pair } from './pair.ts';
 import type { FaultPlugin } from './plugin.ts';
@@ -39,11 +41,13 @@ export const FAULTS = {
   sigterm,
   zombie,
   sigint,
+  'new-group': newGroup,
   outage,
   pair,
   'broker-outage': brokerOutage,
   join,
   leave,
+  denied,
   aborted,
   'add-partition': addPartition,
   poison,

@@ -1,6 +1,7 @@
 import type { Outage } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { FaultPlugin, Moment, Points, Spot } from './plugin.ts';
+import type { Search } from './profile.ts';
 import { isOvertaken, noteFailure, withTraffic } from './steps.ts';
 
 /** A service that is still at one message after this long is retrying it. */
@@ -13,18 +14,18 @@ export function firstCalls({ calls }: Points): Spot[] {
 
 /** Makes every request on a channel fail. The caller removes the outage from the conversation to heal it. */
 export function beginOutage(
-  moment: Moment,
+  search: Search,
   channel: string,
   mode: Outage['mode'],
   affects: (instance: Instance) => boolean,
 ): Outage {
   const outage: Outage = { channel, mode, affects, failures: [] };
-  moment.rig.conversation.outages.add(outage);
-  setMode(moment, outage, mode);
+  search.rig.conversation.outages.add(outage);
+  setMode(search, outage, mode);
   return outage;
 }
 
-export function setMode({ rig }: Moment, outage: Outage, mode: Outage['mode']): void {
+export function setMode({ rig }: Search, outage: Outage, mode: Outage['mode']): void {
   outage.mode = mode;
   if (mode === 'down') for (const instance of rig.running.filter(outage.affects)) instance.disconnect(outage.channel);
 }

@@ -15,7 +15,7 @@
  * Invariant: a fault does only what can happen in production, heals before it ends, and bounds every wait. A correct
  * service passes whether or not a wait ends early.
  */
-import type { Warning } from '../result.ts';
+import type { ViolationKind, Warning } from '../result.ts';
 import type { Action, Call } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
@@ -71,6 +71,8 @@ export interface Scene extends Search {
   readonly batch: readonly Message[];
   /** Gives messages, and adds them to `batch`. */
   give(messages: readonly Message[], isConcurrent?: boolean): void;
+  /** Gives a message while an earlier send is still blocked, and adds it to `batch`. */
+  overtakeWith(message: Message): void;
   /** Says that the fault did not happen. `isImpossible` means that trying again would not help. */
   skip(reason: string, isImpossible?: boolean): void;
   /** Proposes a further scenario, which is tried next if this one passes. */
@@ -96,6 +98,8 @@ export interface FaultPlugin {
   readonly phase: Phase;
   /** Its violations are warnings of this kind, unless it is named in `--faults` or the check is strict. */
   readonly warning?: Warning['kind'];
+  /** The violations that this covers, besides a loss and a stall. */
+  readonly risks?: readonly ViolationKind[];
   points(points: Points): readonly Spot[];
   /** Why it does not apply to this service, although it has points. */
   whyLeftOut?(search: Search): string | null;
@@ -103,8 +107,12 @@ export interface FaultPlugin {
   whyImpossible?(): string | null;
   /** It starts with two instances in the group. */
   readonly needsPair?: true;
+  /** It fires at the first message that reaches the point, not only in the middle of a partition's batch. */
+  readonly hitsAnyMessage?: true;
+  /** Called before a run begins. */
+  prepare?(search: Search): Promise<void>;
   /** The number of messages of a run, if it is not a small batch. */
-  size?(search: Search): number;
+  size?(search: Search, fault: Scenario): number;
   /** The smaller runs in which to repeat a violation. Default: one, two and three messages. */
   smallerSizes?(fault: Scenario, size: number): readonly number[];
   /** What happens at a point that is a request or a time. */

@@ -26,5 +26,5 @@ async function failLate(moment: Moment): Promise<void> {
   await hold(moment, () => false, SHORT_HOLD_MS + profile.workMs);
   const error = RETRIABLE_ERRORS.Produce;
   noteFailure(moment, error, `${requestName(moment)} was delayed, and then failed with ${error}.`);
-  call.reject!();
+  call.reject!(error);
 }

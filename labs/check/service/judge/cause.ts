@@ -18,6 +18,8 @@ export type Cause =
   | 'unawaited-failure'
   | 'unawaited-produce'
   | 'skipped'
+  | 'dropped-poll'
+  | 'no-offset'
   | 'skipped-on-shutdown'
   | 'commit-first'
   | 'out-of-order-commit'
@@ -30,6 +32,7 @@ export type Cause =
   | 'unflushed-shutdown'
   | 'early-acknowledgement'
   | 'overlapping-sends'
+  | 'late-commit'
   | 'no-deduplication'
   | 'producer-retry'
   | 'own-retry'
@@ -53,6 +56,7 @@ export type Cause =
   | 'stopped-after-rebalance'
   | 'left-paused'
   | 'stopped'
+  | 'stopped-producer'
   | 'hung'
   | 'late-relay'
   | 'sequential'
@@ -88,7 +92,16 @@ export interface Case {
   readonly habits: Habits;
 }
 
-const FAILURES = ['dependency-error', 'lost-response', 'retriable-error', 'leader-change', 'outage', 'broker-outage'];
+const FAILURES = [
+  'dependency-error',
+  'lost-response',
+  'retriable-error',
+  'leader-change',
+  'outage',
+  'broker-outage',
+  'new-group',
+  'denied',
+];
 const REBALANCES = ['zombie', 'join', 'leave', 'evict'];
 const SHUTDOWNS = ['sigterm', 'sigint'];
 const CRASH_LOOP_EXITS = 3;
@@ -163,6 +176,7 @@ function factsOf({ finding, id, history, fault, habits }: Case) {
     isInUnreadTopic: eventsOf(history, 'produce').some(
       ({ topic, ids }) => ids.includes(id) && !habits.outputTopics.has(topic) && !habits.readTopics.has(topic),
     ),
+    isProduced: eventsOf(history, 'produce').some(({ ids }) => ids.includes(id)),
     isOutput: eventsOf(history, 'produce').some(
       ({ topic, ids }) => ids.includes(id) && finding.effect?.includes(topic),
     ),
@@ -224,12 +238,15 @@ function lostByConsumer(facts: Facts): Cause {
   if (facts.hasPoison) return 'poison-batch';
   if (facts.isInUnreadTopic) return 'unread-topic';
   if (facts.isSkippedOnResume) return facts.isFaultless ? 'offset-reset' : 'resumed-late';
+  if (has(['new-group']) && !facts.isRedelivered) return 'no-offset';
+  if (has(FAILURES) && !isStarted && exits === 0 && !facts.isKilled) return 'dropped-poll';
   if (facts.isRedelivered && !facts.isFaultless && !facts.isRetriedBySeek) return 'marked-early';
   if (facts.isFaultless) return 'skipped';
   if (has(['outage']) && isInterrupted) return 'gave-up-interrupted';
   if (facts.isCommittedFirst && !commitsOnTimer && (facts.isKilled || exits > 0) && !facts.isAtProduce)
     return 'commit-first';
   if ((has(FAILURES) || facts.hasGivenUp) && exits === 0 && !facts.isKilled) {
+    if (has(['denied']) && facts.isAtProduce) return 'unawaited-produce';
     return !isStarted ? 'skipped' : has(['outage', 'broker-outage']) ? 'gave-up' : 'unawaited-failure';
   }
   if (facts.isAtProduce) return 'unawaited-produce';
@@ -242,7 +259,7 @@ function lostByConsumer(facts: Facts): Cause {
 
 function lostByProducer(facts: Facts): Cause {
   const { has } = facts;
-  if (has(['concurrent'])) return 'overlapping-sends';
+  if (has(['concurrent'])) return facts.hasRelay && !facts.isProduced ? 'late-commit' : 'overlapping-sends';
   if (!facts.isAcknowledged) return 'dual-write';
   if (facts.hasRelay) return 'unawaited-relay';
   if (facts.hasDatabase) return 'dual-write';
@@ -285,5 +302,6 @@ function stuck({ has, exits, hasPoison, isRepeating, isRedelivered, isProducer, 
   if (has(['backlog']) && (isRepeating || isRedelivered)) return 'poll-interval';
   if (exits >= CRASH_LOOP_EXITS || isBlocked || (has(['duplicate']) && !isRedelivered)) return 'crash-loop';
   if (has(REBALANCES)) return has(['outage']) ? 'left-paused' : 'stopped-after-rebalance';
-  return has(['backlog', 'concurrent']) ? 'hung' : 'stopped';
+  if (has(['backlog', 'concurrent'])) return 'hung';
+  return isProducer && !isConsumed ? 'stopped-producer' : 'stopped';
 }

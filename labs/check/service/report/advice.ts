@@ -100,6 +100,16 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
     'The service moved past the message without processing it. It dropped fetched records, for example when it paused, seeked or filtered.',
     'Commit only the offsets of records that the handler has processed, not the position of the consumer. If the client library drops the records, upgrade it.',
   ],
+  'dropped-poll': [
+    'keeps-failing',
+    'After the error, the service dropped a record that it had fetched but not started, and a later commit passed it.',
+    'After an error, process the rest of the poll, or seek each of its partitions back to the first unprocessed record. If the service already does, upgrade its client library.',
+  ],
+  'no-offset': [
+    'keeps-failing',
+    'After the failed call, the service did not return to the message. It may seek to the committed offset, which a new group lacks.',
+    'Seek to the offset of the first unprocessed record of each partition, not to the committed offset.',
+  ],
   'skipped-on-shutdown': [
     'lost',
     'On shutdown, the service committed messages that it had fetched but not started.',
@@ -159,6 +169,11 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
     'lost',
     'Concurrent sends interfered with each other, for example by sharing a sequence number or a buffer.',
     'Do not share per-message state between callers. If the client library does, upgrade it, or send one batch at a time.',
+  ],
+  'late-commit': [
+    'dual-write',
+    'The relay moved past the event before its transaction had committed. Sequence numbers and timestamps are not in commit order.',
+    'Select the events that are not yet marked as sent, not those after the last sequence number or timestamp.',
   ],
   'no-deduplication': [
     'consume-once',
@@ -275,6 +290,11 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
     'keeps-failing',
     'The service kept running after the fault, but stopped processing.',
     `Reconnect and retry, or exit when the consumer has stopped, so that the service is restarted. Give calls a timeout, and locks an expiry. ${LONGER}`,
+  ],
+  'stopped-producer': [
+    'lost',
+    'The service kept running after the fault, but no longer published messages.',
+    `Replace a producer or a connection that an error has left unusable, such as after a failed transaction, or exit so that the service is restarted. ${LONGER}`,
   ],
   'late-relay': [
     'dual-write',

@@ -4,6 +4,7 @@
  * The proxies report here. Each request that concerns a message of the current run becomes a `Call` with a fault
  * point, and the interceptors decide what happens to it.
  */
+import type { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import type { Event, EventData } from '../judge/history.ts';
 import type { ProtocolName, Role } from '../protocols/protocol.ts';
 import type { Instance } from './instance.ts';
@@ -38,11 +39,14 @@ export interface Call {
   /** For a Produce request. */
   readonly acks?: number;
   /** Makes a Produce request that is held fail when it is released. */
-  reject?(): void;
+  reject?(error: keyof typeof ErrorCode): void;
 }
 
-/** `error` is a retriable Kafka error or HTTP 503. A promise holds the request until it resolves. */
-export type Action = 'pass' | 'error' | 'disconnect' | 'drop-response' | 'leader-change' | Promise<void>;
+/**
+ * `error` is a retriable Kafka error or HTTP 503, and `denied` a Kafka error that is not retriable. A promise holds the
+ * request until it resolves.
+ */
+export type Action = 'pass' | 'error' | 'denied' | 'disconnect' | 'drop-response' | 'leader-change' | Promise<void>;
 
 export type Interceptor = (call: Call) => Action;
 

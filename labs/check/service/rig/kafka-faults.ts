@@ -10,6 +10,7 @@ import { type CommitRequest, offsetsIn, type ProduceRequest, producedIn } from '
 import type { Message } from './messages.ts';
 
 export const RETRIABLE_ERRORS = { Produce: 'NOT_ENOUGH_REPLICAS', commit: 'COORDINATOR_LOAD_IN_PROGRESS' } as const;
+export const DENIED = 'TOPIC_AUTHORIZATION_FAILED';
 
 /** The requests that only a coordinator serves. */
 const COORDINATOR_APIS =
@@ -25,6 +26,7 @@ const RULES: readonly (readonly [Applied, RuleInput])[] = [
   ['no-coordinator', { action: 'error', error: 'COORDINATOR_NOT_AVAILABLE' }],
   ['error', { api: 'Produce', action: 'error', error: RETRIABLE_ERRORS.Produce }],
   ['error', { action: 'error', error: RETRIABLE_ERRORS.commit }],
+  ['denied', { action: 'error', error: DENIED }],
   ['leader-change', { action: 'error', error: 'NOT_LEADER_OR_FOLLOWER' }],
 ];
 
@@ -79,8 +81,8 @@ export class KafkaFaults {
     const points = conversation.pointsOf(api, messages, instance.service);
     if (api !== 'Fetch') conversation.touch(COMMIT_APIS.includes(api) ? [] : messages);
     const acks = api === 'Produce' ? (body.acks as number) : -1;
-    const reject = (): void => {
-      this.unstoredWrite = ErrorCode[RETRIABLE_ERRORS.Produce];
+    const reject = (error: keyof typeof ErrorCode): void => {
+      this.unstoredWrite = ErrorCode[error];
     };
     const action = conversation.call({ instance, channel: api, label, points, protocol: 'kafka', acks, reject });
     if (action !== 'leader-change' || acks === -1) return action;

@@ -29,7 +29,7 @@ import {
   recordText,
   topicOf,
 } from './kafka-bodies.ts';
-import type { KafkaFaults } from './kafka-faults.ts';
+import { DENIED, type KafkaFaults } from './kafka-faults.ts';
 import { upgradedCommit } from './old-requests.ts';
 import type { Settings } from './setup.ts';
 
@@ -221,6 +221,7 @@ export class KafkaTap implements Translator {
       }
     }
     return ({ responses }: ResponseOf<typeof Fetch>) => {
+      this.#denyPartition(responses);
       for (const entry of this.#instance.isAlive ? responses : []) {
         const topic = topicOf(entry, this.#conversation);
         for (const { partitionIndex: partition, records } of entry.partitions) {
@@ -229,6 +230,18 @@ export class KafkaTap implements Translator {
         }
       }
     };
+  }
+
+  /** Prefers a partition without records, so that the error arrives together with the records of another. */
+  #denyPartition(responses: ResponseOf<typeof Fetch>['responses']): void {
+    const { onDeniedFetch } = this.#instance;
+    const isEmpty = ({ records }: { readonly records: unknown }): boolean => batchesOf(records).length === 0;
+    const entry = onDeniedFetch && responses.find(({ partitions }) => !partitions.every(isEmpty));
+    if (entry === undefined) return;
+    const partition = entry.partitions.findLast(isEmpty) ?? entry.partitions.at(-1)!;
+    Object.assign(partition, { errorCode: ErrorCode[DENIED], records: Buffer.alloc(0) });
+    this.#instance.onDeniedFetch = undefined;
+    onDeniedFetch!(`${topicOf(entry, this.#conversation)}-${partition.partitionIndex}`);
   }
 
   #onPosition(place: Place): void {

@@ -49,7 +49,8 @@ export async function confirm(
         const sighting = last.sightings.find((each) => each.kind === kind);
         if (sighting === undefined && (at < sizes.length - 1 || (!isFresh && reproduced === 0))) break;
         if (sighting !== undefined) reproduced++;
-        best = { ...(sighting === undefined ? best : { run: last, sighting }), reproduced, attempts };
+        // The story of a stall is that of the run that waited for the whole timeout.
+        best = { ...(sighting === undefined || isSure ? best : { run: last, sighting }), reproduced, attempts };
         onStep(best);
       }
       if (reproduced === ATTEMPTS || (reproduced > 0 && at === sizes.length - 1)) break;

@@ -15,8 +15,6 @@ import { type Run, startOver, UnreadableError } from './run.ts';
 const READ_INTERVAL_MS = 500;
 /** The time for a service to finish a message that has just arrived, such as a last retry. */
 const SILENT_MS = 1000;
-/** What a fault that gives only warnings is expected to cause, apart from an absent effect. */
-const RISKS: readonly string[] = ['stuck', 'aborted'];
 
 export class Examiner {
   /** By kind of violation, and with `--all` by its cause too. */
@@ -67,7 +65,8 @@ export class Examiner {
       if (isMissing(message, readings, rig, false) && !skipped.includes(message) && !stuck.includes(message))
         this.#pending.set(message, result);
     }
-    const risk = isWarning ? result.sightings.find((each) => isAbsence(each) || RISKS.includes(each.kind)) : undefined;
+    const risks = ['stuck', ...(pluginOf(result.fault.kind).risks ?? [])];
+    const risk = isWarning ? result.sightings.find((each) => isAbsence(each) || risks.includes(each.kind)) : undefined;
     if (risk !== undefined) {
       this.warned.push({ run: result, sighting: risk, reproduced: 0, attempts: 0 });
       this.outcomes.set(faultName(result.fault), 'warning');

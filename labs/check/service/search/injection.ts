@@ -30,14 +30,17 @@ export class Injection {
   constructor(search: Search, fault: Fault, batch: Message[], size = batch.length) {
     const { rig, feed, profile } = search;
     this.#batch = batch;
-    // A rebalance may move either partition, so it starts while both have work left.
-    const isAnywhere = fault.isAtEnd || batch.length < 3 || fault.kind === 'join' || fault.kind === 'leave';
+    const isAnywhere = fault.isAtEnd || batch.length < 3 || pluginOf(fault.kind).hitsAnyMessage;
     this.#targets = isAnywhere || middlesOf(batch).length === 0 ? [...batch] : middlesOf(batch);
     this.scene = {
       ...{ rig, feed, profile, fault, size, batch },
       give: (messages, isConcurrent) => {
         batch.push(...messages.filter((message) => !rig.conversation.batch.has(message)));
         feed.give(messages, isConcurrent);
+      },
+      overtakeWith: (message) => {
+        batch.push(message);
+        feed.overtakeWith(message);
       },
       skip: (reason, isImpossible = false) => {
         this.skipped ??= { reason, isImpossible };

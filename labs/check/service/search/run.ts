@@ -48,9 +48,10 @@ export interface RunOptions {
 /** The effects could not be read, so nothing can be said about the run. */
 export class UnreadableError extends Error {}
 
-export function fullSizeOf({ kind, point }: Fault, search: Search): number {
+export function fullSizeOf(fault: Fault, search: Search): number {
+  const { kind, point } = fault;
   if (point.startsWith(TIMED) || point === BUSY_COMMIT) return search.profile.timed.size;
-  return pluginOf(kind).size?.(search) ?? FULL_SIZE;
+  return pluginOf(kind).size?.(search, fault) ?? FULL_SIZE;
 }
 
 /** @param since The position in `feed.sent` from which messages are judged. Default: only those of this run. */
@@ -66,6 +67,7 @@ export async function run(
   const plugin = pluginOf(fault.kind);
   const service = fault.service ?? settings.services[0]!.name;
   if (profile.isBlocked) await recover(search);
+  await plugin.prepare?.(search);
   await arrange(search, plugin.needsPair ? service : null);
   const oldest = rig.runningOf(service)[0];
   const first = feed.sent.length;

@@ -13,8 +13,17 @@ function adapted(kind: string): (moment: Given) => ReturnType<Inject> {
   return (moment) => {
     const request = moment.afterMs === undefined && moment.fault.point !== ACKNOWLEDGED ? 'held' : 'none';
     const give: Moment['give'] = (messages) => moment.feed.give(messages);
+    const overtakeWith: Moment['overtakeWith'] = (message) => moment.feed.overtakeWith(message);
     const batch = [...moment.rig.conversation.batch];
-    const defaults = { request, give, batch, size: batch.length, skip: () => {}, propose: () => {} } as const;
+    const defaults = {
+      request,
+      give,
+      overtakeWith,
+      batch,
+      size: batch.length,
+      skip: () => {},
+      propose: () => {},
+    } as const;
     return pluginOf(kind).inject?.({ ...defaults, ...moment }) ?? 'pass';
   };
 }

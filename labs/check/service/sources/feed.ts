@@ -56,6 +56,18 @@ export class Feed {
 
   /** Works in the background, because a fault can block a send. A message may be given again. */
   give(messages: readonly Message[], isConcurrent = false): void {
+    this.later(this.#giving(messages, isConcurrent));
+  }
+
+  /** Gives a message while an earlier send is still blocked. */
+  overtakeWith(message: Message): void {
+    const given = this.#giving([message], false)();
+    // `later` keeps the error.
+    given.catch(() => {});
+    this.later(() => given);
+  }
+
+  #giving(messages: readonly Message[], isConcurrent: boolean): () => Promise<void> {
     const { conversation, totals, stores } = this.#rig;
     const fresh = [...new Set(messages)].filter((message) => !this.#known.has(message));
     for (const message of fresh) {
@@ -66,10 +78,10 @@ export class Feed {
       stores?.subjects.push(message);
       this.sent.push(message);
     }
-    this.later(async () => {
+    return async () => {
       await this.#setUp(fresh);
       await this.source.give(messages, isConcurrent);
-    });
+    };
   }
 
   /** Prepares an entity that gets no message. Nothing judges it. */

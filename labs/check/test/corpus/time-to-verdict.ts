@@ -10,7 +10,8 @@ import type { Service } from './rows/row.ts';
 import { execute } from './stores.ts';
 
 const USAGE = 'Usage: time-to-verdict.ts --release CHECKOUT [--pairs N] [--parallel N] [NAME-PATTERN...]';
-const NEW_FAULTS = 'backlog,concurrent,outage,pair,broker-outage,aborted,add-partition,poison,tombstone';
+const NEW_FAULTS =
+  'backlog,concurrent,outage,pair,broker-outage,new-group,denied,aborted,add-partition,poison,tombstone';
 /** Workloads that the release lacks, but that `--faults` cannot leave out. Their time is subtracted. */
 const NEW_WORKLOAD = /@traffic$|\/late$/;
 const MILLION_ROWS = `

@@ -147,6 +147,35 @@ export const INCIDENTS: readonly Service[] = [
     cause: 'unawaited-relay',
     isInCi: true,
   }),
+  ...pair('node-cursor-relay', 'cursor-relay.mjs', 'lost', {
+    store: 'postgres',
+    flags: SENDS,
+    quick: 'concurrent',
+    cause: 'late-commit',
+    isInCi: true,
+  }),
+  ...pair('node-wedged-producer', 'wedged-producer.mjs', 'stuck', {
+    flags: SENDS,
+    quick: 'lost-response',
+    cause: 'stopped-producer',
+  }),
+  ...pair('python-rewind-committed', 'rewind.py committed', 'lost', {
+    flags: CHARGES,
+    quick: 'new-group',
+    cause: 'no-offset',
+    isInCi: true,
+  }),
+  ...pair('python-rewind-partition', 'rewind.py partition', 'lost', {
+    flags: CHARGES,
+    quick: 'dependency-error',
+    cause: 'dropped-poll',
+  }),
+  ...pair('python-unchecked-delivery', 'unchecked_delivery.py', 'lost', {
+    flags: CONSUMER,
+    faults: 'denied',
+    cause: 'unawaited-produce',
+    isInCi: true,
+  }),
   ...pair('node-two-groups', 'two-groups.mjs', 'lost', {
     flags: CONSUMER,
     quick: 'hold-then-kill',

@@ -1,0 +1,83 @@
+/**
+ * A client hides retriable errors from the service. This one reaches its code, as when an ACL is being replaced.
+ * The service may stop on it, and is then restarted. It must not carry on without the messages.
+ */
+import type { Interceptor } from '../rig/conversation.ts';
+import { DENIED } from '../rig/kafka-faults.ts';
+import { awaitEffects } from '../rig/readings.ts';
+import { retire } from './instances.ts';
+import type { FaultPlugin, Moment } from './plugin.ts';
+import { noteFailure, requestName } from './steps.ts';
+
+/** Apart from the service's own work, how long it may take to send the request, and to carry on after the error. */
+const REACTION_MS = 1500;
+const OFFSET_APIS = ['OffsetCommit', 'TxnOffsetCommit'];
+
+export const denied: FaultPlugin = {
+  description: 'Kafka returns an error that the client does not retry.',
+  phase: 'last',
+  warning: 'denied',
+  // The service may exit or be restarted, and so repeat its work.
+  risks: ['duplicated', 'reordered'],
+  smallerSizes: () => [],
+
+  points({ produces, midBatch, isConsumer, commitsOnTimer, hasGroup }) {
+    const variants = [...(isConsumer ? ['Fetch'] : []), ...(hasGroup && !commitsOnTimer ? ['commit'] : [])];
+    return [
+      ...produces.slice(0, 1).map((each) => ({ ...each, variant: 'Produce' })),
+      ...midBatch.flatMap((each) => variants.map((variant) => ({ ...each, variant }))),
+    ];
+  },
+
+  inject: (moment) => async (release) => {
+    const { rig, feed, call, fault } = moment;
+    if (fault.variant === 'Produce') {
+      if (call.acks === 0) return moment.skip('A Produce request with acks=0 gets no response.', true);
+      noteFailure(moment, DENIED, `${requestName(moment)} failed with ${DENIED}.`);
+      call.reject!(DENIED);
+      release();
+    } else if (!(await denyNext(moment, release))) {
+      return moment.skip(`The service sent no ${fault.variant} request in time.`, true);
+    }
+    // A sequence and a caller wait for the end of the fault.
+    if (!feed.source.isLog || rig.settings.sequence !== undefined) return;
+    await rig.wait(moment.profile.workMs);
+    const later = feed.createRound();
+    moment.give(later);
+    await rig.until(() => !feed.isBusy, REACTION_MS);
+    const hasStopped = (await awaitEffects(rig, later, reactionMsOf(moment))) === null;
+    if (hasStopped && call.instance.isAlive) await retire(moment, call.instance, 'it had stopped on the error');
+  },
+};
+
+function reactionMsOf({ profile }: Moment): number {
+  return REACTION_MS + 3 * profile.workMs;
+}
+
+/** Denies the instance's next commit, or one partition of its next Fetch response, while more records are waiting. */
+async function denyNext(moment: Moment, release: () => void): Promise<boolean> {
+  const { rig, feed, fault, size } = moment;
+  const { instance } = moment.call;
+  let isDenied = false;
+  const deny = (what: string): void => {
+    isDenied = true;
+    noteFailure(moment, DENIED, `${what} failed with ${DENIED}.`);
+  };
+  const denyCommit: Interceptor = (call) => {
+    if (isDenied || call.instance !== instance || !OFFSET_APIS.includes(call.channel)) return 'pass';
+    deny(`the next ${call.channel} request`);
+    return 'denied';
+  };
+  if (fault.variant === 'Fetch') instance.onDeniedFetch = (partition) => deny(`the next fetch from ${partition}`);
+  else rig.conversation.interceptors.add(denyCommit);
+  try {
+    moment.give(feed.create(size));
+    await rig.until(() => !feed.isBusy, REACTION_MS);
+    release();
+    await rig.until(() => isDenied || !instance.isAlive, reactionMsOf(moment));
+    return isDenied;
+  } finally {
+    instance.onDeniedFetch = undefined;
+    rig.conversation.interceptors.delete(denyCommit);
+  }
+}

@@ -1,0 +1,50 @@
+/** A service that returns to its committed offset after a failure has none at its first start, or once it has expired. */
+import { dependencyError } from './dependency-error.ts';
+import { retire } from './instances.ts';
+import type { FaultPlugin } from './plugin.ts';
+import { type Search, START_MS_MAX } from './profile.ts';
+
+const ASSIGNMENT_MS_MAX = 3000;
+
+export const newGroup: FaultPlugin = {
+  description: 'A request to a dependency fails before the group has committed any offset.',
+  phase: 'restart',
+  hitsAnyMessage: true,
+  points: ({ calls, hasGroup, search }) =>
+    hasGroup && search.rig.settings.services.length === 1 && startsAtBeginning(search) ? calls.slice(0, 1) : [],
+
+  /** Deletes the offsets, and the records that a new group would otherwise process again. */
+  async prepare(search) {
+    const { rig } = search;
+    const { cluster, conversation } = rig;
+    const { offsets, traits } = conversation;
+    for (const instance of rig.running) await retire(search, instance);
+    await rig.until(() => rig.instances.length === 0, START_MS_MAX);
+    const ends = offsets.ends.filter(({ topic }) => offsets.inputs.has(topic));
+    const named = ends.map(({ topic, partition, offset }) => ({
+      topic: cluster.nameOf(topic),
+      partition,
+      beforeOffset: offset,
+    }));
+    await cluster.admin.deleteRecords(named);
+    for (const group of traits.groups) await cluster.admin.deleteConsumerGroupOffsetsEach(cluster.nameOf(group), named);
+    conversation.groupStart &&= new Map();
+    await rig.supervise();
+    await rig.until(() => rig.isUp || rig.running.length === 0, START_MS_MAX);
+    const isAt = ({ topic, partition, offset }: (typeof ends)[number]): boolean =>
+      rig.running.some(({ positions }) => positions.get(`${topic}-${partition}`) === offset);
+    await rig.until(() => ends.every(isAt), ASSIGNMENT_MS_MAX);
+  },
+
+  inject(moment) {
+    const text = 'The group had no committed offset, as at its first start.';
+    moment.rig.conversation.noteFault('Kafka', 'new group', text);
+    return dependencyError.inject!(moment);
+  },
+};
+
+/** Any other service loses messages without an offset, which is the warning `offset-reset`. */
+function startsAtBeginning({ rig: { conversation, settings } }: Search): boolean {
+  const { groupStart, traits } = conversation;
+  return groupStart === null || (!settings.existingGroup && traits.startsAtBeginning && !traits.startsAtEnd);
+}
