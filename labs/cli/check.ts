@@ -78,10 +78,7 @@ export function checkCommand(): Command {
       `Try only these kinds, or all but those that start with "-": ${Object.keys(FAULT_KINDS).join(', ')}`,
     ).not('--replay'),
     flag('--all', 'Continue after a violation, and report each distinct cause'),
-    flag(
-      '--strict',
-      'Fail on a poison record, an added partition or auto.offset.reset=latest, which are warnings otherwise',
-    ),
+    flag('--strict', 'Fail on warnings, such as a poison record or auto.offset.reset=latest'),
     flag('--outage <duration>', 'How long a dependency or the broker is down (default: 10s)'),
     flag('--time-limit <duration>', 'End the search after this time, such as 90s or 5m (default: 15m)'),
     flag('--stuck-timeout <duration>', 'How long the service may make no progress after a fault (default: 20s)'),

@@ -106,6 +106,14 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
     context.expect(violations).toMatchObject([{ kind: 'lost', causeId: 'offset-reset' }]);
   });
 
+  test('a loss after an error that the client does not retry is a warning, and an exit is none', async (context) => {
+    const faults = Object.keys(FAULT_KINDS).flatMap((kind) => (kind === 'denied' ? [] : `-${kind}`));
+    const skipping = await checkService(optionsFor(context, 'http idempotent skip-on-error', { faults }));
+    context.expect(skipping).toMatchObject({ verdict: 'pass', warnings: [{ kind: 'denied' }] });
+    const exiting = await checkService(optionsFor(context, 'http idempotent', { faults }));
+    context.expect(exiting).toMatchObject({ verdict: 'pass', warnings: [], faults: { tried: 2, total: 2 } });
+  });
+
   test('with all: true, the check continues after finding a duplicate and also reports a loss', async (context) => {
     const options = optionsFor(context, 'http swallow', { faults: 'duplicate,dependency-error', all: true });
     const { violations, runs } = await checkService(options);

@@ -13,7 +13,7 @@ const LATENCY_MS = 60;
 const OVERTAKING_MS = 800;
 
 export const concurrent: FaultPlugin = {
-  description: 'No fault, but several --send commands at once.',
+  description: 'Several --send commands run at once, and their transactions commit in any order.',
   phase: 'no restart',
   points({ isFirst, calls, search }) {
     const commit = calls.find((each) => each.role === 'commit' && takesEffect(each));

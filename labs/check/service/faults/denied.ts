@@ -11,6 +11,7 @@ import { noteFailure, requestName } from './steps.ts';
 
 /** Apart from the service's own work, how long it may take to send the request, and to carry on after the error. */
 const REACTION_MS = 1500;
+const READ_MS = 300;
 const OFFSET_APIS = ['OffsetCommit', 'TxnOffsetCommit'];
 
 export const denied: FaultPlugin = {
@@ -30,7 +31,7 @@ export const denied: FaultPlugin = {
   },
 
   inject: (moment) => async (release) => {
-    const { rig, feed, call, fault } = moment;
+    const { rig, call, fault } = moment;
     if (fault.variant === 'Produce') {
       if (call.acks === 0) return moment.skip('A Produce request with acks=0 gets no response.', true);
       noteFailure(moment, DENIED, `${requestName(moment)} failed with ${DENIED}.`);
@@ -39,16 +40,26 @@ export const denied: FaultPlugin = {
     } else if (!(await denyNext(moment, release))) {
       return moment.skip(`The service sent no ${fault.variant} request in time.`, true);
     }
-    // A sequence and a caller wait for the end of the fault.
-    if (!feed.source.isLog || rig.settings.sequence !== undefined) return;
-    await rig.wait(moment.profile.workMs);
-    const later = feed.createRound();
-    moment.give(later);
-    await rig.until(() => !feed.isBusy, REACTION_MS);
-    const hasStopped = (await awaitEffects(rig, later, reactionMsOf(moment))) === null;
-    if (hasStopped && call.instance.isAlive) await retire(moment, call.instance, 'it had stopped on the error');
+    // The later steps of a sequence wait for the end of the fault.
+    if (rig.settings.sequence === undefined && (await hasStopped(moment)))
+      await retire(moment, call.instance, 'it had stopped on the error');
   },
 };
+
+/** Whether the instance still runs, but does not process new messages. */
+async function hasStopped(moment: Moment): Promise<boolean> {
+  const { rig, feed, profile } = moment;
+  const { instance } = moment.call;
+  await rig.until(() => !instance.isAlive, profile.workMs);
+  const later = feed.createRound();
+  moment.give(later);
+  const deadlineMs = performance.now() + reactionMsOf(moment);
+  while (instance.isAlive && performance.now() < deadlineMs) {
+    if (!later.every(({ isAcknowledged }) => isAcknowledged)) await rig.tick();
+    else if ((await awaitEffects(rig, later, READ_MS)) !== null) return false;
+  }
+  return instance.isAlive;
+}
 
 function reactionMsOf({ profile }: Moment): number {
   return REACTION_MS + 3 * profile.workMs;

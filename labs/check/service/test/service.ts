@@ -91,9 +91,15 @@ if (has('inbox')) {
   setTimeout(() => setInterval(drain, 50), existsSync('inbox') ? 3000 : 0);
 }
 
+async function skipOneRecord(error: unknown) {
+  if (!has('skip-on-error')) throw error;
+  for (const each of consumer.assignment()) consumer.seek(each, (await consumer.position(each)) + 1);
+  return [];
+}
+
 let queue = Promise.resolve();
 for (;;) {
-  const records = [...(await consumer.poll(100))];
+  const records = [...(await consumer.poll(100).catch(skipOneRecord))];
   const flushAtMs = performance.now() + (has('buffer') && records.length > 0 ? 1500 : 0);
   while (performance.now() < flushAtMs) records.push(...(await consumer.poll(100)));
   const valid = records.filter(({ value }) => !has('skip-poison') || String(value).startsWith('{'));

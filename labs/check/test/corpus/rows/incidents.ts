@@ -51,6 +51,12 @@ export const INCIDENTS: readonly Service[] = [
     cause: 'stopped-after-rebalance',
     advice: 'sarama-consume-loop',
   }),
+  ...pair('go-broken-loop', 'broken-loop', 'stuck', {
+    flags: [...CHARGES, '--outage', '15'],
+    quick: 'broker-outage',
+    ...DEFAULT_TIMEOUTS,
+    cause: 'stopped',
+  }),
   ...pair('go-unclosed-producer', 'unclosed-producer', 'lost', {
     flags: SENDS,
     faults: 'sigterm,sigint',
