@@ -12,7 +12,7 @@ import { Fetcher } from './fetcher.ts';
 import { Subscription } from './subscription.ts';
 
 /** The fetcher reads t-0 from its leader, broker 1 of 3. The test scripts the responses. */
-type ScriptedResponse = Readonly<Record<string, unknown>> | 'lost';
+type ScriptedResponse = Readonly<Record<string, unknown> & { others?: readonly object[] }> | 'lost';
 
 function open(settings: Record<string, unknown> = {}) {
   const world = new SimWorld({ seed: 1 });
@@ -46,7 +46,7 @@ function open(settings: Record<string, unknown> = {}) {
                 errorCode: 0,
                 sessionId: 0,
                 nodeEndpoints: [],
-                responses: [responseOf(response)],
+                responses: [response, ...(response.others ?? [])].map(responseOf),
               };
             },
           }
@@ -73,7 +73,7 @@ function open(settings: Record<string, unknown> = {}) {
     return fetcher.collect().map(({ value }) => value);
   };
   const pass = (ms: number) => world.settle(sleep(ports.clock, ms), { untilTimeMs: 1_000_000 });
-  return { state, known, leader, requests, scripted, round, pass, updates: () => updates };
+  return { subscription, state, known, leader, requests, scripted, round, pass, updates: () => updates };
 }
 
 function responseOf(response: object) {
@@ -210,4 +210,14 @@ test('a preferred read replica that is not in the metadata causes a backoff and 
   await pass(2000);
   await round();
   expect(requests.at(-1)!.nodeId).toBe(3);
+});
+
+test('a non-retriable error of one partition is thrown before the records of another, and none is lost', async () => {
+  const { subscription, round, scripted } = open();
+  subscription.assign([0, 1].map((partition) => ({ topic: 't', partition })));
+  for (const partition of [0, 1]) subscription.get('t', partition)!.seek(0);
+  const denied = { partitionIndex: 1, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED };
+  scripted.push({ records: batch(0, 3, 'a'), others: [denied] });
+  await expect(round()).rejects.toThrow(/t-1/);
+  expect(await round()).toEqual(['a']);
 });

@@ -85,6 +85,12 @@ export class Fetcher<K, V> {
     take: (fetched: FetchedPartition, target: T[], countMax: number) => boolean,
     countOf: (target: readonly T[]) => number,
   ): T[] {
+    // The error comes before buffered records, because steady traffic would otherwise hide it for good.
+    if (this.failure !== null) {
+      const failure = this.failure;
+      this.failure = null;
+      throw failure;
+    }
     const target: T[] = [];
     const countMax = this.config['max.poll.records'];
     for (const [key, fetched] of this.fetched) {
@@ -104,11 +110,6 @@ export class Fetcher<K, V> {
       }
       this.advance(fetched);
       if (countOf(target) >= countMax) return target;
-    }
-    if (target.length === 0 && this.failure !== null) {
-      const failure = this.failure;
-      this.failure = null;
-      throw failure;
     }
     return target;
   }
