@@ -212,7 +212,7 @@ test('a preferred read replica that is not in the metadata causes a backoff and 
   expect(requests.at(-1)!.nodeId).toBe(3);
 });
 
-test('a non-retriable error of one partition is thrown before the records of another, and none is lost', async () => {
+test('a non-retriable fetch error is thrown first, and the next poll returns the records of other partitions', async () => {
   const { subscription, round, scripted } = open();
   subscription.assign([0, 1].map((partition) => ({ topic: 't', partition })));
   for (const partition of [0, 1]) subscription.get('t', partition)!.seek(0);

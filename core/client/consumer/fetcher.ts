@@ -85,7 +85,7 @@ export class Fetcher<K, V> {
     take: (fetched: FetchedPartition, target: T[], countMax: number) => boolean,
     countOf: (target: readonly T[]) => number,
   ): T[] {
-    // The error comes before buffered records, because steady traffic would otherwise hide it for good.
+    // Throw before returning buffered records. Otherwise steady traffic could delay the error indefinitely.
     if (this.failure !== null) {
       const failure = this.failure;
       this.failure = null;
