@@ -6,6 +6,7 @@ import type { RebalanceListener } from '../client/consumer/subscription.ts';
 import { keyOf, type TopicPartition } from '../client/consumer/topic-partition.ts';
 import { Producer } from '../client/producer/producer.ts';
 import { stringDeserializer } from '../client/producer/serializers.ts';
+import { sleep } from '../ports/clock.ts';
 import type { Ports } from '../ports/ports.ts';
 import { withBroker } from '../sim-cluster/test-cluster.ts';
 
@@ -290,6 +291,43 @@ test('auto.offset.reset determines where a consumer without a valid offset start
     expect(await read(strict, 1)).toHaveLength(4);
     expect(ports.clock.monotonic() - erredMs).toBeLessThan(20);
     await strict.close();
+  }));
+
+test.each([
+  ['OFFSET_OUT_OF_RANGE', 99],
+  ['NO_OFFSET_FOR_PARTITION', undefined],
+])('a seek discards the %s that arrived since the last poll', (_kind, offset) =>
+  withBroker(fastRebalance, async ({ ports }) => {
+    await createTopic(ports, 't', 1);
+    await produce(ports, 't', 3);
+    const partition = { topic: 't', partition: 0 };
+    const consumer = member(ports, { 'auto.offset.reset': 'none' });
+    consumer.assign([partition]);
+    await consumer.endOffsets([partition]);
+    if (offset !== undefined) consumer.seek(partition, offset);
+    expect(await consumer.poll(0)).toEqual([]);
+    await sleep(ports.clock, 1000);
+    consumer.seek(partition, 1);
+    expect((await read(consumer, 2)).map((record) => record.offset)).toEqual([1, 2]);
+    await consumer.close();
+  }),
+);
+
+test('the fetch error of a paused partition is thrown only after it resumes', () =>
+  withBroker(fastRebalance, async ({ ports }) => {
+    await createTopic(ports, 't', 1);
+    const partition = { topic: 't', partition: 0 };
+    const consumer = member(ports, { 'auto.offset.reset': 'none' });
+    consumer.assign([partition]);
+    await consumer.endOffsets([partition]);
+    consumer.seek(partition, 99);
+    expect(await consumer.poll(0)).toEqual([]);
+    await sleep(ports.clock, 1000);
+    consumer.pause([partition]);
+    expect(await consumer.poll(1000)).toEqual([]);
+    consumer.resume([partition]);
+    await expect(read(consumer, 1)).rejects.toMatchObject({ kind: 'OFFSET_OUT_OF_RANGE' });
+    await consumer.close();
   }));
 
 test('a restarted static member gets its partitions without a rebalance', () =>

@@ -19,13 +19,20 @@ import type { PartitionState, Subscription } from './subscription.ts';
  *
  * Invariants:
  * - At most one response is buffered per partition, so memory is bounded by fetch.max.bytes per broker.
- * - A response is used only if the partition still has the same state object and the requested offset.
+ * - A response or its error is used only if the partition still has the same state object and the requested offset.
  * - `position` advances only when records are returned or skipped.
  *
  * Each fetch includes the last fetched leader epoch (KIP-320, KIP-595). If the logs have diverged, the leader responds
  * with the divergence point instead of data, so no truncation can slip in between validation and fetch.
  */
 type PartitionAnswer = ResponseOf<typeof Fetch>['responses'][number]['partitions'][number];
+
+/** A non-retriable error that the next poll throws. */
+interface Failure {
+  readonly error: ClientError;
+  /** The fetch that failed, unless the error concerns the whole request. */
+  readonly at?: { readonly state: PartitionState; readonly offset: number };
+}
 
 export class Fetcher<K, V> {
   private readonly clock: Clock;
@@ -41,7 +48,7 @@ export class Fetcher<K, V> {
   private readonly sessions = new Map<number, FetchSession>();
   private readonly throttledUntilMs = new Map<number, number>();
   private readonly fetched = new Map<string, FetchedPartition>();
-  private failure: ClientError | null = null;
+  private failure: Failure | null = null;
   private failures = 0;
   bytesFetched = 0;
 
@@ -87,9 +94,9 @@ export class Fetcher<K, V> {
   ): T[] {
     // Throw before returning buffered records. Otherwise steady traffic could delay the error indefinitely.
     if (this.failure !== null) {
-      const failure = this.failure;
+      const { error, at } = this.failure;
       this.failure = null;
-      throw failure;
+      if (at === undefined || (this.isAt(at.state, at.offset) && !at.state.isPaused)) throw error;
     }
     const target: T[] = [];
     const countMax = this.config['max.poll.records'];
@@ -120,7 +127,11 @@ export class Fetcher<K, V> {
   }
 
   private isUsable(fetched: FetchedPartition): boolean {
-    return this.subscription.isCurrent(fetched.state) && fetched.state.position === fetched.nextOffset;
+    return this.isAt(fetched.state, fetched.nextOffset);
+  }
+
+  private isAt(state: PartitionState, offset: number): boolean {
+    return this.subscription.isCurrent(state) && state.position === offset;
   }
 
   /** Sends a fetch to each broker that has none in flight. Returns the maximum milliseconds until the next call. */
@@ -211,7 +222,7 @@ export class Fetcher<K, V> {
     } catch (error) {
       // A fetch is safe to retry after a connection error, but not after an unsupported version.
       const failure = connectionError(error, `fetch from broker ${nodeId}`);
-      if (failure.kind === 'UNSUPPORTED_VERSION') this.failure = failure;
+      if (failure.kind === 'UNSUPPORTED_VERSION') this.failure = { error: failure };
       session.restart();
       this.failures++;
       this.metadata.requestUpdate();
@@ -247,7 +258,7 @@ export class Fetcher<K, V> {
 
   /** `hasNewLeader` is true if the response named a leader that was not known yet. */
   private accept(state: PartitionState, offset: number, answer: PartitionAnswer, hasNewLeader: boolean): void {
-    if (!this.subscription.isCurrent(state) || state.position !== offset) return;
+    if (!this.isAt(state, offset)) return;
     if (answer.errorCode !== ErrorCode.NONE) return this.onError(state, offset, answer.errorCode, hasNewLeader);
     if (answer.divergingEpoch.endOffset >= 0) return this.onTruncation(state, offset, answer.divergingEpoch);
     state.highWatermark =
@@ -291,9 +302,13 @@ export class Fetcher<K, V> {
       case ErrorCode.UNKNOWN_SERVER_ERROR:
         return this.delay([state]);
       default:
-        this.failure = brokerError(code, `fetch of ${state.key} at offset ${offset}`);
-        this.delay([state]);
+        return this.fail(state, offset, brokerError(code, `fetch of ${state.key} at offset ${offset}`));
     }
+  }
+
+  private fail(state: PartitionState, offset: number, error: ClientError): void {
+    this.failure = { error, at: { state, offset } };
+    this.delay([state]);
   }
 
   /**
@@ -313,8 +328,7 @@ export class Fetcher<K, V> {
       return;
     }
     const message = `the log of ${state.key} was truncated to offset ${endOffset} below the position ${offset}, and auto.offset.reset is none`;
-    this.failure = new ClientError('LOG_TRUNCATION', message);
-    this.delay([state]);
+    this.fail(state, offset, new ClientError('LOG_TRUNCATION', message));
   }
 
   private onOutOfRange(state: PartitionState, offset: number): void {
@@ -325,7 +339,6 @@ export class Fetcher<K, V> {
     const { kind: policy } = parseResetPolicy(this.config['auto.offset.reset'])!;
     if (policy !== 'none') return state.requestReset(policy);
     const message = `offset ${offset} of ${state.key} is outside the log, and auto.offset.reset is none`;
-    this.failure = new ClientError('OFFSET_OUT_OF_RANGE', message, { code: ErrorCode.OFFSET_OUT_OF_RANGE });
-    this.delay([state]);
+    this.fail(state, offset, new ClientError('OFFSET_OUT_OF_RANGE', message, { code: ErrorCode.OFFSET_OUT_OF_RANGE }));
   }
 }

@@ -29,7 +29,8 @@ export class Positions {
   private readonly group: MemberOffsets | null;
   private readonly signal: Signal;
   private task: Promise<void> | null = null;
-  private failure: ClientError | null = null;
+  /** `waiting` has the partitions that the failed lookup left without a position. */
+  private failure: { readonly error: ClientError; readonly waiting: readonly PartitionState[] } | null = null;
   private retryAtMs = 0;
   private failures = 0;
 
@@ -56,9 +57,10 @@ export class Positions {
    */
   update(): void {
     if (this.failure !== null) {
-      const { failure } = this;
+      const { error, waiting } = this.failure;
       this.failure = null;
-      throw failure;
+      // After a seek or a revocation the error may no longer apply. If it does, the next lookup fails again.
+      if (waiting.every((state) => this.isWaiting(state))) throw error;
     }
     if (this.task !== null || this.retryAtMs > this.clock.monotonic()) return;
     const missing = [...this.subscription.each()].filter((state) => state.position === null && !state.isRevoking);
@@ -67,8 +69,10 @@ export class Positions {
       () => this.done(true),
       (error) => {
         if (error instanceof ClientError && error.retriable) return this.done(false);
-        this.failure =
-          error instanceof ClientError ? error : new ClientError('UNKNOWN', String(error), { cause: error });
+        this.failure = {
+          error: error instanceof ClientError ? error : new ClientError('UNKNOWN', String(error), { cause: error }),
+          waiting: missing.filter((state) => this.isWaiting(state)),
+        };
         this.done(false);
       },
     );
