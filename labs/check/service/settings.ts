@@ -1,6 +1,6 @@
 /** Validates the options of a check and fills in the defaults. Errors name the option by its flag. */
-import { readFileSync, statSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
 import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { withTemplates } from './config-templates.ts';
@@ -10,6 +10,7 @@ import type { Guarantee, ServiceCheck, StepOptions } from './options.ts';
 import { uses } from './rig/environment.ts';
 import type { Service, Settings, Step } from './rig/setup.ts';
 import { FAULT_KINDS, type FaultKind } from './search/fault.ts';
+import { serviceName } from './service-name.ts';
 
 export type { Settings };
 
@@ -95,7 +96,7 @@ function servicesOf({ command, services, env = {} }: ServiceCheck, cwd: string):
       fail(`services.${name}: expected a name of letters, digits, '_' and '-'`);
     if (!service.command?.length)
       fail(`The command of ${name || 'the service'} is missing. Example: mqlab check … -- python billing.py`);
-    if (CONTAINER.test(wordsOf(service.command).join(' '))) {
+    if (CONTAINER.test([service.command].flat().join(' ').trim())) {
       fail(
         "mqlab cannot check a container: its process belongs to the container engine, so it survives the faults' signals. " +
           "Run the image's program directly, for example -- java -jar app.jar. Databases may stay in containers.",
@@ -103,7 +104,7 @@ function servicesOf({ command, services, env = {} }: ServiceCheck, cwd: string):
     }
     checkVariables(`services.${name}.env`, service.env);
     const own = directoryOf(cwd, service.cwd ?? '.');
-    const title = name || nameOf(service.command, own);
+    const title = name || serviceName(service.command, own);
     return {
       name: given.length === 1 ? '' : name,
       title,
@@ -238,33 +239,4 @@ function faultsOf(given: string | readonly string[]): Settings['faults'] {
 function millisecondsOf(flag: string, given: number | string): number {
   const text = String(given);
   return durationSeconds(flag, /^[\d.]+$/.test(text) && Number(text) > 0 ? `${text}s` : text) * 1000;
-}
-
-/** The script or main class if there is one, otherwise the program or the task of a build tool. */
-function nameOf(command: string | readonly string[], cwd: string): string {
-  const words = wordsOf(command).flatMap((word) =>
-    word.startsWith('@') ? argumentsIn(resolve(cwd, word.slice(1))) : word,
-  );
-  const script = words.find((word) => /^[^:;=]+\.(py|[cm]?[jt]s|go|rb|php|sh|java|dll)$/.test(word));
-  const classPath = words.findIndex((word) => /^-(cp|classpath|-class-path)$/.test(word));
-  const jar = words.includes('-jar') ? words[words.indexOf('-jar') + 1] : undefined;
-  const mainClass = classPath < 0 ? undefined : words.slice(classPath + 2).find((word) => !word.startsWith('-'));
-  const isTask = /^(npm|pnpm|yarn|mvnw?|gradlew?|make|go|cargo|dotnet)$/.test(basename(words[0]!));
-  const program = isTask ? [basename(words[0]!), ...words.slice(1, 3)].join(' ') : basename(words[0]!);
-  const main = script ?? jar ?? mainClass;
-  return main === undefined ? program : basename(main);
-}
-
-function wordsOf(command: string | readonly string[]): readonly string[] {
-  return typeof command === 'string' ? command.trim().split(/\s+/) : command;
-}
-
-/** The arguments in Java's `@file`. */
-function argumentsIn(path: string): string[] {
-  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return [];
-  return (
-    readFileSync(path, 'utf8')
-      .replace(/^\s*#.*/gm, '')
-      .match(/"[^"]*"|\S+/g) ?? []
-  ).map((word) => word.replace(/^"|"$/g, ''));
 }

@@ -1,0 +1,40 @@
+/** Derives the name that results give to a service from its command. */
+import { readFileSync, statSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+
+const APPLICATION = /^[A-Za-z_][\w.]*:[A-Za-z_]\w*(\(.*\))?$/;
+
+/** The script, module or main class if there is one, otherwise the program or the task of a build tool. */
+export function serviceName(command: string | readonly string[], cwd: string): string {
+  const words = (typeof command === 'string' ? command.trim().split(/\s+/) : command).flatMap((word) =>
+    word.startsWith('@') ? argumentsIn(resolve(cwd, word.slice(1))) : word,
+  );
+  const script = words.find((word) => /^[^:;=]+\.(py|[cm]?[jt]s|go|rb|php|sh|java|dll)$/.test(word));
+  const classPath = words.findIndex((word) => /^-(cp|classpath|-class-path)$/.test(word));
+  const jar = words.includes('-jar') ? words[words.indexOf('-jar') + 1] : undefined;
+  const mainClass = classPath < 0 ? undefined : words.slice(classPath + 2).find((word) => !word.startsWith('-'));
+  const isTask = /^(npm|pnpm|yarn|mvnw?|gradlew?|make|go|cargo|dotnet)$/.test(basename(words[0]!));
+  const program = isTask ? [basename(words[0]!), ...words.slice(1, 3)].join(' ') : basename(words[0]!);
+  const main = script ?? jar ?? mainClass ?? pythonModule(words);
+  return main === undefined ? program : basename(main);
+}
+
+/** The module of an ASGI or WSGI application, as in `uvicorn orders.api:app`, or else that of `python -m`. */
+function pythonModule(words: readonly string[]): string | undefined {
+  const server = words.findIndex((word) => /^(uvicorn|gunicorn|hypercorn|daphne|granian)$/.test(basename(word)));
+  const application = words.find((word, index) => server >= 0 && index > server && APPLICATION.test(word));
+  if (application !== undefined) return application.split(':')[0];
+  const python = words.findIndex((word) => /^python[\d.]*$/.test(basename(word)));
+  const flag = python < 0 ? -1 : words.indexOf('-m', python);
+  return flag < 0 ? undefined : words[flag + 1];
+}
+
+/** The arguments in Java's `@file`. */
+function argumentsIn(path: string): string[] {
+  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return [];
+  return (
+    readFileSync(path, 'utf8')
+      .replace(/^\s*#.*/gm, '')
+      .match(/"[^"]*"|\S+/g) ?? []
+  ).map((word) => word.replace(/^"|"$/g, ''));
+}
