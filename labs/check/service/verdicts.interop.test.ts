@@ -114,6 +114,14 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
     context.expect(exiting).toMatchObject({ verdict: 'pass', warnings: [], faults: { tried: 2, total: 2 } });
   });
 
+  test('with an existing group, the result lists new-group as not tried', async (context) => {
+    const result = await checkService(
+      optionsFor(context, 'http idempotent', { faults: 'new-group', existingGroup: true }),
+    );
+    context.expect(result.verdict).toBe('inconclusive');
+    context.expect(JSON.stringify(result)).toContain('Left out by --existing-group.');
+  });
+
   test('with all: true, the check continues after finding a duplicate and also reports a loss', async (context) => {
     const options = optionsFor(context, 'http swallow', { faults: 'duplicate,dependency-error', all: true });
     const { violations, runs } = await checkService(options);

@@ -12,10 +12,12 @@ import { noteFailure, requestName } from './steps.ts';
 /** Apart from the service's own work, how long it may take to send the request, and to carry on after the error. */
 const REACTION_MS = 1500;
 const READ_MS = 300;
+/** librdkafka rejects sends locally until its next metadata refresh, so the first new messages may fail too. */
+const ROUNDS_AFTER_PRODUCE = 3;
 const OFFSET_APIS = ['OffsetCommit', 'TxnOffsetCommit'];
 
 export const denied: FaultPlugin = {
-  description: 'Kafka returns an error that the client does not retry.',
+  description: 'A request fails with TOPIC_AUTHORIZATION_FAILED, as after a change of ACLs.',
   phase: 'last',
   warning: 'denied',
   // The service may exit or be restarted, and so repeat its work.
@@ -48,17 +50,25 @@ export const denied: FaultPlugin = {
 
 /** Whether the instance still runs, but does not process new messages. */
 async function hasStopped(moment: Moment): Promise<boolean> {
-  const { rig, feed, profile } = moment;
+  const { rig, profile, fault } = moment;
   const { instance } = moment.call;
   await rig.until(() => !instance.isAlive, profile.workMs);
+  const rounds = fault.variant === 'Produce' ? ROUNDS_AFTER_PRODUCE : 1;
+  for (let round = 0; round < rounds && instance.isAlive; round++) if (await processesRound(moment)) return false;
+  return instance.isAlive;
+}
+
+async function processesRound(moment: Moment): Promise<boolean> {
+  const { rig, feed } = moment;
+  const { instance } = moment.call;
   const later = feed.createRound();
   moment.give(later);
   const deadlineMs = performance.now() + reactionMsOf(moment);
   while (instance.isAlive && performance.now() < deadlineMs) {
     if (!later.every(({ isAcknowledged }) => isAcknowledged)) await rig.tick();
-    else if ((await awaitEffects(rig, later, READ_MS)) !== null) return false;
+    else if ((await awaitEffects(rig, later, READ_MS)) !== null) return true;
   }
-  return instance.isAlive;
+  return false;
 }
 
 function reactionMsOf({ profile }: Moment): number {

@@ -10,8 +10,13 @@ export const newGroup: FaultPlugin = {
   description: 'A request to a dependency fails before the group has committed any offset.',
   phase: 'restart',
   hitsAnyMessage: true,
-  points: ({ calls, hasGroup, search }) =>
-    hasGroup && search.rig.settings.services.length === 1 && startsAtBeginning(search) ? calls.slice(0, 1) : [],
+  points: ({ calls, hasGroup }) => (hasGroup ? calls.slice(0, 1) : []),
+  whyLeftOut(search) {
+    const { services, existingGroup } = search.rig.settings;
+    if (services.length > 1) return 'It is tried only in a check of a single service.';
+    if (startsAtBeginning(search)) return null;
+    return existingGroup ? 'Left out by --existing-group.' : 'It is tried only with auto.offset.reset=earliest.';
+  },
 
   /** Deletes the offsets, and the records that a new group would otherwise process again. */
   async prepare(search) {

@@ -17,6 +17,7 @@ export type Cause =
   | 'gave-up-interrupted'
   | 'unawaited-failure'
   | 'unawaited-produce'
+  | 'failed-produce'
   | 'skipped'
   | 'dropped-poll'
   | 'no-offset'
@@ -246,7 +247,7 @@ function lostByConsumer(facts: Facts): Cause {
   if (facts.isCommittedFirst && !commitsOnTimer && (facts.isKilled || exits > 0) && !facts.isAtProduce)
     return 'commit-first';
   if ((has(FAILURES) || facts.hasGivenUp) && exits === 0 && !facts.isKilled) {
-    if (has(['denied']) && facts.isAtProduce) return 'unawaited-produce';
+    if (has(['denied']) && facts.isAtProduce) return 'failed-produce';
     return !isStarted ? 'skipped' : has(['outage', 'broker-outage']) ? 'gave-up' : 'unawaited-failure';
   }
   if (facts.isAtProduce) return 'unawaited-produce';

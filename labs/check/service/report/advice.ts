@@ -95,6 +95,11 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
     'The offset was committed before Kafka had acknowledged the output.',
     'Wait for the result of each send and check it. Commit only after that.',
   ],
+  'failed-produce': [
+    'lost',
+    'A send failed, and the service committed past its message. A commit of a later offset also covers the earlier ones.',
+    'Check the result of each send before the commit. If a send fails, retry it or exit. Do not continue with the next record.',
+  ],
   skipped: [
     'lost',
     'The service moved past the message without processing it. It dropped fetched records, for example when it paused, seeked or filtered.',
@@ -107,7 +112,7 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
   ],
   'no-offset': [
     'keeps-failing',
-    'After the failed call, the service did not return to the message. It may seek to the committed offset, which a new group lacks.',
+    'After the failed call, the service did not return to the message. It probably seeks to the committed offset, and a new group has none.',
     'Seek to the offset of the first unprocessed record of each partition, not to the committed offset.',
   ],
   'skipped-on-shutdown': [

@@ -120,7 +120,7 @@ test.for([
   ['dropped-poll', 'dependency-error', [fetch(0, 1), request('m0'), fault('connection closed'), commit(2)], {}],
   ['dropped-poll', 'outage', [fault('outage'), fetch(1), fetch(1), fault('healed'), commit(2)], {}],
   ['no-offset', 'new-group', [fetch(1), request('m1'), fault('connection closed'), commit(2)], {}],
-  ['unawaited-produce', 'denied@Produce', [fetch(1), produce, fault('denied'), commit(2)], {}],
+  ['failed-produce', 'denied@Produce', [fetch(1), produce, fault('denied'), commit(2)], {}],
   ['late-commit', 'concurrent', [request('m1'), fault('delayed')], { isProducer: true, hasRelay: true }],
   ['overlapping-sends', 'concurrent', [produce], { isProducer: true, hasRelay: true }],
   ['skipped', 'backlog', [fetch(1), commit(2)], {}],

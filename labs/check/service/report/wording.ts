@@ -54,7 +54,9 @@ export function headline(given: ServiceResult): string {
     `${service} ${how}${ordered ? ' and in order' : ''} under ${counted(passed, 'fault')}`,
     passed < faults.total ? ` of ${faults.total}` : '',
     besides.length === 0 ? '' : `, with ${besides.join(' and ')}`,
-    warned.length === 0 ? '' : `. It failed under ${[...new Set(warned)].join(' and ')}, which gives only a warning`,
+    warned.length === 0
+      ? ''
+      : `. It failed under ${[...new Set(warned)].join(' and ')}. That is a warning, unless you add --strict`,
   ].join('');
 }
 

@@ -11,7 +11,7 @@ export function noteOffsetReset({ rig, profile }: Search): void {
   profile.warnings.push({
     kind: 'offset-reset',
     text: `${rig.settings.service} starts at the end of a partition for which its group has no offset, so it skips the messages that are already there. The check continued as if the group had committed before.`,
-    fix: 'Set auto.offset.reset=earliest. If this is intended, add --existing-group.',
+    fix: 'Set auto.offset.reset=earliest. Otherwise a new group can lose messages. If the group always has offsets, add --existing-group.',
   });
 }
 

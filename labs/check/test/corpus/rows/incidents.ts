@@ -179,8 +179,13 @@ export const INCIDENTS: readonly Service[] = [
   ...pair('python-unchecked-delivery', 'unchecked_delivery.py', 'lost', {
     flags: CONSUMER,
     faults: 'denied',
-    cause: 'unawaited-produce',
+    cause: 'failed-produce',
     isInCi: true,
+  }),
+  ...pair('python-skipped-commit', 'skipped_commit.py', 'lost', {
+    flags: CONSUMER,
+    faults: 'denied',
+    cause: 'failed-produce',
   }),
   ...pair('node-two-groups', 'two-groups.mjs', 'lost', {
     flags: CONSUMER,
