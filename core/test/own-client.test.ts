@@ -296,8 +296,8 @@ test('auto.offset.reset determines where a consumer without a valid offset start
 test.each([
   ['OFFSET_OUT_OF_RANGE', 99],
   ['NO_OFFSET_FOR_PARTITION', undefined],
-])('a seek discards the %s that arrived since the last poll', (_kind, offset) =>
-  withBroker(fastRebalance, async ({ ports }) => {
+])('a seek discards the %s that arrived since the last poll', async (_kind, offset) => {
+  await withBroker(fastRebalance, async ({ ports }) => {
     await createTopic(ports, 't', 1);
     await produce(ports, 't', 3);
     const partition = { topic: 't', partition: 0 };
@@ -310,8 +310,8 @@ test.each([
     consumer.seek(partition, 1);
     expect((await read(consumer, 2)).map((record) => record.offset)).toEqual([1, 2]);
     await consumer.close();
-  }),
-);
+  });
+});
 
 test('the fetch error of a paused partition is thrown only after it resumes', () =>
   withBroker(fastRebalance, async ({ ports }) => {
