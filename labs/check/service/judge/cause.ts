@@ -246,8 +246,8 @@ function lostByConsumer(facts: Facts): Cause {
   if (has(['outage']) && isInterrupted) return 'gave-up-interrupted';
   if (facts.isCommittedFirst && !commitsOnTimer && (facts.isKilled || exits > 0) && !facts.isAtProduce)
     return 'commit-first';
+  if (has(['denied']) && facts.isAtProduce) return 'failed-produce';
   if ((has(FAILURES) || facts.hasGivenUp) && exits === 0 && !facts.isKilled) {
-    if (has(['denied']) && facts.isAtProduce) return 'failed-produce';
     return !isStarted ? 'skipped' : has(['outage', 'broker-outage']) ? 'gave-up' : 'unawaited-failure';
   }
   if (facts.isAtProduce) return 'unawaited-produce';

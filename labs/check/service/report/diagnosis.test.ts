@@ -121,6 +121,7 @@ test.for([
   ['dropped-poll', 'outage', [fault('outage'), fetch(1), fetch(1), fault('healed'), commit(2)], {}],
   ['no-offset', 'new-group', [fetch(1), request('m1'), fault('connection closed'), commit(2)], {}],
   ['failed-produce', 'denied@Produce', [fetch(1), produce, fault('denied'), commit(2)], {}],
+  ['failed-produce', 'denied@Produce', [fetch(1), produce, fault('denied'), commit(2), fault('exit')], {}],
   ['late-commit', 'concurrent', [request('m1'), fault('delayed')], { isProducer: true, hasRelay: true }],
   ['overlapping-sends', 'concurrent', [produce], { isProducer: true, hasRelay: true }],
   ['skipped', 'backlog', [fetch(1), commit(2)], {}],
