@@ -96,7 +96,7 @@ function servicesOf({ command, services, env = {} }: ServiceCheck, cwd: string):
       fail(`services.${name}: expected a name of letters, digits, '_' and '-'`);
     if (!service.command?.length)
       fail(`The command of ${name || 'the service'} is missing. Example: mqlab check … -- python billing.py`);
-    if (CONTAINER.test([service.command].flat().join(' ').trim())) {
+    if (CONTAINER.test([service.command].flat().join(' ').trim().replace(/\s+/g, ' '))) {
       fail(
         "mqlab cannot check a container: its process belongs to the container engine, so it survives the faults' signals. " +
           "Run the image's program directly, for example -- java -jar app.jar. Databases may stay in containers.",
