@@ -31,9 +31,12 @@ test.each(['3dd8182', '3f08882'])('every deep import of release %s resolves', (r
   expect(specifiers.filter((specifier) => !resolves(specifier))).toEqual([]);
 });
 
-test('labs/check and bench/capacity keep the runtime exports of release 3f08882', async () => {
+test.each([
+  ['labs/check and bench/capacity', '3f08882'],
+  ['the index.ts files', 'b052cdd'],
+])('%s keep the runtime exports of release %s', async (_, release) => {
   const missing: string[] = [];
-  for (const { path, names } of readList('exports-3f08882.txt')) {
+  for (const { path, names } of readList(`exports-${release}.txt`)) {
     const exported = await import(pathToFileURL(require.resolve(`@mqlab/${path}`)).href);
     missing.push(...names.filter((name) => exported[name] === undefined).map((name) => `${path}: ${name}`));
   }

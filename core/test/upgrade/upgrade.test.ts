@@ -1,8 +1,10 @@
 // The data directories of earlier releases open without loss, and programs written against their APIs still run.
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { AUTHORIZER } from '../../broker/security/test/guarded-broker.ts';
@@ -22,9 +24,14 @@ const at = (name: string): string => fileURLToPath(new URL(name, import.meta.url
 const expected = JSON.parse(readFileSync(at('expected.json'), 'utf8')) as Held;
 const RUN_MS_MAX = 100_000;
 
-function program(command: 'write' | 'read', bootstrap: string, file = 'program.ts'): Promise<string> {
+function program(
+  command: 'write' | 'read',
+  bootstrap: string,
+  file = 'program.ts',
+  ...more: string[]
+): Promise<string> {
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [at(file), command, bootstrap], { timeout: RUN_MS_MAX });
+    const child = spawn(process.execPath, [at(file), command, bootstrap, ...more], { timeout: RUN_MS_MAX });
     let stdout = '';
     let stderr = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => void (stdout += text));
@@ -126,4 +133,31 @@ test('a client program written against the API of release 3f08882 still writes a
   await using cluster = await startCluster({ brokers: 2 });
   await program('write', cluster.bootstrapServers, 'program-3f08882.ts');
   expect(await read3f08882(cluster.bootstrapServers)).toEqual({ ...expectedOf3f08882, isr: [1, 2], elr: [] });
+});
+
+const expectedOfB052cdd = JSON.parse(readFileSync(at('expected-b052cdd.json'), 'utf8')) as object;
+
+test('a data directory of release b052cdd opens with all data, including its schemas', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  cpSync(at('written-by-b052cdd'), directory, { recursive: true });
+  const flags = ['--data', directory, '--port', '0', '--registry-port', '0'];
+  const broker = spawn(process.execPath, [at('../../cli/mqlab.js'), 'broker', ...flags]);
+  const closed = once(broker, 'close');
+  onTestFinished(async () => {
+    broker.kill();
+    await closed;
+  });
+  const [ready] = await Promise.race([once(createInterface(broker.stdout), 'line'), closed]);
+  const [, bootstrap, registry] = /^ready (\S+) registry=(\S+)$/.exec(ready)!;
+  expect(JSON.parse(await program('read', bootstrap!, 'program-b052cdd.ts', registry!))).toMatchObject(
+    expectedOfB052cdd,
+  );
+});
+
+test('a client program written against the API of release b052cdd still writes and reads the expected data', async () => {
+  await using cluster = await startCluster({ brokers: 1, registryPort: 0 });
+  const args = [cluster.bootstrapServers, 'program-b052cdd.ts', cluster.registryUrl!] as const;
+  await program('write', ...args);
+  expect(JSON.parse(await program('read', ...args))).toMatchObject(expectedOfB052cdd);
 });
