@@ -1,5 +1,7 @@
 /** The compatibility levels: which earlier versions a new schema is compared with, and in which direction. */
+import { PROBLEMS_MAX } from './limits.ts';
 import { type ParsedSchema, readProblems } from './schema.ts';
+import { WorkBudget } from './work-budget.ts';
 
 export const LEVELS = [
   'NONE',
@@ -13,11 +15,12 @@ export const LEVELS = [
 export type Level = (typeof LEVELS)[number];
 
 export const DEFAULT_LEVEL: Level = 'BACKWARD';
-const PROBLEMS_MAX = 20;
+const PROBLEM_CHARACTERS_MAX = 1000;
 
 /**
  * @param earlier The subject's versions, oldest first.
  * @returns Why `schema` violates the level. Empty if it does not.
+ * @throws RegistryError if the comparisons together are too much work.
  */
 export function levelProblems(
   level: Level,
@@ -25,13 +28,21 @@ export function levelProblems(
   earlier: readonly { readonly version: number; readonly schema: { readonly parsed: ParsedSchema } }[],
 ): string[] {
   const compared = level.endsWith('_TRANSITIVE') ? earlier : earlier.slice(-1);
-  const problems = compared.flatMap(({ version, schema: { parsed } }) => {
-    const backward = /^(BACKWARD|FULL)/.test(level) ? readProblems(schema, parsed) : [];
-    const forward = /^(FORWARD|FULL)/.test(level) ? readProblems(parsed, schema) : [];
-    return [
-      ...backward.map((problem) => `The new schema cannot read version ${version}: ${problem}`),
-      ...forward.map((problem) => `Version ${version} cannot read the new schema: ${problem}`),
-    ];
-  });
-  return problems.slice(0, PROBLEMS_MAX);
+  const budget = WorkBudget.forComparing();
+  const problems: string[] = [];
+  const check = (reader: ParsedSchema, writer: ParsedSchema, intro: string): void => {
+    if (problems.length === PROBLEMS_MAX) return;
+    const found = readProblems(reader, writer, budget).slice(0, PROBLEMS_MAX - problems.length);
+    problems.push(...found.map((problem) => `${intro}: ${shortened(problem)}`));
+  };
+  for (const { version, schema: other } of compared) {
+    if (/^(BACKWARD|FULL)/.test(level)) check(schema, other.parsed, `The new schema cannot read version ${version}`);
+    if (/^(FORWARD|FULL)/.test(level)) check(other.parsed, schema, `Version ${version} cannot read the new schema`);
+  }
+  return problems;
+}
+
+function shortened(problem: string): string {
+  const half = PROBLEM_CHARACTERS_MAX / 2;
+  return problem.length > PROBLEM_CHARACTERS_MAX ? `${problem.slice(0, half)}…${problem.slice(-half)}` : problem;
 }

@@ -10,3 +10,9 @@ export const VERSIONS_MAX = 10_000;
 export const REFERENCES_MAX = 200;
 export const SUBJECT_CHARS_MAX = 512;
 export const CONNECTIONS_MAX = 256;
+/** The work of parsing one schema with its references, or of comparing it with all earlier versions. */
+export const STEPS_MAX = 2_000_000;
+/** Of JSON values, and of Avro types with their references inlined. */
+export const DEPTH_MAX = 500;
+/** Of one response. */
+export const PROBLEMS_MAX = 20;

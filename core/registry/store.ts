@@ -4,6 +4,7 @@
  * Invariants:
  * - Only `#apply` changes state, after the change is in the journal. A restart replays the same changes.
  * - Equal schemas with equal references have one id in all subjects. An id is never given to another schema.
+ * - The limits on work apply only to new schemas. A stored one always loads, and is found by its original text.
  */
 import { createHash } from 'node:crypto';
 import { DEFAULT_LEVEL, type Level, levelProblems } from './compatibility.ts';
@@ -11,6 +12,7 @@ import type { Journal } from './journal.ts';
 import { REFERENCES_MAX, SCHEMA_BYTES_MAX, STORED_BYTES_MAX, SUBJECT_CHARS_MAX, VERSIONS_MAX } from './limits.ts';
 import { notImplemented, RegistryError } from './registry-error.ts';
 import { type ParsedSchema, parseSchema, type SchemaType } from './schema.ts';
+import { WorkBudget } from './work-budget.ts';
 
 export interface Reference {
   /** The import path, the full name of an Avro type, or the `$ref` of a JSON Schema. */
@@ -48,12 +50,16 @@ type Change =
   /** A null subject is the global setting, and a null level removes the setting. */
   | { kind: 'level'; subject: string | null; level: Level | null };
 
-type Candidate = Omit<StoredSchema, 'id'>;
+interface Candidate extends Omit<StoredSchema, 'id'> {
+  /** A hash of the exact input. */
+  readonly source: string;
+}
 
 export class SchemaStore {
   readonly #journal: Journal | undefined;
   readonly #schemas = new Map<number, StoredSchema>();
   readonly #ids = new Map<string, number>();
+  readonly #bySource = new Map<string, Candidate>();
   /** Oldest first. */
   readonly #subjects = new Map<string, readonly SubjectVersion[]>();
   readonly #levels = new Map<string | null, Level>();
@@ -93,8 +99,8 @@ export class SchemaStore {
   }
 
   /** The latest version of the subject that has this schema. */
-  find(subject: string, input: SchemaInput, withDeleted = false): SubjectVersion | undefined {
-    const { guid } = this.#parse(input);
+  find(subject: string, input: SchemaInput, withDeleted = false, budget?: WorkBudget): SubjectVersion | undefined {
+    const { guid } = this.#parse(input, budget);
     return this.#versionsOf(subject, withDeleted).findLast(({ schema }) => schema.guid === guid);
   }
 
@@ -143,15 +149,21 @@ export class SchemaStore {
     const version = (this.#versionsOf(subject, true).at(-1)?.version ?? 0) + 1;
     const id = this.#ids.get(candidate.guid) ?? this.#lastId + 1;
     const { references, parsed } = candidate;
-    this.#commit({ kind: 'register', subject, version, id, schemaType: parsed.type, schema: input.schema, references });
+    this.#commit(
+      { kind: 'register', subject, version, id, schemaType: parsed.type, schema: input.schema, references },
+      candidate,
+    );
     return this.version(subject, version);
   }
 
   /** Deletes versions of one subject. After a soft delete, their schemas can still be read by id. */
   delete(targets: readonly SubjectVersion[], isPermanent: boolean): void {
-    for (const target of targets) {
-      const referrer = this.referrers(target, isPermanent).find((each) => !targets.includes(each));
-      if (referrer === undefined) continue;
+    const byVersion = new Map(targets.map((each) => [each.version, each]));
+    const targetOf = ({ subject, version }: Omit<Reference, 'name'>): SubjectVersion | undefined =>
+      subject === targets[0]!.subject ? byVersion.get(version) : undefined;
+    for (const referrer of this.all(isPermanent)) {
+      const target = referrer.schema.references.map(targetOf).find((each) => each !== undefined);
+      if (target === undefined || targetOf(referrer) !== undefined) continue;
       const [from, to] = [referrer, target].map(({ subject, version }) => `version ${version} of '${subject}'`);
       throw new RegistryError('referenceExists', `Cannot delete ${to}, because ${from} refers to it.`);
     }
@@ -163,13 +175,21 @@ export class SchemaStore {
     return (this.#subjects.get(subject) ?? []).filter(({ isDeleted }) => withDeleted || !isDeleted);
   }
 
-  #parse({ schema, schemaType = 'AVRO', references: given = [] }: SchemaInput): Candidate {
+  #parse(
+    { schema, schemaType = 'AVRO', references: given = [] }: SchemaInput,
+    budget: WorkBudget = WorkBudget.forParsing(),
+  ): Candidate {
     const bytes = Buffer.byteLength(schema);
     if (bytes > SCHEMA_BYTES_MAX) {
       throw new RegistryError('schemaTooLarge', `The schema has ${bytes} bytes. The limit is ${SCHEMA_BYTES_MAX}.`);
     }
     if (given.length > REFERENCES_MAX) throw tooManyReferences();
     const references = given.map((each) => ({ ...each, version: this.#referenced(each).version }));
+    budget.spend(references.length, bytes);
+    const source = createHash('sha256')
+      .update(JSON.stringify([schemaType, schema, references]))
+      .digest('hex');
+    if (this.#bySource.has(source)) return this.#bySource.get(source)!;
     const texts = new Map<string, string>();
     const pending = [...references];
     for (const reference of pending) {
@@ -179,12 +199,12 @@ export class SchemaStore {
       texts.set(reference.name, target.parsed.text);
       pending.push(...target.references);
     }
-    const parsed = parseSchema(schemaType, schema, texts);
+    const parsed = parseSchema(schemaType, schema, texts, budget);
     const targets = references.map(({ name, subject, version }) => JSON.stringify([name, subject, version])).sort();
     const hash = createHash('sha256')
       .update([schemaType, parsed.identity, ...targets].join('\n'))
       .digest('hex');
-    return { guid: hash.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5'), references, parsed };
+    return { guid: hash.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5'), references, parsed, source };
   }
 
   #referenced({ name, subject, version }: Reference): SubjectVersion {
@@ -205,20 +225,20 @@ export class SchemaStore {
     if (bytes > STORED_BYTES_MAX && !this.#ids.has(guid)) throw full(`${STORED_BYTES_MAX} bytes of schemas`);
   }
 
-  #commit(change: Change): void {
+  #commit(change: Change, candidate?: Candidate): void {
     try {
       this.#journal?.append(change);
     } catch (error) {
       throw new RegistryError('storeFailed', `Cannot save the change: ${(error as Error).message}`);
     }
-    this.#apply(change);
+    this.#apply(change, candidate);
   }
 
-  #apply(change: Change): void {
+  #apply(change: Change, candidate?: Candidate): void {
     switch (change.kind) {
       case 'register': {
         const { subject, version, id } = change;
-        const schema = this.#schemas.get(id) ?? { id, ...this.#parse(change) };
+        const schema = this.#schemas.get(id) ?? this.#load(id, change, candidate);
         this.#schemas.set(id, schema);
         this.#ids.set(schema.guid, id);
         this.#lastId = Math.max(this.#lastId, id);
@@ -239,6 +259,13 @@ export class SchemaStore {
     }
   }
 
+  #load(id: number, input: SchemaInput, given?: Candidate): StoredSchema {
+    const candidate = given ?? this.#parse(input, WorkBudget.forParsing(Number.POSITIVE_INFINITY));
+    const { source, ...schema } = candidate;
+    this.#bySource.set(source, candidate);
+    return { id, ...schema };
+  }
+
   #applyDelete(subject: string, versions: readonly number[], isPermanent: boolean): void {
     const kept = this.#versionsOf(subject, true).flatMap((each) => {
       if (!versions.includes(each.version)) return [each];
@@ -253,6 +280,7 @@ export class SchemaStore {
       this.#schemas.delete(schema.id);
       this.#ids.delete(schema.guid);
     }
+    for (const [source, { guid }] of this.#bySource) if (!this.#ids.has(guid)) this.#bySource.delete(source);
   }
 }
 

@@ -42,7 +42,7 @@ export function sourceOf(type: Type): JsonObject {
 /** The type's name in the Avro specification, such as `long`, `record` or `union`. */
 export function kindOf({ typeName }: Type): string {
   if (typeName === 'error') return 'record';
-  return typeName === 'abstract:long' ? 'long' : typeName.replace(/:.*/, '');
+  return typeName === 'abstract:long' ? 'long' : typeName === 'union:wrapped' ? 'union' : typeName;
 }
 
 export function fieldsOf(record: Type): AvroField[] {

@@ -10,6 +10,7 @@ import { importNames } from '../protobuf/parse.ts';
 import { notImplemented, RegistryError } from '../registry-error.ts';
 import type { SchemaType } from '../schema.ts';
 import type { Reference, SchemaInput, StoredSchema, SubjectVersion } from '../store.ts';
+import { WorkBudget } from '../work-budget.ts';
 import {
   type Handler,
   isSet,
@@ -123,12 +124,18 @@ function create(request: Request, subject: string, input: SchemaInput, version: 
 
 /** A search has no references and may have no type, so each version lends its own. Newest first. */
 function withContent({ store }: Request, subject: string, schema: string): SubjectVersion[] {
+  const budget = WorkBudget.forParsing();
+  const found = new Map<string, SubjectVersion | undefined>();
   const matches = (each: SubjectVersion, schemaType: SchemaType): boolean => {
+    const { references } = each.schema;
+    const key = JSON.stringify([schemaType, references]);
     try {
-      return store.find(subject, { schema, schemaType, references: each.schema.references }) === each;
-    } catch {
-      return false;
+      if (!found.has(key)) found.set(key, store.find(subject, { schema, schemaType, references }, false, budget));
+    } catch (error) {
+      if (error instanceof RegistryError && error.kind === 'schemaTooLarge') throw error;
+      found.set(key, undefined);
     }
+    return found.get(key) === each;
   };
   return store
     .all()

@@ -5,6 +5,7 @@
  */
 import { canonicalJson, isJsonObject, type JsonObject } from '../json-values.ts';
 import { notImplemented } from '../registry-error.ts';
+import type { WorkBudget } from '../work-budget.ts';
 
 const LOWER_BOUNDS = ['minimum', 'exclusiveMinimum', 'minLength', 'minItems', 'minProperties'];
 const UPPER_BOUNDS = ['maximum', 'exclusiveMaximum', 'maxLength', 'maxItems', 'maxProperties'];
@@ -34,16 +35,19 @@ interface Node {
  * Why `reader` rejects documents that `writer` accepts. Empty if it accepts them all.
  * @throws RegistryError if the difference is in a keyword that is not compared.
  */
-export function jsonProblems(reader: JsonDocument, writer: JsonDocument): string[] {
+export function jsonProblems(reader: JsonDocument, writer: JsonDocument, budget: WorkBudget): string[] {
   const problems: string[] = [];
   const seen = new Map<unknown, Set<unknown>>();
 
   function compare(readerNode: Node, writerNode: Node, path: string): void {
+    budget.spend(10, path.length);
+    budget.checkDepth(path.split('/').length);
     const [reads, writes] = [resolve(readerNode, path), resolve(writerNode, path)];
     if (writes.schema === false || reads.schema === true || seen.get(reads.schema)?.has(writes.schema)) return;
     if (reads.schema === false) return void problems.push(`${path}: the reader does not allow it`);
     seen.set(reads.schema, (seen.get(reads.schema) ?? new Set()).add(writes.schema));
     const [read, written] = [reads.schema, writes.schema].map(objectOf) as [JsonObject, JsonObject];
+    budget.spend(JSON.stringify([read, written]).length / 4);
     const descend = (a: unknown, b: unknown, step: string): void =>
       compare({ ...reads, schema: a ?? true }, { ...writes, schema: b ?? true }, `${path}/${step}`);
 
@@ -58,8 +62,9 @@ export function jsonProblems(reader: JsonDocument, writer: JsonDocument): string
     if (narrowed.includes('type')) return;
 
     const [readProperties, writtenProperties] = [objectOf(read.properties), objectOf(written.properties)];
+    const required = new Set(listOf(written.required));
     for (const name of listOf(read.required) as string[]) {
-      if (listOf(written.required).includes(name) || objectOf(readProperties[name]).default !== undefined) continue;
+      if (required.has(name) || objectOf(readProperties[name]).default !== undefined) continue;
       problems.push(`${path}/${name}: only the reader requires it, and it has no default`);
     }
     for (const name of Object.keys({ ...writtenProperties, ...readProperties })) {
@@ -82,9 +87,8 @@ export function jsonProblems(reader: JsonDocument, writer: JsonDocument): string
 function narrowedKeywords(read: JsonObject, written: JsonObject): string[] {
   const types = listOf(read.type ?? ALL_TYPES);
   const isRead = (type: unknown): boolean => types.includes(type) || (type === 'integer' && types.includes('number'));
-  const values = listOf(read.enum).map(canonicalJson);
-  const keepsValues =
-    written.enum !== undefined && listOf(written.enum).every((v) => values.includes(canonicalJson(v)));
+  const values = new Set(listOf(read.enum).map(canonicalJson));
+  const keepsValues = written.enum !== undefined && listOf(written.enum).every((v) => values.has(canonicalJson(v)));
   const differs = (keyword: string): boolean =>
     read[keyword] !== undefined && canonicalJson(read[keyword]) !== canonicalJson(written[keyword]);
   return [

@@ -1,5 +1,6 @@
 /** The changes to a Protobuf schema that Confluent's Schema Registry treats as incompatible. */
-import type { Field, MapField, Type } from 'protobufjs';
+import type { Field, MapField, OneOf, Type } from 'protobufjs';
+import type { WorkBudget } from '../work-budget.ts';
 import { isInOneof } from './describe.ts';
 import { isEnum, isMessage, type ProtoFile } from './parse.ts';
 
@@ -13,26 +14,29 @@ const GROUPS: readonly (readonly string[])[] = [
 ];
 
 /** Why `reader` cannot read data that was written with `writer`. Empty if it can. */
-export function protobufProblems(reader: ProtoFile, writer: ProtoFile): string[] {
+export function protobufProblems(reader: ProtoFile, writer: ProtoFile, budget: WorkBudget): string[] {
   const problems: string[] = [];
-  const compared = new Set<Type>();
+  /** The reader's message for each of the writer's. It grows while it is iterated, so a long chain needs no recursion. */
+  const pairs = new Map<Type, Type>();
 
   function compareMessages(readers: readonly unknown[], writers: readonly unknown[]): void {
+    budget.spend(readers.length + writers.length);
+    const byName = new Map(readers.filter(isMessage).map((type) => [type.name, type]));
     for (const written of writers.filter(isMessage)) {
-      const read = readers.filter(isMessage).find(({ name }) => name === written.name);
+      const read = byName.get(written.name);
       if (read === undefined) problems.push(`${nameOf(written)}: the reader lacks this message`);
-      else compareMessage(read, written);
+      else pairs.set(written, read);
     }
   }
 
   function compareMessage(read: Type, written: Type): void {
-    if (compared.has(written)) return;
-    compared.add(written);
+    budget.spend(4 + read.fieldsArray.length + written.fieldsArray.length + 2 * read.oneofsArray.length);
+    const keptOneofs = new Set(written.oneofsArray.filter((oneof) => keepsOneof(read, oneof)));
     for (const field of written.fieldsArray) {
       const same = read.fieldsById[field.id];
       if (same !== undefined) compareField(same, field);
       else if (field.required) problems.push(`${nameOf(field)}: the reader lacks this required field`);
-      else if (isInOneof(field) && keepsOneof(read, field)) {
+      else if (isInOneof(field) && keptOneofs.has(field.partOf!)) {
         problems.push(`${nameOf(field)}: the reader lacks this field of the oneof ${field.partOf!.name}`);
       }
     }
@@ -52,20 +56,22 @@ export function protobufProblems(reader: ProtoFile, writer: ProtoFile): string[]
 
   function compareField(read: Field, written: Field): void {
     const [readType, writtenType] = [read.resolvedType, written.resolvedType];
+    budget.spend(2, read.type.length + written.type.length);
     const isNumber = !isMessage(readType) && !read.map && groupOf(scalarOf(read)) !== 'string';
     if (encodingOf(read) !== encodingOf(written) || (isNumber && read.repeated !== written.repeated)) {
       problems.push(`${nameOf(written)}: ${typeText(written)} cannot be read as ${typeText(read)}`);
-    } else if (isMessage(readType) && isMessage(writtenType)) compareMessage(readType, writtenType);
+    } else if (isMessage(readType) && isMessage(writtenType)) pairs.set(writtenType, readType);
   }
 
   if (reader.package !== writer.package) return [`the package "${writer.package}" differs from "${reader.package}"`];
   compareMessages(reader.types, writer.types);
+  for (const [written, read] of pairs) compareMessage(read, written);
   return problems;
 }
 
 /** Removing a whole oneof is compatible, and removing a part of it is not. */
-function keepsOneof(read: Type, { partOf }: Field): boolean {
-  return read.oneofs?.[partOf!.name] !== undefined || partOf!.fieldsArray.some(({ id }) => read.fieldsById[id]);
+function keepsOneof(read: Type, { name, fieldsArray }: OneOf): boolean {
+  return read.oneofs?.[name] !== undefined || fieldsArray.some(({ id }) => read.fieldsById[id]);
 }
 
 const nameOf = ({ fullName }: { readonly fullName: string }): string => fullName.slice(1);
@@ -74,7 +80,7 @@ const groupOf = (type: string): string => GROUPS.find((group) => group.includes(
 const keyOf = (field: Field): string => (field as unknown as MapField).keyType;
 
 function encodingOf(field: Field): string {
-  const value = isMessage(field.resolvedType) ? field.resolvedType.fullName : groupOf(scalarOf(field));
+  const value = isMessage(field.resolvedType) ? field.type : groupOf(scalarOf(field));
   return field.map ? `${groupOf(keyOf(field))} to ${value}` : value;
 }
 

@@ -43,11 +43,12 @@ function describeMessage(type: Type, isProto3: boolean): MessageDescriptor {
   const isDeclared = ({ fieldsArray }: protobuf.OneOf): boolean => fieldsArray.every(isInOneof);
   // The synthetic oneofs of optional fields must be last.
   const oneofs = [...type.oneofsArray.filter(isDeclared), ...type.oneofsArray.filter((each) => !isDeclared(each))];
+  const oneofIndexes = new Map(oneofs.map((oneof, at) => [oneof, at]));
   return {
     name: type.name,
     field: type.fieldsArray.map((field) => ({
       ...describeField(field, isProto3),
-      oneofIndex: field.partOf === null ? undefined : oneofs.indexOf(field.partOf),
+      oneofIndex: field.partOf === null ? undefined : oneofIndexes.get(field.partOf),
     })),
     nestedType: [
       ...type.nestedArray.filter(isMessage).map((nested) => describeMessage(nested, isProto3)),

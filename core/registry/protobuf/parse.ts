@@ -5,7 +5,10 @@
  * unless a field needs one of its types: many imports only define options.
  */
 import protobuf, { type Enum, type NamespaceBase, type Root, type Type } from 'protobufjs';
+import { RegistryError } from '../registry-error.ts';
+import { WorkBudget } from '../work-budget.ts';
 import { BUILT_IN } from './built-in.ts';
+import { parseCostCounter } from './parse-cost.ts';
 
 export interface ProtoFile {
   /** The types of the file and of its imports, resolved. */
@@ -25,10 +28,25 @@ export type ReadImport = (name: string) => string | undefined;
 
 const OPTIONS = { keepCase: true };
 
-/** @throws Error for a syntax error or an unknown type. */
-export function parseProto(text: string, readImport: ReadImport): ProtoFile {
-  const root = new protobuf.Root();
+/** @throws Error for a syntax error, an unknown type or too much work. */
+export function parseProto(
+  text: string,
+  readImport: ReadImport,
+  budget: WorkBudget = WorkBudget.forParsing(),
+): ProtoFile {
+  const root = newRoot();
+  const countCost = parseCostCounter(budget);
   const isFound = new Map<string, boolean>();
+
+  function parse(source: string, name?: string): protobuf.IParserResult {
+    try {
+      countCost(source);
+      return protobuf.parse(source, root, OPTIONS);
+    } catch (error) {
+      if (name === undefined || error instanceof RegistryError) throw error;
+      throw new Error(`${name}: ${(error as Error).message}`);
+    }
+  }
 
   function load(name: string): boolean {
     if (isFound.has(name)) return isFound.get(name)!;
@@ -37,33 +55,34 @@ export function parseProto(text: string, readImport: ReadImport): ProtoFile {
     const source = wellKnown ? undefined : (readImport(name) ?? BUILT_IN.get(name));
     isFound.set(name, Boolean(wellKnown) || source !== undefined);
     if (wellKnown) root.addJSON(wellKnown.nested!);
-    if (source !== undefined) importsOf(parseInto(root, source, name)).forEach(load);
+    if (source !== undefined) importsOf(parse(source, name)).forEach(load);
     return isFound.get(name)!;
   }
 
-  const imports = importsOf(parseInto(root, text)).filter(load);
+  const parsed = parse(text);
+  // Packages span files, so the file's own types and options are taken before its imports are loaded.
+  const own = parsed.package ? root.define(parsed.package) : root;
+  const [types, options] = [own.nestedArray.filter(isType) as (Type | Enum)[], { ...own.options }];
+  const imports = importsOf(parsed).filter(load);
   dropNonRecords(root);
   try {
-    qualifyTypeNames(root);
+    qualifyTypeNames(root, budget);
     root.resolveAll();
   } catch (error) {
+    if (error instanceof RegistryError) throw error;
     const missing = [...isFound].filter(([, found]) => !found).map(([name]) => name);
     const hint = missing.length === 0 ? '' : `. Imports that were not found: ${missing.join(', ')}`;
     throw new Error(`${(error as Error).message}${hint}`);
   }
 
-  // Packages span files, so the file's own types and options come from a second parse.
-  const alone = protobuf.parse(text, OPTIONS);
-  const name = alone.package ?? '';
-  const [own, shared] = [alone.root, root].map((each) => (name === '' ? each : each.define(name)));
-  const code = text.replace(/\/\/.*|\/\*[\s\S]*?\*\//g, '');
+  const code = text.replace(/\/\/.*|\/\*[\s\S]*?(?:\*\/|$)/g, '');
   return {
     root,
-    package: name,
+    package: parsed.package ?? '',
     imports,
     publicImports: [...code.matchAll(/\bimport\s+public\s+["']([^"']+)/g)].map((match) => match[1]!),
-    types: own!.nestedArray.filter(isType).map((type) => shared!.nested![type.name] as Type | Enum),
-    options: own!.options ?? {},
+    types,
+    options,
     isProto3: /\bsyntax\s*=\s*["']proto3/.test(code),
   };
 }
@@ -77,12 +96,11 @@ export const isMessage = (object: unknown): object is Type => object instanceof 
 export const isEnum = (object: unknown): object is Enum => object instanceof protobuf.Enum;
 const isType = (object: unknown): boolean => isMessage(object) || isEnum(object);
 
-function parseInto(root: Root, text: string, name?: string): protobuf.IParserResult {
-  try {
-    return protobuf.parse(text, root, OPTIONS);
-  } catch (error) {
-    throw name === undefined ? error : new Error(`${name}: ${(error as Error).message}`);
-  }
+/** protobufjs would look up every unresolved extension again for each message that follows. None is kept. */
+function newRoot(): Root {
+  const root = new protobuf.Root();
+  root.deferred.push = (): number => 0;
+  return root;
 }
 
 function importsOf({ imports = [], weakImports = [] }: protobuf.IParserResult): string[] {
@@ -97,17 +115,20 @@ function dropNonRecords(namespace: NamespaceBase): void {
 }
 
 /** protoc searches only the enclosing scopes. protobufjs also searches their other members, and can find a namesake. */
-function qualifyTypeNames(namespace: NamespaceBase): void {
+function qualifyTypeNames(namespace: NamespaceBase, budget: WorkBudget): void {
   for (const field of isMessage(namespace) ? namespace.fieldsArray : []) {
     if (Object.hasOwn(protobuf.types.basic, field.type)) continue;
     const path = field.type.replace(/^\./, '').split('.');
     let found: unknown;
     let scope: NamespaceBase | null = field.type.startsWith('.') ? namespace.root : namespace;
     for (; scope !== null && !isType(found); scope = scope.parent) {
+      budget.spend(path.length);
       found = path.reduce<unknown>((parent, name) => (parent as NamespaceBase | undefined)?.nested?.[name], scope);
     }
     if (!isType(found)) throw new Error(`no such Type or Enum '${field.type}' in ${namespace}`);
     field.type = (found as Type | Enum).fullName;
+    // protobufjs lists the values of an enum for each field of that type.
+    budget.spend(isEnum(found) ? Object.keys(found.values).length : 0, 4 * field.type.length);
   }
-  for (const each of namespace.nestedArray) if (each instanceof protobuf.Namespace) qualifyTypeNames(each);
+  for (const each of namespace.nestedArray) if (each instanceof protobuf.Namespace) qualifyTypeNames(each, budget);
 }

@@ -1,5 +1,6 @@
 /** Prints a descriptor as a `.proto` file. Compiling that file with protoc gives the same message indexes. */
 import { isJsonObject } from '../json-values.ts';
+import { WorkBudget } from '../work-budget.ts';
 import { jsonNameOf } from './describe.ts';
 import type { EnumDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor, Options } from './descriptor.ts';
 
@@ -7,34 +8,37 @@ import type { EnumDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor
 const CONSTANT_OPTION = /^(optimize_for|ctype|jstype|retention|features\..*)$/;
 
 /** @throws Error if a field is a group. */
-export function printProto(file: FileDescriptor): string {
+export function printProto(file: FileDescriptor, budget: WorkBudget = WorkBudget.forParsing()): string {
+  const publicImports = new Set(file.publicDependency);
   const syntax = file.syntax || 'proto2';
   const lines = [
     syntax === 'editions' ? `edition = "${file.edition?.replace('EDITION_', '')}";` : `syntax = "${syntax}";`,
     ...(file.package ? [`package ${file.package};`] : []),
-    ...file.dependency.map(
-      (name, at) => `import ${file.publicDependency.includes(at) ? 'public ' : ''}${JSON.stringify(name)};`,
-    ),
+    ...file.dependency.map((name, at) => `import ${publicImports.has(at) ? 'public ' : ''}${JSON.stringify(name)};`),
     ...optionLines(file.options),
-    ...file.messageType.flatMap((message) => ['', ...messageLines(message, syntax)]),
+    ...file.messageType.flatMap((message) => ['', ...messageLines(message, syntax, budget)]),
     ...file.enumType.flatMap((each) => ['', ...enumLines(each)]),
   ];
   return `${lines.join('\n')}\n`;
 }
 
-function messageLines(message: MessageDescriptor, syntax: string): string[] {
+function messageLines(message: MessageDescriptor, syntax: string, budget: WorkBudget): string[] {
+  // Each field searches the nested messages and the other fields.
+  budget.spend(4 + (message.field.length * (message.field.length + message.nestedType.length)) / 64);
   const oneofOf = (field: FieldDescriptor): number | undefined => (field.proto3Optional ? undefined : field.oneofIndex);
   const unprinted = [...message.nestedType];
   const nestedLines = (count: number): string[] =>
-    unprinted.splice(0, count).flatMap((nested) => (nested.options?.mapEntry ? [] : messageLines(nested, syntax)));
+    unprinted
+      .splice(0, count)
+      .flatMap((nested) => (nested.options?.mapEntry ? [] : messageLines(nested, syntax, budget)));
 
   const body = message.field.flatMap((field) => {
-    const entry = message.nestedType.find(
-      ({ name, options }) => options?.mapEntry && field.typeName?.split('.').at(-1) === name,
-    );
+    const typeName = field.typeName?.split('.').at(-1);
+    const entry = message.nestedType.find(({ name, options }) => options?.mapEntry && typeName === name);
     if (entry !== undefined && field.label === 'LABEL_REPEATED') {
       // protoc declares the entry message at the position of the map field.
       const type = `map<${entry.field.map(typeText).join(', ')}>`;
+      budget.spend(entry.field.length, type.length);
       return [...nestedLines(unprinted.indexOf(entry) + 1), fieldLine(field, type)];
     }
     const oneof = oneofOf(field);
@@ -44,8 +48,9 @@ function messageLines(message: MessageDescriptor, syntax: string): string[] {
     const lines = members.map((member) => fieldLine(member, typeText(member)));
     return block(`oneof ${message.oneofDecl[oneof]?.name}`, lines);
   });
-  body.push(...nestedLines(unprinted.length), ...message.enumType.flatMap(enumLines));
-  return block(`message ${message.name}`, body);
+  const lines = [...body, ...nestedLines(unprinted.length), ...message.enumType.flatMap(enumLines)];
+  budget.spend(lines.length);
+  return block(`message ${message.name}`, lines);
 }
 
 function enumLines({ name, value, options }: EnumDescriptor): string[] {

@@ -18,11 +18,14 @@ import { ByteReader, readSchemaless, uuidText } from './schemaless.ts';
 
 /** Nulls and empty records take no bytes, so the length of the data does not limit their number. */
 const EMPTY_ITEMS_MAX = 10_000;
+/** Such values can also be fields, and a few nested records can declare billions of them. */
+const VALUES_PER_BYTE_MAX = 16;
 
 /** @throws RangeError unless the bytes are exactly one value of the type. */
 export function decodeAvro(root: Type, bytes: Buffer): unknown {
   const reader = new ByteReader(bytes);
   let itemsLeft = bytes.length + EMPTY_ITEMS_MAX;
+  let valuesLeft = VALUES_PER_BYTE_MAX * itemsLeft;
   const sized = (): Buffer => reader.take(Number(reader.zigzag()));
 
   function pick<T>(options: readonly T[], index = Number(reader.zigzag())): T {
@@ -42,6 +45,7 @@ export function decodeAvro(root: Type, bytes: Buffer): unknown {
   }
 
   function read(type: Type): unknown {
+    if (--valuesLeft < 0) throw new RangeError('The schema declares too many values that take no bytes');
     switch (kindOf(type)) {
       case 'null':
         return null;

@@ -13,33 +13,50 @@ import {
   sourceOf,
   symbolsOf,
 } from '@mqlab/core/registry/avro/compile.ts';
+import { WorkBudget } from '@mqlab/core/registry/work-budget.ts';
 import type { Type } from 'avsc';
 import { decimalBytes, temporalSample, temporalValue } from './avro-logical.ts';
 import { FieldError, fieldPath, isJsonObject, mismatch, numberText, UUID } from './json.ts';
 import { uuidBytes } from './schemaless.ts';
 
-/** @throws FieldError if the value does not fit. */
-export function encodeAvro(type: Type, value: unknown): Buffer {
-  return type.toBuffer(convert(type, value, '', false));
+/** An error captures a stack trace and prints its value. */
+const STEPS_PER_MISMATCH = 10;
+const DETAIL_CHARACTERS_MAX = 2000;
+
+interface Context {
+  /** Whether the value is a default of the schema, where a decimal is a string of bytes. */
+  readonly isDefault: boolean;
+  readonly depth: number;
+  readonly budget: WorkBudget;
+  /** The result or error for each object and branch. Nested unions would otherwise try every combination. */
+  readonly tried: Map<unknown, Map<Type, unknown>>;
 }
 
-/** @param isDefault Whether the value is a default of the schema, where a decimal is a string of bytes. */
-function convert(type: Type, value: unknown, path: string, isDefault: boolean): unknown {
+/** @throws FieldError if the value does not fit. */
+export function encodeAvro(type: Type, value: unknown): Buffer {
+  const budget = new WorkBudget('encode this message', 'Name the branches of its unions, and use fewer defaults.');
+  return type.toBuffer(convert(type, value, '', { isDefault: false, depth: 0, budget, tried: new Map() }));
+}
+
+function convert(type: Type, value: unknown, path: string, outer: Context): unknown {
+  const context = { ...outer, depth: outer.depth + 1 };
+  context.budget.checkDepth(context.depth);
+  context.budget.spend(context.isDefault ? 4 : 1, typeof value === 'string' ? value.length : 0);
   const kind = kindOf(type);
   switch (kind) {
     case 'union':
-      return convertUnion(type, value, path, isDefault);
+      return convertUnion(type, value, path, context);
     case 'record':
-      return convertRecord(type, value, path, isDefault);
+      return convertRecord(type, value, path, context);
     case 'array':
       if (!Array.isArray(value)) throw mismatch(path, 'an array', value);
-      return value.map((item, at) => convert(elementOf(type), item, `${path}[${at}]`, isDefault));
+      return value.map((item, at) => convert(elementOf(type), item, `${path}[${at}]`, context));
     case 'map':
       if (!isJsonObject(value)) throw mismatch(path, 'an object', value);
       return Object.fromEntries(
         Object.entries(value).map(([key, each]) => [
           key,
-          convert(elementOf(type), each, fieldPath(path, key), isDefault),
+          convert(elementOf(type), each, fieldPath(path, key), context),
         ]),
       );
     case 'int':
@@ -52,42 +69,49 @@ function convert(type: Type, value: unknown, path: string, isDefault: boolean): 
       return Number(String(value));
     case 'bytes':
     case 'fixed':
-      return convertBytes(type, value, path, isDefault);
+      return convertBytes(type, value, path, context);
     case 'enum':
       if (!type.isValid(value)) throw mismatch(path, `one of ${symbolsOf(type).join(', ')}`, value);
       return value;
     default:
       if (!type.isValid(value)) throw mismatch(path, kind === 'null' ? kind : `a ${kind}`, value);
-      if (!isDefault && kind === 'string' && sourceOf(type).logicalType === 'uuid' && !UUID.test(value as string)) {
+      if (
+        !context.isDefault &&
+        kind === 'string' &&
+        sourceOf(type).logicalType === 'uuid' &&
+        !UUID.test(value as string)
+      ) {
         throw mismatch(path, 'a UUID, such as "{uuid}"', value);
       }
       return value;
   }
 }
 
-function convertRecord(type: Type, value: unknown, path: string, isDefault: boolean): object {
+function convertRecord(type: Type, value: unknown, path: string, context: Context): object {
   if (!isJsonObject(value)) throw mismatch(path, `an object for the record ${type.name}`, value);
   const fields = fieldsOf(type);
-  const names = fields.map(({ name }) => name);
-  const unknown = Object.keys(value).find((name) => !names.includes(name));
+  const names = new Set(fields.map(({ name }) => name));
+  context.budget.spend(names.size);
+  const unknown = Object.keys(value).find((name) => !names.has(name));
   if (unknown !== undefined) {
     throw new FieldError(
       fieldPath(path, unknown),
-      `${type.name} has no such field. Its fields are ${names.join(', ')}`,
+      `${type.name} has no such field. Its fields are ${[...names].join(', ')}`,
     );
   }
   const entries = fields.map((field) => {
     const at = fieldPath(path, field.name);
-    if (Object.hasOwn(value, field.name)) return [field.name, convert(field.type, value[field.name], at, isDefault)];
-    const fallback = attempt(() => convert(field.type, field.default ?? null, at, true));
+    if (Object.hasOwn(value, field.name)) return [field.name, convert(field.type, value[field.name], at, context)];
+    const fallback = attempt(() => convert(field.type, field.default ?? null, at, { ...context, isDefault: true }));
     if (fallback instanceof FieldError) throw new FieldError(at, 'it is missing, and has no valid default');
     return [field.name, fallback];
   });
   return Object.fromEntries(entries);
 }
 
-function convertUnion(union: Type, value: unknown, path: string, isDefault: boolean): unknown {
+function convertUnion(union: Type, value: unknown, path: string, context: Context): unknown {
   const branches = branchesOf(union);
+  context.budget.spend(branches.length);
   const [name, ...otherKeys] = isJsonObject(value) ? Object.keys(value) : [];
   const named = branches.filter(
     ({ branchName }) => otherKeys.length === 0 && (branchName === name || branchName!.endsWith(`.${name}`)),
@@ -100,15 +124,30 @@ function convertUnion(union: Type, value: unknown, path: string, isDefault: bool
   ];
   const errors: FieldError[] = [];
   for (const [branch, given] of candidates) {
-    const result = attempt(() => convert(branch, given, path, isDefault));
+    if (kindOf(branch) === 'null' && given !== null) continue;
+    const result = tryBranch(branch, given, path, context);
     if (!(result instanceof FieldError)) return result === null ? null : { [branch.branchName!]: result };
-    if (kindOf(branch) !== 'null') errors.push(result);
+    errors.push(result);
   }
   if (named.length > 0 || errors.length === 1) throw errors[0] ?? mismatch(path, 'null', value);
   const expected = mismatch(path, branches.map(({ branchName }) => branchName).join(' or '), value);
   const inner = errors.filter((error) => error.path !== path).map(({ message }) => `\n  ${message}`);
-  expected.message += inner.join('');
+  expected.message += inner.join('').slice(0, DETAIL_CHARACTERS_MAX);
   throw expected;
+}
+
+function tryBranch(branch: Type, value: unknown, path: string, context: Context): unknown {
+  const { tried, budget, isDefault } = context;
+  const results = tried.get(value) ?? new Map<Type, unknown>();
+  // A default is written once for each use, so each use must be counted.
+  if (typeof value === 'object' && value !== null && !isDefault) tried.set(value, results);
+  if (!results.has(branch))
+    results.set(
+      branch,
+      attempt(() => convert(branch, value, path, context)),
+    );
+  if (results.get(branch) instanceof FieldError) budget.spend(STEPS_PER_MISMATCH);
+  return results.get(branch);
 }
 
 function convertInteger(type: Type, value: unknown, path: string): bigint | number {
@@ -121,9 +160,9 @@ function convertInteger(type: Type, value: unknown, path: string): bigint | numb
   throw mismatch(path, `a ${bits}-bit integer${sample === undefined ? '' : ` or text such as "${sample}"`}`, value);
 }
 
-function convertBytes(type: Type, value: unknown, path: string, isDefault: boolean): Buffer {
+function convertBytes(type: Type, value: unknown, path: string, context: Context): Buffer {
   const source = sourceOf(type);
-  if (source.logicalType === 'decimal' && !(isDefault && typeof value === 'string')) {
+  if (source.logicalType === 'decimal' && !(context.isDefault && typeof value === 'string')) {
     const bytes = decimalBytes(numberText(value) ?? (typeof value === 'string' ? value : ''), source);
     if (bytes !== undefined) return bytes;
     throw mismatch(path, `a decimal with precision ${source.precision} and scale ${source.scale ?? 0}`, value);

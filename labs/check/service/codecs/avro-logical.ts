@@ -4,6 +4,8 @@ import type { JsonObject } from './json.ts';
 const DAY_MS = 86_400_000;
 /** The digits after the decimal point of a second. */
 const DIGITS: Readonly<Record<string, number>> = { millis: 3, micros: 6, nanos: 9 };
+/** Bounds the scale, the digits and the bytes of a decimal, because converting one takes more than linear time. */
+const DECIMAL_SIZE_MAX = 20_000;
 const DATE_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d)?)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)?$/;
 
 /** The integer for an ISO 8601 date, time or timestamp. Undefined if the logical type does not accept the text. */
@@ -32,13 +34,13 @@ function isDate(text: string): boolean {
 /** The unscaled value in big-endian two's complement. Undefined if the number has too many digits, or is not one. */
 export function decimalBytes(text: string, { precision, scale = 0, size }: JsonObject): Buffer | undefined {
   const [, whole, fraction = '', exponent = '0'] = /^(-?\d+)(?:\.(\d+))?(?:e([+-]?\d{1,3}))?$/i.exec(text) ?? [];
-  if (whole === undefined) return undefined;
+  if (whole === undefined || isOversized(text.length, scale, size)) return undefined;
   const shift = BigInt(Number(scale) + Number(exponent) - fraction.length);
   const digits = BigInt(whole + fraction);
   if (shift < 0n && digits % 10n ** -shift !== 0n) return undefined;
   const unscaled = shift < 0n ? digits / 10n ** -shift : digits * 10n ** shift;
   if (String(unscaled).replace('-', '').length > Number(precision)) return undefined;
-  let length = 1;
+  let length = Math.max(1, (unscaled.toString(16).length - 1) >> 1);
   while (BigInt.asIntN(length * 8, unscaled) !== unscaled) length++;
   if (length > Number(size)) return undefined;
   length = Number(size ?? length);
@@ -47,8 +49,13 @@ export function decimalBytes(text: string, { precision, scale = 0, size }: JsonO
 }
 
 export function decimalText(bytes: Buffer, { scale = 0 }: JsonObject): string {
+  if (isOversized(bytes.length, scale)) throw new RangeError('The decimal has too many digits');
   const unscaled = BigInt.asIntN(bytes.length * 8, BigInt(`0x0${bytes.toString('hex')}`));
   const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(Number(scale) + 1, '0');
   const point = digits.length - Number(scale);
   return `${unscaled < 0n ? '-' : ''}${digits.slice(0, point)}.${digits.slice(point)}`.replace(/\.$/, '');
+}
+
+function isOversized(...sizes: unknown[]): boolean {
+  return sizes.some((size) => Math.abs(Number(size)) > DECIMAL_SIZE_MAX);
 }

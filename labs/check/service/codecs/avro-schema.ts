@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { compileAvro } from '@mqlab/core/registry/avro/compile.ts';
 import { inlineAvro, namedTypes } from '@mqlab/core/registry/avro/inline.ts';
+import { STEPS_MAX } from '@mqlab/core/registry/limits.ts';
+import { WorkBudget } from '@mqlab/core/registry/work-budget.ts';
 import { decodeAvro } from './avro-decode.ts';
 import { encodeAvro } from './avro-encode.ts';
 import { sampleAvro } from './avro-sample.ts';
@@ -39,7 +41,7 @@ export function loadAvro(path: string, typeName: string | undefined, cwd: string
 
 /** Java's parser allows comments. A protocol gives its list of types. */
 function readAvroFile(path: string): unknown {
-  const comments = /("[^"\\]*(?:\\.[^"\\]*)*")|\/\/.*|\/\*[\s\S]*?\*\//g;
+  const comments = /("[^"\\]*(?:\\.[^"\\]*)*")|\/\/.*|\/\*[\s\S]*?(?:\*\/|$)/g;
   if (readFileSync(path).subarray(0, 4).equals(CONTAINER_MAGIC)) {
     throw new Error('it has data, not a schema. Extract the schema with: avro-tools getschema');
   }
@@ -62,6 +64,10 @@ function outermostRecords(
   definitions: (name: string) => JsonObject | undefined,
 ): string[] {
   const records = [...own].filter(([, { type }]) => type === 'record').map(([name]) => name);
-  const contained = records.flatMap((name) => [...namedTypes([inlineAvro(name, definitions)]).keys()].slice(1));
-  return records.filter((name) => !contained.includes(name));
+  // Nothing is compiled here, so the steps are cheap.
+  const budget = new WorkBudget('find its main type', 'Name the type: FILE:TYPE.', 25 * STEPS_MAX);
+  const contained = new Set(
+    records.flatMap((name) => [...namedTypes([inlineAvro(name, definitions, budget)]).keys()].slice(1)),
+  );
+  return records.filter((name) => !contained.has(name));
 }

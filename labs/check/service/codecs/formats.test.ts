@@ -5,7 +5,9 @@ import { startRegistry } from '@mqlab/core/registry/registry.ts';
 import fc from 'fast-check';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { CheckSetupError } from '../result.ts';
+import { loadAvro } from './avro-schema.ts';
 import { type FormatOptions, openFormats, recordDecoder } from './formats.ts';
+import { loadProtobuf } from './protobuf-schema.ts';
 
 const UUID = '7c9e6679-7425-40de-944b-e07fc1f90ae7';
 const cwd = mkdtempSync(join(tmpdir(), 'mqlab-codecs-'));
@@ -306,4 +308,47 @@ test('a Protobuf type name is resolved in the enclosing scopes, and not in a sib
     message Column { string label = 3; }`,
   );
   expect(await encode({ schema }, '{"order":{"column":{"label":"a"}}}')).toEqual(hex('0a05 0a03 1a01 61'));
+});
+
+describe('schemas that describe a huge number of values', () => {
+  const doubling = (depth: number, more = {}): object => ({
+    type: 'record',
+    name: `R${depth}`,
+    fields:
+      depth === 0
+        ? []
+        : [
+            { name: 'a', type: doubling(depth - 1, more), ...more },
+            { name: 'b', type: `R${depth - 1}`, ...more },
+          ],
+  });
+
+  test('Avro records that each contain the next one twice are rejected by the sampler, the encoder and the decoder', () => {
+    const schema = loadAvro(join(cwd, write('huge/doubling.avsc', doubling(40, { default: {} }))), undefined, cwd);
+    expect(() => schema.sample()).toThrow('more than 50000 values');
+    expect(() => schema.encode({})).toThrow('too complex');
+    expect(() => schema.decode(hex('00'))).toThrow('too many values');
+  });
+
+  test('a value in 40 nested unions of similar records is encoded', async () => {
+    const second = record('B', { next: ['null', 'A', 'B'], tag: 'string' });
+    const schema = write('huge/unions.avsc', record('A', { next: ['null', 'A', second], tag: 'boolean' }));
+    const json = `${'{"next":'.repeat(41)}null${',"tag":"x"}'.repeat(40)},"tag":true}`;
+    expect(await encode({ schema }, json)).toEqual(hex(`${'04'.repeat(40)}00${'0278'.repeat(40)}01`));
+  });
+
+  test('the sample of a Protobuf message with 200 optional messages at each level leaves most of them out', () => {
+    const fields = (type: number) => Array.from({ length: 200 }, (_, at) => `M${type} f${at} = ${at + 1};`).join('');
+    const messages = [0, 1, 2, 3, 4].map((at) => `message M${at} { ${fields(at + 1)} }`).join('');
+    const file = write('huge/wide.proto', `syntax = "proto3"; ${messages} message M5 {}`);
+    expect(JSON.stringify(loadProtobuf(join(cwd, file), 'M0', cwd).sample()).length).toBeLessThan(50_000);
+  });
+
+  test('a decimal with a scale of 300 million is rejected', async () => {
+    const schema = write(
+      'huge/scale.avsc',
+      record('D', { d: logical('bytes', 'decimal', { precision: 4, scale: 3e8 }) }),
+    );
+    await expect(encode({ schema }, '{"d":1}')).rejects.toThrow('expected a decimal');
+  });
 });

@@ -136,7 +136,9 @@ function encodeText(schema: MessageSchema, text: string): Buffer {
     return schema.encode(parseJson(text));
   } catch (error) {
     if (!/^\s*["[{]/.test(text)) return schema.encode(text);
-    throw error instanceof FieldError ? error : new Error(`it is not valid JSON. ${(error as Error).message}`);
+    throw error instanceof FieldError || error instanceof RegistryError
+      ? error
+      : new Error(`it is not valid JSON. ${(error as Error).message}`);
   }
 }
 

@@ -7,6 +7,7 @@ import { indexesOf } from '@mqlab/core/registry/protobuf/descriptor.ts';
 import { isMessage, type ProtoFile, parseProto } from '@mqlab/core/registry/protobuf/parse.ts';
 import { printProto } from '@mqlab/core/registry/protobuf/print.ts';
 import type { Registry } from '@mqlab/core/registry/registry.ts';
+import { RegistryError } from '@mqlab/core/registry/registry-error.ts';
 import type { Reference, SchemaInput } from '@mqlab/core/registry/store.ts';
 import type { Type } from 'protobufjs';
 import type { MessageSchema } from './message-schema.ts';
@@ -24,11 +25,13 @@ export function loadProtobuf(path: string, typeName: string | undefined, cwd: st
   const type = all.find((each) => nameOf(each) === name)!;
 
   /** The printed descriptor has no custom options, so a client needs none of the files that define them. */
-  function prepare(registry: Registry, each: ProtoFile, done: Map<string, Reference>): SchemaInput {
+  function prepare(registry: Registry, each: ProtoFile, done: Map<string, Reference | null>): SchemaInput {
     const references = each.imports
       .filter((subject) => texts.has(subject))
       .map((subject) => {
+        if (done.get(subject) === null) throw new RegistryError('invalidSchema', `${subject} imports itself.`);
         if (done.has(subject)) return done.get(subject)!;
+        done.set(subject, null);
         const input = prepare(registry, parseProto(texts.get(subject)!, readImport), done);
         // Two schemas of a check can import different files of the same name.
         const { version } = registry.register(subject, input, 'NONE');
@@ -72,10 +75,12 @@ function messagesIn(objects: readonly unknown[]): Type[] {
 
 /** The top-level messages that no other message contains. If one of them is named like the file, only that one. */
 function likelyRoots(file: ProtoFile, path: string): Type[] {
-  const contained = messagesIn(file.types).flatMap((type) =>
-    type.fieldsArray.map(({ resolvedType }) => resolvedType).filter((each) => each !== type),
+  const contained = new Set(
+    messagesIn(file.types).flatMap((type) =>
+      type.fieldsArray.map(({ resolvedType }) => resolvedType).filter((each) => each !== type),
+    ),
   );
-  const roots = file.types.filter(isMessage).filter((type) => !contained.includes(type));
+  const roots = file.types.filter(isMessage).filter((type) => !contained.has(type));
   const stem = basename(path, '.proto').replace(/[_-]/g, '').toLowerCase();
   const named = roots.filter(({ name }) => name.toLowerCase() === stem);
   return named.length > 0 ? named : roots;
