@@ -10,7 +10,7 @@ export const QUICK_JVM_START = '-XX:TieredStopAtLevel=1';
 
 type Program = Pick<Service, 'command' | 'templates'> & { readonly env?: Service['env'] };
 
-/** Other text in braces stays, because commands contain JSON and shell syntax. */
+/** For text that no shell reads. Other text in braces stays, such as JSON. */
 export function substitute(text: string, addresses: Addresses): string {
   return text.replace(/(?<!\$)\{([\w.]+)\}/g, (whole, name: string) =>
     Object.hasOwn(addresses, name) ? addresses[name]! : whole,

@@ -16,6 +16,7 @@ import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { fillCommand } from '../shell/fill-command.ts';
 import type { Cluster } from './cluster.ts';
 import { type Conversation, KAFKA } from './conversation.ts';
 import { DependencyProxy } from './dependency-proxy.ts';
@@ -63,9 +64,13 @@ export async function launch(
   const { addresses } = instance;
   const { command } = service;
   try {
+    const filled =
+      typeof command === 'string'
+        ? fillCommand(command, addresses)
+        : { command: command.map((word) => substitute(word, addresses)), env: {} };
     instance.child = processes.start(
-      typeof command === 'string' ? substitute(command, addresses) : command.map((word) => substitute(word, addresses)),
-      environmentOf(settings, addresses, service),
+      filled.command,
+      { ...environmentOf(settings, addresses, service), ...filled.env },
       service.cwd,
     );
   } catch (error) {

@@ -11,12 +11,13 @@ import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cl
 import { NO_ROUTINE, type Routine } from '../judge/holding.ts';
 import { maskSecrets } from '../protocols/masking.ts';
 import { CheckSetupError } from '../result.ts';
+import { fillCommand } from '../shell/fill-command.ts';
 import { Cluster } from './cluster.ts';
 import { Conversation } from './conversation.ts';
 import { CollectedEffects, type EffectSource } from './effect-source.ts';
 import { commandEffects, functionEffects, topicEffects } from './effects.ts';
 import { type Encoding, openEncoding } from './encoding.ts';
-import { type Addresses, addressesOf, environmentOf, substitute, uses } from './environment.ts';
+import { type Addresses, addressesOf, environmentOf, uses } from './environment.ts';
 import { type HttpStub, httpEffects } from './http-stub.ts';
 import type { Instance } from './instance.ts';
 import { HTTP_CHANNEL, launch, type Surroundings } from './launch.ts';
@@ -179,18 +180,19 @@ export class Rig implements Surroundings {
   }
 
   /** Runs one of the user's shell commands. It reaches the dependencies directly, without faults. */
-  runCommand(command: string, instance = this.latest, timeoutMs = COMMAND_MS_MAX): Promise<CommandResult> {
+  runCommand(command: string, instance = this.latest, timeoutMs = COMMAND_MS_MAX, id?: string): Promise<CommandResult> {
     const direct = this.settings.dependencies.map((dependency) => addressesOf(dependency));
     const addresses: Addresses = Object.assign({}, instance?.addresses, ...direct);
     const leftMs = this.startedAtMs + this.settings.timeLimitMs - performance.now();
-    const env = environmentOf(this.settings, addresses);
-    return this.processes.run(substitute(command, addresses), env, Math.max(1000, Math.min(timeoutMs, leftMs)));
+    const filled = fillCommand(command, addresses, id);
+    const env = { ...environmentOf(this.settings, addresses), ...filled.env };
+    return this.processes.run(filled.command, env, Math.max(1000, Math.min(timeoutMs, leftMs)));
   }
 
   /** @throws CheckSetupError if the command fails. */
-  async prepare(flag: string, step: string | (() => unknown) | undefined): Promise<void> {
+  async prepare(flag: string, step: string | (() => unknown) | undefined, id?: string): Promise<void> {
     if (typeof step !== 'string') return void (await step?.());
-    const { exitCode, stdout, stderr } = await this.runCommand(step);
+    const { exitCode, stdout, stderr } = await this.runCommand(step, this.latest, COMMAND_MS_MAX, id);
     if (exitCode === 0) return;
     const how = exitCode === null ? 'timed out' : `exited with code ${exitCode}`;
     throw new CheckSetupError(`The ${flag} command ${how}.\n${(stderr || stdout).trim().slice(-500)}`);

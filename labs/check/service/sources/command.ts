@@ -1,5 +1,4 @@
 /** Hands messages to the service through the `--send` command. Its exit code is the acknowledgement. */
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import type { CommandResult } from '../rig/processes.ts';
@@ -44,7 +43,7 @@ export class CommandSource implements Source {
     const { id } = message;
     conversation.note(CALLER, { type: 'send', id, to: instance.name });
     conversation.deliver(instance, [message]);
-    const result = await rig.runCommand(withIdOf(message, this.#command), instance, SEND_MS_MAX);
+    const result = await rig.runCommand(this.#command, instance, SEND_MS_MAX, id);
     const isAcknowledged = result.exitCode === 0;
     message.isAcknowledged = isAcknowledged;
     conversation.touch([message]);
@@ -58,11 +57,4 @@ export class CommandSource implements Source {
     const points = conversation.pointsOf(channel, [message]);
     void conversation.call({ instance, channel, label: '', points, protocol: 'unknown' });
   }
-}
-
-/** A shell command with the message's id in place of `{id}`, and of `{uuid}` if the id is one. */
-export function withIdOf({ id }: Message, command: string): string {
-  return command.replace(/(?<=\$)\{uuid\}|\{(id|uuid)\}/g, (whole, name?: string) =>
-    name === undefined ? whole : shellWord(id),
-  );
 }

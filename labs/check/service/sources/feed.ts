@@ -2,7 +2,7 @@
 import type { Message } from '../rig/messages.ts';
 import type { CommandResult } from '../rig/processes.ts';
 import type { Rig } from '../rig/rig.ts';
-import { CommandSource, withIdOf } from './command.ts';
+import { CommandSource } from './command.ts';
 import type { Source } from './source.ts';
 import { TopicSource } from './topic.ts';
 
@@ -105,6 +105,6 @@ export class Feed {
     const { setup } = this.#rig.settings;
     if (typeof setup !== 'string') return;
     for (const message of messages)
-      if (!message.isPoison || message.isAborted) await this.#rig.prepare('setup', withIdOf(message, setup));
+      if (!message.isPoison || message.isAborted) await this.#rig.prepare('setup', setup, message.id);
   }
 }
