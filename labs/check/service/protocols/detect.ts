@@ -81,7 +81,23 @@ class DetectingDecoder implements Decoder {
       if (this.#outstanding.delete(response.request)) this.#outstandingBytes -= response.request.bytes.length;
     };
     this.#server.append(chunk);
-    this.#drain('server', this.#server, (session, bytes) => session.readResponse(bytes, respond));
+    this.#drain('server', this.#server, (session, bytes) => {
+      const before = responses.length;
+      const size = session.readResponse(bytes, respond);
+      if (responses.length > before && !session.inTransaction)
+        responses.push({ ...responses.pop()!, endsTransaction: true });
+      return size;
+    });
+    return responses;
+  }
+
+  awaits(request: Request): boolean {
+    return this.#outstanding.has(request);
+  }
+
+  end(): Response[] {
+    const responses: Response[] = [];
+    this.#session?.end?.((response) => responses.push(response));
     return responses;
   }
 
@@ -103,7 +119,7 @@ class DetectingDecoder implements Decoder {
 
   #detect(side: Protocol['speaksFirst'], bytes: Buffer): Session | null {
     // An HTTP/2 server may send its SETTINGS frame before the client's preface has arrived.
-    if (side === 'server' && bytes.length < 1024 && bytes[3] === 4 && bytes.readUInt16BE() === 0) return null;
+    if (side === 'server' && bytes.length < 1024 && !bytes[0] && !bytes[1] && (bytes[3] ?? 4) === 4) return null;
     const candidates = PROTOCOLS.filter(({ speaksFirst }) => speaksFirst === side);
     const found = candidates.find((each) => each.matches(bytes) === 'yes');
     if (found === undefined && candidates.some((each) => each.matches(bytes) === 'maybe')) return null;

@@ -40,7 +40,7 @@ export function bodyText(body: Buffer, headers: Headers): string {
   return headers.get('content-type')?.includes('x-www-form-urlencoded') ? percentDecoded(text) : text;
 }
 
-function decompressed(body: Buffer, encoding: string): Buffer {
+export function decompressed(body: Buffer, encoding: string): Buffer {
   // Some clients send `deflate` without the zlib header.
   const methods =
     encoding === 'br' ? [brotliDecompressSync] : /gzip|deflate/.test(encoding) ? [unzipSync, inflateRawSync] : [];

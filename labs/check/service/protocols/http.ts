@@ -93,11 +93,15 @@ class HttpSession implements Session {
     const endsWithClose = !isEmpty && !isChunked(head) && !head.headers.has('content-length');
     // After an early response, the client may or may not send the body that it announced.
     const isEarly = this.#announced !== null && this.#exchanges.length === 1;
-    if (status === 101 || endsWithClose || isEarly) this.continuesAs = 'tcp';
-    const bytesLeft = isChunked(head) ? 0 : contentLength(head);
+    if (status === 101 || isEarly) this.continuesAs = 'tcp';
+    const bytesLeft = endsWithClose ? Number.POSITIVE_INFINITY : isChunked(head) ? 0 : contentLength(head);
     this.#download = { head, kept: [], keptBytes: 0, bytesLeft, isChunked: isChunked(head) };
     if (isEmpty || this.continuesAs || (bytesLeft === 0 && !isChunked(head))) this.#finish(this.#download, respond);
     return head.size;
+  }
+
+  end(respond: (response: Response) => void): void {
+    if (this.#download !== null) this.#finish(this.#download, respond);
   }
 
   #readDownload(download: Download, bytes: Buffer, respond: (response: Response) => void): number {

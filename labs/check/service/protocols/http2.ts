@@ -2,11 +2,12 @@
 /**
  * Cleartext HTTP/2 with prior knowledge, as gRPC uses it.
  *
- * A request is one frame, because flow control and streaming let a client wait after any frame. The frames that carry
- * the body have the role of the call, and the end of the response completes them all.
+ * A request is one frame, because flow control and streaming let a client wait after any frame. The frame that
+ * completes the body, or a gRPC message, has the role of the call. The end of the response completes those frames.
  */
 import hpack from 'hpack.js';
 import { bodyText, describeHttp } from './http-message.ts';
+import { Upload } from './http2-upload.ts';
 import {
   checkedSize,
   matchPrefix,
@@ -16,7 +17,7 @@ import {
   type Session,
   sessionRequest,
 } from './protocol.ts';
-import { ResponseText } from './text.ts';
+import { RESPONSE_CHARACTERS_MAX, ResponseText } from './text.ts';
 
 const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 const HEADER_BYTES = 9;
@@ -38,10 +39,10 @@ interface Frame {
 interface Stream {
   readonly headers: Map<string, string>;
   readonly requests: Request[];
-  /** A compressed body is readable only as a whole. */
-  readonly compressed: Buffer[];
+  readonly upload: Upload;
   readonly responseHeaders: Map<string, string>;
-  readonly responseBody: ResponseText;
+  readonly responseParts: Buffer[];
+  responseBytes: number;
 }
 
 export const http2: Protocol = {
@@ -75,25 +76,16 @@ class Http2Session implements Session {
       if (stream.requests.length > 0) this.#cancelled.push(stream);
     }
     if (stream === undefined || frame.type > TYPE.headers) return control;
-    let body = frame.type === TYPE.data ? frame.payload : Buffer.alloc(0);
-    if (stream.headers.has('content-encoding')) {
-      stream.compressed.push(body);
-      checkedSize(stream.compressed.reduce((size, each) => size + each.length, 0));
-      body = frame.endsStream ? Buffer.concat(stream.compressed) : Buffer.alloc(0);
-    }
-    if (body.length === 0 && !(frame.endsStream && stream.requests.length === 0)) return control;
-    const { headers } = stream;
-    const description = describeHttp(headers.get(':method') ?? '', headers.get(':path') ?? '', headers, body);
-    stream.requests.push({ ...description, bytes, expectsResponse: true });
-    return stream.requests.at(-1)!;
+    const body = stream.upload.add(frame.type === TYPE.data ? frame.payload : Buffer.alloc(0), frame.endsStream);
+    return body === null ? control : addRequest(stream, body, bytes);
   }
 
   #open({ streamId, payload }: Frame): Stream {
     const headers = new Map(this.#requestHeaders(payload));
     if (this.#streams.size >= STREAMS_MAX) throw new Error('Too many open streams');
     if (!this.#streams.has(streamId)) {
-      const response = { responseHeaders: new Map(), responseBody: new ResponseText() };
-      this.#streams.set(streamId, { headers, requests: [], compressed: [], ...response });
+      const response = { responseHeaders: new Map(), responseParts: [], responseBytes: 0 };
+      this.#streams.set(streamId, { headers, requests: [], upload: new Upload(headers), ...response });
     }
     return this.#streams.get(streamId)!;
   }
@@ -107,21 +99,50 @@ class Http2Session implements Session {
     const stream = this.#streams.get(frame.streamId);
     if (stream === undefined) return frame.size;
     for (const [name, value] of fields) stream.responseHeaders.set(name, value);
-    if (frame.type === TYPE.data) stream.responseBody.add(bodyText(frame.payload, stream.responseHeaders));
+    if (frame.type === TYPE.data && stream.responseBytes <= RESPONSE_CHARACTERS_MAX) {
+      stream.responseParts.push(frame.payload);
+      stream.responseBytes += frame.payload.length;
+    }
     if (frame.endsStream || frame.type === TYPE.reset) {
       this.#streams.delete(frame.streamId);
       finish(stream, frame.type === TYPE.reset, respond);
     }
     return frame.size;
   }
+
+  end(respond: (response: Response) => void): void {
+    for (const stream of [...this.#cancelled.splice(0), ...this.#streams.values()]) {
+      if (hasOutcome(stream)) finish(stream, false, respond);
+    }
+    this.#streams.clear();
+  }
+}
+
+function addRequest({ headers, requests }: Stream, body: Buffer, bytes: Buffer): Request {
+  const description = describeHttp(headers.get(':method') ?? '', headers.get(':path') ?? '', headers, body);
+  requests.push({ ...description, bytes, expectsResponse: true });
+  return requests.at(-1)!;
+}
+
+/** The status says what the server did, whether or not the body follows. gRPC sends its own status last. */
+function hasOutcome({ responseHeaders: headers }: Stream): boolean {
+  return headers.get('content-type')?.startsWith('application/grpc')
+    ? headers.has('grpc-status')
+    : Number(headers.get(':status')) >= 200;
 }
 
 function finish(stream: Stream, isReset: boolean, respond: (response: Response) => void): void {
   const status = Number(stream.responseHeaders.get(':status'));
   const grpcStatus = Number(stream.responseHeaders.get('grpc-status') ?? 0);
-  const outcome = isReset ? 'RST_STREAM' : grpcStatus === 0 ? String(status) : `gRPC status ${grpcStatus}`;
-  const isError = isReset || grpcStatus !== 0 || status >= 400;
-  for (const request of stream.requests) respond({ request, text: stream.responseBody.text, outcome, isError });
+  const isAborted = isReset && !hasOutcome(stream);
+  const outcome = isAborted ? 'RST_STREAM' : grpcStatus === 0 ? String(status) : `gRPC status ${grpcStatus}`;
+  const isError = isAborted || grpcStatus !== 0 || status >= 400;
+  // A server may respond before the client has ended its request.
+  const unfinished = stream.upload.add(Buffer.alloc(0), true);
+  if (unfinished !== null) addRequest(stream, unfinished, Buffer.alloc(0));
+  const body = new ResponseText();
+  body.add(bodyText(Buffer.concat(stream.responseParts), stream.responseHeaders));
+  for (const request of stream.requests) respond({ request, text: body.text, outcome, isError });
 }
 
 function headerDecoder(): (block: Buffer) => [string, string][] {

@@ -30,6 +30,8 @@ export interface Response {
   /** Such as `INSERT 0 1`, `1 row`, `nil` or `200`. Empty for an opaque response. */
   readonly outcome: string;
   readonly isError: boolean;
+  /** Set by the decoder on the last response of a frame after which no transaction is open. */
+  readonly endsTransaction?: boolean;
 }
 
 export interface Decoder {
@@ -47,6 +49,10 @@ export interface Decoder {
    * a chunk responds to all outstanding requests, or to the last request again.
    */
   fromServer(chunk: Buffer): Response[];
+  /** Whether the response to a decoded request is still incomplete. */
+  awaits(request: Request): boolean;
+  /** Call it when the server's connection has closed. Returns the unfinished responses whose outcome is known. */
+  end(): Response[];
 }
 
 /** The state of one connection. A method throws if the bytes are malformed, which makes the connection opaque. */
@@ -58,6 +64,8 @@ export interface Session {
   readRequest(bytes: Buffer): Request | null;
   /** Consumes one frame and reports the responses that it completes. Returns its size, or 0 if it is incomplete. */
   readResponse(bytes: Buffer, respond: (response: Response) => void): number;
+  /** The connection has closed. Reports the unfinished responses whose outcome is known. */
+  end?(respond: (response: Response) => void): void;
 }
 
 /** `maybe` asks for more bytes. */

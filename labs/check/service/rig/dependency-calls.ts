@@ -96,10 +96,17 @@ export class DependencyCalls {
   }
 
   onResponseBytes(chunk: Buffer): void {
-    const responses = this.#decoder.fromServer(chunk);
-    for (const response of responses) this.#onResponse(response);
-    if (responses.length === 0 || this.#decoder.inTransaction) return;
-    const { request, isError, outcome } = responses.at(-1)!;
+    for (const response of this.#decoder.fromServer(chunk)) {
+      this.#onResponse(response);
+      if (response.endsTransaction) this.#onTransactionEnd(response);
+    }
+  }
+
+  onServerClose(): void {
+    for (const response of this.#decoder.end()) this.#onResponse(response);
+  }
+
+  #onTransactionEnd({ request, isError, outcome }: Response): void {
     const isAborted = isError || request.role === 'rollback' || outcome.startsWith('ROLLBACK');
     for (const each of this.#uncommitted.splice(0)) if (!isAborted) this.#applied(each.messages, each.request);
   }

@@ -5,6 +5,7 @@
  * Invariants:
  * - Requests on a connection keep their order. Those behind a held request wait.
  * - A held request is dropped if the instance closes the connection. A forwarded one still completes.
+ * - A response is observed to its end, however it is split, also if the instance never gets it.
  * - Bytes pass unchanged, except for HTTP's Host header and PostgreSQL's optional TLS negotiation.
  */
 import { once } from 'node:events';
@@ -24,6 +25,12 @@ const GATHER_MS = 2;
 const FRAMED = ['postgresql', 'mysql', 'http'];
 /** After this time, an incomplete request is passed on as it is. */
 const INCOMPLETE_MS_MAX = 2000;
+/** An HTTP client may compute a body while it sends it. */
+const INCOMPLETE_HTTP_MS_MAX = 10_000;
+/** A dropped response may be a stream without an end. The client is disconnected this long after its start. */
+const DROP_MS_MAX = 2000;
+/** SSLRequest and GSSENCRequest differ only in one more byte. */
+const ENCRYPTION_REQUEST_START = Buffer.from([0, 0, 0, 8, 0x04, 0xd2, 0x16]);
 const QUEUED_BYTES_MAX = 1024 * 1024;
 /** How long the dependency may work on the last request of a closed connection. */
 const LINGER_MS = 1000;
@@ -88,7 +95,12 @@ class ProxiedConnection {
   #start: 'new' | 'declined' | 'started' = 'new';
   #incomplete: NodeJS.Timeout | undefined;
   #awaitsResponse = false;
+  /** The forwarded requests whose responses may be incomplete. */
+  #forwarded: Request[] = [];
   #dropsResponse = false;
+  #dropTimer: NodeJS.Timeout | undefined;
+  /** The first bytes, while they may still become a request for encryption. */
+  #undecided: Buffer | null = null;
 
   constructor(route: Route, client: Socket, shared: LastAnchor) {
     this.#route = route;
@@ -100,7 +112,7 @@ class ProxiedConnection {
     const client = this.#client;
     client.on('data', (chunk: Buffer) => this.#onRequestBytes(chunk));
     client.on('end', () => this.#onClientEnd()).on('close', () => this.#onClientEnd());
-    client.on('drain', () => this.#server.resume());
+    client.on('drain', () => this.#server.resume()).on('close', () => this.#server.resume());
     this.#connect();
   }
 
@@ -109,12 +121,20 @@ class ProxiedConnection {
       .on('error', () => {})
       .on('data', (chunk: Buffer) => this.#onResponseBytes(chunk))
       .on('drain', () => this.#client.resume())
+      .on('close', () => this.#calls.onServerClose())
       // A server may close a connection that is idle only because its request is held.
       .on('close', () => this.#state !== 'holding' && this.#client.destroySoon());
   }
 
-  #onRequestBytes(chunk: Buffer): void {
+  #onRequestBytes(received: Buffer): void {
     if (this.#state === 'closed') return;
+    const chunk = this.#undecided === null ? received : Buffer.concat([this.#undecided, received]);
+    clearTimeout(this.#incomplete);
+    this.#undecided = null;
+    if (this.#start !== 'started' && ENCRYPTION_REQUEST_START.subarray(0, chunk.length).equals(chunk)) {
+      this.#undecided = chunk;
+      return this.#flushLater();
+    }
     const { name, conversation } = this.#route;
     // A client that only prefers TLS then continues without it.
     if (
@@ -127,9 +147,22 @@ class ProxiedConnection {
     }
     this.#start = 'started';
     this.#enqueue(this.#decoder.fromClient(chunk));
-    clearTimeout(this.#incomplete);
-    if (this.#decoder.pendingBytes === 0) return;
-    this.#incomplete = setTimeout(() => this.#enqueue(this.#decoder.flush()), INCOMPLETE_MS_MAX).unref();
+    if (this.#decoder.pendingBytes > 0) this.#flushLater();
+  }
+
+  #flushLater(): void {
+    const waitMs = this.#decoder.protocol.startsWith('http') ? INCOMPLETE_HTTP_MS_MAX : INCOMPLETE_MS_MAX;
+    // The rest of a request cannot arrive while the proxy does not read.
+    this.#incomplete = setTimeout(() => (this.#client.isPaused() ? this.#flushLater() : this.#flush()), waitMs).unref();
+  }
+
+  #flush(): void {
+    if (this.#undecided !== null) {
+      this.#start = 'started';
+      this.#enqueue(this.#decoder.fromClient(this.#undecided));
+      this.#undecided = null;
+    }
+    this.#enqueue(this.#decoder.flush());
   }
 
   #enqueue(requests: readonly Request[]): void {
@@ -186,6 +219,7 @@ class ProxiedConnection {
     const host = addressText(address).replace(/:80$/, '');
     const isHttp = this.#decoder.protocol === 'http';
     this.#awaitsResponse = true;
+    for (const request of requests) if (this.#decoder.awaits(request)) this.#forwarded.push(request);
     const bytes = Buffer.concat(requests.map(({ bytes }) => (isHttp ? withHost(bytes, host) : bytes)));
     if (this.#server.write(bytes)) this.#client.resume();
     else this.#client.pause();
@@ -193,17 +227,23 @@ class ProxiedConnection {
 
   #fail(how: 'error' | 'disconnect'): void {
     this.#state = 'closed';
+    clearTimeout(this.#incomplete);
     if (how === 'error' && this.#decoder.protocol === 'http') this.#client.end(UNAVAILABLE);
     else this.#client.destroy();
     this.#server.destroy();
   }
 
   #onResponseBytes(chunk: Buffer): void {
-    this.#awaitsResponse = false;
     this.#calls.onResponseBytes(chunk);
-    if (this.#dropsResponse) return this.#fail('disconnect');
+    this.#forwarded = this.#forwarded.filter((request) => this.#decoder.awaits(request));
+    this.#awaitsResponse = this.#forwarded.length > 0;
+    if (this.#dropsResponse) {
+      if (!this.#awaitsResponse) return this.#fail('disconnect');
+      this.#dropTimer ??= setTimeout(() => this.#client.destroy(), DROP_MS_MAX).unref();
+      return;
+    }
     if (!this.#client.destroyed && !this.#client.write(chunk)) this.#server.pause();
-    if (this.#state === 'closed') this.#server.end();
+    if (this.#state === 'closed' && !this.#awaitsResponse) this.#server.end();
   }
 
   #onClientEnd(): void {
@@ -219,7 +259,7 @@ class ProxiedConnection {
     }
     // Bytes that were sent before the close still arrive, unless they are held.
     clearTimeout(this.#incomplete);
-    if (this.#decoder.pendingBytes > 0) this.#enqueue(this.#decoder.flush());
+    this.#flush();
     this.#dispatch();
     this.#state = 'closed';
     // Some servers cancel a request when the connection closes.

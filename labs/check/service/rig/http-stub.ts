@@ -18,6 +18,7 @@ const BODY_BYTES_MAX = 16 * 1024 * 1024;
 const KEYS_MAX = 200_000;
 /** The flag and the length that precede a gRPC message. */
 const GRPC_PREFIX_BYTES = 5;
+const HTTP2_START = 'PRI ';
 
 type Request = IncomingMessage | Http2ServerRequest;
 type Response = ServerResponse | Http2ServerResponse;
@@ -124,12 +125,13 @@ async function listen(
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => {
     sockets.add(socket.on('error', () => {}).once('close', () => sockets.delete(socket)));
-    socket.once('readable', () => {
-      const start = socket.read() as Buffer | null;
-      if (start === null) return void socket.destroy();
-      socket.unshift(start);
-      (start.subarray(0, 4).toString() === 'PRI ' ? http2 : http1).emit('connection', socket);
-    });
+    const route = (): void => {
+      const start = socket.read(HTTP2_START.length) as Buffer | null;
+      if (start === null) return;
+      socket.off('readable', route).off('end', socket.destroy).unshift(start);
+      (start.toString() === HTTP2_START ? http2 : http1).emit('connection', socket);
+    };
+    socket.on('readable', route).on('end', socket.destroy);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const close = async (): Promise<void> => {
