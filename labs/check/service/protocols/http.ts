@@ -2,9 +2,9 @@
  * HTTP/1.1. A request is a head with its body. With `Expect: 100-continue` the head is a request of its own, because
  * the client waits. A response body is not kept beyond its start, so it can have any size.
  */
-import { bodyText, describeHttp, type Headers } from './http-message.ts';
+import { describeHttp, type Headers, headersOf, responseText } from './http-message.ts';
 import { checkedSize, type Protocol, type Request, type Response, type Session, sessionRequest } from './protocol.ts';
-import { RESPONSE_CHARACTERS_MAX, ResponseText } from './text.ts';
+import { RESPONSE_CHARACTERS_MAX } from './text.ts';
 
 const HEAD_BYTES_MAX = 64 * 1024;
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
@@ -123,11 +123,10 @@ class HttpSession implements Session {
 
   #finish({ head, kept }: Download, respond: (response: Response) => void): void {
     this.#download = null;
-    const body = new ResponseText();
-    body.add(bodyText(Buffer.concat(kept), head.headers));
+    const text = responseText(Buffer.concat(kept), head.headers);
     const outcome = head.line[0]!;
     for (const request of this.#exchanges.shift()?.requests ?? []) {
-      respond({ request, text: body.text, outcome, isError: Number(outcome) >= 400 });
+      respond({ request, text, outcome, isError: Number(outcome) >= 400 });
     }
   }
 }
@@ -143,7 +142,7 @@ function readHead(bytes: Buffer, firstLine: RegExp): Head | null {
     const colon = each.indexOf(':');
     return [each.slice(0, colon).toLowerCase(), each.slice(colon + 1).trim()];
   });
-  return { line, headers: new Map(fields), size: end + 4 };
+  return { line, headers: headersOf(fields), size: end + 4 };
 }
 
 function isChunked({ headers }: Head): boolean {

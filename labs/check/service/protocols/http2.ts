@@ -6,7 +6,7 @@
  * completes the body, or a gRPC message, has the role of the call. The end of the response completes those frames.
  */
 import hpack from 'hpack.js';
-import { bodyText, describeHttp } from './http-message.ts';
+import { describeHttp, headersOf, responseText } from './http-message.ts';
 import { Upload } from './http2-upload.ts';
 import {
   checkedSize,
@@ -17,7 +17,7 @@ import {
   type Session,
   sessionRequest,
 } from './protocol.ts';
-import { RESPONSE_CHARACTERS_MAX, ResponseText } from './text.ts';
+import { RESPONSE_CHARACTERS_MAX } from './text.ts';
 
 const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 const HEADER_BYTES = 9;
@@ -81,7 +81,7 @@ class Http2Session implements Session {
   }
 
   #open({ streamId, payload }: Frame): Stream {
-    const headers = new Map(this.#requestHeaders(payload));
+    const headers = headersOf(this.#requestHeaders(payload));
     if (this.#streams.size >= STREAMS_MAX) throw new Error('Too many open streams');
     if (!this.#streams.has(streamId)) {
       const response = { responseHeaders: new Map(), responseParts: [], responseBytes: 0 };
@@ -119,7 +119,9 @@ class Http2Session implements Session {
 }
 
 function addRequest({ headers, requests }: Stream, body: Buffer, bytes: Buffer): Request {
-  const description = describeHttp(headers.get(':method') ?? '', headers.get(':path') ?? '', headers, body);
+  // An id in the metadata of a gRPC stream counts once.
+  const own = requests.length === 0 ? headers : new Map();
+  const description = describeHttp(headers.get(':method') ?? '', headers.get(':path') ?? '', own, body);
   requests.push({ ...description, bytes, expectsResponse: true });
   return requests.at(-1)!;
 }
@@ -140,9 +142,8 @@ function finish(stream: Stream, isReset: boolean, respond: (response: Response) 
   // A server may respond before the client has ended its request.
   const unfinished = stream.upload.add(Buffer.alloc(0), true);
   if (unfinished !== null) addRequest(stream, unfinished, Buffer.alloc(0));
-  const body = new ResponseText();
-  body.add(bodyText(Buffer.concat(stream.responseParts), stream.responseHeaders));
-  for (const request of stream.requests) respond({ request, text: body.text, outcome, isError });
+  const text = responseText(Buffer.concat(stream.responseParts), stream.responseHeaders);
+  for (const request of stream.requests) respond({ request, text, outcome, isError });
 }
 
 function headerDecoder(): (block: Buffer) => [string, string][] {

@@ -13,6 +13,8 @@ export interface Request {
   readonly bytes: Buffer;
   /** The statement and its decoded values, for finding message ids. Empty for authentication. Never show it. */
   readonly text: string;
+  /** For HTTP: the method, URL and body, as sent and with their encodings undone. It has no headers. */
+  readonly readings?: readonly string[];
   /** One line for the story, without secrets. Empty for an opaque request. */
   readonly label: string;
   /** The label without values, so that it is the same for each message. */

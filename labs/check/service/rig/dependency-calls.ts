@@ -8,6 +8,7 @@ import type { RequestEvent } from '../judge/history.ts';
 import type { Write } from '../judge/holding.ts';
 import type { Decoder, Request, Response, Role } from '../protocols/protocol.ts';
 import type { Action, Conversation } from './conversation.ts';
+import { effectTextOf } from './http-effect.ts';
 import type { Instance } from './instance.ts';
 import type { Message } from './messages.ts';
 import { requestLabel } from './request-label.ts';
@@ -119,7 +120,8 @@ export class DependencyCalls {
     const found = this.#onText(text, messages);
     if (isError || ['session', 'begin', 'read', 'rollback'].includes(request.role)) return;
     if (this.#decoder.protocol === 'http' || this.#decoder.protocol === 'http2') {
-      if (/^[123]/.test(outcome)) conversation.onHttpCall(name, request.shape, request.text);
+      if (/^[123]/.test(outcome))
+        conversation.onHttpCall(name, request.shape, effectTextOf(request, conversation.messages));
       for (const message of messages) message.outputAtMs = performance.now();
       return;
     }

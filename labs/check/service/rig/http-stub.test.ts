@@ -54,3 +54,9 @@ test('the HTTP stub reports a peak of 3 for three concurrent requests', async ()
   await Promise.all([1, 2, 3].map(() => fetch(url, { method: 'POST' })));
   expect(stub.peak).toBe(3);
 });
+
+test('the HTTP stub records an id from a header of a POST, but no other header value', async () => {
+  const { id, url, texts } = await open();
+  await fetch(url, { method: 'POST', body: '{}', headers: { 'ce-id': id, 'x-shop-key': 'hunter2' } });
+  expect(await texts()).toEqual([`POST / {} ${id}`]);
+});

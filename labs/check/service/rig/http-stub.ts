@@ -9,7 +9,10 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { brotliDecompressSync, inflateRawSync, unzipSync, zstdDecompressSync } from 'node:zlib';
 import type { StubOptions } from '../options.ts';
+import { searchable, textInCharset } from '../protocols/http-message.ts';
+import { readingsOf } from '../protocols/http-readings.ts';
 import { CollectedEffects, type EffectSource } from './effect-source.ts';
+import { effectTextOf } from './http-effect.ts';
 import { literal } from './id-pattern.ts';
 import type { Message, Messages } from './messages.ts';
 import { fieldsOf, fill } from './templates.ts';
@@ -53,7 +56,7 @@ export async function httpEffects(messages: Messages, parts: StubParts = {}): Pr
     if (earlier !== undefined) return void (found.includes(earlier) || parts.onKeyReused?.(found, earlier));
     if (key !== undefined && found.length > 0 && keys.size < KEYS_MAX) keys.set(scopedKey, found[0]!);
     effects.add({ text });
-    if (!isRead(request)) parts.onCall?.(`${request.method} ${messages.generalize(request.url!.split('?')[0]!)}`, text);
+    if (!isRead(request)) parts.onCall?.(`${request.method} ${pathWithoutIds(request.url!, messages)}`, text);
   };
 
   const serve = async (request: Request, response: Response): Promise<void> => {
@@ -65,7 +68,7 @@ export async function httpEffects(messages: Messages, parts: StubParts = {}): Pr
       body =
         isGrpc || /proto|avro|octet/.test(request.headers['content-type'] ?? '')
           ? (parts.decode ?? String)(bytes)
-          : String(bytes);
+          : textInCharset(bytes, request.headers['content-type']);
     } catch (error) {
       stub.problem = `A request to {http} has a body that cannot be decompressed: ${(error as Error).message}.`;
     }
@@ -73,8 +76,13 @@ export async function httpEffects(messages: Messages, parts: StubParts = {}): Pr
     const matches = routes.map(({ pattern }) => pattern.exec(`${request.method} ${url.pathname}`));
     const at = matches.findIndex((match) => match !== null);
     const { status = 200, body: template = {}, headers = {}, delay = 0 } = routes[at]?.stub ?? {};
+    const content = `${request.method} ${request.url} ${body}`;
+    const fields = new Map(Object.entries(request.headers).map(([name, value]) => [name, String(value)]));
+    const effect = effectTextOf(searchable(content, fields), messages);
+    // An id in a header of a lookup only traces it.
+    const recorded = isRead(request) ? effectTextOf(searchable(content, new Map()), messages) : effect;
     // A lookup that a stub serves is not an effect.
-    if (status < 400 && !(at >= 0 && isRead(request))) record(request, `${request.method} ${request.url} ${body}`);
+    if (status < 400 && !(at >= 0 && isRead(request))) record(request, recorded);
     stub.peak = Math.max(stub.peak, ++inFlight);
     if (delay > 0) await sleep(delay);
     inFlight--;
@@ -85,7 +93,7 @@ export async function httpEffects(messages: Messages, parts: StubParts = {}): Pr
       return void response.end(Buffer.alloc(GRPC_PREFIX_BYTES));
     }
     const values = {
-      id: messages.in(`${request.url} ${body}`)[0]?.id,
+      id: messages.in(effect)[0]?.id,
       ...Object.fromEntries(url.searchParams),
       ...fieldsOf(body),
       ...matches[at]?.groups,
@@ -109,6 +117,14 @@ function routePattern(route: string): RegExp {
     .replace(/\\\{([A-Za-z_]\w*)\\\}/g, '(?<$1>[^/]+)')
     .replaceAll('\\*', '.*');
   return new RegExp(`^${method.toUpperCase()} ${pattern}/?$`);
+}
+
+function pathWithoutIds(url: string, messages: Messages): string {
+  return messages
+    .generalize(url.split('?')[0]!)
+    .replace(/[^/]+/g, (segment) =>
+      readingsOf(segment).some((reading) => messages.in(reading).length > 0) ? '{id}' : segment,
+    );
 }
 
 function isRead({ method }: Request): boolean {
