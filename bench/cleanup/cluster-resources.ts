@@ -181,7 +181,8 @@ export class ClusterResources {
   #leftovers(): string | null {
     const { bootstrap, commandConfig } = this.#access;
     const config = commandConfig === undefined ? '' : ` --command-config ${shellWord(commandConfig)}`;
-    const mqlab = (command: string): string => `  npx mqlab ${command} --bootstrap-server ${bootstrap}${config}`;
+    const mqlab = (command: string): string =>
+      `  npx mqlab ${command} --bootstrap-server ${shellWord(bootstrap)}${config}`;
     const topics = [...this.#topics];
     const more = topics.length > NAMES_SHOWN_MAX ? ` and ${topics.length - NAMES_SHOWN_MAX} more` : '';
     const literal = (name: string): string => name.replaceAll('.', '\\.');

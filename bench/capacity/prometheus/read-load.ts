@@ -4,8 +4,10 @@
  * Invariant: a window that was not scraped throughout counts neither as traffic nor as silence. Counter resets are left
  * to Prometheus's `rate`.
  */
+
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
+import { shellQuoted } from '../../cleanup/shell-word.ts';
 import { sum } from '../model/demand.ts';
 import type { Query } from './query.ts';
 
@@ -175,7 +177,7 @@ export async function readLoad(query: Query, seconds: number, selector = ''): Pr
       `On average, ${Math.round(scraped * 100)} % of the brokers were scraped. If the others had traffic, the load is too low.`,
     sources.length > 1 &&
       `The metrics mix ${sources.length} sources. If they are different clusters or duplicates, choose one: ` +
-        `--selector '${sources[0]!.join(',')}'.`,
+        `--selector ${shellQuoted(sources[0]!.join(','))}.`,
   ].filter((each) => each !== false);
   const topics = [...averages]
     .sort(([a], [b]) => (a < b ? -1 : 1))

@@ -1,5 +1,7 @@
 /** Converts a lab's results to report data: one verdict row per claim and scenario, and the counterexamples. Pure. */
+
 import { createHash } from 'node:crypto';
+import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { FixedRun, VerdictRow, Witness } from '@mqlab/reports/run-data.ts';
 import { clientTitle, clientVersion } from '../drivers/versions.ts';
 import { canonicalJson } from '../history/history-text.ts';
@@ -12,10 +14,9 @@ import type { ScenarioResult } from './run-scenario.ts';
 
 /** The flags that give a replay the same input records. */
 export function inputFlags(input: InputOptions): string {
-  const quote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
-  const file = input.file === undefined ? '' : ` --input ${quote(input.file)}`;
-  const key = input.key === undefined ? '' : ` --key ${quote(input.key)}`;
-  return file + key + (input.encoding === undefined ? '' : ` --encoding ${quote(input.encoding)}`);
+  const file = input.file === undefined ? '' : ` --input ${shellQuoted(input.file)}`;
+  const key = input.key === undefined ? '' : ` --key ${shellQuoted(input.key)}`;
+  return file + key + (input.encoding === undefined ? '' : ` --encoding ${shellQuoted(input.encoding)}`);
 }
 
 /** The settings that a replay command must repeat. */

@@ -1,4 +1,5 @@
 /** Words the likely cause of a violation and its fix. */
+import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { Search } from '../faults/profile.ts';
 import { type Cause, causeOf } from '../judge/cause.ts';
 import type { Violation } from '../result.ts';
@@ -32,7 +33,7 @@ export function diagnose({ sighting, run, search, client }: Evidence): Diagnosis
     sources.some((each) => each.isBookkeeping && nameOf(each) === effect) ||
     totals.effects.some((each) => each.isBookkeeping && each.name === effect);
   const remarks = [
-    isBookkeeping && `If ${effect} only records attempts, add --ignore '${effect}'.`,
+    isBookkeeping && `If ${effect} only records attempts, add --ignore ${shellQuoted(effect!)}.`,
     settings.sequence !== undefined &&
       BY_ID.includes(causeId) &&
       "The messages of a sequence share their entity's id, so deduplicate on an event id or a version.",

@@ -1,4 +1,5 @@
 /** Says why the run without faults did not work, and what to change. Each message ends with the service's output. */
+import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { type Search, START_MS_MAX } from '../faults/profile.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
@@ -93,7 +94,7 @@ export function explainNoEffects(
   const { service, dependencies, sqlite } = rig.settings;
   const problem = (): string => {
     if (found.length > 0)
-      return `${service} wrote only to ${found.join(', ')}, which looks like a record of failures or attempts. If that is its work, add --expect '${found[0]}=exactly-once'. ${formatHint(search, batch)}`;
+      return `${service} wrote only to ${found.join(', ')}, which looks like a record of failures or attempts. If that is its work, add --expect ${shellQuoted(`${found[0]}=exactly-once`)}. ${formatHint(search, batch)}`;
     if (irregular.length > 0)
       return `${service} changed ${irregular.join(', ')}, but not by the same amount for each message. If it only needs longer, raise --stuck-timeout. Otherwise list its effects with --effects.`;
     const [bypass] = bypassesOf(search);

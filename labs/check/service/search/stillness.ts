@@ -1,4 +1,5 @@
 /** Watches the stores, topics and HTTP calls before their effects are known, and tells when nothing changes any more. */
+import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { quietMsOf, type Search } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
 import type { EffectSource } from '../rig/effect-source.ts';
@@ -44,7 +45,7 @@ export async function observeIdleStores({ rig }: Search): Promise<Snapshot> {
 function otherWriter(collections: readonly string[], when: string): CheckSetupError {
   return new CheckSetupError(
     `Another program is writing to the database: ${collections.slice(0, 5).join(', ')} changed ${when}. Stop that ` +
-      `program, or use a separate database. If the service does not write there, add --ignore '${collections[0]}'.`,
+      `program, or use a separate database. If the service does not write there, add --ignore ${shellQuoted(collections[0]!)}.`,
   );
 }
 
