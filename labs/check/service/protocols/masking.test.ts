@@ -46,3 +46,7 @@ test('maskSecrets() handles lines of 20,000 repeated patterns without catastroph
   for (const unit of ['a', '://a:', 'password="', ' a:', 'mysql ', ' --a']) maskSecrets(unit.repeat(20_000));
   expect(performance.now() - began).toBeLessThan(5000);
 });
+
+test('a JSON field that is named exactly "password" is masked', () => {
+  expect(maskSecrets('{"password":"hunter22","a":"b"}')).toBe('{"password":"***","a":"b"}');
+});

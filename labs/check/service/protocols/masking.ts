@@ -17,7 +17,10 @@ const PATTERNS: readonly RegExp[] = [
   /((?:^|[\s="'])[\w.-]{1,64}:)(?!\/\/)\S{1,256}(?=@(?:tcp[46]?|unix)?\()/g,
   /(jdbc:oracle:\w+:[^\s/@]{1,128}\/)\S{1,256}(?=@)/gi,
   /(\b(?:Bearer|Authorization["']?\s?[:=]\s?["']?(?:Basic|Token))\s+)[\w.~+/=-]+/gi,
-  new RegExp(String.raw`(\b(?:IDENTIFIED(?:\s+WITH\s+\S+)?\s+(?:BY|AS)|PASSWORD)\s*\(?\s*)(?:${QUOTED})`, 'gi'),
+  new RegExp(
+    String.raw`(\b(?:IDENTIFIED(?:\s+WITH\s+\S+)?\s+(?:BY|AS)|(?<!["'$])PASSWORD|PASSWORD(?=[\s(]))\s*\(?\s*)(?:${QUOTED})`,
+    'gi',
+  ),
   // A JSON field inside a JSON string.
   new RegExp(String.raw`((?:${SECRET})\\":\s?\\")(?:[^"\\]|\\[^"])*`, 'gi'),
   new RegExp(
@@ -45,6 +48,12 @@ export function maskSecrets(text: string, known: readonly string[] = []): string
     });
   }
   return masked;
+}
+
+/** The start and the end of each text that `maskSecrets` recognizes by its syntax. */
+export function secretSpans(text: string): [number, number][] {
+  const matches = PATTERNS.flatMap((pattern) => [...text.matchAll(pattern)]);
+  return matches.map(({ 0: all, 1: kept, index }) => [index + kept!.length, index + all.length]);
 }
 
 /** The password `postgres` is not masked in `postgresql` or `postgres://`, where the mask would give it away. */
