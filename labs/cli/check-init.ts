@@ -7,6 +7,8 @@ import { parseDependency } from '../check/service/dependency-address.ts';
 import { discover, merged } from '../check/service/discover.ts';
 import { configText } from '../check/service/discovery/config-file.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
+import { maskSecrets } from '../check/service/protocols/masking.ts';
+import { extractSecrets } from '../check/service/secrets/extract.ts';
 import { DEFAULT_CONFIG } from './check-options.ts';
 
 const COMMENTS: Readonly<Record<string, string>> = {
@@ -51,23 +53,31 @@ export async function writeConfig({ cwd, ...given }: ServiceCheck, sampleServers
     ...sample,
     ...merged(options, isLeftOut ? withoutDependencies : added),
   };
-  const content = {
+  const { options: content, variables } = extractSecrets({
     command,
     ...(topic && { topic }),
     ...rest,
     ...(startsAtEnd && !options.existingGroup && { existingGroup: false }),
-  };
+  });
   const leftOut = isLeftOut
     ? ['The addresses contain a password, so they are not in the file. Each check finds them again.']
     : [];
-  const lines = [...found, ...notes, ...leftOut].map(visibleName);
+  const values = variables.map(({ value }) => value);
+  const lines = [...found, ...notes, ...leftOut].map((line) => visibleName(maskSecrets(line, values)));
+  const needed = variables.map(({ name, meaning }) => visibleName(`${name} to ${meaning}`));
+  const secrets = [
+    'These environment variables keep secrets out of this file.',
+    ...needed.map((each) => `Set ${each}.`),
+  ];
   writeFileSync(
     DEFAULT_CONFIG,
-    `${lines.map((line) => `# ${line}\n`).join('')}${configText(content, COMMENTS)}${FURTHER}`,
-    { flag: 'wx', ...(hasPassword && !isLeftOut && { mode: 0o600 }) },
+    `${lines.map((line) => `# ${line}\n`).join('')}${configText({ ...content }, { ...COMMENTS, secrets: secrets.join('\n') })}${FURTHER}`,
+    { flag: 'wx' },
   );
   for (const line of lines) say(`Found   ${line}`);
-  say(`Wrote ${DEFAULT_CONFIG}. Check its "message", then run: npx mqlab check`);
+  for (const line of needed) say(`Set     ${line}.`);
+  const first = needed.length === 0 ? 'Check its "message"' : 'Check its "message" and export the variables above';
+  say(`Wrote ${DEFAULT_CONFIG}. ${first}, then run: npx mqlab check`);
 }
 
 async function sampleOf(

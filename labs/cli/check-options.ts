@@ -1,13 +1,13 @@
 /** Combines the flags of `mqlab check`, its config file and the options saved for a replay token. */
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
-import { readJson } from '@mqlab/core/cli/kit/text-file.ts';
+import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { readConfig } from '../check/service/discovery/config-file.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { maskSecrets } from '../check/service/protocols/masking.ts';
-import { optionsHash, parseToken } from '../check/service/token.ts';
+import { savedOptions } from './check-cache.ts';
+
+export { saveOptions } from './check-cache.ts';
 
 export const DEFAULT_CONFIG = 'mqlab.yaml';
 /** The flags that take a whole number, with their limits. */
@@ -42,7 +42,12 @@ export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceC
   const { config, example, init, sampleFrom, ...given } = flags;
   const file = config ?? (!init && existsSync(DEFAULT_CONFIG) ? DEFAULT_CONFIG : undefined);
   const isBareReplay = given.replay !== undefined && words.length === 0 && config === undefined;
-  const saved = isBareReplay ? savedOptions(given.replay!, file === undefined) : undefined;
+  const saved = isBareReplay ? savedOptions(given.replay!) : undefined;
+  if (isBareReplay && saved === undefined && file === undefined) {
+    throw new UsageError(
+      '--replay: this token was not created on this machine. Add the options and the command of the check.',
+    );
+  }
   const base = saved ?? (file === undefined ? {} : fileOptions(file));
   const options: Record<string, unknown> = { cwd: process.cwd(), ...base };
   for (const [name, value] of Object.entries(given)) {
@@ -80,26 +85,6 @@ function expectationsOf(base: ServiceCheck['expect'] = [], flags: readonly strin
       : Object.entries(base).map((pair) => pair.join('='));
   const all = [...earlier, ...flags];
   return all.length === 1 ? all[0] : all;
-}
-
-/** Keeps the options where a replay token finds them. They can contain passwords, so they stay out of the report. */
-export function saveOptions({ replay, ...options }: ServiceCheck): void {
-  const path = savedPath(optionsHash(options));
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, JSON.stringify(options), { mode: 0o600 });
-}
-
-function savedPath(hash: string): string {
-  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'mqlab', `check-${hash}.json`);
-}
-
-function savedOptions(token: string, isRequired: boolean): ServiceCheck | undefined {
-  const path = savedPath(parseToken(token).hash);
-  if (existsSync(path)) return readJson('--replay', path) as ServiceCheck;
-  if (!isRequired) return undefined;
-  throw new UsageError(
-    '--replay: this token was not created on this machine. Add the options and the command of the check.',
-  );
 }
 
 /** Keys may be written as options (`effectsTopic`) or as flags (`effects-topic`). Commands run in the file's directory. */

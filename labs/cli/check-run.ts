@@ -12,7 +12,9 @@ import { junitOf } from '../check/service/report/junit.ts';
 import { reportFiles, reportPaths } from '../check/service/report/report.ts';
 import { summaryLines } from '../check/service/report/summary.ts';
 import type { ServiceResult } from '../check/service/result.ts';
-import { type CheckFlags, type Output, optionsOf, saveOptions } from './check-options.ts';
+import { withOptionsKey } from '../check/service/token.ts';
+import { cacheOptions } from './check-cache.ts';
+import { type CheckFlags, type Output, optionsOf } from './check-options.ts';
 import { outputFile } from './output-file.ts';
 
 const EXIT_CODES = { pass: 0, fail: 1, inconclusive: 3 } as const;
@@ -71,15 +73,30 @@ async function check(options: ServiceCheck, output: Output, name: string): Promi
     const elapsed = process.stderr.isTTY ? '' : ` after ${Math.round(process.uptime())} s`;
     progress.show(`check${elapsed}`, tried, total, `${text}${left}`);
   };
-  const result = await checkService({ ...options, onProgress }).finally(() => progress.clear());
+  const found = await checkService({ ...options, onProgress }).finally(() => progress.clear());
+  const result = withSavedOptions(found, options);
   const report = join(out, `${name}.html`);
   const nearby = relative('.', report);
   if (json) sayJson(result);
   else for (const line of summaryLines(result, nearby.startsWith('..') ? report : nearby)) say(line);
   writeJunit?.(junitOf(result));
   writeReportFiles(out, reportFiles(result, name));
+  return result;
+}
+
+/** Saves the options if the result has replay tokens, and makes the tokens lead to them. */
+function withSavedOptions(result: ServiceResult, options: ServiceCheck): ServiceResult {
+  const { violations, warnings } = result;
+  if (![...violations, ...warnings].some(({ replay }) => replay !== undefined)) return result;
   try {
-    if (result.verdict === 'fail') saveOptions(options);
+    const { key, path, hasSecrets } = cacheOptions(options);
+    if (hasSecrets)
+      note(
+        `mqlab: warning: ${path} keeps a password for --replay, readable only by you. To avoid that, refer to an environment variable, as --init does.`,
+      );
+    const withKey = <T extends { readonly replay?: string }>(each: T): T =>
+      each.replay === undefined ? each : { ...each, replay: withOptionsKey(each.replay, key) };
+    return { ...result, violations: violations.map(withKey), warnings: warnings.map(withKey) };
   } catch (error) {
     note(`mqlab: to replay, repeat the options and the command. They could not be saved: ${(error as Error).message}`);
   }

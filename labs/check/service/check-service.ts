@@ -4,6 +4,7 @@ import { resultOf } from './report/assemble.ts';
 import { CheckSetupError, type ServiceResult } from './result.ts';
 import { Rig } from './rig/rig.ts';
 import { FaultSearch } from './search/search.ts';
+import { resolveSecrets } from './secrets/resolve.ts';
 import { parseToken, tokenOf } from './token.ts';
 
 /**
@@ -22,7 +23,7 @@ import { parseToken, tokenOf } from './token.ts';
  */
 export async function checkService(options: ServiceCheck): Promise<ServiceResult> {
   const only = typeof options?.replay === 'string' ? parseToken(options.replay).fault : undefined;
-  const { settings, found } = await discover(options);
+  const { settings, found } = await discover(resolveSecrets(options));
   const search = new FaultSearch(await Rig.open(settings));
   try {
     await search.search(only);

@@ -9,6 +9,7 @@ const TYPES: Types<ServiceCheck> = {
   command: ['list', 'string'],
   cwd: ['string'],
   env: ['object'],
+  secrets: ['list'],
   port: ['number'],
   topic: ['string'],
   partitions: ['number'],

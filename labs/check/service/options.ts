@@ -41,6 +41,8 @@ export interface ServiceCheck {
   readonly cwd?: string;
   /** Further environment variables. Placeholders such as `{bootstrap}`, `{port}` and `{http}` are replaced. */
   readonly env?: Readonly<Record<string, string>>;
+  /** The environment variables that other options refer to as `${NAME}`. Their values are masked in the result. */
+  readonly secrets?: readonly string[];
   /** Config files with placeholders. Each instance finds a filled-in copy under the same name in its `{dir}`. */
   readonly template?: string | readonly string[];
   /** Also serves Kafka on this port of localhost, for a service with a hard-coded address. */

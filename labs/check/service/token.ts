@@ -1,8 +1,8 @@
 /**
  * Replay tokens: `mqc1.OPTIONS.FAULT`.
  *
- * A token never contains a command or a password, so it is safe to share and to run. `OPTIONS` is a hash under which
- * the command line keeps the options on the machine that found the violation.
+ * A token neither contains nor depends on a command or a password, so it is safe to share and to run. `OPTIONS` is the
+ * key under which the command line keeps the options on the machine that found the violation.
  */
 import { createHash } from 'node:crypto';
 import { pluginOf } from './faults/list.ts';
@@ -20,8 +20,20 @@ export function tokenOf(options: ServiceCheck, { kind, point, isAtEnd, variant, 
   return `mqc1.${optionsHash(options)}.${Buffer.from(fault).toString('base64url')}`;
 }
 
-export function optionsHash({ replay, onProgress, ...options }: ServiceCheck): string {
-  return createHash('sha256').update(JSON.stringify(options)).digest('hex').slice(0, 8);
+/** Leaves out all free text: any of it can be a secret, and its hash would confirm a guess. */
+export function optionsHash({ replay, onProgress, secrets, cwd, topic, faults, ...others }: ServiceCheck): string {
+  const names = [others, others.services, others.dependencies, others.env].map((each) =>
+    Object.keys(each ?? {}).sort(),
+  );
+  return createHash('sha256')
+    .update(JSON.stringify([cwd, topic, faults, names]))
+    .digest('hex')
+    .slice(0, 8);
+}
+
+/** The same fault, for the options that are kept under `key`. */
+export function withOptionsKey(token: string, key: string): string {
+  return token.replace(TOKEN, `mqc1.${key}.$2`);
 }
 
 export function parseToken(token: string): { readonly hash: string; readonly fault: Fault } {

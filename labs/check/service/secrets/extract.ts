@@ -1,0 +1,121 @@
+/**
+ * Replaces the secrets in the options by references to environment variables, before the options are written to a file.
+ *
+ * Invariant: with the variables set, `resolveSecrets` gives options that do the same as the original ones.
+ */
+import querystring from 'node:querystring';
+import type { ServiceCheck } from '../options.ts';
+import { variableReference } from '../shell/fill-command.ts';
+import { parseScript, type Quoting, slotText } from '../shell/syntax.ts';
+import { repetitionsOf, type Span, secretsIn } from './find.ts';
+import { mapTexts, type TextPlace } from './option-texts.ts';
+import { VARIABLE_NAME } from './resolve.ts';
+
+export interface SecretVariable {
+  readonly name: string;
+  readonly value: string;
+  /** For people, such as `the secret in dependencies.DATABASE_URL`. */
+  readonly meaning: string;
+}
+
+export interface Extraction {
+  readonly options: ServiceCheck;
+  readonly variables: readonly SecretVariable[];
+}
+
+interface Occurrence {
+  readonly span: Span;
+  readonly value: string;
+  /** In a shell command. */
+  readonly quoting?: Quoting;
+}
+
+const SECRET_VARIABLE = /pass|secret|token|key|auth|_pwd?$/i;
+
+/** @param env A variable that already has a secret is used for it, and no other one is redefined. */
+export function extractSecrets(given: ServiceCheck, env: NodeJS.ProcessEnv = process.env): Extraction {
+  const known: string[] = [];
+  mapTexts(given, (text, place) => {
+    known.push(...occurrencesIn(text, place, []).flatMap(({ value }) => [value, querystring.unescape(value)]));
+    return text;
+  });
+  const variables: SecretVariable[] = [];
+  const nameOf = (value: string, place: TextPlace, isWhole: boolean): string => {
+    const isFree = (name: string): boolean =>
+      canHold(name, value, given, env) && !variables.some((each) => each.name === name);
+    const earlier = variables.find((each) => each.value === value);
+    if (earlier !== undefined) return earlier.name;
+    const stem = suggestedName(place, isWhole);
+    const existing = [stem, ...Object.keys(env).filter((each) => SECRET_VARIABLE.test(each))];
+    let name = existing.find((each) => env[each] === value && isFree(each)) ?? stem;
+    for (let count = 2; !isFree(name); count++) name = `${stem}_${count}`;
+    variables.push({ name, value, meaning: `the ${isWhole ? 'value of' : 'secret in'} ${place.path.join('.')}` });
+    return name;
+  };
+  const options = mapTexts(given, (text, place) => {
+    let result = '';
+    let at = 0;
+    for (const { span, value, quoting } of occurrencesIn(text, place, known)) {
+      const name = nameOf(value, place, value === text);
+      result += text.slice(at, span[0]) + (quoting ? variableReference(name, quoting) : `\${${name}}`);
+      at = span[1];
+    }
+    return result + text.slice(at);
+  });
+  const secrets = [...new Set([...(given.secrets ?? []), ...variables.map(({ name }) => name)])];
+  return { options: { ...options, ...(secrets.length > 0 && { secrets }) }, variables };
+}
+
+/** Whether the name means nothing else, in the environment or in the options. */
+function canHold(name: string, value: string, options: ServiceCheck, env: NodeJS.ProcessEnv): boolean {
+  if (!VARIABLE_NAME.test(name)) return false;
+  const scopes = [
+    env,
+    options.env,
+    options.dependencies,
+    ...Object.values(options.services ?? {}).map((each) => each.env),
+  ];
+  const isMentioned = JSON.stringify(options).includes(`\${${name}}`);
+  return scopes.every((scope) => (scope?.[name] ?? value) === value) && (!isMentioned || env[name] === value);
+}
+
+function suggestedName({ kind, path }: TextPlace, isWhole: boolean): string {
+  const own = path
+    .findLast((part) => /^[A-Za-z_]/.test(part))!
+    .replace(/\W/g, '_')
+    .toUpperCase();
+  if (kind === 'address') return `${own}${path[0] === 'readers' ? '_READER' : ''}_PASSWORD`;
+  return isWhole && path.at(-2) === 'env' ? own : `${own}_SECRET`;
+}
+
+/** In order, and without overlaps. */
+function occurrencesIn(text: string, place: TextPlace, known: readonly string[]): Occurrence[] {
+  const spans: [number, number][] = [];
+  const repeated = place.path[0] === 'cwd' ? [] : known.flatMap((secret) => repetitionsOf(secret, text));
+  for (const [start, end] of [...secretsIn(text, place), ...repeated].sort(([a], [b]) => a - b)) {
+    const last = spans.at(-1);
+    if (last !== undefined && start <= last[1]) last[1] = Math.max(last[1], end);
+    else spans.push([start, end]);
+  }
+  if (place.kind !== 'shell') return spans.map((span) => ({ span, value: text.slice(...span) }));
+  const found = spans.flatMap((span) => inShell(text, span) ?? []);
+  // Where a shell cannot expand a variable, the whole command becomes one.
+  return found.every(({ quoting }) => quoting !== undefined) ? found : [{ span: [0, text.length], value: text }];
+}
+
+/** Undefined if the shell computes the secret. Without `quoting` if no reference can take its place. */
+function inShell(text: string, span: Span): Occurrence | undefined {
+  const [open, close] = [slotText(0), slotText(1)];
+  const source = text.slice(...span);
+  const { commands, quotings } = parseScript(text.slice(0, span[0]) + open + source + close + text.slice(span[1]));
+  const quoting = quotings.get(0) ?? 'other';
+  const expands = quoting === 'none' || quoting === 'double';
+  if (expands && /^(\$[\w(]|`)/.test(source)) return undefined;
+  const word = commands
+    .flatMap(({ words, redirections }) => [...words, ...redirections])
+    .find((each) => each.text.includes(open));
+  const [value = source, rest] = word?.text.split(open)[1]?.split(close) ?? [];
+  const isLiteral = expands ? !/(?<!\\)[$`]/.test(source) : quoting === 'single' && !/'"?\$/.test(source);
+  if (quoting === 'single' && /^'"\$|^\$[A-Z_]+$/.test(source)) return undefined;
+  return { span, value, ...(isLiteral && rest !== undefined && quotings.get(1) === quoting && { quoting }) };
+}

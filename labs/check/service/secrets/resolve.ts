@@ -1,0 +1,47 @@
+/**
+ * Replaces `${NAME}` in the options by an environment variable.
+ *
+ * Invariant: only the names in `secrets` are replaced. Any other `${…}` is text for a shell or for the service.
+ */
+import { checkTypes, fail } from '../option-types.ts';
+import type { ServiceCheck } from '../options.ts';
+import { mapTexts } from './option-texts.ts';
+
+export const REFERENCE = /\$\{([A-Za-z_]\w*)\}/g;
+export const VARIABLE_NAME = /^[A-Za-z_]\w*$/;
+
+/** @throws CheckSetupError if a variable that the options refer to is not set. */
+export function resolveSecrets(options: ServiceCheck, env: NodeJS.ProcessEnv = process.env): ServiceCheck {
+  checkTypes(options);
+  const { secrets = [] } = options;
+  if (!secrets.every((name) => VARIABLE_NAME.test(name)))
+    fail('Option "secrets": expected the names of environment variables, such as DB_PASSWORD');
+  const unset = new Map<string, string>();
+  const resolved = mapTexts(options, (text, { kind, path }) =>
+    text.replace(REFERENCE, (reference, name: string, at: number) => {
+      if (!secrets.includes(name)) {
+        if (kind === 'address' && reference === text)
+          fail(`${path.join('.')}: to read ${name} from the environment, add "secrets: [${name}]" to the config file.`);
+        return reference;
+      }
+      const value = env[name];
+      if (value === undefined) unset.set(name, path.join('.'));
+      // A shell expands the variable itself, and does not run its value.
+      if (value === undefined || (kind === 'shell' && reference !== text)) return reference;
+      return escaped(value, text.slice(0, at), text.slice(at + reference.length));
+    }),
+  );
+  if (unset.size > 0)
+    fail(
+      [...unset].map(([name, path]) => `The environment variable ${name} is not set. ${path} refers to it.`).join('\n'),
+    );
+  return secrets.length === 0 ? options : { ...resolved, secrets };
+}
+
+/** Encodes what would end a password in a URL. One that is already encoded stays as it is. */
+function escaped(value: string, before: string, after: string): string {
+  // go-sql-driver's `user:password@tcp(host)` is not decoded.
+  const isUserInfo = /:\/\/[^\s/;]*:$/.test(before) && /^@(?!\w*\()/.test(after);
+  if (isUserInfo) return value.replace(/[\s@/?#[\]\\]|%(?![\da-f]{2})/gi, encodeURIComponent);
+  return /:\/\/\S*[?&]\w+=$/.test(before) ? value.replaceAll('&', '%26') : value;
+}

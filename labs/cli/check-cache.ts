@@ -1,0 +1,69 @@
+/**
+ * Keeps the options of a check on this machine, under the key that its replay tokens have.
+ *
+ * Invariant: a key is derived from no text that could be a secret. Checks that differ only in such text are numbered.
+ */
+import { createHash } from 'node:crypto';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { readJson } from '@mqlab/core/cli/kit/text-file.ts';
+import type { ServiceCheck } from '../check/service/options.ts';
+import { extractSecrets } from '../check/service/secrets/extract.ts';
+import { REFERENCE } from '../check/service/secrets/resolve.ts';
+import { optionsHash, parseToken } from '../check/service/token.ts';
+
+export interface SavedOptions {
+  readonly key: string;
+  readonly path: string;
+  /** A secret is in no environment variable, so a replay can get it only from the file. */
+  readonly hasSecrets: boolean;
+}
+
+export function cacheOptions({ replay, ...given }: ServiceCheck): SavedOptions {
+  const { options, variables } = extractSecrets(given);
+  const hasSecrets = variables.some(({ name, value }) => process.env[name] !== value);
+  const text = JSON.stringify(hasSecrets ? given : options);
+  for (let number = 1; ; number++) {
+    const key = createHash('sha256')
+      .update(`${optionsHash(given)} ${number}`)
+      .digest('hex')
+      .slice(0, 8);
+    const path = pathOf(key);
+    mkdirSync(dirname(path), { recursive: true });
+    try {
+      writeFileSync(path, text, { mode: 0o600, flag: holdsSameCheck(path, given) ? 'w' : 'wx' });
+      return { key, path, hasSecrets };
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    }
+  }
+}
+
+/** @deprecated Use `cacheOptions`. This keeps only the latest options for the tokens of `checkService`. */
+export function saveOptions(options: ServiceCheck): void {
+  copyFileSync(cacheOptions(options).path, pathOf(optionsHash(options)));
+}
+
+export function savedOptions(token: string): ServiceCheck | undefined {
+  const path = pathOf(parseToken(token).hash);
+  return existsSync(path) ? (readJson('--replay', path) as ServiceCheck) : undefined;
+}
+
+function holdsSameCheck(path: string, options: ServiceCheck): boolean {
+  try {
+    return withoutSecrets(JSON.parse(readFileSync(path, 'utf8'))) === withoutSecrets(options);
+  } catch {
+    // The file is missing, or another check is writing it.
+    return false;
+  }
+}
+
+function withoutSecrets(given: ServiceCheck): string {
+  const { secrets = [], ...options } = extractSecrets(given).options;
+  return JSON.stringify(options).replace(REFERENCE, (whole, name: string) => (secrets.includes(name) ? '' : whole));
+}
+
+function pathOf(key: string): string {
+  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'mqlab', `check-${key}.json`);
+}

@@ -1,0 +1,70 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, expect, test, vi } from 'vitest';
+import { checkService } from '../check/service/check-service.ts';
+import type { ServiceCheck } from '../check/service/options.ts';
+import { resolveSecrets } from '../check/service/secrets/resolve.ts';
+import { directoryFor } from '../check/service/test/checks.ts';
+import { tokenOf, withOptionsKey } from '../check/service/token.ts';
+import { cacheOptions } from './check-cache.ts';
+import { optionsOf } from './check-options.ts';
+
+const FAULT = { kind: 'kill-after', point: 'STORE#1', isAtEnd: false };
+const checkOf = (password: string, argument = 'a'): ServiceCheck => ({
+  command: ['billing', argument],
+  dependencies: { STORE: `redis://:${password}@localhost` },
+});
+const replayed = (key: string): ServiceCheck =>
+  resolveSecrets(optionsOf([], { replay: withOptionsKey(tokenOf({}, FAULT), key) }));
+afterEach(() => void vi.unstubAllEnvs());
+
+test('--init writes a reference in place of a password, and a check needs its variable', async (context) => {
+  const cwd = directoryFor(context);
+  const flags = [
+    '--init',
+    '--topic',
+    'orders',
+    '--dependency',
+    'STORE=redis://:Hunter77x@localhost',
+    '--',
+    'billing',
+    'a',
+  ];
+  const stdout = execFileSync(process.execPath, [join(import.meta.dirname, 'main.ts'), 'check', ...flags], {
+    cwd,
+    env: {},
+    encoding: 'utf8',
+  });
+  const config = join(cwd, 'mqlab.yaml');
+  expect(stdout).toContain('STORE_PASSWORD to the secret in dependencies.STORE');
+  expect(stdout + readFileSync(config, 'utf8')).not.toContain('Hunter');
+  const options = optionsOf([], { config });
+  await expect(checkService(options)).rejects.toThrow('STORE_PASSWORD is not set');
+  expect(resolveSecrets(options, { STORE_PASSWORD: 'Hunter77x' })).toMatchObject(checkOf('Hunter77x'));
+});
+
+test('a token depends on no secret, even one that mqlab cannot recognize', (context) => {
+  const [first, second] = [checkOf('one', 'two'), checkOf('three', 'four')].map((options) => {
+    vi.stubEnv('XDG_CACHE_HOME', directoryFor(context));
+    return [tokenOf(options, FAULT), cacheOptions(options).key];
+  });
+  expect(first).toEqual(second);
+});
+
+test('checks with different commands keep separate options, and a new password replaces the old one', (context) => {
+  vi.stubEnv('XDG_CACHE_HOME', directoryFor(context));
+  const [a, b] = [cacheOptions(checkOf('old')), cacheOptions(checkOf('old', 'b'))];
+  expect(cacheOptions(checkOf('new'))).toEqual({ ...a, hasSecrets: true });
+  expect([replayed(a.key), replayed(b.key)]).toMatchObject([checkOf('new'), checkOf('old', 'b')]);
+  expect(statSync(a.path).mode & 0o077).toBe(0);
+});
+
+test('a password that is in an environment variable stays out of the cache', (context) => {
+  vi.stubEnv('XDG_CACHE_HOME', directoryFor(context));
+  vi.stubEnv('MY_PASSWORD', 'Hunter77x');
+  const { key, path, hasSecrets } = cacheOptions(checkOf('Hunter77x'));
+  expect(hasSecrets).toBe(false);
+  expect(readFileSync(path, 'utf8')).not.toContain('Hunter');
+  expect(replayed(key)).toMatchObject(checkOf('Hunter77x'));
+});
