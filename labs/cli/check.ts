@@ -53,7 +53,7 @@ export function checkCommand(): Command {
     flag('--min-concurrency <n>', 'The number of requests to {http} that must be in flight at once during a backlog'),
     flag(
       '--dead-letter-topic <name>',
-      'A dead-letter topic without dlq, dlt or dead-letter in its name. Repeatable',
+      'A dead-letter topic that mqlab does not recognize. Repeatable',
     ).many(),
     flag(
       '--reader <name=address>',

@@ -95,7 +95,7 @@ function failureOf(result: ServiceResult, exercise: Exercise): Grade | null {
     if (violation.kind === 'slow') return { verdict: 'fail', kind: 'slow', story: story.slice(-1), log: [] };
     return { verdict: 'fail', kind: violation.kind, story, log: violation.log.filter((line) => !STARTUP.test(line)) };
   }
-  if (result.verdict !== 'pass') {
+  if (result.verdict === 'inconclusive') {
     const reason = [result.reason!.replace(ABOUT_OPTION, '').trim(), ...untried(result)].join('\n');
     return { verdict: 'inconclusive', reason };
   }

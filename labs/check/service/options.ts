@@ -109,7 +109,7 @@ export interface ServiceCheck {
   readonly expect?: Guarantee | `${string}=${Guarantee}` | readonly string[] | Readonly<Record<string, Guarantee>>;
   /** Effects that are not judged, such as an audit table. `*` matches any text. */
   readonly ignore?: string | readonly string[];
-  /** Dead-letter topics whose names contain none of `dlq`, `dlt` and `dead-letter`. */
+  /** Dead-letter topics that mqlab does not recognize by their use or their name. */
   readonly deadLetterTopic?: string | readonly string[];
   /** Also checks that the messages of one key take effect in order. */
   readonly ordered?: boolean;
@@ -117,7 +117,7 @@ export interface ServiceCheck {
   readonly keys?: number;
   /** How many requests to `{http}` the service must have in flight at once while it drains a backlog. */
   readonly minConcurrency?: number;
-  /** Makes a warning a violation. */
+  /** Makes every warning fail the check. */
   readonly strict?: boolean;
   /** Continues after a violation, and reports each distinct cause. */
   readonly all?: boolean;

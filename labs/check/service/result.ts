@@ -18,6 +18,8 @@ export interface Violation {
   readonly kind: ViolationKind;
   /** The affected messages of the run that `story` describes. */
   readonly ids: readonly string[];
+  /** Only a sum shows the violation. At least one of `ids` is affected, and the sum does not tell which. */
+  readonly isAmbiguous?: boolean;
   /** `KIND@POINT`, such as `kill-after@REDIS_ADDR#1`, or `none`. */
   readonly fault: string;
   /** How many of the `attempts` to repeat it showed the violation again. */
@@ -79,7 +81,7 @@ export interface EffectResult {
 }
 
 export interface ServiceResult {
-  /** `pass` only if every fault was tried or is listed in `outOfReach`. */
+  /** `pass` only if every fault was tried or is listed in `outOfReach`. With `strict`, a warning alone is a `fail`. */
   readonly verdict: 'pass' | 'fail' | 'inconclusive';
   readonly violations: readonly Violation[];
   readonly warnings: readonly Warning[];

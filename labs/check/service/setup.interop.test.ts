@@ -83,7 +83,13 @@ test('every diagnosis links to a question of the study guide', () => {
 });
 
 test('a replay token round-trips its fault, contains no command or environment values, and is rejected if truncated', () => {
-  const fault = { kind: 'dependency-error', point: 'DB#2+1', isAtEnd: true, variant: 'http-503' } as const;
+  const fault = {
+    kind: 'dependency-error',
+    point: 'DB#2+1',
+    isAtEnd: true,
+    variant: 'http-503',
+    isGraceful: true,
+  } as const;
   const token = tokenOf({ ...valid, env: { PASSWORD: 'secret' } }, fault);
   expect(parseToken(token).fault).toEqual(fault);
   expect(Buffer.from(token.split('.')[2]!, 'base64url').toString()).not.toMatch(/secret|python/);
@@ -98,6 +104,12 @@ describe.concurrent('a service that does not work without faults', { timeout: 12
     ['no-id', { effects: undefined }, /found no effect in a database, a topic or an HTTP call[\s\S]*--dependency/],
     ['other-topic', {}, /never subscribed to orders\. It asked for payments/],
     ['all-dead-letters', {}, /no message had an effect, and all went to the dead-letter topic orders\.DLT/],
+    ['missing-topic', {}, /logs an error for every message[\s\S]*Unknown Topic/],
+    [
+      '',
+      { topic: undefined, send: 'echo {id} >> effects', lateTimeout: 1 },
+      /no record for them reached Kafka within 1 s/,
+    ],
     ['no-id', {}, /no effect contains an id: --effects shows lines such as "paid"/],
     ['', { effects: 'echo no table >&2; exit 1' }, /--effects exited with code 1: no table/],
     ['', { effects: 'cat effects effects' }, /shows order-\d+ 2 times/],

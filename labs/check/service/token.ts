@@ -15,8 +15,10 @@ import { FAULT_KINDS, type Fault } from './search/fault.ts';
 const TOKEN = /^mqc1\.([\da-f]{8})\.([\w-]+)$/;
 const POINT = /^[\w.#+:-]*$/;
 
-export function tokenOf(options: ServiceCheck, { kind, point, isAtEnd, variant, service }: Fault): string {
-  const fault = [kind, point, isAtEnd ? 'end' : '', variant ?? '', service ?? ''].join(' ').trimEnd();
+export function tokenOf(options: ServiceCheck, { kind, point, isAtEnd, variant, service, isGraceful }: Fault): string {
+  const fault = [kind, point, isAtEnd ? 'end' : '', variant ?? '', service ?? '', isGraceful ? 'term' : '']
+    .join(' ')
+    .trimEnd();
   return `mqc1.${optionsHash(options)}.${Buffer.from(fault).toString('base64url')}`;
 }
 
@@ -38,7 +40,7 @@ export function withOptionsKey(token: string, key: string): string {
 
 export function parseToken(token: string): { readonly hash: string; readonly fault: Fault } {
   const [, hash, encoded = ''] = TOKEN.exec(token.trim()) ?? [];
-  const [kind = '', point = '', end, variant = '', service = ''] = Buffer.from(encoded, 'base64url')
+  const [kind = '', point = '', end, variant = '', service = '', stop] = Buffer.from(encoded, 'base64url')
     .toString()
     .split(' ');
   if (
@@ -51,7 +53,14 @@ export function parseToken(token: string): { readonly hash: string; readonly fau
   }
   return {
     hash,
-    fault: { kind, point, isAtEnd: end === 'end', ...(variant && { variant }), ...(service && { service }) },
+    fault: {
+      kind,
+      point,
+      isAtEnd: end === 'end',
+      ...(variant && { variant }),
+      ...(service && { service }),
+      ...(stop === 'term' && { isGraceful: true }),
+    },
   };
 }
 

@@ -1,5 +1,6 @@
 // Each kind of violation and its legal neighbor, on one small service. These checks take long, so
 // `verdicts.test.ts` has a sample for `npm test`. The corpus covers third-party clients.
+
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -25,6 +26,7 @@ import { FaultSearch } from './search/search.ts';
 import { settingsOf } from './settings.ts';
 import { optionsFor } from './test/checks.ts';
 import { findsBug, passes } from './test/verdicts.ts';
+import { tokenOf } from './token.ts';
 
 describe.concurrent('checkService', { timeout: 180_000 }, () => {
   test.for([
@@ -38,10 +40,12 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
     ['http dead-letter-on-stop graceful', { faults: 'sigterm' }, 'lost', /dead-lettered, although/],
     [
       'http dead-letter',
-      { faults: 'dependency-error', env: { URL: '{http}', DLQ: 'parked' } },
+      { faults: 'dependency-error', env: { URL: '{http}', DLQ: 'parked' }, expect: 'topic parked=at-least-once' },
       'lost',
       /does not read/,
     ],
+    ['http dead-letter-rest', { faults: 'dependency-error' }, 'lost', /no call for it had failed/],
+    ['http no-reconnect', { faults: 'dependency-error' }, 'lost', /never reconnected/],
     ['http drop-third', {}, 'lost', /without processing it/],
     ['http idempotent', { faults: 'poison' }, 'stuck', /one record/],
     ['http latest', { faults: 'add-partition', existingGroup: true }, 'lost', /new partition/],
@@ -73,6 +77,11 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
     context
       .expect([result.verdict, result.reason])
       .toEqual(['inconclusive', context.expect.stringMatching(/API without its proxy/)]);
+    const undeclared = optionsFor(context, '', { ...more, dependencies: {}, faults: 'duplicate', strict: true });
+    const { verdict, reason } = await checkService(undeclared);
+    context.expect(verdict).toBe('inconclusive');
+    const accepted = await checkService({ ...undeclared, ignore: /--ignore (\S+)/.exec(reason!)![1]! });
+    context.expect(accepted).toMatchObject({ verdict: 'pass', warnings: [] });
   });
 
   test.for([
@@ -87,11 +96,13 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
   test('a service that dead-letters messages while its dependency fails passes, and the result counts the dead letters', async (context) => {
     const more = {
       faults: 'dependency-error,outage',
-      deadLetterTopic: 'parked',
       env: { URL: '{http}', DLQ: 'parked' },
     };
-    const { verdict, deadLetters, limits } = await checkService(optionsFor(context, 'http dead-letter', more));
+    const { verdict, deadLetters, limits, discovered } = await checkService(
+      optionsFor(context, 'http dead-letter', more),
+    );
     context.expect({ verdict, limits }).toMatchObject({ verdict: 'pass', limits: { outageSeconds: 2 } });
+    context.expect(discovered.join()).toContain('The dead-letter topic parked');
     context.expect(deadLetters).toBeGreaterThan(2);
   });
 
@@ -196,6 +207,13 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
     context
       .expect(again.violations[0])
       .toMatchObject({ kind: first!.kind, fault: first!.fault, replay: first!.replay });
+  });
+
+  test('an outage whose point is not reached is tried under traffic', async (context) => {
+    const options = optionsFor(context, 'http idempotent retry', { outage: 0.5 });
+    const replay = tokenOf(options, { kind: 'outage', point: 'downstream#9' });
+    const { runs } = await checkService({ ...options, replay });
+    context.expect(runs).toMatchObject([{ fault: 'outage@traffic/downstream', outcome: 'pass' }]);
   });
 
   test('the verdict is inconclusive if timeLimit expires before all faults are tried', async (context) => {

@@ -1,25 +1,79 @@
 /** Finds the connections of a service that do not go through mqlab. It needs Linux's /proc. */
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
 
-const STATE = { established: '01', listening: '0A' } as const;
+const STATE = { established: '01', connecting: '02', listening: '0A' } as const;
+const DATABASE_SOCKET = /PGSQL|mysql|maria|redis|valkey|mongo/i;
+const COMMAND_MS_MAX = 5000;
 
 /** The remote `HOST:PORT` of each established outgoing TCP connection of a process and its descendants. */
 export function bypassingConnections(pid: number, allowedPorts: ReadonlySet<number>): string[] {
-  const inodes = new Set(familyOf(pid).flatMap(socketsOf));
-  const sockets = ['tcp', 'tcp6']
-    .flatMap((table) => attempt(() => readFileSync(`/proc/${pid}/net/${table}`, 'latin1').split('\n').slice(1), []))
-    .map((line) => line.trim().split(/\s+/))
-    .filter((fields) => inodes.has(fields[9] ?? ''))
-    .map(([, local, remote, state]) => ({ local: addressOf(local!), remote: addressOf(remote!), state }));
-  // Connections to these ports are incoming, or between the service's own processes.
-  const own = new Set(sockets.filter(({ state }) => state === STATE.listening).map(({ local }) => local.port));
-  const bypassing = sockets.filter(({ local, remote, state }) => {
-    const isInternal = own.has(local.port) || (own.has(remote.port) && remote.host === local.host);
-    return state === STATE.established && !isInternal && !allowedPorts.has(remote.port);
-  });
-  return [...new Set(bypassing.map(({ remote }) => `${remote.host}:${remote.port}`))].sort();
+  const connections = new Connections(pid);
+  connections.look(false);
+  return [...connections.remotes].filter((each) => !allowedPorts.has(portOf(each))).sort();
+}
+
+export function portOf(address: string): number {
+  return Number(address.slice(address.lastIndexOf(':') + 1));
+}
+
+/** What repeated looks at a process and its descendants have shown. A look is cheap unless there is a new socket. */
+export class Connections {
+  /** The `HOST:PORT` of each outgoing TCP connection. */
+  readonly remotes = new Set<string>();
+  readonly listening = new Set<number>();
+  readonly #pid: number;
+  #family: number[];
+  #known = new Set<string>();
+
+  constructor(pid: number) {
+    this.#pid = pid;
+    this.#family = familyOf(pid);
+  }
+
+  /** @param isComplete Also finds new child processes, and sockets that were not yet connected at an earlier look. */
+  look(isComplete: boolean): void {
+    if (isComplete) this.#family = familyOf(this.#pid);
+    const inodes = new Set(this.#family.flatMap(socketsOf));
+    if (!isComplete && [...inodes].every((each) => this.#known.has(each))) return;
+    const sockets = ['tcp', 'tcp6']
+      .flatMap((table) =>
+        attempt(() => readFileSync(`/proc/${this.#pid}/net/${table}`, 'latin1').split('\n').slice(1), []),
+      )
+      .map((line) => line.trim().split(/\s+/))
+      .filter((fields) => inodes.has(fields[9] ?? ''))
+      .map((fields) => ({
+        local: addressOf(fields[1]!),
+        remote: addressOf(fields[2]!),
+        state: fields[3],
+        inode: fields[9]!,
+      }));
+    this.#known = inodes;
+    for (const { state, local } of sockets) if (state === STATE.listening) this.listening.add(local.port);
+    for (const { local, remote, state, inode } of sockets) {
+      if (state === STATE.connecting) this.#known.delete(inode);
+      // Such a connection is incoming, or between the service's own processes.
+      const isInternal =
+        this.listening.has(local.port) || (this.listening.has(remote.port) && remote.host === local.host);
+      if (state === STATE.established && !isInternal) this.remotes.add(`${remote.host}:${remote.port}`);
+    }
+  }
+
+  /** The paths of the databases that it reaches by a Unix socket. /proc does not show a peer, so this needs `ss`. */
+  databaseSockets(): string[] {
+    const inodes = new Set(this.#family.flatMap(socketsOf));
+    if (inodes.size === 0) return [];
+    const table = attempt(
+      () => execFileSync('ss', ['-xnH'], { encoding: 'utf8', stdio: 'pipe', timeout: COMMAND_MS_MAX }),
+      '',
+    );
+    return table.split('\n').flatMap((line) => {
+      const [, , , , path = '', , , peer = ''] = line.trim().split(/\s+/);
+      return inodes.has(peer) && DATABASE_SOCKET.test(path) ? path : [];
+    });
+  }
 }
 
 function familyOf(pid: number): number[] {

@@ -1,7 +1,7 @@
 import { KAFKA, type Outage } from '../rig/conversation.ts';
 import { beginOutage, outlast, setMode } from './outage.ts';
 import type { FaultPlugin, Moment } from './plugin.ts';
-import { noteFailure } from './steps.ts';
+import { note } from './steps.ts';
 
 /** A client that backs off exponentially gives up late, so the coordinator can stay away this much longer. */
 const EXTENSION = 1.2;
@@ -19,6 +19,7 @@ export const brokerOutage: FaultPlugin = {
     ...(produces.length > 0 ? produces.slice(0, 1) : midBatch),
     ...(isConsumer && search.rig.settings.outageMs > IDLE_OUTAGE_MS_MIN ? [{ point: 'idle' }] : []),
   ],
+  withoutPoint: () => ({ point: 'idle' }),
   smallerSizes: () => [],
 
   /** A consumer that is at work waits in its commit. An idle one gets the error from its poll. */
@@ -28,7 +29,6 @@ export const brokerOutage: FaultPlugin = {
     const outage = beginOutage(scene, KAFKA, 'down', ({ service }) => service === (fault.service ?? ''));
     const text = `The broker was unreachable for ${settings.outageMs / 1000} s, while the service was idle.`;
     conversation.noteFault(KAFKA, 'broker down', text);
-    conversation.noteFailedCall();
     await rig.wait(settings.outageMs).finally(() => conversation.outages.delete(outage));
     profile.limits.outageMs = settings.outageMs;
     for (const instance of rig.running) instance.expireSilentMembers();
@@ -39,13 +39,13 @@ export const brokerOutage: FaultPlugin = {
     const { rig, call } = moment;
     const { outageMs } = rig.settings;
     const outage = beginOutage(moment, KAFKA, 'down', ({ service }) => service === call.instance.service);
-    noteFailure(moment, 'broker down', `The broker was unreachable for ${outageMs / 2000} s.`);
+    note(moment, 'broker down', `The broker was unreachable for ${outageMs / 2000} s.`);
     release();
     let backAtMs = 0;
     const secondHalf = (): void => {
       setMode(moment, outage, 'unavailable');
       backAtMs = performance.now();
-      noteFailure(moment, 'no coordinator', 'The broker was back, but had no coordinator.');
+      note(moment, 'no coordinator', 'The broker was back, but had no coordinator.');
     };
     await outlast(moment, outage, secondHalf, () =>
       rig.until(() => !isBackingOff(moment, outage), EXTENSION * outageMs),

@@ -7,7 +7,7 @@ import { DENIED } from '../rig/kafka-faults.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { retire } from './instances.ts';
 import type { FaultPlugin, Moment } from './plugin.ts';
-import { noteFailure, requestName } from './steps.ts';
+import { note, requestName } from './steps.ts';
 
 /** Apart from the service's own work, how long it may take to send the request, and to carry on after the error. */
 const REACTION_MS = 1500;
@@ -36,7 +36,9 @@ export const denied: FaultPlugin = {
     const { rig, call, fault } = moment;
     if (fault.variant === 'Produce') {
       if (call.acks === 0) return moment.skip('A Produce request with acks=0 gets no response.', true);
-      noteFailure(moment, DENIED, `${requestName(moment)} failed with ${DENIED}.`);
+      note(moment, DENIED, `${requestName(moment)} failed with ${DENIED}.`);
+      // The client may reject later sends by itself.
+      rig.conversation.noteHiddenFailures();
       call.reject!(DENIED);
       release();
     } else if (!(await denyNext(moment, release))) {
@@ -82,7 +84,7 @@ async function denyNext(moment: Moment, release: () => void): Promise<boolean> {
   let isDenied = false;
   const deny = (what: string): void => {
     isDenied = true;
-    noteFailure(moment, DENIED, `${what} failed with ${DENIED}.`);
+    note(moment, DENIED, `${what} failed with ${DENIED}.`);
   };
   const denyCommit: Interceptor = (call) => {
     if (isDenied || call.instance !== instance || !OFFSET_APIS.includes(call.channel)) return 'pass';

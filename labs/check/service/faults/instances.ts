@@ -82,11 +82,16 @@ export async function stopGracefully(search: Search, instance: Instance, sentenc
   await awaitExit(search, instance);
 }
 
-/** Stops an instance that is no longer needed. If crashes are not being checked, it must not look like one. */
+/** If crashes are not being checked, stopping an instance must not look like one. */
+export function retiresGracefully({ rig, profile }: Search): boolean {
+  return profile.isGraceful === true || !rig.settings.faults.selected.some((kind) => kind.includes('kill'));
+}
+
+/** Stops an instance that is no longer needed. */
 export async function retire(search: Search, instance: Instance, reason?: string): Promise<void> {
-  const { conversation, settings } = search.rig;
+  const { conversation } = search.rig;
   const when = reason === undefined ? ' while it was idle' : `, because ${reason}`;
-  if (settings.replay === undefined && settings.faults.selected.some((kind) => kind.includes('kill'))) {
+  if (!retiresGracefully(search)) {
     instance.kill();
     return conversation.noteFault(instance.name, 'removed', `${instance.name} was killed (SIGKILL)${when}.`);
   }

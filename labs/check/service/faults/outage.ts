@@ -1,8 +1,8 @@
-import type { Outage } from '../rig/conversation.ts';
+import { KAFKA, type Outage } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
-import type { FaultPlugin, Moment, Points, Spot } from './plugin.ts';
+import { type FaultPlugin, type Points, type Scene, type Spot, TRAFFIC } from './plugin.ts';
 import type { Search } from './profile.ts';
-import { isOvertaken, noteFailure, withTraffic } from './steps.ts';
+import { isOvertaken, note, withTraffic } from './steps.ts';
 
 /** A service that is still at one message after this long is retrying it. */
 const RETRYING_MS = 1500;
@@ -21,6 +21,9 @@ export function beginOutage(
 ): Outage {
   const outage: Outage = { channel, mode, affects, failures: [] };
   search.rig.conversation.outages.add(outage);
+  // A refused connection names no message, and a closed one in a pool fails a later call.
+  if (channel !== KAFKA || search.profile.points.some((each) => each.channel === 'Produce'))
+    search.rig.conversation.noteHiddenFailures();
   setMode(search, outage, mode);
   return outage;
 }
@@ -32,14 +35,14 @@ export function setMode({ rig }: Search, outage: Outage, mode: Outage['mode']): 
 
 /** Runs the two halves of an outage under steady traffic. A service that exits is restarted once, in the middle. */
 export async function outlast(
-  moment: Moment,
+  scene: Scene,
   outage: Outage,
   secondHalf: () => void,
   extend?: () => Promise<unknown>,
 ): Promise<void> {
-  const { rig, profile } = moment;
+  const { rig, profile } = scene;
   const { outageMs } = rig.settings;
-  await withTraffic(moment, async () => {
+  await withTraffic(scene, async () => {
     await rig.wait(outageMs / 2);
     secondHalf();
     await rig.supervise();
@@ -49,11 +52,36 @@ export async function outlast(
   profile.limits.outageMs = outageMs;
 }
 
+function underTraffic(channel: string): Spot {
+  return { point: TRAFFIC, variant: channel };
+}
+
+/** The dependencies that the service uses without a request per message, such as a replication stream. */
+function withoutCalls({ isFirst, search: { rig, profile } }: Points): Spot[] {
+  const used = isFirst ? [...rig.conversation.traits.protocols.keys()] : [];
+  return used.filter((name) => !profile.points.some(({ channel }) => channel === name)).map(underTraffic);
+}
+
 export const outage: FaultPlugin = {
   description: 'A dependency is down for --outage. An HTTP service responds with 503 at first.',
   phase: 'waiting',
-  points: firstCalls,
+  points: (points) => [...firstCalls(points), ...withoutCalls(points)],
+  withoutPoint: underTraffic,
   smallerSizes: () => [],
+
+  async load(scene) {
+    const { rig, feed, fault, size } = scene;
+    const { conversation, settings } = rig;
+    const channel = fault.variant ?? '';
+    if (!conversation.traits.protocols.has(channel))
+      return scene.skip('The service does not use this dependency.', true);
+    const { name } = rig.runningOf(fault.service ?? '')[0] ?? rig.latest!;
+    const down = beginOutage(scene, channel, 'down', () => true);
+    conversation.noteFault(name, 'outage', `An outage of ${channel} began, and lasted ${settings.outageMs / 1000} s.`);
+    scene.give(feed.create(size));
+    await outlast(scene, down, () => {});
+    conversation.noteFault(name, 'healed', `${channel} was available again.`);
+  },
 
   inject: (moment) => async () => {
     const { rig, call, message, fault } = moment;
@@ -65,7 +93,7 @@ export const outage: FaultPlugin = {
       protocol === 'http' ? 'unavailable' : 'down',
       (each) => each.service === instance.service,
     );
-    noteFailure(moment, 'outage', `An outage of ${channel} began, and lasted ${seconds} s.`);
+    note(moment, 'outage', `An outage of ${channel} began, and lasted ${seconds} s.`);
     const isInMemory = (): boolean => instance.isAlive && (message?.forwardedTo.size ?? 0) <= forwarded;
     const forwarded = message?.forwardedTo.size ?? 0;
     const { named, selected } = rig.settings.faults;

@@ -4,7 +4,7 @@ import { join } from './join.ts';
 import { beginOutage, firstCalls } from './outage.ts';
 import type { FaultPlugin, Script } from './plugin.ts';
 import { sigterm } from './shutdown.ts';
-import { noteFailure } from './steps.ts';
+import { note } from './steps.ts';
 
 /** By variant: the second fault, and its kind. */
 export const SECOND_FAULTS: Readonly<Record<string, readonly [kind: string, plugin: FaultPlugin]>> = {
@@ -43,7 +43,7 @@ export const pair: FaultPlugin = {
         if (instance.isAlive) rig.conversation.noteFault(instance.name, 'healed', `${channel} was reachable again.`);
       }));
     try {
-      noteFailure(moment, 'outage', `Every request of ${instance.name} to ${channel} began to fail.`);
+      note(moment, 'outage', `Every request of ${instance.name} to ${channel} began to fail.`);
       await nextFailure();
       if (!instance.isAlive) return moment.skip('The service exits when a call fails, so no call keeps failing.', true);
       const script = SECOND_FAULTS[fault.variant!]![1].inject!({ ...moment, request: 'failing' }) as Script;

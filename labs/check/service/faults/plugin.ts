@@ -30,6 +30,8 @@ export interface Scenario {
   readonly variant?: string;
   /** The service that suffers it, if there are several. */
   readonly service?: string;
+  /** In a replay token: the search tried no crashes, so it stopped spare instances with SIGTERM. */
+  readonly isGraceful?: boolean;
 }
 
 /** The search tries the phases in this order. */
@@ -101,6 +103,8 @@ export interface FaultPlugin {
   /** The violations that this covers, besides a loss and a stall. */
   readonly risks?: readonly ViolationKind[];
   points(points: Points): readonly Spot[];
+  /** The workload to try in its place if the service does not reach the point again. */
+  withoutPoint?(channel: string): Spot;
   /** Why it does not apply to this service, although it has points. */
   whyLeftOut?(search: Search): string | null;
   /** Why this platform cannot inject it. */

@@ -42,6 +42,10 @@ export interface Profile {
   readonly notes: string[];
   /** Why a search without a violation is inconclusive, whatever faults it tries. */
   gap?: string;
+  /** The scenario that is replayed comes from a search without crashes. */
+  isGraceful?: boolean | undefined;
+  /** With `--send`: how many messages were awaited at the broker, their longest delay, and whether records lack ids. */
+  readonly relay: { awaited: number; delayMs: number; isAnonymous: boolean };
   /** The longest outage and the largest backlog so far. */
   readonly limits: { outageMs: number; backlog: number };
 }
@@ -75,6 +79,7 @@ export function initialProfile(stuckMs: number): Profile {
     badRecords: new Set(),
     warnings: [],
     notes: [],
+    relay: { awaited: 0, delayMs: 0, isAnonymous: false },
     limits: { outageMs: 0, backlog: 0 },
   };
 }

@@ -1,6 +1,9 @@
 /** The steps that several faults share, and their sentences in the story. */
+import { hasOverlap } from '../judge/failed-calls.ts';
+import { eventsOf } from '../judge/history.ts';
 import { COMMIT_APIS } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
+import type { Message } from '../rig/messages.ts';
 import { isMissing, readEffects } from '../rig/readings.ts';
 import type { Moment, Scene } from './plugin.ts';
 import { messageMsOf, type Search } from './profile.ts';
@@ -15,6 +18,8 @@ const TRAFFIC_INTERVAL_MS = 100;
 const TRAFFIC_LAG_MS = 3000;
 const TRAFFIC_LAG_MIN = 16;
 const TRAFFIC_MESSAGES_MAX = 400;
+/** In these protocols, a connection carries one call at a time. */
+const UNSHARED = ['http', 'postgresql', 'mysql'];
 
 export function isCommit({ call }: Moment): boolean {
   return COMMIT_APIS.includes(call.channel);
@@ -43,7 +48,21 @@ export function note({ rig, call }: Moment, label: string, sentence: string): vo
 /** Records a fault that the service sees as a failed call. */
 export function noteFailure(moment: Moment, label: string, sentence: string): void {
   note(moment, label, sentence);
-  moment.rig.conversation.noteFailedCall();
+  moment.rig.conversation.noteFailedCall(ownersOf(moment));
+}
+
+/** The messages whose work fails with the call. Empty if the wire does not show which they are. */
+function ownersOf({ rig: { conversation }, call, fault }: Moment): Message[] {
+  const { history, batch, traits } = conversation;
+  const { protocol, channel, points, role, isInTransaction } = call;
+  // A closed connection or an aborted transaction also fails the sends that are still in the producer.
+  if (protocol === 'kafka')
+    return fault.kind === 'lost-response' || traits.producer?.isTransactional ? [] : [...points.keys()];
+  const isUnnamed = fault.point.includes('#0+') || (fault.point.includes('+') && role !== 'commit');
+  if (isUnnamed || (!UNSHARED.includes(protocol) && hasOverlap(history, channel))) return [];
+  if (!isInTransaction && role !== 'commit') return [...points.keys()];
+  const started = new Set(eventsOf(history, 'request').flatMap(({ to, ids }) => (to === channel ? ids : [])));
+  return [...batch].filter((each) => points.has(each) || started.has(each.id));
 }
 
 export function kill(moment: Moment, when = during(moment)): void {
@@ -69,10 +88,9 @@ export async function killIfOvertaken(moment: Moment, isOver: () => boolean, msM
   return isDue();
 }
 
-/** Waits while the instance runs. A request that is held for long may time out, which is a failed call. */
-export async function hold({ rig, call, request }: Moment, isOver: () => boolean, msMax: number): Promise<void> {
-  const timer = setTimeout(() => request === 'held' && rig.conversation.noteFailedCall(), 900);
-  await rig.until(() => isOver() || !call.instance.isAlive, msMax).finally(() => clearTimeout(timer));
+/** Waits while the instance runs. */
+export async function hold({ rig, call }: Moment, isOver: () => boolean, msMax: number): Promise<void> {
+  await rig.until(() => isOver() || !call.instance.isAlive, msMax);
 }
 
 /** Waits for an instance that has been signaled, and kills it when its grace period is over. */

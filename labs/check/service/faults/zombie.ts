@@ -28,8 +28,8 @@ export const zombie: FaultPlugin = {
     instance.signal('SIGSTOP');
     const when = request === 'held' ? ` before ${requestName(moment)} went out` : during(moment);
     rig.conversation.noteFault(instance.name, 'paused', `${instance.name} was paused${when}, and lost its partitions.`);
-    // Its pending calls time out, and its locks make those of the second instance fail.
-    rig.conversation.noteFailedCall();
+    // Its locks can fail the calls of the second instance. Without a proxy, that cannot be seen.
+    if (request === 'none' || rig.settings.sqlite.length > 0) rig.conversation.noteFailedCall();
     try {
       await instance.evict();
       // It cannot fetch while the paused instance has offsets in an open transaction.

@@ -1,4 +1,5 @@
 /** Finds the message that blocks a partition. It may have had its effect already, and then is not stuck itself. */
+import { shapeOf } from './failed-calls.ts';
 import { eventsOf, type History } from './history.ts';
 
 const ATTEMPTS_MIN = 3;
@@ -24,9 +25,4 @@ export function blockerOf(history: History, id: string): string | undefined {
     ({ label, ids }) => shapeOf(label) === shapeOf(last.label) && `${ids}` === `${last.ids}`,
   );
   return attempts.length >= ATTEMPTS_MIN ? last.ids.find((each) => earlier.includes(each)) : undefined;
-}
-
-/** Each attempt may have a new timestamp or a generated key. */
-function shapeOf(label: string): string {
-  return label.replace(/[\da-f-]{8,}|\d+/gi, '');
 }

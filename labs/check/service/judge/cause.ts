@@ -1,5 +1,7 @@
 /** Infers the likely cause of a violation from its history. `report/` has the words for each cause. */
+
 import { blockerOf } from './blocker.ts';
+import { isAnonymous, isConflict } from './failed-calls.ts';
 import { type Event, eventsOf, finalReadOf, type History, isPast } from './history.ts';
 import type { Finding } from './verdict.ts';
 
@@ -28,6 +30,10 @@ export type Cause =
   | 'shutdown-commit'
   | 'auto-commit'
   | 'early-commit'
+  | 'passed-uncommitted'
+  | 'no-reconnect'
+  | 'retry-conflict'
+  | 'stored-unsent'
   | 'dual-write'
   | 'unawaited-relay'
   | 'unflushed-shutdown'
@@ -72,6 +78,8 @@ export interface Habits {
   /** Its commits reach the last record of a partition, and never pass it. */
   readonly commitsOneShort: boolean;
   readonly hasDatabase: boolean;
+  /** It has a database whose requests mqlab does not see, such as SQLite. */
+  readonly hasHiddenStore?: boolean;
   /** It reads a database for messages to publish. */
   readonly hasRelay: boolean;
   /** Its work passes through a proxy, so a message without a request was never started. */
@@ -91,6 +99,8 @@ export interface Case {
   /** `kinds` has two names for a pair. */
   readonly fault: { readonly kinds: readonly string[]; readonly isAtProduce: boolean };
   readonly habits: Habits;
+  /** The instance went on failing after the fault had ended, until it was restarted. */
+  readonly isLasting?: boolean | undefined;
 }
 
 const FAILURES = [
@@ -103,6 +113,7 @@ const FAILURES = [
   'new-group',
   'denied',
 ];
+const CLOSED_CONNECTIONS = ['dependency-error', 'lost-response', 'outage', 'new-group'];
 const REBALANCES = ['zombie', 'join', 'leave', 'evict'];
 const SHUTDOWNS = ['sigterm', 'sigint'];
 const CRASH_LOOP_EXITS = 3;
@@ -127,14 +138,14 @@ export function causeOf(given: Case): Cause {
 
 type Facts = ReturnType<typeof factsOf>;
 
-function factsOf({ finding, id, history, fault, habits }: Case) {
+function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
   const firstAt = (matches: (event: Event) => boolean): number => {
     const at = history.findIndex(matches);
     return at < 0 ? Infinity : at;
   };
   const faultAt = (...labels: string[]): number =>
     firstAt((each) => each.type === 'fault' && labels.includes(each.label));
-  const { messages } = finalReadOf(history);
+  const { messages, effects } = finalReadOf(history);
   const message = messages.find((each) => each.id === id);
   const fetches = eventsOf(history, 'fetch').filter(({ records }) => records.some((each) => each.id === id));
   // With several services, the last topic that delivered the message is the one that matters.
@@ -163,8 +174,17 @@ function factsOf({ finding, id, history, fault, habits }: Case) {
   const endAt = faultAt('SIGKILL', 'exit', 'arrives');
   const delayedAt = faultAt('delayed');
   const has = (kinds: readonly string[]): boolean => fault.kinds.some((kind) => kinds.includes(kind));
+  const blocker = blockerOf(history, id);
+  const failing = finding.kind === 'stuck' ? (blocker ?? id) : id;
   return {
     ...habits,
+    isLasting,
+    isCommitted: Number.isFinite(commitAt) || message?.isCommitted === true,
+    /** Another attempt ran into what the first one had written. */
+    hasConflict: eventsOf(history.slice(since + 1), 'request').some(
+      (each) => !isAnonymous(each) && each.ids.includes(failing) && isConflict(each),
+    ),
+    isStored: effects.some((each) => each.kind !== 'total' && !isTopic(each.name) && (each.byId[id]?.times ?? 0) > 0),
     finding,
     has,
     isFaultless: has(['none', 'backlog', 'concurrent']),
@@ -185,7 +205,7 @@ function factsOf({ finding, id, history, fault, habits }: Case) {
     /** The service retried by seeking back, and stopped before the outage was over. */
     isRetriedBySeek: has(['outage']) && deliveries.length > 2 && commitAt < faultAt('healed'),
     isRedeliveredElsewhere: deliveries.some(({ process }) => process !== deliveries[0]!.process),
-    isStarted: !habits.isVisible || Number.isFinite(workAt),
+    isStarted: !habits.isVisible || finding.isAnonymous === true || Number.isFinite(workAt),
     isCommittedFirst: habits.isVisible && commitAt < workAt && Number.isFinite(workAt),
     isSkippedOnResume: firstAt((each) => passes(each, 'resume')) < commitAt,
     isCommittedAfterSignal: commitAt > faultAt('SIGTERM', 'SIGINT') && Number.isFinite(commitAt),
@@ -202,7 +222,7 @@ function factsOf({ finding, id, history, fault, habits }: Case) {
     ),
     isKilled: Number.isFinite(faultAt('SIGKILL')),
     exits: eventsOf(history, 'fault').filter(({ label }) => label === 'exit').length,
-    isBlocked: blockerOf(history, id) !== undefined,
+    isBlocked: blocker !== undefined,
     isRepeating: history.filter((each) => isWork(each, id)).length > 1,
   };
 }
@@ -224,6 +244,10 @@ function repeatsStep(history: History, id: string, faultAt: number): boolean {
   );
 }
 
+export function isTopic(effect: string | null): boolean {
+  return effect?.startsWith('topic ') === true;
+}
+
 function weakAcks({ has, isAtProduce, producer }: Facts): Cause | null {
   if (producer === null || producer.acks === -1) return null;
   const isExposed = producer.acks === 0 ? isAtProduce || has(['broker-outage']) : isAtProduce && has(['leader-change']);
@@ -239,10 +263,15 @@ function lostByConsumer(facts: Facts): Cause {
   if (facts.hasPoison) return 'poison-batch';
   if (facts.isInUnreadTopic) return 'unread-topic';
   if (facts.isSkippedOnResume) return facts.isFaultless ? 'offset-reset' : 'resumed-late';
+  if (facts.isLasting && has(CLOSED_CONNECTIONS) && !facts.isAtProduce) return 'no-reconnect';
+  if (facts.hasConflict && !facts.isFaultless) return isTopic(facts.finding.effect) ? 'retry-conflict' : 'marked-early';
   if (has(['new-group']) && !facts.isRedelivered) return 'no-offset';
-  if (has(FAILURES) && !isStarted && exits === 0 && !facts.isKilled) return 'dropped-poll';
+  if (has(FAILURES) && !isStarted && exits === 0 && !facts.isKilled)
+    return facts.isCommitted ? 'dropped-poll' : 'passed-uncommitted';
   if (facts.isRedelivered && !facts.isFaultless && !facts.isRetriedBySeek) return 'marked-early';
   if (facts.isFaultless) return 'skipped';
+  // Each of the other causes is a commit.
+  if (!facts.isCommitted) return 'passed-uncommitted';
   if (has(['outage']) && isInterrupted) return 'gave-up-interrupted';
   if (facts.isCommittedFirst && !commitsOnTimer && (facts.isKilled || exits > 0) && !facts.isAtProduce)
     return 'commit-first';
@@ -264,6 +293,7 @@ function lostByProducer(facts: Facts): Cause {
   if (!facts.isAcknowledged) return 'dual-write';
   if (facts.hasRelay) return 'unawaited-relay';
   if (facts.hasDatabase) return 'dual-write';
+  if (facts.hasHiddenStore || facts.isStored) return 'stored-unsent';
   return has(SHUTDOWNS) ? 'unflushed-shutdown' : 'early-acknowledgement';
 }
 
@@ -295,12 +325,15 @@ function reordered({ has, isAtProduce, isSequence, finding }: Facts): Cause {
   return has(REBALANCES) ? 'concurrent-instances' : 'concurrent-handler';
 }
 
-function stuck({ has, exits, hasPoison, isRepeating, isRedelivered, isProducer, isConsumed, isBlocked }: Facts): Cause {
+function stuck(facts: Facts): Cause {
+  const { has, exits, hasPoison, isRepeating, isRedelivered, isProducer, isConsumed, isBlocked } = facts;
   if (has(['none']) && isProducer && !isConsumed) return 'late-relay';
   if (has(['tombstone'])) return 'tombstone';
   if (hasPoison) return 'poison';
   if (has(['none'])) return exits > 0 || isRedelivered || isRepeating ? 'poison' : 'hung';
   if (has(['backlog']) && (isRepeating || isRedelivered)) return 'poll-interval';
+  if (facts.hasConflict && (isRepeating || isBlocked))
+    return facts.outputTopics.size > 0 ? 'retry-conflict' : 'crash-loop';
   if (exits >= CRASH_LOOP_EXITS || isBlocked || (has(['duplicate']) && !isRedelivered)) return 'crash-loop';
   if (has(REBALANCES)) return has(['outage']) ? 'left-paused' : 'stopped-after-rebalance';
   if (has(['backlog', 'concurrent'])) return 'hung';

@@ -33,7 +33,9 @@ export interface MessageState {
   readonly places: readonly Place[];
   /** The dead-letter topic in which it is committed. */
   readonly deadLetter?: string;
-  /** A call failed during its run. */
+  /** Every group had committed past it. */
+  readonly isCommitted?: boolean;
+  /** A call for it failed, or one that may have been for it. */
   readonly hasFailedCall?: boolean;
   /** The service cannot parse it. */
   readonly isPoison?: boolean;
@@ -79,6 +81,15 @@ export interface RequestEvent {
   respondedAtMs?: number;
 }
 
+export interface ProduceEvent {
+  readonly type: 'produce';
+  readonly topic: string;
+  readonly ids: readonly string[];
+  /** Set when the broker responds. It is empty with `acks=0`. */
+  outcome?: string;
+  isError?: boolean;
+}
+
 export interface FaultEvent {
   readonly type: 'fault';
   /** A few words, such as `SIGKILL`. */
@@ -117,7 +128,7 @@ export type EventData =
   /** The first fetch of an instance from a partition. */
   | ({ readonly type: 'resume' } & Place)
   | ({ readonly type: 'commit'; readonly group: string } & Place)
-  | { readonly type: 'produce'; readonly topic: string; readonly ids: readonly string[] }
+  | ProduceEvent
   | RequestEvent
   /** `{http}` ignored a request, because another message had used its `Idempotency-Key`. */
   | { readonly type: 'key-reused'; readonly ids: readonly string[]; readonly by: string }

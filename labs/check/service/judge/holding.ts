@@ -5,6 +5,7 @@
  */
 
 import { type History, isPast, type Place } from './history.ts';
+import { wordsOf } from './words.ts';
 
 /** A write that a dependency has committed. */
 export interface Write {
@@ -83,7 +84,9 @@ export function worksAfterCommit(history: History, id: string): boolean {
 
 /** Whether the service has taken a lock for the message that expires. The next instance then has to wait for it. */
 export function hasLease(writes: readonly Write[]): boolean {
-  return writes.some(({ shape }) => /\b(PX|EX|P?EXPIRE|P?SETEX)\b|lease|_until\b|expires/i.test(shape));
+  return writes.some(
+    ({ shape }) => /\b(PX|EX|P?EXPIRE|P?SETEX)\b/i.test(shape) || /\b(lease[ds]?|until|expires)\b/.test(wordsOf(shape)),
+  );
 }
 
 export function mayBeHeld(evidence: Evidence, routine: Routine): boolean {

@@ -3,7 +3,7 @@
  *
  * Rules:
  * - A message is lost only if the service has moved past it. One that may still be held is not judged.
- * - A dead letter excuses a missing effect only if a call failed or the record was poison.
+ * - A dead letter excuses a missing effect only if a call for that message failed or the record was poison.
  * - A message without an acknowledgement must have all of its effects or none. An aborted one must have none.
  */
 import type { ViolationKind } from '../result.ts';

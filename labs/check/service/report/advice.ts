@@ -46,8 +46,8 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
   ],
   'dead-lettered': [
     'keeps-failing',
-    'The message was dead-lettered, although it is valid and no call had failed.',
-    'Dead-letter a message only if it cannot succeed. After a shutdown or a rebalance, leave it uncommitted.',
+    'The message was dead-lettered, although it is valid and no call for it had failed.',
+    'Dead-letter a message only if it cannot succeed. After a shutdown, a rebalance or the failure of another message, leave it uncommitted.',
   ],
   'unread-topic': [
     'keeps-failing',
@@ -149,6 +149,26 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
     'lost',
     'The offset was committed before the work had finished.',
     `Commit an offset only after the work for its message has finished. ${PREFIX}`,
+  ],
+  'passed-uncommitted': [
+    'keeps-failing',
+    'The service continued with later messages and did not return to this one. No commit to Kafka had passed it.',
+    'Retry the message, seek back to it, or exit. If the service stores its own offsets, write them atomically with the work.',
+  ],
+  'no-reconnect': [
+    'keeps-failing',
+    'The connection closed, and the service swallowed the error and never reconnected. It also skipped later messages, until it was restarted.',
+    'After a connection error, reconnect and retry the message, or exit without committing.',
+  ],
+  'retry-conflict': [
+    'dual-write',
+    'The database and Kafka are written separately. The first write had succeeded, so the retry failed on its duplicate key and never reached the send.',
+    'Accept the existing row as a success, and still publish. Or keep the event in an outbox, written atomically with the data.',
+  ],
+  'stored-unsent': [
+    'dual-write',
+    'Kafka did not get the record, and the service did not send it again from its database. A relay let go of the row too early, or there is no relay.',
+    'Mark an outbox row as sent, or delete it, only after Kafka has acknowledged its record. If there is no outbox, write one atomically with the data.',
   ],
   'dual-write': [
     'dual-write',

@@ -1,6 +1,8 @@
 /** Builds the result from a finished search. All text that came from the service or from an address is masked here. */
+
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { POLL_RECORDS } from '../faults/backlog.ts';
+import { retiresGracefully } from '../faults/instances.ts';
 import { pluginOf } from '../faults/list.ts';
 import { messageMsOf } from '../faults/profile.ts';
 import { coverageOf, guaranteesOf } from '../judge/coverage.ts';
@@ -9,6 +11,7 @@ import { nameOf, perMessageOf } from '../rig/effect-source.ts';
 import { guaranteeOf } from '../rig/expectations.ts';
 import type { Confirmed } from '../search/confirm.ts';
 import { type Fault, faultName } from '../search/fault.ts';
+import { isAmbiguous } from '../search/judge.ts';
 import type { FaultSearch } from '../search/search.ts';
 import { clientOf } from './clients.ts';
 import { diagnose } from './diagnosis.ts';
@@ -32,13 +35,12 @@ export function resultOf(
       : logOf(sighting);
     return {
       kind: sighting.kind,
-      ids: sighting.finding.isAnonymous
-        ? [sighting.id]
-        : [sighting.id, ...sighting.ids.filter((id) => id !== sighting.id)].slice(0, IDS_MAX),
+      ids: [sighting.id, ...sighting.ids.filter((id) => id !== sighting.id)].slice(0, IDS_MAX),
+      ...(isAmbiguous(sighting) && { isAmbiguous: true }),
       fault: faultName(run.fault),
       reproduced,
       attempts,
-      replay: tokenFor(run.fault),
+      replay: tokenFor({ ...run.fault, ...(retiresGracefully(search) && { isGraceful: true }) }),
       messages: Math.min(run.size, run.batch.length),
       story: storyOf(sighting).map((line) => ({ ...line, text: mask(line.text), label: mask(line.label) })),
       effect: sighting.finding.effect,
@@ -89,8 +91,10 @@ export function resultOf(
           : [each.ids.find((id) => id === sighting.id) ?? each.ids[0]!],
     })),
   );
+  const failsOnWarning = settings.strict === true && profile.warnings.length > 0;
   return {
-    verdict: violations.length > 0 ? 'fail' : interruption === null ? 'pass' : 'inconclusive',
+    verdict:
+      violations.length > 0 ? 'fail' : interruption === null ? (failsOnWarning ? 'fail' : 'pass') : 'inconclusive',
     violations,
     warnings: [...profile.warnings, ...warned].map((each) => ({ ...each, text: mask(each.text) })),
     deadLetters: feed.sent.filter(({ deadLetter }) => deadLetter !== undefined).length,
@@ -110,7 +114,7 @@ export function resultOf(
     commands: settings.services.map(({ command }) =>
       mask(typeof command === 'string' ? command : command.map(shellWord).join(' ')),
     ),
-    discovered: discovered.map(mask),
+    discovered: [...discovered, ...rig.deadLetters.guesses].map(mask),
     expect: settings.expect,
     ordered: settings.ordered ?? false,
     ...(settings.sequence === undefined ? {} : { sequenceLength: settings.sequence.length }),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { causeOf, type Habits } from '../judge/cause.ts';
 import type { EventData } from '../judge/history.ts';
-import { history, keyed, message } from '../judge/test/histories.ts';
+import { history, keyed, message, total } from '../judge/test/histories.ts';
 import { sightingsOf } from '../search/judge.ts';
 import { RULES } from './advice.ts';
 import { clientOf } from './clients.ts';
@@ -124,6 +124,13 @@ test.for([
   ['failed-produce', 'denied@Produce', [fetch(1), produce, fault('denied'), commit(2), fault('exit')], {}],
   ['late-commit', 'concurrent', [request('m1'), fault('delayed')], { isProducer: true, hasRelay: true }],
   ['overlapping-sends', 'concurrent', [produce], { isProducer: true, hasRelay: true }],
+  ['passed-uncommitted', 'dependency-error', [fetch(1), request('m1'), fault('connection closed')], {}],
+  [
+    'stored-unsent',
+    'kill-before@Produce',
+    [produce, fault('SIGKILL')],
+    { isProducer: true, hasDatabase: false, hasHiddenStore: true },
+  ],
   ['skipped', 'backlog', [fetch(1), commit(2)], {}],
   ['resumed-late', 'kill-before', [fetch(1), fault('SIGKILL'), second({ type: 'resume', ...at, offset: 2 })], {}],
   [
@@ -234,4 +241,36 @@ test('a stall behind a redelivery that keeps failing is told with that message',
   const { cause, story } = diagnosed('lost-response', [fault('response lost'), ...attempts, stall], 1);
   expect(cause).toBe('crash-loop');
   expect(story.map(({ text }) => text).join()).toContain('INSERT m0');
+});
+
+test.for(['ERROR 23505 duplicate key', 'ERROR 1062 Duplicate entry', 'ERROR 11000 E11000'])(
+  'a retry that gets %s and never publishes is a dual write, whether it gives up or not',
+  (outcome) => {
+    const events = [fetch(1), request('m1'), fault('response lost'), { ...request('m1'), outcome, isError: true }];
+    const [lost] = sightingsOf(
+      history([...events, commit(2)], [message('m1', { progress: 'passed' })], [keyed({}, { name: 'topic out' })]),
+      {},
+    );
+    const given = { fault: { kinds: ['lost-response'], isAtProduce: false }, habits: HABITS };
+    expect(causeOf({ ...lost!, ...given })).toBe('retry-conflict');
+    expect(diagnosed('lost-response', [...events, { type: 'stall', ids: ['m1'], idleMs: 1 }], 1).cause).toBe(
+      'retry-conflict',
+    );
+  },
+);
+
+test('the trace of a wrong sum shows the failed request, and names no single message', () => {
+  const update = { ...request('m1'), label: 'update wallet', isFollowing: true };
+  const events = [fetch(1, 2), commit(2), update, fault('connection closed'), commit(3)];
+  const messages = ['m1', 'm2'].map((id) => message(id, { progress: 'passed' }));
+  const [sighting] = sightingsOf(history(events, messages, [total(5, { m1: 5, m2: 5 })]), {});
+  const texts = storyOf(sighting!).map(({ text }) => text);
+  expect(texts).toContain('It sent "update wallet" to DB (no response).');
+  expect(texts.at(-1)).toContain('A sum does not show which');
+});
+
+test('a shortened trace keeps its fault', () => {
+  const many = Array.from({ length: 20 }, (_, step) => ({ ...request('m1'), label: `step ${step}` }));
+  const { story } = diagnosed('outage', [fetch(1), ...many, fault('outage'), ...many, commit(2)], 0);
+  expect(story.map(({ label }) => label)).toContain('outage');
 });

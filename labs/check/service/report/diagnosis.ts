@@ -1,7 +1,7 @@
 /** Words the likely cause of a violation and its fix. */
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { Search } from '../faults/profile.ts';
-import { type Cause, causeOf } from '../judge/cause.ts';
+import { type Cause, causeOf, isTopic } from '../judge/cause.ts';
 import type { Violation } from '../result.ts';
 import { nameOf } from '../rig/effect-source.ts';
 import { caseOf } from '../search/case.ts';
@@ -34,6 +34,9 @@ export function diagnose({ sighting, run, search, client }: Evidence): Diagnosis
     totals.effects.some((each) => each.isBookkeeping && each.name === effect);
   const remarks = [
     isBookkeeping && `If ${effect} only records attempts, add --ignore ${shellQuoted(effect!)}.`,
+    causeId === 'marked-early' &&
+      isTopic(effect) &&
+      'A send to Kafka cannot be part of that step, so use an outbox, or publish also when the id is already recorded.',
     settings.sequence !== undefined &&
       BY_ID.includes(causeId) &&
       "The messages of a sequence share their entity's id, so deduplicate on an event id or a version.",

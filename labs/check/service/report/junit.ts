@@ -22,12 +22,16 @@ export function junitOf(given: ServiceResult): string {
     limitsLine(result),
     ...result.warnings.map(({ kind, text, fix }) => `Warning (${kind}): ${text} ${fix}`),
   ];
+  const strict = verdict === 'fail' && violations.length === 0 ? result.warnings : [];
   const cases = [
+    ...strict.map(({ kind, text, fix }) =>
+      testCase(kind, 0, `<failure type="warning" message="${escapeXml(text)}">${escapeXml(fix)}</failure>`),
+    ),
     ...violations.map((each) => testCase(each.fault, secondsOf(each.fault), failureOf(result, each))),
     ...errors,
     ...others.map((each) => testCase(each.fault, each.seconds, bodyOf(each))),
   ];
-  const counts = `tests="${cases.length}" failures="${violations.length + repeats.length}" errors="${errors.length}"`;
+  const counts = `tests="${cases.length}" failures="${violations.length + repeats.length + strict.length}" errors="${errors.length}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="mqlab check" ${counts} time="${result.seconds}">`,

@@ -1,6 +1,6 @@
 /** The last sentence of a story: what the final read showed. */
 import { eventsOf, finalReadOf } from '../judge/history.ts';
-import type { Sighting } from '../search/judge.ts';
+import { isAmbiguous, type Sighting } from '../search/judge.ts';
 
 const CRASH_LOOP_EXITS = 2;
 /** The names of the effects that an `--effects` flag selects. */
@@ -16,8 +16,9 @@ export function outcomeOf(sighting: Sighting): string {
   if (kind === 'aborted') return `${id} took effect in ${placeOf(effect!)}, although its transaction was aborted.`;
   if (overtakenBy !== undefined)
     return `${overtakenBy} took effect before ${id}, which was sent first with the same key.`;
-  if (isAnonymous)
-    return `${effect} changed by ${actual}. Without the fault, ${finding.ids.length === 1 ? `${id} changes` : 'these messages change'} it by ${expected}.`;
+  if (isAmbiguous(sighting))
+    return `${effect} changed by ${actual}. Without the fault, these ${finding.ids.length} messages change it by ${expected}. A sum does not show which of them was ${kind}.`;
+  if (isAnonymous) return `${effect} changed by ${actual}. Without the fault, ${id} changes it by ${expected}.`;
   const reading = effects.find(({ name }) => name === effect);
   const times = reading?.kind === 'total' ? 0 : (reading?.byId[id]?.times ?? 0);
   if (reading?.kind === 'value' && actual)

@@ -3,6 +3,7 @@ import type { ServiceResult } from '../result.ts';
 import { junitOf } from './junit.ts';
 import { reportFiles } from './report.ts';
 import { summaryLines } from './summary.ts';
+import { headline, limitsLine } from './wording.ts';
 
 const step = (text: string, to: string) => ({ text, from: 'Instance 1', to, label: text, isFault: false });
 /** Has only the fields of release 3f08882. */
@@ -54,4 +55,25 @@ test('HTML and terminal escape codes in statements, log lines and effect names a
   for (const text of [terminal, ...files]) expect(text).not.toContain('\u001b');
   for (const text of [junit, html, svg]) expect(text).not.toMatch(/<script|]]>|<a href="b"/);
   expect(html).toContain('&lt;script&gt;x');
+});
+
+const WARNED: ServiceResult = {
+  ...RELEASED,
+  violations: [],
+  warnings: (['poison', 'old-client'] as const).map((kind) => ({ kind, text: 'A risk.', fix: 'A fix.' })),
+  runs: [
+    { fault: 'broker-outage@idle', kind: 'broker-outage', description: '', outcome: 'pass', seconds: 1 },
+    { fault: 'poison@record', kind: 'poison', description: '', outcome: 'warning', seconds: 1 },
+  ],
+  limits: { outageSeconds: 10, backlogMessages: 0, lateSeconds: 0 },
+};
+
+test('the headline counts every warning, and a strict check that fails on them is a JUnit failure', () => {
+  expect(headline({ ...WARNED, verdict: 'pass' })).toContain('with 2 warnings');
+  expect(summaryLines(WARNED, 'report')[0]).toMatch(/^FAIL .*2 warnings.*--strict/);
+  expect(junitOf(WARNED)).toContain('failures="2"');
+});
+
+test("the limits do not present the broker's outage as one of a dependency", () => {
+  expect(limitsLine(WARNED)).toContain('Longest outage 10 s (of the broker only)');
 });

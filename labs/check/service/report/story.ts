@@ -1,6 +1,8 @@
 /** Tells the steps of a history that concern one message. Every sentence stands for an observed event. */
+
 import { groupBy } from '../group-by.ts';
 import { blockerOf } from '../judge/blocker.ts';
+import { isAnonymous, isRejected } from '../judge/failed-calls.ts';
 import {
   type Event,
   eventsOf,
@@ -10,6 +12,7 @@ import {
   type Place,
   type RequestEvent,
 } from '../judge/history.ts';
+import { shortLogLine } from '../log-line.ts';
 import type { StoryLine } from '../result.ts';
 import type { Sighting } from '../search/judge.ts';
 import { outcomeOf } from './outcome.ts';
@@ -19,6 +22,8 @@ const CALLER = 'Caller';
 const ENDINGS = ['SIGKILL', 'exit', 'stopped', 'removed'];
 const STEPS_MAX = 20;
 const LAST_STEPS = 5;
+/** A story follows all the messages of a wrong sum, if they are this few. */
+const SUSPECTS_MAX = 3;
 /** Requests without an id that are shown in a row. */
 const ANONYMOUS_MAX = 3;
 /** These are shown beyond that limit, because an update of a shared row can be the duplicate. */
@@ -78,10 +83,12 @@ export function logOf({ history, id }: Sighting): string[] {
 }
 
 export function cutLogLine(line: string): string {
-  return line.length > LOG_CHARACTERS_MAX ? `${line.slice(0, LOG_CHARACTERS_MAX - 1)}…` : line;
+  return shortLogLine(line, LOG_CHARACTERS_MAX);
 }
 
 function idsOf({ id, finding, history }: Sighting): string[] {
+  if (finding.isAnonymous && finding.ids.length <= SUSPECTS_MAX)
+    return [id, ...finding.ids.filter((each) => each !== id)];
   const blocker = finding.kind === 'stuck' ? blockerOf(history, id) : undefined;
   if (blocker !== undefined) return [blocker, id];
   return finding.overtakenBy === undefined ? [id] : [id, finding.overtakenBy];
@@ -105,7 +112,7 @@ function eventsAbout(sighting: Sighting): Event[] {
   return history.filter((event, at) => {
     switch (event.type) {
       case 'stored':
-        return event.id === ids[0] && event.isCopy === true;
+        return (ids.includes(event.id) || kind === 'stuck' || sighting.finding.isAnonymous) && event.isCopy === true;
       case 'fetch': {
         const own = event.records.filter(({ id }) => ids.includes(id));
         const key = `${event.process} ${event.topic} ${own.map(({ offset }) => offset)}`;
@@ -123,10 +130,13 @@ function eventsAbout(sighting: Sighting): Event[] {
         if (isAbout(event.ids) && !event.isFollowing)
           return Boolean(Object.assign(state, { anonymous: 0, handler: event.process }));
         if (event.ids.length > 0 && !isAbout(event.ids)) state.handler = '';
+        // The request that the fault hit may be for this message, whichever one it followed.
+        if (isAnonymous(event) && event.label !== '' && !state.hasFault && history[at + 1]?.type === 'fault')
+          return true;
         return (
           state.handler === event.process &&
           event.label !== '' &&
-          (++state.anonymous <= ANONYMOUS_MAX || DECISIVE.test(event.label))
+          (++state.anonymous <= ANONYMOUS_MAX || DECISIVE.test(event.label) || isRejected(event))
         );
       case 'commit': {
         const passed = places
@@ -230,10 +240,10 @@ function lineOf(event: Step, ids: readonly string[], hasEnded: boolean, hasGroup
       );
     case 'request': {
       // In a story about two messages, a label such as "POST /events" does not say which one is meant.
-      const whose = ids.length > 1 && !event.label.includes(own(event.ids)) ? ` for ${own(event.ids)}` : '';
+      const whose =
+        ids.length > 1 && !isAnonymous(event) && !event.label.includes(own(event.ids)) ? ` for ${own(event.ids)}` : '';
       const what = event.label === '' ? `a request for ${own(event.ids)}` : `"${event.label}"${whose}`;
-      const outcome = event.outcome ? ` (result: ${event.outcome})` : '';
-      return line(`${from} sent ${what} to ${event.to}${outcome}.`, event.label || own(event.ids), event.to);
+      return line(`${from} sent ${what} to ${event.to}${resultOf(event)}.`, event.label || own(event.ids), event.to);
     }
     case 'response':
       return {
@@ -245,7 +255,11 @@ function lineOf(event: Step, ids: readonly string[], hasEnded: boolean, hasGroup
         from: event.to,
       };
     case 'produce':
-      return line(`${from} sent ${own(event.ids)} to topic ${event.topic}.`, `Produce ${own(event.ids)}`, KAFKA);
+      return line(
+        `${from} sent ${own(event.ids)} to topic ${event.topic}${resultOf(event)}.`,
+        `Produce ${own(event.ids)}`,
+        KAFKA,
+      );
     case 'send':
       return line(`The caller sent ${event.id} to the service.`, event.id, event.to);
     case 'sent':
@@ -267,6 +281,11 @@ function lineOf(event: Step, ids: readonly string[], hasEnded: boolean, hasGroup
   }
 }
 
+/** An empty outcome is a response that cannot be read, or one that has its own step. */
+function resultOf({ outcome }: { readonly outcome?: string }): string {
+  return outcome === undefined ? ' (no response)' : outcome && ` (result: ${outcome})`;
+}
+
 /** Retries become one line. */
 function collapsed(lines: readonly StoryLine[]): StoryLine[] {
   const runs: { line: StoryLine; count: number }[] = [];
@@ -285,14 +304,21 @@ function collapsed(lines: readonly StoryLine[]): StoryLine[] {
   );
 }
 
+/** Keeps the first steps, the last ones, and the first fault of each kind with the step before it. */
 function shortened(lines: readonly StoryLine[]): readonly StoryLine[] {
   if (lines.length <= STEPS_MAX) return lines;
-  const text = `${lines.length - STEPS_MAX + 1} more steps followed.`;
-  return [
-    ...lines.slice(0, STEPS_MAX - LAST_STEPS - 1),
-    { text, from: '', label: text, isFault: false },
-    ...lines.slice(-LAST_STEPS),
-  ];
+  const isFirstFault = (at: number): boolean =>
+    lines[at]?.isFault === true && at === lines.findIndex(({ label }) => label === lines[at]!.label);
+  const kept = [...lines.keys()].filter(
+    (at) =>
+      at < STEPS_MAX - LAST_STEPS - 1 || at >= lines.length - LAST_STEPS || isFirstFault(at) || isFirstFault(at + 1),
+  );
+  return kept.flatMap((at, index) => {
+    const omitted = at - (kept[index - 1] ?? -1) - 1;
+    if (omitted < 2) return lines.slice(at - omitted, at + 1);
+    const text = `${omitted} more steps followed.`;
+    return [{ text, from: '', label: text, isFault: false }, lines[at]!];
+  });
 }
 
 /** The instances of a story count from 1 for each service, however many the search has started. */

@@ -29,7 +29,7 @@ export function summaryLines(given: ServiceResult, report: string): string[] {
   ];
   const tried = kinds.map(([kind, { length }]) => (length === 1 ? kind : `${kind} (${length})`)).join(', ');
   const points = Object.entries(result.points).map(([point, label]) => hanging(`  ${point.padEnd(17)} `, label));
-  const isFail = verdict === 'fail';
+  const isFail = violations.length > 0;
   const blocks = [
     ...(isFail
       ? violations.map((each) => violationLines(result, each))

@@ -24,11 +24,11 @@ export function completed(result: ServiceResult): ServiceResult {
 
 export function violationLine(
   { service }: ServiceResult,
-  { kind, ids, reproduced, attempts, fault }: Violation,
+  { kind, ids, reproduced, attempts, fault, isAmbiguous }: Violation,
 ): string {
   const more = ids.length > IDS_SHOWN_MAX ? ` and ${ids.length - IDS_SHOWN_MAX} more` : '';
   const times = attempts === 0 ? 'seen once' : `reproduced ${reproduced} of ${attempts} times`;
-  return `${service} ${VERBS[kind]} ${ids.slice(0, IDS_SHOWN_MAX).join(', ')}${more}${/^(none|backlog|concurrent)\b/.test(fault) ? ' without any fault' : ''} (${times})`;
+  return `${service} ${VERBS[kind]} ${isAmbiguous ? 'at least one of ' : ''}${ids.slice(0, IDS_SHOWN_MAX).join(', ')}${more}${/^(none|backlog|concurrent)\b/.test(fault) ? ' without any fault' : ''} (${times})`;
 }
 
 export function headline(given: ServiceResult): string {
@@ -37,6 +37,9 @@ export function headline(given: ServiceResult): string {
   if (violations[0] !== undefined) return violationLine(result, violations[0]);
   if (result.verdict === 'inconclusive')
     return `No violation in ${faults.tried} of ${faults.total} faults. ${result.reason}`;
+  const { warnings } = result;
+  if (result.verdict === 'fail')
+    return `${service} has ${counted(warnings.length, 'warning')} (${[...new Set(warnings.map(({ kind }) => kind))].join(', ')}), which --strict does not allow`;
   const promised = new Set(result.effects.map(({ expected }) => expected));
   const how =
     promised.size > 1
@@ -44,10 +47,9 @@ export function headline(given: ServiceResult): string {
       : `processed each message ${([...promised][0] ?? expect).replaceAll('-', ' ')}`;
   // The guarantee did not hold under a fault that gave a warning.
   const warned = result.runs.filter(({ outcome }) => outcome === 'warning').map(({ kind }) => kind);
-  const others = result.warnings.length - warned.length;
   const besides = [
     ...(result.deadLetters === 0 ? [] : [counted(result.deadLetters, 'dead letter')]),
-    ...(others <= 0 ? [] : [counted(others, 'warning')]),
+    ...(warnings.length === 0 ? [] : [counted(warnings.length, 'warning')]),
   ];
   const passed = faults.tried - warned.length;
   return [
@@ -56,7 +58,7 @@ export function headline(given: ServiceResult): string {
     besides.length === 0 ? '' : `, with ${besides.join(' and ')}`,
     warned.length === 0
       ? ''
-      : `. It failed under ${[...new Set(warned)].join(' and ')}. That is a warning, unless you add --strict`,
+      : `. It failed under ${[...new Set(warned)].join(' and ')}. Warnings fail the check only with --strict`,
   ].join('');
 }
 
@@ -64,9 +66,12 @@ export function headline(given: ServiceResult): string {
 export function limitsLine({
   limits: { outageSeconds, backlogMessages, lateSeconds },
   deadLetters,
+  runs,
 }: ServiceResult): string {
+  const hasTried = (kind: string): boolean => runs.some((each) => each.kind === kind && each.outcome !== 'untried');
+  const scope = hasTried('broker-outage') && !hasTried('outage') ? ' (of the broker only)' : '';
   return [
-    outageSeconds === 0 ? 'No outage was tried' : `Longest outage ${outageSeconds} s`,
+    outageSeconds === 0 ? 'No outage was tried' : `Longest outage ${outageSeconds} s${scope}`,
     backlogMessages === 0 ? 'no backlog was tried' : `largest backlog ${backlogMessages} messages`,
     counted(deadLetters, 'dead letter'),
     ...(lateSeconds === 0 ? [] : [`waited ${Math.round(lateSeconds)} s for late messages`]),

@@ -4,8 +4,10 @@
  * The proxies report here. Each request that concerns a message of the current run becomes a `Call` with a fault
  * point, and the interceptors decide what happens to it.
  */
+
 import type { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import type { Event, EventData } from '../judge/history.ts';
+import { isErrorLine, shortLogLine } from '../log-line.ts';
 import type { ProtocolName, Role } from '../protocols/protocol.ts';
 import type { Instance } from './instance.ts';
 import type { Message, Messages } from './messages.ts';
@@ -133,11 +135,17 @@ export class Conversation {
   decode: (bytes: Buffer) => string = String;
   /** Called for each HTTP request that a dependency has accepted. */
   onHttpCall: (channel: string, shape: string, text: string) => void = () => {};
+  /** Called for each message in a Produce request that goes to the broker. */
+  onProduce: (instance: Instance, topic: string, message: Message) => void = () => {};
   history: Event[] = [];
   /** The messages of the current run. */
   batch = new Set<Message>();
-  /** A call has failed in the current run. */
-  hasFailedCall = false;
+  /** In the current run, calls can fail without reaching a proxy. */
+  hasHiddenFailures = false;
+  /** The messages whose requests wait on a connection behind one that is held. */
+  readonly blocked = new Set<Message>();
+  /** The errors that the service has logged in the current run, between the first delivery and the first fault. */
+  errorLines: string[] = [];
   /** By input topic: where a group without a committed offset starts in each partition, whatever it is configured to. */
   groupStart: ReadonlyMap<string, readonly number[]> | null = null;
   /** When a message of the current run was first delivered, or null. */
@@ -170,7 +178,9 @@ export class Conversation {
     this.history = [];
     this.batch = new Set();
     this.firstDeliveryAtMs = null;
-    this.hasFailedCall = false;
+    this.hasHiddenFailures = false;
+    this.blocked.clear();
+    this.errorLines = [];
     this.#counts.clear();
     this.#logLines = 0;
     this.#hasFault = false;
@@ -189,17 +199,27 @@ export class Conversation {
     this.note(process, { type: 'fault', label, text });
   }
 
-  /** Keeps the first lines after a fault. */
+  /** Keeps the first lines after a fault, and the errors before it. */
   noteLog(process: string, line: string): void {
-    if (!this.#hasFault || ++this.#logLines > LOG_LINES_MAX) return;
     // A copy, because a slice would keep the whole chunk of output alive.
-    this.note(process, { type: 'log', line: Buffer.from(line.slice(0, LOG_CHARACTERS_MAX)).toString() });
+    const copy = (): string => Buffer.from(shortLogLine(line, LOG_CHARACTERS_MAX)).toString();
+    if (this.#hasFault) {
+      if (++this.#logLines <= LOG_LINES_MAX) this.note(process, { type: 'log', line: copy() });
+    } else if (this.firstDeliveryAtMs !== null && this.errorLines.length < LOG_LINES_MAX && isErrorLine(line)) {
+      this.errorLines.push(copy());
+    }
   }
 
-  /** From now on, a dead letter excuses a message of this run. */
-  noteFailedCall(): void {
-    this.hasFailedCall = true;
-    for (const message of this.batch) message.hasFailedCall = true;
+  /** From now on, a dead letter excuses these messages. A call that names none may be for any unfinished one. */
+  noteFailedCall(messages: readonly Message[] = []): void {
+    const owners = messages.length > 0 ? messages : [...this.batch];
+    for (const message of owners) if (message.deadLetter === undefined) message.hasFailedCall = true;
+  }
+
+  /** For the rest of the run, the call of any message may fail where mqlab cannot see it. */
+  noteHiddenFailures(): void {
+    this.hasHiddenFailures = true;
+    this.noteFailedCall();
   }
 
   touch(messages: readonly Message[] = []): void {

@@ -166,7 +166,9 @@ class ProxiedConnection {
   }
 
   #enqueue(requests: readonly Request[]): void {
+    const { blocked, messages } = this.#route.conversation;
     for (const request of requests) {
+      if (this.#state === 'holding') for (const message of messages.in(request.text)) blocked.add(message);
       this.#queued.push(request);
       this.#queuedBytes += request.bytes.length;
     }
@@ -204,7 +206,7 @@ class ProxiedConnection {
     // The close of a killed instance may not have been noticed yet.
     if (this.#state !== 'holding' || !this.#route.instance.isAlive) return;
     if (this.#server.destroyed && this.#decoder.protocol !== 'http') {
-      this.#route.conversation.noteFailedCall();
+      this.#route.conversation.noteFailedCall(this.#calls.requested);
       return this.#fail('disconnect');
     }
     if (this.#server.destroyed) this.#connect();
@@ -255,7 +257,7 @@ class ProxiedConnection {
       const text = `${instance.name} closed its connection to ${name} without a response.`;
       conversation.noteFault(instance.name, 'gives up', text);
       // A call that a shutdown cancels has not failed.
-      if (!instance.isSignaled) conversation.noteFailedCall();
+      if (!instance.isSignaled) conversation.noteFailedCall(this.#calls.requested);
     }
     // Bytes that were sent before the close still arrive, unless they are held.
     clearTimeout(this.#incomplete);

@@ -100,3 +100,8 @@ export function offsetsIn(request: CommitRequest, conversation: Conversation, on
 export function isChangelog(topic: string): boolean {
   return topic.endsWith('-changelog');
 }
+
+/** A topic that a framework keeps for itself. */
+export function isInternal(topic: string): boolean {
+  return isChangelog(topic) || topic.endsWith('-repartition') || topic.startsWith('_');
+}

@@ -1,9 +1,11 @@
 /** Turns the Produce, commit and Fetch requests of one instance into calls, and applies actions to them as rules. */
+
 import { FaultEngine } from '@mqlab/core/faults/fault-engine.ts';
 import type { Body } from '@mqlab/core/faults/request-subjects.ts';
 import type { RuleInput } from '@mqlab/core/faults/rule.ts';
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
+import type { ProduceEvent } from '../judge/history.ts';
 import { type Action, COMMIT_APIS, type Conversation, KAFKA, noteFailure } from './conversation.ts';
 import type { Instance } from './instance.ts';
 import { type CommitRequest, offsetsIn, type ProduceRequest, producedIn } from './kafka-bodies.ts';
@@ -41,6 +43,8 @@ export class KafkaFaults {
   readonly #instance: Instance;
   readonly #conversation: Conversation;
   readonly #actions = new WeakMap<Body, Decision>();
+  /** The events of the latest Produce request with each message. */
+  readonly #produced = new WeakMap<Message, ProduceEvent[]>();
   /** The messages that the open transaction concerns. */
   readonly #inTransaction = new Set<Message>();
 
@@ -60,6 +64,17 @@ export class KafkaFaults {
       const action = this.#actions.get(body!);
       if (action instanceof Promise) void action.then(() => instance.isAlive && this.engine.release({ request: id }));
     });
+  }
+
+  /** Returns a function that records the outcome of the Produce request that has just been seen with these messages. */
+  outcomeNoterFor(messages: readonly Message[]): (error: string, topic?: string) => void {
+    const events = new Set(messages.flatMap((each) => this.#produced.get(each) ?? []));
+    return (error, topic) => {
+      for (const event of events) {
+        if (event.isError || event.outcome === '' || event.topic !== (topic ?? event.topic)) continue;
+        Object.assign(event, { outcome: error === 'NONE' ? 'OK' : error, isError: error !== 'NONE' });
+      }
+    };
   }
 
   #actionFor(api: string, body: Body): Decision {
@@ -85,6 +100,8 @@ export class KafkaFaults {
       this.unstoredWrite = ErrorCode[error];
     };
     const action = conversation.call({ instance, channel: api, label, points, protocol: 'kafka', acks, reject });
+    if (api === 'Produce' && (action === 'error' || (action === 'leader-change' && acks === -1)))
+      this.outcomeNoterFor(messages)(action === 'error' ? RETRIABLE_ERRORS.Produce : 'NOT_LEADER_OR_FOLLOWER');
     if (action !== 'leader-change' || acks === -1) return action;
     this.unstoredWrite = ErrorCode.NONE;
     return 'pass';
@@ -104,9 +121,12 @@ export class KafkaFaults {
       const produced = producedIn(body as ProduceRequest, conversation).filter((each) => each.messages.length > 0);
       messages = [...new Set(produced.flatMap((each) => each.messages))];
       label = [...new Set(produced.map(({ topic }) => topic))].join(', ');
+      const events: ProduceEvent[] = [];
+      for (const message of messages) this.#produced.set(message, events);
       for (const each of produced) {
         const ids = each.messages.filter((message) => conversation.batch.has(message)).map(({ id }) => id);
-        if (ids.length > 0) conversation.note(this.#instance.name, { type: 'produce', topic: each.topic, ids });
+        const data: ProduceEvent = { type: 'produce', topic: each.topic, ids, ...(body.acks === 0 && { outcome: '' }) };
+        if (ids.length > 0) events.push(conversation.note(this.#instance.name, data));
       }
     } else if (COMMIT_APIS.includes(api)) {
       const { offsets } = conversation;

@@ -5,7 +5,7 @@
  * OffsetCommit v1 is accepted, and a missing committed offset can be replaced by `groupStart`.
  */
 import type { Message as Body, Translator } from '@mqlab/core/faults/proxy/translator.ts';
-import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
+import { ErrorCode, errorOf } from '@mqlab/core/protocol/errors.ts';
 import type { Produce } from '@mqlab/core/protocol/messages/00-produce.ts';
 import type { Fetch } from '@mqlab/core/protocol/messages/01-fetch.ts';
 import type { ListOffsets } from '@mqlab/core/protocol/messages/02-list-offsets.ts';
@@ -286,6 +286,7 @@ export class KafkaTap implements Translator {
     const conversation = this.#conversation;
     const all = producedIn(request, conversation);
     const produced = all.filter(({ messages }) => messages.length > 0);
+    const noteOutcome = faults.outcomeNoterFor(produced.flatMap(({ messages }) => messages));
     const batch = produced[0]?.batches[0];
     if (batch !== undefined) {
       const { hasProducerId: isIdempotent, isTransactional } = batch;
@@ -294,6 +295,7 @@ export class KafkaTap implements Translator {
     if (faults.unstoredWrite !== null) {
       const errorCode = faults.unstoredWrite;
       faults.unstoredWrite = null;
+      noteOutcome(errorOf(errorCode).name);
       const responses = request.topicData.map(({ name, topicId, partitionData }) => ({
         name,
         topicId,
@@ -305,6 +307,7 @@ export class KafkaTap implements Translator {
     for (const { topic } of all) conversation.traits.producedTopics.add(topic);
     for (const { topic, messages } of produced) {
       for (const message of messages) {
+        conversation.onProduce(this.#instance, topic, message);
         message.forwardedTo.add(topic);
         message.outputAtMs = performance.now();
       }
@@ -314,6 +317,7 @@ export class KafkaTap implements Translator {
         const topic = topicOf(entry, conversation);
         const partitions = produced.find((each) => each.topic === topic)?.partitions ?? [];
         for (const { index, errorCode, baseOffset } of entry.partitionResponses) {
+          noteOutcome(errorOf(errorCode).name, topic);
           if (errorCode !== ErrorCode.NONE || baseOffset < 0) continue;
           partitions
             .find(({ partition }) => partition === index)

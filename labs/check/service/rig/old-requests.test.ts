@@ -45,3 +45,10 @@ test('a removed version is a problem unless the client also uses a supported one
   expect(old.problemOf('app', new Set(['Metadata']))).toMatch(/app sends Produce v2, which Kafka 4\.0 removed/);
   expect(old.problemOf('app', new Set(['Produce']))).toBeUndefined();
 });
+
+test('a removed version of CreateTopics is optional', () => {
+  const old = new OldRequests();
+  old.onRejected(19, 0);
+  expect(old.problemOf('app', new Set())).toBeUndefined();
+  expect(old.optionalOf('app', new Set())).toEqual([expect.stringContaining('CreateTopics v0')]);
+});

@@ -5,6 +5,8 @@
 import { OffsetCommit } from '@mqlab/core/protocol/messages/08-offset-commit.ts';
 import { apiOf } from '@mqlab/core/protocol/messages/all.ts';
 
+/** A service can do its work without the administrative APIs. */
+const OPTIONAL = /^(Create|Delete|Describe|(Incremental)?Alter|Elect|Renew|Expire|List(?!Offsets))/;
 const HEADER_BYTES = 8;
 const TIMESTAMP_BYTES = 8;
 const DEFAULT_RETENTION = Buffer.alloc(8, 0xff);
@@ -47,6 +49,8 @@ export function upgradedCommit(frame: Buffer): Buffer | undefined {
   return upgraded;
 }
 
+export const OLD_REQUEST_FIX = "Raise the Kafka version in its client's settings, or upgrade the client.";
+
 export class OldRequests {
   hasUpgradedCommit = false;
   /** The version of each API, by its name. */
@@ -59,8 +63,21 @@ export class OldRequests {
 
   /** @param accepted The APIs that the service has used in a supported version. A client may have only probed those. */
   problemOf(service: string, accepted: ReadonlySet<string>): string | undefined {
-    const [name, version] = [...this.#rejected].find(([name]) => !accepted.has(name)) ?? [];
-    if (name === undefined) return undefined;
-    return `${service} sends ${name} v${version}, which Kafka 4.0 removed, and mqlab's broker rejects too. Raise the Kafka version in its client's settings, or upgrade the client.`;
+    const [sentence] = this.#sentences(service, (name) => !accepted.has(name) && !OPTIONAL.test(name));
+    return sentence && `${sentence} ${OLD_REQUEST_FIX}`;
+  }
+
+  /** One sentence for each rejected request that the service may not need. */
+  optionalOf(service: string, accepted: ReadonlySet<string>): string[] {
+    return this.#sentences(service, (name) => !accepted.has(name) && OPTIONAL.test(name));
+  }
+
+  #sentences(service: string, isWanted: (api: string) => boolean): string[] {
+    return [...this.#rejected]
+      .filter(([name]) => isWanted(name))
+      .map(
+        ([name, version]) =>
+          `${service} sends ${name} v${version}, which Kafka 4.0 removed, and mqlab's broker rejects too.`,
+      );
   }
 }

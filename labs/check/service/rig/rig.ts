@@ -6,14 +6,18 @@
  *
  * Invariant: every wait goes through `tick`, which enforces the time limit and accounts for the time.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { addressText } from '@mqlab/core/ports/address.ts';
 import { NO_ROUTINE, type Routine } from '../judge/holding.ts';
 import { maskSecrets } from '../protocols/masking.ts';
 import { CheckSetupError } from '../result.ts';
 import { fillCommand } from '../shell/fill-command.ts';
 import { Cluster } from './cluster.ts';
+import { openCommandProxy } from './command-proxy.ts';
 import { Conversation } from './conversation.ts';
+import { DeadLetters } from './dead-letters.ts';
 import { CollectedEffects, type EffectSource } from './effect-source.ts';
 import { commandEffects, functionEffects, topicEffects } from './effects.ts';
 import { type Encoding, openEncoding } from './encoding.ts';
@@ -32,7 +36,6 @@ import { Totals } from './totals.ts';
 const TICK_MS = 15;
 const COMMAND_MS_MAX = 60_000;
 const HTTP_ROUTES_MAX = 100;
-const DEAD_LETTER_TOPIC = /dl[qt]|dead.?letter/i;
 const FRAMEWORKS = [
   ['spring', /:: Spring Boot ::|springframework\.kafka|\bo\.s\.k\./],
   ['nest', /\[Nest\]/],
@@ -44,6 +47,7 @@ export class Rig implements Surroundings {
   readonly settings: Settings;
   readonly conversation: Conversation;
   readonly processes: Processes;
+  readonly deadLetters: DeadLetters;
   /** The effects that contain ids, and those that do not. */
   readonly sources: EffectSource[] = [];
   readonly totals = new Totals();
@@ -78,6 +82,7 @@ export class Rig implements Surroundings {
   #cleanup: RegisteredCleanup | undefined;
   #tickAtMs = this.startedAtMs;
   #isClosed = false;
+  #commandAddresses: Addresses = {};
 
   private constructor(settings: Settings, messages: Messages) {
     const inputs = [...new Set([settings.topic, ...settings.steps.map(({ topic }) => topic)])];
@@ -87,6 +92,8 @@ export class Rig implements Surroundings {
       settings.partitions,
       settings.send === undefined ? inputs.flatMap((each) => each || []) : [],
     );
+    this.deadLetters = new DeadLetters(settings, this.conversation);
+    this.conversation.onProduce = (instance, topic, message) => this.deadLetters.onProduce(instance, topic, message);
     this.processes = new Processes(settings.cwd);
     this.#secrets = secretsOf(settings);
   }
@@ -180,9 +187,11 @@ export class Rig implements Surroundings {
   }
 
   /** Runs one of the user's shell commands. It reaches the dependencies directly, without faults. */
-  runCommand(command: string, instance = this.latest, timeoutMs = COMMAND_MS_MAX, id?: string): Promise<CommandResult> {
+  runCommand(command: string, instance?: Instance, timeoutMs = COMMAND_MS_MAX, id?: string): Promise<CommandResult> {
     const direct = this.settings.dependencies.map((dependency) => addressesOf(dependency));
-    const addresses: Addresses = Object.assign({}, instance?.addresses, ...direct);
+    // A `--send` command names its instance. It may be the producer under test, so it uses that instance's proxy.
+    const own = instance?.addresses ?? (this.latest && { ...this.latest.addresses, ...this.#commandAddresses });
+    const addresses: Addresses = Object.assign({}, own, ...direct);
     const leftMs = this.startedAtMs + this.settings.timeLimitMs - performance.now();
     const filled = fillCommand(command, addresses, id);
     const env = { ...environmentOf(this.settings, addresses), ...filled.env };
@@ -192,7 +201,7 @@ export class Rig implements Surroundings {
   /** @throws CheckSetupError if the command fails. */
   async prepare(flag: string, step: string | (() => unknown) | undefined, id?: string): Promise<void> {
     if (typeof step !== 'string') return void (await step?.());
-    const { exitCode, stdout, stderr } = await this.runCommand(step, this.latest, COMMAND_MS_MAX, id);
+    const { exitCode, stdout, stderr } = await this.runCommand(step, undefined, COMMAND_MS_MAX, id);
     if (exitCode === 0) return;
     const how = exitCode === null ? 'timed out' : `exited with code ${exitCode}`;
     throw new CheckSetupError(`The ${flag} command ${how}.\n${(stderr || stdout).trim().slice(-500)}`);
@@ -214,21 +223,12 @@ export class Rig implements Surroundings {
   }
 
   isDeadLetterTopic(topic: string): boolean {
-    const { deadLetterTopics, effectsTopic } = this.settings;
-    if (deadLetterTopics.includes(topic)) return true;
-    return DEAD_LETTER_TOPIC.test(topic) && topic !== effectsTopic && !this.conversation.offsets.inputs.has(topic);
+    return this.deadLetters.has(topic);
   }
 
   /** Marks the messages that are committed in a dead-letter topic. */
-  async readDeadLetters(): Promise<void> {
-    const { traits, messages } = this.conversation;
-    for (const topic of [...traits.producedTopics].filter((each) => this.isDeadLetterTopic(each))) {
-      // The topic does not exist if its creation is not allowed.
-      const records = await this.topicSource(topic)
-        .read()
-        .catch(() => []);
-      for (const { text } of records) for (const message of messages.in(text)) message.deadLetter ??= topic;
-    }
+  readDeadLetters(): Promise<void> {
+    return this.deadLetters.read((topic) => this.topicSource(topic));
   }
 
   close(): Promise<void> {
@@ -253,6 +253,11 @@ export class Rig implements Surroundings {
     if (effectsTopic !== undefined) topics.set(effectsTopic, 1);
     await this.cluster.prepare(topics);
     this.#closers.push(() => Promise.all([...this.#topics.values()].map((source) => source.close?.())));
+    if ([settings.seed, settings.reset, settings.setup, settings.effects].some((each) => typeof each === 'string')) {
+      const proxy = await openCommandProxy(this);
+      this.#commandAddresses = { bootstrap: addressText(proxy.address) };
+      this.#closers.push(() => proxy.close());
+    }
     await this.#openEffects();
   }
 

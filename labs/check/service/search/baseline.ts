@@ -3,6 +3,7 @@
  *
  * Invariant: at least one message has had all of its effects. If others have not, the run has violations.
  */
+
 import { FULL_SIZE, isWork, type Search } from '../faults/profile.ts';
 import { routineOf, worksAfterCommit } from '../judge/holding.ts';
 import { CheckSetupError } from '../result.ts';
@@ -15,12 +16,13 @@ import { NO_FAULT } from './fault.ts';
 import { middlesOf } from './injection.ts';
 import { historyOf, promisesOf, sightingsOf } from './judge.ts';
 import { checkExpectations, learnEffects } from './learn.ts';
+import { awaitRecords, checkMainPath } from './main-path.ts';
 import { pointsIn } from './points.ts';
 import { markBadRecords, type Run } from './run.ts';
 import { type Settled, Settling } from './settle.ts';
 import { giveBatch, start } from './start.ts';
 import { observeIdleStores } from './stillness.ts';
-import { checkOldRequests, noteBypasses, noteOffsetReset } from './warnings.ts';
+import { checkOldRequests, noteOffsetReset } from './warnings.ts';
 
 export { isWork };
 
@@ -76,7 +78,7 @@ export async function baseline(search: Search): Promise<Run> {
     await again();
     settled = await settle(search, batch);
   }
-  profile.workMs = workMsOf(search, settled);
+  profile.workMs = Math.max(workMsOf(search, settled), profile.relay.delayMs);
   profile.bufferMs = bufferMs ?? 0;
   profile.lossGraceMs = (feed.source.isLog ? 1000 : 2000) + profile.workMs + Math.max(coldMs, profile.workMs);
   profile.timed = { size: FULL_SIZE, workMs: profile.workMs };
@@ -85,7 +87,7 @@ export async function baseline(search: Search): Promise<Run> {
     conversation.offsets.pipeline.size > 0 && (await rig.until(() => conversation.isAllCommitted, PROMPT_COMMIT_MS));
   conversation.interceptors.delete(record);
   learnHabits(search, batch, calls);
-  noteBypasses(search);
+  rig.deadLetters.isBaseline = false;
   checkOldRequests(search);
 
   if (skipped !== null && settings.strict && skippedRun?.sightings.length) return skippedRun;
@@ -93,6 +95,7 @@ export async function baseline(search: Search): Promise<Run> {
   profile.isBlocked = settled.stuck.length > 0;
   const result = runOf(search, batch, settled);
   if (result.sightings.length > 0) return result;
+  await checkMainPath(search, batch);
   if (profile.commitsPromptly) await confirmPromptCommits(search);
   if (feed.source.isLog && !profile.points.some(isWork)) await calibrate(search);
   return result;
@@ -123,6 +126,7 @@ function runOf({ rig }: Search, batch: readonly Message[], settled: Settled): Ru
 /** @throws CheckSetupError if no message works, or if the effects list every message several times. */
 async function settle(search: Search, batch: readonly Message[]): Promise<Settled> {
   const { rig, feed } = search;
+  await awaitRecords(search);
   const settled = await new Settling(search, batch, null).wait();
   const { readings } = settled;
   const works = (message: Message): boolean =>

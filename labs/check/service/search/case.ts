@@ -9,7 +9,7 @@ import type { Run } from './run.ts';
 export function caseOf(
   { rig, feed, profile }: Search,
   { fault }: Pick<Run, 'fault'>,
-  { finding, id, history }: Sighting,
+  { finding, id, history, isLasting }: Sighting,
 ): Case {
   const { traits } = rig.conversation;
   const work = profile.points.filter(isWork);
@@ -19,6 +19,7 @@ export function caseOf(
     finding,
     id,
     history,
+    isLasting,
     fault: {
       kinds: fault.kind === 'pair' ? ['outage', SECOND_FAULTS[fault.variant!]![0]] : [fault.kind],
       isAtProduce: channelOf(fault.point) === 'Produce',
@@ -29,6 +30,7 @@ export function caseOf(
       commitsOffsetsInTransaction: traits.apis.has('TxnOffsetCommit'),
       commitsOneShort: rig.conversation.offsets.isOneShort,
       hasDatabase,
+      hasHiddenStore: rig.settings.sqlite.length > 0,
       hasRelay:
         hasDatabase &&
         produces.length > 0 &&

@@ -1,4 +1,5 @@
 /** Repeats a violation with its fault alone and with as few messages as possible. */
+
 import { retire } from '../faults/instances.ts';
 import { pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, TIMED } from '../faults/plugin.ts';
@@ -8,6 +9,7 @@ import { isMissing, readEffects } from '../rig/readings.ts';
 import type { Fault } from './fault.ts';
 import { isAbsence, type Sighting } from './judge.ts';
 import { fullSizeOf, type Run, run, startOver } from './run.ts';
+import type { Patience } from './settle.ts';
 
 const ATTEMPTS = 3;
 const READ_INTERVAL_MS = 500;
@@ -34,19 +36,32 @@ export async function confirm(
   const { stuckMs, lossGraceMs, waitsForHeld } = profile;
   // The first run has shown that the effect does not come late.
   if (isAbsence(first.sighting)) Object.assign(profile, { lossGraceMs: 300 + 2 * profile.workMs, waitsForHeld: false });
+  let isLasting = false;
+  const restart = async (): Promise<void> => {
+    if (!profile.isBlocked) for (const instance of search.rig.running) await retire(search, instance);
+  };
+  const attempt = async (size: number, isFresh: boolean, patience: Patience): Promise<[Run, Sighting?]> => {
+    if (isFresh || isLasting) await restart();
+    await startOver(search);
+    const last = await run(search, fault, size, undefined, { patience, isFollowed: kind !== 'stuck' });
+    const sighting = last.sightings.find((each) => each.kind === kind);
+    if (sighting === undefined) return [last];
+    if (last.hasFired || last.skipped) return [last, { ...sighting, isLasting }];
+    if (isFresh || isLasting) return [last];
+    // The fault never came, so this is the damage of the run before. It does not count as a repeat.
+    isLasting = true;
+    return attempt(size, true, patience);
+  };
   try {
     // The first violation may have changed the process, so the last round starts a new one for each attempt.
     const rounds = [...sizes.map((size) => ({ size, isFresh: false })), { size: sizes.at(-1)!, isFresh: true }];
     for (const [at, { size, isFresh }] of rounds.entries()) {
       let reproduced = 0;
       for (let attempts = 1; attempts <= ATTEMPTS; attempts++) {
-        if (isFresh && !profile.isBlocked) for (const instance of search.rig.running) await retire(search, instance);
-        await startOver(search);
         // Two runs have shown that waiting does not help.
         const isSure = kind === 'stuck' && reproduced > 0;
         const patience = isSure ? { stuckMs: Math.min(0.9 * stuckMs, stuckMs / 5 + 2 * profile.workMs) } : {};
-        const last = await run(search, fault, size, undefined, { patience, isFollowed: kind !== 'stuck' });
-        const sighting = last.sightings.find((each) => each.kind === kind);
+        const [last, sighting] = await attempt(size, isFresh, patience);
         if (sighting === undefined && (at < sizes.length - 1 || (!isFresh && reproduced === 0))) break;
         if (sighting !== undefined) reproduced++;
         // The story of a stall is that of the run that waited for the whole timeout.
@@ -55,6 +70,7 @@ export async function confirm(
       }
       if (reproduced === ATTEMPTS || (reproduced > 0 && at === sizes.length - 1)) break;
     }
+    if (isLasting && search.rig.settings.all) await restart();
   } finally {
     Object.assign(profile, { lossGraceMs, waitsForHeld });
   }

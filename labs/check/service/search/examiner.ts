@@ -202,7 +202,7 @@ export class Examiner {
     if (skipped.length === 0) {
       if (reproduced > 0) return false;
       // A connection that an earlier fault broke can fail in a later run.
-      const text = `${sighting.id} was dead-lettered ${after}, although no call failed in that run. This did not repeat.`;
+      const text = `${sighting.id} was dead-lettered ${after}, although no call for it was seen to fail. This did not repeat.`;
       profile.warnings.push({
         kind: 'dead-letter',
         text,

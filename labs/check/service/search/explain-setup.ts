@@ -1,12 +1,14 @@
 /** Says why the run without faults did not work, and what to change. Each message ends with the service's output. */
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { type Search, START_MS_MAX } from '../faults/profile.ts';
+import { shortLogLine } from '../log-line.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
+import { OLD_REQUEST_FIX } from '../rig/old-requests.ts';
 import { appliedOf } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import type { Settled } from './settle.ts';
-import { bypassesOf, oldRequestProblem } from './warnings.ts';
+import { bypassesOf, oldRequestProblem, optionalOldRequests } from './warnings.ts';
 
 const OUTPUT_LINES_SHOWN = 15;
 const ERROR_LINES_SHOWN = 4;
@@ -144,10 +146,13 @@ function failureOf(search: Search, batch: readonly Message[]): string | null {
     const how = exitCode === null ? 'timed out' : `exited with code ${exitCode}`;
     return `The --send command ${how} without any fault. Exit code 0 must mean that the service accepted the message.\n${(stderr || stdout).trim().slice(-500)}`;
   }
-  const topics = new Set(batch.flatMap(({ deadLetter }) => deadLetter ?? []));
+  // If nothing else happens to the messages, only the name of their topic tells failure from work.
+  const lettersOf = ({ deadLetter, forwardedTo }: Message): string[] =>
+    [...forwardedTo].filter((topic) => topic === deadLetter || rig.deadLetters.isSuspect(topic));
+  const topics = new Set(batch.flatMap(lettersOf));
   if (topics.size > 0) {
-    const count = batch.every(({ deadLetter }) => deadLetter !== undefined) ? 'all' : 'some';
-    return `Without any fault, ${service} did no work: no message had an effect, and ${count} went to the dead-letter topic ${[...topics].join(', ')}. It may need existing rows (--seed). ${formatHint(search, batch)}`;
+    const count = batch.every((each) => lettersOf(each).length > 0) ? 'all' : 'some';
+    return `Without any fault, ${service} did no work: no message had an effect, and ${count} went to the dead-letter topic ${[...topics].join(', ')}. It may need existing rows (--seed). If that topic is its output, add --expect 'topic ${[...topics][0]}=at-least-once'. ${formatHint(search, batch)}`;
   }
   const exits = rig.starts - services.length;
   if (exits > 0 && rig.previous?.exit)
@@ -192,16 +197,21 @@ async function effectsProblem(search: Search, batch: readonly Message[], settled
 }
 
 /** The end of the output. A stack trace can push the error out of it, so earlier errors are shown too. */
-function withOutput(rig: Rig, problem: string, instance = rig.previous?.exit ? rig.previous : rig.latest): string {
+export function withOutput(
+  rig: Rig,
+  problem: string,
+  instance = rig.previous?.exit ? rig.previous : rig.latest,
+): string {
   const output = (instance?.output ?? []).filter((line) => line.trim() !== '' && !STACK_FRAME.test(line));
   const last = output.slice(-OUTPUT_LINES_SHOWN);
   const errors = [
     ...new Set(output.slice(0, -OUTPUT_LINES_SHOWN).filter((line) => ERROR.test(line) && !last.includes(line))),
   ];
   const shown = (lines: readonly string[]): string[] =>
-    lines.map((line) => `  | ${rig.mask(line).slice(0, 2 * LINE_CHARACTERS_SHOWN)}`);
+    lines.map((line) => `  | ${shortLogLine(rig.mask(line), 2 * LINE_CHARACTERS_SHOWN)}`);
   return [
     rig.mask(oldRequestProblem(rig) ?? problem.trim()),
+    ...optionalOldRequests(rig).map((text) => `${text} That may be the reason. ${OLD_REQUEST_FIX}`),
     ...(errors.length === 0 ? [] : ['Its output has these errors:', ...shown(errors.slice(-ERROR_LINES_SHOWN))]),
     ...(last.length === 0 ? ['The service printed nothing.'] : ['Its output ended with:', ...shown(last)]),
   ].join('\n');

@@ -1,7 +1,9 @@
 /** Completes the history of a run with its final read, and has `../judge/` find the violations in it. */
+
 import { groupBy } from '../group-by.ts';
 import type { EffectReading, Event, History, MessageState, Progress, ReadEvent } from '../judge/history.ts';
 import { type Finding, type Promises, violationsOf } from '../judge/verdict.ts';
+import { wordsOf } from '../judge/words.ts';
 import type { ViolationKind } from '../result.ts';
 import { nameOf, perMessageOf } from '../rig/effect-source.ts';
 import { guaranteeOf } from '../rig/expectations.ts';
@@ -10,7 +12,7 @@ import { appliedOf, hasEffect, isHeld, isMissing } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import type { Settled } from './settle.ts';
 
-const BOOKKEEPING = /audit|attempt|retr(y|ies)|_logs?\b/i;
+const BOOKKEEPING = /\b(audits?|attempts?|retry|retries|logs?)\b/;
 
 export interface Sighting {
   readonly kind: ViolationKind;
@@ -21,6 +23,13 @@ export interface Sighting {
   /** The finding that the story is about, and those of the same kind in every effect. */
   readonly finding: Finding;
   readonly findings: readonly Finding[];
+  /** The instance went on failing after the fault had ended, until it was restarted. */
+  readonly isLasting?: boolean;
+}
+
+/** Whether only a sum shows it, to which several messages contributed. */
+export function isAmbiguous({ finding }: Sighting): boolean {
+  return finding.isAnonymous === true && finding.ids.length > 1;
 }
 
 /** Whether an effect that came late would refute it: a loss, or a sequence that lacks its final state. */
@@ -41,7 +50,7 @@ export function sightingsOf(history: History, promises: Promises, lastId?: strin
   return [...groupBy(violationsOf(history, promises), ({ kind }) => kind)].map(([kind, findings]) => {
     // An effect that names its message tells a better story.
     const rank = ({ isAnonymous, effect }: Finding): number =>
-      2 * Number(BOOKKEEPING.test(effect ?? '')) + Number(isAnonymous ?? false);
+      2 * Number(BOOKKEEPING.test(wordsOf(effect ?? ''))) + Number(isAnonymous ?? false);
     const finding = findings.toSorted((a, b) => rank(a) - rank(b))[0]!;
     const { ids } = finding;
     const id = kind === 'stuck' || kind === 'reordered' ? ids[0]! : (ids.find((each) => each === lastId) ?? ids[0]!);
@@ -86,6 +95,7 @@ function readOf(rig: Rig, messages: readonly Message[], settled: Settled): ReadE
       progress: progressOf(message),
       isAcknowledged,
       places,
+      isCommitted: conversation.isCommitted(message),
       hasFailedCall,
       isPoison,
       isAborted,

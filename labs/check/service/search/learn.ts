@@ -101,7 +101,8 @@ export function checkExpectations(search: Search): void {
   const all = [...sources.map(nameOf), ...totals.effects.map(({ name }) => name)];
   if (all.length === 0) throw new CheckSetupError('--ignore leaves no effect to judge');
   const unknown = [...settings.expectations.keys()].find(
-    (pattern) => pattern !== '*' && !all.some((name) => names(pattern, name)),
+    // The service may write a topic only under faults, so the end of the search checks those.
+    (pattern) => pattern !== '*' && !/^topic [^*]+$/.test(pattern) && !all.some((name) => names(pattern, name)),
   );
   if (unknown !== undefined)
     throw new CheckSetupError(`--expect ${unknown}: there is no such effect. The effects are ${all.join(', ')}.`);

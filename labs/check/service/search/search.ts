@@ -12,17 +12,20 @@ import { pluginOf } from '../faults/list.ts';
 import { initialProfile, type Profile, type Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { coverageOf } from '../judge/coverage.ts';
-import type { TriedFault } from '../result.ts';
+import { CheckSetupError, type TriedFault } from '../result.ts';
+import { nameOf } from '../rig/effect-source.ts';
+import { names } from '../rig/expectations.ts';
 import { type Rig, TimeLimitError } from '../rig/rig.ts';
 import { Feed } from '../sources/feed.ts';
 import { baseline } from './baseline.ts';
+import { Bypasses } from './bypasses.ts';
 import type { Confirmed } from './confirm.ts';
 import { enumerate } from './enumerate.ts';
 import { secondsLeftOf } from './estimate.ts';
 import { Examiner } from './examiner.ts';
 import { channelOf, type Fault, faultName } from './fault.ts';
 import { fullSizeOf, run, UnreadableError } from './run.ts';
-import { oldRequestProblem } from './warnings.ts';
+import { noteOldRequests, oldRequestProblem } from './warnings.ts';
 
 /** A point can depend on timing, so it gets a second chance. */
 const TRIES = 2;
@@ -71,9 +74,13 @@ export class FaultSearch implements Search {
   /** @throws CheckSetupError if the run without faults does not work. */
   async search(only?: Fault): Promise<void> {
     const timer = setInterval(() => this.#report(), REPORT_INTERVAL_MS);
+    const bypasses = new Bypasses(this);
+    this.profile.isGraceful = only?.isGraceful;
     try {
       this.#report(BASELINE);
+      bypasses.start();
       const first = await baseline(this);
+      bypasses.endBaseline();
       const { faults, outOfReach } = only === undefined ? enumerate(this) : { faults: [only], outOfReach: [] };
       this.faults = faults.map(untried);
       this.outOfReach.push(...outOfReach);
@@ -88,7 +95,11 @@ export class FaultSearch implements Search {
       } else throw error;
     } finally {
       clearInterval(timer);
+      bypasses.stop();
     }
+    if (only === undefined && this.found.size === 0 && this.interruption === null) this.#checkExpectedTopics();
+    this.interruption = [bypasses.report(), this.interruption].filter(Boolean).join(' ') || null;
+    noteOldRequests(this);
     for (const each of this.faults) each.outcome = this.examiner.outcomes.get(faultName(each.fault)) ?? each.outcome;
     this.outOfReach.push(...untriedLines(this.faults), ...this.profile.notes);
   }
@@ -101,14 +112,40 @@ export class FaultSearch implements Search {
       const attempted = this.faults[at]!;
       // The last faults can leave the service unable to finish what it holds.
       if (isLast(attempted) && !isLast(this.faults[at - 1]) && (await examiner.finalRead())) return;
-      if (Object.assign(attempted, this.#obstacleOf(attempted.fault)).reason !== undefined) continue;
-      for (let tries = 0; tries < TRIES && attempted.outcome === 'untried' && !attempted.isImpossible; tries++) {
+      const isPossible = Object.assign(attempted, this.#obstacleOf(attempted.fault)).reason === undefined;
+      for (
+        let tries = 0;
+        isPossible && tries < TRIES && attempted.outcome === 'untried' && !attempted.isImpossible;
+        tries++
+      ) {
         if (await this.#try(attempted, this.faults[at + 1]?.fault)) return;
       }
-      this.#resetBackoff(at);
+      const substitute = this.#substituteFor(attempted);
+      if (substitute !== undefined) this.faults[at--] = untried(substitute);
+      else if (isPossible) this.#resetBackoff(at);
     }
     if (!(await examiner.finalRead()))
       this.interruption = this.profile.gap ?? oldRequestProblem(this.rig) ?? coverageOf(this.faults).gap;
+  }
+
+  /** An outage needs no point, so it is tried without one that the service did not reach again. */
+  #substituteFor({ fault, reason }: Attempted): Fault | undefined {
+    const spot = reason === unreachedText(fault.point) && pluginOf(fault.kind).withoutPoint?.(channelOf(fault.point));
+    if (!spot) return undefined;
+    const substitute = { ...fault, isAtEnd: false, ...spot };
+    return this.faults.some((each) => faultName(each.fault) === faultName(substitute)) ? undefined : substitute;
+  }
+
+  /** @throws CheckSetupError if `--expect` names a topic that is no effect, and that no fault led to. */
+  #checkExpectedTopics(): void {
+    const { settings, sources, totals, deadLetters } = this.rig;
+    const effects = [...sources.map(nameOf), ...totals.effects.map(({ name }) => name)];
+    const known = [...effects, ...deadLetters.occasionalTopics.map((topic) => `topic ${topic}`)];
+    const unknown = [...settings.expectations.keys()].find(
+      (pattern) => pattern.startsWith('topic ') && !known.some((name) => names(pattern, name)),
+    );
+    if (unknown !== undefined)
+      throw new CheckSetupError(`--expect ${unknown}: there is no such effect. The effects are ${effects.join(', ')}.`);
   }
 
   /** Some clients double their backoff with every failure until they restart. A kill that is due anyway comes next. */

@@ -4,10 +4,11 @@ import { quietMsOf, type Search } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
 import type { EffectSource } from '../rig/effect-source.ts';
 import { isIgnored } from '../rig/expectations.ts';
-import { isChangelog } from '../rig/kafka-bodies.ts';
+import { isChangelog, isInternal } from '../rig/kafka-bodies.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import { changedBetween, type Snapshot } from '../stores/state.ts';
+import { awaitRecords } from './main-path.ts';
 import { isCaughtUp } from './settle.ts';
 import { bypassesOf } from './warnings.ts';
 
@@ -57,8 +58,6 @@ async function snapshotOf({ stores }: Rig): Promise<Snapshot> {
 
 function outputTopicsOf(rig: Rig): string[] {
   const { offsets, traits } = rig.conversation;
-  const isInternal = (topic: string): boolean =>
-    isChangelog(topic) || topic.endsWith('-repartition') || topic.startsWith('_');
   return [...traits.producedTopics].filter(
     (topic) => !offsets.inputs.has(topic) && !rig.isDeadLetterTopic(topic) && !isInternal(topic),
   );
@@ -105,6 +104,7 @@ export class Stillness {
     const { rig, feed, profile } = this.#search;
     const { conversation, settings } = rig;
     const starts = rig.starts;
+    await awaitRecords(this.#search);
     let snapshot = rig.stores?.latest ?? EMPTY;
     let changedAtMs = performance.now();
     for (let hasChanged = false; ; await rig.wait(READ_INTERVAL_MS)) {

@@ -71,7 +71,7 @@ export class Feed {
     const { conversation, totals, stores } = this.#rig;
     const fresh = [...new Set(messages)].filter((message) => !this.#known.has(message));
     for (const message of fresh) {
-      message.hasFailedCall = conversation.hasFailedCall;
+      message.hasFailedCall = conversation.hasHiddenFailures;
       this.#known.add(message);
       conversation.batch.add(message);
       totals.open.add(message);

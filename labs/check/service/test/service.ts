@@ -63,7 +63,15 @@ async function retried(id: string) {
   }
 }
 
+let isBroken = false;
+
 async function handle(id: string) {
+  if (has('no-reconnect')) return void (isBroken || (await post(id).catch(() => (isBroken = true))));
+  if (has('dead-letter-rest')) {
+    if (!isBroken) await post(id).catch(() => (isBroken = true));
+    return void (isBroken && (await producer.send({ topic: 'orders.DLT', value: id })));
+  }
+  if (has('missing-topic')) console.error(`ERROR ${id} Unknown Topic Or Partition`);
   if (has('drop-third') && ++handled % 3 === 0) return;
   if (has('retry')) return retried(id);
   if (has('dead-letter'))
@@ -112,5 +120,6 @@ for (;;) {
   else if (has('hand-off')) for (const id of ids) queue = queue.then(() => handle(id));
   else for (const id of ids) await handle(id);
   if (!has('auto-commit') && records.length > 0) await consumer.commitSync();
+  if (has('dead-letter-rest')) isBroken = false;
   if (isStopping) process.exit(0);
 }

@@ -1,0 +1,4 @@
+/** `ordersDLQ`, `DLQOrders` and `orders.dlq2` all have the word `dlq`. Returns the words in lower case, with spaces. */
+export function wordsOf(name: string): string {
+  return (name.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+/g) ?? []).join(' ').toLowerCase();
+}

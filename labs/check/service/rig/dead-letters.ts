@@ -1,0 +1,126 @@
+/** Observes how the service uses each topic that it writes, and marks the messages that are dead letters. */
+import { deadLetterSign, hasDeadLetterName, isCopy } from '../judge/dead-letter-topics.ts';
+import { hasFailedCall } from '../judge/failed-calls.ts';
+import type { Conversation } from './conversation.ts';
+import type { EffectSource } from './effect-source.ts';
+import type { Instance } from './instance.ts';
+import { isInternal } from './kafka-bodies.ts';
+import type { Message } from './messages.ts';
+import type { Settings } from './setup.ts';
+
+type Choices = Pick<Settings, 'deadLetterTopics' | 'effectsTopic' | 'expectations'>;
+
+const UNUSED = { isRoutine: false, followsFailures: false, hasCopies: false };
+
+export class DeadLetters {
+  /** No fault has been injected yet. */
+  isBaseline = true;
+  readonly #settings: Choices;
+  readonly #conversation: Conversation;
+  readonly #uses = new Map<string, typeof UNUSED>();
+  readonly #marked = new Set<Message>();
+
+  constructor(settings: Choices, conversation: Conversation) {
+    this.#settings = settings;
+    this.#conversation = conversation;
+  }
+
+  /** One sentence for each guess. */
+  get guesses(): string[] {
+    return [...this.#uses].flatMap(([topic, { isRoutine }]) => {
+      if (this.#choiceFor(topic) !== undefined) return [];
+      const sign = this.#signOf(topic);
+      if (sign === null) {
+        return isRoutine && hasDeadLetterName(topic)
+          ? `The topic ${topic} is an output, because every message reaches it without faults. If it holds dead letters, add --dead-letter-topic ${topic}.`
+          : [];
+      }
+      const why =
+        sign === 'name'
+          ? 'by its name'
+          : 'which gets a copy of a message after a failure, and which the service does not read';
+      return `The dead-letter topic ${topic}, ${why}. If it is not one, add --expect 'topic ${topic}=at-least-once'.`;
+    });
+  }
+
+  /** The topics that only some messages reach. */
+  get occasionalTopics(): string[] {
+    return [...this.#uses].flatMap(([topic, { isRoutine }]) => (isRoutine ? [] : topic));
+  }
+
+  has(topic: string): boolean {
+    return this.#choiceFor(topic) ?? this.#signOf(topic) !== null;
+  }
+
+  /** Whether its name suggests dead letters, and the user has not said otherwise. */
+  isSuspect(topic: string): boolean {
+    return this.#choiceFor(topic) ?? hasDeadLetterName(topic);
+  }
+
+  onProduce({ name, isSignaled }: Pick<Instance, 'name' | 'isSignaled'>, topic: string, message: Message): void {
+    const { history, batch, blocked } = this.#conversation;
+    const use = this.#uses.get(topic) ?? { ...UNUSED, followsFailures: true };
+    this.#uses.set(topic, use);
+    const mayHoldThem = this.has(topic) || (use.followsFailures && (this.isBaseline || !use.isRoutine));
+    if (mayHoldThem && this.#choiceFor(topic) !== false) {
+      const { id, writes, outputAtMs } = message;
+      const countsTimeouts = !isSignaled && !this.isBaseline;
+      const isUncommitted = writes.length === 0 && outputAtMs === null;
+      const hasFailed =
+        message.hasFailedCall ||
+        (countsTimeouts && blocked.has(message)) ||
+        hasFailedCall(history, { id, process: name, topic, countsTimeouts, isUncommitted });
+      // Without faults, a valid message has no excuse.
+      message.hasFailedCall = hasFailed && !this.isBaseline;
+      // Earlier dead letters stay what they are. This one is then judged as lost.
+      const isSettled = !this.isBaseline && this.#signOf(topic) === 'behavior';
+      use.followsFailures &&= hasFailed || message.isPoison || isSettled;
+    }
+    if (this.isBaseline && batch.size > 1)
+      use.isRoutine ||= [...batch].every((each) => each === message || each.forwardedTo.has(topic));
+  }
+
+  /** Marks the messages that are committed in a dead-letter topic. */
+  async read(sourceOf: (topic: string) => Pick<EffectSource, 'read'>): Promise<void> {
+    const conversation = this.#conversation;
+    for (const [topic, use] of this.#uses) {
+      if (!this.has(topic) && (use.isRoutine || !use.followsFailures)) continue;
+      // The topic does not exist if its creation is not allowed.
+      const records = await sourceOf(topic)
+        .read()
+        .catch(() => []);
+      const found = records.flatMap(({ text }) => conversation.messages.in(text).map((message) => ({ text, message })));
+      use.hasCopies ||= found.some(({ text, message: { id, records: own } }) =>
+        own.some(({ value }) => isCopy(text, String(value ?? ''), id)),
+      );
+      if (!this.has(topic)) continue;
+      const isNamed = this.isSuspect(topic);
+      for (const { message } of found) {
+        // The service may only report a failed attempt there, and try again.
+        if (!isNamed && message.declaredAtMs === null && conversation.commitAtMs !== null) continue;
+        message.deadLetter ??= topic;
+        this.#marked.add(message);
+      }
+    }
+    // A topic can turn out to be an output, or a retry topic.
+    for (const message of this.#marked) {
+      if (this.has(message.deadLetter!)) continue;
+      message.deadLetter = undefined;
+      this.#marked.delete(message);
+    }
+  }
+
+  /** Undefined if it is left to a guess. Only its full name in `--expect` speaks about one topic. */
+  #choiceFor(topic: string): boolean | undefined {
+    const { deadLetterTopics, effectsTopic, expectations } = this.#settings;
+    if (deadLetterTopics.includes(topic)) return true;
+    const isOutput = topic === effectsTopic || expectations.has(`topic ${topic}`) || expectations.has(topic);
+    const isState = isInternal(topic) && !hasDeadLetterName(topic);
+    return isOutput || isState || this.#conversation.offsets.inputs.has(topic) ? false : undefined;
+  }
+
+  #signOf(topic: string): ReturnType<typeof deadLetterSign> {
+    const isRead = this.#conversation.traits.fetchedTopics.has(topic);
+    return deadLetterSign(topic, { ...(this.#uses.get(topic) ?? UNUSED), isRead });
+  }
+}

@@ -1,0 +1,133 @@
+/**
+ * Watches for connections that do not go through a proxy. No fault reaches them, and no write on them is seen.
+ *
+ * Invariant: mqlab never connects to such an address. It therefore takes any unknown one for a database.
+ */
+import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { addressText } from '@mqlab/core/ports/address.ts';
+import type { Dependency } from '../dependency-address.ts';
+import { Connections, portOf } from '../discovery/connections.ts';
+import type { Search } from '../faults/profile.ts';
+import { isIgnored } from '../rig/expectations.ts';
+import type { Instance } from '../rig/instance.ts';
+
+/** DNS, HTTP, HTTPS, OTLP, Datadog, Zipkin and Jaeger. */
+const NOT_DATABASES = [53, 80, 443, 4317, 4318, 8126, 9411, 14250, 14268];
+const IDLE_INTERVAL_MS = 250;
+/** A handler that connects for each message does so this soon after a delivery or a request. */
+const BUSY_MS = 300;
+/** The pause after a look, as a multiple of the time that it took. */
+const PAUSE_FACTOR = 3;
+
+export class Bypasses {
+  /** Looks as often as it can while the service handles messages. */
+  #isEager = true;
+  readonly #search: Search;
+  readonly #watched = new Map<Instance, Connections>();
+  readonly #paths = new Set<string>();
+  #timer: NodeJS.Timeout | undefined;
+  #lookedAtMs = 0;
+
+  constructor(search: Search) {
+    this.#search = search;
+  }
+
+  start(): void {
+    const beganMs = performance.now();
+    const isBusy = this.#isEager && beganMs - this.#search.rig.conversation.activeAtMs < BUSY_MS;
+    const isDue = beganMs - this.#lookedAtMs > IDLE_INTERVAL_MS;
+    if (isDue || isBusy) this.#look(isDue && !isBusy && this.#isEager);
+    const pauseMs = PAUSE_FACTOR * (performance.now() - beganMs);
+    this.#timer = setTimeout(() => this.start(), this.#isEager ? Math.min(pauseMs, 10) : IDLE_INTERVAL_MS).unref();
+  }
+
+  /** Takes a complete look, and looks less often from now on. */
+  endBaseline(): void {
+    this.#isEager = false;
+    this.#look(true);
+    for (const each of this.#watched.values()) for (const path of each.databaseSockets()) this.#paths.add(path);
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer);
+  }
+
+  /** Adds the warnings and notes to the profile. Returns why a pass is inconclusive, if it is. */
+  report(): string | undefined {
+    const { rig, profile } = this.#search;
+    const { settings } = rig;
+    const { service, dependencies, faults } = settings;
+    const open: string[] = [];
+    const shown: string[] = [];
+    for (const address of this.#addresses()) {
+      const name = dependencies.find((each) => hasPort(each, portOf(address)))?.name;
+      const what = name === undefined ? `${address} without a proxy` : `${name} without its proxy`;
+      if (isIgnored(address, settings) || (name !== undefined && isIgnored(name, settings))) {
+        profile.notes.push(
+          `Faults at ${name ?? address}: the service reaches it without a proxy, which --ignore accepts.`,
+        );
+        continue;
+      }
+      const fix =
+        name === undefined
+          ? `Add --dependency NAME=${address.startsWith('/') ? 'HOST:PORT' : address}, where NAME is the variable from which the service reads that address.`
+          : `Pass {${name}}, or {${name}.host} and {${name}.port}, where it reads that address.`;
+      profile.warnings.push({
+        kind: 'bypass',
+        text: `${service} reaches ${what}, so no fault was injected there.`,
+        fix: `${fix} To accept it, add --ignore ${shellWord(address)}`,
+      });
+      // `--faults=-dependency-error` also accepts the bypass of a declared dependency.
+      const isWaived = faults.named.length === 0 && !faults.selected.includes('dependency-error');
+      if (name === undefined ? NOT_DATABASES.includes(portOf(address)) : isWaived) continue;
+      open.push(`--ignore ${shellWord(address)}`);
+      shown.push(what);
+    }
+    if (open.length === 0) return undefined;
+    return `${service} reaches ${shown.join(' and ')}, so no fault was injected there. Add ${open.join(' ')} to accept that.`;
+  }
+
+  #look(findsChildren: boolean): void {
+    this.#lookedAtMs = performance.now();
+    for (const instance of this.#search.rig.running) {
+      const { pid } = instance.child;
+      if (pid === undefined) continue;
+      if (!this.#watched.has(instance)) this.#watched.set(instance, new Connections(pid));
+      this.#watched.get(instance)!.look(findsChildren);
+    }
+  }
+
+  #addresses(): string[] {
+    const { settings, conversation, stores, registryUrl } = this.#search.rig;
+    const { dependencies } = settings;
+    const own = new Set([
+      ...[...this.#watched].flatMap(([{ ports, addresses }, { listening }]) => [
+        ...ports,
+        Number(addresses.port),
+        ...listening,
+      ]),
+      Number(new URL(registryUrl ?? 'http://none').port),
+      settings.port,
+    ]);
+    const seen = [...this.#watched.values()]
+      .flatMap(({ remotes }) => [...remotes])
+      .filter((each) => !own.has(portOf(each)));
+    const isProxied = ({ address }: Dependency): boolean =>
+      dependencies.some((each) => hasPort(each, address.port) && conversation.traits.protocols.has(each.name));
+    const isWritten = ({ name }: Dependency): boolean =>
+      (stores?.latest.collections ?? []).some(
+        ({ store, entries }) => store === name && entries.some(({ ids }) => ids.length > 0),
+      );
+    // Its rows show a connection that was too brief to be seen.
+    const unseen = dependencies.filter((each) => !isProxied(each) && isWritten(each));
+    const declared = (each: string): string => {
+      const address = dependencies.flatMap(({ addresses }) => addresses).find(({ port }) => port === portOf(each));
+      return address?.host === 'localhost' && /^(127\.|\[::1])/.test(each) ? addressText(address) : each;
+    };
+    return [...new Set([...seen.map(declared), ...unseen.map(({ address }) => addressText(address)), ...this.#paths])];
+  }
+}
+
+function hasPort({ addresses }: Dependency, port: number): boolean {
+  return addresses.some((each) => each.port === port);
+}

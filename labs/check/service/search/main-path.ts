@@ -1,0 +1,151 @@
+/**
+ * Makes sure that messages take the service's main path without faults. Otherwise the faults would test only a part of
+ * it, or its error handling, and a verdict would mean nothing.
+ */
+import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { stopGracefully } from '../faults/instances.ts';
+import { COMMIT_WAIT_MS, type Search, START_MS_MAX } from '../faults/profile.ts';
+import { alwaysRejected, destinationOf } from '../judge/failed-calls.ts';
+import { eventsOf, isPast } from '../judge/history.ts';
+import { isErrorLine } from '../log-line.ts';
+import { CheckSetupError } from '../result.ts';
+import { nameOf } from '../rig/effect-source.ts';
+import { isIgnored } from '../rig/expectations.ts';
+import { isInternal } from '../rig/kafka-bodies.ts';
+import type { Message } from '../rig/messages.ts';
+import { storedOffsetsIn } from '../stores/stored-offsets.ts';
+import { explainEffects, explainLateness, withOutput } from './explain-setup.ts';
+
+/** The names by which `--ignore` accepts a service that commits nothing, or logs an error for each message. */
+const NO_COMMIT = 'no-commit';
+const LOGGED_ERRORS = 'logged-errors';
+const UNKNOWN_TOPIC = /unknown.?topic|topic.{0,80}not (present|found|exist)/i;
+const CREATE_TOPIC =
+  "If it needs an output topic to exist, create that first, for example with --seed 'echo x | kcat -P -b {bootstrap} -t TOPIC'.";
+
+function isPublished({ forwardedTo, places }: Message): boolean {
+  return forwardedTo.size > 0 || places.length > 0;
+}
+
+/**
+ * With `--send`, waits until the latest messages have reached the broker.
+ * @throws CheckSetupError if no record does, or if they take too long for a search.
+ */
+export async function awaitRecords(search: Search): Promise<void> {
+  const { rig, feed, profile } = search;
+  const { lateTimeoutMs, stuckTimeoutMs } = rig.settings;
+  const { relay } = profile;
+  if (feed.source.isLog || relay.isAnonymous) return;
+  const instances = rig.running;
+  const hasExited = (): boolean => instances.some(({ isAlive }) => !isAlive);
+  await rig.until(() => !feed.isBusy || hasExited(), START_MS_MAX);
+  const batch = feed.sent
+    .slice(relay.awaited)
+    .filter((each) => each.isAcknowledged && rig.conversation.batch.has(each));
+  relay.awaited = feed.sent.length;
+  if (batch.length === 0) return;
+  const beganMs = performance.now();
+  const hasRecord = await rig.until(() => batch.some(isPublished) || hasExited(), lateTimeoutMs);
+  // One poll of a relay can fall in the middle of the batch.
+  if (hasRecord) await rig.until(() => isPublished(batch.at(-1)!) || hasExited(), stuckTimeoutMs);
+  if (hasExited()) return;
+  if (!feed.sent.some(isPublished)) return requireAnyRecord(search);
+  const lateMs = Math.max(...batch.map(({ outputAtMs }) => outputAtMs ?? 0)) - beganMs;
+  if (lateMs > stuckTimeoutMs) throw new CheckSetupError(explainLateness(search, batch, lateMs));
+  relay.delayMs = Math.max(relay.delayMs, lateMs);
+  // If the effects are given, the run without faults reports this as a stall.
+  if (!hasRecord && rig.settings.isAutomatic) throw noRecord(search);
+}
+
+function noRecord({ rig }: Search): CheckSetupError {
+  const { service, lateTimeoutMs } = rig.settings;
+  const problem =
+    `Without any fault, ${service} acknowledged messages, but no record for them reached Kafka within ${lateTimeoutMs / 1000} s. ` +
+    `If a relay publishes them, run it too. Shorten its polling interval for the check, or raise --late-timeout. ${CREATE_TOPIC}`;
+  return new CheckSetupError(withOutput(rig, problem));
+}
+
+/** Records without ids show that the service publishes, but not what. */
+function requireAnyRecord(search: Search): void {
+  const { rig, profile } = search;
+  const topics = [...rig.conversation.traits.producedTopics].filter((each) => !isInternal(each));
+  if (topics.length === 0) throw noRecord(search);
+  profile.relay.isAnonymous = true;
+  const name = topics.map((each) => `topic ${each}`).find((each) => !isIgnored(each, rig.settings));
+  if (name !== undefined)
+    profile.gap ??= `No record in ${name} contains the id of a message. Put {id} in a field that the service publishes, or add --ignore '${name}'.`;
+}
+
+/** @throws CheckSetupError if every message of the batch fails at some step. */
+export async function checkMainPath(search: Search, batch: readonly Message[]): Promise<void> {
+  const { rig, feed } = search;
+  if (!feed.source.isLog && !feed.sent.some(isPublished)) requireAnyRecord(search);
+  const isSuspect = (name: string): boolean => name.startsWith('topic ') && rig.deadLetters.isSuspect(name.slice(6));
+  if (rig.totals.effects.length === 0 && rig.sources.map(nameOf).every(isSuspect))
+    throw new CheckSetupError(await explainEffects(search, batch, null));
+  const problem = rejectedStep(search, batch) ?? (await missingCommit(search, batch)) ?? loggedErrors(search, batch);
+  if (problem !== undefined) throw new CheckSetupError(withOutput(rig, `Without any fault, ${problem}`));
+}
+
+function rejectedStep({ rig: { conversation, settings } }: Search, batch: readonly Message[]): string | undefined {
+  const call = alwaysRejected(
+    conversation.history,
+    batch.map(({ id }) => id),
+  );
+  if (call === undefined) return undefined;
+  const name = `errors of ${destinationOf(call)}`;
+  if (isIgnored(name, settings)) return undefined;
+  const [what, hint] =
+    call.type === 'request'
+      ? [`"${call.label}"`, 'It may need a migration, existing rows (--seed) or another --message.']
+      : ['the Produce request', CREATE_TOPIC];
+  return `one step of ${settings.service} fails for every message: ${what} to ${destinationOf(call)} got ${call.outcome}. ${hint} If that is intended, add --ignore ${shellWord(name)}.`;
+}
+
+/** A line that only quotes a message is not an error of the service. */
+function errorLinesOf({ rig }: Search, batch: readonly Message[]): readonly string[] {
+  return batch.some(({ value }) => isErrorLine(value)) ? [] : rig.conversation.errorLines;
+}
+
+function loggedErrors(search: Search, batch: readonly Message[]): string | undefined {
+  const { settings } = search.rig;
+  const lines = errorLinesOf(search, batch);
+  const lacksTopic = lines.filter((line) => UNKNOWN_TOPIC.test(line)).length >= batch.length;
+  const isEachNamed = batch.every(({ id }) => lines.some((line) => line.includes(id)));
+  if (!(lacksTopic || isEachNamed) || isIgnored(LOGGED_ERRORS, settings)) return undefined;
+  return `${settings.service} logs an error for every message, so it may never reach a part of its work. ${CREATE_TOPIC} If the errors are harmless, add --ignore ${LOGGED_ERRORS}.`;
+}
+
+/** A member of a group finishes a message by committing it, unless it keeps its offsets elsewhere. */
+async function missingCommit(search: Search, batch: readonly Message[]): Promise<string | undefined> {
+  const { rig, feed } = search;
+  const { conversation, settings, stores } = rig;
+  const { members, clientNames } = conversation.traits;
+  const hasCommitted = (): boolean => conversation.commitAtMs !== null;
+  if (!feed.source.isLog || members.size === 0 || hasCommitted() || isIgnored(NO_COMMIT, settings)) return undefined;
+  if (stores !== undefined && storedOffsetsIn(stores.latest).length > 0) return undefined;
+  const isFailing = errorLinesOf(search, batch).length >= batch.length;
+  // Effects that the user has listed define the main path. Kafka Streams commits every 30 s.
+  if (!isFailing && (!settings.isAutomatic || clientNames.has('assignor stream'))) return undefined;
+  if (await rig.until(hasCommitted, isFailing ? COMMIT_WAIT_MS : Math.max(COMMIT_WAIT_MS, settings.stuckTimeoutMs)))
+    return undefined;
+  if (!isFailing && (await resumesPast(search, batch))) return undefined;
+  return (
+    `${settings.service} committed nothing${isFailing ? ', and logged errors' : ', and a restart read the messages again'}. ` +
+    `Every message may fail before its commit. ${CREATE_TOPIC} If it commits rarely, lower the interval for the check. ` +
+    `If it never commits on purpose, add --ignore ${NO_COMMIT}.`
+  );
+}
+
+/** Whether the service remembers its position across a clean restart. */
+async function resumesPast(search: Search, batch: readonly Message[]): Promise<boolean> {
+  const { rig } = search;
+  for (const instance of rig.running) await stopGracefully(search, instance, 'got SIGTERM');
+  await rig.until(() => rig.instances.length === 0, START_MS_MAX);
+  rig.conversation.beginRun();
+  await rig.supervise();
+  const places = batch.flatMap((each) => each.places);
+  const resumed = (): ReturnType<typeof eventsOf<'resume'>> => eventsOf(rig.conversation.history, 'resume');
+  await rig.until(() => rig.isUp || rig.running.length === 0, START_MS_MAX);
+  return rig.conversation.commitAtMs !== null || resumed().some((each) => places.some((place) => isPast(each, place)));
+}
