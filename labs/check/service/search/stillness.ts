@@ -181,6 +181,8 @@ export class Stillness {
     if (this.noisy.has(name) || isIgnored(name, rig.settings)) return false;
     // Without ids in its requests, the handler's work cannot be told from other changes.
     if (now - activeAtMs < UNPROMPTED_MS || !rig.isUp) return true;
+    // The setup command writes to the database directly, not through a proxy.
+    if (typeof rig.settings.setup === 'string' && !this.#search.feed.isIdle) return true;
     const count = (this.#unprompted.get(name) ?? 0) + 1;
     this.#unprompted.set(name, count);
     const isVisible = traits.readableDependencies.size > 0 && rig.settings.sqlite.length === 0;
