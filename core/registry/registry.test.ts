@@ -48,7 +48,7 @@ test('an Avro schema gets the same id in every subject, regardless of whitespace
 test('an incompatible schema is rejected with the name of the field, until the level allows it', async () => {
   const { call } = await start();
   await call('POST /subjects/a/versions', order(ID));
-  const rejected = { error_code: 409, message: expect.stringContaining('Order.amount') };
+  const rejected = { error_code: 40901, message: expect.stringContaining('Order.amount') };
   expect(await call('POST /subjects/a/versions', order(ID, AMOUNT))).toMatchObject(rejected);
   const verdict = () => call('POST /compatibility/subjects/a/versions/latest', order(ID, AMOUNT));
   expect(await verdict()).toEqual({ is_compatible: false });

@@ -52,7 +52,8 @@ describe('Protobuf', () => {
     ['int32 a = 1;', 'sint32 a = 1;', 'M.a: int32 cannot be read as sint32'],
     ['int32 a = 1;', 'E a = 1; enum E { X = 0; }', null],
     ['string a = 1;', 'repeated bytes a = 1;', null],
-    ['int32 a = 1;', 'repeated int32 a = 1;', 'cannot be read as repeated int32'],
+    ['int32 a = 1;', 'repeated int32 a = 1;', null],
+    ['optional int32 a = 1;', 'repeated int32 a = 1;', 'cannot be read as repeated int32'],
     ['string a = 1;', 'optional string a = 1;', null],
     ['map<string, int32> a = 1;', 'map<string, string> a = 1;', 'M.a: map<string, int32>'],
     ['message N {}', '', 'M.N: the reader lacks this message'],
@@ -68,6 +69,9 @@ describe('Protobuf', () => {
   test.each<Case<string>>([
     ['message M {}', 'message M { required int32 a = 1; }', 'the writer lacks this required field'],
     ['message M { required int32 a = 1; }', 'message M {}', 'the reader lacks this required field'],
+    ['message M { optional int32 a = 1; }', 'message M { required int32 a = 1; }', 'as required int32'],
+    ['message M { required bool a = 1; }', 'message M { optional bool a = 1; }', 'as optional bool'],
+    ['message M { optional string a = 1; }', 'message M { required string a = 1; }', null],
     ['package a; message M {}', 'package b; message M {}', 'package'],
   ])('the compatibility check of writer %s against reader %s reports: %s', (...each) => check('PROTOBUF', each));
 
@@ -131,6 +135,13 @@ describe('JSON Schema', () => {
   const open = (properties: object, more = {}) => ({ type: 'object', properties, ...more });
   const closed = (properties: object, more = {}) => open(properties, { additionalProperties: false, ...more });
   const viaRef = (item: object) => ({ items: { $ref: '#/$defs/item' }, $defs: { item } });
+  const sealed = (properties: object) => open(properties, { unevaluatedProperties: false });
+  const beside = (more: object, draft: string) => ({
+    $schema: `https://json-schema.org/${draft}/schema`,
+    items: { $ref: '#/$defs/text', ...more },
+    $defs: { text },
+  });
+  const nothing = { type: 'null' };
   const checkJson = (writer: object, reader: object, problem: string | null) =>
     check('JSON', [JSON.stringify(writer), JSON.stringify(reader), problem]);
 
@@ -143,6 +154,27 @@ describe('JSON Schema', () => {
     [closed({ a: text }), closed({}), '#/a: the reader does not allow it'],
     [open({}), closed({}), 'additionalProperties'],
     [open({ a: text }), open({ a: text }, { required: ['a'] }), 'only the reader requires it'],
+    [open({}), open({}, { required: ['undeclared'] }), null],
+    [sealed({}), sealed({ a: text }), null],
+    [sealed({ a: text }), sealed({}), '#/a: the reader does not allow it'],
+    [beside({}, 'draft/2020-12'), beside({ maxLength: 3 }, 'draft/2020-12'), '"maxLength"'],
+    [beside({}, 'draft-07'), beside({ maxLength: 3 }, 'draft-07'), null],
+    [{ items: text }, { items: { $ref: '#t' }, $defs: { a: { $anchor: 't', ...nothing } } }, '"type"'],
+    [text, { oneOf: [nothing, text] }, null],
+    [{ oneOf: [nothing, text] }, text, '"type"'],
+    [{ type: ['string', 'null'] }, { anyOf: [nothing, text] }, null],
+    [{ anyOf: [text, {}] }, { oneOf: [text, {}] }, '"oneOf" is stricter'],
+    [{ allOf: [text, { maxLength: 3 }] }, text, null],
+    [text, { allOf: [text, { maxLength: 3 }] }, '"maxLength"'],
+    [{ not: { type: 'integer' } }, { not: { type: 'number' } }, '"not"'],
+    [{ allOf: [false, text] }, { allOf: [false, text] }, null],
+    [{ multipleOf: 0.3 }, { multipleOf: 0.1 }, null],
+    [{ multipleOf: 0.1 }, { multipleOf: 0.3 }, '"multipleOf"'],
+    [{ items: [text], additionalItems: false }, { items: [text, nothing] }, null],
+    [{ prefixItems: [text] }, { prefixItems: [text, nothing] }, '#/items/1'],
+    [{ dependentRequired: { a: ['b'] } }, { dependentRequired: { a: ['b', 'c'] } }, 'requires more'],
+    [closed({ x1: text }), closed({}, { patternProperties: { '^x': text, '^y': nothing } }), null],
+    [closed({ [`${'a'.repeat(90)}!`]: text }), closed({}, { patternProperties: { '^(a+)+$': text } }), 'not allow'],
     [{ enum: [1] }, { enum: [1, 2] }, null],
     [{ enum: [1, 2] }, { enum: [1] }, '"enum"'],
     [{ maxLength: 1, minimum: 5 }, { maxLength: 2 }, null],
@@ -151,7 +183,9 @@ describe('JSON Schema', () => {
     [closed({ next: { $ref: '#' } }), closed({ next: { $ref: '#' }, a: text }), null],
   ])('the compatibility check of writer schema %j against reader schema %j reports: %s', checkJson);
 
-  test('the compatibility check throws "does not implement" for a changed oneOf instead of guessing', () => {
-    expect(() => checkJson({ oneOf: [text] }, { oneOf: [text, {}] }, null)).toThrow(/does not implement.*"oneOf" at #/);
+  test('the compatibility check throws "does not implement" for a changed condition instead of guessing', () => {
+    expect(() => checkJson({ if: text, else: false }, { if: nothing, else: false }, null)).toThrow(
+      /does not implement.*"if" at #/,
+    );
   });
 });

@@ -37,6 +37,17 @@ test.each<[string, SchemaType, (leaf: string) => unknown]>([
     (leaf) =>
       `${repeat(3000, (at) => `message M${at} { optional M${at + 1} a = 1; }`)} message M3000 { optional ${leaf} a = 1; }`,
   ],
+  [
+    'definitions that each refer to the next one twice',
+    'JSON',
+    (leaf) => {
+      const next = (at: number) => ({ $ref: `#/$defs/${at}` });
+      return {
+        ...next(0),
+        $defs: { ...range(1000, (at) => ({ items: [next(at + 1), next(at + 1)] })), 1000: { const: leaf } },
+      };
+    },
+  ],
 ])('a change in %s is found within 100,000 steps (%s)', (_, type, schema) => {
   const [reader, writer] = [parse(type, schema('string')), parse(type, schema('double'))];
   expect(readProblems(reader, writer, new WorkBudget('compare', '', 100_000))).toHaveLength(1);

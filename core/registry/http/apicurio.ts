@@ -113,7 +113,7 @@ function create(request: Request, subject: string, input: SchemaInput, version: 
   const { store, query } = request;
   const versions = store.all().filter((each) => each.subject === subject);
   if (versions.length > 0 && (query.get('ifExists') ?? 'FAIL') === 'FAIL') {
-    throw new RegistryError('incompatibleSchema', `The artifact '${subject}' already exists.`);
+    throw new RegistryError('conflict', `The artifact '${subject}' already exists.`);
   }
   const expected = store.find(subject, input)?.version ?? (versions.at(-1)?.version ?? 0) + 1;
   if (version && String(version) !== String(expected)) {

@@ -2,7 +2,7 @@
 import type { Field, MapField, OneOf, Type } from 'protobufjs';
 import type { WorkBudget } from '../work-budget.ts';
 import { isInOneof } from './describe.ts';
-import { isEnum, isMessage, type ProtoFile } from './parse.ts';
+import { isEnum, isMessage, isProto2, type ProtoFile } from './parse.ts';
 
 /** The types of one group have the same encoding. */
 const GROUPS: readonly (readonly string[])[] = [
@@ -57,9 +57,13 @@ export function protobufProblems(reader: ProtoFile, writer: ProtoFile, budget: W
   function compareField(read: Field, written: Field): void {
     const [readType, writtenType] = [read.resolvedType, written.resolvedType];
     budget.spend(2, read.type.length + written.type.length);
+    const [readLabel, writtenLabel] = [labelOf(read), labelOf(written)];
+    const isRelabeled = readLabel !== '' && writtenLabel !== '' && readLabel !== writtenLabel;
     const isNumber = !isMessage(readType) && !read.map && groupOf(scalarOf(read)) !== 'string';
-    if (encodingOf(read) !== encodingOf(written) || (isNumber && read.repeated !== written.repeated)) {
-      problems.push(`${nameOf(written)}: ${typeText(written)} cannot be read as ${typeText(read)}`);
+    if (encodingOf(read) !== encodingOf(written) || (isNumber && isRelabeled)) {
+      problems.push(
+        `${nameOf(written)}: ${writtenLabel}${typeText(written)} cannot be read as ${readLabel}${typeText(read)}`,
+      );
     } else if (isMessage(readType) && isMessage(writtenType)) pairs.set(writtenType, readType);
   }
 
@@ -84,6 +88,14 @@ function encodingOf(field: Field): string {
   return field.map ? `${groupOf(keyOf(field))} to ${value}` : value;
 }
 
+/** The label as it is written, with a space. Confluent compares two labels only if both fields have one. */
+function labelOf(field: Field): string {
+  if (field.map || isInOneof(field)) return '';
+  if (field.repeated) return 'repeated ';
+  if (field.required) return 'required ';
+  return field.options?.proto3_optional === true || isProto2(field) ? 'optional ' : '';
+}
+
 function typeText(field: Field): string {
-  return field.map ? `map<${keyOf(field)}, ${field.type}>` : `${field.repeated ? 'repeated ' : ''}${field.type}`;
+  return field.map ? `map<${keyOf(field)}, ${field.type}>` : field.type;
 }

@@ -92,6 +92,13 @@ export function importNames(text: string): string[] {
   return importsOf(protobuf.parse(text, OPTIONS));
 }
 
+/** Whether the file that declares the object uses proto2. protobufjs notes the syntax on its top-level types. */
+export function isProto2(object: protobuf.ReflectionObject): boolean {
+  return isMessage(object.parent)
+    ? isProto2(object.parent)
+    : (object as unknown as { _edition: string })._edition === 'proto2';
+}
+
 export const isMessage = (object: unknown): object is Type => object instanceof protobuf.Type;
 export const isEnum = (object: unknown): object is Enum => object instanceof protobuf.Enum;
 const isType = (object: unknown): boolean => isMessage(object) || isEnum(object);
