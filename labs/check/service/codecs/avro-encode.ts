@@ -3,6 +3,7 @@
  *
  * A union takes a plain value, or the `{"BRANCH": value}` of Avro's JSON encoding. A missing field takes its default,
  * or null if it is nullable. Logical types take their usual text, or the underlying value.
+ * A plain value goes to the first branch of a union that holds it exactly, or else to the one that rounds it least.
  */
 import {
   branchesOf,
@@ -29,13 +30,23 @@ interface Context {
   readonly depth: number;
   readonly budget: WorkBudget;
   /** The result or error for each object and branch. Nested unions would otherwise try every combination. */
-  readonly tried: Map<unknown, Map<Type, unknown>>;
+  readonly tried: Map<unknown, Map<Type, Attempt>>;
+  /** How much the numbers of the enclosing union branch have been rounded, as a sum of `roundingOf`. */
+  readonly rounding: { total: number };
+}
+
+interface Attempt {
+  /** The converted value, or a FieldError. */
+  readonly result: unknown;
+  readonly rounding: number;
 }
 
 /** @throws FieldError if the value does not fit. */
 export function encodeAvro(type: Type, value: unknown): Buffer {
   const budget = new WorkBudget('encode this message', 'Name the branches of its unions, and use fewer defaults.');
-  return type.toBuffer(convert(type, value, '', { isDefault: false, depth: 0, budget, tried: new Map() }));
+  return type.toBuffer(
+    convert(type, value, '', { isDefault: false, depth: 0, budget, tried: new Map(), rounding: { total: 0 } }),
+  );
 }
 
 function convert(type: Type, value: unknown, path: string, outer: Context): unknown {
@@ -66,6 +77,7 @@ function convert(type: Type, value: unknown, path: string, outer: Context): unkn
     case 'double':
       if (numberText(value) === undefined && !/^(NaN|-?Infinity)$/.test(String(value)))
         throw mismatch(path, 'a number', value);
+      if (!context.isDefault) context.rounding.total += roundingOf(kind, value);
       return Number(String(value));
     case 'bytes':
     case 'fixed':
@@ -116,18 +128,25 @@ function convertUnion(union: Type, value: unknown, path: string, context: Contex
   const named = branches.filter(
     ({ branchName }) => otherKeys.length === 0 && (branchName === name || branchName!.endsWith(`.${name}`)),
   );
-  // A string of digits is a long only if no branch takes it as text.
-  const isNumeric = (branch: Type): number => Number(typeof value === 'string' && /^(int|long)$/.test(kindOf(branch)));
+  // A string such as `12` or `NaN` is a number only if no branch takes it as text.
+  const isNumeric = (branch: Type): number =>
+    Number(typeof value === 'string' && /^(int|long|float|double)$/.test(kindOf(branch)));
   const candidates: (readonly [Type, unknown])[] = [
     ...named.map((branch) => [branch, (value as Record<string, unknown>)[name!]] as const),
     ...[...branches].sort((a, b) => isNumeric(a) - isNumeric(b)).map((branch) => [branch, value] as const),
   ];
   const errors: FieldError[] = [];
-  for (const [branch, given] of candidates) {
+  let best: (Attempt & { readonly branch: Type }) | undefined;
+  for (const [at, [branch, given]] of candidates.entries()) {
     if (kindOf(branch) === 'null' && given !== null) continue;
-    const result = tryBranch(branch, given, path, context);
-    if (!(result instanceof FieldError)) return result === null ? null : { [branch.branchName!]: result };
-    errors.push(result);
+    const { result, rounding } = tryBranch(branch, given, path, context);
+    if (result instanceof FieldError) errors.push(result);
+    else if (best === undefined || rounding < best.rounding) best = { branch, result, rounding };
+    if (best !== undefined && (best.rounding === 0 || at < named.length)) break;
+  }
+  if (best !== undefined) {
+    context.rounding.total += best.rounding;
+    return best.result === null ? null : { [best.branch.branchName!]: best.result };
   }
   if (named.length > 0 || errors.length === 1) throw errors[0] ?? mismatch(path, 'null', value);
   const expected = mismatch(path, branches.map(({ branchName }) => branchName).join(' or '), value);
@@ -136,18 +155,23 @@ function convertUnion(union: Type, value: unknown, path: string, context: Contex
   throw expected;
 }
 
-function tryBranch(branch: Type, value: unknown, path: string, context: Context): unknown {
+function tryBranch(branch: Type, value: unknown, path: string, context: Context): Attempt {
   const { tried, budget, isDefault } = context;
-  const results = tried.get(value) ?? new Map<Type, unknown>();
+  const results = tried.get(value) ?? new Map<Type, Attempt>();
   // A default is written once for each use, so each use must be counted.
   if (typeof value === 'object' && value !== null && !isDefault) tried.set(value, results);
-  if (!results.has(branch))
-    results.set(
-      branch,
-      attempt(() => convert(branch, value, path, context)),
-    );
-  if (results.get(branch) instanceof FieldError) budget.spend(STEPS_PER_MISMATCH);
-  return results.get(branch);
+  if (results.has(branch)) return results.get(branch)!;
+  const rounding = { total: 0 };
+  const result = attempt(() => convert(branch, value, path, { ...context, rounding }));
+  if (result instanceof FieldError) budget.spend(STEPS_PER_MISMATCH);
+  return results.set(branch, { result, rounding: rounding.total }).get(branch)!;
+}
+
+/** One point if a double loses digits of the value, and one if the type is a float that loses more. */
+function roundingOf(kind: 'float' | 'double', value: unknown): number {
+  const number = Number(String(value));
+  const exceedsDouble = typeof value === 'object' || (Number.isInteger(number) && !Number.isSafeInteger(number));
+  return Number(exceedsDouble) + Number(kind === 'float' && !Object.is(Math.fround(number), number));
 }
 
 function convertInteger(type: Type, value: unknown, path: string): bigint | number {

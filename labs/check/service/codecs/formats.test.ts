@@ -352,3 +352,31 @@ describe('schemas that describe a huge number of values', () => {
     await expect(encode({ schema }, '{"d":1}')).rejects.toThrow('expected a decimal');
   });
 });
+
+test.each<[unknown[], string]>([
+  [['null', 'float', 'long'], '624210061'],
+  [['double', 'long'], '9007199254740993'],
+  [['float', 'double'], '0.1'],
+  [['double', 'string'], '"NaN"'],
+  [['double', logical('bytes', 'decimal', { precision: 30, scale: 2 })], '12345678901234567890.12'],
+  [[record('A', { n: ['null', 'float'] }), record('B', { n: 'long' })], '{"n":624210061}'],
+])('the Avro union %j keeps the value %s exact', async (union, value) => {
+  const [schema, json] = [write('exact/union.avsc', record('R', { u: union })), `{"u":${value}}`];
+  expect((await recordDecoder({ cwd, schemas: [schema] }))(await encode({ schema }, json))).toContain(json);
+});
+
+test.each([
+  ['int64', '624210061'],
+  ['int64', '12345678'],
+  ['int64', '0'],
+  ['sint64', '-9223372036854775808'],
+  ['sfixed64', '-1'],
+  ['uint64', '18446744073709551615'],
+  ['fixed64', '18446744073709551615'],
+  ['uint32', '4294967295'],
+  ['bool', 'false'],
+])('a Protobuf map key of type %s decodes to %s', async (type, key) => {
+  const schema = write('exact/map.proto', `syntax = "proto3"; message M { map<${type}, string> m = 1; }`);
+  const json = `{"m":{"${key}":"x"}}`;
+  expect((await recordDecoder({ cwd, schemas: [schema] }))(await encode({ schema }, json))).toContain(json);
+});

@@ -5,7 +5,7 @@
  * it can hold an id. The output shows such fields as text too, where ProtoJSON would hide an id in base64.
  */
 import { isEnum, isMessage } from '@mqlab/core/registry/protobuf/parse.ts';
-import type { Field, Type } from 'protobufjs';
+import protobuf, { type Field, type MapField, type Type } from 'protobufjs';
 import protojson from 'protobufjs/ext/protojson.js';
 import { bare, FieldError, fieldPath, isJsonObject, type JsonObject, mismatch, numberText, UUID } from './json.ts';
 import { readSchemaless, uuidBytes } from './schemaless.ts';
@@ -103,10 +103,18 @@ function messageJson(type: Type, message: JsonObject): JsonObject {
       if (!field.map) return [field.name, valueJson(field, value)];
       return [
         field.name,
-        Object.fromEntries(Object.entries(value!).map(([key, each]) => [key, valueJson(field, each)])),
+        Object.fromEntries(Object.entries(value!).map(([key, each]) => [keyText(field, key), valueJson(field, each)])),
       ];
     });
   return Object.fromEntries(entries);
+}
+
+/** protobufjs decodes a 64-bit map key to its eight bytes, and an omitted one to `0`. */
+function keyText(field: Field, key: string): string {
+  const { keyType } = field as unknown as MapField;
+  return keyType.endsWith('64') && key.length === 8
+    ? String(protobuf.util.longFromHash(key, /^(uint|fixed)/.test(keyType)))
+    : key;
 }
 
 function valueJson({ type, resolvedType }: Field, value: unknown): unknown {
