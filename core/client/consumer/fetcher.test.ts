@@ -212,12 +212,28 @@ test('a preferred read replica that is not in the metadata causes a backoff and 
   expect(requests.at(-1)!.nodeId).toBe(3);
 });
 
-test('a non-retriable fetch error is thrown first, and the next poll returns the records of other partitions', async () => {
-  const { subscription, round, scripted } = open();
-  subscription.assign([0, 1].map((partition) => ({ topic: 't', partition })));
-  for (const partition of [0, 1]) subscription.get('t', partition)!.seek(0);
-  const denied = { partitionIndex: 1, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED };
-  scripted.push({ records: batch(0, 3, 'a'), others: [denied] });
+function openPartitions(settings?: Record<string, unknown>) {
+  const opened = open(settings);
+  opened.subscription.assign([0, 1, 2].map((partition) => ({ topic: 't', partition })));
+  for (const state of opened.subscription.each()) state.seek(0);
+  return opened;
+}
+
+const denied = (partitionIndex: number) => ({ partitionIndex, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED });
+
+test('a non-retriable fetch error is thrown after the records that arrived before it, and before later ones', async () => {
+  const { round, scripted } = openPartitions({ 'max.poll.records': 2 });
+  scripted.push({ records: batch(0, 3, 'a', 'b', 'c'), others: [denied(1)] }, { partitionIndex: 2 });
+  expect([await round(), await round()]).toEqual([['a', 'b'], ['c']]);
+  scripted.push({ records: batch(3, 3, 'd') });
   await expect(round()).rejects.toThrow(/t-1/);
+  expect(await round()).toEqual(['d']);
+});
+
+test('the fetch errors of two partitions are each thrown, in order', async () => {
+  const { round, scripted } = openPartitions();
+  scripted.push({ ...denied(1), others: [denied(2), { records: batch(0, 3, 'a') }] });
+  await expect(round()).rejects.toThrow(/t-1/);
+  await expect(round()).rejects.toThrow(/t-2/);
   expect(await round()).toEqual(['a']);
 });

@@ -27,11 +27,11 @@ import type { PartitionState, Subscription } from './subscription.ts';
  */
 type PartitionAnswer = ResponseOf<typeof Fetch>['responses'][number]['partitions'][number];
 
-/** A non-retriable error that the next poll throws. */
+/** A non-retriable error of a partition. It waits in line with the records, as in Java's `FetchCollector`. */
 interface Failure {
   readonly error: ClientError;
-  /** The fetch that failed, unless the error concerns the whole request. */
-  readonly at?: { readonly state: PartitionState; readonly offset: number };
+  readonly state: PartitionState;
+  readonly nextOffset: number;
 }
 
 export class Fetcher<K, V> {
@@ -47,8 +47,10 @@ export class Fetcher<K, V> {
   private readonly busyNodes = new Set<number>();
   private readonly sessions = new Map<number, FetchSession>();
   private readonly throttledUntilMs = new Map<number, number>();
-  private readonly fetched = new Map<string, FetchedPartition>();
-  private failure: Failure | null = null;
+  /** In order of arrival. Later records queue behind an error, so steady traffic cannot hide it. */
+  private readonly fetched = new Map<string, FetchedPartition | Failure>();
+  /** The error of a whole request. The next poll throws it. */
+  private failure: ClientError | null = null;
   private failures = 0;
   bytesFetched = 0;
 
@@ -92,12 +94,9 @@ export class Fetcher<K, V> {
     take: (fetched: FetchedPartition, target: T[], countMax: number) => boolean,
     countOf: (target: readonly T[]) => number,
   ): T[] {
-    // Throw before returning buffered records. Otherwise steady traffic could delay the error indefinitely.
-    if (this.failure !== null) {
-      const { error, at } = this.failure;
-      this.failure = null;
-      if (at === undefined || (this.isAt(at.state, at.offset) && !at.state.isPaused)) throw error;
-    }
+    const { failure } = this;
+    this.failure = null;
+    if (failure !== null) throw failure;
     const target: T[] = [];
     const countMax = this.config['max.poll.records'];
     for (const [key, fetched] of this.fetched) {
@@ -106,7 +105,16 @@ export class Fetcher<K, V> {
         this.fetched.delete(key);
         continue;
       }
-      if (state.isPaused || state.isRevoking) continue;
+      if (state.isPaused || state.isRevoking) {
+        // After a resume, the partition is fetched again, and the error may be gone.
+        if ('error' in fetched) this.fetched.delete(key);
+        continue;
+      }
+      if ('error' in fetched) {
+        if (target.length > 0) return target;
+        this.fetched.delete(key);
+        throw fetched.error;
+      }
       try {
         if (!take(fetched, target, countMax - countOf(target))) this.fetched.delete(key);
       } catch (error) {
@@ -126,7 +134,7 @@ export class Fetcher<K, V> {
     if (fetched.lastEpoch >= 0) fetched.state.positionEpoch = fetched.lastEpoch;
   }
 
-  private isUsable(fetched: FetchedPartition): boolean {
+  private isUsable(fetched: FetchedPartition | Failure): boolean {
     return this.isAt(fetched.state, fetched.nextOffset);
   }
 
@@ -222,7 +230,7 @@ export class Fetcher<K, V> {
     } catch (error) {
       // A fetch is safe to retry after a connection error, but not after an unsupported version.
       const failure = connectionError(error, `fetch from broker ${nodeId}`);
-      if (failure.kind === 'UNSUPPORTED_VERSION') this.failure = { error: failure };
+      if (failure.kind === 'UNSUPPORTED_VERSION') this.failure = failure;
       session.restart();
       this.failures++;
       this.metadata.requestUpdate();
@@ -307,7 +315,7 @@ export class Fetcher<K, V> {
   }
 
   private fail(state: PartitionState, offset: number, error: ClientError): void {
-    this.failure = { error, at: { state, offset } };
+    this.fetched.set(state.key, { error, state, nextOffset: offset });
     this.delay([state]);
   }
 
