@@ -126,7 +126,7 @@ export const EXERCISES: readonly Exercise[] = [
         faults: 'dependency-error,evict,outage,poison,tombstone',
       },
     ],
-    // The checker accepts a dead letter after any failed call, and a bad record that is only skipped.
+    // The checker accepts a dead letter after a failed call, and a bad record that is only skipped.
     unmet: ({ deadLetters }) =>
       deadLetters === BAD_RECORDS ? null : { kind: 'dead-letters', actual: deadLetters, expected: BAD_RECORDS },
   },

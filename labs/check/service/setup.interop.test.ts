@@ -105,11 +105,7 @@ describe.concurrent('a service that does not work without faults', { timeout: 12
     ['other-topic', {}, /never subscribed to orders\. It asked for payments/],
     ['all-dead-letters', {}, /no message had an effect, and all went to the dead-letter topic orders\.DLT/],
     ['missing-topic', {}, /logs an error for every message[\s\S]*Unknown Topic/],
-    [
-      '',
-      { topic: undefined, send: 'echo {id} >> effects', lateTimeout: 1 },
-      /no record for them reached Kafka within 1 s/,
-    ],
+    ['', { topic: undefined, send: 'echo {id} >> effects', lateTimeout: 1 }, /none of them reached Kafka within 1 s/],
     ['no-id', {}, /no effect contains an id: --effects shows lines such as "paid"/],
     ['', { effects: 'echo no table >&2; exit 1' }, /--effects exited with code 1: no table/],
     ['', { effects: 'cat effects effects' }, /shows order-\d+ 2 times/],

@@ -60,7 +60,7 @@ export async function awaitRecords(search: Search): Promise<void> {
 function noRecord({ rig }: Search): CheckSetupError {
   const { service, lateTimeoutMs } = rig.settings;
   const problem =
-    `Without any fault, ${service} acknowledged messages, but no record for them reached Kafka within ${lateTimeoutMs / 1000} s. ` +
+    `Without any fault, ${service} acknowledged messages, but none of them reached Kafka within ${lateTimeoutMs / 1000} s. ` +
     `If a relay publishes them, run it too. Shorten its polling interval for the check, or raise --late-timeout. ${CREATE_TOPIC}`;
   return new CheckSetupError(withOutput(rig, problem));
 }
