@@ -51,10 +51,7 @@ export function checkCommand(): Command {
     flag('--ordered', 'Also check the order of the messages of each key'),
     flag('--keys <n>', 'With --ordered: the number of keys per partition (default: 1)'),
     flag('--min-concurrency <n>', 'The number of requests to {http} that must be in flight at once during a backlog'),
-    flag(
-      '--dead-letter-topic <name>',
-      'A dead-letter topic that mqlab does not recognize. Repeatable',
-    ).many(),
+    flag('--dead-letter-topic <name>', 'A dead-letter topic that mqlab does not recognize. Repeatable').many(),
     flag(
       '--reader <name=address>',
       'The address at which mqlab reads a dependency, such as one with a read-only user. Repeatable',

@@ -21,6 +21,7 @@ export {
   CheckSetupError,
   type EffectResult,
   type ServiceResult,
+  type UnjudgedWrite,
   type Violation,
   type Warning,
 } from '../check/service/result.ts';

@@ -80,6 +80,16 @@ export interface EffectResult {
   readonly observed: string;
 }
 
+/** A table, column, key pattern, topic, HTTP route or dependency that the service writes, and that is not judged. */
+export interface UnjudgedWrite {
+  readonly name: string;
+  /** `unaccounted` makes a pass `inconclusive`, until `ignore` names it. */
+  readonly status: 'set-aside' | 'unaccounted';
+  readonly reason: string;
+  /** The reason comes from its name alone. An entry in `expect` with that name overrules it. */
+  readonly isGuess: boolean;
+}
+
 export interface ServiceResult {
   /** `pass` only if every fault was tried or is listed in `outOfReach`. With `strict`, a warning alone is a `fail`. */
   readonly verdict: 'pass' | 'fail' | 'inconclusive';
@@ -88,6 +98,8 @@ export interface ServiceResult {
   /** The number of messages that the service committed to a dead-letter topic. */
   readonly deadLetters: number;
   readonly effects: readonly EffectResult[];
+  /** Everything else that the service writes. Absent only in a saved result of an earlier release. */
+  readonly unjudged?: readonly UnjudgedWrite[];
   /** `total` includes the faults that could not be tried. */
   readonly faults: { readonly tried: number; readonly total: number };
   /** The most that the service was put through. 0 means that it was not tried. */

@@ -6,6 +6,7 @@
  * - It ends with a `read` event, which also covers the messages of earlier runs.
  */
 import type { Guarantee } from '../options.ts';
+import type { Sum } from './total.ts';
 
 export interface Place {
   readonly topic: string;
@@ -64,7 +65,7 @@ export type EffectReading =
   /** `keyed` counts something that contains the id. `value` compares a final state. */
   | (Named & { readonly kind: 'keyed' | 'value'; readonly byId: Readonly<Record<string, Applied>> })
   /** A sum without ids. It has grown by `actual` since the messages in `amounts` were given. */
-  | (Named & { readonly kind: 'total'; readonly actual: number; readonly amounts: Readonly<Record<string, number>> });
+  | (Named & Sum & { readonly kind: 'total'; readonly amounts: Readonly<Record<string, number>> });
 
 export interface RequestEvent {
   readonly type: 'request';

@@ -4,8 +4,8 @@
  * A wrong "yes" costs only time. A wrong "no" can fail a correct service, so weak evidence is enough.
  */
 
+import { wordsOf } from '../words.ts';
 import { type History, isPast, type Place } from './history.ts';
-import { wordsOf } from './words.ts';
 
 /** A write that a dependency has committed. */
 export interface Write {

@@ -9,6 +9,7 @@
 import type { ViolationKind } from '../result.ts';
 import { MISSING } from '../stores/effect.ts';
 import { type EffectReading, eventsOf, finalReadOf, type History, type MessageState } from './history.ts';
+import { deviationOf } from './total.ts';
 
 /** Sums of decimals are not exact. */
 const TOLERANCE = 1e-6;
@@ -132,17 +133,17 @@ function wrongTotal(effect: EffectReading & { kind: 'total' }, complete: readonl
   const { name, amounts, actual } = effect;
   const counted = complete.filter(({ id }) => Object.hasOwn(amounts, id));
   const required = counted.filter(({ progress }) => progress === 'done' || progress === 'passed');
-  const sumOf = (ids: readonly string[]): number => ids.reduce((sum, id) => sum + amounts[id]!, 0);
-  const [least, most] = [sumOf(required.map(({ id }) => id)), sumOf(Object.keys(amounts))];
-  // A withdrawal has a negative amount.
-  const sign = Math.sign(most) || 1;
-  const slack = TOLERANCE * Math.max(1, Math.abs(most));
+  const requiredIds = new Set(required.map(({ id }) => id));
+  const amountsOf = (isRequired: boolean): number[] =>
+    Object.entries(amounts).flatMap(([id, amount]) => (requiredIds.has(id) === isRequired ? amount : []));
+  const deviation = deviationOf(effect, amountsOf(true), amountsOf(false));
+  if (deviation === undefined) return [];
   const of = (kind: ViolationKind, ids: readonly string[], expected: number): Finding[] => [
     { kind, effect: name, ids, isAnonymous: true, actual: signed(actual), expected: signed(expected) },
   ];
-  if (sign * (actual - most) > slack) return of('duplicated', Object.keys(amounts), most);
+  if (deviation.kind === 'duplicated') return of('duplicated', Object.keys(amounts), deviation.expected);
   const passed = required.filter(({ progress }) => progress === 'passed').map(({ id }) => id);
-  return passed.length > 0 && sign * (least - actual) > slack ? of('lost', passed, least) : [];
+  return passed.length > 0 ? of('lost', passed, deviation.expected) : [];
 }
 
 function signed(value: number): string {

@@ -58,6 +58,7 @@ class DetectingDecoder implements Decoder {
       }
       const request = session.readRequest(bytes);
       if (request === null) return 0;
+      if (session.database !== undefined) Object.assign(request, { database: session.database });
       requests.push(request);
       if (request.expectsResponse && !(session instanceof OpaqueSession)) {
         this.#outstanding.add(request);

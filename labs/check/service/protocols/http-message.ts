@@ -35,7 +35,7 @@ export function describeHttp(
   target: string,
   headers: Headers,
   body: Buffer,
-): Description & Pick<Request, 'readings'> {
+): Description & Pick<Request, 'readings' | 'idempotencyKey'> {
   const path = percentDecoded(target.replace(/^\w+:\/\/[^/]*/, '').replace(/[?#;].*/, ''));
   const shown = path.slice(0, 1000).replace(TOKEN_SEGMENT, '***');
   return {
@@ -44,6 +44,7 @@ export function describeHttp(
     shape: `${method} ${withoutValues(shown)}`,
     role: ROLES[method] ?? 'unknown',
     targets: [shown],
+    idempotencyKey: headers.get('idempotency-key') ?? headers.get('x-idempotency-key'),
   };
 }
 

@@ -2,6 +2,7 @@
 import { Binary, type Document, deserialize } from 'bson';
 import { Cursor } from './cursor.ts';
 import {
+  type Access,
   checkedSize,
   FRAME_BYTES_MAX,
   type Protocol,
@@ -79,7 +80,42 @@ function requestOf(bytes: Buffer, command: Document, expectsResponse: boolean): 
   const targets = typeof collection === 'string' ? [collection] : [];
   const shape = [name, ...targets].join(' ');
   const label = labelOf([shape, ...values].join(' '));
-  return { bytes, text: values.join('\n'), label, shape, role, targets, expectsResponse };
+  const accesses = accessesOf(name, command, role);
+  return {
+    bytes,
+    text: values.join('\n'),
+    label,
+    shape,
+    role,
+    targets,
+    expectsResponse,
+    accesses,
+    database: command.$db,
+  };
+}
+
+function accessesOf(verb: string, command: Document, role: Role): Access[] {
+  const name = String(command[verb]);
+  if (verb === 'bulkWrite') {
+    return (command.nsInfo as { ns: string }[]).map(({ ns }) => {
+      const dot = ns.indexOf('.');
+      return { kind: 'script', database: ns.slice(0, dot), name: ns.slice(dot + 1) };
+    });
+  }
+  if (verb === 'aggregate' && role === 'write') {
+    const { $out, $merge } = command.pipeline.at(-1);
+    const into = $out ?? $merge?.into ?? $merge;
+    return [{ kind: 'script', database: into?.db, name: String(into?.coll ?? into) }];
+  }
+  if (typeof command[verb] !== 'string' || verb.startsWith('create')) return [];
+  if (role !== 'write') return role === 'read' || role === 'delete' ? [{ kind: role, name }] : [];
+  if (verb === 'insert') return [{ kind: 'insert', name }];
+  const updates: Document[] = command.updates?.map(({ u }: Document) => u) ?? [command.update];
+  return updates.map((update) => {
+    if (Array.isArray(update)) return { kind: 'script', name };
+    const increments = Object.keys({ ...update.$inc, ...update.$mul }).map((path) => path.split('.').at(-1)!);
+    return { kind: Object.keys(update).join() === '$setOnInsert' ? 'claim' : 'set', name, increments };
+  });
 }
 
 function resultOf(reply: Document): Omit<Response, 'request'> {

@@ -10,6 +10,7 @@ const HEADER_BYTES = 4;
 const PROTOCOL_VERSION = 10;
 const CLIENT = {
   mysql: 1,
+  connectWithDb: 1 << 3,
   compress: 1 << 5,
   protocol41: 1 << 9,
   ssl: 1 << 11,
@@ -56,6 +57,7 @@ export const mysql: Protocol = {
 class MysqlSession implements Session {
   inTransaction = false;
   continuesAs?: 'tls' | 'tcp';
+  database: string | undefined;
   #offered: { readonly flags: number; readonly mariadb: number } | undefined;
   #capabilities: Capabilities | undefined;
   #sendsFile = false;
@@ -76,7 +78,7 @@ class MysqlSession implements Session {
       case COM.query:
         return this.#expect(request(this.#readQuery(cursor)), 'result');
       case COM.prepare: {
-        const prepared = newPrepared(cursor.rest().toString());
+        const prepared = newPrepared(cursor.rest().toString(), this.database);
         this.#prepared.set(LAST_PREPARED, prepared);
         return this.#expect(request(describePrepared([prepared.statement])), 'prepare', prepared);
       }
@@ -101,10 +103,13 @@ class MysqlSession implements Session {
       case COM.quit:
         return sessionRequest(bytes, 'disconnect', false);
       case COM.changeUser:
+        this.database = databaseOfLogin(cursor);
         return this.#expect(sessionRequest(bytes, 'authenticate'), 'authentication');
       case COM.ping:
         return this.#expect(sessionRequest(bytes, 'ping'), 'result');
       case COM.initDb:
+        this.database = cursor.rest().toString();
+        return this.#expect(sessionRequest(bytes, 'reset'), 'result');
       case COM.reset:
       case COM.resetConnection:
         return this.#expect(sessionRequest(bytes, 'reset'), 'result');
@@ -135,6 +140,7 @@ class MysqlSession implements Session {
       this.continuesAs = 'tls';
       return sessionRequest(bytes, 'SSLRequest', false);
     }
+    if (flags & CLIENT.connectWithDb) this.database = databaseOfLogin(cursor);
     if (flags & (CLIENT.compress | CLIENT.zstd)) this.continuesAs = 'tcp';
     return this.#expect(sessionRequest(bytes, 'connect'), 'authentication');
   }
@@ -152,7 +158,9 @@ class MysqlSession implements Session {
       readLength(cursor);
       this.#readParameters(cursor, newPrepared(''), count);
     }
-    const description = describe([[parseStatement(queryText(cursor.rest()), 'mysql'), []]]);
+    const statement = parseStatement(queryText(cursor.rest()), 'mysql', this.database);
+    this.database = statement.database;
+    const description = describe([[statement, []]]);
     // Turning autocommit on commits the open transaction.
     const commits = this.inTransaction && /^set (@@)?(session[. ])?autocommit ?= ?(1|on|true)/i.test(description.label);
     return commits ? { ...description, role: 'commit' } : description;
@@ -228,8 +236,15 @@ function packetAt(bytes: Buffer): Buffer | null {
   return bytes.length < size ? null : bytes.subarray(0, size);
 }
 
-function newPrepared(sql: string): Prepared {
-  const statement = parseStatement(sql, 'mysql');
+/** It follows the user and the authentication data. */
+function databaseOfLogin(cursor: Cursor): string | undefined {
+  cursor.cString();
+  cursor.take(readLength(cursor));
+  return cursor.rest().toString().split('\0')[0] || undefined;
+}
+
+function newPrepared(sql: string, database?: string): Prepared {
+  const statement = parseStatement(sql, 'mysql', database);
   const parameterCount = statement.parts.filter((part) => typeof part === 'number').length;
   return { statement, parameterCount, parameterTypes: [], columnTypes: [], longData: new Map() };
 }

@@ -63,6 +63,7 @@ export function isEncryptionRequest(chunk: Buffer): boolean {
 class PostgresSession implements Session {
   inTransaction = false;
   continuesAs?: 'tls';
+  database: string | undefined;
   #hasStarted = false;
   readonly #prepared = new Map<string, Prepared>();
   readonly #portals = new Map<string, Portal>();
@@ -95,6 +96,10 @@ class PostgresSession implements Session {
     if (isEncryptionRequest(packet)) return this.#expect(sessionRequest(packet, 'SSLRequest'), 'encryption');
     this.#hasStarted = true;
     if (packet.readInt32BE(4) === CANCEL_REQUEST) return sessionRequest(packet, 'CancelRequest', false);
+    const fields = packet.toString('utf8', 8).split('\0');
+    const parameter = (name: string): string | undefined =>
+      fields.find((_, at) => at % 2 === 1 && fields[at - 1] === name);
+    this.database = parameter('database') || parameter('user');
     return this.#expect(sessionRequest(packet, 'connect'), 'authentication');
   }
 

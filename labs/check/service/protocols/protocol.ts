@@ -8,6 +8,24 @@ export type ProtocolName = 'postgresql' | 'mysql' | 'redis' | 'http' | 'http2' |
  */
 export type Role = 'session' | 'begin' | 'read' | 'write' | 'delete' | 'commit' | 'rollback' | 'unknown';
 
+/**
+ * What a request does to one target.
+ *
+ * - `insert` always adds an entry, and `claim` only if its key is new. `set` may replace a value.
+ * - `script` may do anything, also to other targets. Its name may be empty.
+ * - `temporary` creates a table that only its own connection can see.
+ * - `publish` and `notify` send a message that the server does not store.
+ */
+export interface Access {
+  readonly kind: 'read' | 'insert' | 'claim' | 'set' | 'delete' | 'script' | 'temporary' | 'publish' | 'notify';
+  /** A table, a collection, a Redis key or a channel. */
+  readonly name: string;
+  /** Default: the database of the request. */
+  readonly database?: string;
+  /** The columns whose new value is computed from their old one. The empty name stands for all. */
+  readonly increments?: readonly string[];
+}
+
 export interface Request {
   /** As received. All requests of a connection, concatenated, equal its input. */
   readonly bytes: Buffer;
@@ -23,6 +41,12 @@ export interface Request {
   /** Tables, collections, Redis keys or the URL path. */
   readonly targets: readonly string[];
   readonly expectsResponse: boolean;
+  /** For HTTP: the `Idempotency-Key` header. */
+  readonly idempotencyKey?: string | undefined;
+  /** For a request to a store. */
+  readonly accesses?: readonly Access[];
+  /** The database that the connection has selected. */
+  readonly database?: string | undefined;
 }
 
 export interface Response {
@@ -60,6 +84,7 @@ export interface Decoder {
 /** The state of one connection. A method throws if the bytes are malformed, which makes the connection opaque. */
 export interface Session {
   readonly inTransaction: boolean;
+  readonly database?: string | undefined;
   /** Set when the rest of the connection is in another protocol. */
   readonly continuesAs?: 'tls' | 'tcp';
   /** Decodes the request at the start of `bytes`. Returns null, and changes no state, if it is incomplete. */

@@ -1,6 +1,7 @@
 /** Redis's RESP2 and RESP3. A request is one command. A connection that subscribes or monitors becomes opaque. */
 import { isSecretName, MASK } from './masking.ts';
 import {
+  type Access,
   checkedSize,
   type Protocol,
   type Request,
@@ -33,6 +34,11 @@ const ROLES = new Map(
 const SCRIPT = /^(EVAL|EVALSHA|FCALL)(_RO)?$/;
 /** After these, responses no longer correspond to requests one to one. */
 const UNPAIRED = /^([PS]?SUBSCRIBE|MONITOR|P?SYNC|CLIENT REPLY)\b/i;
+const KINDS: readonly (readonly [RegExp, Access['kind']])[] = [
+  [/^S?PUBLISH$/, 'publish'],
+  [/^([LR]PUSHX?|LINSERT|XADD)$/, 'insert'],
+  [/^([HM]?SETNX|SADD|PFADD|P?EXPIRE(AT)?|PERSIST)$/, 'claim'],
+];
 const LINE_BYTES_MAX = 64 * 1024;
 
 interface Frame {
@@ -59,6 +65,7 @@ export const redis: Protocol = {
 class RedisSession implements Session {
   inTransaction = false;
   continuesAs?: 'tcp';
+  database = '0';
   readonly #requests: Request[] = [];
 
   readRequest(input: Buffer): Request | null {
@@ -67,6 +74,7 @@ class RedisSession implements Session {
     if (frame === null) return null;
     const [first, ...args] = frame.leaves.map(textOfBytes);
     const request = requestOf(input.subarray(0, frame.size), first!.toUpperCase(), args);
+    if (/^(SELECT|RESET)$/.test(request.shape)) this.database = args[0] ?? '0';
     if (UNPAIRED.test(`${first} ${args[0]}`)) this.continuesAs = 'tcp';
     if (/^(MULTI|EXEC|DISCARD|RESET)$/.test(request.shape)) this.inTransaction = request.shape === 'MULTI';
     this.#requests.push(request);
@@ -88,6 +96,7 @@ class RedisSession implements Session {
 
 function requestOf(bytes: Buffer, command: string, args: readonly string[]): Request {
   const role = ROLES.get(command) ?? 'unknown';
+  if (command === 'SCRIPT') return { ...sessionRequest(bytes, command), accesses: selectsOf(args[1]) };
   if (role === 'session') return sessionRequest(bytes, command);
   const isScript = SCRIPT.test(command);
   const targets = isScript ? args.slice(2, 2 + Number(args[1])) : keysOf(command, args);
@@ -100,8 +109,29 @@ function requestOf(bytes: Buffer, command: string, args: readonly string[]): Req
     shape: [command, ...new Set(targets.map(withoutValues))].join(' '),
     role,
     targets,
+    accesses: accessesOf(command, args, role, targets),
     expectsResponse: true,
   };
+}
+
+function accessesOf(command: string, args: readonly string[], role: Role, keys: readonly string[]): Access[] {
+  const of = (kind: Access['kind'], names = keys): Access[] => names.map((name) => ({ kind, name }));
+  const kind = KINDS.find(([pattern]) => pattern.test(command))?.[1];
+  const isTrimming = command === 'XADD' && args.slice(1, 3).some((each) => /^(maxlen|minid)$/i.test(each));
+  if (kind !== undefined) return [...of(kind), ...(isTrimming ? of('delete') : [])];
+  if (role === 'unknown') return [...of('script', ['', ...keys]), ...selectsOf(args[0])];
+  if (role !== 'write') return role === 'delete' || role === 'read' ? of(role) : [];
+  const increments = /INCR|DECR|APPEND/.test(command) ? [command.startsWith('H') ? (args[1] ?? '') : ''] : [];
+  return keys.map((name) => ({ kind: 'set', name, increments }));
+}
+
+/** The databases that a Lua script selects. */
+function selectsOf(script = ''): Access[] {
+  return [...script.matchAll(/call\(\s*["']select["']\s*,\s*["']?(\d+)/gi)].map(([, database]) => ({
+    kind: 'script',
+    name: '',
+    database,
+  }));
 }
 
 function keysOf(command: string, args: readonly string[]): readonly string[] {

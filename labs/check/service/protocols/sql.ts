@@ -4,7 +4,7 @@
  * Invariant: a statement that may write is never `read` or `session`.
  */
 import { mentionsSecret } from './masking.ts';
-import { type Request, type Role, strongest } from './protocol.ts';
+import { type Access, type Request, type Role, strongest } from './protocol.ts';
 import { LABEL_CHARACTERS_MAX, labelOf } from './text.ts';
 
 export type Dialect = 'postgresql' | 'mysql';
@@ -13,6 +13,9 @@ export interface Statement {
   readonly sql: string;
   readonly role: Role;
   readonly targets: readonly string[];
+  readonly accesses: readonly Access[];
+  /** The database that is selected after it. */
+  readonly database: string | undefined;
   readonly shape: string;
   /** The text without comments, split at the placeholders. A number is the index of a parameter. */
   readonly parts: readonly (string | number)[];
@@ -20,7 +23,7 @@ export interface Statement {
 
 /** A decoded parameter. Numbers are kept as text, so that none loses digits. */
 export type Value = { readonly text: string; readonly isNumber: boolean } | null;
-export type Description = Pick<Request, 'text' | 'label' | 'shape' | 'role' | 'targets'>;
+export type Description = Pick<Request, 'text' | 'label' | 'shape' | 'role' | 'targets' | 'accesses'>;
 
 const NUMBER = String.raw`(?<![\w$])(?:0x[\da-f]+|\d+(?:\.\d+)?(?:e[+-]?\d+)?)\b`;
 const ESCAPED = String.raw`'(?:[^'\\]+|\\[^]|'')*(?:'|\\?$)`;
@@ -53,10 +56,12 @@ const BY_KEYWORD: readonly (readonly [RegExp, Role])[] = [
 const IDENTIFIER = String.raw`(?:"[^"]+"|\x60[^\x60]+\x60|[\p{L}_][\p{L}\d_$]*)`;
 const TABLE = String.raw`\s+(?:only\s+|if (?:not )?exists\s+)?(${IDENTIFIER}(?:\.${IDENTIFIER})*)`;
 const WRITTEN = new RegExp(
-  String.raw`\b(?:into|(?<!\b(?:for|do|key|then|on) )update(?: ignore)?|delete from|truncate(?: table)?|table|^copy)${TABLE}`,
+  String.raw`\b(?:into(?: table)?|^(?:insert|replace)(?: ignore)?(?! (?:into|ignore|delayed|\w+_priority)\b)|(?<!\b(?:for|do|key|then|on) )update(?: low_priority)?(?: ignore)?|delete from|truncate(?: table)?|table|^copy)${TABLE}`,
   'giu',
 );
 const READ = new RegExp(String.raw`\b(?:from|join)${TABLE}`, 'giu');
+const QUALIFIER = new RegExp(String.raw`(?<![\p{L}\d_$])(${IDENTIFIER})\.`, 'gu');
+const ASSIGNED = new RegExp(String.raw`(?:\bset |\bkey update |, ?)((?:${IDENTIFIER}\.)*${IDENTIFIER}) ?=`, 'giu');
 const CATALOG = /^(pg_|information_schema\.|performance_schema\.|dual$)/i;
 /** Keywords that precede a parenthesis, and built-in functions without side effects. */
 const HARMLESS_CALLS = new Set(
@@ -71,7 +76,8 @@ const HARMLESS_CALLS = new Set(
   to_regtype to_regclass format_type`.split(/\s+/),
 );
 
-export function parseStatement(sql: string, dialect: Dialect): Statement {
+/** @param selected For MySQL: the database of unqualified tables. */
+export function parseStatement(sql: string, dialect: Dialect, selected?: string): Statement {
   const parts: (string | number)[] = [''];
   let bare = '';
   let at = 0;
@@ -97,7 +103,60 @@ export function parseStatement(sql: string, dialect: Dialect): Statement {
   const role = strongest(statements.map((each) => roleOf(each, dialect)));
   const written = statements.flatMap((each) => tablesOf(each, WRITTEN, dialect));
   const targets = written.length > 0 ? written : tablesOf(bare, READ, dialect);
-  return { sql, role, targets: [...new Set(targets)], shape: shapeOf(bare), parts };
+  let database = selected;
+  const accesses = statements.flatMap((each) => {
+    database = /^use\b ?`?([^`]+)/i.exec(each)?.[1] ?? database;
+    return accessesOf(each, dialect).map((access) => ({ database, ...access }));
+  });
+  return { sql, role, targets: [...new Set(targets)], accesses, database, shape: shapeOf(bare), parts };
+}
+
+function accessesOf(statement: string, dialect: Dialect): Access[] {
+  const role = roleOf(statement, dialect);
+  const of = (kind: Access['kind'], name: string): Access => {
+    const [database, table] = name.split('.');
+    return dialect === 'mysql' && table !== undefined ? { kind, database, name: table } : { kind, name };
+  };
+  if (/^notify /i.test(statement)) return [{ kind: 'notify', name: statement.split(/[ ,]/)[1]! }];
+  if (/^create (\w+ )?temp(orary)? /i.test(statement))
+    return tablesOf(statement, WRITTEN, dialect).map((name) => of('temporary', name));
+  if (/^(create|alter|drop|lock|unlock|grant|comment|analyze|vacuum)\b/i.test(statement)) return [];
+  const reads = tablesOf(statement, READ, dialect).map((name) => of('read', name));
+  if (!/write|delete|unknown/.test(role)) return role === 'read' ? reads : [];
+  // A routine or a joined table may be in another database. A table alias is harmless, because no database has its name.
+  const databases = dialect === 'mysql' ? tablesOf(statement, QUALIFIER, dialect) : [];
+  const others = [...new Set(databases)].map((database): Access => ({ kind: 'read', database, name: '' }));
+  if (role === 'unknown') return [{ kind: 'script', name: '' }, ...others];
+  // A statement with common table expressions has several writes.
+  const writes = statement.split(/(?<=[()] ?)(?=(?:insert into|update|delete from) )/i).flatMap((clause) => {
+    const increments = incrementsOf(clause, dialect);
+    return tablesOf(clause, WRITTEN, dialect).map((name) => ({ ...of(kindOf(clause), name), increments }));
+  });
+  return [...writes, ...reads, ...others];
+}
+
+function kindOf(clause: string): Access['kind'] {
+  if (/^(delete|truncate)\b/i.test(clause)) return 'delete';
+  if (/^(replace|merge|upsert)\b|\bupdate\b/i.test(clause)) return 'set';
+  return /^insert ignore\b|\bdo nothing\b|\bnot exists\b/i.test(clause) ? 'claim' : 'insert';
+}
+
+/** The columns that occur in their own assignment, next to an operator. */
+function incrementsOf(clause: string, dialect: Dialect): string[] {
+  const assignments = [...clause.matchAll(ASSIGNED)];
+  return assignments.flatMap(({ 0: start, index }, at) => {
+    const path = tablesOf(start, ASSIGNED, dialect)[0]!.toLowerCase();
+    const column = path.slice(path.lastIndexOf('.') + 1);
+    const [value = ''] = clause
+      .slice(index + start.length, assignments[at + 1]?.index)
+      .toLowerCase()
+      .replace(/\bexcluded\.[^ +,)-]+|\bvalues ?\([^)]*\)/g, '')
+      .split(/ (?:where|returning) /);
+    const names = [...value.matchAll(new RegExp(IDENTIFIER, 'gu'))].map(([name]) => name.replace(/["`]/g, ''));
+    return names.includes(column) && /[+*]|-(?!>)|\|\||concat|add|append/.test(value.replaceAll(column, ''))
+      ? column
+      : [];
+  });
 }
 
 function roleOf(statement: string, dialect: Dialect): Role {
@@ -141,6 +200,7 @@ export function describe(executions: readonly (readonly [Statement, readonly Val
     shape: [...new Set(executions.map(([{ shape }]) => shape))].join('; '),
     role,
     targets: [...new Set(executions.flatMap(([statement]) => statement.targets))],
+    accesses: [...new Set(executions.flatMap(([statement]) => statement.accesses))],
   };
 }
 

@@ -102,6 +102,7 @@ export function resultOf(
       ...each,
       observed: mask(each.observed),
     })),
+    unjudged: rig.accounts.rows.map((each) => ({ ...each, name: mask(each.name) })),
     faults: { tried, total },
     limits: {
       outageSeconds: secondsOf(outageMs),

@@ -1,7 +1,7 @@
 /** The result as JUnit XML, with one test case per fault. */
 import { escapeXml } from '@mqlab/reports/escape.ts';
 import type { ServiceResult, TriedFault, Violation } from '../result.ts';
-import { completed, limitsLine, violationLine } from './wording.ts';
+import { completed, limitsLine, unjudgedLines, violationLine } from './wording.ts';
 
 export function junitOf(given: ServiceResult): string {
   const result = completed(given);
@@ -20,6 +20,7 @@ export function junitOf(given: ServiceResult): string {
   const notes = [
     ...result.commands,
     limitsLine(result),
+    ...unjudgedLines(result).map((line) => line.join(': ')),
     ...result.warnings.map(({ kind, text, fix }) => `Warning (${kind}): ${text} ${fix}`),
   ];
   const strict = verdict === 'fail' && violations.length === 0 ? result.warnings : [];

@@ -14,6 +14,7 @@ import {
   headline,
   limitsLine,
   timeLine,
+  unjudgedLines,
   violationLine,
 } from './wording.ts';
 
@@ -79,6 +80,7 @@ function markdownOf(result: ServiceResult, name: string): string {
             effectRows(result).map((row) => row.map(markdownText)),
           ),
         ]),
+    ...unjudgedLines(result).map(([status, text]) => `**${status}.** ${markdownText(text)}`),
     ...violations.flatMap((violation) => [
       `## What happened${violations.length > 1 ? `: ${violation.kind}` : ''}`,
       `![Sequence diagram of the steps below](${chartPathOf(name, violation, result)})`,

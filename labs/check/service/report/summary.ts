@@ -12,10 +12,12 @@ import {
   headline,
   limitsLine,
   timeLine,
+  unjudgedLines,
   violationLine,
 } from './wording.ts';
 
 const WIDTH = 110;
+const STATUS_WIDTH = 13;
 const NAME_WIDTH = 8;
 
 export function summaryLines(given: ServiceResult, report: string): string[] {
@@ -35,6 +37,7 @@ export function summaryLines(given: ServiceResult, report: string): string[] {
       ? violations.map((each) => violationLines(result, each))
       : [[hanging(`${verdict.toUpperCase()}  `, headline(result))]]),
     tableLines(result),
+    unjudgedLines(result).map(([status, text]) => hanging(status.padEnd(STATUS_WIDTH), text)),
     warnings.flatMap(({ kind, text, fix }) => [field('Warning', `${kind}: ${text}`), field('', fix)]),
     isFail || tried === '' ? [] : ['Tried', hanging('  ', tried)],
     isFail || points.length === 0 ? [] : ['Requests', ...points],

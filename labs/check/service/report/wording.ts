@@ -1,9 +1,11 @@
 /** The sentences that the terminal, the reports and the JUnit file share. */
+import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { groupBy } from '../group-by.ts';
 import type { ServiceResult, Violation } from '../result.ts';
 import { counted } from '../rig/effect-source.ts';
 
 const IDS_SHOWN_MAX = 3;
+const NAMES_SHOWN_MAX = 20;
 const VERBS = {
   lost: 'lost',
   duplicated: 'duplicated',
@@ -90,6 +92,22 @@ export function effectRows({ effects, verdict, faults }: ServiceResult): string[
     expected.replaceAll('-', ' '),
     isPartial && observed.endsWith(' once') ? `${observed} so far` : observed,
   ]);
+}
+
+/** One line for each reason why something is not judged. */
+export function unjudgedLines({ unjudged = [] }: ServiceResult): [status: string, text: string][] {
+  return [...groupBy(unjudged, ({ status, reason, isGuess }) => `${status} ${reason} ${isGuess}`).values()].map(
+    (rows) => {
+      const { name, status, reason, isGuess } = rows[0]!;
+      const names = rows.slice(0, NAMES_SHOWN_MAX).map((each) => each.name);
+      const more = rows.length > names.length ? ` and ${rows.length - names.length} more` : '';
+      const guess = `, judging by the name. If it counts messages, add --expect ${shellQuoted(`${name}=exactly-once`)}`;
+      return [
+        status === 'unaccounted' ? 'Unaccounted' : 'Set aside',
+        `${names.join(', ')}${more}: ${reason}${isGuess ? guess : ''}.`,
+      ];
+    },
+  );
 }
 
 /** For example `kill-after at REDIS_ADDR#1, OffsetCommit#1`. */

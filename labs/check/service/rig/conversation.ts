@@ -9,6 +9,7 @@ import type { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import type { Event, EventData } from '../judge/history.ts';
 import { isErrorLine, shortLogLine } from '../log-line.ts';
 import type { ProtocolName, Role } from '../protocols/protocol.ts';
+import { Wire } from '../stores/wire.ts';
 import type { Instance } from './instance.ts';
 import type { Message, Messages } from './messages.ts';
 import { Offsets } from './offsets.ts';
@@ -85,8 +86,6 @@ export interface Traits {
   /** The dependencies that must be allowed to negotiate TLS. */
   readonly encryptedDependencies: Set<string>;
   readonly protocols: Map<string, ProtocolName>;
-  /** By dependency: the tables and keys that it has written. */
-  readonly touched: Map<string, Set<string>>;
   /** Of its last Produce request. */
   producer: { readonly acks: number; readonly isIdempotent: boolean; readonly isTransactional: boolean } | null;
   /** It has written to a dependency after it sent a message on, or for no message. */
@@ -103,6 +102,7 @@ export interface Traits {
 export class Conversation {
   readonly messages: Messages;
   readonly offsets: Offsets;
+  readonly wire: Wire;
   readonly traits: Traits = {
     clientNames: new Set(),
     groups: new Set(),
@@ -116,7 +116,6 @@ export class Conversation {
     polledDependencies: new Set(),
     encryptedDependencies: new Set(),
     protocols: new Map(),
-    touched: new Map(),
     producer: null,
     tracksOutput: false,
     startsAtEnd: false,
@@ -134,7 +133,7 @@ export class Conversation {
   /** Turns a record's key or value into text in which ids can be found. */
   decode: (bytes: Buffer) => string = String;
   /** Called for each HTTP request that a dependency has accepted. */
-  onHttpCall: (channel: string, shape: string, text: string) => void = () => {};
+  onHttpCall: (channel: string, shape: string, text: string, key?: string) => void = () => {};
   /** Called for each message in a Produce request that goes to the broker. */
   onProduce: (instance: Instance, topic: string, message: Message) => void = () => {};
   history: Event[] = [];
@@ -165,6 +164,7 @@ export class Conversation {
   /** @param inputs The topics that mqlab writes to. With `--send` there is none. */
   constructor(messages: Messages, partitions: number, inputs: readonly string[] = ['']) {
     this.messages = messages;
+    this.wire = new Wire(messages);
     this.offsets = new Offsets(inputs, partitions);
     this.#topic = inputs[0] ?? '';
   }

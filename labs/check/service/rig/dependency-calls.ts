@@ -4,6 +4,7 @@
  * A request concerns the messages whose ids it contains. One without an id follows the last request or response with
  * ids: that of its connection inside a transaction, and otherwise that of the instance.
  */
+import { createHash } from 'node:crypto';
 import type { RequestEvent } from '../judge/history.ts';
 import type { Write } from '../judge/holding.ts';
 import type { Decoder, Request, Response, Role } from '../protocols/protocol.ts';
@@ -21,7 +22,7 @@ const IDLE_MS = 400;
 /** Migrations and caches run until shortly after an instance is ready. */
 const WARM_UP_MS = 1000;
 const WRITES_MAX = 50;
-const TOUCHED_MAX = 20_000;
+const UNCOMMITTED_MAX = 20_000;
 /** Weakest first. */
 const ROLES: readonly Role[] = ['session', 'begin', 'read', 'rollback', 'unknown', 'write', 'delete', 'commit'];
 
@@ -75,6 +76,7 @@ export class DependencyCalls {
       return 'pass';
     }
     conversation.traits.protocols.set(name, protocol);
+    for (const each of all) if (this.#isOpaque || !each.expectsResponse) conversation.wire.note(name, protocol, each);
     const role = ROLES.findLast((each) => all.some((request) => request.role === each))!;
     const isLabeled =
       this.#isOpaque && (this.requested.length > 0 || conversation.traits.readableDependencies.has(name));
@@ -118,18 +120,21 @@ export class DependencyCalls {
     if (event !== undefined && !event.isError)
       Object.assign(event, { outcome, isError, respondedAtMs: performance.now() });
     const found = this.#onText(text, messages);
+    if (!isError && request.accesses) conversation.wire.note(name, this.#decoder.protocol, request);
     if (isError || ['session', 'begin', 'read', 'rollback'].includes(request.role)) return;
     if (this.#decoder.protocol === 'http' || this.#decoder.protocol === 'http2') {
-      if (/^[123]/.test(outcome))
-        conversation.onHttpCall(name, request.shape, effectTextOf(request, conversation.messages));
+      const effect = effectTextOf(request, conversation.messages);
+      // HTTP defines PUT and DELETE as idempotent.
+      const isIdempotent = /^(PUT|DELETE) /.test(request.shape) && conversation.messages.in(effect).length > 0;
+      const key =
+        request.idempotencyKey ?? (isIdempotent ? createHash('sha1').update(effect).digest('base64') : undefined);
+      if (/^[123]/.test(outcome)) conversation.onHttpCall(name, request.shape, effect, key);
       for (const message of messages) message.outputAtMs = performance.now();
       return;
     }
-    const touched = conversation.traits.touched.get(name) ?? new Set();
-    for (const target of request.targets) if (touched.size < TOUCHED_MAX) touched.add(target);
-    conversation.traits.touched.set(name, touched);
     if (request.role === 'commit' && request.targets.length === 0) return;
-    if (this.#uncommitted.length < TOUCHED_MAX) this.#uncommitted.push({ messages: [...messages, ...found], request });
+    if (this.#uncommitted.length < UNCOMMITTED_MAX)
+      this.#uncommitted.push({ messages: [...messages, ...found], request });
   }
 
   /** A poller learns its messages from a response. Returns those. */

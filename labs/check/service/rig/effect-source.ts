@@ -30,8 +30,8 @@ export interface EffectSource {
   isValue?: boolean;
   /** For a sequence: the text of an entity's effects without faults. */
   finalText?: string;
-  /** Its guarantee is `at-least-once`, unless `--expect` has another for all effects (`default`) or for it (`named`). */
-  readonly allowsDuplicates?: 'default' | 'named';
+  /** Its guarantee is `at-least-once`, unless `--expect` has another. */
+  readonly allowsDuplicates?: 'default';
   /** It looks like an audit table or an attempt counter. */
   readonly isBookkeeping?: boolean;
   /**

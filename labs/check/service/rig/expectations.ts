@@ -4,9 +4,9 @@ import type { EffectSource } from './effect-source.ts';
 import { literal } from './id-pattern.ts';
 import type { Settings } from './setup.ts';
 
-/** `accounts` also names `accounts.balance`, and `invoices` also names `topic invoices`. */
+/** `accounts` also names `accounts.balance` and `accounts (sum)`, and `invoices` also names `topic invoices`. */
 export function names(pattern: string, name: string): boolean {
-  return new RegExp(`^(topic )?${literal(pattern).replaceAll('\\*', '.*')}(\\..*)?$`, 'i').test(name);
+  return new RegExp(`^(topic )?${literal(pattern).replaceAll('\\*', '.*')}([.[].*| \\(.*)?$`, 'i').test(name);
 }
 
 export function isIgnored(name: string, { ignore }: Settings): boolean {
@@ -17,6 +17,6 @@ export function guaranteeOf(name: string, settings: Settings, lenient?: EffectSo
   const named = [...settings.expectations].findLast(([pattern]) => pattern !== '*' && names(pattern, name));
   if (named !== undefined) return named[1];
   const { expect, expectations } = settings;
-  const isLenient = lenient === 'named' || (lenient === 'default' && !expectations.has('*'));
+  const isLenient = lenient === 'default' && !expectations.has('*');
   return isLenient && expect === 'exactly-once' ? 'at-least-once' : expect;
 }

@@ -30,7 +30,7 @@ export interface StubParts {
   readonly stubs?: Readonly<Record<string, StubOptions>> | undefined;
   decode?(bytes: Buffer): string;
   /** Called for each request that changes something. `route` is its method and its path without ids. */
-  onCall?(route: string, text: string): void;
+  onCall?(route: string, text: string, key?: string): void;
   /** A request was ignored, because `earlier` had used its key. */
   onKeyReused?(messages: readonly Message[], earlier: Message): void;
 }
@@ -56,7 +56,8 @@ export async function httpEffects(messages: Messages, parts: StubParts = {}): Pr
     if (earlier !== undefined) return void (found.includes(earlier) || parts.onKeyReused?.(found, earlier));
     if (key !== undefined && found.length > 0 && keys.size < KEYS_MAX) keys.set(scopedKey, found[0]!);
     effects.add({ text });
-    if (!isRead(request)) parts.onCall?.(`${request.method} ${pathWithoutIds(request.url!, messages)}`, text);
+    if (!isRead(request))
+      parts.onCall?.(`${request.method} ${pathWithoutIds(request.url!, messages)}`, text, key && scopedKey);
   };
 
   const serve = async (request: Request, response: Response): Promise<void> => {

@@ -9,6 +9,7 @@ import { resolve } from 'node:path';
 import { type InputRecord, readInput } from '../../../kit/records-file/input.ts';
 import type { Place } from '../judge/history.ts';
 import type { Write } from '../judge/holding.ts';
+import type { Lens } from '../stores/collection.ts';
 import { IdPattern, similarId } from './id-pattern.ts';
 import type { Settings, Step } from './setup.ts';
 import { fieldsOf, fill, withId } from './templates.ts';
@@ -60,7 +61,8 @@ const AMBIGUOUS_ID = /^(\d{1,4}|.{0,3})$/;
 /** Consecutive messages of a partition share a key, so that one can overtake another. */
 const MESSAGES_PER_KEY = 3;
 
-export class Messages {
+export class Messages implements Lens {
+  readonly entities: ReadonlySet<string>;
   /** The templates for a step that has none. */
   defaultMessage = DEFAULT_MESSAGE;
   defaultKey = '{id}';
@@ -77,6 +79,11 @@ export class Messages {
   private constructor(settings: Settings, input: readonly InputRecord[]) {
     this.#settings = settings;
     this.#input = input;
+    const records = input.map(({ value }) => fieldsOf(value));
+    const varying = Object.keys(records[0] ?? {}).filter((field) =>
+      records.some((each) => each[field] !== records[0]![field]),
+    );
+    this.entities = new Set(records.flatMap((each) => varying.flatMap((field) => each[field] ?? [])));
   }
 
   static async open(settings: Settings): Promise<Messages> {
@@ -94,6 +101,11 @@ export class Messages {
 
   get(id: string): Message | undefined {
     return this.#byId.get(id);
+  }
+
+  /** The next messages reuse the last records of the input file, with new ids. */
+  rewind(records: number): void {
+    this.#inputAt = Math.max(0, this.#inputAt - records);
   }
 
   next(partition: number): Message {
@@ -158,6 +170,10 @@ export class Messages {
   /** Each message once, in the order of the text. */
   in(text: string): Message[] {
     return this.#pattern.find(text).map((id) => this.#byId.get(id)!);
+  }
+
+  find(text: string): string[] {
+    return this.#pattern.find(text);
   }
 
   /** The text with `{id}` in place of each id. */

@@ -1,6 +1,7 @@
 /** Reads the effects, and finds the messages that they belong to. */
 import type { Applied } from '../judge/history.ts';
 import { mayBeHeld } from '../judge/holding.ts';
+import { deviationOf } from '../judge/total.ts';
 import { counted, type Effect, type EffectSource, nameOf } from './effect-source.ts';
 import { guaranteeOf } from './expectations.ts';
 import { isChangelog } from './kafka-bodies.ts';
@@ -27,13 +28,20 @@ export async function readEffects(rig: Rig): Promise<Readings> {
   await rig.stores?.refresh();
   for (const source of rig.sources) readings.set(source, await readingOf(source, rig));
   await rig.readDeadLetters();
+  for (const total of rig.totals.effects) await total.refresh?.();
   const growth = rig.totals.growth();
   const due = [...rig.totals.open].filter((each) => isDue(each) && !lacksEffect(each, readings, rig));
   const isShort = (messages: readonly Message[]): boolean =>
     [...growth].some(([total, actual]) => {
-      const expected = messages.reduce((sum, each) => sum + total.amountOf(each), 0);
+      const required = new Set(messages);
+      const optional = [...rig.totals.open].filter((each) => !required.has(each));
+      const deviation = deviationOf(
+        { actual, error: total.error?.() },
+        messages.map(total.amountOf),
+        optional.map(total.amountOf),
+      );
       const isRequired = guaranteeOf(total.name, rig.settings) !== 'at-most-once';
-      return isRequired && (expected - actual) / (expected || Infinity) > TOLERANCE;
+      return isRequired && deviation?.kind === 'lost';
     });
   const unheld = growth.size === 0 ? [] : due.filter((each) => !isHeld(each, readings, rig));
   return Object.assign(readings, { growth, shortfall: { withHeld: isShort(due), withoutHeld: isShort(unheld) } });

@@ -14,14 +14,16 @@ import { NO_ROUTINE, type Routine } from '../judge/holding.ts';
 import { maskSecrets } from '../protocols/masking.ts';
 import { CheckSetupError } from '../result.ts';
 import { fillCommand } from '../shell/fill-command.ts';
+import { Accounts } from './accounts.ts';
 import { Cluster } from './cluster.ts';
 import { openCommandProxy } from './command-proxy.ts';
 import { Conversation } from './conversation.ts';
 import { DeadLetters } from './dead-letters.ts';
-import { CollectedEffects, type EffectSource } from './effect-source.ts';
+import { CollectedEffects, type EffectSource, nameOf } from './effect-source.ts';
 import { commandEffects, functionEffects, topicEffects } from './effects.ts';
 import { type Encoding, openEncoding } from './encoding.ts';
 import { type Addresses, addressesOf, environmentOf, uses } from './environment.ts';
+import { HttpRoutes } from './http-routes.ts';
 import { type HttpStub, httpEffects } from './http-stub.ts';
 import type { Instance } from './instance.ts';
 import { HTTP_CHANNEL, launch, type Surroundings } from './launch.ts';
@@ -35,7 +37,6 @@ import { Totals } from './totals.ts';
 
 const TICK_MS = 15;
 const COMMAND_MS_MAX = 60_000;
-const HTTP_ROUTES_MAX = 100;
 const FRAMEWORKS = [
   ['spring', /:: Spring Boot ::|springframework\.kafka|\bo\.s\.k\./],
   ['nest', /\[Nest\]/],
@@ -51,8 +52,8 @@ export class Rig implements Surroundings {
   /** The effects that contain ids, and those that do not. */
   readonly sources: EffectSource[] = [];
   readonly totals = new Totals();
-  /** By route, the HTTP calls that may turn out to be effects. */
-  readonly httpCalls = new Map<string, EffectSource & CollectedEffects>();
+  readonly accounts: Accounts;
+  readonly httpRoutes: HttpRoutes;
   readonly startedAtMs = performance.now();
   /** In the order in which they were started. An instance is removed when it has left its group. */
   readonly instances: Instance[] = [];
@@ -94,6 +95,8 @@ export class Rig implements Surroundings {
     );
     this.deadLetters = new DeadLetters(settings, this.conversation);
     this.conversation.onProduce = (instance, topic, message) => this.deadLetters.onProduce(instance, topic, message);
+    this.accounts = new Accounts(settings.ignore);
+    this.httpRoutes = new HttpRoutes(messages);
     this.processes = new Processes(settings.cwd);
     this.#secrets = secretsOf(settings);
   }
@@ -211,6 +214,16 @@ export class Rig implements Surroundings {
     return this.prepare('--reset', this.settings.reset);
   }
 
+  /** Stops judging some effects, and returns their names. */
+  dropEffects(isDropped: (name: string) => boolean): string[] {
+    const drop = <T>(list: T[], nameIn: (each: T) => string): string[] =>
+      list
+        .splice(0, list.length, ...list.filter((each) => !isDropped(nameIn(each))))
+        .map(nameIn)
+        .filter(isDropped);
+    return [...drop(this.sources, nameOf), ...drop(this.totals.effects, ({ name }) => name)];
+  }
+
   /** Hides passwords in text that is shown to people. */
   mask(text: string): string {
     return maskSecrets(text, this.#secrets);
@@ -272,29 +285,18 @@ export class Rig implements Surroundings {
       this.http = await httpEffects(conversation.messages, {
         stubs,
         decode: conversation.decode,
-        onCall: (route, text) => effectsHttp || this.#onHttpCall(route, text, 'default'),
+        onCall: (route, text, key) => effectsHttp || this.httpRoutes.add(route, text, key),
         onKeyReused: (messages, { id: by }) =>
           conversation.note(HTTP_CHANNEL, { type: 'key-reused', ids: messages.map(({ id }) => id), by }),
       });
       this.#closers.push(() => this.http!.close!());
       if (effectsHttp) this.sources.push(this.http);
     }
+    conversation.onHttpCall = (channel, shape, text, key) =>
+      channel !== HTTP_CHANNEL && this.httpRoutes.add(`${channel} ${shape}`, text, key);
     if (!settings.isAutomatic) return;
-    // Only the real service knows whether a repeated request has an effect.
-    conversation.onHttpCall = (channel, shape, text) =>
-      channel !== HTTP_CHANNEL &&
-      this.#onHttpCall(`${channel} ${conversation.messages.generalize(shape)}`, text, 'named');
     this.stores = await (await import('./stores.ts')).Stores.open(settings, conversation);
     this.#closers.push(() => this.stores!.close());
-  }
-
-  #onHttpCall(path: string, text: string, allowsDuplicates: 'default' | 'named'): void {
-    if (!this.settings.isAutomatic || this.conversation.messages.in(text).length === 0) return;
-    const route = path.replace(/(?<=\/)(\d+|[\da-f-]{16,})(?=\/|$)/gi, '*');
-    if (!this.httpCalls.has(route) && this.httpCalls.size < HTTP_ROUTES_MAX) {
-      this.httpCalls.set(route, Object.assign(new CollectedEffects(route, route, 'request'), { allowsDuplicates }));
-    }
-    this.httpCalls.get(route)?.add({ text });
   }
 
   async #close(): Promise<void> {

@@ -1,6 +1,15 @@
 /** The databases that mqlab reads itself, and the effects that it has learned in them. */
 import { resolve } from 'node:path';
-import { measure, type StateEffect } from '../stores/learn.ts';
+import { audit } from '../stores/audit.ts';
+import {
+  type Batch,
+  type Learned,
+  type LearnOptions,
+  learn,
+  type Masked,
+  measure,
+  type StateEffect,
+} from '../stores/learn.ts';
 import { collectionOf, type Lens, type Snapshot, State, type StoreTarget } from '../stores/state.ts';
 import type { Conversation } from './conversation.ts';
 import type { EffectSource } from './effect-source.ts';
@@ -19,15 +28,12 @@ export class Stores {
   latest: Snapshot = { collections: [] };
   readonly #state: State;
   readonly #lens: Lens;
+  #learned: (Learned & { readonly batches: readonly Batch[] }) | undefined;
 
-  private constructor(state: State, { messages, traits }: Conversation) {
+  private constructor(state: State, { messages }: Conversation) {
     this.#state = state;
     this.unread = state.unread;
-    this.#lens = {
-      find: (text) => messages.in(text).map(({ id }) => id),
-      generalize: (text) => messages.generalize(text),
-      touched: traits.touched,
-    };
+    this.#lens = messages;
   }
 
   /** @throws CheckSetupError if a store cannot be read. */
@@ -36,14 +42,35 @@ export class Stores {
     const env = Object.assign({}, readerEnv, process.env, ...services.toReversed().map((each) => each.env));
     const targets: StoreTarget[] = [
       // The service's credentials must not override those of a reader.
-      ...dependencies.map(({ name, text }) => ({ name, text: readers[name] ?? text, env: name in readers ? {} : env })),
+      ...dependencies.map(({ name, text, database }) => ({
+        name,
+        database,
+        text: readers[name] ?? text,
+        env: name in readers ? {} : env,
+      })),
       ...sqlite.map((path) => ({ name: path, text: resolve(cwd, path), kind: 'sqlite' as const, env })),
     ];
-    return new Stores(await State.open(targets, cwd), conversation);
+    return new Stores(await State.open(targets, cwd, conversation.messages, conversation.wire), conversation);
   }
 
-  async refresh(): Promise<Snapshot> {
-    const snapshot = await this.#state.snapshot(this.#lens);
+  /** Including those that are no longer judged. */
+  get effects(): readonly StateEffect[] {
+    return this.#learned?.effects ?? [];
+  }
+
+  learn(batches: readonly Batch[], options: LearnOptions): Learned {
+    this.#learned = { ...learn(batches, options), batches };
+    return this.#learned;
+  }
+
+  /** What the latest snapshot shows, and learning did not. */
+  audit(): Masked[] {
+    return this.#learned === undefined ? [] : audit(this.#learned.batches, this.#learned, this.latest);
+  }
+
+  /** See `State.snapshot`. */
+  async refresh(isThorough = false): Promise<Snapshot> {
+    const snapshot = await this.#state.snapshot(isThorough);
     const tables = await Promise.all(
       this.tables.map(async (source) => collectionOf(`${source.name} (latest)`, await rowsOf(source), this.#lens)),
     );
@@ -74,7 +101,14 @@ export class Stores {
     const amounts = new WeakMap<Message, number>();
     const amountOf = (message: Message): number =>
       amounts.get(message) ?? amounts.set(message, effect.amountOf(message)).get(message)!;
-    return { name, perMessage, isBookkeeping, amountOf, value: () => measure(effect, this.latest, []).total ?? 0 };
+    return {
+      name,
+      perMessage,
+      isBookkeeping,
+      amountOf,
+      error: () => measure(effect, this.latest, []).error,
+      value: () => measure(effect, this.latest, []).total ?? 0,
+    };
   }
 
   close(): Promise<void> {

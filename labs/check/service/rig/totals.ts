@@ -10,6 +10,12 @@ export interface Total {
   readonly isBookkeeping: boolean;
   /** See `EffectSource`. */
   readonly allowsDuplicates?: 'default';
+  /** See `StateEffect`. */
+  readonly isTentative?: boolean;
+  /** For a total outside the stores: reads its value. */
+  refresh?(): Promise<void>;
+  /** How far rounding can move it with each message. */
+  error?(): number | undefined;
   amountOf(message: Message): number;
   /** Its value in the latest snapshot. */
   value(): number;

@@ -97,8 +97,8 @@ export async function baseline(search: Search): Promise<Run> {
   if (result.sightings.length > 0) return result;
   await checkMainPath(search, batch);
   if (profile.commitsPromptly) await confirmPromptCommits(search);
-  if (feed.source.isLog && !profile.points.some(isWork)) await calibrate(search);
-  return result;
+  const violating = feed.source.isLog && !profile.points.some(isWork) ? await calibrate(search) : undefined;
+  return violating ?? result;
 }
 
 async function hasDeviation(search: Search, messages: readonly Message[]): Promise<boolean> {
@@ -111,7 +111,9 @@ async function hasDeviation(search: Search, messages: readonly Message[]): Promi
 }
 
 function runOf({ rig }: Search, batch: readonly Message[], settled: Settled): Run {
-  const history = historyOf(rig, batch, settled);
+  // A total also covers the batches since its checkpoint.
+  const earlier = rig.totals.effects.length === 0 ? [] : rig.totals.open;
+  const history = historyOf(rig, [...new Set([...earlier, ...batch])], settled);
   return {
     fault: NO_FAULT,
     size: FULL_SIZE,
@@ -195,8 +197,11 @@ async function confirmPromptCommits(search: Search): Promise<void> {
   profile.commitsPromptly = await rig.until(() => rig.conversation.isAllCommitted, PROMPT_COMMIT_MS);
 }
 
-/** Finds a batch size that keeps the service busy long enough for a timed fault to hit its handler. */
-async function calibrate(search: Search): Promise<void> {
+/**
+ * Finds a batch size that keeps the service busy long enough for a timed fault to hit its handler. Returns the run of
+ * a batch that has a violation.
+ */
+async function calibrate(search: Search): Promise<Run | undefined> {
   const { rig, profile } = search;
   const { conversation } = rig;
   for (let size = FULL_SIZE; ; size *= 4) {
@@ -204,8 +209,9 @@ async function calibrate(search: Search): Promise<void> {
     const batch = await giveBatch(search, size);
     // Reading the effects takes time too, so the last reading that was incomplete is the better estimate.
     const busyUntilMs = (await awaitEffects(rig, batch, rig.settings.stuckTimeoutMs)) ?? performance.now();
+    const result = runOf(search, batch, await settle(search, batch));
+    if (result.sightings.length > 0) return result;
     profile.timed = { size, workMs: Math.max(1, busyUntilMs - (conversation.firstDeliveryAtMs ?? busyUntilMs)) };
-    await settle(search, batch);
-    if (profile.timed.workMs >= TIMED_WORK_MS_MIN || size * 4 > TIMED_SIZE_MAX) return;
+    if (profile.timed.workMs >= TIMED_WORK_MS_MIN || size * 4 > TIMED_SIZE_MAX) return undefined;
   }
 }

@@ -8,6 +8,7 @@ import type { Message } from '../rig/messages.ts';
 import { isHeld, isMissing, type Readings, readEffects } from '../rig/readings.ts';
 import { caseOf } from './case.ts';
 import { type Confirmed, confirm, isStillLost } from './confirm.ts';
+import { isDoubtful, refute, withdraw } from './doubts.ts';
 import { type Fault, faultName } from './fault.ts';
 import { historyOf, isAbsence, promisesOf, sightingsOf } from './judge.ts';
 import { type Run, startOver, UnreadableError } from './run.ts';
@@ -144,8 +145,12 @@ export class Examiner {
 
   /** Returns true if the search is over. */
   async #pursueAll(run: Run, previous: Run | undefined): Promise<boolean> {
-    for (const sighting of this.#search.rig.settings.all ? run.sightings : run.sightings.slice(0, 1)) {
+    const search = this.#search;
+    for (const sighting of run.sightings) {
+      const isInDoubt = isDoubtful(search, sighting);
+      if (isInDoubt && (await refute(search, run.fault, sighting))) continue;
       if (await this.#pursue({ run, sighting, reproduced: 0, attempts: 0 }, previous)) return true;
+      if (!search.rig.settings.all && !isInDoubt) break;
     }
     if (run.sightings.length > 0) await this.#moveOn();
     return false;
@@ -174,13 +179,15 @@ export class Examiner {
       confirmed = await confirm(search, confirmed, suspect, keep);
       if (confirmed.reproduced > 0) break;
     }
-    const isFalseAlarm = await this.#isFalseAlarm(first, confirmed);
+    const isRefuted = confirmed.reproduced === 0 && isDoubtful(search, first.sighting);
+    const isFalseAlarm = isRefuted || (await this.#isFalseAlarm(first, confirmed));
     // The smallest run may show a cause that is already known.
     const isKnown = keyOf(confirmed) !== key && (this.found.get(keyOf(confirmed))?.reproduced ?? 0) > 0;
     if (isFalseAlarm || isKnown) {
       if (earlier === undefined) this.found.delete(key);
       else this.found.set(key, earlier);
     }
+    if (isRefuted) withdraw(search, first.sighting.findings);
     if (!isFalseAlarm) this.outcomes.set(faultName(confirmed.run.fault), 'fail');
     return !isFalseAlarm && confirmed.reproduced > 0 && !all;
   }

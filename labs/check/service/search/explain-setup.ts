@@ -86,19 +86,20 @@ export async function explainEffects(
 }
 
 /** @param found The effects that are not the service's work. @param irregular What changed by varying amounts. */
-export function explainNoEffects(
-  search: Search,
-  batch: readonly Message[],
-  found: readonly string[],
-  irregular: readonly string[],
-): string {
+export function explainNoEffects(search: Search, batch: readonly Message[], found: readonly string[]): string {
   const { rig } = search;
   const { service, dependencies, sqlite } = rig.settings;
   const problem = (): string => {
     if (found.length > 0)
       return `${service} wrote only to ${found.join(', ')}, which looks like a record of failures or attempts. If that is its work, add --expect ${shellQuoted(`${found[0]}=exactly-once`)}. ${formatHint(search, batch)}`;
-    if (irregular.length > 0)
-      return `${service} changed ${irregular.join(', ')}, but not by the same amount for each message. If it only needs longer, raise --stuck-timeout. Otherwise list its effects with --effects.`;
+    const rows = rig.accounts.rows.filter(({ status, isGuess }) => status === 'unaccounted' || isGuess);
+    if (rows.length > 0) {
+      const written = rows.slice(0, 5).map(({ name, reason }) => `${name} (${reason})`);
+      const hint = rows[0]!.isGuess
+        ? `That is a guess from the name. If it is wrong, add --expect ${shellQuoted(`${rows[0]!.name}=exactly-once`)}.`
+        : 'If the service only needs longer, raise --stuck-timeout. Otherwise list its effects with --effects.';
+      return `mqlab cannot judge anything that ${service} writes: ${written.join(', ')}. ${hint}`;
+    }
     const [bypass] = bypassesOf(search);
     const unread = rig.stores?.unread ?? [];
     const where =

@@ -3,13 +3,13 @@
 import { groupBy } from '../group-by.ts';
 import type { EffectReading, Event, History, MessageState, Progress, ReadEvent } from '../judge/history.ts';
 import { type Finding, type Promises, violationsOf } from '../judge/verdict.ts';
-import { wordsOf } from '../judge/words.ts';
 import type { ViolationKind } from '../result.ts';
 import { nameOf, perMessageOf } from '../rig/effect-source.ts';
 import { guaranteeOf } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
-import { appliedOf, hasEffect, isHeld, isMissing } from '../rig/readings.ts';
+import { appliedOf, hasEffect, isHeld, isMissing, lacksEffect } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
+import { wordsOf } from '../words.ts';
 import type { Settled } from './settle.ts';
 
 const BOOKKEEPING = /\b(audits?|attempts?|retry|retries|logs?)\b/;
@@ -82,6 +82,9 @@ function readOf(rig: Rig, messages: readonly Message[], settled: Settled): ReadE
     if (stuck.has(message)) return 'open';
     if (!isMissing(message, readings, rig)) return 'done';
     if (isHeld(message, readings, rig)) return 'held';
+    // A sum that is short makes all of its messages look missing. Those that are finished must still count in it.
+    const isFinished = conversation.isCommitted(message) || !conversation.batch.has(message);
+    if (isFinished && !lacksEffect(message, readings, rig)) return 'done';
     // An effect that may be lost is not waited for.
     return !isMissing(message, readings, rig, false) && conversation.isCommitted(message) ? 'passed' : 'open';
   };
@@ -119,6 +122,7 @@ function readOf(rig: Rig, messages: readonly Message[], settled: Settled): ReadE
       guarantee: guaranteeOf(total.name, settings, total.allowsDuplicates),
       perMessage: total.perMessage,
       actual,
+      error: total.error?.(),
       amounts: Object.fromEntries(counted.map((message) => [message.id, total.amountOf(message)])),
     }),
   );

@@ -1,84 +1,125 @@
 /**
- * Learns what one message does, from three batches without faults. The first also contains the service's migrations
+ * Learns what one message does, from a few batches without faults. The first also contains the service's migrations
  * and its shared rows.
  *
- * Invariant: something that changed but is not judged is listed in the result.
+ * Invariant: something that changed but is not judged is listed in `rig.accounts`.
  */
 
+import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { CheckSetupError } from '../result.ts';
-import { type EffectSource, nameOf } from '../rig/effect-source.ts';
+import { IGNORED } from '../rig/accounts.ts';
 import { isIgnored, names } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
-import { finalTextOf, type Reading, readEffects, readingOf } from '../rig/readings.ts';
+import { readEffects } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
-import { type Batch, learn, measure, type StateEffect } from '../stores/learn.ts';
-import type { Snapshot, Subject } from '../stores/state.ts';
+import { collectionIn, setAside, unaccounted, usageIn } from '../stores/effect.ts';
+import { type Batch, measure, type StateEffect } from '../stores/learn.ts';
+import { isFailureRecord } from '../stores/names.ts';
+import { type Collection, changedBetween, type Snapshot, type Subject } from '../stores/state.ts';
+import { judgedNames } from './accounting.ts';
 import { explainNoEffects } from './explain-setup.ts';
-import { candidatesOf, Stillness } from './stillness.ts';
+import { countAnonymous, learnOutputs, type OutputBatch } from './outputs.ts';
+import { candidatesOf, Stillness, snapshotOf } from './stillness.ts';
 
 const LATER_SIZES = [4, 7];
-/** Where a service puts what it could not process. */
-const FAILURE_STORE = /dl[qt]|dead.?letter|fail|error|attempt|quarantine|parking/i;
+const REPEATED_RECORDS = 5;
+
+type Observed = Omit<Batch, 'subjects'> & OutputBatch;
 
 /**
  * Adds the effects to the rig. Returns the messages that it gave.
  * @throws CheckSetupError if there is no effect.
  */
 export async function learnEffects(search: Search, first: readonly Message[], origin: Snapshot): Promise<Message[]> {
-  const { rig, feed, profile } = search;
+  const { rig } = search;
   const watch = new Stillness(search);
-  const batches: (Batch & { readonly subjects: readonly Message[] })[] = [];
-  const observe = async (subjects: readonly Message[], stillMs?: number): Promise<void> => {
-    const after = await watch.wait(stillMs);
-    batches.push({ before: batches.at(-1)?.after ?? origin, after, subjects });
-  };
-  await observe(first);
-  if (first.some(({ deadLetter }) => deadLetter === undefined) && !watch.isBroken) {
-    for (const size of LATER_SIZES) {
-      const batch = Array.from({ length: size }, (_, at) => feed.createIn(at < 3 ? 0 : at % feed.source.lanes));
-      feed.give(batch);
-      await observe(batch, watch.laterStillMs);
-    }
-  }
-  const messages = batches.flatMap(({ subjects }) => subjects).filter(({ deadLetter }) => deadLetter === undefined);
-  const candidates = watch.isBroken ? [] : candidatesOf(rig);
-  for (const source of [...rig.sources, ...candidates]) {
-    const isEffect = learnCount(source, await readingOf(source, rig), messages, rig);
-    if (isEffect && !rig.sources.includes(source)) rig.sources.push(source);
-  }
-  const { effects, masked } =
-    batches.length > 1 && rig.stores
-      ? learn(typicalOf(batches, rig), rig.settings.sequence !== undefined)
-      : { effects: [], masked: [] };
-  const isOwn = await ownEffectFilter(search, watch);
-  for (const effect of effects.filter((each) => !watch.noisy.has(each.collection) && isOwn(each))) {
-    if (effect.kind === 'total') rig.totals.effects.push(rig.stores!.totalOf(effect));
-    else rig.sources.push(rig.stores!.sourceOf(effect));
-  }
-  const irregular = [...masked.filter(({ isIrregular }) => isIrregular).map(({ name }) => name), ...watch.noisy];
-  const unjudged = irregular.filter((name) => !isIgnored(name, rig.settings));
-  if (unjudged.length > 0)
-    profile.notes.push(`${unjudged.join(', ')}: not judged, because the change per message varies.`);
-  for (const name of rig.stores?.unread ?? []) {
-    if (![...rig.httpCalls.keys()].some((route) => route.startsWith(`${name} `)))
-      profile.notes.push(`What the service writes to ${name}: mqlab cannot read this store. List it with --effects.`);
-  }
+  const batches = await observeBatches(search, watch, first, origin);
+  await learnOutputs(rig, watch.isBroken ? [] : candidatesOf(rig), batches);
+  if (batches.length > 1 && rig.stores) await learnStores(search, watch, batches);
   dropIgnored(search);
-  const judged = [...rig.sources.map(nameOf), ...rig.totals.effects.map(({ name }) => name)];
+  const judged = judgedNames(rig);
   const isExpected = (name: string): boolean =>
     [...rig.settings.expectations.keys()].some((each) => each !== '*' && names(each, name));
-  const isWork = (name: string): boolean => !FAILURE_STORE.test(name.split('.')[0]!) || isExpected(name);
-  if (!judged.some(isWork)) throw new CheckSetupError(explainNoEffects(search, first, judged, irregular));
+  const isAmount = (name: string): boolean =>
+    rig.stores?.effects.some((each) => each.name === name && each.isRunningAmount) === true;
+  const isWork = (name: string): boolean => !isFailureRecord(name.split('.')[0]!) || isExpected(name) || isAmount(name);
+  if (!judged.some(isWork)) throw new CheckSetupError(explainNoEffects(search, first, judged));
   await readEffects(rig);
   rig.totals.checkpoint(() => true);
   return batches.flatMap(({ subjects }) => subjects);
 }
 
+async function observeBatches(
+  search: Search,
+  watch: Stillness,
+  first: readonly Message[],
+  origin: Snapshot,
+): Promise<Observed[]> {
+  const { rig, feed } = search;
+  await watch.wait();
+  const batches = [
+    { before: origin, after: await snapshotOf(rig, true), subjects: first, anonymous: await countAnonymous(rig) },
+  ];
+  checkReadable(batches[0]!.after, rig);
+  if (first.every(({ deadLetter }) => deadLetter !== undefined) || watch.isBroken) return batches;
+  const observe = async (size: number): Promise<Observed> => {
+    const subjects = Array.from({ length: size }, (_, at) => feed.createIn(at < 3 ? 0 : at % feed.source.lanes));
+    feed.give(subjects);
+    const after = await watch.wait(watch.laterStillMs);
+    return { before: batches.at(-1)!.after, after, subjects, anonymous: await countAnonymous(rig) };
+  };
+  for (const size of LATER_SIZES) batches.push(await observe(size));
+  const hasChanged = ({ before, after }: Observed): boolean => changedBetween(before, after).length > 0;
+  if (rig.settings.input === undefined || !hasChanged(batches.at(-1)!)) return batches;
+  // While all customers differ, an upsert looks like an insert.
+  rig.conversation.messages.rewind(REPEATED_RECORDS);
+  const repeated = await observe(REPEATED_RECORDS);
+  // Otherwise the service deduplicates on another field than the id.
+  return hasChanged(repeated) ? [...batches, repeated] : batches;
+}
+
+/** @throws CheckSetupError if the service writes to a table that the reader has no privilege for. */
+function checkReadable(snapshot: Snapshot, { settings }: Rig): void {
+  for (const { store, name, problem } of snapshot.collections) {
+    if (!/\bthe user\b/.test(problem ?? '') || !usageIn(snapshot, store, name) || isIgnored(name, settings)) continue;
+    throw new CheckSetupError(
+      `Cannot read ${store}, ${name}: ${problem}. Add --reader ${store}=URL with another user, or --ignore ${shellQuoted(name)}.`,
+    );
+  }
+}
+
+async function learnStores(search: Search, watch: Stillness, batches: readonly Observed[]): Promise<void> {
+  const { rig } = search;
+  const { settings, accounts } = rig;
+  const stores = rig.stores!;
+  const named = [...settings.expectations.keys()].map((each) => each.toLowerCase());
+  const { effects, masked } = stores.learn(typicalOf(batches, rig), {
+    isSequence: settings.sequence !== undefined,
+    isExpected: (name) => name !== '*' && named.includes(name.toLowerCase()),
+  });
+  accounts.add(masked);
+  const isOwn = await ownEffectFilter(search, watch);
+  for (const effect of effects) {
+    const { name, kind, collection, isRunningAmount } = effect;
+    if (!isOwn(effect)) accounts.add(setAside(name, 'written by the setup').masked);
+    else if (kind !== 'total') rig.sources.push(stores.sourceOf(effect));
+    else if (isRunningAmount || !watch.noisy.has(collection)) rig.totals.effects.push(stores.totalOf(effect));
+    else accounts.add(unaccounted(name, 'its table also changes while there is no message').masked);
+  }
+}
+
 /** A bug can lose or duplicate messages without any fault. What one message does is learned from the others. */
 function typicalOf(batches: readonly Batch[], { settings }: Rig): readonly Batch[] {
-  const { collections } = batches.at(-1)!.after;
+  const idsIn = ({ entries }: Collection): Set<string> => new Set(entries.flatMap(({ ids }) => ids));
+  // A capped list, or an account that names its last order, loses ids without any bug.
+  const collections = batches.at(-1)!.after.collections.filter((last) => {
+    const kept = idsIn(last);
+    return batches.every(({ after }) =>
+      [...idsIn(collectionIn(after, last.store, last.name))].every((id) => kept.has(id)),
+    );
+  });
   const countsOf = ({ id }: Subject): number[] =>
     collections.map(({ entries }) => entries.filter(({ ids }) => ids.length === 1 && ids[0] === id).length);
   const subjects = batches.flatMap((batch) => batch.subjects);
@@ -96,43 +137,24 @@ function typicalOf(batches: readonly Batch[], { settings }: Rig): readonly Batch
 
 /** @throws CheckSetupError if `--expect` names no effect, or `--ignore` all of them. */
 export function checkExpectations(search: Search): void {
-  const { sources, totals, settings } = search.rig;
+  const { accounts, settings } = search.rig;
   dropIgnored(search);
-  const all = [...sources.map(nameOf), ...totals.effects.map(({ name }) => name)];
+  const all = judgedNames(search.rig);
   if (all.length === 0) throw new CheckSetupError('--ignore leaves no effect to judge');
   const unknown = [...settings.expectations.keys()].find(
     // The service may write a topic only under faults, so the end of the search checks those.
     (pattern) => pattern !== '*' && !/^topic [^*]+$/.test(pattern) && !all.some((name) => names(pattern, name)),
   );
+  const row = accounts.rows.find(({ name }) => unknown !== undefined && names(unknown, name));
+  if (row !== undefined)
+    throw new CheckSetupError(`--expect ${unknown}: ${row.name} cannot be judged (${row.reason}).`);
   if (unknown !== undefined)
     throw new CheckSetupError(`--expect ${unknown}: there is no such effect. The effects are ${all.join(', ')}.`);
 }
 
-function dropIgnored({ rig, profile }: Search): void {
-  const ignored: string[] = [];
-  const drop = <T>(list: T[], nameIn: (each: T) => string): void => {
-    const kept = list.filter((each) => !isIgnored(nameIn(each), rig.settings) || !ignored.push(nameIn(each)));
-    list.splice(0, list.length, ...kept);
-  };
-  drop(rig.sources, nameOf);
-  drop(rig.totals.effects, ({ name }) => name);
-  if (ignored.length > 0) profile.notes.push(`${ignored.join(', ')}: left out by --ignore.`);
-}
-
-/** Returns whether the source is an effect. A bug without faults can leave some messages without it. */
-function learnCount(source: EffectSource, reading: Reading, messages: readonly Message[], rig: Rig): boolean {
-  const found = messages.flatMap((message) => (reading.has(message) ? [reading.get(message)!] : []));
-  const { input, sequence } = rig.settings;
-  if (found.length === 0 || found.length < messages.length * (input === undefined ? 1 / 3 : 1)) return false;
-  // An explicit source has one effect per message, unless the message is a sequence.
-  if (sequence !== undefined || !rig.sources.includes(source))
-    source.countPerMessage = Math.min(...found.map(({ length }) => length));
-  const texts = new Set(found.map((effects) => finalTextOf(effects, rig)));
-  if (sequence !== undefined && source.flag === '--effects' && texts.size === 1) {
-    const [finalText] = [...texts] as [string];
-    Object.assign(source, { finalText, isValue: true, perMessage: `= ${finalText.slice(0, 60)}` });
-  }
-  return true;
+function dropIgnored({ rig }: Search): void {
+  for (const name of rig.dropEffects((each) => isIgnored(each, rig.settings)))
+    rig.accounts.add(setAside(name, IGNORED).masked);
 }
 
 /** An entity that is only set up shows which effects are those of the setup. */

@@ -13,10 +13,10 @@ import { initialProfile, type Profile, type Search } from '../faults/profile.ts'
 import { groupBy } from '../group-by.ts';
 import { coverageOf } from '../judge/coverage.ts';
 import { CheckSetupError, type TriedFault } from '../result.ts';
-import { nameOf } from '../rig/effect-source.ts';
 import { names } from '../rig/expectations.ts';
 import { type Rig, TimeLimitError } from '../rig/rig.ts';
 import { Feed } from '../sources/feed.ts';
+import { accountForWrites, judgedNames } from './accounting.ts';
 import { baseline } from './baseline.ts';
 import { Bypasses } from './bypasses.ts';
 import type { Confirmed } from './confirm.ts';
@@ -54,6 +54,8 @@ export class FaultSearch implements Search {
   /** Why the search ended early, or covered too little. */
   interruption: string | null = null;
   #text = '';
+  /** The writes under all faults but the last ones have been accounted for. */
+  #hasAccounted = false;
 
   constructor(rig: Rig) {
     this.rig = rig;
@@ -98,20 +100,20 @@ export class FaultSearch implements Search {
       bypasses.stop();
     }
     if (only === undefined && this.found.size === 0 && this.interruption === null) this.#checkExpectedTopics();
-    this.interruption = [bypasses.report(), this.interruption].filter(Boolean).join(' ') || null;
+    if (!this.#hasAccounted && this.faults.length > 0) accountForWrites(this.rig);
+    this.interruption = [bypasses.report(), this.interruption, this.rig.accounts.gap].filter(Boolean).join(' ') || null;
     noteOldRequests(this);
     for (const each of this.faults) each.outcome = this.examiner.outcomes.get(faultName(each.fault)) ?? each.outcome;
     this.outOfReach.push(...untriedLines(this.faults), ...this.profile.notes);
   }
 
   async #tryAll(): Promise<void> {
-    const { examiner } = this;
     const isLast = (each?: Attempted): boolean => each !== undefined && pluginOf(each.fault.kind).phase === 'last';
     // A scenario may propose others, so the list grows.
     for (let at = 0; at < this.faults.length; at++) {
       const attempted = this.faults[at]!;
       // The last faults can leave the service unable to finish what it holds.
-      if (isLast(attempted) && !isLast(this.faults[at - 1]) && (await examiner.finalRead())) return;
+      if (isLast(attempted) && !isLast(this.faults[at - 1]) && (await this.#finalRead())) return;
       const isPossible = Object.assign(attempted, this.#obstacleOf(attempted.fault)).reason === undefined;
       for (
         let tries = 0;
@@ -124,8 +126,19 @@ export class FaultSearch implements Search {
       if (substitute !== undefined) this.faults[at--] = untried(substitute);
       else if (isPossible) this.#resetBackoff(at);
     }
-    if (!(await examiner.finalRead()))
+    if (!(await this.#finalRead()))
       this.interruption = this.profile.gap ?? oldRequestProblem(this.rig) ?? coverageOf(this.faults).gap;
+  }
+
+  /** Returns true if the search is over. */
+  async #finalRead(): Promise<boolean> {
+    await this.rig.stores?.refresh(true).catch((error: Error) => {
+      throw new UnreadableError(error.message);
+    });
+    const isOver = await this.examiner.finalRead();
+    accountForWrites(this.rig, this.#hasAccounted);
+    this.#hasAccounted = true;
+    return isOver;
   }
 
   /** An outage needs no point, so it is tried without one that the service did not reach again. */
@@ -138,8 +151,8 @@ export class FaultSearch implements Search {
 
   /** @throws CheckSetupError if `--expect` names a topic that is no effect, and that no fault led to. */
   #checkExpectedTopics(): void {
-    const { settings, sources, totals, deadLetters } = this.rig;
-    const effects = [...sources.map(nameOf), ...totals.effects.map(({ name }) => name)];
+    const { settings, deadLetters } = this.rig;
+    const effects = judgedNames(this.rig);
     const known = [...effects, ...deadLetters.occasionalTopics.map((topic) => `topic ${topic}`)];
     const unknown = [...settings.expectations.keys()].find(
       (pattern) => pattern.startsWith('topic ') && !known.some((name) => names(pattern, name)),

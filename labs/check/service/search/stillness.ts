@@ -50,8 +50,9 @@ function otherWriter(collections: readonly string[], when: string): CheckSetupEr
   );
 }
 
-async function snapshotOf({ stores }: Rig): Promise<Snapshot> {
-  return (stores?.refresh() ?? Promise.resolve(EMPTY)).catch((error: Error) => {
+/** @throws CheckSetupError if a store is unreadable. */
+export async function snapshotOf({ stores }: Rig, isThorough = false): Promise<Snapshot> {
+  return (stores?.refresh(isThorough) ?? Promise.resolve(EMPTY)).catch((error: Error) => {
     throw new CheckSetupError(`Cannot read the effects: ${error.message}`);
   });
 }
@@ -70,7 +71,7 @@ export function candidatesOf(rig: Rig): EffectSource[] {
   const sources = topics.map((topic) =>
     Object.assign(rig.topicSource(topic), { flag: `topic ${topic}`, allowsDuplicates: 'default' }),
   );
-  return [...sources, ...rig.httpCalls.values()];
+  return [...sources, ...rig.httpRoutes.sources.values()];
 }
 
 export class Stillness {

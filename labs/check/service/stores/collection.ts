@@ -5,25 +5,28 @@
  * cells such as `payload.total`. The elements of arrays form a collection of their own, such as `orders.items`.
  */
 import { parse } from 'lossless-json';
+import type { Access } from '../protocols/protocol.ts';
 import { textOfBytes } from '../protocols/text.ts';
 import { type Decimal, parseDecimal, toNumber } from './decimal.ts';
-import { isQuantity } from './names.ts';
 
 export interface Lens {
   /** The ids of the check's messages that occur in a text. */
   find(text: string): string[];
   /** Replaces the ids in a text by `{id}`. */
   generalize(text: string): string;
-  /** By dependency name: the tables, collections or keys in the service's write requests so far. */
-  readonly touched: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The values of the fields that differ between the input records, such as the names of customers. */
+  readonly entities: ReadonlySet<string>;
 }
 
 export type Row = Readonly<Record<string, unknown>>;
 
 /** A null has no cell. The text of a cell has `{id}` in place of ids. */
-export type Cell =
-  | { readonly kind: 'number'; readonly text: string; readonly value: Decimal }
-  | { readonly kind: 'text' | 'id' | 'time'; readonly text: string };
+export interface Cell {
+  readonly kind: 'number' | 'text' | 'id' | 'time';
+  readonly text: string;
+  /** A number, the seconds of a time, or the only number in a text such as `105.00 USD`. */
+  readonly value?: Decimal | undefined;
+}
 
 export interface Entry {
   /** The messages that it belongs to. An array element without an id belongs to those of its parent. */
@@ -55,29 +58,53 @@ export interface Schema {
   readonly coverage?: number;
 }
 
-export interface Totals {
-  readonly count: number;
-  readonly sums: ReadonlyMap<string, Decimal>;
-}
-
-export interface Collection extends Totals {
+/**
+ * Of a large collection, only the difference from its original contents is listed: `entries` were added, and `replaced`
+ * were removed. An update is both. Any count or sum therefore changes as it does in the whole collection.
+ */
+export interface Collection {
   readonly name: string;
   /** The name of the dependency. */
   readonly store: string;
   readonly schema: Schema;
-  /** Of a large table, only those that the service may have written. The totals cover all. */
   readonly entries: readonly Entry[];
+  readonly replaced: readonly Entry[];
+  /** The number of further entries, which are only counted. */
+  readonly unlisted?: number;
   readonly digest: string;
+  /** Its other names in requests, such as those of its partitions. */
+  readonly aliases?: readonly string[];
+  /** Why its entries cannot be read. Its digest may still show a change. */
+  readonly problem?: string;
+  /** With a problem: something other than the service's requests, such as a trigger, may write to it. */
+  readonly mayBeWritten?: boolean;
+  readonly isView?: boolean;
+}
+
+/** The requests for one collection, up to a snapshot. */
+export interface Usage {
+  readonly store: string;
+  readonly name: string;
+  readonly kinds: ReadonlySet<Access['kind']>;
+  readonly increments: ReadonlySet<string>;
+  readonly writes: number;
+  /** The reader would see a change to it. */
+  readonly isVisible: boolean;
 }
 
 export interface Snapshot {
   readonly collections: readonly Collection[];
+  /** What the service's requests have written so far. */
+  readonly usages?: readonly Usage[];
 }
 
 export const SHORT_TTL_SECONDS = 15 * 60;
 const DEPTH_MAX = 8;
+const EMPTY_DIGEST = '0:0';
 const DAY_MS = 86_400_000;
 const TIMESTAMP = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d[\d:.,]*(?:Z| ?[+-][\d:]+| UTC)?)?$/;
+
+const KEY_OF_ENTITY = /^\d+$|[\da-f]{8}-[\da-f]{4}-/i;
 
 /** @param rows Values may be JSON text, nested objects, Buffers, Dates, bigints and numbers as text. */
 export function collectionOf(name: string, rows: readonly Row[], lens: Lens, schema: Schema = {}): Collection {
@@ -89,14 +116,24 @@ export function collectionOf(name: string, rows: readonly Row[], lens: Lens, sch
 export function withArrays(collection: Collection): Collection[] {
   let result = expanded.get(collection);
   if (result === undefined) {
-    const arrays = new Map<string, Entry[]>();
-    for (const entry of collection.entries) {
-      for (const [path, elements] of entry.arrays) for (const each of elements) append(arrays, path, each);
-    }
+    const elementsOf = (entries: readonly Entry[]): Map<string, Entry[]> => {
+      const arrays = new Map<string, Entry[]>();
+      for (const entry of entries) {
+        for (const [path, elements] of entry.arrays) for (const each of elements) append(arrays, path, each);
+      }
+      return arrays;
+    };
+    const [current, replaced] = [elementsOf(collection.entries), elementsOf(collection.replaced)];
     const { store, name, schema } = collection;
-    const inner = { unit: 'element', unique: [], isOrdered: true, isShortLived: schema.isShortLived };
-    const nested = [...arrays].map(([path, all]) =>
-      assemble(store, path ? `${name}.${path}` : `${name}[]`, inner, all),
+    const inner = {
+      unit: 'element',
+      unique: [],
+      isOrdered: true,
+      isShortLived: schema.isShortLived,
+      coverage: schema.coverage,
+    };
+    const nested = [...new Set([...current.keys(), ...replaced.keys()])].map((path) =>
+      assemble(store, path ? `${name}.${path}` : `${name}[]`, inner, current.get(path) ?? [], replaced.get(path)),
     );
     expanded.set(collection, (result = [collection, ...nested.flatMap(withArrays)]));
   }
@@ -109,7 +146,7 @@ export function changedBetween(a: Snapshot, b: Snapshot): string[] {
   const keys = ({ collections }: Snapshot): Map<string, string> =>
     new Map(
       collections
-        .filter(({ count }) => count > 0)
+        .filter(({ digest }) => digest !== EMPTY_DIGEST)
         .map((each) => [`${each.store}\0${each.name}\0${each.digest}`, each.name]),
     );
   const [before, after] = [keys(a), keys(b)];
@@ -117,18 +154,16 @@ export function changedBetween(a: Snapshot, b: Snapshot): string[] {
   return [...new Set(changed.map(([, name]) => name))];
 }
 
-export function assemble(store: string, name: string, schema: Schema, entries: readonly Entry[]): Collection {
-  const digest = entries.reduce((sum, { hash }) => (sum + hash) % 2 ** 52, 0);
-  return { store, name, schema, entries, ...totalsOf(entries), digest: `${entries.length}:${digest}` };
-}
-
-export function totalsOf(entries: readonly Entry[]): Totals {
-  const sums = new Map<string, Decimal>();
-  for (const { cells } of entries) {
-    for (const [column, cell] of cells)
-      if (cell.kind === 'number') sums.set(column, (sums.get(column) ?? 0n) + cell.value);
-  }
-  return { count: entries.length, sums };
+export function assemble(
+  store: string,
+  name: string,
+  schema: Schema,
+  entries: readonly Entry[],
+  replaced: readonly Entry[] = [],
+): Collection {
+  const sum = (all: readonly Entry[]): number => all.reduce((total, { hash }) => (total + hash) % 2 ** 52, 0);
+  const digest = `${entries.length - replaced.length}:${sum(entries) - sum(replaced)}${schema.coverage ? ` ${schema.coverage}` : ''}`;
+  return { store, name, schema, entries, replaced, digest };
 }
 
 export function append<K, V>(map: Map<K, V[]>, key: K, value: V): void {
@@ -178,15 +213,16 @@ export function entryOf(
     const value = level < DEPTH_MAX ? structured(raw) : textOf(raw);
     if (value === null || value === undefined) return;
     if (value instanceof Date || schema.types?.[path] === 'time')
-      cells.set(path, { kind: 'time', text: textOf(value) });
+      cells.set(path, { kind: 'time', text: textOf(value), value: secondsOf(value) });
     else if (Array.isArray(value)) lists.set(path, value);
     else if (typeof value === 'object') {
       const fields = Object.entries(value);
-      // An object whose keys are ids is a list of entries.
-      if (fields.some(([key]) => lens.find(key).length > 0))
+      // An object whose keys are ids or entities is a list of entries.
+      const isEntity = ([key]: [string, unknown]): boolean => lens.entities.has(key) || KEY_OF_ENTITY.test(key);
+      if (fields.some(([key]) => lens.find(key).length > 0) || fields.every(isEntity))
         lists.set(
           path,
-          fields.map(([key, each]) => ({ key, '': each })),
+          fields.map(([key, each]) => ({ $key: key, '': each })),
         );
       else for (const [key, each] of fields) visit([path, key].filter(Boolean).join('.'), each, level + 1);
     } else {
@@ -196,7 +232,7 @@ export function entryOf(
       // Text to which each message appends its id is a list too.
       if (words.length > 1) return void lists.set(path, words);
       for (const id of found) ids.add(id);
-      cells.set(path, found.length > 0 ? { kind: 'id', text: lens.generalize(text) } : cellOf(path, text));
+      cells.set(path, found.length > 0 ? { kind: 'id', text: lens.generalize(text) } : cellOf(text));
     }
   };
   for (const [column, value] of Object.entries(row)) visit(column, value, depth);
@@ -218,10 +254,25 @@ export function structured(raw: unknown): unknown {
   }
 }
 
-function cellOf(path: string, text: string): Cell {
+function cellOf(text: string): Cell {
   const value = parseDecimal(text);
-  if (value === undefined) return { kind: TIMESTAMP.test(text) ? 'time' : 'text', text };
-  return isEpoch(toNumber(value)) && !isQuantity(path) ? { kind: 'time', text } : { kind: 'number', text, value };
+  if (value !== undefined) return { kind: isEpoch(toNumber(value)) ? 'time' : 'number', text, value };
+  if (TIMESTAMP.test(text)) return { kind: 'time', text, value: secondsOf(text) };
+  const [, sign, digits] = /^\D{0,200}?(-?)0{0,40}(\d{1,40}(?:,\d{3})*(?:\.\d+)?)\D*$/.exec(text) ?? [];
+  return {
+    kind: 'text',
+    text,
+    value: digits === undefined ? undefined : parseDecimal(sign + digits.replaceAll(',', '')),
+  };
+}
+
+function secondsOf(time: unknown): Decimal | undefined {
+  if (time instanceof Date) return parseDecimal(`${time.getTime()}e-3`);
+  const text = String(time);
+  if (/^\d+:\d\d:[\d.]+$/.test(text))
+    return parseDecimal(String(text.split(':').reduce((seconds, each) => 60 * seconds + Number(each), 0)));
+  // Local time would make a day longer or shorter than 24 hours.
+  return parseDecimal(text) ?? parseDecimal(`${Date.parse(text.replace(/(?<=[T ][\d:.]+)$/, 'Z'))}e-3`);
 }
 
 /** Seconds, milliseconds, microseconds or nanoseconds since 1970, from two days ago to an expiry in a month. */

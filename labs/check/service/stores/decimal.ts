@@ -1,10 +1,11 @@
-/** Exact sums of decimals and 64-bit integers. Nine decimal places are kept, which also absorbs the error of doubles. */
+/** Exact sums of decimals and 64-bit integers. Eighteen decimal places are kept. */
 
-/** A number times 10^9. */
+/** A number times 10^18. */
 export type Decimal = bigint;
 
-const PLACES = 9;
-const NUMBER = /^(-?)(0|[1-9]\d{0,39})(?:\.(\d+))?(?:e([+-]\d{1,2}|\d))?$/i;
+const PLACES = 18;
+export const ONE: Decimal = 10n ** BigInt(PLACES);
+const NUMBER = /^(-?)(0|[1-9]\d{0,79})(?:\.(\d+))?(?:e([+-]\d{1,2}|\d))?$/i;
 
 /** Undefined if the text is not a number. `007` is a code, not a number. */
 export function parseDecimal(text: string): Decimal | undefined {
@@ -17,14 +18,10 @@ export function parseDecimal(text: string): Decimal | undefined {
   return sign === '-' ? -size : size;
 }
 
-export function decimalText(value: Decimal): string {
-  return `${value}e-${PLACES}`;
-}
-
 export function toNumber(value: Decimal): number {
-  return Number(decimalText(value));
+  return Number(`${value}e-${PLACES}`);
 }
 
 export function signed(value: number): string {
-  return `${value < 0 ? '' : '+'}${Number(value.toFixed(PLACES))}`;
+  return `${value < 0 ? '' : '+'}${Number(value.toPrecision(15))}`;
 }

@@ -1,6 +1,7 @@
 /** The types that learning and measuring share, and the lookups in a snapshot that both need. */
-import { append, assemble, type Collection, type Entry, type Snapshot, withArrays } from './collection.ts';
-import { whyNoAmount } from './names.ts';
+import { labelOf } from '../protocols/text.ts';
+import { append, assemble, type Collection, type Entry, type Snapshot, type Usage, withArrays } from './collection.ts';
+import type { Edit } from './difference.ts';
 
 /** The value of an entry that does not exist. */
 export const MISSING = 'missing';
@@ -9,6 +10,8 @@ export interface Subject {
   readonly id: string;
   /** The message, usually JSON. */
   readonly value: string;
+  readonly isAcknowledged?: boolean;
+  readonly isPoison?: boolean;
 }
 
 /** Messages that were processed without faults, with the state before and after. */
@@ -28,8 +31,13 @@ export interface Reading {
 }
 
 export interface Measurement {
-  /** For a total: its current value. One that a double cannot hold exactly is counted from where learning ended. */
+  /** For a total: its growth since learning ended. */
   readonly total?: number;
+  /** How far rounding can move it with each message, and whether that can hide one. */
+  readonly error?: number;
+  readonly isTooCoarse?: boolean;
+  /** The entries of earlier messages have been replaced by those of others. */
+  readonly isOverwritten?: boolean;
   readonly byId?: Map<string, Reading>;
 }
 
@@ -46,15 +54,24 @@ export interface StateEffect {
   amountOf(subject: Subject): number;
   /** It looks like an audit table or an attempt counter. */
   readonly isBookkeeping: boolean;
+  /** Each message of learning had its own entry. It may stop growing when a key repeats or a size limit is reached. */
+  readonly isTentative?: boolean;
+  /** A second write to an entry may add to it. */
+  readonly mayAccumulate?: boolean;
+  /** It is known to add up a field of the messages. */
+  readonly isRunningAmount?: boolean;
   /** Measures it in the current state of its collection. */
   read(collection: Collection, subjects: readonly Subject[]): Measurement;
 }
 
+/** Something that the service writes, and that is not judged. */
 export interface Masked {
   readonly name: string;
   readonly reason: string;
-  /** It changed, but not in proportion to the messages, and no type or name explains that. */
-  readonly isIrregular: boolean;
+  /** Nothing shows that it is harmless, so a pass is inconclusive. */
+  readonly isUnaccounted: boolean;
+  /** The reason comes from its name alone. */
+  readonly isGuess?: boolean;
 }
 
 export interface Learned {
@@ -67,6 +84,42 @@ export interface Change {
   readonly before: Collection;
   readonly after: Collection;
   readonly subjects: readonly Subject[];
+  readonly edits: readonly Edit[];
+}
+
+/** What learning knows about one collection. */
+export interface Study {
+  /** Its state at the end. */
+  readonly collection: Collection;
+  /** The batches after the warm-up. */
+  readonly changes: readonly Change[];
+  /** Undefined if no decoded request names it, as with a trigger or SQLite. */
+  readonly usage: Usage | undefined;
+  readonly isSequence: boolean;
+  isExpected(name: string): boolean;
+}
+
+export const AT_STARTUP = 'written only at startup or for the first messages';
+export const NOTHING: Learned = { effects: [], masked: [] };
+
+export function setAside(name: string, reason: string): Learned {
+  return { effects: [], masked: [{ name, reason, isUnaccounted: false }] };
+}
+
+export function guessed(name: string, reason: string): Learned {
+  return { effects: [], masked: [{ name, reason, isUnaccounted: false, isGuess: true }] };
+}
+
+export function unaccounted(name: string, reason: string): Learned {
+  return { effects: [], masked: [{ name, reason, isUnaccounted: true }] };
+}
+
+export function merged(all: readonly Learned[]): Learned {
+  return { effects: all.flatMap(({ effects }) => effects), masked: all.flatMap(({ masked }) => masked) };
+}
+
+export function usageIn({ usages }: Snapshot, store: string, name: string): Usage | undefined {
+  return usages?.find((each) => each.store === store && each.name === name);
 }
 
 const indexes = new WeakMap<Collection, Map<string, number[]>>();
@@ -98,20 +151,18 @@ export function columnsOf(entries: readonly Entry[]): string[] {
   return [...columns];
 }
 
-export function nameOf(collection: Collection, column: string): string {
-  return column === '' ? collection.name : `${collection.name}.${column}`;
+/** @param key Names a single entry. */
+export function nameOf({ name, schema }: Collection, column: string, key?: string): string {
+  if (key !== undefined && schema.hasNamedEntries)
+    return labelOf([schema.unit === 'key' ? '' : name, key, column].filter(Boolean).join('.'));
+  return `${column === '' ? name : `${name}.${column}`}${key === undefined ? '' : `[${labelOf(key)}]`}`;
 }
 
-/** Why the numbers of a column are not amounts, by its type or its name. */
-export function whyMasked(
-  { name, schema }: Collection,
-  column: string,
-  columns: readonly string[],
-): string | undefined {
+/** Why the schema rules out that a column is an amount. */
+export function whyKey({ schema }: Collection, column: string): string | undefined {
   const type = schema.types?.[column];
   if (type === 'serial') return 'a sequence';
-  if (type === 'reference' || schema.primaryKey?.includes(column)) return 'a key';
-  return whyNoAmount(name, column, columns);
+  return type === 'reference' || schema.primaryKey?.includes(column) ? 'a key' : undefined;
 }
 
 export function withUnit(amount: string, { schema }: Collection): string {

@@ -6,24 +6,32 @@
  */
 import { isSecretName, MASK } from '../protocols/masking.ts';
 import { labelOf } from '../protocols/text.ts';
-import { type Amount, addsField, fieldsOf, fitAmount, TOLERANCE } from './amounts.ts';
+import { type Amount, ARITHMETIC_ERROR, fieldsOf, fitAmount, isAmount } from './amounts.ts';
 import type { Collection, Entry } from './collection.ts';
-import { type Decimal, signed, toNumber } from './decimal.ts';
+import { type Decimal, ONE, signed, toNumber } from './decimal.ts';
+import { columnsIn, hasChosenKey, hasFreshKey, naturalKeyOf } from './difference.ts';
 import {
   type Change,
   columnsOf,
   entriesOf,
+  guessed,
   type Learned,
   MISSING,
   nameOf,
   placesOf,
   type Reading,
   type StateEffect,
+  type Study,
   type Subject,
-  whyMasked,
+  setAside,
+  unaccounted,
+  whyKey,
   withUnit,
 } from './effect.ts';
-import { DURATION, isBookkeeping, isLock, isOutbox, isStatus, recordsPath } from './names.ts';
+import { Evictions } from './eviction.ts';
+import { isBookkeeping, isLock, isOutbox, isStatus, RECORDS_PATH, recordsPath, whyNoAmount } from './names.ts';
+import { roundingErrorOf } from './precision.ts';
+import { isIncremented, mayAccumulate } from './wire.ts';
 
 /** The entries of one message before and after its batch, and at the end of learning. */
 interface Sample {
@@ -52,24 +60,38 @@ export interface Keyed extends Learned {
   readonly isTransient: boolean;
 }
 
+const VARIES = 'its value differs between messages, and follows none of their fields';
 const PARTIAL = 0.5;
 /** A value that may identify a process or a moment, although it was the same for all messages so far. */
 const INCIDENTAL = /\d{3}|[\da-f]{8}|\d:\d\d|worker|instance|consumer|\bnode\b|\bpod\b/i;
 
-export function learnKeyed(changes: readonly Change[], isSequence = false): Keyed {
-  const collection = changes.at(-1)!.after;
-  const samples = changes.flatMap(({ before, after, subjects }, index) =>
+export function learnKeyed(study: Study, warmUp: Change): Keyed {
+  const { collection, isSequence, usage } = study;
+  const changes = [warmUp, ...study.changes];
+  const everyone = changes.flatMap(({ before, after, subjects }, index) =>
     subjects.map((subject) => ({
       subject,
-      before: index === 0 && changes.length > 1 ? undefined : entriesOf(before, subject.id),
+      before: index === 0 ? undefined : entriesOf(before, subject.id),
       after: entriesOf(after, subject.id),
       last: entriesOf(collection, subject.id),
     })),
   );
   const nothing = { effects: [], masked: [], ownsEntries: false, isTransient: false };
-  if (samples.every(({ before = [], after }) => before.length + after.length === 0)) return nothing;
-  if (samples.some(({ after, last }) => last.length < after.length)) return { ...nothing, isTransient: true };
-  const count = fitNumber(samples, (entries) => BigInt(entries.length) * 10n ** 9n, TOLERANCE.exact);
+  if (everyone.every(({ before = [], after }) => before.length + after.length === 0)) return nothing;
+  const isEvicted = ({ after, last }: Sample): boolean => last.length < after.length;
+  const { before, subjects: newest } = changes.at(-1)!;
+  // A capped list has lost its oldest entries, and still has more than the newest batch.
+  const isCapped =
+    collection.schema.isOrdered &&
+    collection.entries.length >= Math.max(before.entries.length, newest.length + 1) &&
+    newest.every(({ id }) => placesOf(collection, id).length > 0);
+  if (everyone.some(isEvicted) && !isCapped) return { ...nothing, isTransient: true };
+  const samples = everyone.filter((each) => !isEvicted(each));
+  const count = fitNumber(
+    samples,
+    (entries) => BigInt(entries.length) * ONE,
+    () => 0,
+  );
   const existed = samples.every(({ before, after }) => after.length > 0 && (before ?? after).length === after.length);
   // The totals decide whether it is irregular.
   if (count === undefined && !existed) return nothing;
@@ -78,7 +100,13 @@ export function learnKeyed(changes: readonly Change[], isSequence = false): Keye
   const entries = samples.flatMap(({ after }) => after);
   const isExclusive = entries.every(({ ids }) => ids.length === 1);
   const columns = isExclusive ? columnsOf(entries) : [];
-  const checks = columns.flatMap((column) => learnColumn(collection, column, columns, samples, masked) ?? []);
+  const checks = columns.flatMap((column) => learnColumn(study, column, columns, samples, masked) ?? []);
+  const mayOverwrite =
+    usage === undefined || (!usage.kinds.has('insert') && (usage.kinds.has('set') || usage.kinds.has('script')));
+  const hasSharedKey =
+    naturalKeyOf(collection.schema).length === 1 && entries.some((each) => hasChosenKey(each, collection.schema));
+  const isTentative =
+    mayOverwrite && !isCapped && hasSharedKey && !entries.some((each) => hasFreshKey(each, collection.schema));
   const effectOf = (check: Check): StateEffect => ({
     name: nameOf(collection, check.column),
     collection: collection.name,
@@ -87,7 +115,11 @@ export function learnKeyed(changes: readonly Change[], isSequence = false): Keye
     kind: check.kind,
     amountOf: (subject) => check.amount?.of(subject) ?? 1,
     isBookkeeping: isBookkeeping(collection.name, check.column),
-    read: reader(check, samples, directionOf(changes)),
+    isTentative,
+    isRunningAmount: [check, ...parts].some(
+      ({ amount, column }) => amount?.field !== undefined && isIncremented(usage, column),
+    ),
+    read: reader(check, new Evictions(everyone[0]!.subject.id, collection), directionOf(collection, samples)),
   });
   const isSingle = samples.every(({ after }) => after.length === 1);
   const isState = ({ mayBeOverwritten }: Check): boolean => isSequence && isSingle && mayBeOverwritten === true;
@@ -123,47 +155,83 @@ function entryCheck(collection: Collection, count: Fit, parts: readonly Check[])
 }
 
 function learnColumn(
-  collection: Collection,
+  { collection, usage, isExpected, changes }: Study,
   column: string,
   columns: readonly string[],
   samples: readonly Sample[],
   masked: Learned['masked'],
 ): Check | undefined {
-  const mask = (reason: string, isIrregular = false): undefined =>
-    void masked.push({ name: nameOf(collection, column), reason, isIrregular });
+  const { schema } = collection;
+  const name = column === '' ? `${collection.name} (value)` : nameOf(collection, column);
+  const mask = (row: Learned): undefined => void masked.push(...row.masked);
   const cells = samples.flatMap(({ after }) => after.flatMap((entry) => entry.cells.get(column) ?? []));
   const textOf = (entries: readonly Entry[]): string => valuesOf(entries, column).join(', ');
   if (samples.every(({ before, after }) => before === undefined || textOf(before) === textOf(after))) return undefined;
+  // An existing entry that gets an id keeps the rest of its columns.
+  if (column !== '$key' && !changes.some(({ edits }) => edits.some((each) => columnsIn(each).includes(column))))
+    return undefined;
   const isNumber = cells.every(({ kind }) => kind === 'number');
-  const isPath = column === '' ? isLock(collection.name) : recordsPath(column);
-  if (isPath && !(isNumber && isBookkeeping('', column))) return mask('records how the message was processed');
+  const isTime = cells.some(({ kind }) => kind === 'time');
+  const isNamed = isExpected(name);
+  const isPath = !isNamed && (column === '' ? isLock(collection.name) : !isNumber && recordsPath(column));
+  const guess = isPath
+    ? RECORDS_PATH
+    : isNumber && !isNamed && !isStatus(column)
+      ? whyNoAmount(collection.name, column, columns)
+      : undefined;
   if (samples.some(({ after, last }) => textOf(after) !== textOf(last))) {
-    return mask('changed again later', !isOutbox(collection.name) && cells.every(({ kind }) => kind !== 'time'));
+    const isFlag = samples.every(({ last }) => /^[01]?$/.test(textOf(last)));
+    const isHarmless = !isNumber || isFlag || guess || isStatus(column) || isOutbox(collection.name);
+    return mask((isHarmless ? setAside : unaccounted)(name, 'it changes again after its message is processed'));
   }
-  const isSet = samples.every(({ after }) => textOf(after) !== '') ? isSetCheck(column) : undefined;
-  const reason = cells.some(({ kind }) => kind === 'time')
-    ? 'a time'
-    : isNumber && !isStatus(column) && whyMasked(collection, column, columns);
-  if (reason && reason !== DURATION) return mask(reason) ?? isSet;
-  if (!isNumber || isStatus(column)) return valueCheck(column, samples) ?? isSet;
+  const isSet =
+    samples.every(({ after }) => textOf(after) !== '') && guess !== RECORDS_PATH ? isSetCheck(column) : undefined;
+  if (isNumber && whyKey(collection, column)) return isSet;
 
-  const { unique, types } = collection.schema;
-  // Without a unique key on the id, a second delivery most likely inserts a second row.
-  const mayUpsert = unique?.some((each) => samples[0]!.after[0]?.cells.get(each)?.kind === 'id') ?? true;
-  const fit = fitNumber(
-    samples,
-    (entries) => sumOf(entries, column),
-    TOLERANCE[types?.[column] === 'float' ? 'float' : 'exact'],
-  );
-  if (reason && !(fit && addsField(fit.amount))) return mask(reason) ?? isSet;
-  if (fit === undefined) {
-    const isZero = samples.every(({ after }) => sumOf(after, column) === 0n);
-    return isZero ? undefined : (mask('differs from message to message', mayUpsert && column !== '') ?? isSet);
+  const errorOf = (entries: readonly Entry[]): number =>
+    roundingErrorOf(entries, column, schema, toNumber(sumOf(entries, column)));
+  const fit = cells.every(({ value }) => value !== undefined)
+    ? fitNumber(samples, (entries) => sumOf(entries, column), errorOf)
+    : undefined;
+  const isComputed = isIncremented(usage, column);
+  // In a sequence, a status that repeats a field of the message is a value that the next message replaces.
+  const isCode = (isStatus(column) || !isNumber) && !isComputed && isCopied(column, samples);
+  if (fit === undefined || isCode || !isAmount(fit.amount, isComputed && !isTime)) {
+    if (guess !== undefined) return mask(guessed(name, guess)) ?? isSet;
+    if (isTime)
+      return (
+        mask(isComputed ? unaccounted(name, 'each write extends this time') : setAside(name, 'a timestamp')) ?? isSet
+      );
+    if (!isNumber || (isStatus(column) && !isComputed)) {
+      const check = valueCheck(column, samples, isComputed);
+      if (check !== undefined || column === '$key' || whyKey(collection, column)) return check ?? isSet;
+      return mask((isComputed ? unaccounted : setAside)(name, VARIES)) ?? isSet;
+    }
   }
-  const mayBeProcessId = column === '' && !fit.amount.isCopy && /^\+\d{2,}[1-9]$/.test(fit.amount.text);
-  if (mayBeProcessId) return isSet;
-  const isPartOfEntry = column === '' || (!mayUpsert && fit.amount.isCopy && !isBookkeeping('', column));
+  // Without a unique key on the id, a second delivery most likely inserts a second row.
+  const mayUpsert =
+    isComputed || (schema.unique?.some((each) => samples[0]!.after[0]?.cells.get(each)?.kind === 'id') ?? true);
+  if (fit === undefined) {
+    if (cells.every(({ value }) => value === 0n)) return undefined;
+    const isRisk =
+      isComputed ||
+      (mayAccumulate(usage, column) && (usage?.kinds.has('set') || (mayUpsert && !usage?.kinds.has('insert'))));
+    return mask((isRisk ? unaccounted : setAside)(name, VARIES)) ?? isSet;
+  }
+  const mayBeProcessId =
+    column === '' && !isNamed && !isComputed && !fit.amount.field && /^\+\d{2,}[1-9]$/.test(fit.amount.text);
+  if (mayBeProcessId) return mask(guessed(name, 'a process id')) ?? isSet;
+  const isPartOfEntry = column === '' || (!isNamed && !mayUpsert && fit.amount.isCopy && !isBookkeeping('', column));
   return { ...fit, column, kind: 'keyed', perMessage: fit.amount.text, isPartOfEntry };
+}
+
+/** Whether a column has the very text of a field with the same sort of name. */
+function isCopied(column: string, samples: readonly Sample[]): boolean {
+  return samples.every(({ subject, after }) =>
+    [...fieldsOf(subject).texts].some(
+      ([path, text]) => isStatus(path) === isStatus(column) && text === valuesOf(after, column).join(),
+    ),
+  );
 }
 
 function isSetCheck(column: string): Check {
@@ -173,7 +241,7 @@ function isSetCheck(column: string): Check {
 }
 
 /** The same value for every message, or the value of one of its fields. */
-function valueCheck(column: string, samples: readonly Sample[]): Check | undefined {
+function valueCheck(column: string, samples: readonly Sample[], isComputed: boolean): Check | undefined {
   const textOf = (entries: readonly Entry[]): string => valuesOf(entries, column).join(', ');
   const first = samples[0]!;
   const constant = textOf(first.after);
@@ -185,7 +253,8 @@ function valueCheck(column: string, samples: readonly Sample[]): Check | undefin
   const isCopy = valuesOf(first.after, column).every(
     (value) => value.includes('{id}') || fields.some(([, text]) => text === value),
   );
-  if (field === undefined && (!isConstant || (!isStatus(column) && INCIDENTAL.test(constant)))) return undefined;
+  if (field === undefined && (!isConstant || (!isStatus(column) && !isComputed && INCIDENTAL.test(constant))))
+    return undefined;
   const shown = (text: string): string => (isSecretName(column) ? MASK : labelOf(text));
   return {
     column,
@@ -213,35 +282,35 @@ interface Fit {
 function fitNumber(
   samples: readonly Sample[],
   numberOf: (entries: readonly Entry[]) => Decimal,
-  tolerance: number,
+  errorOf: (entries: readonly Entry[]) => number,
 ): Fit | undefined {
   const bases = new Set(samples.flatMap(({ before }) => (before === undefined ? [] : [numberOf(before)])));
   const [base = 0n] = bases;
   const added = (entries: readonly Entry[]): number => toNumber(numberOf(entries) - base);
   const observations = samples.map(({ subject, after }) => ({ subjects: [subject], amount: added(after) }));
-  const amount = bases.size > 1 ? undefined : fitAmount(observations, tolerance);
+  const error = Math.max(...samples.map(({ after }) => errorOf(after)));
+  const amount = bases.size > 1 ? undefined : fitAmount(observations, error);
   if (amount === undefined) return undefined;
   const read = (entries: readonly Entry[], subject: Subject): Reading => {
     const [actual, expected] = [added(entries), amount.of(subject)];
     const ratio = expected === 0 ? (actual === 0 ? 1 : 2) : Math.abs(actual / expected);
-    const isWhole = Math.abs(ratio - Math.round(ratio)) <= tolerance;
-    return { times: actual * expected < 0 ? 0 : isWhole ? Math.round(ratio) : ratio, actual: signed(actual) };
+    const slack = 4 * (Math.max(error, errorOf(entries)) + ARITHMETIC_ERROR * Math.abs(actual));
+    const isWhole = expected === 0 || Math.abs(actual - Math.round(ratio) * expected) <= slack;
+    // An amount may be a tiny part of a seeded balance.
+    const fraction = ratio > 1 ? Math.max(ratio, 1 + PARTIAL) : Math.min(ratio, PARTIAL);
+    return { times: actual * expected < 0 ? 0 : isWhole ? Math.round(ratio) : fraction, actual: signed(actual) };
   };
   return { amount, read };
 }
 
-function reader(check: Check, samples: readonly Sample[], direction: number): StateEffect['read'] {
-  const witness = samples[0]!.subject.id;
+function reader(check: Check, evictions: Evictions, direction: number): StateEffect['read'] {
   return (collection, subjects) => {
-    // An outbox that has lost the first message of learning deletes its rows, only later than learning could see.
-    const empties = isOutbox(collection.name) && placesOf(collection, witness).length === 0;
     const read = (subject: Subject): Reading => {
       const entries = entriesOf(collection, subject.id);
-      if (empties && entries.length === 0) return { times: 1, actual: 'removed' };
       const position = positionOf(collection, subject.id, direction);
       return { ...check.read(entries, subject), ...(position === undefined ? {} : { position }) };
     };
-    return { byId: new Map(subjects.map((subject) => [subject.id, read(subject)])) };
+    return { byId: evictions.read(collection, subjects, read), isOverwritten: evictions.isOverwritten(collection) };
   };
 }
 
@@ -251,26 +320,22 @@ function positionOf(collection: Collection, id: string, direction: number): numb
   const serial = Object.keys(types).find((column) => types[column] === 'serial');
   const positions = placesOf(collection, id).flatMap((at) => {
     const cell = serial === undefined ? undefined : collection.entries[at]!.cells.get(serial);
-    if (cell?.kind === 'number') return [toNumber(cell.value)];
+    if (cell?.kind === 'number') return [toNumber(cell.value!)];
     return isOrdered ? [direction < 0 ? collection.entries.length - 1 - at : at] : [];
   });
   return positions.length === 0 ? undefined : Math.min(...positions);
 }
 
 /** Negative for a list that grows at its head. */
-function directionOf(changes: readonly Change[]): number {
-  const { after } = changes.at(-1)!;
-  const place = (change: Change): number => placesOf(after, change.subjects[0]?.id ?? '')[0] ?? 0;
-  return place(changes.at(-1)!) - place(changes[0]!);
+function directionOf(collection: Collection, samples: readonly Sample[]): number {
+  const place = ({ subject }: Sample): number => placesOf(collection, subject.id)[0] ?? 0;
+  return place(samples.at(-1)!) - place(samples[0]!);
 }
 
 function valuesOf(entries: readonly Entry[], column: string): string[] {
   return [...new Set(entries.flatMap(({ cells }) => cells.get(column)?.text ?? []))].sort();
 }
 
-export function sumOf(entries: readonly Entry[], column: string): Decimal {
-  return entries.reduce((sum, { cells }) => {
-    const cell = cells.get(column);
-    return cell?.kind === 'number' ? sum + cell.value : sum;
-  }, 0n);
+function sumOf(entries: readonly Entry[], column: string): Decimal {
+  return entries.reduce((sum, { cells }) => sum + (cells.get(column)?.value ?? 0n), 0n);
 }

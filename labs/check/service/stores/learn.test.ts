@@ -141,6 +141,7 @@ test('counters such as watch_time and locked_amount count as side effects, altho
     'polls.watch_time',
     'polls.locked_amount',
     'polls.token_count',
+    'polls.batch_count',
     'poll_votes',
   ]);
 });

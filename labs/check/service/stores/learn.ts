@@ -1,49 +1,91 @@
-/** Learns from batches without faults what one message does to the stores, and measures that later. Both are pure. */
-import { type Collection, type Snapshot, withArrays } from './collection.ts';
+/**
+ * Learns from batches without faults what one message does to the stores, and measures that later.
+ *
+ * Invariant: each collection that changes, and each target of a write request, is judged, set aside with a reason, or
+ * unaccounted for. `audit.ts` does the same for what is first written under faults.
+ */
+import type { ViolationKind } from '../result.ts';
+import { isStep } from './amounts.ts';
+import { type Collection, type Snapshot, type Usage, withArrays } from './collection.ts';
+import { columnsIn, editsBetween, hasChosenKey, hasFreshKey, naturalKeyOf, stepOf } from './difference.ts';
 import {
+  AT_STARTUP,
   type Batch,
+  type Change,
   collectionIn,
+  guessed,
   type Learned,
-  type Masked,
   type Measurement,
+  merged,
+  NOTHING,
   type StateEffect,
+  type Study,
   type Subject,
+  setAside,
+  unaccounted,
+  usageIn,
 } from './effect.ts';
 import { learnKeyed } from './keyed.ts';
-import { isFrameworkTable, isOutbox } from './names.ts';
-import { learnTotals } from './totals.ts';
+import { isBookkeeping, isOutbox, isStatus, whyNoAmount } from './names.ts';
+import { learnTotals, REMOVED } from './totals.ts';
+import { isIncremented, mayAccumulate } from './wire.ts';
 
 export type { Batch, Learned, Masked, Measurement, Reading, StateEffect } from './effect.ts';
+
+export const SHORT_LIVED = 'expires within 15 minutes';
+export const UNKNOWN_ORIGIN = 'older entries changed before mqlab had copied them from this large store';
+
+export interface LearnOptions {
+  /** Each subject is an entity with several messages, which may overwrite each other's values. */
+  readonly isSequence?: boolean | undefined;
+  /** Whether the user has named exactly this effect, which overrules a guess. */
+  isExpected?(name: string): boolean;
+}
 
 /**
  * @param batches Of different sizes. The first is a warm-up, which may also contain migrations, seeds and the creation
  *   of shared rows. Totals are learned from the others. Keyed effects must agree in all.
- * @param isSequence Each subject is an entity with several messages, which may overwrite each other's values.
  */
-export function learn(batches: readonly Batch[], isSequence = false): Learned {
-  const collections = new Map<string, Collection>();
-  for (const { before, after } of batches) {
-    for (const each of [...before.collections, ...after.collections].flatMap(withArrays)) {
-      collections.set(`${each.store}\0${each.name}`, each);
-    }
-  }
-  const all = [...collections.values()].map((collection) => ({
-    collection,
-    ...learnCollection(collection, batches, isSequence),
-  }));
+export function learn(
+  batches: readonly Batch[],
+  { isSequence = false, isExpected = () => false }: LearnOptions = {},
+): Learned {
+  const last = batches.at(-1)!.after;
+  const all = collectionsIn(batches.map(({ after }) => after)).map((found) => {
+    const { store, name, schema } = found;
+    const [warmUp, ...changes] = batches.map(({ subjects, ...batch }, at): Change => {
+      const [before, current] = [collectionIn(batch.before, store, name), collectionIn(batch.after, store, name)];
+      const after = current.entries.length > 0 ? current : { ...current, schema: { ...schema, ...current.schema } };
+      return { before, after, subjects, edits: at === 0 ? [] : editsBetween(before, after) };
+    });
+    const study = {
+      collection: changes.at(-1)!.after,
+      changes,
+      usage: usageIn(last, store, name),
+      isSequence,
+      isExpected,
+    };
+    return { study, ...learnCollection(study, warmUp!) };
+  });
+  const isShortLived = ({ collection }: Study): boolean => collection.schema.isShortLived === true;
   const hasLasting = all.some(
-    ({ collection, effects }) => !collection.schema.isShortLived && effects.some((each) => !each.isBookkeeping),
+    ({ study, effects }) => !isShortLived(study) && effects.some((each) => !each.isBookkeeping),
   );
-  const effects: StateEffect[] = [];
-  const masked: Masked[] = [];
-  for (const { collection, ...learned } of all) {
-    if (!(hasLasting && collection.schema.isShortLived)) {
-      effects.push(...learned.effects);
-      masked.push(...learned.masked);
-    } else if (learned.effects.length + learned.masked.length > 0) {
-      masked.push({ name: collection.name, reason: 'expires within 15 minutes', isIrregular: false });
-    }
-  }
+  const isListed = ({ store, name }: Usage): boolean =>
+    all.some(({ study: { collection }, effects, masked }) => {
+      const isWithin =
+        collection.name === name || collection.name.startsWith(`${name}.`) || collection.name.startsWith(`${name}[]`);
+      return collection.store === store && isWithin && effects.length + masked.length > 0;
+    });
+  const { effects, masked } = merged([
+    ...all.map((each) => (hasLasting && isShortLived(each.study) ? withoutExpiring(each.study, each) : each)),
+    ...(last.usages ?? [])
+      .filter((each) => !isListed(each))
+      .map((usage) => {
+        const isRoutine = usage.writes > (usageIn(batches[0]!.after, usage.store, usage.name)?.writes ?? 0);
+        return isRoutine ? explainUnchanged(usage, last) : setAside(usage.name, AT_STARTUP);
+      }),
+  ]);
   const isAmbiguous = ({ name, store }: StateEffect): boolean =>
     store !== '' && effects.some((other) => other.name === name && other.store !== store);
   return {
@@ -52,47 +94,101 @@ export function learn(batches: readonly Batch[], isSequence = false): Learned {
   };
 }
 
+/** Whether a deviation of an effect may mean that a key has recurred, or that a size limit was reached. */
+export function isInDoubt(effect: StateEffect, kind: ViolationKind, snapshot: Snapshot): boolean {
+  if (kind !== 'lost' && (kind !== 'duplicated' || effect.kind === 'total')) return false;
+  return effect.isTentative === true || measure(effect, snapshot, []).isOverwritten === true;
+}
+
 export function measure(effect: StateEffect, snapshot: Snapshot, subjects: readonly Subject[]): Measurement {
   return effect.read(collectionIn(snapshot, effect.store, effect.collection), subjects);
 }
 
-function learnCollection({ store, name, schema }: Collection, batches: readonly Batch[], isSequence: boolean): Learned {
-  const changes = batches.map(({ before, after, subjects }) => {
-    const current = collectionIn(after, store, name);
-    return {
-      before: collectionIn(before, store, name),
-      after: current.count > 0 ? current : { ...current, schema },
-      subjects,
-    };
-  });
-  const later = changes.length > 1 ? changes.slice(1) : changes;
-  const only = (reason: string, isIrregular = false): Learned => ({
-    effects: [],
-    masked: [{ name, reason, isIrregular }],
-  });
-  if (later.every(({ before, after }) => before.digest === after.digest)) return { effects: [], masked: [] };
-  const keyed = learnKeyed(changes, isSequence);
-  if (isFrameworkTable(name) && keyed.effects.length === 0) return only('belongs to a framework');
-  if (keyed.isTransient && isOutbox(name)) return only('an outbox that empties itself');
-  const totals = learnTotals(later, keyed.ownsEntries);
-  const effects = [...keyed.effects];
-  for (const total of totals.effects) {
-    const isTaken = effects.some((each) => each.name === total.name);
-    effects.push(isTaken ? { ...total, name: `${total.name} (without the id)` } : total);
+/** The latest state of each collection that occurs in any snapshot. */
+export function collectionsIn(snapshots: readonly Snapshot[]): Collection[] {
+  const all = snapshots.flatMap(({ collections }) => collections.flatMap(withArrays));
+  return [...new Map(all.map((each) => [`${each.store}\0${each.name}`, each])).values()];
+}
+
+/** Accounts for a target of write requests in which no change was seen. */
+export function explainUnchanged({ store, name, kinds, increments, isVisible }: Usage, snapshot: Snapshot): Learned {
+  const { isView, problem } = collectionIn(snapshot, store, name);
+  if (kinds.has('notify')) return setAside(name, 'a notification, which is not stored');
+  if (kinds.has('publish')) return unaccounted(name, 'Redis does not store what is published');
+  if (kinds.has('temporary')) return setAside(name, 'a temporary table');
+  if (isView) return setAside(name, 'a view, whose tables are read instead');
+  if (problem !== undefined || !isVisible)
+    return unaccounted(name, problem ?? 'the service writes to it, but mqlab cannot read it');
+  if (kinds.has('delete')) return setAside(name, REMOVED);
+  return [...increments].some((column) => !whyNoAmount(name, column, []) && !isBookkeeping(name, column))
+    ? unaccounted(name, 'the service increments it, but nothing changes. If a row is missing, add it with --seed')
+    : setAside(name, 'the writes leave it unchanged');
+}
+
+function learnCollection(study: Study, warmUp: Change): Learned {
+  const { collection, changes, usage } = study;
+  const { name, problem } = collection;
+  if (problem !== undefined) return usage || collection.mayBeWritten ? unaccounted(name, problem) : NOTHING;
+  if (changes.every(({ before, after }) => before.digest === after.digest)) return NOTHING;
+  if (changes.some(({ before, after }) => (before.schema.coverage ?? 0) !== (after.schema.coverage ?? 0)))
+    return unaccounted(name, UNKNOWN_ORIGIN);
+  const keyed = isSharedState(study) ? undefined : learnKeyed(study, warmUp);
+  const totals = learnTotals(study, keyed?.ownsEntries ?? false);
+  const edits = changes.flatMap((each) => each.edits);
+  if (keyed?.isTransient && totals.effects.length === 0) {
+    const isQueue = edits.every(({ old, now }) => !old || !now || old.ids.join() === now.ids.join());
+    if (isQueue && edits.every(({ old, now }) => (old ?? now)!.ids.length > 0)) return setAside(name, REMOVED);
+    if (isOutbox(name)) return guessed(name, 'an outbox that empties itself');
   }
-  if (
-    keyed.isTransient &&
-    effects.length === 0 &&
-    later.every(({ after }) => after.entries.every(({ ids }) => ids.length > 0))
-  ) {
-    const isShared =
-      later.every(({ before, after }) => before.count === after.count) &&
-      totals.masked.some((each) => each.isIrregular);
-    if (!isShared) return only('its entries are removed or overwritten');
-  }
-  const masked = [...new Map([...keyed.masked, ...totals.masked].map((each) => [each.name, each])).values()];
-  if (effects.length + masked.length > 0) return { effects, masked };
-  // The entries show every change, except in a large table.
-  const isPartial = later.some(({ after }) => after.entries.length < after.count);
-  return isPartial ? only('changed, but no count or sum did', true) : { effects, masked };
+  const renamed = <T extends { name: string }>(each: T): T =>
+    keyed?.effects.some((effect) => effect.name === each.name)
+      ? { ...each, name: `${each.name} (without the id)` }
+      : each;
+  const learned = merged([
+    keyed ?? NOTHING,
+    { effects: totals.effects.map(renamed), masked: totals.masked.map(renamed) },
+  ]);
+  // A change within an array is accounted for in the collection of its elements.
+  const isExplained = learned.effects.length + learned.masked.length > 0 || edits.some(({ now }) => now?.arrays.size);
+  return isExplained ? learned : unaccounted(name, 'it changes, but no count or sum does');
+}
+
+/** Whether its entries hold running amounts, and only mention the last message, as `accounts.last_order` does. */
+function isSharedState({ collection: { name, schema }, changes, usage }: Study): boolean {
+  return changes
+    .flatMap(({ edits }) => edits)
+    .some((edit) => {
+      const { old, now } = edit;
+      if (!now?.ids.length || old?.ids.join() === now.ids.join() || schema.unit === 'element') return false;
+      const amounts = columnsIn(edit).filter(
+        (column) =>
+          now.cells.get(column)?.value !== undefined &&
+          now.cells.get(column)!.kind !== 'time' &&
+          !schema.primaryKey?.includes(column) &&
+          (isIncremented(usage, column) ||
+            !isStep(stepOf(edit, column)) ||
+            !(isStatus(column) || whyNoAmount(name, column, []) || isBookkeeping('', column))),
+      );
+      if (old !== undefined)
+        return (
+          !(isOutbox(name) && old.ids.length > 0 && !hasChosenKey(old, schema)) &&
+          amounts.some((column) => old.cells.get(column)?.value !== undefined)
+        );
+      const key = naturalKeyOf(schema);
+      const mayRecur = key.length === 1 && !hasFreshKey(now, schema) && hasChosenKey(now, schema);
+      return mayRecur && amounts.some((column) => mayAccumulate(usage, column)) && !usage?.kinds.has('insert');
+    });
+}
+
+/** A lock, a cache or a rate limit. An amount that accumulates there is not one, but its expiry would look like a loss. */
+function withoutExpiring({ collection: { name }, isExpected }: Study, learned: Learned): Learned {
+  const { effects, masked } = learned;
+  if (effects.length + masked.length === 0 || effects.some((each) => isExpected(each.name))) return learned;
+  const amounts = effects.filter(({ isRunningAmount }) => isRunningAmount);
+  if (amounts.length === 0) return setAside(name, SHORT_LIVED);
+  return merged(
+    amounts.map((each) =>
+      unaccounted(each.name, `it grows by ${each.perMessage}, but ${SHORT_LIVED}. --expect judges it anyway`),
+    ),
+  );
 }

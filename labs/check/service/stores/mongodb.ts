@@ -4,13 +4,17 @@
  */
 import { createHash } from 'node:crypto';
 import { BSON, type Document, type Collection as Documents, MongoClient } from 'mongodb';
-import { type Collection, changedBetween, type Lens, type Row, SHORT_TTL_SECONDS } from './collection.ts';
-import { CONNECT_TIMEOUT_MS, type Login, READ_TIMEOUT_MS, type Store } from './store.ts';
-import { type LargeTable, type Table, Tables } from './tables.ts';
+import { type Collection, changedBetween, type Row, SHORT_TTL_SECONDS } from './collection.ts';
+import type { LargeTable } from './mirror.ts';
+import { CONNECT_TIMEOUT_MS, LARGE_ROWS, type Login, READ_TIMEOUT_MS, type Scope, type Store } from './store.ts';
+import { type Table, Tables } from './tables.ts';
+import { isWritten } from './wire.ts';
 
 const READS_MAX = 3;
-const BUCKETS = 4096;
-const SAMPLED_DOCUMENTS = 100;
+const UNAUTHORIZED = 13;
+/** A bucket ends where the start of a document hashes to a multiple of this, so that an insert moves no other bucket. */
+const DOCUMENTS_PER_BUCKET = 251;
+const HASHED_BYTES = 64;
 const SYSTEM_DATABASES = ['admin', 'config', 'local'];
 const EXACT = { useBigInt64: true, bsonRegExp: true } as const;
 
@@ -32,8 +36,6 @@ class MongoStore implements Store {
   readonly #client: MongoClient;
   readonly #database: string | undefined;
   readonly #tables: Tables;
-  /** By collection: the numeric fields of a large one, which are sampled once. */
-  readonly #numbers = new Map<string, string[]>();
   readonly #shortLived = new Map<string, boolean>();
   #last: Collection[] = [];
 
@@ -43,25 +45,33 @@ class MongoStore implements Store {
     this.#tables = new Tables(name);
   }
 
-  async read(lens: Lens, touched: ReadonlySet<string> | undefined): Promise<Collection[]> {
+  async read(scope: Scope): Promise<Collection[]> {
     for (let reads = 0; reads < READS_MAX; reads++) {
       const previous = this.#last;
-      this.#last = await this.#tables.read(await this.#list(touched === undefined), lens, touched);
+      this.#last = await this.#tables.read(await this.#list(scope), scope);
       if (changedBetween({ collections: previous }, { collections: this.#last }).length === 0) break;
     }
     return this.#last;
   }
 
-  async #list(isBlind: boolean): Promise<Table[]> {
+  async #list({ targets, isBlind }: Scope): Promise<Table[]> {
     const tables: Table[] = [];
     const listed = this.#database
-      ? [{ name: this.#database }]
+      ? [...new Set([this.#database, ...targets.filter(isWritten).flatMap(({ database }) => database ?? [])])].map(
+          (name) => ({ name }),
+        )
       : (await this.#client.db().admin().listDatabases({ nameOnly: true })).databases;
     for (const database of listed.filter(({ name }) => !SYSTEM_DATABASES.includes(name))) {
       const db = this.#client.db(database.name);
-      for (const { name, type } of await db.listCollections({}, { nameOnly: true }).toArray()) {
+      const isOwn = database.name === this.#database;
+      // A write to a database that the user cannot read is reported as unaccounted for.
+      const collections = await db
+        .listCollections({}, { nameOnly: true })
+        .toArray()
+        .catch((error: { code?: number }) => (error.code === UNAUTHORIZED && !isOwn ? [] : Promise.reject(error)));
+      for (const { name, type } of collections) {
         if (type === 'view' || name.startsWith('system.')) continue;
-        tables.push(this.#tableOf(db.collection(name), this.#database ? name : `${database.name}.${name}`, isBlind));
+        tables.push(this.#tableOf(db.collection(name), isOwn ? name : `${database.name}.${name}`, isBlind));
       }
     }
     return tables.sort((a, b) => a.name.localeCompare(b.name));
@@ -78,73 +88,79 @@ class MongoStore implements Store {
         raw = (await documents.find({}, { raw: true, batchSize: limit }).toArray()) as unknown as Uint8Array[];
         return raw.reduce((hash, each) => hash.update(each), createHash('sha1')).digest('base64');
       },
-      rows: async (above) => {
-        if (above !== undefined)
-          return (await documents.find({ _id: { $gt: new BSON.ObjectId(above) } }, EXACT).toArray()).map(rowOf);
+      rows: async () => {
         // An index with 0 seconds expires each document at a time of its own, which may be far away.
         const isShort = ({ expireAfterSeconds = 0 }) =>
           expireAfterSeconds > 0 && expireAfterSeconds < SHORT_TTL_SECONDS;
         this.#shortLived.set(name, (schema.isShortLived = (await documents.indexes().catch(() => [])).some(isShort)));
         return raw.map((each) => rowOf(BSON.deserialize(each, EXACT)));
       },
-      large: () => this.#largeOf(documents, name, isBlind),
+      large: () => this.#largeOf(documents, isBlind),
     };
   }
 
-  async #largeOf(documents: Documents, name: string, isBlind: boolean): Promise<LargeTable> {
-    if (!this.#numbers.has(name)) {
-      const sample = await documents.find({}, { ...EXACT, limit: SAMPLED_DOCUMENTS }).toArray();
-      this.#numbers.set(
-        name,
-        [...new Set(sample.flatMap((each) => numericPaths(each)))].filter((path) => path !== '_id'),
-      );
-    }
-    const numbers = this.#numbers.get(name)!;
+  /** The server's hash functions ignore the fraction of a number, so the checksums are computed here. */
+  async #largeOf(documents: Documents, isBlind: boolean): Promise<LargeTable> {
     const [stats] = await documents.aggregate([{ $collStats: { latencyStats: {} } }]).toArray();
     const { lastWrite } = await this.#client.db('admin').command({ hello: 1 });
-    const bucket = { $abs: { $mod: [{ $toHashedIndexKey: '$_id' }, BUCKETS] } };
-    const within = (upTo: string | undefined): Document[] =>
-      upTo === undefined ? [] : [{ $match: { _id: { $not: { $gt: new BSON.ObjectId(upTo) } } } }];
+    const above = (id: string): Document => ({ $gt: new BSON.ObjectId(id) });
+    const body = (upTo: string | undefined): Document => (upTo === undefined ? {} : { _id: { $not: above(upTo) } });
+    const linesOf = (raw: readonly Buffer[]): string => raw.map((each) => each.toString('base64')).join('\n');
+    /** The changed buckets are kept from the scan, because the next one may already differ. */
+    const changed = new Map<string, string>();
     return {
-      numbers,
       stamp: String(stats?.latencyStats.writes.ops),
       // The commit of a transaction is not counted as a write to the collection.
       activity: `${stats?.latencyStats.writes.ops} ${JSON.stringify(lastWrite?.opTime)}`,
       mayBeWritten: isBlind,
-      async highestKey() {
+      async boundary() {
         const id: unknown = (await documents.findOne({}, { sort: { _id: -1 }, projection: { _id: 1 } }))?._id;
         return id instanceof BSON.ObjectId ? id.toHexString() : undefined;
       },
-      async buckets(upTo) {
-        const sums = Object.fromEntries(numbers.map((path, index) => [`s${index}`, { $sum: `$${path}` }]));
-        const checksum = { $sum: { $mod: [{ $toHashedIndexKey: '$$ROOT' }, 2 ** 31] } };
-        const group = { $group: { _id: bucket, count: { $sum: 1 }, checksum, ...sums } };
-        return (await documents.aggregate([...within(upTo), group], EXACT).toArray()).map((row) => {
-          const values = numbers.map((_, index) => String(row[`s${index}`]));
-          // The hash ignores the fraction of a number.
-          return {
-            name: String(row._id),
-            checksum: `${row.checksum} ${values}`,
-            count: Number(row.count),
-            sums: values,
-          };
-        });
-      },
-      async *rowsOf(buckets, upTo) {
-        const wanted = [
-          { $project: { bucket, document: '$$ROOT' } },
-          { $match: { bucket: { $in: buckets.map(Number) } } },
-        ];
-        for await (const each of documents.aggregate([...within(upTo), ...wanted], EXACT)) {
-          yield [[String(each.bucket), rowOf(each.document)]];
+      tail: async (id) =>
+        linesOf((await documents.find({ _id: above(id) }, { raw: true }).toArray()) as unknown as Buffer[]),
+      async buckets(upTo, isNeeded) {
+        const buckets: [string, string][] = [];
+        for await (const [name, raw] of bucketsOf(documents, body(upTo))) {
+          buckets.push([name, '']);
+          if (isNeeded(name)) changed.set(name, linesOf(raw));
         }
+        return buckets;
       },
+      async *linesOf(buckets, upTo) {
+        if (buckets.every((name) => changed.has(name))) return yield* changed;
+        for await (const [name, raw] of bucketsOf(documents, body(upTo))) yield [name, linesOf(raw)];
+      },
+      parse: (line) => rowOf(BSON.deserialize(Buffer.from(line, 'base64'), EXACT)),
     };
   }
 
   close(): Promise<void> {
     return this.#client.close();
   }
+}
+
+/** Each bucket is named by the hash of its documents. */
+async function* bucketsOf(documents: Documents, filter: Document): AsyncIterable<[string, Buffer[]]> {
+  const named = (raw: Buffer[]): [string, Buffer[]] => [
+    createHash('sha1').update(Buffer.concat(raw)).digest('base64'),
+    raw,
+  ];
+  const cursor = documents.find(filter, { raw: true, batchSize: LARGE_ROWS, hint: { $natural: 1 } });
+  const bucket: Buffer[] = [];
+  try {
+    while (await cursor.hasNext()) {
+      for (const raw of cursor.readBufferedDocuments() as unknown as Buffer[]) {
+        let hash = 0;
+        for (let at = Math.min(raw.length, HASHED_BYTES); at-- > 0; )
+          hash = (hash * 31 + raw[at]!) % DOCUMENTS_PER_BUCKET;
+        if (bucket.push(raw) >= LARGE_ROWS || hash === 0) yield named(bucket.splice(0));
+      }
+    }
+  } finally {
+    await cursor.close();
+  }
+  yield named(bucket);
 }
 
 function rowOf(document: Document): Row {
@@ -160,13 +176,4 @@ function plain(value: unknown): unknown {
   if (value instanceof BSON.ObjectId) return `oid:${value.toHexString()}`;
   if (value instanceof BSON.Decimal128) return value.toString();
   return rowOf(value instanceof BSON.DBRef ? value.toJSON() : value);
-}
-
-function numericPaths(document: Document, prefix = ''): string[] {
-  return Object.entries(document).flatMap(([key, value]) => {
-    if (/[.$]/.test(key)) return [];
-    if (typeof value === 'number' || typeof value === 'bigint' || value instanceof BSON.Decimal128)
-      return [prefix + key];
-    return value?.constructor === Object ? numericPaths(value, `${prefix}${key}.`) : [];
-  });
 }

@@ -1,15 +1,19 @@
 /** Reads MySQL and MariaDB in read-only transactions with a consistent snapshot. Changes are found by checksums. */
 import { userInfo } from 'node:os';
 import { type Connection, createConnection } from 'mysql2/promise';
-import { append, type Collection, type Lens, type Row, type Schema } from './collection.ts';
-import { CONNECT_TIMEOUT_MS, type Login, READ_TIMEOUT_MS, type Store, TableError } from './store.ts';
-import { type LargeTable, type Table, Tables } from './tables.ts';
+import { groupBy } from '../group-by.ts';
+import { append, type Collection, type Row, type Schema } from './collection.ts';
+import type { LargeTable } from './mirror.ts';
+import { CONNECT_TIMEOUT_MS, type Login, READ_TIMEOUT_MS, type Scope, type Store } from './store.ts';
+import { NO_SELECT, type Table, Tables, type UnreadTable } from './tables.ts';
+import { isWritten } from './wire.ts';
 
 interface Column {
   readonly db: string;
   readonly tableName: string;
   readonly name: string;
   readonly type: string;
+  readonly fullType: string;
   readonly keyType: string;
   readonly extra: string;
 }
@@ -31,6 +35,8 @@ class MysqlStore implements Store {
   readonly #login: Login;
   readonly #tables: Tables;
   #connection: Connection | undefined;
+  /** Those that the service names in its requests, or that its triggers, routines and views do. */
+  readonly #databases = new Set<string>();
   #hasLargeTable = false;
 
   constructor(login: Login) {
@@ -54,11 +60,12 @@ class MysqlStore implements Store {
     return (this.#connection = connection);
   }
 
-  async read(lens: Lens, touched: ReadonlySet<string> | undefined): Promise<Collection[]> {
+  async read(scope: Scope): Promise<Collection[]> {
     const connection = this.#connection ?? (await this.connect());
     const query: Query = async (sql) => (await connection.query({ sql, timeout: READ_TIMEOUT_MS }))[0] as Row[];
     try {
-      const columns = await this.#columns(connection, query, [...(touched ?? [])]);
+      await this.#findDatabases(connection, query, scope);
+      const { columns, unread } = await this.#list(connection, query, scope);
       // These are read before the snapshot, so that a later commit changes them again.
       const marks = this.#hasLargeTable ? await marksOf(query, [...columns.values()]) : undefined;
       await query('START TRANSACTION WITH CONSISTENT SNAPSHOT');
@@ -67,39 +74,62 @@ class MysqlStore implements Store {
         return marks?.(quoted) ?? { stamp: 'unknown', activity: 'unknown' };
       };
       const tables = [...columns].map(([name, each]) => tableOf(query, name, each, marksFor));
-      return await this.#tables.read(tables, lens, touched);
+      return await this.#tables.read([...tables, ...unread], scope);
     } finally {
       await query('ROLLBACK').catch(() => this.close());
     }
   }
 
-  /** The columns of each table in the database, and in other databases that the service writes to. */
-  async #columns(connection: Connection, query: Query, touched: readonly string[]): Promise<Map<string, Column[]>> {
+  async #findDatabases(connection: Connection, query: Query, { targets, isThorough }: Scope): Promise<void> {
+    const named = targets.filter((each) => isWritten(each) || each.name === '');
+    for (const { database } of [this.#login, ...named]) if (database) this.#databases.add(database);
+    // The loop also visits the databases that it adds.
+    for (const database of isThorough ? this.#databases : []) {
+      const name = connection.escape(database);
+      const bodies = await Promise.all([
+        query(`SELECT action_statement AS body FROM information_schema.triggers WHERE trigger_schema = ${name}`),
+        query(`SELECT routine_definition AS body FROM information_schema.routines WHERE routine_schema = ${name}`),
+        query(`SELECT view_definition AS body FROM information_schema.views WHERE table_schema = ${name}`),
+      ]);
+      for (const { body } of bodies.flat()) {
+        for (const [, quoted, plain] of String(body).matchAll(/(?:`([^`]+)`|([\p{L}\d_$]+))\./gu))
+          this.#databases.add(quoted ?? plain!);
+      }
+    }
+  }
+
+  async #list(
+    connection: Connection,
+    query: Query,
+    { targets }: Scope,
+  ): Promise<{ columns: Map<string, Column[]>; unread: UnreadTable[] }> {
     const { database } = this.#login;
-    const others = touched.filter((name) => name.includes('.')).map((name) => name.split('.')[0]);
     const scope = `table_schema NOT IN (${SYSTEM_SCHEMAS})${
-      database ? ` AND table_schema IN (${connection.escape([...new Set([database, ...others])])})` : ''
+      database ? ` AND table_schema IN (${connection.escape([...this.#databases])})` : ''
     }`;
     const names = 'table_schema AS db, table_name AS tableName';
-    const bases = await query(
-      `SELECT ${names} FROM information_schema.tables WHERE ${scope} AND table_type NOT IN ('VIEW', 'SEQUENCE')`,
-    );
+    const tables = await query(`SELECT ${names}, table_type AS type FROM information_schema.tables WHERE ${scope}`);
     const all = await query(
-      `SELECT ${names}, column_name AS name, data_type AS type, column_key AS keyType, extra AS extra
+      `SELECT ${names}, column_name AS name, data_type AS type, column_type AS fullType, column_key AS keyType, extra AS extra
       FROM information_schema.columns WHERE ${scope} ORDER BY 1, 2, ordinal_position`,
     );
     const nameOf = ({ db, tableName }: Row): string => (db === database ? `${tableName}` : `${db}.${tableName}`);
-    const isBase = new Set(bases.map(nameOf));
+    const isBase = new Set(tables.filter(({ type }) => type !== 'VIEW' && type !== 'SEQUENCE').map(nameOf));
+    const unread: UnreadTable[] = tables
+      .filter(({ type }) => type === 'VIEW')
+      .map((each) => ({ name: nameOf(each), isView: true }));
+    const written = targets
+      .filter((each) => isWritten(each) && each.name !== '')
+      .map((each) => nameOf({ db: each.database ?? database, tableName: each.name }));
     const columns = new Map<string, Column[]>();
     for (const each of all) if (isBase.has(nameOf(each))) append(columns, nameOf(each), each as unknown as Column);
     // The information schema omits a table on which the user has no privilege.
-    for (const name of [...touched, ...isBase].filter((each) => !columns.has(each))) {
+    for (const name of [...new Set([...written, ...isBase])].filter((each) => !columns.has(each))) {
       await query(`SELECT * FROM ${connection.escapeId(name)} LIMIT 0`).catch((error: { errno?: number }) => {
-        if (error.errno === ER_TABLEACCESS_DENIED)
-          throw new TableError(name, 'the user lacks the SELECT privilege on it');
+        if (error.errno === ER_TABLEACCESS_DENIED) unread.push({ name, problem: NO_SELECT });
       });
     }
-    return columns;
+    return { columns, unread };
   }
 
   async close(): Promise<void> {
@@ -136,42 +166,44 @@ function tableOf(query: Query, name: string, columns: readonly Column[], marksFo
   // A column of a composite unique key is listed as MUL.
   const unique = names(({ keyType }) => keyType !== '');
   const schema = { primaryKey, unique, types: Object.fromEntries(columns.map((each) => [each.name, typeOf(each)])) };
-  const crcOf = (of: readonly string[]): string =>
-    `CRC32(CONCAT_WS(0x1f, ${of.map((each) => `IFNULL(CAST(${quote(each)} AS BINARY), 0x00)`).join()}))`;
-  const crc = crcOf(names(() => true));
+  const list = columns.map((each) => `${expressionOf(each)} AS ${quote(each.name)}`).join();
+  const crcOf = (of: readonly Column[]): string =>
+    `CRC32(CONCAT_WS(0x1f, ${of.map((each) => `IFNULL(CAST(${expressionOf(each)} AS BINARY), 0x00)`).join()}))`;
+  const crc = crcOf(columns);
   const isInteger = ({ keyType, type }: Column): boolean => keyType === 'PRI' && type.endsWith('int');
   const key = primaryKey.length === 1 ? names(isInteger).map(quote)[0] : undefined;
 
   const large = async (): Promise<LargeTable> => {
-    const numbers = names(({ type, keyType }) => /int$|decimal|float|double/.test(type) && keyType !== 'PRI');
-    const bucket = `${primaryKey.length > 0 ? crcOf(primaryKey) : crc} % ${BUCKETS}`;
+    const bucket = `${primaryKey.length > 0 ? crcOf(columns.filter(({ keyType }) => keyType === 'PRI')) : crc} % ${BUCKETS}`;
     const within = (upTo: string | undefined): string => (upTo === undefined ? 'TRUE' : `${key} <= ${BigInt(upTo)}`);
+    const cellOf = (value: unknown): unknown => (Buffer.isBuffer(value) ? { bytes: value.toString('base64') } : value);
+    const linesOf = (rows: readonly Row[]): string =>
+      rows.map((row) => JSON.stringify(columns.map((each) => cellOf(row[each.name])))).join('\n');
     return {
-      numbers,
       ...marksFor(quoted),
       mayBeWritten: false,
-      highestKey: async () =>
+      boundary: async () =>
         key && (await query(`SELECT MAX(${key}) AS highest FROM ${quoted}`))[0]!.highest?.toString(),
+      tail: async (above) => linesOf(await query(`SELECT ${list} FROM ${quoted} WHERE ${key} > ${BigInt(above)}`)),
       async buckets(upTo) {
-        const sums = numbers.map((each, index) => `, SUM(${quote(each)}) AS s${index}`).join('');
         const rows = await query(
-          `SELECT ${bucket} AS name, COUNT(*) AS n, SUM(${crc}) AS crc${sums} FROM ${quoted} WHERE ${within(upTo)} GROUP BY 1`,
+          `SELECT ${bucket} AS name, COUNT(*) AS n, SUM(${crc}) AS crc FROM ${quoted} WHERE ${within(upTo)} GROUP BY 1`,
         );
-        return rows.map((row) => ({
-          name: String(row.name),
-          checksum: String(row.crc),
-          count: Number(row.n),
-          sums: numbers.map((_, index) => String(row[`s${index}`] ?? 0)),
-        }));
+        return rows.map((row) => [String(row.name), `${row.n} ${row.crc}`]);
       },
-      async *rowsOf(buckets, upTo) {
+      async *linesOf(buckets, upTo) {
         for (let at = 0; at < buckets.length; at += BUCKETS_PER_QUERY) {
           const wanted = buckets.slice(at, at + BUCKETS_PER_QUERY).join();
           const rows = await query(
-            `SELECT *, ${bucket} AS mqlab_bucket FROM ${quoted} WHERE ${within(upTo)} AND ${bucket} IN (${wanted})`,
+            `SELECT ${list}, ${bucket} AS mqlab_bucket FROM ${quoted} WHERE ${within(upTo)} AND ${bucket} IN (${wanted})`,
           );
-          yield rows.map(({ mqlab_bucket, ...row }) => [String(mqlab_bucket), row] as const);
+          for (const [name, own] of groupBy(rows, (row) => String(row.mqlab_bucket))) yield [name, linesOf(own)];
         }
+      },
+      parse(line) {
+        const values: ({ bytes?: string } | null)[] = JSON.parse(line);
+        const cells = values.map((each) => (each?.bytes === undefined ? each : Buffer.from(each.bytes, 'base64')));
+        return Object.fromEntries(columns.map((each, at) => [each.name, cells[at]]));
       },
     };
   };
@@ -184,18 +216,15 @@ function tableOf(query: Query, name: string, columns: readonly Column[], marksFo
       );
       return Number(row!.n) > limit ? null : `${row!.n} ${row!.crc}`;
     },
-    async rows(above) {
-      const rows = await query(
-        `SELECT * FROM ${quoted}${above === undefined ? '' : ` WHERE ${key} > ${BigInt(above)}`}`,
-      );
-      const bits = names(({ type }) => type === 'bit');
-      const flag = (value: unknown): unknown => (Buffer.isBuffer(value) ? value.some(Boolean) : value);
-      return bits.length === 0
-        ? rows
-        : rows.map((row) => ({ ...row, ...Object.fromEntries(bits.map((each) => [each, flag(row[each])])) }));
-    },
+    rows: () => query(`SELECT ${list} FROM ${quoted}`),
     large,
   };
+}
+
+/** As text, a FLOAT has only six digits. */
+function expressionOf({ name, type, fullType }: Column): string {
+  if (fullType === 'bit(1)') return `ELT(${quote(name)} + 1, 'false', 'true')`;
+  return `${quote(name)}${type === 'float' ? ' + 0e0' : type === 'bit' ? ' + 0' : ''}`;
 }
 
 function typeOf({ type, extra }: Column): NonNullable<Schema['types']>[string] {

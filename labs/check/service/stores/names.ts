@@ -1,8 +1,10 @@
 /**
  * What the name of a table, column or key says about its meaning.
  *
- * Invariant: a name that says it is a balance or a count is never masked for another word in it.
+ * A name only breaks a tie that behavior leaves, and the result shows each such guess. The last word of a name decides,
+ * so `consumer_spend` is a spend, and not a consumer.
  */
+import { wordsOf } from '../words.ts';
 
 const words = (pattern: string): RegExp => new RegExp(`\\b(?:${pattern.replace(/\s+/g, '')})\\b`);
 
@@ -26,27 +28,26 @@ const ATTEMPTS = words(
 const AUDIT = words('audit|aud|logs?|history|traces?|metrics?|revinfo');
 const PER_BATCH = /\b(batch|batches|polls?|flush|flushes|heartbeats?)( (logs?|runs?|stats|history|count))?$/;
 const BATCH_SIZE = /^(batch |(record|message|row|event) )?(size|count|n|records|messages|rows|events|processed)$/;
+const FAILURE = words(
+  'dl[qt]|dead ?letters?|fail(ed|s|ures?)?|errors?|attempts?|quarantined?|park(ed|ing)|poison|rejected',
+);
 const LOCK = words('leases?|locks?|claims?|owners?');
 
 /** The reason for a number that is named like a time. It is still an amount if it adds up a field of the message. */
 export const DURATION = 'a time or a duration';
+export const RECORDS_PATH = 'a record of how the message was processed';
+const A_SEQUENCE = 'a sequence';
 export const STORED_OFFSET = 'a stored offset';
 
-/** `lastSeenAt` and `last_seen_at` become `last seen at`. */
 function spaced(name: string): string {
-  return name
-    .replaceAll('{id}', '')
-    .replace(/([a-z\d])([A-Z])/g, '$1 $2')
-    .replace(/[^a-zA-Z]+/g, ' ')
-    .trim()
-    .toLowerCase();
+  return wordsOf(name.replaceAll('{id}', ''));
 }
 
 function lastWord(name: string): string {
   return name.slice(name.lastIndexOf(' ') + 1);
 }
 
-export function isQuantity(column: string): boolean {
+function isQuantity(column: string): boolean {
   const name = spaced(column);
   return (
     (MONEY.test(name) || COUNT.test(name)) && ![TIME, REFERENCE, VERSION].some((each) => each.test(lastWord(name)))
@@ -57,15 +58,26 @@ export function isStatus(column: string): boolean {
   return STATUS.test(spaced(column));
 }
 
-export function isFrameworkTable(collection: string): boolean {
-  return FRAMEWORK.test(spaced(collection));
+/** False for a sequence, which may be allocated in blocks, and for a duration. */
+export function growsInSteps(reason: string): boolean {
+  return reason !== DURATION && reason !== A_SEQUENCE;
+}
+
+export function isFailureRecord(name: string): boolean {
+  return FAILURE.test(spaced(name));
+}
+
+/** Why the entries of a collection, which have no id, may not be the work for a message. */
+export function whyNoWork(collection: string): string | undefined {
+  if (isPerBatch(collection)) return 'written per batch';
+  return isLock(collection) ? 'a lock' : whyNoAmount(collection, 'entries', []);
 }
 
 export function isOutbox(collection: string): boolean {
   return /outbox|event publication/.test(spaced(collection));
 }
 
-export function isPerBatch(name: string): boolean {
+function isPerBatch(name: string): boolean {
   return PER_BATCH.test(spaced(name));
 }
 
@@ -101,9 +113,14 @@ export function whyNoAmount(collection: string, column: string, siblings: readon
   ) {
     return STORED_OFFSET;
   }
-  if (SEQUENCE.test(name) || SEQUENCE.test(lastWord(table))) return 'a sequence';
+  if (SEQUENCE.test(name) || SEQUENCE.test(lastWord(table))) return A_SEQUENCE;
+  if (FRAMEWORK.test(table)) return 'the state of a framework';
   if (VERSION.test(name)) return 'a version column';
   if (TIME.test(lastWord(name)) || /^(timestamp|duration|elapsed|latency)\b/.test(name)) return DURATION;
   if (column !== '' && REFERENCE.test(name)) return 'a key';
-  return column !== '' && PATH.test(name) && !ATTEMPTS.test(name) ? 'records how the message was processed' : undefined;
+  return column !== '' &&
+    PATH.test(lastWord(name.replace(/ (code|size|number|num|index|port)$/, ''))) &&
+    !ATTEMPTS.test(name)
+    ? RECORDS_PATH
+    : undefined;
 }

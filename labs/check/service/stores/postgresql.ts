@@ -1,10 +1,11 @@
 /** Reads PostgreSQL in read-only REPEATABLE READ transactions. A row's `xmin` says whether it has changed. */
 import { userInfo } from 'node:os';
 import pg from 'pg';
-import type { Collection, Lens, Row, Schema } from './collection.ts';
-import { type Decimal, decimalText, parseDecimal } from './decimal.ts';
-import { CONNECT_TIMEOUT_MS, type Login, READ_TIMEOUT_MS, type Store, TableError } from './store.ts';
-import { type Bucket, type LargeTable, type Table, Tables } from './tables.ts';
+import { groupBy } from '../group-by.ts';
+import type { Collection, Row, Schema } from './collection.ts';
+import type { LargeTable } from './mirror.ts';
+import { CONNECT_TIMEOUT_MS, type Login, READ_TIMEOUT_MS, type Scope, type Store } from './store.ts';
+import { NO_SELECT, type Table, Tables, type UnreadTable } from './tables.ts';
 
 interface Column {
   readonly name: string;
@@ -24,16 +25,31 @@ interface Relation {
   readonly isReadable: boolean;
   readonly isFiltered: boolean;
   readonly columns: string | null;
+  /** `pg_class.relkind`. */
+  readonly kind: string;
+  /** Set if it is read through its parent: a partition, or a child without a column of its own. */
+  readonly parent: string | null;
+}
+
+/** One read-only transaction. */
+interface Session {
+  query(text: string, values?: unknown[]): Promise<Row[]>;
+  /** Changes when a transaction ends on the server. */
+  readonly version: string;
+  /** PostgreSQL 14 and later can scan a range of pages. */
+  readonly scansRanges: boolean;
+  readonly isBlind: boolean;
 }
 
 const OID = { bool: 16, bytea: 17 } as const;
-const FETCH_ROWS = 10_000;
-/** More changed rows than this are found by another scan, and not by their `ctid`. */
-const LISTED_ROWS_MAX = 50_000;
+const PAGES_PER_BUCKET = 8;
+const PAGES_PER_QUERY = 512;
+const BUCKETS_WITHOUT_RANGE_SCANS = 8;
 const LOCK_TIMEOUT_MS = 10_000;
-/** Partitions and other children are read through their parent. */
 const RELATIONS = `
-  SELECT c.oid, format('%I.%I', n.nspname, c.relname) AS quoted,
+  SELECT c.oid, format('%I.%I', n.nspname, c.relname) AS quoted, c.relkind AS kind,
+    (SELECT min(inhparent) FROM pg_inherits WHERE inhrelid = c.oid HAVING count(*) = 1 AND NOT EXISTS
+      (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attinhcount = 0)) AS parent,
     CASE WHEN n.nspname = 'public' THEN '' ELSE n.nspname || '.' END || c.relname AS name,
     has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT') AS "isReadable",
     row_security_active(c.oid) AS "isFiltered",
@@ -46,22 +62,22 @@ const RELATIONS = `
           AND a.attnum = ANY (i.indkey)),
         'isUnique', EXISTS (SELECT FROM pg_index i WHERE i.indrelid = c.oid AND i.indisunique
           AND a.attnum = ANY (i.indkey))) ORDER BY a.attnum)
-      FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
+      FROM pg_attribute a JOIN pg_type own ON own.oid = a.atttypid
+        JOIN pg_type t ON t.oid = coalesce(nullif(own.typbasetype, 0), own.oid)
       WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped) AS columns
   FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-  WHERE c.relkind IN ('r', 'p') AND n.nspname !~ '^(pg_|information_schema$)'
-    AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = c.oid)
+  WHERE c.relkind IN ('r', 'p', 'v', 'f') AND n.nspname !~ '^(pg_|information_schema$)'
     AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
-  ORDER BY 3`;
+  ORDER BY name`;
 /** The statistics arrive seconds late, so a table that a function, a view or a cascade can reach counts as written. */
 const WRITES = `
-  WITH RECURSIVE parts AS (SELECT $1::oid AS oid UNION SELECT inhrelid FROM pg_inherits JOIN parts ON inhparent = parts.oid)
-  SELECT (SELECT sum(pg_stat_get_tuples_inserted(oid) + pg_stat_get_tuples_updated(oid)
-      + pg_stat_get_tuples_deleted(oid) + pg_relation_size(oid)) FROM parts) AS stamp,
-    EXISTS (SELECT FROM pg_proc p, pg_class c WHERE c.oid = $1 AND p.oid >= 16384 AND strpos(lower(p.prosrc), lower(c.relname)) > 0)
-    OR EXISTS (SELECT FROM pg_depend WHERE refobjid = $1 AND classid IN ('pg_rewrite'::regclass, 'pg_proc'::regclass))
-    OR EXISTS (SELECT FROM pg_constraint WHERE conrelid = $1 AND contype = 'f' AND confdeltype IN ('c', 'n', 'd'))
-    AS "mayBeWritten"`;
+  SELECT sum(pg_stat_get_tuples_inserted(part) + pg_stat_get_tuples_updated(part) + pg_stat_get_tuples_deleted(part))
+      AS stamp, max(pg_relation_size(part)) / current_setting('block_size')::int AS pages,
+    EXISTS (SELECT FROM pg_proc p, pg_class c WHERE c.oid = ANY ($1::oid[]) AND p.oid >= 16384 AND strpos(lower(p.prosrc), lower(c.relname)) > 0)
+    OR EXISTS (SELECT FROM pg_depend WHERE refobjid = ANY ($1) AND classid IN ('pg_rewrite'::regclass, 'pg_proc'::regclass))
+    OR EXISTS (SELECT FROM pg_constraint WHERE conrelid = ANY ($1) AND contype = 'f' AND confdeltype IN ('c', 'n', 'd'))
+    AS "mayBeWritten"
+  FROM unnest($1::oid[]) part`;
 
 export async function open(login: Login): Promise<Store> {
   const store = new PostgresStore(login);
@@ -74,8 +90,6 @@ class PostgresStore implements Store {
   readonly #tables: Tables;
   #client: pg.Client | undefined;
   #last: { readonly version: string; readonly collections: Collection[] } | undefined;
-  /** Rows of transactions before this one were there at the first snapshot. */
-  #firstXid: string | undefined;
 
   constructor(login: Login) {
     this.#login = login;
@@ -84,8 +98,6 @@ class PostgresStore implements Store {
 
   async connect(): Promise<pg.Client> {
     const { host, port, user = userInfo().username, password, database = user, tls } = this.#login;
-    const parserOf = (oid: number) => (text: string) =>
-      oid === OID.bool ? text === 't' : oid === OID.bytea ? Buffer.from(text.slice(2), 'hex') : text;
     const client = new pg.Client({
       ...{ host, port, user, password, database, ssl: tls ?? false },
       application_name: 'mqlab',
@@ -101,20 +113,27 @@ class PostgresStore implements Store {
     return (this.#client = client);
   }
 
-  async read(lens: Lens, touched: ReadonlySet<string> | undefined): Promise<Collection[]> {
+  async read(scope: Scope): Promise<Collection[]> {
     const client = this.#client ?? (await this.connect());
     try {
       const results = await client.query(
         `BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL lock_timeout = ${LOCK_TIMEOUT_MS};
-        SET LOCAL bytea_output = hex; SET LOCAL jit = off; SELECT txid_current_snapshot()::text AS version`,
+        SET LOCAL bytea_output = hex; SET LOCAL jit = off; SET LOCAL extra_float_digits = 3;
+        SELECT txid_current_snapshot()::text AS version, current_setting('server_version_num')::int >= 140000 AS "scansRanges"`,
       );
-      const { version } = (results as unknown as pg.QueryResult[]).at(-1)!.rows[0] as { version: string };
-      // The same snapshot means that no transaction has ended on the server.
-      if (this.#last?.version === version) return this.#last.collections;
-      this.#firstXid ??= String(BigInt(version.split(':')[0]!) % 2n ** 32n);
+      const { version, scansRanges } = (results as unknown as pg.QueryResult[]).at(-1)!.rows[0] as Session;
+      if (this.#last?.version === version && !scope.isThorough && !this.#tables.isDue) return this.#last.collections;
+      const query: Session['query'] = async (text, values) => (await client.query(text, values)).rows;
+      const session = { query, version, scansRanges, isBlind: scope.isBlind };
       const { rows } = await client.query<Relation>(RELATIONS);
-      const tables = rows.map((each) => tableOf(client, each, version, this.#firstXid!, touched === undefined));
-      this.#last = { version, collections: await this.#tables.read(tables, lens, touched) };
+      const children = groupBy(rows, ({ parent }) => parent);
+      const partsOf = (relation: Relation): Relation[] => [
+        relation,
+        ...(children.get(relation.oid) ?? []).flatMap(partsOf),
+      ];
+      const tables: (Table | UnreadTable)[] = [];
+      for (const root of children.get(null) ?? []) tables.push(await tableOf(session, partsOf(root)));
+      this.#last = { version, collections: await this.#tables.read(tables, scope) };
       return this.#last.collections;
     } finally {
       await client.query('ROLLBACK').catch(() => this.close());
@@ -128,102 +147,108 @@ class PostgresStore implements Store {
   }
 }
 
-function tableOf(client: pg.Client, relation: Relation, version: string, firstXid: string, isBlind: boolean): Table {
+/** @param parts A table, followed by those that are read through it. */
+async function tableOf(session: Session, parts: readonly Relation[]): Promise<Table | UnreadTable> {
+  const { query } = session;
+  const [relation] = parts as [Relation];
   const { name, quoted } = relation;
-  if (!relation.isReadable) throw new TableError(name, 'the user lacks the SELECT privilege on it');
-  if (relation.isFiltered)
-    throw new TableError(name, 'row-level security hides rows from the user, who needs BYPASSRLS');
+  const oids = parts.map(({ oid }) => oid);
+  const aliases = parts.slice(1).map((each) => each.name);
+  if (relation.kind === 'v') return { name, isView: true };
+  const problem = problemOf(relation);
+  if (problem !== undefined) {
+    const [writes] = await query(WRITES, [oids]);
+    return { name, aliases, problem, mayBeWritten: session.isBlind || writes!.mayBeWritten === true };
+  }
   const columns: Column[] = JSON.parse(relation.columns ?? '[]');
   const names = (is: (column: Column) => boolean): string[] => columns.filter(is).map((each) => each.name);
   const types = Object.fromEntries(columns.map((column) => [column.name, typeOf(column)]));
-  const schema = { primaryKey: names((each) => each.isPrimary), unique: names((each) => each.isUnique), types };
-  const expression = ({ name, type, category }: Column): string =>
-    category === 'A' ? `to_json(${quote(name)})` : `${quote(name)}${type === 'money' ? '::numeric' : ''}`;
-  const list = columns.map((each) => `${expression(each)} AS ${quote(each.name)}`);
-  const isInteger = ({ isPrimary, type }: Column): boolean => isPrimary && type.startsWith('int');
-  const key = schema.primaryKey.length === 1 ? names(isInteger).map(quote)[0] : undefined;
-  const query = async (text: string, values?: unknown[]): Promise<Row[]> => (await client.query(text, values)).rows;
-
-  const large = async (): Promise<LargeTable> => {
-    const [writes] = await query(WRITES, [relation.oid]);
-    const numbers = columns.filter(
-      (each) => /^(int\d|float\d|numeric|money)$/.test(each.type) && !each.isPrimary && !each.isReference,
-    );
-    const sums = numbers.map(
-      (each) => `sum(${expression(each)}::${each.type.startsWith('int') ? each.type : 'numeric'})::text`,
-    );
-    const within = (upTo: string | undefined): string => (upTo === undefined ? 'true' : `${key} <= ${BigInt(upTo)}`);
-    const isRecent = `age(xmin) <= (SELECT age('${firstXid}'::xid))`;
-    let recent = isRecent;
-    return {
-      numbers: numbers.map((each) => each.name),
-      stamp: String(writes!.stamp),
-      activity: version,
-      mayBeWritten: isBlind || writes!.mayBeWritten === true,
-      highestKey: async () =>
-        (key && ((await query(`SELECT max(${key}) FROM ${quoted}`))[0]!.max as string | null)) || undefined,
-      // A bucket has the rows of one transaction. The older rows share one. Only the first query scans the table.
-      async buckets(upTo) {
-        const totals = `count(*), to_json(ARRAY[${sums.join()}]::text[]) AS sums`;
-        const [all] = await query(
-          `SELECT ${totals}, (array_agg(ctid) FILTER (WHERE ${isRecent}))[1:${LISTED_ROWS_MAX + 1}]::text AS places
-          FROM ${quoted} WHERE ${within(upTo)}`,
-        );
-        const places = String(all!.places ?? '{}');
-        if (places.split('(').length <= LISTED_ROWS_MAX + 1) recent = `ctid = ANY ('${places}'::tid[]) AND ${isRecent}`;
-        const rows = await query(
-          `SELECT xmin::text AS name, ${totals} FROM ${quoted} WHERE ${within(upTo)} AND ${recent} GROUP BY 1`,
-        );
-        const buckets = rows.map(bucketOf);
-        return [...buckets, remainderOf(bucketOf({ ...all, name: '' }), buckets)];
-      },
-      async *rowsOf(buckets, upTo) {
-        const wanted = `'{${buckets.filter(Boolean).join()}}'::text[]`;
-        await query(
-          `DECLARE changed NO SCROLL CURSOR FOR SELECT ${['xmin', ...list].join()} FROM ${quoted}
-          WHERE ${within(upTo)} AND CASE WHEN ${isRecent} THEN xmin::text = ANY (${wanted}) END AND ${recent}`,
-        );
-        for (let rows: Row[]; (rows = await query(`FETCH ${FETCH_ROWS} FROM changed`)).length > 0; ) {
-          yield rows.map(({ xmin, ...row }) => [String(xmin), row] as const);
-        }
-        await query('CLOSE changed');
-      },
-    };
-  };
+  const source = parts.length === 1 ? `ONLY ${quoted} t WHERE true` : `${quoted} t WHERE tableoid IN (${oids})`;
   return {
     name,
-    schema,
+    aliases,
+    schema: { primaryKey: names((each) => each.isPrimary), unique: names((each) => each.isUnique), types },
     async checksum(limit) {
       const [row] = await query(
-        `SELECT count(*), sum(hashtext(xmin::text)) FROM (SELECT xmin FROM ${quoted} LIMIT ${limit + 1}) t`,
+        `SELECT count(*), sum(hashtext(xmin::text)) FROM (SELECT xmin FROM ${source} LIMIT ${limit + 1}) t`,
       );
       return Number(row!.count) > limit ? null : `${row!.count} ${row!.sum}`;
     },
-    rows: (above) =>
-      query(`SELECT ${list.join()} FROM ${quoted}${above === undefined ? '' : ` WHERE ${key} > ${BigInt(above)}`}`),
-    large,
+    rows: () => query(`SELECT ${columns.map((each) => `${expressionOf(each)} AS ${quote(each.name)}`)} FROM ${source}`),
+    large: async () => largeOf(session, source, columns, (await query(WRITES, [oids]))[0]!),
   };
 }
 
-function bucketOf({ name, count, sums }: Row): Bucket {
-  return { name: String(name), checksum: '', count: Number(count), sums: JSON.parse(String(sums)), onlyShrinks: true };
-}
-
-function remainderOf(whole: Bucket, parts: readonly Bucket[]): Bucket {
-  const sumOf = ({ sums }: Bucket, at: number): Decimal => parseDecimal(sums[at] ?? '0') ?? 0n;
+/** A bucket is a range of pages. The tail starts shortly before the page that was the last one. */
+function largeOf(
+  { query, version, scansRanges, isBlind }: Session,
+  source: string,
+  columns: readonly Column[],
+  writes: Row,
+): LargeTable {
+  const lines = `string_agg(to_json(ARRAY[${columns.map((each) => `${expressionOf(each)}::text`)}])::text, chr(10))`;
+  const sizeOf = (boundary: string | undefined): number =>
+    scansRanges ? PAGES_PER_BUCKET : Math.ceil((Number(boundary) + 1) / BUCKETS_WITHOUT_RANGE_SCANS);
+  const perBucket = (value: string, starts: string, boundary: string | undefined): Promise<[string, string][]> =>
+    query(
+      `WITH b AS (SELECT page, format('(%s,0)', page)::tid AS low,
+        format('(%s,0)', least(page + ${sizeOf(boundary)}, ${boundary}))::tid AS high FROM ${starts} page OFFSET 0)
+      SELECT page, (SELECT ${value} FROM ${source} AND ctid >= b.low AND ctid < b.high) AS value FROM b`,
+    ).then((rows) => rows.map((row) => [String(row.page), String(row.value ?? '')]));
   return {
-    ...whole,
-    count: parts.reduce((rest, { count }) => rest - count, whole.count),
-    sums: whole.sums.map((_, at) =>
-      decimalText(parts.reduce((rest, each) => rest - sumOf(each, at), sumOf(whole, at))),
-    ),
+    stamp: `${writes.stamp} ${writes.pages}`,
+    activity: version,
+    mayBeWritten: isBlind || writes.mayBeWritten === true,
+    boundary: async () => String(Math.max(0, Number(writes.pages) - PAGES_PER_BUCKET)),
+    tail: async (boundary) =>
+      String((await query(`SELECT ${lines} AS lines FROM ${source} AND ctid >= '(${boundary},0)'`))[0]!.lines ?? ''),
+    // The difference of two ages is that of their transaction ids. It is much cheaper than a cast.
+    buckets: (boundary) =>
+      perBucket(
+        `count(*) || ' ' || ((sum(age(xmin)) - count(*) * age('3'::xid)) & 4294967295)`,
+        `generate_series(0, ${boundary} - 1, ${sizeOf(boundary)})`,
+        boundary,
+      ),
+    async *linesOf(buckets, boundary) {
+      const step = Math.ceil(PAGES_PER_QUERY / sizeOf(boundary));
+      for (let at = 0; at < buckets.length; at += step)
+        yield* await perBucket(lines, `unnest(ARRAY[${buckets.slice(at, at + step)}])`, boundary);
+    },
+    parse(line) {
+      const values: (string | null)[] = JSON.parse(line);
+      return Object.fromEntries(
+        columns.map(({ name, type }, at) => [name, type === 'bytea' && values[at] ? bytesOf(values[at]) : values[at]]),
+      );
+    },
   };
+}
+
+function problemOf({ kind, isReadable, isFiltered }: Relation): string | undefined {
+  if (kind === 'f') return 'it is a foreign table';
+  if (!isReadable) return NO_SELECT;
+  return isFiltered ? 'row-level security hides rows from the user, who needs BYPASSRLS' : undefined;
+}
+
+/** Arrays and composite values become JSON, and amounts of money or time become numbers. */
+function expressionOf({ name, type, category }: Column): string {
+  const column = `t.${quote(name)}`;
+  if (category === 'A' || category === 'C' || type === 'hstore') return `to_json(${column})`;
+  if (category === 'T') return `extract(epoch FROM ${column})`;
+  return type === 'money' ? `${column}::numeric` : column;
+}
+
+function parserOf(oid: number): (text: string) => unknown {
+  return oid === OID.bytea ? bytesOf : (text) => (oid === OID.bool ? text === 't' : text);
+}
+
+function bytesOf(text: string): Buffer {
+  return Buffer.from(text.slice(2), 'hex');
 }
 
 function typeOf({ type, category, isSerial, isReference }: Column): NonNullable<Schema['types']>[string] {
   if (isSerial) return 'serial';
   if (isReference) return 'reference';
-  if (category === 'D' || category === 'T') return 'time';
+  if (category === 'D') return 'time';
   return type === 'float4' ? 'float' : undefined;
 }
 

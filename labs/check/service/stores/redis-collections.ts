@@ -4,8 +4,10 @@
  * Strings, JSON documents and the hashes of single entities are grouped by the pattern of their keys, with one entry
  * per key. In any other hash, and in a set, sorted set, list or stream, each element is an entry.
  */
+import { groupBy } from '../group-by.ts';
 import { textOfBytes } from '../protocols/text.ts';
-import { assemble, type Collection, EntryCache, type Lens, type Row, type Schema } from './collection.ts';
+import { assemble, type Collection, type Entry, EntryCache, type Lens, type Row, type Schema } from './collection.ts';
+import { patternOf } from './wire.ts';
 
 export interface RedisValue {
   readonly key: string;
@@ -13,8 +15,22 @@ export interface RedisValue {
   /** The response to the command that reads it whole, or only the number of its elements. */
   readonly content: unknown;
   readonly isShortLived: boolean;
-  /** It was there from the start, but is read only since the service wrote it. */
+  /** Its value before the service first wrote it is unknown. */
   readonly isLate: boolean;
+  /** For a key whose elements are only counted: how often it was seen to be written. */
+  readonly writes: number;
+  /** For a large hash or sorted set: its first contents, in latin1. Only the differences from them are listed. */
+  readonly original?: ReadonlyMap<string, string> | undefined;
+}
+
+/** The share of one key in its collection. */
+interface Part {
+  readonly name: string;
+  readonly pattern: string;
+  readonly kind: string;
+  readonly value: RedisValue;
+  readonly entries: readonly Entry[];
+  readonly replaced: readonly Entry[];
 }
 
 const SCHEMAS: Readonly<Record<string, Schema>> = {
@@ -26,56 +42,110 @@ const SCHEMAS: Readonly<Record<string, Schema>> = {
   stream: { unit: 'entry', unique: [], isOrdered: true, primaryKey: ['$key'] },
 };
 
-/** `order:{id}:items` stays, and `account:17` becomes `account:*`. */
-export function patternOf(key: string): string {
-  return key.replace(/(?:\{id\}|[^:/|{}])+/g, (part) => {
-    if (!part.includes('{id}')) return /^(\D*|v\d)$/.test(part) ? part : '*';
-    return part.replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|\d+/gi, '*');
-  });
-}
-
 export class RedisCollections {
   readonly #store: string;
-  #caches = new Map<string, EntryCache>();
+  readonly #parts = new WeakMap<RedisValue, Part>();
+  /** For the keys that are a collection of their own. */
+  readonly #caches = new Map<string, EntryCache>();
+  /** By name: the kind that it first had. */
+  readonly #kinds = new Map<string, string>();
 
   constructor(store: string) {
     this.#store = store;
   }
 
-  of(values: readonly RedisValue[], lens: Lens): Collection[] {
-    const groups = new Map<string, { kind: string; rows: Row[]; unread: number; values: RedisValue[] }>();
-    for (const value of values) {
-      const general = lens.generalize(value.key);
-      const hasId = general !== value.key;
-      let name = patternOf(general);
-      const isEntity = value.type === 'hash' && name !== value.key && typeof value.content !== 'number';
-      const kind = isEntity || SCHEMAS[value.type] === undefined ? 'key' : value.type;
-      // Counters such as `sales:ann` and `sales:bob` grow in proportion only together.
-      if (value.type === 'string' && !hasId) name = name.replace(/(?<=:)[^:]+$/, '*');
-      if (value.isShortLived && !hasId && name !== value.key) name += ' (expiring)';
-      if ((groups.get(name)?.kind ?? kind) !== kind) name += ` (${value.type})`;
-      const group = groups.get(name) ?? { kind, rows: [], unread: 0, values: [] };
-      groups.set(name, group);
-      group.values.push(value);
-      if (typeof value.content === 'number') group.unread += value.content;
-      else for (const row of rowsOf(value, kind, name === value.key ? '' : `${value.key} `)) group.rows.push(row);
-    }
-    const previous = this.#caches;
-    this.#caches = new Map([...groups.keys()].map((name) => [name, previous.get(name) ?? new EntryCache()]));
-    return [...groups].map(([name, { kind, rows, unread, values }]) => {
+  /** @param earlier The original values of keys that were not listed from the start. */
+  of(values: readonly RedisValue[], earlier: readonly RedisValue[], lens: Lens): Collection[] {
+    const [current, replaced] = [values, earlier].map((all) =>
+      groupBy(
+        all.map((value) => this.#partOf(value, lens)),
+        ({ name }) => name,
+      ),
+    );
+    return [...new Set([...current!.keys(), ...replaced!.keys()])].map((name) => {
+      const [parts, old] = [current!.get(name) ?? [], replaced!.get(name) ?? []];
+      const all = [...parts, ...old];
+      const sum = (of: (value: RedisValue) => number): number =>
+        parts.reduce((total, { value }) => total + of(value), 0);
       const schema = {
-        ...SCHEMAS[kind],
+        ...SCHEMAS[all[0]!.kind],
         // The order of elements says nothing across several keys.
-        ...(values.length > 1 ? { isOrdered: false } : {}),
-        isShortLived: values.every(({ isShortLived }) => isShortLived),
-        coverage: values.filter(({ isLate }) => isLate).length,
+        ...(parts.length > 1 ? { isOrdered: false } : {}),
+        isShortLived: all.every(({ value }) => value.isShortLived),
+        coverage: sum(({ isLate }) => Number(isLate)),
       };
-      const collection = assemble(this.#store, name, schema, this.#caches.get(name)!.entriesOf(rows, lens, schema));
-      return unread === 0
-        ? collection
-        : { ...collection, count: collection.count + unread, digest: `${collection.digest} ${unread}` };
+      const removed = [...parts.flatMap((each) => each.replaced), ...old.flatMap(({ entries }) => entries)];
+      const collection = assemble(
+        this.#store,
+        name,
+        schema,
+        parts.flatMap(({ entries }) => entries),
+        removed,
+      );
+      const unlisted = sum(({ content }) => (typeof content === 'number' ? content : 0));
+      const digest =
+        unlisted === 0 ? collection.digest : `${collection.digest} ${unlisted} ${sum(({ writes }) => writes)}`;
+      return { ...collection, unlisted, digest, aliases: [...new Set(all.map(({ pattern }) => pattern))] };
     });
   }
+
+  #partOf(value: RedisValue, lens: Lens): Part {
+    if (this.#parts.has(value)) return this.#parts.get(value)!;
+    const { key, type, content, original } = value;
+    const pattern = patternOf(key, lens);
+    const hasId = pattern.includes('{id}');
+    const isEntity = type === 'hash' && pattern !== key && typeof content !== 'number' && original === undefined;
+    const kind = isEntity || SCHEMAS[type] === undefined ? 'key' : type;
+    // Counters such as `sales:ann` and `sales:bob` grow in proportion only together.
+    let name = type === 'string' && !hasId ? pattern.replace(/(?<=:)[^:]+$/, '*') : pattern;
+    if (value.isShortLived && !hasId && name !== key) name += ' (expiring)';
+    if (!this.#kinds.has(name)) this.#kinds.set(name, kind);
+    if (this.#kinds.get(name) !== kind) name += ` (${type})`;
+    if (name === key && !this.#caches.has(key)) this.#caches.set(key, new EntryCache());
+    const entriesOf = (part: unknown, cache = new EntryCache()): Entry[] =>
+      typeof part === 'number'
+        ? []
+        : cache.entriesOf(
+            rowsOf({ ...value, content: part }, kind, name === key ? '' : `${key} `),
+            lens,
+            SCHEMAS[kind]!,
+          );
+    const [added, removed] = original ? differenceOf(content as Buffer[], original) : [content, 0];
+    const part = {
+      name,
+      pattern,
+      kind,
+      value,
+      entries: entriesOf(added, this.#caches.get(key)),
+      replaced: entriesOf(removed),
+    };
+    this.#parts.set(value, part);
+    return part;
+  }
+}
+
+/** @param flat Names and values in turn. */
+export function fieldsWithoutId(flat: readonly Buffer[], lens: Lens): Map<string, string> {
+  const fields = new Map<string, string>();
+  for (let at = 0; at < flat.length; at += 2) {
+    if (lens.find(`${textOfBytes(flat[at]!)}\n${textOfBytes(flat[at + 1]!)}`).length === 0)
+      fields.set(flat[at]!.toString('latin1'), flat[at + 1]!.toString('latin1'));
+  }
+  return fields;
+}
+
+function differenceOf(
+  flat: readonly Buffer[],
+  original: ReadonlyMap<string, string>,
+): [added: Buffer[], removed: Buffer[]] {
+  const removed = new Map(original);
+  const added: Buffer[] = [];
+  for (let at = 0; at < flat.length; at += 2) {
+    const name = flat[at]!.toString('latin1');
+    if (removed.get(name) === flat[at + 1]!.toString('latin1')) removed.delete(name);
+    else added.push(flat[at]!, flat[at + 1]!);
+  }
+  return [added, [...removed].flat().map((text) => Buffer.from(text, 'latin1'))];
 }
 
 /** @param owner The key, if the collection has several. */

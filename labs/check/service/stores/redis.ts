@@ -1,217 +1,187 @@
 /**
- * Reads one Redis database. The values are read in one MULTI block, if the user may open one.
+ * Reads one Redis database. Only the keys that have changed are read again. Keys are in latin1, which keeps their bytes.
+ *
+ * In a large database, only those keys are listed. When one without an id changes, the values of all keys of its
+ * pattern are copied, so that each later change has a known start.
  *
  * A key that has expired stays in the snapshots, because its expiry is not something that the service did.
  */
-import { Redis } from 'ioredis';
-import { textOfBytes } from '../protocols/text.ts';
-import { type Collection, type Lens, SHORT_TTL_SECONDS } from './collection.ts';
-import { RedisCollections, type RedisValue } from './redis-collections.ts';
-import { RedisKeys } from './redis-keys.ts';
-import { CONNECT_TIMEOUT_MS, type Login, READ_TIMEOUT_MS, type Store, TableError } from './store.ts';
-import { LARGE_ROWS } from './tables.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { assemble, type Collection, SHORT_TTL_SECONDS } from './collection.ts';
+import { nameOfKey, RedisClient, type Stored } from './redis-client.ts';
+import { fieldsWithoutId, RedisCollections, type RedisValue } from './redis-collections.ts';
+import { RedisTracker } from './redis-tracker.ts';
+import type { Login, Scope, Store } from './store.ts';
+import { patternOf } from './wire.ts';
 
-type Command = readonly [name: string, ...args: (string | Buffer)[]];
-type Result = [error: Error | null, value: unknown];
-
-/** By type: the command that counts the elements, and the one that reads them with its arguments. */
-const COMMANDS: Readonly<Record<string, readonly [string | null, string, ...string[]]>> = {
-  string: [null, 'get'],
-  'ReJSON-RL': [null, 'JSON.GET'],
-  hash: ['hlen', 'HGETALL'],
-  set: ['scard', 'smembers'],
-  zset: ['zcard', 'zrange', '0', '-1', 'WITHSCORES'],
-  list: ['llen', 'lrange', '0', '-1'],
-  stream: ['xlen', 'xrange', '-', '+'],
-};
+const SMALL_KEYS_MAX = 5000;
+/** A database of this size can still be read whole. */
+const READABLE_KEYS_MAX = 100_000;
+const COPIED_KEYS_MAX = 3_000_000;
 const READS_MAX = 4;
 const CLOCK_SLACK_MS = 20;
 
-interface Known {
-  readonly type: string;
-  /** Too many elements to read. */
-  readonly isLarge: boolean;
-  value?: RedisValue;
-  expiresAtMs?: number;
-  longestTtlMs?: number;
+interface Listed {
+  readonly value: RedisValue;
+  readonly expiresAtMs: number;
+  readonly longestTtlMs: number;
 }
 
-export async function open({ name, host, port, user, password, database, tls }: Login): Promise<Store> {
-  const redis = new Redis({
-    ...{ host, port, username: user, password, tls },
-    ...{ lazyConnect: true, enableReadyCheck: false, disableClientInfo: true, retryStrategy: () => null },
-    protocol: 2,
-    db: Number(database ?? 0) || 0,
-    connectTimeout: CONNECT_TIMEOUT_MS,
-    commandTimeout: READ_TIMEOUT_MS,
-  });
-  const store = new RedisStore(name, redis, database === undefined);
-  await store.connect();
-  return store;
+export async function open(login: Login): Promise<Store> {
+  const client = new RedisClient(login);
+  await client.connect();
+  return new RedisStore(login.name, client, await RedisTracker.open(client.redis));
 }
 
 class RedisStore implements Store {
-  readonly #redis: Redis;
+  readonly #name: string;
+  readonly #client: RedisClient;
+  readonly #tracker: RedisTracker;
   readonly #collections: RedisCollections;
-  readonly #known = new Map<string, Known>();
-  #keys = new RedisKeys();
-  #mayBeElsewhere: boolean;
-  #mayUseMulti = true;
-  #error: Error | undefined;
-  #last: { readonly version: string; readonly collections: Collection[] } | undefined;
+  readonly #listed = new Map<string, Listed>();
+  /** In a large database: the copies of keys that have not changed, and of those that have. */
+  readonly #copies = new Map<string, Stored | string>();
+  readonly #replaced = new Map<string, RedisValue>();
+  readonly #copiedPatterns = new Set<string>();
+  /** Keys whose earlier value is unknown. */
+  readonly #late = new Set<string>();
+  /** Keys that have yet to be read. */
+  readonly #changed = new Set<string>();
+  #isLarge: boolean | undefined;
+  #version: string | undefined;
+  #last: Collection[] | undefined;
 
-  constructor(name: string, redis: Redis, mayBeElsewhere: boolean) {
-    this.#redis = redis.on('error', (error: Error) => (this.#error = error));
+  constructor(name: string, client: RedisClient, tracker: RedisTracker) {
+    this.#name = name;
+    this.#client = client;
+    this.#tracker = tracker;
     this.#collections = new RedisCollections(name);
-    this.#mayBeElsewhere = mayBeElsewhere;
   }
 
-  async connect(): Promise<void> {
-    try {
-      await this.#redis.connect();
-      await this.#redis.dbsize();
-      // A failed SELECT is only reported as an event.
-      if (this.#error !== undefined) throw this.#error;
-      this.#mayUseMulti = await this.#redis
-        .multi()
-        .exec()
-        .then(
-          () => true,
-          () => false,
-        );
-    } catch (error) {
-      this.#redis.disconnect();
-      throw this.#error ?? error;
-    } finally {
-      this.#error = undefined;
+  async read(scope: Scope): Promise<Collection[]> {
+    if (this.#client.redis.status === 'end') await this.#client.connect();
+    // The values belong to one moment if nothing has changed while they were read.
+    for (let reads = 0; reads < READS_MAX; reads++) {
+      const isCertain = await this.#findChanges(scope);
+      if (this.#changed.size === 0) break;
+      if (this.#isLarge) await this.#copyPatterns(scope);
+      await this.#readChanges(scope, isCertain);
+      if (!isCertain && this.#version === undefined) break;
     }
+    const values = (): RedisValue[] => [...this.#listed.values()].map(({ value }) => value);
+    this.#last ??= this.#collections.of(values(), [...this.#replaced.values()], scope.lens);
+    const mayBeWritten = scope.isBlind || scope.targets.some(({ kinds }) => kinds.has('script'));
+    if (!this.#isLarge || this.#tracker.isActive) return this.#last;
+    const problem = `among over ${READABLE_KEYS_MAX} keys, the user needs CLIENT TRACKING and SUBSCRIBE to find those that a script writes`;
+    return [...this.#last, { ...assemble(this.#name, `${this.#name} (other keys)`, {}, []), problem, mayBeWritten }];
   }
 
-  async read(lens: Lens, touched: ReadonlySet<string> | undefined): Promise<Collection[]> {
-    if (this.#redis.status === 'end') await this.connect();
-    const info = await this.#redis.info().catch(() => '');
-    if (/^cluster_enabled:1/m.test(info)) throw new Error('a Redis Cluster cannot be read');
-    if (this.#mayBeElsewhere && touched?.size) await this.#findDatabase(info, [...touched]);
-    const changes = info.match(/^(rdb_changes_since_last_save|rdb_last_save_time|rdb_saves|run_id):.*/gm)?.join();
-    const version = `${changes} ${touched?.size}`;
-    if (changes !== undefined && this.#last?.version === version) return this.#last.collections;
-    this.#keys.follow(touched);
-    let isComplete = false;
-    for (let reads = 0; reads < READS_MAX && !isComplete; reads++) {
-      const present = await this.#learnTypes(touched);
-      if (this.#keys.needsScan(await this.#redis.dbsize(), present)) {
-        await this.#keys.scan(this.#redis, lens);
-        await this.#learnTypes(touched);
+  /** Returns whether each key that it found was written. */
+  async #findChanges({ targets, lens, phase }: Scope): Promise<boolean> {
+    const add = (keys: Iterable<string>): void => {
+      for (const key of keys) this.#changed.add(key);
+    };
+    const tracked = await this.#tracker.take();
+    if (tracked !== undefined && this.#isLarge !== undefined) {
+      const isSeeded = phase !== 'measuring' && tracked.size > READABLE_KEYS_MAX;
+      if (!isSeeded) {
+        add(tracked);
+        return true;
       }
-      isComplete = await this.#readValues();
     }
-    const values = [...this.#known.values()].flatMap(({ value }) => value ?? []);
-    const collections = this.#collections.of(values, lens);
-    this.#last = isComplete && !this.#keys.isBehind ? { version, collections } : undefined;
-    return collections;
+    const version = await this.#client.version();
+    if (tracked === undefined && version !== undefined && version === this.#version) return false;
+    this.#version = version;
+    if (this.#isLarge === undefined || (!this.#isLarge && phase !== 'measuring'))
+      this.#isLarge =
+        (await this.#client.redis.dbsize()) > (this.#tracker.isActive ? SMALL_KEYS_MAX : READABLE_KEYS_MAX);
+    add(this.#listed.keys());
+    for (const { keys } of targets) add([...keys].map((key) => Buffer.from(key).toString('latin1')));
+    if (this.#isLarge && (phase === 'start' || !this.#tracker.isActive)) return false;
+    for await (const keys of this.#client.scan('*'))
+      add(this.#isLarge ? keys.filter((key) => lens.find(nameOfKey(key)).length > 0) : keys);
+    if (this.#isLarge && (await this.#client.redis.dbsize()) <= READABLE_KEYS_MAX) this.#copiedPatterns.add('*');
+    // Writes have been missed, as in a database that was opened late, or after FLUSHDB.
+    this.#copies.clear();
+    for (const pattern of this.#copiedPatterns) await this.#copy(pattern);
+    return false;
   }
 
-  /** Without a database in the address, the service may select one itself. It is the one that has its keys. */
-  async #findDatabase(info: string, keys: readonly string[]): Promise<void> {
-    const others = [...info.matchAll(/^db([1-9]\d*):/gm)].map(([, number]) => Number(number));
-    const hasKeys = async (): Promise<boolean> => (await this.#redis.exists(keys.slice(-100))) > 0;
-    if (await hasKeys()) return void (this.#mayBeElsewhere = false);
-    for (const database of others) {
-      await this.#redis.select(database);
-      if (!(await hasKeys())) continue;
-      this.#mayBeElsewhere = false;
-      this.#known.clear();
-      this.#keys = new RedisKeys();
-      this.#last = undefined;
-      return;
+  async #copyPatterns({ lens }: Scope): Promise<void> {
+    const isReadable = (await this.#client.redis.dbsize()) <= READABLE_KEYS_MAX;
+    const patterns = new Set<string>();
+    for (const key of this.#changed) {
+      const name = nameOfKey(key);
+      if (this.#listed.has(key) || this.#copies.has(key) || lens.find(name).length > 0) continue;
+      const pattern = isReadable || name.includes('\uFFFD') ? '*' : patternOf(name, lens);
+      const isCopied = this.#copiedPatterns.has(pattern) || this.#copiedPatterns.has('*');
+      if (!isCopied || this.#copies.size >= COPIED_KEYS_MAX) this.#late.add(key);
+      if (!isCopied) patterns.add(pattern);
     }
-    if (others.length > 0) await this.#redis.select(0);
+    for (const pattern of patterns) {
+      if (pattern.includes('*')) await this.#copy(pattern);
+      this.#copiedPatterns.add(pattern);
+    }
   }
 
-  /** Asks for the type of each followed key that is not known to exist. Returns the number of those that exist. */
-  async #learnTypes(touched: ReadonlySet<string> | undefined): Promise<number> {
-    const isAbsent = (key: string): boolean => !this.#known.has(key) || this.#hasExpired(this.#known.get(key)!);
-    const unknown = [...this.#keys.followed].filter(isAbsent);
-    const types = (
-      await this.#run(
-        unknown.map((key) => ['type', bytesOf(key)]),
-        false,
-      )
-    ).map(([error, type], index) => {
-      if (error) throw new TableError(nameOf(unknown[index]!), error);
-      return String(type);
+  async #copy(pattern: string): Promise<void> {
+    const isKnown = (key: string): boolean => this.#listed.has(key) || this.#changed.has(key) || this.#copies.has(key);
+    for await (const keys of this.#client.scan(pattern)) {
+      if (this.#copies.size >= COPIED_KEYS_MAX) return;
+      for (const [key, copy] of await this.#client.copy(keys.filter((each) => !isKnown(each))))
+        this.#copies.set(key, copy);
+    }
+  }
+
+  async #readChanges({ lens, targets, phase }: Scope, isCertain: boolean): Promise<void> {
+    const isNamed = (key: string): boolean => targets.some(({ keys }) => keys.has(nameOfKey(key)));
+    const found = await this.#client.read([...this.#changed], (key, type) => {
+      // The size of a hash or a sorted set does not show an increment.
+      if (/hash|zset/.test(type)) return phase !== 'start';
+      return phase === 'measuring' && Array.isArray(this.#listed.get(key)?.value.content);
     });
-    const present = unknown.map((key, index) => ({ key, type: types[index]! })).filter(({ type }) => type !== 'none');
-    const counted = present.filter(({ type }) => COMMANDS[type]?.[0]);
-    const sizes = await this.#run(
-      counted.map(({ key, type }) => [COMMANDS[type]![0]!, bytesOf(key)]),
-      false,
-    );
-    const large = new Set(counted.filter((_, index) => Number(sizes[index]![1]) > LARGE_ROWS).map(({ key }) => key));
-    for (const { key, type } of present) this.#known.set(key, { type, isLarge: large.has(key) });
-    // The size of a hash or sorted set does not show an increment.
-    for (const [key, { type, isLarge }] of this.#known) {
-      if (isLarge && /hash|zset/.test(type) && touched?.has(nameOf(key)))
-        this.#known.set(key, { type, isLarge: false });
-    }
-    return this.#keys.followed.size - unknown.length + present.length;
-  }
-
-  #hasExpired({ expiresAtMs }: Known): boolean {
-    return expiresAtMs === 0;
-  }
-
-  /** Returns whether the keys that were read are all keys, with the expected types. */
-  async #readValues(): Promise<boolean> {
-    const live = [...this.#known].filter(([, known]) => !this.#hasExpired(known));
-    const commands = live.flatMap(([key, { type, isLarge }]): Command[] => {
-      const [count, read, ...args] = COMMANDS[type] ?? [null, 'type'];
-      return [isLarge ? [count!, bytesOf(key)] : [read, bytesOf(key), ...args], ['pttl', bytesOf(key)]];
-    });
-    const results = await this.#run([...commands, ['dbsize']], this.#mayUseMulti);
     const now = Date.now();
-    let present = 0;
-    for (const [index, [key, known]] of live.entries()) {
-      const [error, content] = results[2 * index]!;
-      const ttlMs = Number(results[2 * index + 1]![1]);
-      if (error && !error.message.startsWith('WRONGTYPE')) throw new TableError(nameOf(key), error);
-      if (error || ttlMs === -2) {
-        if (!error && known.value && (known.expiresAtMs ?? Number.POSITIVE_INFINITY) <= now + CLOCK_SLACK_MS)
-          known.expiresAtMs = 0;
-        else this.#known.delete(key);
+    for (const key of this.#changed) {
+      const [old, stored] = [this.#listed.get(key), found.get(key)];
+      const longestTtlMs = Math.max(old?.longestTtlMs ?? 0, stored?.ttlMs ?? 0);
+      // The TTL has run for a moment when it is first seen.
+      const isShortLived = (stored?.ttlMs ?? -1) >= 0 && longestTtlMs < (SHORT_TTL_SECONDS - 30) * 1000;
+      this.#replace(key, isShortLived, stored !== undefined || isNamed(key));
+      if (stored === undefined) {
+        if (old !== undefined && old.expiresAtMs > now + CLOCK_SLACK_MS) this.#listed.delete(key);
         continue;
       }
-      present++;
-      known.expiresAtMs = ttlMs < 0 ? undefined : now + ttlMs;
-      known.longestTtlMs = Math.max(known.longestTtlMs ?? 0, ttlMs);
-      // The TTL has run for a moment when it is first seen.
-      const isShortLived = ttlMs >= 0 && known.longestTtlMs < (SHORT_TTL_SECONDS - 30) * 1000;
-      known.value = { key: nameOf(key), type: known.type, content, isShortLived, isLate: this.#keys.late.has(key) };
+      const { type, content, ttlMs, isLarge } = stored;
+      const isSetUp = isLarge && /hash|zset/.test(type) && Array.isArray(content) && phase !== 'measuring';
+      const value: RedisValue = {
+        ...{ key: nameOfKey(key), type, content, isShortLived },
+        isLate: this.#late.has(key),
+        writes: typeof content === 'number' ? (old?.value.writes ?? 0) + Number(isCertain) : 0,
+        original: old?.value.original ?? (isSetUp ? fieldsWithoutId(content as Buffer[], lens) : undefined),
+      };
+      const expiresAtMs = ttlMs < 0 ? Number.POSITIVE_INFINITY : now + ttlMs;
+      this.#listed.set(key, {
+        value: !isCertain && isDeepStrictEqual(value, old?.value) ? old!.value : value,
+        expiresAtMs,
+        longestTtlMs,
+      });
     }
-    return !this.#keys.needsScan(Number(results.at(-1)![1]), present);
+    this.#changed.clear();
+    this.#last = undefined;
   }
 
-  async #run(commands: readonly Command[], isAtomic: boolean): Promise<Result[]> {
-    if (commands.length === 0) return [];
-    const pipeline = this.#redis.pipeline();
-    for (const [name, ...args] of isAtomic ? [['multi'] as const, ...commands, ['EXEC'] as const] : commands)
-      pipeline.callBuffer(name, args);
-    const results = (await pipeline.exec()) as Result[];
-    if (!isAtomic) return results;
-    const failed = results.findIndex(([error]) => error);
-    if (failed !== -1) throw new TableError(String(commands[failed - 1]?.[1] ?? 'MULTI'), results[failed]![0]);
-    return (results.at(-1)![1] as unknown[]).map((each) => (each instanceof Error ? [each, null] : [null, each]));
+  /** @param isWritten False for a key that has disappeared without a request, which has most likely expired. */
+  #replace(key: string, isShortLived: boolean, isWritten: boolean): void {
+    const copy = this.#copies.get(key);
+    if (!this.#copies.delete(key) || !isWritten) return;
+    const { type, content } =
+      typeof copy === 'string' ? { type: 'string', content: Buffer.from(copy, 'latin1') } : copy!;
+    if (typeof content === 'number') this.#late.add(key);
+    else this.#replaced.set(key, { key: nameOfKey(key), type, content, isShortLived, isLate: false, writes: 0 });
   }
 
   async close(): Promise<void> {
-    if (this.#redis.status !== 'end') this.#redis.disconnect();
+    this.#tracker.close();
+    if (this.#client.redis.status !== 'end') this.#client.redis.disconnect();
   }
-}
-
-function bytesOf(key: string): Buffer {
-  return Buffer.from(key, 'latin1');
-}
-
-function nameOf(key: string): string {
-  return /^[ -~]*$/.test(key) ? key : textOfBytes(bytesOf(key));
 }

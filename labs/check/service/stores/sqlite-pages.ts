@@ -32,6 +32,38 @@ export function pagesOfTree(pages: readonly Buffer[], root: number): TreePage[] 
   return found;
 }
 
+/** The overflow pages of the rows in a table's leaf. An update can change one without changing the leaf. */
+export function overflowOf(pages: readonly Buffer[], leaf: TreePage): Pick<TreePage, 'index'>[] {
+  const page = pages[leaf.index]!;
+  if (!chains.has(page)) chains.set(page, chainsOf(page, page.length - pages[0]![20]!));
+  const found: Pick<TreePage, 'index'>[] = [];
+  for (let next of chains.get(page)!) {
+    for (; pages[next - 1] !== undefined && found.length < pages.length; next = pages[next - 1]!.readUInt32BE())
+      found.push({ index: next - 1 });
+  }
+  return found;
+}
+const chains = new WeakMap<Buffer, number[]>();
+
+/** The first overflow page of each row that has one (https://sqlite.org/fileformat2.html, section 1.6). */
+function chainsOf(leaf: Buffer, usableBytes: number): number[] {
+  const [localMin, localMax] = [Math.floor(((usableBytes - 12) * 32) / 255) - 23, usableBytes - 35];
+  const endOfVarint = (start: number): number => {
+    let at = start;
+    while (leaf[at]! >= 0x80 && at < start + 8) at++;
+    return at + 1;
+  };
+  const firsts: number[] = [];
+  for (let cell = leaf.readUInt16BE(3); cell-- > 0; ) {
+    const at = leaf.readUInt16BE(8 + 2 * cell);
+    const size = leaf[at]! < 0x80 ? 0 : Number(varint(leaf, at));
+    if (size <= localMax) continue;
+    const local = localMin + ((size - localMin) % (usableBytes - 4));
+    firsts.push(leaf.readUInt32BE(endOfVarint(endOfVarint(at)) + (local <= localMax ? local : localMin)));
+  }
+  return firsts;
+}
+
 function varint(page: Buffer, start: number): bigint {
   let value = 0n;
   for (let at = start; at < start + 8; at++) {

@@ -6,17 +6,18 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, onTestFinished, test } from 'vitest';
 import { toNumber } from './decimal.ts';
+import { gaugeOf } from './gauge.ts';
 import { State } from './state.ts';
 import { learnFrom, newLens } from './test/lens.ts';
 
 async function open() {
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-stores-'));
-  const state = await State.open([{ name: 'sqlite', text: 'shop.db', kind: 'sqlite', env: {} }], directory);
+  const state = await State.open([{ name: 'sqlite', text: 'shop.db', kind: 'sqlite', env: {} }], directory, newLens());
   onTestFinished(async () => {
     await state.close();
     rmSync(directory, { recursive: true, force: true });
   });
-  const snapshot = () => state.snapshot(newLens());
+  const snapshot = (isThorough = false) => state.snapshot(isThorough);
   const table = async (name: string) => (await snapshot()).collections.find((each) => each.name === name);
   return { directory, path: join(directory, 'shop.db'), snapshot, table };
 }
@@ -62,7 +63,8 @@ test.for(['wal', 'delete', 'truncate', 'persist'])(
     onTestFinished(() => void writer.kill('SIGKILL'));
     await once(writer.stdout, 'data');
     const seen: number[] = [];
-    while (new Set(seen).size < 40) seen.push(toNumber((await table('t'))!.sums.get('balance')!) / 40);
+    while (new Set(seen).size < 40)
+      seen.push(toNumber(gaugeOf(({ cells }) => cells.get('balance')!.value!)((await table('t'))!)) / 40);
     writer.kill('SIGKILL');
     await exited;
     expect(seen).toEqual(seen.map(Math.round).sort((a, b) => a - b));
@@ -77,16 +79,16 @@ test.for(['wal', 'delete'])(
     db.exec(`PRAGMA journal_mode = ${mode}; PRAGMA cache_size = 2; CREATE TABLE t (x); INSERT INTO t VALUES (1); BEGIN;
     WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 99) INSERT INTO t SELECT zeroblob(3000) FROM n`);
     const files = readdirSync(directory);
-    expect((await table('t'))!.count).toBe(1);
+    expect((await table('t'))!.entries.length).toBe(1);
     expect(readdirSync(directory)).toEqual(files);
     db.exec('COMMIT');
-    expect((await table('t'))!.count).toBe(100);
+    expect((await table('t'))!.entries.length).toBe(100);
   },
 );
 
 test('a missing database file gives an empty snapshot, and a file that is not SQLite gives an error', async () => {
   const { path, snapshot } = await open();
-  expect(await snapshot()).toEqual({ collections: [] });
+  expect(await snapshot()).toEqual({ collections: [], usages: [] });
   writeFileSync(path, 'id,amount\n');
   await expect(snapshot()).rejects.toThrow(/^Cannot read sqlite \(.*shop\.db\): the file is not a SQLite database/);
 });

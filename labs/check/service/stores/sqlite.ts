@@ -1,10 +1,11 @@
 /** Reads a private copy of a SQLite database. The pages that changed say which tables, and which rowids, to read. */
 import { DatabaseSync } from 'node:sqlite';
-import type { Collection, Lens, Row, Schema } from './collection.ts';
+import type { Collection, Row, Schema } from './collection.ts';
+import type { LargeTable } from './mirror.ts';
 import { SqliteCopy } from './sqlite-copy.ts';
-import { pagesOfTree, type TreePage } from './sqlite-pages.ts';
-import type { Store } from './store.ts';
-import { type Bucket, type LargeTable, type Table, Tables } from './tables.ts';
+import { overflowOf, pagesOfTree, type TreePage } from './sqlite-pages.ts';
+import type { Scope, Store } from './store.ts';
+import { type Table, Tables } from './tables.ts';
 
 type Query = (sql: string) => Row[];
 
@@ -18,8 +19,6 @@ export async function open(name: string, path: string): Promise<Store> {
 class SqliteStore implements Store {
   readonly #copy: SqliteCopy;
   readonly #tables: Tables;
-  /** By table: the buckets of the last read. */
-  readonly #buckets = new Map<string, Map<string, Bucket>>();
   #last: { readonly generation: number; readonly collections: Collection[] } | undefined;
 
   constructor(name: string, path: string) {
@@ -27,14 +26,14 @@ class SqliteStore implements Store {
     this.#tables = new Tables(name);
   }
 
-  async read(lens: Lens): Promise<Collection[]> {
+  async read(scope: Scope): Promise<Collection[]> {
     await this.#copy.refresh();
     const { generation, path } = this.#copy;
     if (this.#last?.generation === generation) return this.#last.collections;
     const database = new DatabaseSync(path);
     try {
       const tables = this.#list((sql) => database.prepare(sql).all() as Row[]);
-      this.#last = { generation, collections: await this.#tables.read(tables, lens, undefined) };
+      this.#last = { generation, collections: await this.#tables.read(tables, scope) };
       return this.#last.collections;
     } finally {
       database.close();
@@ -90,47 +89,33 @@ class SqliteStore implements Store {
     const exact = (value: string): string =>
       `CASE typeof(${value}) WHEN 'integer' THEN CAST(${value} AS TEXT) ELSE ${value} END`;
     const list = columns.map((each) => `${exact(quote(each.name))} AS ${quote(each.name)}`).join();
-    const versionOf = (pages: readonly TreePage[]): string =>
+    const versionOf = (pages: readonly Pick<TreePage, 'index'>[]): string =>
       `${pages.length} ${pages.reduce((newest, { index }) => Math.max(newest, this.#copy.generations[index]!), 0)}`;
 
-    const large = async (): Promise<LargeTable> => {
-      const numbers = columns
-        .filter(({ type, pk }) => pk === 0 && /int|real|floa|doub|num|dec|^$/i.test(type))
-        .map((each) => each.name);
-      // `sum` is exact for integers but fails on an overflow, as with nanoseconds.
-      const sums = numbers.map(
-        (each, index) => `, CASE WHEN abs(total(${quote(each)})) < 1e15 THEN total(${quote(each)}) END AS s${index}`,
-      );
-      const summarize = (range: string, checksum: string): Bucket => {
-        const [row] = query(`SELECT count(*) AS n${sums.join('')} FROM ${quoted} WHERE ${range}`);
-        return {
-          name: range,
-          checksum,
-          count: Number(row!.n),
-          sums: numbers.map((_, index) => String(row![`s${index}`] ?? 0)),
-        };
-      };
-      return {
-        numbers,
-        stamp: versionOf(tree),
-        activity: versionOf(tree),
-        mayBeWritten: false,
-        highestKey: async () => undefined,
-        buckets: async () => {
-          const previous = this.#buckets.get(name);
-          const buckets = (hasRowid ? rangesOf(tree) : [['1', tree] as const]).map(([range, leaves]) => {
-            const checksum = `${versionOf(leaves)} ${numbers}`;
-            return previous?.get(range)?.checksum === checksum ? previous.get(range)! : summarize(range, checksum);
-          });
-          this.#buckets.set(name, new Map(buckets.map((each) => [each.name, each])));
-          return buckets;
-        },
-        async *rowsOf(ranges) {
-          for (const range of ranges)
-            yield query(`SELECT ${list} FROM ${quoted} WHERE ${range}`).map((row) => [range, row] as const);
-        },
-      };
-    };
+    const checksumOf = (leaves: readonly TreePage[]): string =>
+      hasRowid
+        ? versionOf(leaves.flatMap((leaf) => [leaf, ...overflowOf(this.#copy.pages, leaf)]))
+        : `${versionOf(leaves)} ${overflow}`;
+    const line = columns.map((each) => `json_quote(quote(${quote(each.name)}))`).join(" || ',' || ");
+    const large = async (): Promise<LargeTable> => ({
+      stamp: `${versionOf(tree)} ${overflow}`,
+      activity: `${versionOf(tree)} ${overflow}`,
+      mayBeWritten: false,
+      boundary: async () => undefined,
+      tail: async () => '',
+      buckets: async () =>
+        (hasRowid ? rangesOf(tree) : [['1', tree] as const]).map(([range, leaves]) => [range, checksumOf(leaves)]),
+      async *linesOf(ranges) {
+        for (const range of ranges) {
+          const [row] = query(`SELECT group_concat(${line}, char(10)) AS lines FROM ${quoted} WHERE ${range}`);
+          yield [range, String(row!.lines ?? '')];
+        }
+      },
+      parse(text) {
+        const literals: string[] = JSON.parse(`[${text}]`);
+        return Object.fromEntries(columns.map((each, at) => [each.name, parseLiteral(literals[at]!)]));
+      },
+    });
     return {
       name,
       schema: { primaryKey, unique, types, isOrdered: unique.length === 0 },
@@ -159,6 +144,13 @@ function rangesOf(tree: readonly TreePage[]): (readonly [string, TreePage[]])[] 
     [above, leaves] = [`_rowid_ > ${leaf.highest}`, []];
   }
   return ranges;
+}
+
+/** The inverse of SQLite's `quote`. */
+function parseLiteral(literal: string): unknown {
+  if (literal.startsWith("X'")) return Buffer.from(literal.slice(2, -1), 'hex');
+  if (literal.startsWith("'")) return literal.slice(1, -1).replaceAll("''", "'");
+  return literal === 'NULL' ? null : literal.includes('.') ? Number(literal) : literal;
 }
 
 function quote(name: string): string {

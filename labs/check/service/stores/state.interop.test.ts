@@ -12,21 +12,24 @@ import { type RedisServer, startRedis, whyNoRedis } from '../../../kit/test/redi
 import { CheckSetupError } from '../result.ts';
 import { measure } from './learn.ts';
 import { changedBetween, State } from './state.ts';
-import { LARGE_ROWS } from './tables.ts';
+import { LARGE_ROWS } from './store.ts';
 import { learnFrom, newLens, uuidOf } from './test/lens.ts';
+import { Wire } from './wire.ts';
 
 const PASSWORD = 'hunter2';
 const MANY = LARGE_ROWS + 5000;
 
 async function open(text: string, touched: string[], env: Record<string, string> = {}) {
-  const state = await State.open([{ name: 'DB', text, env }], '.');
+  const lens = newLens();
+  const wire = new Wire(lens);
+  const state = await State.open([{ name: 'DB', text, env }], '.', lens, wire);
   onTestFinished(() => state.close());
-  const lens = newLens({ DB: touched });
-  return { lens, snapshot: () => state.snapshot(lens) };
+  wire.note('DB', 'postgresql', { accesses: touched.map((name) => ({ kind: 'script', name })) });
+  return { wire, snapshot: (isThorough = false) => state.snapshot(isThorough) };
 }
 
 async function expectRefusal(text: string, message: RegExp): Promise<void> {
-  const error = await State.open([{ name: 'DB', text, env: {} }], '.').then(
+  const error = await State.open([{ name: 'DB', text, env: {} }], '.', newLens()).then(
     (state) => state.close(),
     (each) => each,
   );
@@ -56,7 +59,7 @@ test('State.open() lists HTTP and SQL Server dependencies as unread instead of f
     text,
     env: {},
   }));
-  expect((await State.open(targets, '.')).unread).toEqual(['D0', 'D1']);
+  expect((await State.open(targets, '.', newLens())).unread).toEqual(['D0', 'D1']);
 });
 
 describeWith('PostgreSQL', whyNoPostgres(), () => {
@@ -119,15 +122,47 @@ describeWith('PostgreSQL', whyNoPostgres(), () => {
     },
   );
 
-  test('an unknown user, a missing SELECT privilege and row-level security each give an error that names the cause', async () => {
-    await create('CREATE TABLE a (x int); ALTER TABLE a ENABLE ROW LEVEL SECURITY');
-    await expectRefusal(url(), /, a: row-level security/);
+  test('an unknown user gives an error that names the cause', async () => {
     await expectRefusal(url().replace('reader', 'nobody'), /authentication failed/);
-    await create('');
-    const { snapshot } = await open(url(), []);
-    await db.query('CREATE TABLE b (x int); REVOKE SELECT ON b FROM reader');
-    await expect(snapshot()).rejects.toThrow(/^Cannot read DB .*, b: the user lacks the SELECT privilege/);
   });
+
+  test('an unreadable table is unaccounted for only if a request or a function can write to it', async () => {
+    await create(`CREATE TABLE inbox (id text); CREATE TABLE unrelated (x int); CREATE TABLE hidden (x int);
+      CREATE TABLE denied (x int); REVOKE SELECT ON denied FROM reader;
+      ALTER TABLE unrelated ENABLE ROW LEVEL SECURITY; ALTER TABLE hidden ENABLE ROW LEVEL SECURITY;
+      CREATE FUNCTION f() RETURNS void LANGUAGE sql AS 'INSERT INTO hidden VALUES (1)'`);
+    const { masked } = await learnFrom({
+      ...(await open(url(), ['inbox', 'denied'])),
+      handle: (id) => db.query(`INSERT INTO inbox VALUES ('${id}')`),
+    });
+    expect(masked).toEqual([
+      { name: 'denied', reason: expect.stringMatching(/SELECT privilege/), isUnaccounted: true },
+      { name: 'hidden', reason: expect.stringMatching(/row-level security/), isUnaccounted: true },
+    ]);
+  });
+
+  test.for([1, MANY])(
+    'a duplicate is detected in a composite value, an inherited table, a partition and a date, among %i rows',
+    async (rows) => {
+      await create(`CREATE TYPE cash AS (currency text, amount numeric); CREATE TABLE entity (id int);
+      CREATE TABLE accounts (balance cash, paid_until date) INHERITS (entity);
+      INSERT INTO accounts SELECT i, ('USD', 0)::cash, '2030-01-01' FROM generate_series(1, ${rows}) i;
+      CREATE TABLE stock (id int, n int) PARTITION BY RANGE (id); CREATE TABLE rest PARTITION OF stock DEFAULT;
+      INSERT INTO stock SELECT id, 99 FROM accounts`);
+      const learned = await learnFrom({
+        ...(await open(url(), ['accounts', 'rest'])),
+        handle: () =>
+          db.query(`UPDATE accounts SET balance.amount = (balance).amount + 5, paid_until = paid_until + 30 WHERE id = 1;
+          UPDATE rest SET n = n - 1 WHERE id = 1`),
+      });
+      expect(await learned.deviations()).toEqual({});
+      expect(await learned.deviations(learned.twice)).toEqual({
+        'accounts.balance.amount': 2,
+        'accounts.paid_until': 2,
+        'stock.n': 2,
+      });
+    },
+  );
 });
 
 describeWith('MariaDB', whyNoMariadb(), () => {
@@ -178,7 +213,7 @@ describeWith('MariaDB', whyNoMariadb(), () => {
       DB_USER: 'narrow',
       DB_PASSWORD: PASSWORD,
     });
-    await expect(snapshot()).rejects.toThrow(/b: the user lacks the SELECT privilege/);
+    expect((await snapshot()).collections.find(({ name }) => name === 'lab.b')?.problem).toMatch(/SELECT privilege/);
   });
 });
 
@@ -219,11 +254,10 @@ describeWith('Redis', whyNoRedis(), () => {
         0,
         others,
       );
-      const { lens, snapshot } = await open(url(user), []);
+      const { snapshot } = await open(url(user), []);
       const learned = await learnFrom({
         snapshot,
         handle(id) {
-          lens.touched.get('DB')!.add('paid').add(`order:${id}`);
           const multi = db
             .multi()
             .sadd('paid', id)
@@ -258,7 +292,8 @@ describeWith('Redis', whyNoRedis(), () => {
 
   test('a key that expires is not reported as changed but a deleted key is, also in a database other than 0', async () => {
     await db.multi().flushall().select(3).set('a', 1, 'PX', 1500).set('b', 1, 'EX', 60).exec();
-    const { snapshot } = await open(`127.0.0.1:${server.port}`, ['a', 'b']);
+    const { snapshot, wire } = await open(`127.0.0.1:${server.port}`, []);
+    wire.note('DB', 'redis', { database: '3', accesses: [{ kind: 'set', name: 'a' }] });
     const before = await snapshot();
     await expect.poll(() => db.exists('a')).toBe(0);
     await db.multi().del('b').select(0).exec();

@@ -5,6 +5,7 @@
  * a password.
  */
 import { existsSync, realpathSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseDependency } from '../dependency-address.ts';
@@ -13,7 +14,8 @@ import type { ProtocolName } from '../protocols/protocol.ts';
 import { CheckSetupError } from '../result.ts';
 import type { Collection, Lens, Snapshot } from './collection.ts';
 import { loginOf, probe, SERVERS, type Server } from './login.ts';
-import { type Login, type Store, TableError } from './store.ts';
+import { type Login, type Scope, type Store, TableError } from './store.ts';
+import { isWritten, type Target, usagesOf, Wire } from './wire.ts';
 
 export { type Collection, changedBetween, collectionOf, type Lens, type Snapshot } from './collection.ts';
 export type { Subject } from './effect.ts';
@@ -22,6 +24,8 @@ export interface StoreTarget {
   readonly name: string;
   /** A connection string as in `--dependency`, or the path of a SQLite file. */
   readonly text: string;
+  /** The database in the service's own address, which a reader's address may name differently. */
+  readonly database?: string | undefined;
   /** Default: from the string, or for a bare `HOST:PORT` by a harmless probe. */
   readonly kind?: 'sqlite' | ProtocolName;
   /** The service's environment, for credentials that are not in the string. */
@@ -35,6 +39,14 @@ interface Source {
   readonly place: string;
   readonly secrets: readonly string[];
   readonly store: Store;
+  /** The `store` of its collections. */
+  readonly label: string;
+  readonly server?: Server;
+  readonly login?: Login;
+  /** The names by which requests refer to its database. */
+  readonly databases: readonly (string | undefined)[];
+  /** Precedes the names of its collections. */
+  readonly prefix?: string;
 }
 
 /** To add a store, add its reader here. */
@@ -55,27 +67,31 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
 /** A migration can drop a table between its listing and its read. */
 const READ_ATTEMPTS = 3;
 const RETRY_MS = 50;
-const NO_MESSAGES: Lens = { find: () => [], generalize: (text) => text, touched: new Map() };
+const DATABASES_MAX = 32;
+const UNREADABLE: Store = { read: async () => [], close: async () => {} };
 
 export class State {
   /** The names of the targets that are no supported store. */
-  readonly unread: readonly string[];
-  readonly #sources: readonly Source[];
+  readonly unread: string[] = [];
+  readonly #sources: Source[] = [];
+  readonly #lens: Lens;
+  readonly #wire: Wire;
+  #phase: Scope['phase'] = 'start';
   #queue: Promise<unknown> = Promise.resolve();
   #isClosed = false;
 
-  private constructor(sources: readonly Source[], unread: readonly string[]) {
-    this.#sources = sources;
-    this.unread = unread;
+  private constructor(lens: Lens, wire: Wire) {
+    this.#lens = lens;
+    this.#wire = wire;
   }
 
   /**
    * Connects, and reads each store once. A SQLite file need not exist yet.
    * @throws {CheckSetupError} If a store is unreachable, or cannot be read as this user.
    */
-  static async open(targets: readonly StoreTarget[], cwd: string): Promise<State> {
-    const sources: Source[] = [];
-    const unread: string[] = [];
+  static async open(targets: readonly StoreTarget[], cwd: string, lens: Lens, wire = new Wire(lens)): Promise<State> {
+    const state = new State(lens, wire);
+    const [sources, unread] = [state.#sources, state.unread];
     try {
       for (const target of targets) {
         const source = await connect(target, cwd);
@@ -87,8 +103,9 @@ export class State {
           await source.store.close();
         }
       }
-      for (const source of sources) await read(source, NO_MESSAGES);
-      return new State(sources, unread);
+      await state.snapshot();
+      state.#phase = 'warm-up';
+      return state;
     } catch (error) {
       await Promise.allSettled(sources.map(({ store }) => store.close()));
       throw new CheckSetupError((error as Error).message);
@@ -97,17 +114,63 @@ export class State {
 
   /**
    * Consistent per store. Concurrent calls run one after the other.
+   * @param isThorough Also scans the large tables that seem unchanged. The first such snapshot ends the warm-up.
    * @throws {Error} That names the store, the table and the cause.
    */
-  snapshot(lens: Lens): Promise<Snapshot> {
+  snapshot(isThorough = false): Promise<Snapshot> {
     const result = this.#queue.then(async () => {
       if (this.#isClosed) throw new Error('The stores are closed');
-      const reads = this.#sources.map((source) => read(source, lens));
+      await this.#openOtherDatabases();
+      const reads = this.#sources.map((source) => this.#read(source, isThorough));
       await Promise.allSettled(reads);
-      return { collections: (await Promise.all(reads)).flat() };
+      const parts = await Promise.all(reads);
+      if (isThorough) this.#phase = 'measuring';
+      return { collections: parts.flatMap((each) => each.collections), usages: parts.flatMap((each) => each.usages) };
     });
     this.#queue = result.catch(() => {});
     return result;
+  }
+
+  async #read(source: Source, isThorough: boolean): Promise<Required<Snapshot>> {
+    const { label: store, names, prefix, server, databases } = source;
+    const targets = this.#wire.targets.filter((each) => this.#sourceOf(each) === source);
+    const isBlind = names.some((name) => this.#wire.opaque.has(name));
+    const found = await read(source, { lens: this.#lens, targets, isBlind, phase: this.#phase, isThorough });
+    const collections = prefix === undefined ? found : found.map((each) => ({ ...each, name: prefix + each.name }));
+    const nameOf = ({ database, name }: Target): string =>
+      database === undefined || databases.includes(database) ? (prefix ?? '') + name : `${database}.${name}`;
+    const hasKeys = server === 'redis' && source.store !== UNREADABLE;
+    return { collections, usages: usagesOf(targets, collections, { store, nameOf, isBlind, hasKeys }) };
+  }
+
+  /** The reader that covers a target. A connection to PostgreSQL or Redis reads only one database. */
+  #sourceOf({ dependency, database }: Target): Source | undefined {
+    const own = this.#sources.find(({ names }) => names.includes(dependency));
+    if (own === undefined || database === undefined || own.databases.includes(database)) return own;
+    const isOnServer = ({ login }: Source): boolean =>
+      login?.host === own.login!.host && login.port === own.login!.port;
+    const other = this.#sources.find((each) => isOnServer(each) && each.databases.includes(database));
+    return other ?? (own.server === 'mysql' || own.server === 'mongodb' ? own : undefined);
+  }
+
+  /** The writes to a database that cannot be opened match no collection, so they are unaccounted for. */
+  async #openOtherDatabases(): Promise<void> {
+    for (const target of this.#wire.targets.filter(isWritten)) {
+      const own = this.#sources.find(({ names }) => names.includes(target.dependency));
+      if (own === undefined || this.#sourceOf(target) !== undefined) continue;
+      const { database } = target;
+      const login = { ...own.login!, database, name: `${own.label}/${database}` };
+      const { open } = await READERS[own.server!]();
+      this.#sources.push({
+        ...own,
+        ...(own.server === 'postgresql' && { prefix: `${database}.` }),
+        login,
+        label: login.name,
+        place: `${login.host}:${login.port}/${database}`,
+        databases: [database],
+        store: this.#sources.length < DATABASES_MAX ? await open(login).catch(() => UNREADABLE) : UNREADABLE,
+      });
+    }
   }
 
   async close(): Promise<void> {
@@ -118,12 +181,19 @@ export class State {
   }
 }
 
-async function connect({ name, text, kind, env }: StoreTarget, cwd: string): Promise<Source | undefined> {
+async function connect({ name, text, kind, env, database }: StoreTarget, cwd: string): Promise<Source | undefined> {
   if (kind === 'sqlite' || (kind === undefined && /^[^:=]*\.(db|sqlite3?)$/i.test(text))) {
     const given = resolve(cwd, text);
     // The log is next to the file that a link points to.
     const path = existsSync(given) ? realpathSync(given) : given;
-    return { names: [name], place: path, secrets: [], store: await (await import('./sqlite.ts')).open(name, path) };
+    return {
+      names: [name],
+      label: name,
+      databases: [],
+      place: path,
+      secrets: [],
+      store: await (await import('./sqlite.ts')).open(name, path),
+    };
   }
   if (kind === 'http' || kind === 'http2') return undefined;
   const dependency = parseDependency(name, text);
@@ -139,7 +209,19 @@ async function connect({ name, text, kind, env }: StoreTarget, cwd: string): Pro
       const login = loginOf(dependency, address, server, env);
       secrets.push(login.password ?? '');
       place += login.database === undefined ? '' : `/${login.database}`;
-      return { names: [name], place, secrets, store: await (await READERS[server]()).open(login) };
+      const implied =
+        server === 'redis' ? '0' : server === 'postgresql' ? (login.user ?? userInfo().username) : undefined;
+      const databases = [login.database ?? implied, database];
+      return {
+        names: [name],
+        label: name,
+        server,
+        login,
+        databases,
+        place,
+        secrets,
+        store: await (await READERS[server]()).open(login),
+      };
     } catch (error) {
       failure ??= explain({ names: [name], place, secrets }, error);
     }
@@ -147,12 +229,10 @@ async function connect({ name, text, kind, env }: StoreTarget, cwd: string): Pro
   throw failure;
 }
 
-async function read(source: Source, lens: Lens): Promise<Collection[]> {
-  const sets = source.names.flatMap((name) => lens.touched.get(name) ?? []);
-  const touched = sets.length > 1 ? new Set(sets.flatMap((each) => [...each])) : sets[0];
+async function read(source: Source, scope: Scope): Promise<Collection[]> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await source.store.read(lens, touched?.size || lens === NO_MESSAGES ? (touched ?? new Set()) : undefined);
+      return await source.store.read(scope);
     } catch (error) {
       if (attempt === READ_ATTEMPTS || /timeout|timed out/i.test(String(error))) throw explain(source, error);
       await sleep(RETRY_MS);
@@ -160,7 +240,7 @@ async function read(source: Source, lens: Lens): Promise<Collection[]> {
   }
 }
 
-function explain({ names, place, secrets }: Omit<Source, 'store'>, error: unknown): Error {
+function explain({ names, place, secrets }: Pick<Source, 'names' | 'place' | 'secrets'>, error: unknown): Error {
   const first: unknown = error instanceof AggregateError ? error.errors[0] : error;
   const detail = maskSecrets(first instanceof Error ? first.message : String(first), secrets).replace(
     'password: ***',

@@ -1,10 +1,23 @@
 /** What the reader of each kind of store implements. */
 import type { Collection, Lens } from './collection.ts';
+import type { Target } from './wire.ts';
 
 export interface Store {
-  /** @param touched The tables or keys in the service's write requests. Undefined if its requests cannot be decoded. */
-  read(lens: Lens, touched: ReadonlySet<string> | undefined): Promise<Collection[]>;
+  read(scope: Scope): Promise<Collection[]>;
   close(): Promise<void>;
+}
+
+/** What a reader knows about the check. */
+export interface Scope {
+  readonly lens: Lens;
+  /** What the service's requests have named in this store. */
+  readonly targets: readonly Target[];
+  /** Some of its requests could not be decoded, or none was seen. */
+  readonly isBlind: boolean;
+  /** Before the `warm-up`, no entry has an id. After it, counts and sums must stay comparable between snapshots. */
+  readonly phase: 'start' | 'warm-up' | 'measuring';
+  /** Takes no shortcut that could show a change late. */
+  readonly isThorough: boolean;
 }
 
 /** Where and as whom to connect. */
@@ -22,6 +35,8 @@ export interface Login {
   readonly authSource: string;
 }
 
+/** A collection with more entries than this is large. */
+export const LARGE_ROWS = 20_000;
 export const CONNECT_TIMEOUT_MS = 5000;
 export const READ_TIMEOUT_MS = 60_000;
 

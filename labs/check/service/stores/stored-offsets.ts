@@ -10,7 +10,7 @@ export function storedOffsetsIn({ collections }: Snapshot): number[] {
       const isOffset = (column: string): boolean =>
         whyNoAmount(schema.unit === 'key' ? key : name, column, columns) === STORED_OFFSET;
       return [...cells].flatMap(([column, cell]) =>
-        cell.kind === 'number' && isOffset(column) ? toNumber(cell.value) : [],
+        cell.kind === 'number' && isOffset(column) ? toNumber(cell.value!) : [],
       );
     }),
   );

@@ -1,17 +1,16 @@
 /** The messages of a test, and a lens that knows their ids as the engine's does. */
+import { audit } from '../audit.ts';
 import type { Lens, Snapshot } from '../collection.ts';
 import type { Subject } from '../effect.ts';
-import { type Batch, learn, measure } from '../learn.ts';
+import { type Batch, type LearnOptions, learn, measure } from '../learn.ts';
 
 const ID = /order-(\d+)|00000000-0000-4000-8000-0*(\d+)/g;
 
-export function newLens(
-  touched: Record<string, string[]> = {},
-): Omit<Lens, 'touched'> & { touched: Map<string, Set<string>> } {
+export function newLens(entities: readonly string[] = []): Lens {
   return {
     find: (text) => [...new Set([...text.matchAll(ID)].map((match) => `order-${match[1] ?? match[2]}`))],
     generalize: (text) => text.replace(ID, '{id}'),
-    touched: new Map(Object.entries(touched).map(([name, tables]) => [name, new Set(tables)])),
+    entities: new Set(entities),
   };
 }
 
@@ -19,13 +18,12 @@ export function uuidOf(id: string): string {
   return `00000000-0000-4000-8000-${id.slice('order-'.length).padStart(12, '0')}`;
 }
 
-export interface Service {
-  snapshot(): Snapshot | Promise<Snapshot>;
+export interface Service extends LearnOptions {
+  snapshot(isThorough?: boolean): Snapshot | Promise<Snapshot>;
   /** `n` is the number in the id. */
   handle(id: string, n: number): unknown;
   message?(n: number): object;
   afterBatch?(): unknown;
-  isSequence?: boolean;
 }
 
 /** Learns from batches of 6, 4 and 7 messages, as the engine does. */
@@ -41,24 +39,28 @@ export async function learnFrom(service: Service) {
     const subjects = Array.from({ length: size }, next);
     for (const { id } of subjects) await service.handle(id, Number(id.slice(6)));
     await service.afterBatch?.();
-    batches.push({ before, after: await service.snapshot(), subjects });
+    batches.push({ before, after: await service.snapshot(batches.length === 0), subjects });
   }
-  const { effects, masked } = learn(batches, service.isSequence);
+  const all = batches.flatMap(({ subjects }) => subjects);
+  const { effects, masked } = learn(batches, service);
   return {
     effects,
     masked,
     perMessage: Object.fromEntries(effects.map((each) => [each.name, each.perMessage])),
-    irregular: masked.filter((each) => each.isIrregular).map((each) => each.name),
+    irregular: masked.filter((each) => each.isUnaccounted).map((each) => each.name),
+    audit: async () => audit(batches, { effects, masked }, await service.snapshot(true)),
     /** Lets `handle` process one new message, and returns the effects that it did not have exactly once. */
     async deviations(handle: Service['handle'] = service.handle): Promise<Record<string, number>> {
       const before = await service.snapshot();
       const subject = next();
+      all.push(subject);
       await handle(subject.id, count);
       const after = await service.snapshot();
       const times = effects.map((effect) => {
-        const [old, now] = [before, after].map((snapshot) => measure(effect, snapshot, [subject]));
+        const [old, now] = [before, after].map((snapshot) => measure(effect, snapshot, all));
         const ratio = now!.byId?.get(subject.id)?.times ?? (now!.total! - old!.total!) / effect.amountOf(subject);
-        return [effect.name, Number(ratio.toFixed(6)) || 0] as const;
+        const isRounded = Math.abs((ratio - Math.round(ratio)) * effect.amountOf(subject)) <= 2 * (now!.error ?? 0);
+        return [effect.name, Number(ratio.toFixed(isRounded ? 0 : 6)) || 0] as const;
       });
       return Object.fromEntries(times.filter(([, each]) => each !== 1));
     },

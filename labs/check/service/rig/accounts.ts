@@ -1,0 +1,53 @@
+/** What the service writes and mqlab does not judge, each with its reason. */
+import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import type { UnjudgedWrite } from '../result.ts';
+import type { Masked } from '../stores/effect.ts';
+import { names } from './expectations.ts';
+
+export const IGNORED = 'left out by --ignore';
+const NAMES_SHOWN_MAX = 12;
+
+export class Accounts {
+  readonly #ignore: readonly string[];
+  readonly #rows = new Map<string, Masked>();
+
+  constructor(ignore: readonly string[]) {
+    this.#ignore = ignore;
+  }
+
+  /** Those that are unaccounted for come first. */
+  get rows(): UnjudgedWrite[] {
+    return [...this.#rows.values()]
+      .sort((a, b) => Number(b.isUnaccounted) - Number(a.isUnaccounted))
+      .map(({ name, reason, isUnaccounted, isGuess = false }) => ({
+        name,
+        status: isUnaccounted ? 'unaccounted' : 'set-aside',
+        reason,
+        isGuess,
+      }));
+  }
+
+  /** Why a pass is inconclusive, or null. */
+  get gap(): string | null {
+    const all = this.rows.filter(({ status }) => status === 'unaccounted').map(({ name }) => name);
+    if (all.length === 0) return null;
+    const shown = all.slice(0, NAMES_SHOWN_MAX);
+    const more = all.length > shown.length ? ` and ${all.length - shown.length} more` : '';
+    const flags = shown.map((name) => `--ignore ${shellQuoted(name)}`).join(' ');
+    return `The service writes to ${shown.join(', ')}${more}, which mqlab cannot judge. If a lost or duplicated write there does no harm, add ${flags}.`;
+  }
+
+  has(name: string): boolean {
+    return this.#rows.has(name);
+  }
+
+  /** The first reason for a name stays, unless a later one makes it unaccounted for. */
+  add(rows: readonly Masked[]): void {
+    for (const row of rows) {
+      const { name, isUnaccounted } = row;
+      if (this.#ignore.some((pattern) => names(pattern, name)))
+        this.#rows.set(name, { name, reason: IGNORED, isUnaccounted: false });
+      else if (!this.has(name) || (isUnaccounted && !this.#rows.get(name)!.isUnaccounted)) this.#rows.set(name, row);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+/** The HTTP requests that change something, by route. Each route may turn out to be an effect. */
+import { CollectedEffects, type EffectSource } from './effect-source.ts';
+import type { Messages } from './messages.ts';
+
+const ROUTES_MAX = 100;
+const KEYS_MAX = 200_000;
+const FURTHER = '(further HTTP routes)';
+
+export class HttpRoutes {
+  readonly sources = new Map<string, EffectSource & CollectedEffects>();
+  readonly #messages: Messages;
+  readonly #keys = new Set<string>();
+
+  constructor(messages: Messages) {
+    this.#messages = messages;
+  }
+
+  /** @param key The requests of a message with the same key count once. */
+  add(path: string, text: string, key?: string): void {
+    const general = this.#messages
+      .generalize(path)
+      .replace(/(?<=\/)[^/]+/g, (part) =>
+        /^(\d+|[\da-f-]{16,})$/i.test(part) || this.#messages.entities.has(part) ? '*' : part,
+      );
+    const route = this.sources.has(general) || this.sources.size < ROUTES_MAX ? general : FURTHER;
+    if (key !== undefined) {
+      const scoped = `${route} ${key} ${this.#messages.in(text).map(({ id }) => id)}`;
+      if (this.#keys.has(scoped)) return;
+      if (this.#keys.size < KEYS_MAX) this.#keys.add(scoped);
+    }
+    if (!this.sources.has(route))
+      this.sources.set(
+        route,
+        Object.assign(new CollectedEffects(route, route, 'request'), { allowsDuplicates: 'default' as const }),
+      );
+    this.sources.get(route)!.add({ text });
+  }
+}

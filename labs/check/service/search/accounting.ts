@@ -1,0 +1,57 @@
+/**
+ * Completes the list of what the service writes, after learning and after the faults.
+ *
+ * Invariant: each topic, HTTP route, dependency and target in a store is an effect, or has a row in `rig.accounts`.
+ */
+import { nameOf } from '../rig/effect-source.ts';
+import { isInternal } from '../rig/kafka-bodies.ts';
+import type { Rig } from '../rig/rig.ts';
+import { ONLY_UNDER_FAULTS } from '../stores/audit.ts';
+import { type Learned, merged, setAside, unaccounted } from '../stores/effect.ts';
+import { isWritten } from '../stores/wire.ts';
+
+const NOT_LISTED = 'mqlab judges only the effects that you list';
+
+export function judgedNames({ sources, totals }: Rig): string[] {
+  return [...sources.map(nameOf), ...totals.effects.map(({ name }) => name)];
+}
+
+/** Why a topic is not an output of the service, if it is not. */
+export function whyNoOutput(topic: string, rig: Rig): string | undefined {
+  const { offsets, traits } = rig.conversation;
+  if (rig.isDeadLetterTopic(topic)) return 'a dead-letter topic';
+  if (offsets.inputs.has(topic) || traits.fetchedTopics.has(topic))
+    return 'the service reads it back, as it would a retry topic';
+  if (rig.settings.expectations.has(`topic ${topic}`)) return 'only some messages reach it, and it excuses no loss';
+  return isInternal(topic) ? 'an internal topic of a framework' : undefined;
+}
+
+/** @param isAfterRisks The faults since the last call were those that no guarantee covers, such as a poison record. */
+export function accountForWrites(rig: Rig, isAfterRisks = false): void {
+  const { accounts, stores, settings, conversation } = rig;
+  const { wire, traits } = conversation;
+  const late = (name: string): Learned =>
+    settings.isAutomatic ? unaccounted(name, ONLY_UNDER_FAULTS) : setAside(name, NOT_LISTED);
+  const unread = (name: string): Learned =>
+    settings.effects === undefined && settings.isAutomatic
+      ? unaccounted(name, 'mqlab cannot read this store. List its effects with --effects')
+      : setAside(name, NOT_LISTED);
+  const isUnread = (dependency: string): boolean => stores?.unread.includes(dependency) ?? true;
+  const judged = judgedNames(rig);
+  const outputs = merged([
+    ...[...traits.producedTopics].map((topic) => {
+      const reason = whyNoOutput(topic, rig);
+      return reason === undefined ? late(`topic ${topic}`) : setAside(`topic ${topic}`, reason);
+    }),
+    ...[...rig.httpRoutes.sources.keys()].map(late),
+    ...[...wire.opaque].filter(isUnread).map(unread),
+    ...wire.targets
+      .filter((each) => isWritten(each) && isUnread(each.dependency))
+      .map(({ name, dependency }) => unread(name || dependency)),
+  ]).masked.filter(
+    ({ name }) => !accounts.has(name) && !judged.some((each) => each === name || each.startsWith(`${name} (latest)`)),
+  );
+  const rows = [...outputs, ...(stores?.audit() ?? [])];
+  const excused = { reason: 'first written under a fault that only gives a warning', isUnaccounted: false };
+  accounts.add(rows.map((row) => (isAfterRisks && row.reason === ONLY_UNDER_FAULTS ? { ...row, ...excused } : row)));
+}

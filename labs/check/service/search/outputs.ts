@@ -1,0 +1,95 @@
+/** Learns what one message sends to topics and HTTP routes: records and requests with its id, or a number without. */
+import { counted, type EffectSource, nameOf } from '../rig/effect-source.ts';
+import type { Message } from '../rig/messages.ts';
+import { finalTextOf, type Reading, readingOf } from '../rig/readings.ts';
+import type { Rig } from '../rig/rig.ts';
+import { fitAmount } from '../stores/amounts.ts';
+import { AT_STARTUP, setAside, unaccounted } from '../stores/effect.ts';
+import { whyNoOutput } from './accounting.ts';
+import { candidatesOf } from './stillness.ts';
+
+/** A batch, with the number of records or requests without an id that each output had after it. */
+export interface OutputBatch {
+  readonly subjects: readonly Message[];
+  readonly anonymous: ReadonlyMap<EffectSource, number>;
+}
+
+export async function countAnonymous(rig: Rig): Promise<OutputBatch['anonymous']> {
+  const counts = new Map<EffectSource, number>();
+  // A topic does not exist if its creation is not allowed.
+  for (const source of candidatesOf(rig)) counts.set(source, await anonymousIn(source, rig).catch(() => 0));
+  return counts;
+}
+
+/** Adds each candidate to the effects or to the accounts. */
+export async function learnOutputs(
+  rig: Rig,
+  candidates: readonly EffectSource[],
+  batches: readonly OutputBatch[],
+): Promise<void> {
+  const messages = batches.flatMap(({ subjects }) => subjects).filter(({ deadLetter }) => deadLetter === undefined);
+  for (const source of rig.sources) learnCount(source, await readingOf(source, rig), messages, rig);
+  for (const source of candidates) {
+    const name = nameOf(source);
+    const reading = await readingOf(source, rig);
+    const isEffect = learnCount(source, reading, messages, rig);
+    if (isEffect) rig.sources.push(source);
+    const isRead =
+      source.unit === 'record' &&
+      !rig.settings.expectations.has(name) &&
+      whyNoOutput(name.slice('topic '.length), rig) !== undefined;
+    if (isRead || rig.stores?.tables.includes(source)) continue;
+    if (!isEffect && reading.size > 0) rig.accounts.add(unaccounted(name, 'only some messages reach it').masked);
+    else learnAnonymous(rig, source, isEffect ? `${name} (without the id)` : name, batches);
+  }
+}
+
+function learnAnonymous(rig: Rig, source: EffectSource, name: string, batches: readonly OutputBatch[]): void {
+  const counts = batches.map(({ anonymous }) => anonymous.get(source) ?? 0);
+  const observations = batches
+    .slice(1)
+    .map(({ subjects }, at) => ({ subjects, amount: counts[at + 1]! - counts[at]! }));
+  const amount = fitAmount(observations);
+  let count = counts.at(-1)!;
+  if (amount === undefined) {
+    const irregular = unaccounted(
+      name,
+      `its ${source.unit}s have no id, and their number does not follow the messages`,
+    );
+    if (count > 0) rig.accounts.add((count === counts[0] ? setAside(name, AT_STARTUP) : irregular).masked);
+    return;
+  }
+  rig.totals.effects.push({
+    name,
+    perMessage: Number.isNaN(Number(amount.text))
+      ? `${amount.text} ${source.unit}s`
+      : `+${counted(Number(amount.text), source.unit!)}`,
+    isBookkeeping: false,
+    allowsDuplicates: 'default',
+    // Under load, one request may cover several messages.
+    isTentative: true,
+    amountOf: amount.of,
+    refresh: async () => void (count = await anonymousIn(source, rig)),
+    value: () => count,
+  });
+}
+
+async function anonymousIn(source: EffectSource, { conversation }: Rig): Promise<number> {
+  return (await source.read()).filter(({ text }) => conversation.messages.in(text).length === 0).length;
+}
+
+/** Returns whether the source is an effect. A bug without faults can leave some messages without it. */
+function learnCount(source: EffectSource, reading: Reading, messages: readonly Message[], rig: Rig): boolean {
+  const found = messages.flatMap((message) => (reading.has(message) ? [reading.get(message)!] : []));
+  const { input, sequence } = rig.settings;
+  if (found.length === 0 || found.length < messages.length * (input === undefined ? 1 / 3 : 1)) return false;
+  // An explicit source has one effect per message, unless the message is a sequence.
+  if (sequence !== undefined || !rig.sources.includes(source))
+    source.countPerMessage = Math.min(...found.map(({ length }) => length));
+  const texts = new Set(found.map((effects) => finalTextOf(effects, rig)));
+  if (sequence !== undefined && source.flag === '--effects' && texts.size === 1) {
+    const [finalText] = [...texts] as [string];
+    Object.assign(source, { finalText, isValue: true, perMessage: `= ${finalText.slice(0, 60)}` });
+  }
+  return true;
+}
