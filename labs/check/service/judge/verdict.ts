@@ -71,8 +71,7 @@ export function deviationsOf(history: History, promises: Promises = {}): Finding
   return effects.flatMap((effect) => {
     if (effect.kind === 'value') return wrongValues(effect, due, promises, history);
     if (effect.kind !== 'total') return wrongCounts(effect, judged, due);
-    const complete = due.filter((each) => timesOf(each).every((times) => times > 1 - TOLERANCE));
-    return wrongTotal(effect, complete);
+    return wrongTotal(effect, due);
   });
 }
 
@@ -128,10 +127,10 @@ function wrongValues(
   ];
 }
 
-/** `complete` are the messages that are due and have all their other effects. The rest may or may not be counted. */
-function wrongTotal(effect: EffectReading & { kind: 'total' }, complete: readonly MessageState[]): Finding[] {
+/** A message that is not due, or not finished, may or may not be counted. */
+function wrongTotal(effect: EffectReading & { kind: 'total' }, due: readonly MessageState[]): Finding[] {
   const { name, amounts, actual } = effect;
-  const counted = complete.filter(({ id }) => Object.hasOwn(amounts, id));
+  const counted = due.filter(({ id }) => Object.hasOwn(amounts, id));
   const required = counted.filter(({ progress }) => progress === 'done' || progress === 'passed');
   const requiredIds = new Set(required.map(({ id }) => id));
   const amountsOf = (isRequired: boolean): number[] =>

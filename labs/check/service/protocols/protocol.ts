@@ -14,7 +14,7 @@ export type Role = 'session' | 'begin' | 'read' | 'write' | 'delete' | 'commit' 
  * - `insert` always adds an entry, and `claim` only if its key is new. `set` may replace a value.
  * - `script` may do anything, also to other targets. Its name may be empty.
  * - `temporary` creates a table that only its own connection can see.
- * - `publish` and `notify` send a message that the server does not store.
+ * - `publish` sends a message that the server does not store, and `notify` a signal without a payload.
  */
 export interface Access {
   readonly kind: 'read' | 'insert' | 'claim' | 'set' | 'delete' | 'script' | 'temporary' | 'publish' | 'notify';

@@ -96,7 +96,7 @@ class RedisSession implements Session {
 
 function requestOf(bytes: Buffer, command: string, args: readonly string[]): Request {
   const role = ROLES.get(command) ?? 'unknown';
-  if (command === 'SCRIPT') return { ...sessionRequest(bytes, command), accesses: selectsOf(args[1]) };
+  if (command === 'SCRIPT') return { ...sessionRequest(bytes, command), accesses: accessesInScript(args[1]) };
   if (role === 'session') return sessionRequest(bytes, command);
   const isScript = SCRIPT.test(command);
   const targets = isScript ? args.slice(2, 2 + Number(args[1])) : keysOf(command, args);
@@ -119,19 +119,22 @@ function accessesOf(command: string, args: readonly string[], role: Role, keys: 
   const kind = KINDS.find(([pattern]) => pattern.test(command))?.[1];
   const isTrimming = command === 'XADD' && args.slice(1, 3).some((each) => /^(maxlen|minid)$/i.test(each));
   if (kind !== undefined) return [...of(kind), ...(isTrimming ? of('delete') : [])];
-  if (role === 'unknown') return [...of('script', ['', ...keys]), ...selectsOf(args[0])];
+  if (role === 'unknown')
+    return [...of('script', ['', ...keys]), ...accessesInScript(command === 'FUNCTION' ? args.at(-1) : args[0])];
   if (role !== 'write') return role === 'delete' || role === 'read' ? of(role) : [];
   const increments = /INCR|DECR|APPEND/.test(command) ? [command.startsWith('H') ? (args[1] ?? '') : ''] : [];
   return keys.map((name) => ({ kind: 'set', name, increments }));
 }
 
-/** The databases that a Lua script selects. */
-function selectsOf(script = ''): Access[] {
-  return [...script.matchAll(/call\(\s*["']select["']\s*,\s*["']?(\d+)/gi)].map(([, database]) => ({
-    kind: 'script',
-    name: '',
-    database,
-  }));
+/** What a Lua script does outside the keys of its database. */
+function accessesInScript(script = ''): Access[] {
+  const calls = [...script.matchAll(/\(\s*["'](select|s?publish)["']\s*,\s*(?:["']([^"']*)|(\d+))?/gi)];
+  return calls.map(
+    ([, command, text, number]): Access =>
+      /publish/i.test(command!)
+        ? { kind: 'publish', name: text ?? 'of a script' }
+        : { kind: 'script', name: '', database: text ?? number },
+  );
 }
 
 function keysOf(command: string, args: readonly string[]): readonly string[] {

@@ -108,6 +108,11 @@ export function parseStatement(sql: string, dialect: Dialect, selected?: string)
     database = /^use\b ?`?([^`]+)/i.exec(each)?.[1] ?? database;
     return accessesOf(each, dialect).map((access) => ({ database, ...access }));
   });
+  const notifications = /\bpg_notify\b/i.test(bare)
+    ? sql.matchAll(/pg_notify\s*\(\s*(?:'([^']*)')?(\s*,\s*''\s*\))?/gi)
+    : [];
+  for (const [, name = 'of pg_notify', isEmpty] of notifications)
+    accesses.push({ kind: isEmpty ? 'notify' : 'publish', name, database });
   return { sql, role, targets: [...new Set(targets)], accesses, database, shape: shapeOf(bare), parts };
 }
 
@@ -117,7 +122,8 @@ function accessesOf(statement: string, dialect: Dialect): Access[] {
     const [database, table] = name.split('.');
     return dialect === 'mysql' && table !== undefined ? { kind, database, name: table } : { kind, name };
   };
-  if (/^notify /i.test(statement)) return [{ kind: 'notify', name: statement.split(/[ ,]/)[1]! }];
+  if (/^notify /i.test(statement))
+    return [{ kind: statement.includes(',') ? 'publish' : 'notify', name: statement.split(/[ ,]/)[1]! }];
   if (/^create (\w+ )?temp(orary)? /i.test(statement))
     return tablesOf(statement, WRITTEN, dialect).map((name) => of('temporary', name));
   if (/^(create|alter|drop|lock|unlock|grant|comment|analyze|vacuum)\b/i.test(statement)) return [];

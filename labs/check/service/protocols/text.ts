@@ -7,6 +7,8 @@ export const RESPONSE_CHARACTERS_MAX = 256 * 1024;
 /** Masking sees this much of a text, so that it also finds a secret that crosses the end of the label. */
 const MASKED_CHARACTERS_MAX = 1000;
 const CONTROL = /[^\P{Cc}\t\n\r]/u;
+/** Matches text that was decoded from binary data. */
+export const BINARY = /[^\P{Cc}\t\n\r]|\uFFFD/u;
 const UUID_BYTES = 16;
 
 export function isPrintable(bytes: Buffer): boolean {

@@ -36,7 +36,7 @@ export function diagnose({ sighting, run, search, client }: Evidence): Diagnosis
     isBookkeeping && `If ${effect} only records attempts, add --ignore ${shellQuoted(effect!)}.`,
     causeId === 'marked-early' &&
       isTopic(effect) &&
-      'A send to Kafka cannot be part of that step, so use an outbox, or publish also when the id is already recorded.',
+      'A send to Kafka cannot be part of that step, so use an outbox, or publish also when the id is already recorded. Delete or mark an outbox row only after Kafka acknowledges it.',
     settings.sequence !== undefined &&
       BY_ID.includes(causeId) &&
       "The messages of a sequence share their entity's id, so deduplicate on an event id or a version.",

@@ -4,6 +4,9 @@ import type { Messages } from './messages.ts';
 
 const ROUTES_MAX = 100;
 const KEYS_MAX = 200_000;
+/** Such as `17`, `user-3` or `cus_NffrFeU2`, but not a version such as `v1beta1` or `2010-04-01`. */
+const IDENTIFIER =
+  /^(?!v\d|\d{4}-\d\d-\d\d$)(?:(?:\w+[_-])?\d+|[\da-f-]{16,}|(?=.*\d)[\w-]{10,}|[a-z]+_(?=.*[A-Z])\w{10,})$/;
 const FURTHER = '(further HTTP routes)';
 
 export class HttpRoutes {
@@ -19,9 +22,7 @@ export class HttpRoutes {
   add(path: string, text: string, key?: string): void {
     const general = this.#messages
       .generalize(path)
-      .replace(/(?<=\/)[^/]+/g, (part) =>
-        /^(\d+|[\da-f-]{16,})$/i.test(part) || this.#messages.entities.has(part) ? '*' : part,
-      );
+      .replace(/(?<=\/)[^/]+/g, (part) => (IDENTIFIER.test(part) || this.#messages.entities.has(part) ? '*' : part));
     const route = this.sources.has(general) || this.sources.size < ROUTES_MAX ? general : FURTHER;
     if (key !== undefined) {
       const scoped = `${route} ${key} ${this.#messages.in(text).map(({ id }) => id)}`;

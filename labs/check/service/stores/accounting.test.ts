@@ -136,6 +136,7 @@ test.for([
     'claim inbox,set t a',
   ],
   ['update t set a = $1, b = greatest(b, $2) where c = c + 1', 'set t'],
+  ["select pg_notify('mail', $1)", 'script,publish mail'],
   ['select credit(1)', 'script'],
   ['create table t (n int)', ''],
 ])('the writes of %s are "%s"', ([sql, expected]) => {
@@ -162,4 +163,18 @@ test('an unaccounted write gives the --ignore flag that accepts it', () => {
   for (const each of [strict, lenient]) each.add([row]);
   expect(strict.gap).toContain(String.raw`--ignore 'o'\''brien.n (sum)'`);
   expect([lenient.gap, lenient.rows]).toMatchObject([null, [{ status: 'set-aside', reason: 'left out by --ignore' }]]);
+});
+
+test('a balance in a serialized object is never set aside, even in a column that is named like a version', async () => {
+  const db: Tables = { meta: [], orders: [] };
+  const sums: Record<string, number> = {};
+  const credit = (table: string, id: string) => {
+    sums[id] = (sums[id] ?? 0) + 500;
+    db[table] = [...db[table]!.filter((row) => row.id !== id), { id, v: `a:1:{s:3:"sum";i:${sums[id]};}` }];
+  };
+  const learned = await learnOn(db, (id) => [credit('meta', 'ann'), credit('orders', id)], {
+    message: () => ({ amount: 500 }),
+  });
+  expect(learned.irregular).toEqual(['meta.v']);
+  expect(await learned.deviations(learned.twice)).toHaveProperty(['orders.v']);
 });

@@ -4,6 +4,7 @@ import { columnsIn, type Edit, editsBetween } from './difference.ts';
 import {
   type Batch,
   collectionIn,
+  INSERTED_ONLY,
   type Learned,
   type Masked,
   merged,
@@ -72,12 +73,15 @@ export function audit(batches: readonly Batch[], learned: Learned, final: Snapsh
   });
   const coarse = learned.effects.filter((each) => each.kind === 'total' && measure(each, final, []).isTooCoarse);
   // Such as an INSERT whose duplicate key the service handles with an UPDATE.
-  const incremented = (final.usages ?? []).flatMap(({ store, name, increments }) =>
-    learned.masked
-      .filter((each) => !each.isGuess && each.name.startsWith(`${name}.`) && increments.has(unqualified(each.name)))
-      .filter((each) => !usageIn(start, store, name)?.increments.has(unqualified(each.name)))
-      .map((each) => unaccounted(each.name, 'the service increments it only during the faults')),
-  );
+  const incremented = (final.usages ?? []).flatMap(({ store, name, increments, kinds }) => {
+    const earlier = usageIn(start, store, name);
+    const isNew = ({ name: column, reason }: Masked): boolean =>
+      (increments.has(unqualified(column)) && !earlier?.increments.has(unqualified(column))) ||
+      (reason === INSERTED_ONLY && kinds.has('set'));
+    return learned.masked
+      .filter((each) => !each.isGuess && each.name.startsWith(`${name}.`) && isNew(each))
+      .map((each) => unaccounted(each.name, 'the service updates it only during the faults'));
+  });
   const { masked } = merged([
     ...changed,
     ...incremented,

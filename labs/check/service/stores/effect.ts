@@ -100,6 +100,7 @@ export interface Study {
 }
 
 export const AT_STARTUP = 'written only at startup or for the first messages';
+export const INSERTED_ONLY = 'a number that follows no field of the message, and is never updated';
 export const NOTHING: Learned = { effects: [], masked: [] };
 
 export function setAside(name: string, reason: string): Learned {

@@ -113,8 +113,8 @@ export function collectionsIn(snapshots: readonly Snapshot[]): Collection[] {
 /** Accounts for a target of write requests in which no change was seen. */
 export function explainUnchanged({ store, name, kinds, increments, isVisible }: Usage, snapshot: Snapshot): Learned {
   const { isView, problem } = collectionIn(snapshot, store, name);
-  if (kinds.has('notify')) return setAside(name, 'a notification, which is not stored');
-  if (kinds.has('publish')) return unaccounted(name, 'Redis does not store what is published');
+  if (kinds.has('notify') && !kinds.has('publish')) return setAside(name, 'a notification without a payload');
+  if (kinds.has('publish')) return unaccounted(name, 'the server does not store what is published');
   if (kinds.has('temporary')) return setAside(name, 'a temporary table');
   if (isView) return setAside(name, 'a view, whose tables are read instead');
   if (problem !== undefined || !isVisible)

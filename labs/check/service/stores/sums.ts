@@ -4,12 +4,23 @@
  * Invariant: behavior decides. A name sets a number aside only if it grows in small constant steps, as both a version
  * and a counter do, or if nothing shows that it accumulates.
  */
-import { labelOf } from '../protocols/text.ts';
+import { BINARY, labelOf } from '../protocols/text.ts';
 import { fieldsOf, fitAmount, isAmount, isStep } from './amounts.ts';
 import type { Cell, Entry } from './collection.ts';
 import { ONE, toNumber } from './decimal.ts';
 import { columnsIn, type Edit, naturalKeyOf, stepOf } from './difference.ts';
-import { guessed, type Learned, merged, NOTHING, nameOf, type Study, setAside, unaccounted, whyKey } from './effect.ts';
+import {
+  guessed,
+  INSERTED_ONLY,
+  type Learned,
+  merged,
+  NOTHING,
+  nameOf,
+  type Study,
+  setAside,
+  unaccounted,
+  whyKey,
+} from './effect.ts';
 import { gaugeOf, mayBeTrimmed, mayRecur, observationsOf, totalOf } from './gauge.ts';
 import { growsInSteps, isBookkeeping, isStatus, RECORDS_PATH, recordsPath, whyNoAmount } from './names.ts';
 import { isTooCoarse, roundingErrorOf, TOO_COARSE } from './precision.ts';
@@ -17,7 +28,6 @@ import { isIncremented, mayAccumulate } from './wire.ts';
 
 export const IRREGULAR = 'it changes, but not in proportion to the messages or to one of their fields';
 const ENTRY_EFFECTS_MAX = 16;
-const BINARY = /[^\P{Cc}\t\n\r]|\uFFFD/u;
 /** An entry for a day or an hour is followed by another one. */
 const PERIOD = /\d{4}-\d\d|\b20\d{4}|\b1\d{9}/;
 
@@ -106,6 +116,7 @@ function learnPart(part: Column, name: string, byName: string | undefined): Lear
   if (key !== undefined || edits.length === 0) return key && isUpdated ? setAside(name, key) : NOTHING;
   if (!isUpdated && cells.every(({ value }) => value === 0n)) return NOTHING;
 
+  if (cells[0]?.text.startsWith('HYLL')) return setAside(name, 'a HyperLogLog, which ignores duplicates');
   const isTime = cells.some(({ kind }) => kind === 'time');
   const isText = cells.length === 0 || cells.some(({ kind }) => kind === 'text' || kind === 'id');
   const guess = study.isExpected(name) ? undefined : byName;
@@ -125,10 +136,12 @@ function learnPart(part: Column, name: string, byName: string | undefined): Lear
       mayAccumulate(usage, column) &&
       (naturalKeyOf(collection.schema).length > 0 || (usage?.kinds.has('read') && !usage.kinds.has('script')));
     if (!mayChange || (isText && !cells.some(({ text }) => BINARY.test(text)))) return NOTHING;
+    if (usage !== undefined && !usage.kinds.has('set') && !usage.kinds.has('script'))
+      return setAside(name, INSERTED_ONLY);
   }
   if (isCopied && !(isComputed && column !== '')) return setAside(name, 'overwritten with a value of the message');
   const isRecord = !study.isExpected(name) && (isText ? recordsPath(column) : isBookkeeping('', name));
-  const reason = guess ?? (isRecord ? RECORDS_PATH : undefined);
+  const reason = (isText ? undefined : guess) ?? (isRecord ? RECORDS_PATH : undefined);
   const messages = study.changes.flatMap(({ subjects }) => subjects).length;
   const growsLikeAmount = isComputed && !isText && edits.some((edit) => !isStep(stepOf(edit, column), messages));
   if (reason !== undefined && !(growsLikeAmount && growsInSteps(reason))) return guessed(name, reason);
@@ -181,7 +194,8 @@ function learnSum(
     const total = rounding + (amount.isCopy ? 0 : 2 * error);
     return { ...effect.read(current, subjects), error: total, isTooCoarse: isTooCoarse(total, typical) };
   };
-  return { effects: [{ ...effect, read }], masked: [] };
+  const unit = schema.types?.[column] === 'time' ? ' s' : '';
+  return { effects: [{ ...effect, perMessage: effect.perMessage + unit, read }], masked: [] };
 }
 
 /** The number of entries with each value, such as seats that are sold. */
