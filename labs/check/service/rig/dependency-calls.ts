@@ -35,6 +35,7 @@ export interface Channel {
 /** The last request or response with ids, and the number of requests since. */
 interface Anchor {
   readonly points: ReadonlyMap<Message, string>;
+  readonly connection: Pick<Decoder, 'inTransaction'>;
   following: number;
 }
 
@@ -51,6 +52,8 @@ export class DependencyCalls {
   readonly #shared: LastAnchor;
   readonly #sent = new WeakMap<Request, { readonly event?: RequestEvent; readonly messages: readonly Message[] }>();
   #own: Anchor | undefined;
+  /** It has learned of messages from a response. */
+  #isPoller = false;
   /** The writes of the open transaction. */
   #uncommitted: { readonly messages: readonly Message[]; readonly request: Request }[] = [];
 
@@ -144,6 +147,7 @@ export class DependencyCalls {
     if (found.every((message) => requested.includes(message)) && this.requested.length > 0) return [];
     if (found.length === 0) return [];
     conversation.traits.polledDependencies.add(name);
+    this.#isPoller = true;
     this.#anchorAt(found);
     return found;
   }
@@ -168,7 +172,9 @@ export class DependencyCalls {
       const point = `${name}#0+${conversation.count(`${instance.service} ${name}`)}`;
       return new Map([...conversation.batch].map((message) => [message, point]));
     }
-    const isOwn = this.#isOpaque || (this.#own !== undefined && this.#decoder.inTransaction);
+    // A relay works beside the handler, so its requests must not shift the points of the handler's transaction.
+    const isBeside = this.#isPoller && this.#shared.anchor?.connection.inTransaction === true;
+    const isOwn = isBeside || this.#isOpaque || (this.#own !== undefined && this.#decoder.inTransaction);
     const anchor = isOwn ? this.#own : this.#shared.anchor;
     if (anchor === undefined) return new Map();
     const following = ++anchor.following;
@@ -180,7 +186,11 @@ export class DependencyCalls {
     const { name, instance, conversation } = this.#channel;
     conversation.traits.readableDependencies.add(name);
     conversation.touch(messages);
-    this.#own = { points: conversation.pointsOf(name, messages, instance.service), following: 0 };
+    this.#own = {
+      points: conversation.pointsOf(name, messages, instance.service),
+      connection: this.#decoder,
+      following: 0,
+    };
     this.#shared.anchor = this.#own;
     return this.#own.points;
   }
