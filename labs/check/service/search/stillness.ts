@@ -108,9 +108,12 @@ export class Stillness {
     await awaitRecords(this.#search);
     let snapshot = rig.stores?.latest ?? EMPTY;
     let changedAtMs = performance.now();
+    let readAtMs = changedAtMs;
     for (let hasChanged = false; ; await rig.wait(READ_INTERVAL_MS)) {
       await rig.supervise();
-      const earlier = snapshot;
+      // A large store takes seconds to read, and a change may be as old as the start of the previous read.
+      const [earlier, earlierAtMs] = [snapshot, readAtMs];
+      readAtMs = performance.now();
       this.#watchTables();
       snapshot = await snapshotOf(rig);
       await rig.readDeadLetters();
@@ -122,11 +125,11 @@ export class Stillness {
           ),
         ),
       );
-      const changed = changedBetween(earlier, snapshot).filter((name) => this.#isPrompted(name));
+      const changed = changedBetween(earlier, snapshot).filter((name) => this.#isPrompted(name, earlierAtMs));
       const now = performance.now();
       const latest = sizes.filter(Boolean).join();
       if (changed.length > 0 || latest !== this.#sizes) {
-        this.#longestGapMs = Math.max(this.#longestGapMs, now - Math.max(changedAtMs, conversation.deliveryAtMs));
+        this.#longestGapMs = Math.max(this.#longestGapMs, readAtMs - Math.max(changedAtMs, conversation.deliveryAtMs));
         hasChanged = true;
         changedAtMs = now;
       }
@@ -145,7 +148,7 @@ export class Stillness {
           : hasChanged || isPrompt
             ? laterStillMs
             : Math.max(laterStillMs, PROMPT_STILL_MS);
-      const idleMs = now - Math.max(changedAtMs, conversation.activeAtMs);
+      const idleMs = readAtMs - Math.max(changedAtMs, conversation.activeAtMs);
       this.isBroken = rig.starts - starts > EXITS_MAX;
       const isOver = now - changedAtMs > Math.max(settings.stuckTimeoutMs, FIRST_STILL_MS) + rig.startMs;
       const isStill = !feed.isBusy && rig.isUp && isCaughtUp(rig) && idleMs > Math.max(stillMs, quietMsOf(profile));
@@ -175,13 +178,12 @@ export class Stillness {
   }
 
   /** Whether a change can be the work for a message. @throws CheckSetupError if it is another program's. */
-  #isPrompted(name: string): boolean {
+  #isPrompted(name: string, sinceMs: number): boolean {
     const { rig } = this.#search;
     const { activeAtMs, writeAtMs, traits } = rig.conversation;
-    const now = performance.now();
     if (this.noisy.has(name) || isIgnored(name, rig.settings)) return false;
     // Without ids in its requests, the handler's work cannot be told from other changes.
-    if (now - activeAtMs < UNPROMPTED_MS || !rig.isUp) return true;
+    if (sinceMs - activeAtMs < UNPROMPTED_MS || !rig.isUp) return true;
     // The setup command writes to the database directly, not through a proxy.
     if (typeof rig.settings.setup === 'string' && !this.#search.feed.isIdle) return true;
     const count = (this.#unprompted.get(name) ?? 0) + 1;
@@ -189,7 +191,7 @@ export class Stillness {
     const isVisible = traits.readableDependencies.size > 0 && rig.settings.sqlite.length === 0;
     if (count <= (isVisible ? UNPROMPTED_CHANGES_MAX : 5 * UNPROMPTED_CHANGES_MAX + 3 * this.#search.feed.sent.length))
       return true;
-    if (now - writeAtMs > UNPROMPTED_MS && isVisible && bypassesOf(this.#search).length === 0)
+    if (sinceMs - writeAtMs > UNPROMPTED_MS && isVisible && bypassesOf(this.#search).length === 0)
       throw otherWriter([name], 'while the service sent no write');
     this.noisy.add(name);
     return false;
