@@ -76,7 +76,7 @@ export async function writeConfig({ cwd, ...given }: ServiceCheck, sampleServers
   );
   for (const line of lines) say(`Found   ${line}`);
   for (const line of needed) say(`Set     ${line}.`);
-  const first = needed.length === 0 ? 'Check its "message"' : 'Check its "message" and export the variables above';
+  const first = needed.length === 0 ? 'Review it' : 'Review it and export the variables above';
   say(`Wrote ${DEFAULT_CONFIG}. ${first}, then run: npx mqlab check`);
 }
 

@@ -2,6 +2,7 @@
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { groupBy } from '../group-by.ts';
 import type { ServiceResult, Violation } from '../result.ts';
+import { IGNORED } from '../rig/accounts.ts';
 import { counted } from '../rig/effect-source.ts';
 
 const IDS_SHOWN_MAX = 3;
@@ -49,7 +50,9 @@ export function headline(given: ServiceResult): string {
       : `processed each message ${([...promised][0] ?? expect).replaceAll('-', ' ')}`;
   // The guarantee did not hold under a fault that gave a warning.
   const warned = result.runs.filter(({ outcome }) => outcome === 'warning').map(({ kind }) => kind);
+  const ignored = (result.unjudged ?? []).filter(({ reason }) => reason === IGNORED).length;
   const besides = [
+    ...(ignored === 0 ? [] : [counted(ignored, 'ignored write')]),
     ...(result.deadLetters === 0 ? [] : [counted(result.deadLetters, 'dead letter')]),
     ...(warnings.length === 0 ? [] : [counted(warnings.length, 'warning')]),
   ];

@@ -143,7 +143,7 @@ function explainColumn({ edit: { now }, column = '', entry }: Part, collection: 
   const own = `${entry ?? ''} ${column}`.trim();
   const kind = now!.cells.get(column)?.kind;
   if (kind === 'time') return setAside(name, 'a timestamp');
-  if (kind !== 'number' || isStatus(own)) return setAside(name, 'not an amount, and set only during the faults');
+  if (kind !== 'number' || isStatus(own)) return setAside(name, 'not an amount, and not changed by every message');
   const isRecord = isBookkeeping(collection.name, own) || isFailureRecord(name);
   const guess = whyNoAmount(collection.name, own, [...now!.cells.keys()]) ?? (isRecord ? RECORDS_PATH : undefined);
   return guess === undefined ? unaccounted(name, ONLY_UNDER_FAULTS) : setAside(name, `${guess}${BY_NAME}`);

@@ -86,10 +86,18 @@ export function learn(
         return isRoutine ? explainUnchanged(usage, last) : setAside(usage.name, AT_STARTUP);
       }),
   ]);
+  // The elements of an array get their id from its entry, whose key may recur.
+  const tentative = effects.filter(({ kind, isTentative }) => kind === 'keyed' && isTentative);
+  const withDoubt = (effect: StateEffect): StateEffect =>
+    tentative.some(({ store, collection }) => store === effect.store && effect.collection.startsWith(`${collection}.`))
+      ? { ...effect, isTentative: true }
+      : effect;
   const isAmbiguous = ({ name, store }: StateEffect): boolean =>
     store !== '' && effects.some((other) => other.name === name && other.store !== store);
   return {
-    effects: effects.map((each) => (isAmbiguous(each) ? { ...each, name: `${each.store} ${each.name}` } : each)),
+    effects: effects
+      .map(withDoubt)
+      .map((each) => (isAmbiguous(each) ? { ...each, name: `${each.store} ${each.name}` } : each)),
     masked,
   };
 }

@@ -26,7 +26,8 @@ import { growsInSteps, isBookkeeping, isStatus, RECORDS_PATH, recordsPath, whyNo
 import { isTooCoarse, roundingErrorOf, TOO_COARSE } from './precision.ts';
 import { isIncremented, mayAccumulate } from './wire.ts';
 
-export const IRREGULAR = 'it changes, but not in proportion to the messages or to one of their fields';
+export const IRREGULAR =
+  'it changes, but not in proportion to the messages. To have it judged, use one --message with fixed values';
 const ENTRY_EFFECTS_MAX = 16;
 /** An entry for a day or an hour is followed by another one. */
 const PERIOD = /\d{4}-\d\d|\b20\d{4}|\b1\d{9}/;
