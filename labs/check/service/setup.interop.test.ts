@@ -103,7 +103,11 @@ describe.concurrent('a service that does not work without faults', { timeout: 12
     ['', { expect: 'payments=at-least-once' }, /no such effect\. The effects are effects/],
     ['no-id', { effects: undefined }, /found no effect in a database, a topic or an HTTP call[\s\S]*--dependency/],
     ['other-topic', {}, /never subscribed to orders\. It asked for payments/],
-    ['all-dead-letters', {}, /no message had an effect, and all went to the dead-letter topic orders\.DLT/],
+    [
+      'all-dead-letters',
+      { stuckTimeout: 15 },
+      /no message had an effect, and all went to the dead-letter topic orders\.DLT/,
+    ],
     ['missing-topic', {}, /logs an error for every message[\s\S]*Unknown Topic/],
     ['', { topic: undefined, send: 'echo {id} >> effects', lateTimeout: 1 }, /none of them reached Kafka within 1 s/],
     ['no-id', {}, /no effect contains an id: --effects shows lines such as "paid"/],

@@ -85,7 +85,7 @@ export async function explainEffects(
   return withOutput(search.rig, await effectsProblem(search, batch, settled));
 }
 
-/** @param found The effects that are not the service's work. @param irregular What changed by varying amounts. */
+/** @param found The effects that are not the service's work. */
 export function explainNoEffects(search: Search, batch: readonly Message[], found: readonly string[]): string {
   const { rig } = search;
   const { service, dependencies, sqlite } = rig.settings;
