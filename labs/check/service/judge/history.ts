@@ -80,6 +80,8 @@ export interface RequestEvent {
   outcome?: string;
   isError?: boolean;
   respondedAtMs?: number;
+  /** Set when its connection closes before the service has the response. */
+  closedAtMs?: number;
 }
 
 export interface ProduceEvent {
@@ -97,6 +99,13 @@ export interface FaultEvent {
   readonly label: string;
   /** Its sentence in the story. */
   readonly text: string;
+  /** The kind of fault, if it is not that of the scenario. */
+  readonly kind?: string;
+  /** The messages whose call it hit, and where that call went. */
+  readonly ids?: readonly string[];
+  readonly to?: string;
+  /** Its place in a plan of overlapping faults. */
+  readonly step?: number;
 }
 
 export interface ReadEvent {

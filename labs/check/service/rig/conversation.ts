@@ -9,6 +9,7 @@ import type { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import type { Event, EventData } from '../judge/history.ts';
 import { isErrorLine, shortLogLine } from '../log-line.ts';
 import type { ProtocolName, Role } from '../protocols/protocol.ts';
+import type { TransientError } from '../protocols/transient-errors.ts';
 import { Wire } from '../stores/wire.ts';
 import type { Instance } from './instance.ts';
 import type { Message, Messages } from './messages.ts';
@@ -43,13 +44,23 @@ export interface Call {
   readonly acks?: number;
   /** Makes a Produce request that is held fail when it is released. */
   reject?(error: keyof typeof ErrorCode): void;
+  /** Closes the connection of a held request to a dependency. The request never arrives. */
+  abort?(): void;
 }
 
 /**
  * `error` is a retriable Kafka error or HTTP 503, and `denied` a Kafka error that is not retriable. A promise holds the
  * request until it resolves.
  */
-export type Action = 'pass' | 'error' | 'denied' | 'disconnect' | 'drop-response' | 'leader-change' | Promise<void>;
+export type Action =
+  | 'pass'
+  | 'error'
+  | 'denied'
+  | 'disconnect'
+  | 'drop-response'
+  | 'leader-change'
+  | TransientError
+  | Promise<void>;
 
 export type Interceptor = (call: Call) => Action;
 
@@ -127,6 +138,8 @@ export class Conversation {
   readonly topicNames = new Map<string, string>();
   /** The first action other than `pass` applies. Every interceptor sees every call. */
   readonly interceptors = new Set<Interceptor>();
+  /** They see each event as it is recorded. */
+  readonly observers = new Set<(event: Event) => void>();
   readonly outages = new Set<Outage>();
   /** @deprecated Add to `interceptors`. */
   intercept: Interceptor = () => 'pass';
@@ -190,6 +203,7 @@ export class Conversation {
   note<T extends EventData>(process: string, data: T): T {
     const event = { ...data, process, atMs: performance.now() };
     if (this.history.length < EVENTS_MAX || ['stall', 'concurrency'].includes(data.type)) this.history.push(event);
+    for (const observe of this.observers) observe(event);
     return event;
   }
 

@@ -196,6 +196,7 @@ class ProxiedConnection {
       this.#state = 'holding';
       void action.then(() => this.#release(requests));
     } else if (action === 'error' || action === 'disconnect') this.#fail(action);
+    else if (typeof action === 'object') this.#fail('error');
     else {
       this.#dropsResponse ||= action === 'drop-response';
       this.#forward(requests);

@@ -131,6 +131,10 @@ export class Rig implements Surroundings {
     return this.settings.services.every(({ name }) => this.runningOf(name).some(({ isReady }) => isReady));
   }
 
+  now(): number {
+    return performance.now();
+  }
+
   runningOf(service: string): Instance[] {
     return this.running.filter((each) => each.service === service);
   }
