@@ -1,5 +1,5 @@
+import { isChangelog } from '../brokers/kafka/bodies.ts';
 import type { Interceptor } from '../rig/conversation.ts';
-import { isChangelog } from '../rig/kafka-bodies.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { retire } from './instances.ts';
 import type { FaultPlugin } from './plugin.ts';

@@ -2,8 +2,9 @@
  * A client hides retriable errors from the service. This one reaches its code, as when an ACL is being replaced.
  * The service may stop on it, and is then restarted. It must not carry on without the messages.
  */
+
+import { DENIED } from '../brokers/kafka/faults.ts';
 import type { Interceptor } from '../rig/conversation.ts';
-import { DENIED } from '../rig/kafka-faults.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { retire } from './instances.ts';
 import type { FaultPlugin, Moment } from './plugin.ts';

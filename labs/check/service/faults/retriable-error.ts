@@ -1,4 +1,4 @@
-import { RETRIABLE_ERRORS } from '../rig/kafka-faults.ts';
+import { RETRIABLE_ERRORS } from '../brokers/kafka/faults.ts';
 import type { FaultPlugin, Moment } from './plugin.ts';
 import { hold, isCommit, note, noteFailure, requestName, SHORT_HOLD_MS } from './steps.ts';
 

@@ -6,7 +6,7 @@ const ATTEMPTS_MIN = 3;
 
 /** An earlier message of the same fetch, for which the service repeated one request and then did nothing else. */
 export function blockerOf(history: History, id: string): string | undefined {
-  const earlier = eventsOf(history, 'fetch').flatMap(({ records }) =>
+  const earlier = eventsOf(history, 'delivered').flatMap(({ records }) =>
     records
       .slice(
         0,

@@ -2,7 +2,7 @@
 
 import { blockerOf } from './blocker.ts';
 import { isAnonymous, isConflict } from './failed-calls.ts';
-import { type Event, eventsOf, finalReadOf, type History, isPast } from './history.ts';
+import { covers, type Event, eventsOf, finalReadOf, type History, slotsOf } from './history.ts';
 import type { Finding } from './verdict.ts';
 
 export type Cause =
@@ -147,30 +147,28 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     firstAt((each) => each.type === 'fault' && labels.includes(each.label));
   const { messages, effects } = finalReadOf(history);
   const message = messages.find((each) => each.id === id);
-  const fetches = eventsOf(history, 'fetch').filter(({ records }) => records.some((each) => each.id === id));
+  const fetches = eventsOf(history, 'delivered').filter(({ records }) => records.some((each) => each.id === id));
   // With several services, the last topic that delivered the message is the one that matters.
   const lastTopic = fetches.findLast(
-    ({ topic }) => message?.places.some((each) => each.topic === topic) || habits.outputTopics.has(topic),
-  )?.topic;
-  const deliveries = fetches.filter(({ topic }) => topic === lastTopic);
-  const place = deliveries[0]
-    ? { ...deliveries[0], ...deliveries[0].records.find((each) => each.id === id)! }
-    : message?.places[0];
-  const passes = (event: Event, type: 'commit' | 'resume'): boolean =>
-    event.type === type && place !== undefined && isPast(event, place);
+    ({ source }) => message?.places.some((each) => each.source === source) || habits.outputTopics.has(source),
+  )?.source;
+  const deliveries = fetches.filter(({ source }) => source === lastTopic);
+  const place = deliveries[0] ? slotsOf(deliveries[0], [id])[0] : message?.places[0];
+  const passes = (event: Event, type: 'acknowledged' | 'resumed'): boolean =>
+    event.type === type && place !== undefined && covers(event, place);
   const isWork = (event: Event, of: string): boolean =>
-    (event.type === 'produce' || (event.type === 'request' && !event.isFollowing)) && event.ids.includes(of);
-  const commitAt = firstAt((each) => passes(each, 'commit'));
+    (event.type === 'published' || (event.type === 'request' && !event.isFollowing)) && event.ids.includes(of);
+  const commitAt = firstAt((each) => passes(each, 'acknowledged'));
   const workAt = firstAt((each) => isWork(each, id));
   const firstFaultAt = firstAt(({ type }) => type === 'fault');
   const since = Number.isFinite(firstFaultAt) ? firstFaultAt : -1;
   // A second group fetches the message too, so a fetch is a redelivery only if the work can follow from it.
-  const groups = new Set(eventsOf(history, 'commit').map(({ group }) => group));
+  const groups = new Set(eventsOf(history, 'acknowledged').map(({ group }) => group));
   const isSameStep = !habits.isSequence || finding.kind !== 'lost' || repeatsStep(history, id, since);
   const again = deliveries.slice(1).find((each) => isSameStep && history.indexOf(each) > since);
   const againAt = again === undefined ? Infinity : history.indexOf(again);
   const isWorkedAgain = history.some((each, at) => at > againAt && isWork(each, id));
-  const later = deliveries.flatMap(({ records }) => records.filter(({ offset }) => offset > place!.offset));
+  const later = deliveries.flatMap(({ records }) => records.slice(records.findIndex((each) => each.id === id) + 1));
   const endAt = faultAt('SIGKILL', 'exit', 'arrives');
   const delayedAt = faultAt('delayed');
   const has = (kinds: readonly string[]): boolean => fault.kinds.some((kind) => kinds.includes(kind));
@@ -194,12 +192,12 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     isDeadLettered: message?.deadLetter !== undefined,
     hasPoison: has(['poison', 'tombstone']),
     isKeyReused: eventsOf(history, 'key-reused').some(({ ids }) => ids.includes(id)),
-    isInUnreadTopic: eventsOf(history, 'produce').some(
-      ({ topic, ids }) => ids.includes(id) && !habits.outputTopics.has(topic) && !habits.readTopics.has(topic),
+    isInUnreadTopic: eventsOf(history, 'published').some(
+      ({ to: topic, ids }) => ids.includes(id) && !habits.outputTopics.has(topic) && !habits.readTopics.has(topic),
     ),
-    isProduced: eventsOf(history, 'produce').some(({ ids }) => ids.includes(id)),
-    isOutput: eventsOf(history, 'produce').some(
-      ({ topic, ids }) => ids.includes(id) && finding.effect?.includes(topic),
+    isProduced: eventsOf(history, 'published').some(({ ids }) => ids.includes(id)),
+    isOutput: eventsOf(history, 'published').some(
+      ({ to: topic, ids }) => ids.includes(id) && finding.effect?.includes(topic),
     ),
     isRedelivered: again !== undefined && (againAt < commitAt || isWorkedAgain || groups.size === 0),
     /** The service retried by seeking back, and stopped before the outage was over. */
@@ -207,7 +205,7 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     isRedeliveredElsewhere: deliveries.some(({ process }) => process !== deliveries[0]!.process),
     isStarted: !habits.isVisible || finding.isAnonymous === true || Number.isFinite(workAt),
     isCommittedFirst: habits.isVisible && commitAt < workAt && Number.isFinite(workAt),
-    isSkippedOnResume: firstAt((each) => passes(each, 'resume')) < commitAt,
+    isSkippedOnResume: firstAt((each) => passes(each, 'resumed')) < commitAt,
     isCommittedAfterSignal: commitAt > faultAt('SIGTERM', 'SIGINT') && Number.isFinite(commitAt),
     hasGivenUp: faultAt('gives up') < commitAt,
     /** A later message of its partition was started before it, or while its own request was pending. */
@@ -231,8 +229,8 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
 function repeatsStep(history: History, id: string, faultAt: number): boolean {
   const [before, after] = [history.slice(0, faultAt + 1), history.slice(faultAt + 1)];
   const recordsIn = (events: History): string[] =>
-    eventsOf(events, 'fetch').flatMap(({ topic, partition, records }) =>
-      records.filter((each) => each.id === id).map(({ offset }) => `${topic} ${partition} ${offset}`),
+    eventsOf(events, 'delivered').flatMap((each) =>
+      slotsOf(each, [id]).map(({ lane, position }) => `${lane} ${position}`),
     );
   const requestsIn = (events: History): string[] =>
     eventsOf(events, 'request').flatMap(({ ids, label, isFollowing }) =>

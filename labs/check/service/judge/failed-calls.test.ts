@@ -3,7 +3,12 @@ import { alwaysRejected, hasFailedCall } from './failed-calls.ts';
 import { hasLease } from './holding.ts';
 import { history } from './test/histories.ts';
 
-const fetched = { type: 'fetch', topic: 'orders', partition: 0, records: [{ id: 'm1', offset: 1 }] } as const;
+const fetched = {
+  type: 'delivered',
+  source: 'orders',
+  lane: 'orders-0',
+  records: [{ id: 'm1', position: 1 }],
+} as const;
 const pending = (id: string, label = `POST /pay/${id}`) => ({ type: 'request', to: 'API', label, ids: [id] }) as const;
 const got = (outcome: string, id: string, label?: string) => ({
   ...pending(id, label),

@@ -2,13 +2,13 @@
 import { groupBy } from '../group-by.ts';
 import { type Event, eventsOf, type History } from './history.ts';
 
-export type CallEvent = Event & { readonly type: 'request' | 'produce' };
+export type CallEvent = Event & { readonly type: 'request' | 'published' };
 
 /** A unique key is taken, in PostgreSQL, MySQL, MongoDB, Redis and HTTP. */
 const CONFLICT = /^(ERROR )?(23505|1062|11000|BUSYGROUP|409|412)\b/;
 
 export function isCall(event: Event): event is CallEvent {
-  return event.type === 'request' || event.type === 'produce';
+  return event.type === 'request' || event.type === 'published';
 }
 
 /** A request without an id may be for any message, whichever one it followed. */
@@ -28,7 +28,7 @@ export function isRejected(call: CallEvent): boolean {
 }
 
 export function destinationOf(call: CallEvent): string {
-  return call.type === 'request' ? call.to : `topic ${call.topic}`;
+  return call.type === 'request' ? call.to : `topic ${call.to}`;
 }
 
 /** Each attempt may have a new timestamp or a generated key. */
@@ -55,7 +55,7 @@ export function hasFailedCall(history: History, handover: Handover): boolean {
   return history.some((event) => {
     isDelivered ||=
       (event.type === 'send' && event.id === id) ||
-      (event.type === 'fetch' && event.process === process && event.records.some((each) => each.id === id));
+      (event.type === 'delivered' && event.process === process && event.records.some((each) => each.id === id));
     if (!isCall(event) || destinationOf(event) === `topic ${topic}`) return false;
     const isOwn = !isAnonymous(event) && event.ids.includes(id);
     if (event.process !== process) return isOwn && isRejected(event);

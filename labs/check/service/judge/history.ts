@@ -8,11 +8,34 @@
 import type { Guarantee } from '../options.ts';
 import type { Sum } from './total.ts';
 
-export interface Place {
-  readonly topic: string;
-  readonly partition: number;
-  readonly offset: number;
+export interface Lane {
+  /** A topic or a queue. */
+  readonly source: string;
+  /** The part of it that is ordered, such as `orders-0`. */
+  readonly lane: string;
 }
+
+/** Where one copy of a message is. A position only identifies it within the lane. */
+export interface Slot extends Lane {
+  readonly position: number;
+}
+
+export interface Records extends Lane {
+  /** In the order of the lane. */
+  readonly records: readonly { readonly id: string; readonly position: number }[];
+}
+
+/** What happened to messages in the broker. `../brokers/` derives these events, and words them. */
+export type BrokerEvent = Records &
+  (
+    | { readonly type: 'delivered' }
+    /** mqlab wrote them. A copy is a message that the lane already has. */
+    | { readonly type: 'stored'; readonly isCopy?: boolean }
+    /** An instance began to read the lane at `position`, and so does not get `records`. */
+    | { readonly type: 'resumed'; readonly position: number }
+    /** `records` are those that it newly covers. Each `group` acknowledges separately. */
+    | { readonly type: 'acknowledged'; readonly group?: string; readonly offset?: number }
+  );
 
 /**
  * Where a message was when the run ended.
@@ -31,7 +54,7 @@ export interface MessageState {
   /** By Kafka, or with `--send` by the service. */
   readonly isAcknowledged: boolean;
   /** Its places in the input topics. */
-  readonly places: readonly Place[];
+  readonly places: readonly Slot[];
   /** The dead-letter topic in which it is committed. */
   readonly deadLetter?: string;
   /** Every group had committed past it. */
@@ -84,13 +107,15 @@ export interface RequestEvent {
   closedAtMs?: number;
 }
 
-export interface ProduceEvent {
-  readonly type: 'produce';
-  readonly topic: string;
+export interface PublishedEvent {
+  readonly type: 'published';
+  /** A topic or an exchange. */
+  readonly to: string;
   readonly ids: readonly string[];
   /** Set when the broker responds. It is empty with `acks=0`. */
   outcome?: string;
   isError?: boolean;
+  respondedAtMs?: number;
 }
 
 export interface FaultEvent {
@@ -124,21 +149,11 @@ export interface StallEvent {
 }
 
 export type EventData =
-  /** mqlab wrote a message to an input topic. A copy is the same record at a second offset. */
-  | ({ readonly type: 'stored'; readonly id: string; readonly isCopy?: boolean } & Place)
+  | BrokerEvent
   /** mqlab ran the `--send` command, and it ended. */
   | { readonly type: 'send'; readonly id: string; readonly to: string }
   | { readonly type: 'sent'; readonly id: string; readonly to: string; readonly isAcknowledged: boolean }
-  | {
-      readonly type: 'fetch';
-      readonly topic: string;
-      readonly partition: number;
-      readonly records: readonly { readonly id: string; readonly offset: number }[];
-    }
-  /** The first fetch of an instance from a partition. */
-  | ({ readonly type: 'resume' } & Place)
-  | ({ readonly type: 'commit'; readonly group: string } & Place)
-  | ProduceEvent
+  | PublishedEvent
   | RequestEvent
   /** `{http}` ignored a request, because another message had used its `Idempotency-Key`. */
   | { readonly type: 'key-reused'; readonly ids: readonly string[]; readonly by: string }
@@ -162,7 +177,10 @@ export function finalReadOf(history: History): ReadEvent {
   return eventsOf(history, 'read').at(-1) ?? { type: 'read', messages: [], effects: [] };
 }
 
-/** Whether a commit or a position is past a place. */
-export function isPast(position: Place, place: Place): boolean {
-  return position.topic === place.topic && position.partition === place.partition && position.offset > place.offset;
+export function slotsOf({ source, lane, records }: Records, ids: readonly string[]): Slot[] {
+  return records.filter(({ id }) => ids.includes(id)).map(({ position }) => ({ source, lane, position }));
+}
+
+export function covers({ lane, records }: Records, slot: Slot): boolean {
+  return lane === slot.lane && records.some(({ position }) => position === slot.position);
 }

@@ -5,7 +5,7 @@
  */
 
 import { wordsOf } from '../words.ts';
-import { type History, isPast, type Place } from './history.ts';
+import { covers, type History, type Slot, slotsOf } from './history.ts';
 
 /** A write that a dependency has committed. */
 export interface Write {
@@ -70,14 +70,14 @@ export function routineOf(writes: readonly Write[], outputAtMs: number | null, i
 
 /** With several services or steps: whether a service works on a message when every record of it that was fetched is committed. */
 export function worksAfterCommit(history: History, id: string): boolean {
-  let uncommitted: Place[] | undefined;
+  let uncommitted: Slot[] | undefined;
   return history.some((event) => {
-    if (event.type === 'fetch') {
-      const own = event.records.filter((each) => each.id === id).map(({ offset }) => ({ ...event, offset }));
+    if (event.type === 'delivered') {
+      const own = slotsOf(event, [id]);
       if (own.length > 0) uncommitted = [...(uncommitted ?? []), ...own];
     }
-    if (event.type === 'commit') uncommitted = uncommitted?.filter((place) => !isPast(event, place));
-    const isWork = event.type === 'produce' || (event.type === 'request' && !event.isFollowing);
+    if (event.type === 'acknowledged') uncommitted = uncommitted?.filter((place) => !covers(event, place));
+    const isWork = event.type === 'published' || (event.type === 'request' && !event.isFollowing);
     return isWork && event.ids.includes(id) && uncommitted?.length === 0;
   });
 }

@@ -225,10 +225,10 @@ describe('mayBeHeld(): a committed message without its side effect', () => {
 });
 
 test('work is deferred only if it follows the commit of the service that does it', () => {
-  const fetch = (topic: string) =>
-    ({ type: 'fetch', topic, partition: 0, records: [{ id: 'm1', offset: 0 }] }) as const;
-  const commit = (topic: string) => ({ type: 'commit', group: topic, topic, partition: 0, offset: 1 }) as const;
-  const produce = { type: 'produce', topic: 'paid', ids: ['m1'] } as const;
+  const own = (source: string) => ({ source, lane: `${source}-0`, records: [{ id: 'm1', position: 0 }] });
+  const fetch = (topic: string) => ({ type: 'delivered', ...own(topic) }) as const;
+  const commit = (topic: string) => ({ type: 'acknowledged', ...own(topic) }) as const;
+  const produce = { type: 'published', to: 'paid', ids: ['m1'] } as const;
   const write = { type: 'request', to: 'DB', label: 'INSERT', ids: ['m1'] } as const;
   const saga = [fetch('orders'), produce, commit('orders'), fetch('paid'), write, commit('paid')];
   const outbox = [fetch('orders'), write, commit('orders'), produce, fetch('paid'), commit('paid')];

@@ -80,7 +80,7 @@ export function resultOf(
           `A backlog of over ${POLL_RECORDS} messages, the default of max.poll.records: at ${Math.round(messageMsOf(profile))} ms per message, it was scaled to ${backlog} messages.`,
         ]
       : [];
-  const totalMs = performance.now() - rig.startedAtMs;
+  const totalMs = rig.clock.real() - rig.startedAtMs;
   const { startup, faults: inFaults } = rig.spentMs;
   const broken = confirmed.flatMap(({ sighting }) =>
     sighting.findings.map((each) => ({

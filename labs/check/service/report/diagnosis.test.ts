@@ -20,15 +20,20 @@ const HABITS: Habits = {
   outputTopics: new Set(['out']),
   readTopics: new Set(['orders']),
 };
-const at = { topic: 'orders', partition: 0 };
+const at = { source: 'orders', lane: 'orders-0' };
+const before = (length: number) => ({
+  ...at,
+  records: Array.from({ length }, (_, position) => ({ id: `m${position}`, position })),
+});
 const fetch = (...offsets: number[]) =>
-  ({ type: 'fetch', ...at, records: offsets.map((offset) => ({ id: `m${offset}`, offset })) }) as const;
+  ({ type: 'delivered', ...at, records: offsets.map((offset) => ({ id: `m${offset}`, position: offset })) }) as const;
 const steps = (...offsets: number[]) =>
-  ({ type: 'fetch', ...at, records: offsets.map((offset) => ({ id: 'm1', offset })) }) as const;
+  ({ type: 'delivered', ...at, records: offsets.map((offset) => ({ id: 'm1', position: offset })) }) as const;
 const request = (id: string) => ({ type: 'request', to: 'DB', label: `INSERT ${id}`, ids: [id] }) as const;
-const commit = (offset: number, group = 'billing') => ({ type: 'commit', group, ...at, offset }) as const;
+const commit = (offset: number, group = 'billing') =>
+  ({ type: 'acknowledged', group, ...before(offset), offset }) as const;
 const fault = (label: string) => ({ type: 'fault', label, text: `${label}.` }) as const;
-const produce = { type: 'produce', topic: 'out', ids: ['m1'] } as const;
+const produce = { type: 'published', to: 'out', ids: ['m1'] } as const;
 const second = (event: EventData) => ({ ...event, process: 'Instance 2' });
 
 function diagnosed(kinds: string, events: EventData[], times: number, habits: Partial<Habits> = {}) {
@@ -132,7 +137,12 @@ test.for([
     { isProducer: true, hasDatabase: false, hasHiddenStore: true },
   ],
   ['skipped', 'backlog', [fetch(1), commit(2)], {}],
-  ['resumed-late', 'kill-before', [fetch(1), fault('SIGKILL'), second({ type: 'resume', ...at, offset: 2 })], {}],
+  [
+    'resumed-late',
+    'kill-before',
+    [fetch(1), fault('SIGKILL'), second({ type: 'resumed', ...before(2), position: 2 })],
+    {},
+  ],
   [
     'weak-acks',
     'leader-change@Produce',

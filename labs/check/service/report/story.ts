@@ -1,16 +1,18 @@
 /** Tells the steps of a history that concern one message. Every sentence stands for an observed event. */
 
+import { kafkaStepOf } from '../brokers/kafka/wording.ts';
 import { groupBy } from '../group-by.ts';
 import { blockerOf } from '../judge/blocker.ts';
 import { isAnonymous, isRejected } from '../judge/failed-calls.ts';
 import {
+  covers,
   type Event,
   eventsOf,
   finalReadOf,
   type History,
-  isPast,
-  type Place,
   type RequestEvent,
+  type Slot,
+  slotsOf,
 } from '../judge/history.ts';
 import { shortLogLine } from '../log-line.ts';
 import type { StoryLine } from '../result.ts';
@@ -43,8 +45,8 @@ type Step = Event | LateResponse;
 export function storyOf(sighting: Sighting, _run?: unknown): StoryLine[] {
   const { history } = sighting;
   const hasGroups =
-    new Set(eventsOf(history, 'commit').map(({ group, topic }) => `${group} ${topic}`)).size >
-    new Set(eventsOf(history, 'commit').map(({ topic }) => topic)).size;
+    new Set(eventsOf(history, 'acknowledged').map(({ group, source }) => `${group} ${source}`)).size >
+    new Set(eventsOf(history, 'acknowledged').map(({ source }) => source)).size;
   const ended = new Set<string>();
   const lines = withLateResponses(eventsAbout(sighting)).map((event) => {
     const line = lineOf(event, idsOf(sighting), ended.has(event.process), hasGroups);
@@ -100,7 +102,7 @@ function eventsAbout(sighting: Sighting): Event[] {
   const isAbout = (some: readonly string[]): boolean => some.some((id) => ids.includes(id));
   const places = placesOf(history, ids);
   const isWork = (event: Event): boolean =>
-    (event.type === 'request' || event.type === 'produce') && isAbout(event.ids);
+    (event.type === 'request' || event.type === 'published') && isAbout(event.ids);
   const lastWorkAt = history.findLastIndex(isWork);
   const state = {
     hasFault: false,
@@ -112,12 +114,14 @@ function eventsAbout(sighting: Sighting): Event[] {
   return history.filter((event, at) => {
     switch (event.type) {
       case 'stored':
-        return (ids.includes(event.id) || kind === 'stuck' || sighting.finding.isAnonymous) && event.isCopy === true;
-      case 'fetch': {
+        return (
+          (slotsOf(event, ids).length > 0 || kind === 'stuck' || sighting.finding.isAnonymous) && event.isCopy === true
+        );
+      case 'delivered': {
         const own = event.records.filter(({ id }) => ids.includes(id));
-        const key = `${event.process} ${event.topic} ${own.map(({ offset }) => offset)}`;
-        const isPassed = own.every(({ offset }) =>
-          [...state.passed].some((each) => each.endsWith(` ${event.topic}-${event.partition}@${offset}`)),
+        const key = `${event.process} ${event.source} ${own.map(({ position }) => position)}`;
+        const isPassed = own.every(({ position }) =>
+          [...state.passed].some((each) => each.endsWith(` ${event.lane}@${position}`)),
         );
         // Another group of the service fetches the message too.
         const isOtherGroup = (state.fetched.has(key) && !state.hasFault) || (isPassed && at > lastWorkAt);
@@ -138,24 +142,19 @@ function eventsAbout(sighting: Sighting): Event[] {
           event.label !== '' &&
           (++state.anonymous <= ANONYMOUS_MAX || DECISIVE.test(event.label) || isRejected(event))
         );
-      case 'commit': {
+      case 'acknowledged': {
         const passed = places
-          .filter((place) => isPast(event, place))
-          .map(({ topic, partition, offset }) => `${event.group} ${topic}-${partition}@${offset}`);
+          .filter((place) => covers(event, place))
+          .map(({ lane, position }) => `${event.group} ${lane}@${position}`);
         const isNew = passed.some((each) => !state.passed.has(each));
         for (const each of passed) state.passed.add(each);
         if (isNew) state.handler = '';
         return isNew;
       }
-      case 'resume':
+      case 'resumed':
         return (
           (state.hasFault || kind === 'lost') &&
-          places.some(
-            (place) =>
-              place.topic === event.topic &&
-              place.partition === event.partition &&
-              (state.hasFault || isPast(event, place)),
-          )
+          places.some((place) => place.lane === event.lane && (state.hasFault || covers(event, place)))
         );
       case 'fault':
         state.hasFault = true;
@@ -163,7 +162,7 @@ function eventsAbout(sighting: Sighting): Event[] {
       case 'send':
       case 'sent':
         return ids.includes(event.id);
-      case 'produce':
+      case 'published':
       case 'key-reused':
         return isAbout(event.ids);
       default:
@@ -188,11 +187,9 @@ function withLateResponses(events: readonly Event[]): Step[] {
   return steps.sort((a, b) => a.atMs - b.atMs);
 }
 
-function placesOf(history: History, ids: readonly string[]): Place[] {
+function placesOf(history: History, ids: readonly string[]): Slot[] {
   const own = finalReadOf(history).messages.filter(({ id }) => ids.includes(id));
-  const fetched = eventsOf(history, 'fetch').flatMap(({ topic, partition, records }) =>
-    records.filter(({ id }) => ids.includes(id)).map(({ offset }) => ({ topic, partition, offset })),
-  );
+  const fetched = eventsOf(history, 'delivered').flatMap((each) => slotsOf(each, ids));
   return [...own.flatMap(({ places }) => places), ...fetched];
 }
 
@@ -205,39 +202,17 @@ function lineOf(event: Step, ids: readonly string[], hasEnded: boolean, hasGroup
     label,
     isFault: false,
   });
+  const context = { process: from, hasEnded, hasGroups };
   const own = (some: readonly string[]): string => [...new Set(some.filter((id) => ids.includes(id)))].join(' and ');
   switch (event.type) {
     case 'stored':
-      return {
-        ...line(
-          `${event.id} was written to ${event.topic}-${event.partition} again, at offset ${event.offset}.`,
-          `${event.id} stored again`,
-        ),
-        isFault: true,
-      };
-    case 'fetch': {
+      return { ...line(...kafkaStepOf(event, context)), isFault: true };
+    case 'delivered':
+    case 'acknowledged':
+    case 'resumed': {
       const records = event.records.filter(({ id }) => ids.includes(id));
-      const what = own(records.map(({ id }) => id));
-      const where =
-        records.length === 1
-          ? `offset ${records[0]!.offset}`
-          : `offsets ${records.map(({ offset }) => offset).join(', ')}`;
-      return line(`${from} fetched ${what} from ${event.topic}-${event.partition} (${where}).`, `fetch ${what}`, KAFKA);
+      return line(...kafkaStepOf({ ...event, records }, context), KAFKA);
     }
-    case 'commit': {
-      const what = `offset ${event.offset} of ${event.topic}-${event.partition}${hasGroups ? ` for group ${event.group}` : ''}`;
-      return line(
-        hasEnded ? `The broker stored its commit of ${what}.` : `${from} committed ${what}.`,
-        `commit ${event.offset}`,
-        KAFKA,
-      );
-    }
-    case 'resume':
-      return line(
-        `${from} resumed ${event.topic}-${event.partition} at offset ${event.offset}.`,
-        `resume at offset ${event.offset}`,
-        KAFKA,
-      );
     case 'request': {
       // In a story about two messages, a label such as "POST /events" does not say which one is meant.
       const whose =
@@ -254,9 +229,9 @@ function lineOf(event: Step, ids: readonly string[], hasEnded: boolean, hasGroup
         ),
         from: event.to,
       };
-    case 'produce':
+    case 'published':
       return line(
-        `${from} sent ${own(event.ids)} to topic ${event.topic}${resultOf(event)}.`,
+        `${from} sent ${own(event.ids)} to topic ${event.to}${resultOf(event)}.`,
         `Produce ${own(event.ids)}`,
         KAFKA,
       );

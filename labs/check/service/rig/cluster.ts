@@ -4,6 +4,7 @@
  * Invariant: on the user's cluster every topic, group and transactional id has a prefix that is unique to the check.
  * The service sees its own names, because its proxies translate them. Methods here take the service's names.
  */
+
 import { ClusterResources } from '@mqlab/bench/cleanup/cluster-resources.ts';
 import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
@@ -18,10 +19,10 @@ import { type RealPorts, realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { namespaceTranslator } from '../../../kit/targets/namespace.ts';
 import { CheckSetupError } from '../result.ts';
+import { CALL_MS_MAX } from '../timing.ts';
 import type { PlainRecord } from './messages.ts';
 import type { Settings } from './setup.ts';
 
-const CALL_MS_MAX = 15_000;
 /** The cluster's default. */
 const DEFAULT_REPLICATION = -1;
 const EMBEDDED_SETTINGS = { 'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1 };

@@ -1,10 +1,10 @@
 /** The way to Kafka for `--seed`, `--reset` and `--effects`. Their traffic gets no faults, and is not the service's. */
 import { KafkaProxy } from '@mqlab/core/faults/proxy/kafka-proxy.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { KafkaFaults } from '../brokers/kafka/faults.ts';
+import { KafkaTap } from '../brokers/kafka/tap.ts';
 import { Conversation } from './conversation.ts';
 import { Instance } from './instance.ts';
-import { KafkaFaults } from './kafka-faults.ts';
-import { KafkaTap } from './kafka-tap.ts';
 import type { Surroundings } from './launch.ts';
 import { Messages } from './messages.ts';
 

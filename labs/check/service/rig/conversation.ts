@@ -6,24 +6,23 @@
  */
 
 import type { ErrorCode } from '@mqlab/core/protocol/errors.ts';
+import { type Action, COMMIT_APIS, KAFKA, type KafkaTraits } from '../brokers/kafka/host.ts';
+import { Offsets } from '../brokers/kafka/offsets.ts';
+import { OldRequests } from '../brokers/kafka/old-requests.ts';
+import { CLOCK, type Clock } from '../clock.ts';
 import type { Event, EventData } from '../judge/history.ts';
 import { isErrorLine, shortLogLine } from '../log-line.ts';
 import type { ProtocolName, Role } from '../protocols/protocol.ts';
-import type { TransientError } from '../protocols/transient-errors.ts';
 import { Wire } from '../stores/wire.ts';
 import type { Instance } from './instance.ts';
 import type { Message, Messages } from './messages.ts';
-import { Offsets } from './offsets.ts';
-import { OldRequests } from './old-requests.ts';
 
 const EVENTS_MAX = 50_000;
 const FAILURES_MAX = 5000;
 const LOG_LINES_MAX = 300;
 const LOG_CHARACTERS_MAX = 1000;
-/** The channel of all Kafka requests in an outage. */
-export const KAFKA = 'Kafka';
-/** The APIs by which a service commits its progress. */
-export const COMMIT_APIS: readonly string[] = ['OffsetCommit', 'TxnOffsetCommit', 'EndTxn'];
+
+export { type Action, COMMIT_APIS, KAFKA };
 
 export interface Call {
   readonly instance: Instance;
@@ -48,20 +47,6 @@ export interface Call {
   abort?(): void;
 }
 
-/**
- * `error` is a retriable Kafka error or HTTP 503, and `denied` a Kafka error that is not retriable. A promise holds the
- * request until it resolves.
- */
-export type Action =
-  | 'pass'
-  | 'error'
-  | 'denied'
-  | 'disconnect'
-  | 'drop-response'
-  | 'leader-change'
-  | TransientError
-  | Promise<void>;
-
 export type Interceptor = (call: Call) => Action;
 
 /** Makes every request on a channel fail, whether or not it concerns a message. */
@@ -76,20 +61,11 @@ export interface Outage {
 
 export function noteFailure(outage: Outage | undefined, instance: Instance): void {
   if (outage !== undefined && outage.failures.length < FAILURES_MAX)
-    outage.failures.push({ instance, atMs: performance.now() });
+    outage.failures.push({ instance, atMs: instance.clock.now() });
 }
 
 /** What the service revealed about itself. */
-export interface Traits {
-  readonly clientNames: Set<string>;
-  readonly groups: Set<string>;
-  readonly requestedTopics: Set<string>;
-  readonly fetchedTopics: Set<string>;
-  readonly producedTopics: Set<string>;
-  readonly apis: Set<string>;
-  /** The services that have joined a group, and those that have fetched. */
-  readonly members: Set<string>;
-  readonly consumers: Set<string>;
+export interface Traits extends KafkaTraits {
   /** The dependencies whose requests or responses contain ids. */
   readonly readableDependencies: Set<string>;
   /** The dependencies that it reads while it has no message, or from which it learns of messages. */
@@ -97,22 +73,14 @@ export interface Traits {
   /** The dependencies that must be allowed to negotiate TLS. */
   readonly encryptedDependencies: Set<string>;
   readonly protocols: Map<string, ProtocolName>;
-  /** Of its last Produce request. */
-  producer: { readonly acks: number; readonly isIdempotent: boolean; readonly isTransactional: boolean } | null;
   /** It has written to a dependency after it sent a message on, or for no message. */
   tracksOutput: boolean;
-  /** It asked for the end of the topic in order to start there. */
-  startsAtEnd: boolean;
-  startsAtBeginning: boolean;
-  /** It fetches an input topic with `isolation.level=read_uncommitted`. */
-  readsUncommitted: boolean;
-  /** The time after which the group drops a member that is still at work on one poll. */
-  pollIntervalMs: number;
 }
 
 export class Conversation {
   readonly messages: Messages;
-  readonly offsets: Offsets;
+  readonly offsets: Offsets<Message>;
+  readonly clock: Clock;
   readonly wire: Wire;
   readonly traits: Traits = {
     clientNames: new Set(),
@@ -175,16 +143,21 @@ export class Conversation {
   #hasFault = false;
 
   /** @param inputs The topics that mqlab writes to. With `--send` there is none. */
-  constructor(messages: Messages, partitions: number, inputs: readonly string[] = ['']) {
+  constructor(messages: Messages, partitions: number, inputs: readonly string[] = [''], clock: Clock = CLOCK) {
+    this.clock = clock;
     this.messages = messages;
     this.wire = new Wire(messages);
-    this.offsets = new Offsets(inputs, partitions);
+    this.offsets = new Offsets(inputs, partitions, clock);
     this.#topic = inputs[0] ?? '';
   }
 
   /** The first input topic: the message at each offset of each partition. */
   get log(): (Message | undefined)[][] {
     return this.offsets.partitionsOf(this.#topic);
+  }
+
+  now(): number {
+    return this.clock.now();
   }
 
   beginRun(): void {
@@ -201,7 +174,7 @@ export class Conversation {
 
   /** A full history drops only the events that no verdict depends on. */
   note<T extends EventData>(process: string, data: T): T {
-    const event = { ...data, process, atMs: performance.now() };
+    const event = { ...data, process, atMs: this.now() };
     if (this.history.length < EVENTS_MAX || ['stall', 'concurrency'].includes(data.type)) this.history.push(event);
     for (const observe of this.observers) observe(event);
     return event;
@@ -237,7 +210,7 @@ export class Conversation {
   }
 
   touch(messages: readonly Message[] = []): void {
-    this.activeAtMs = performance.now();
+    this.activeAtMs = this.now();
     for (const message of messages) message.seenAtMs = this.activeAtMs;
   }
 
@@ -271,6 +244,10 @@ export class Conversation {
     return [...this.outages].find((each) => each.channel === channel && each.affects(instance));
   }
 
+  noteFailure(channel: string, instance: Instance): void {
+    noteFailure(this.outageOf(channel, instance), instance);
+  }
+
   /** Reports that messages reached an instance. */
   deliver(instance: Instance, messages: readonly Message[]): void {
     this.touch(messages);
@@ -287,7 +264,7 @@ export class Conversation {
   /** Returns whether the group's offset has changed. */
   commit(group: string, partition: number, offset: number, topic = this.#topic): boolean {
     const previous = this.offsets.commit(group, { topic, partition, offset });
-    if (offset > previous) this.commitAtMs = performance.now();
+    if (offset > previous) this.commitAtMs = this.now();
     for (const message of this.offsets.logOf(topic, partition).slice(previous, offset)) {
       if (message !== undefined) message.declaredAtMs ??= this.commitAtMs;
     }

@@ -1,10 +1,11 @@
 /** Observes how the service uses each topic that it writes, and marks the messages that are dead letters. */
+
+import { isInternal } from '../brokers/kafka/bodies.ts';
 import { deadLetterSign, hasDeadLetterName, isCopy } from '../judge/dead-letter-topics.ts';
 import { hasFailedCall } from '../judge/failed-calls.ts';
 import type { Conversation } from './conversation.ts';
 import type { EffectSource } from './effect-source.ts';
 import type { Instance } from './instance.ts';
-import { isInternal } from './kafka-bodies.ts';
 import type { Message } from './messages.ts';
 import type { Settings } from './setup.ts';
 

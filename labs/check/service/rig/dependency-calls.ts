@@ -121,7 +121,7 @@ export class DependencyCalls {
     const { name, conversation } = this.#channel;
     const { event, messages = [] } = this.#sent.get(request) ?? {};
     if (event !== undefined && !event.isError)
-      Object.assign(event, { outcome, isError, respondedAtMs: performance.now() });
+      Object.assign(event, { outcome, isError, respondedAtMs: conversation.now() });
     const found = this.#onText(text, messages);
     if (!isError && request.accesses) conversation.wire.note(name, this.#decoder.protocol, request);
     if (isError || ['session', 'begin', 'read', 'rollback'].includes(request.role)) return;
@@ -132,7 +132,7 @@ export class DependencyCalls {
       const key =
         request.idempotencyKey ?? (isIdempotent ? createHash('sha1').update(effect).digest('base64') : undefined);
       if (/^[123]/.test(outcome)) conversation.onHttpCall(name, request.shape, effect, key);
-      for (const message of messages) message.outputAtMs = performance.now();
+      for (const message of messages) message.outputAtMs = conversation.now();
       return;
     }
     if (request.role === 'commit' && request.targets.length === 0) return;
@@ -154,7 +154,7 @@ export class DependencyCalls {
 
   #applied(messages: readonly Message[], { shape, targets, role }: Request): void {
     const { name: channel, instance, conversation } = this.#channel;
-    conversation.writeAtMs = performance.now();
+    conversation.writeAtMs = conversation.now();
     conversation.traits.tracksOutput ||=
       messages.length === 0 ? instance.isReady : messages.some(({ outputAtMs }) => outputAtMs !== null);
     const write: Write = { channel, shape, targets, isDelete: role === 'delete', atMs: conversation.writeAtMs };
@@ -164,7 +164,7 @@ export class DependencyCalls {
   #pointsOf(role: Role): ReadonlyMap<Message, string> {
     const { name, instance, conversation } = this.#channel;
     if (this.requested.length > 0) return this.#anchorAt(this.requested);
-    const now = performance.now();
+    const now = conversation.now();
     const isIdle = now - conversation.activeAtMs > IDLE_MS && now - (instance.readyAtMs ?? now) > WARM_UP_MS;
     if (isIdle && !this.#isOpaque && role !== 'commit') conversation.traits.polledDependencies.add(name);
     if (!conversation.traits.readableDependencies.has(name)) {

@@ -1,13 +1,14 @@
 /** The places where the effects of messages can be seen. Each returns all effects so far, oldest first. */
+
+import { recordText } from '../brokers/kafka/bodies.ts';
+import { CALL_MS_MAX } from '../timing.ts';
 import type { Cluster } from './cluster.ts';
 import { CollectedEffects, type EffectSource } from './effect-source.ts';
-import { recordText } from './kafka-bodies.ts';
 import type { CommandResult } from './processes.ts';
 
 export { CollectedEffects, type Effect, type EffectSource } from './effect-source.ts';
 export { httpEffects } from './http-stub.ts';
 
-const READ_MS_MAX = 10_000;
 const READ_COMMITTED = 1;
 const LATEST_TIMESTAMP = -1;
 
@@ -56,7 +57,7 @@ export function topicEffects(cluster: Cluster, name: string, decode: (bytes: Buf
       if (partitions.length !== reader.assignment().length) reader.assign(partitions);
       const queries = partitions.map((each) => ({ ...each, timestamp: LATEST_TIMESTAMP }));
       const ends = await cluster.admin.listOffsets(queries, READ_COMMITTED);
-      const deadlineMs = performance.now() + READ_MS_MAX;
+      const deadlineMs = performance.now() + CALL_MS_MAX;
       for (const each of partitions) {
         while ((await reader.position(each)) < ends.get(`${topic}-${each.partition}`)!.offset) {
           if (performance.now() > deadlineMs) throw new Error(`timed out while reading ${name}`);

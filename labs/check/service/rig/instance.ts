@@ -1,17 +1,18 @@
 /** One process of the service: what is known about it, and what can be done to it. `launch.ts` starts it. */
+
 import type { ChildProcess } from 'node:child_process';
+import { CLOCK, type Clock } from '../clock.ts';
+import { MEMBER_SILENCE_MS } from '../timing.ts';
 import type { Cluster, Member } from './cluster.ts';
 import type { Addresses } from './environment.ts';
 import type { Processes } from './processes.ts';
-
-/** Longer than the usual interval of heartbeats. */
-const SILENT_MEMBER_MS = 3200;
 
 export class Instance {
   readonly name: string;
   /** The name of its service. Empty if there is only one. */
   readonly service: string;
-  readonly startedAtMs = performance.now();
+  readonly clock: Clock;
+  readonly startedAtMs: number;
   /** The last lines of stdout and stderr. */
   readonly output: string[] = [];
   readonly transactionalIds = new Set<string>();
@@ -34,7 +35,7 @@ export class Instance {
   readyAtMs: number | null = null;
   joinAtMs: number | null = null;
   /** When it last printed a line or used a Kafka API for the first time. */
-  signAtMs = performance.now();
+  signAtMs: number;
   /** When it last learned of a rebalance. */
   rebalanceAtMs = 0;
   /** Returns a promise to delay a heartbeat until it resolves. */
@@ -54,7 +55,10 @@ export class Instance {
   readonly #processes: Processes;
   #hasLeft = false;
 
-  constructor(name: string, cluster: Cluster, processes: Processes, service = '') {
+  constructor(name: string, cluster: Cluster, processes: Processes, service = '', clock: Clock = CLOCK) {
+    this.clock = clock;
+    this.startedAtMs = clock.now();
+    this.signAtMs = this.startedAtMs;
     this.name = name;
     this.service = service;
     this.#cluster = cluster;
@@ -111,32 +115,32 @@ export class Instance {
    * the session timeout. Removes the members that stay silent while the instance tries to join.
    */
   expireSilentMembers(): void {
-    const sinceMs = performance.now();
-    const timer = setInterval(() => {
+    const sinceMs = this.clock.now();
+    const cancel = this.clock.every(MEMBER_SILENCE_MS, () => {
       const silent = [...this.members.values()].filter(({ memberId }) => (this.heardAtMs.get(memberId) ?? 0) < sinceMs);
       const isJoining = this.positions.size === 0 && (this.joinAtMs ?? 0) > sinceMs;
       if (silent.length > 0 && this.isAlive && !isJoining) return;
-      clearInterval(timer);
+      cancel();
       for (const member of this.isAlive ? silent : []) void this.#cluster.evict(member);
-    }, SILENT_MEMBER_MS).unref();
+    });
   }
 
   onMember(member: Member): void {
     // Later KIP-848 heartbeats omit the instance id.
     if (this.members.has(member.memberId)) return;
     this.members.set(member.memberId, member);
-    this.heardAtMs.set(member.memberId, performance.now());
+    this.heardAtMs.set(member.memberId, this.clock.now());
     // The response to a JoinGroup request can arrive long after the process has ended.
     if (this.#hasLeft) void this.#cluster.evict(member);
   }
 
   onJoin(): void {
-    this.joinAtMs = performance.now();
+    this.joinAtMs = this.clock.now();
     this.positions.clear();
     this.onRebalance();
   }
 
   onRebalance(): void {
-    this.rebalanceAtMs = performance.now();
+    this.rebalanceAtMs = this.clock.now();
   }
 }

@@ -5,25 +5,26 @@
  * Invariant: an instance that ends is removed from its groups, and its transactions are aborted. The next instance
  * therefore never waits for a session or transaction timeout.
  */
+
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { KafkaProxy } from '@mqlab/core/faults/proxy/kafka-proxy.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { KafkaFaults } from '../brokers/kafka/faults.ts';
+import { KafkaTap } from '../brokers/kafka/tap.ts';
 import { fillCommand } from '../shell/fill-command.ts';
+import { DRAIN_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN } from '../timing.ts';
 import type { Cluster } from './cluster.ts';
 import { type Conversation, KAFKA } from './conversation.ts';
 import { DependencyProxy } from './dependency-proxy.ts';
 import { addressesOf, environmentOf, QUICK_JVM_START, substitute, uses, usesPort } from './environment.ts';
 import { Instance } from './instance.ts';
-import { KafkaFaults } from './kafka-faults.ts';
-import { KafkaTap } from './kafka-tap.ts';
 import type { Processes } from './processes.ts';
 import type { Service, Settings } from './setup.ts';
 
@@ -31,11 +32,6 @@ import type { Service, Settings } from './setup.ts';
 export const HTTP_CHANNEL = 'downstream';
 const OUTPUT_LINES_KEPT = 200;
 const LINE_CHARACTERS_MAX = 16 * 1024;
-/** Lets the proxies forward what the process sent before it ended. */
-const DRAIN_MS = 20;
-const PORT_POLL_MS = 30;
-/** A service that neither listens nor fetches is taken to be up when it has shown nothing new for this long. */
-const SILENT_MS = 1500;
 
 export interface Surroundings {
   readonly settings: Settings;
@@ -59,7 +55,7 @@ export async function launch(
   service: Service = around.settings.services[0]!,
 ): Promise<Instance> {
   const { settings, cluster, processes } = around;
-  const instance = new Instance(name, cluster, processes, service.name);
+  const instance = new Instance(name, cluster, processes, service.name, around.conversation.clock);
   const proxies = await openProxies(instance, service, around);
   const { addresses } = instance;
   const { command } = service;
@@ -78,7 +74,7 @@ export async function launch(
     throw error;
   }
   instance.ended = watch(instance, around).then(async () => {
-    await sleep(DRAIN_MS);
+    await instance.clock.sleep(DRAIN_MS);
     await proxies.close();
     if (instance.isAbandoned) return;
     await Promise.all(proxies.writes);
@@ -142,7 +138,7 @@ function watch(instance: Instance, around: Surroundings): Promise<void> {
     if (line === `Picked up JAVA_TOOL_OPTIONS: ${QUICK_JVM_START}`) return;
     const plain = stripVTControlCharacters(line);
     if (output.push(plain) > OUTPUT_LINES_KEPT) output.shift();
-    instance.signAtMs = performance.now();
+    instance.signAtMs = instance.clock.now();
     around.conversation.noteLog(name, plain);
     around.onOutput(line);
   };
@@ -183,15 +179,16 @@ async function awaitPort(instance: Instance, service: Service, { conversation }:
       const socket = connect({ host: 'localhost', port: Number(instance.addresses.port), autoSelectFamily: true });
       socket.on('error', () => resolve(false)).on('connect', () => resolve(Boolean(socket.destroy())));
     });
-  while (instance.isAlive && usesPort(service) && !(await isOpen())) await sleep(PORT_POLL_MS);
+  while (instance.isAlive && usesPort(service) && !(await isOpen())) await instance.clock.sleep(READ_INTERVAL_MS_MIN);
   if (instance.isAlive) conversation.ready(instance);
 }
 
 /** Among several services, one that is known to consume is ready only when it fetches. */
 async function awaitSilence(instance: Instance, { conversation }: Surroundings): Promise<void> {
   const isUp = (): boolean =>
-    performance.now() - Math.min(instance.signAtMs, instance.startedAtMs + 10 * SILENT_MS) > SILENT_MS;
-  while (instance.isAlive && !isUp()) await sleep(PORT_POLL_MS);
+    instance.clock.now() - Math.min(instance.signAtMs, instance.startedAtMs + 10 * PROCESS_SILENCE_MS) >
+    PROCESS_SILENCE_MS;
+  while (instance.isAlive && !isUp()) await instance.clock.sleep(READ_INTERVAL_MS_MIN);
   const { consumers, members } = conversation.traits;
   if (instance.isAlive && !consumers.has(instance.service) && !members.has(instance.service))
     conversation.ready(instance);

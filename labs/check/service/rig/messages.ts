@@ -4,10 +4,11 @@
  * Invariant: an id is never used twice, and never occurred in the effects before the check. Runs therefore need no
  * reset between them.
  */
+
 import { randomInt, randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
 import { type InputRecord, readInput } from '../../../kit/records-file/input.ts';
-import type { Place } from '../judge/history.ts';
+import type { Place } from '../brokers/kafka/place.ts';
 import type { Write } from '../judge/holding.ts';
 import type { Lens } from '../stores/collection.ts';
 import { IdPattern, similarId } from './id-pattern.ts';

@@ -1,17 +1,18 @@
 /** Reads the effects, and finds the messages that they belong to. */
+
+import { isChangelog } from '../brokers/kafka/bodies.ts';
 import type { Applied } from '../judge/history.ts';
 import { mayBeHeld } from '../judge/holding.ts';
 import { deviationOf } from '../judge/total.ts';
+import { READ_INTERVAL_MS_MAX } from '../timing.ts';
 import { counted, type Effect, type EffectSource, nameOf } from './effect-source.ts';
 import { guaranteeOf } from './expectations.ts';
-import { isChangelog } from './kafka-bodies.ts';
 import type { Message } from './messages.ts';
 import type { Rig } from './rig.ts';
 import type { Total } from './totals.ts';
 
 const TOLERANCE = 1e-6;
 const TEXT_CHARACTERS_MAX = 80;
-const READ_INTERVAL_MS_MAX = 500;
 
 /** The effects of each message in one source, with their positions in it. */
 export type Reading = ReadonlyMap<Message, readonly (Effect & { readonly position: number })[]>;
@@ -138,14 +139,14 @@ export function isHeld(message: Message, readings: Readings, rig: Rig): boolean 
 
 /** Waits until no message is missing. Returns when that was last seen to be otherwise, or null after `msMax`. */
 export async function awaitEffects(rig: Rig, messages: readonly Message[], msMax: number): Promise<number | null> {
-  const beganMs = performance.now();
+  const beganMs = rig.now();
   let busyAtMs = 0;
-  for (let at = beganMs; at < beganMs + msMax; at = performance.now()) {
+  for (let at = beganMs; at < beganMs + msMax; at = rig.now()) {
     const readings = await readEffects(rig).catch(() => null);
     if (readings !== null && !messages.some((each) => isMissing(each, readings, rig))) return busyAtMs;
     busyAtMs = at;
     // A reading can cost a process, so a long wait takes few.
-    await rig.wait(Math.min(READ_INTERVAL_MS_MAX, (performance.now() - beganMs) / 8));
+    await rig.wait(Math.min(READ_INTERVAL_MS_MAX, (rig.now() - beganMs) / 8));
   }
   return null;
 }

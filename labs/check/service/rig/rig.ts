@@ -7,13 +7,14 @@
  * Invariant: every wait goes through `tick`, which enforces the time limit and accounts for the time.
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
+import { CLOCK, type Clock } from '../clock.ts';
 import { NO_ROUTINE, type Routine } from '../judge/holding.ts';
 import { maskSecrets } from '../protocols/masking.ts';
 import { CheckSetupError } from '../result.ts';
 import { fillCommand } from '../shell/fill-command.ts';
+import { COMMAND_MS_MAX, TICK_MS } from '../timing.ts';
 import { Accounts } from './accounts.ts';
 import { Cluster } from './cluster.ts';
 import { openCommandProxy } from './command-proxy.ts';
@@ -35,8 +36,6 @@ import { checkReachable, relayPort } from './sockets.ts';
 import type { Stores } from './stores.ts';
 import { Totals } from './totals.ts';
 
-const TICK_MS = 15;
-const COMMAND_MS_MAX = 60_000;
 const FRAMEWORKS = [
   ['spring', /:: Spring Boot ::|springframework\.kafka|\bo\.s\.k\./],
   ['nest', /\[Nest\]/],
@@ -54,7 +53,9 @@ export class Rig implements Surroundings {
   readonly totals = new Totals();
   readonly accounts: Accounts;
   readonly httpRoutes: HttpRoutes;
-  readonly startedAtMs = performance.now();
+  readonly clock: Clock;
+  /** In real time. */
+  readonly startedAtMs: number;
   /** In the order in which they were started. An instance is removed when it has left its group. */
   readonly instances: Instance[] = [];
   readonly spentMs = { startup: 0, faults: 0 };
@@ -81,17 +82,21 @@ export class Rig implements Surroundings {
   /** Run in reverse order. */
   readonly #closers: (() => unknown)[] = [];
   #cleanup: RegisteredCleanup | undefined;
-  #tickAtMs = this.startedAtMs;
+  #tickAtMs: number;
   #isClosed = false;
   #commandAddresses: Addresses = {};
 
-  private constructor(settings: Settings, messages: Messages) {
+  private constructor(settings: Settings, messages: Messages, clock: Clock) {
+    this.clock = clock;
+    this.startedAtMs = clock.real();
+    this.#tickAtMs = this.startedAtMs;
     const inputs = [...new Set([settings.topic, ...settings.steps.map(({ topic }) => topic)])];
     this.settings = settings;
     this.conversation = new Conversation(
       messages,
       settings.partitions,
       settings.send === undefined ? inputs.flatMap((each) => each || []) : [],
+      clock,
     );
     this.deadLetters = new DeadLetters(settings, this.conversation);
     this.conversation.onProduce = (instance, topic, message) => this.deadLetters.onProduce(instance, topic, message);
@@ -101,8 +106,8 @@ export class Rig implements Surroundings {
     this.#secrets = secretsOf(settings);
   }
 
-  static async open(settings: Settings): Promise<Rig> {
-    const rig = new Rig(settings, await Messages.open(settings));
+  static async open(settings: Settings, clock: Clock = CLOCK): Promise<Rig> {
+    const rig = new Rig(settings, await Messages.open(settings), clock);
     await rig.#open().catch(async (error: unknown) => {
       await rig.close();
       throw error;
@@ -132,7 +137,7 @@ export class Rig implements Surroundings {
   }
 
   now(): number {
-    return performance.now();
+    return this.clock.now();
   }
 
   runningOf(service: string): Instance[] {
@@ -164,8 +169,8 @@ export class Rig implements Surroundings {
 
   /** @throws TimeLimitError */
   async tick(): Promise<void> {
-    await sleep(TICK_MS);
-    const now = performance.now();
+    await this.clock.sleep(TICK_MS);
+    const now = this.clock.real();
     if (this.#isClosed) throw new Error('The check was interrupted');
     if (now - this.startedAtMs > this.settings.timeLimitMs) throw new TimeLimitError();
     const { latest } = this;
@@ -181,9 +186,9 @@ export class Rig implements Surroundings {
 
   /** Returns whether the condition became true in time. */
   async until(condition: () => boolean, msMax: number): Promise<boolean> {
-    const deadlineMs = performance.now() + msMax;
+    const deadlineMs = this.now() + msMax;
     while (!condition()) {
-      if (performance.now() > deadlineMs) return false;
+      if (this.now() > deadlineMs) return false;
       await this.tick();
     }
     return true;
@@ -199,7 +204,7 @@ export class Rig implements Surroundings {
     // A `--send` command names its instance. It may be the producer under test, so it uses that instance's proxy.
     const own = instance?.addresses ?? (this.latest && { ...this.latest.addresses, ...this.#commandAddresses });
     const addresses: Addresses = Object.assign({}, own, ...direct);
-    const leftMs = this.startedAtMs + this.settings.timeLimitMs - performance.now();
+    const leftMs = this.startedAtMs + this.settings.timeLimitMs - this.clock.real();
     const filled = fillCommand(command, addresses, id);
     const env = { ...environmentOf(this.settings, addresses), ...filled.env };
     return this.processes.run(filled.command, env, Math.max(1000, Math.min(timeoutMs, leftMs)));

@@ -1,4 +1,5 @@
 /** The two things that the rig does with plain sockets: it probes dependencies, and serves a hard-coded port. */
+
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { addressOf } from '@mqlab/core/client/client-config.ts';
@@ -6,8 +7,7 @@ import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Dependency } from '../dependency-address.ts';
 import { CheckSetupError } from '../result.ts';
-
-const CONNECT_MS_MAX = 5000;
+import { CONNECT_MS_MAX } from '../timing.ts';
 
 /** One of several hosts is enough. */
 export async function checkReachable({ name, addresses }: Dependency): Promise<void> {

@@ -3,8 +3,9 @@
  *
  * Invariant: each topic, HTTP route, dependency and target in a store is an effect, or has a row in `rig.accounts`.
  */
+
+import { isInternal } from '../brokers/kafka/bodies.ts';
 import { nameOf } from '../rig/effect-source.ts';
-import { isInternal } from '../rig/kafka-bodies.ts';
 import type { Rig } from '../rig/rig.ts';
 import { ONLY_UNDER_FAULTS } from '../stores/audit.ts';
 import { type Learned, merged, setAside, unaccounted } from '../stores/effect.ts';

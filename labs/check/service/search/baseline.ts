@@ -4,13 +4,14 @@
  * Invariant: at least one message has had all of its effects. If others have not, the run has violations.
  */
 
+import { isChangelog } from '../brokers/kafka/bodies.ts';
 import { FULL_SIZE, isWork, type Search } from '../faults/profile.ts';
 import { routineOf, worksAfterCommit } from '../judge/holding.ts';
 import { CheckSetupError } from '../result.ts';
 import type { Call, Interceptor } from '../rig/conversation.ts';
-import { isChangelog } from '../rig/kafka-bodies.ts';
 import type { Message } from '../rig/messages.ts';
 import { appliedOf, awaitEffects, lacksEffect, readEffects } from '../rig/readings.ts';
+import { STEP_MS, TIMED_WORK_MS_MIN } from '../timing.ts';
 import { explainEffects, explainLateness } from './explain-setup.ts';
 import { NO_FAULT } from './fault.ts';
 import { middlesOf } from './injection.ts';
@@ -26,10 +27,6 @@ import { checkOldRequests, noteOffsetReset } from './warnings.ts';
 
 export { isWork };
 
-const PROMPT_COMMIT_MS = 400;
-/** A first batch that takes longer than this may have been slowed by a cold start. */
-const COLD_MS = 400;
-const TIMED_WORK_MS_MIN = 400;
 const TIMED_SIZE_MAX = 400;
 
 /** @throws CheckSetupError */
@@ -40,7 +37,7 @@ export async function baseline(search: Search): Promise<Run> {
   let bufferMs: number | undefined;
   const record: Interceptor = (call) => {
     const { firstDeliveryAtMs } = conversation;
-    if (isWork(call) && firstDeliveryAtMs !== null) bufferMs ??= performance.now() - firstDeliveryAtMs;
+    if (isWork(call) && firstDeliveryAtMs !== null) bufferMs ??= rig.now() - firstDeliveryAtMs;
     if (calls.length < 10_000) calls.push(call);
     return 'pass';
   };
@@ -70,7 +67,7 @@ export async function baseline(search: Search): Promise<Run> {
   if (coldMs > settings.stuckTimeoutMs && !feed.source.isLog)
     throw new CheckSetupError(explainLateness(search, batch, coldMs));
   if (
-    coldMs > COLD_MS &&
+    coldMs > STEP_MS &&
     !settings.isAutomatic &&
     runOf(search, batch, settled).sightings.length === 0 &&
     feed.source.isLog
@@ -84,7 +81,7 @@ export async function baseline(search: Search): Promise<Run> {
   profile.timed = { size: FULL_SIZE, workMs: profile.workMs };
   learnPipeline(search, batch);
   profile.commitsPromptly =
-    conversation.offsets.pipeline.size > 0 && (await rig.until(() => conversation.isAllCommitted, PROMPT_COMMIT_MS));
+    conversation.offsets.pipeline.size > 0 && (await rig.until(() => conversation.isAllCommitted, STEP_MS));
   conversation.interceptors.delete(record);
   learnHabits(search, batch, calls);
   rig.deadLetters.isBaseline = false;
@@ -194,7 +191,7 @@ async function confirmPromptCommits(search: Search): Promise<void> {
   profile.commitsPromptly = false;
   feed.give(round);
   await new Settling(search, round, null).wait();
-  profile.commitsPromptly = await rig.until(() => rig.conversation.isAllCommitted, PROMPT_COMMIT_MS);
+  profile.commitsPromptly = await rig.until(() => rig.conversation.isAllCommitted, STEP_MS);
 }
 
 /**
@@ -208,7 +205,7 @@ async function calibrate(search: Search): Promise<Run | undefined> {
     conversation.beginRun();
     const batch = await giveBatch(search, size);
     // Reading the effects takes time too, so the last reading that was incomplete is the better estimate.
-    const busyUntilMs = (await awaitEffects(rig, batch, rig.settings.stuckTimeoutMs)) ?? performance.now();
+    const busyUntilMs = (await awaitEffects(rig, batch, rig.settings.stuckTimeoutMs)) ?? rig.now();
     const result = runOf(search, batch, await settle(search, batch));
     if (result.sightings.length > 0) return result;
     profile.timed = { size, workMs: Math.max(1, busyUntilMs - (conversation.firstDeliveryAtMs ?? busyUntilMs)) };

@@ -3,6 +3,7 @@
  *
  * Invariant: mqlab never connects to such an address. It therefore takes any unknown one for a database.
  */
+
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Dependency } from '../dependency-address.ts';
@@ -10,12 +11,10 @@ import { Connections, portOf } from '../discovery/connections.ts';
 import type { Search } from '../faults/profile.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import type { Instance } from '../rig/instance.ts';
+import { BYPASS_INTERVAL_MS, STEP_MS } from '../timing.ts';
 
 /** DNS, HTTP, HTTPS, OTLP, Datadog, Zipkin and Jaeger. */
 const NOT_DATABASES = [53, 80, 443, 4317, 4318, 8126, 9411, 14250, 14268];
-const IDLE_INTERVAL_MS = 250;
-/** A handler that connects for each message does so this soon after a delivery or a request. */
-const BUSY_MS = 300;
 /** The pause after a look, as a multiple of the time that it took. */
 const PAUSE_FACTOR = 3;
 
@@ -25,7 +24,7 @@ export class Bypasses {
   readonly #search: Search;
   readonly #watched = new Map<Instance, Connections>();
   readonly #paths = new Set<string>();
-  #timer: NodeJS.Timeout | undefined;
+  #cancel: (() => void) | undefined;
   #lookedAtMs = 0;
 
   constructor(search: Search) {
@@ -33,12 +32,13 @@ export class Bypasses {
   }
 
   start(): void {
-    const beganMs = performance.now();
-    const isBusy = this.#isEager && beganMs - this.#search.rig.conversation.activeAtMs < BUSY_MS;
-    const isDue = beganMs - this.#lookedAtMs > IDLE_INTERVAL_MS;
+    const { clock } = this.#search.rig;
+    const beganMs = clock.now();
+    const isBusy = this.#isEager && beganMs - this.#search.rig.conversation.activeAtMs < STEP_MS;
+    const isDue = beganMs - this.#lookedAtMs > BYPASS_INTERVAL_MS;
     if (isDue || isBusy) this.#look(isDue && !isBusy && this.#isEager);
-    const pauseMs = PAUSE_FACTOR * (performance.now() - beganMs);
-    this.#timer = setTimeout(() => this.start(), this.#isEager ? Math.min(pauseMs, 10) : IDLE_INTERVAL_MS).unref();
+    const pauseMs = PAUSE_FACTOR * (clock.now() - beganMs);
+    this.#cancel = clock.after(this.#isEager ? Math.min(pauseMs, 10) : BYPASS_INTERVAL_MS, () => this.start());
   }
 
   /** Takes a complete look, and looks less often from now on. */
@@ -49,7 +49,7 @@ export class Bypasses {
   }
 
   stop(): void {
-    clearTimeout(this.#timer);
+    this.#cancel?.();
   }
 
   /** Adds the warnings and notes to the profile. Returns why a pass is inconclusive, if it is. */
@@ -88,7 +88,7 @@ export class Bypasses {
   }
 
   #look(findsChildren: boolean): void {
-    this.#lookedAtMs = performance.now();
+    this.#lookedAtMs = this.#search.rig.clock.now();
     for (const instance of this.#search.rig.running) {
       const { pid } = instance.child;
       if (pid === undefined) continue;

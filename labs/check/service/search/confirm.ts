@@ -6,13 +6,13 @@ import { BUSY_COMMIT, TIMED } from '../faults/plugin.ts';
 import type { Search } from '../faults/profile.ts';
 import type { ViolationKind } from '../result.ts';
 import { isMissing, readEffects } from '../rig/readings.ts';
+import { READ_INTERVAL_MS_MAX } from '../timing.ts';
 import type { Fault } from './fault.ts';
 import { isAbsence, type Sighting } from './judge.ts';
 import { fullSizeOf, type Run, run, startOver } from './run.ts';
 import type { Patience } from './settle.ts';
 
 const ATTEMPTS = 3;
-const READ_INTERVAL_MS = 500;
 
 export interface Confirmed {
   /** The last run that showed the violation. */
@@ -105,9 +105,9 @@ export async function isStillLost({ rig }: Search, { settled: { skipped, reading
       ? lateTimeoutMs
       : stuckTimeoutMs * (rig.routine.isDeferred && rig.conversation.offsets.inputs.size === 0 ? 0.6 : 0.3));
   for (;;) {
-    await rig.wait(Math.min(READ_INTERVAL_MS, deadlineMs - performance.now()));
+    await rig.wait(Math.min(READ_INTERVAL_MS_MAX, deadlineMs - rig.now()));
     const latest = await readEffects(rig).catch(() => readings);
     if (!skipped.some((message) => isMissing(message, latest, rig))) return false;
-    if (performance.now() >= deadlineMs) return true;
+    if (rig.now() >= deadlineMs) return true;
   }
 }

@@ -1,11 +1,10 @@
 /** Estimates how long scenarios take if the service passes them. */
+
 import { HEARTBEAT_WAIT_MS } from '../faults/instances.ts';
 import { pluginOf } from '../faults/list.ts';
 import { COMMIT_WAIT_MS, type Search } from '../faults/profile.ts';
+import { RUN_MS } from '../timing.ts';
 import type { Fault } from './fault.ts';
-
-/** The batch and the probe, apart from the service's own work. */
-const RUN_MS = 500;
 
 export function secondsLeftOf(faults: readonly Fault[], { rig, profile }: Search): number {
   const msOf = ({ kind, point }: Fault): number => {

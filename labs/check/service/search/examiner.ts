@@ -1,4 +1,5 @@
 /** Decides what the sightings of each run amount to: a violation, a warning or a false alarm. */
+
 import { pluginOf } from '../faults/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { causeOf } from '../judge/cause.ts';
@@ -6,16 +7,13 @@ import { deviationsOf, type Finding } from '../judge/verdict.ts';
 import { counted } from '../rig/effect-source.ts';
 import type { Message } from '../rig/messages.ts';
 import { isHeld, isMissing, type Readings, readEffects } from '../rig/readings.ts';
+import { HANDLER_SILENCE_MS, READ_INTERVAL_MS_MAX } from '../timing.ts';
 import { caseOf } from './case.ts';
 import { type Confirmed, confirm, isStillLost } from './confirm.ts';
 import { isDoubtful, refute, withdraw } from './doubts.ts';
 import { type Fault, faultName } from './fault.ts';
 import { historyOf, isAbsence, promisesOf, sightingsOf } from './judge.ts';
 import { type Run, startOver, UnreadableError } from './run.ts';
-
-const READ_INTERVAL_MS = 500;
-/** The time for a service to finish a message that has just arrived, such as a last retry. */
-const SILENT_MS = 1000;
 
 export class Examiner {
   /** By kind of violation, and with `--all` by its cause too. */
@@ -116,7 +114,7 @@ export class Examiner {
   async #awaitPending(): Promise<Readings> {
     const { rig } = this.#search;
     const { lateTimeoutMs, stuckTimeoutMs } = rig.settings;
-    const beganMs = performance.now();
+    const beganMs = rig.now();
     for (let isFirst = true; ; isFirst = false) {
       const readings = await readEffects(rig).catch((error: Error) => {
         throw new UnreadableError(error.message);
@@ -128,18 +126,18 @@ export class Examiner {
       const isAwaited = (message: Message): boolean => {
         const msMax = isHeld(message, readings, rig) ? lateTimeoutMs : Math.min(lateTimeoutMs, 0.3 * stuckTimeoutMs);
         const leftAloneAtMs = Math.max(readyAtMs, Math.min(beganMs, message.seenAtMs));
-        const lastStepEndsAtMs = Math.min(message.seenAtMs + SILENT_MS, beganMs + lateTimeoutMs);
-        return performance.now() < Math.max(leftAloneAtMs + msMax, lastStepEndsAtMs);
+        const lastStepEndsAtMs = Math.min(message.seenAtMs + HANDLER_SILENCE_MS, beganMs + lateTimeoutMs);
+        return rig.now() < Math.max(leftAloneAtMs + msMax, lastStepEndsAtMs);
       };
       if (!missing.some(isAwaited)) {
-        const waitedMs = missing.length > 0 ? performance.now() - readyAtMs : isFirst ? 0 : performance.now() - beganMs;
+        const waitedMs = missing.length > 0 ? rig.now() - readyAtMs : isFirst ? 0 : rig.now() - beganMs;
         this.lateMs = Math.max(this.lateMs, waitedMs);
         return readings;
       }
       if (isFirst)
         this.#report(`waiting up to ${lateTimeoutMs / 1000} s for ${counted(missing.length, 'late message')}`);
       await rig.supervise();
-      await rig.wait(READ_INTERVAL_MS);
+      await rig.wait(READ_INTERVAL_MS_MAX);
     }
   }
 

@@ -1,10 +1,10 @@
 /** Says why the run without faults did not work, and what to change. Each message ends with the service's output. */
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { OLD_REQUEST_FIX } from '../brokers/kafka/old-requests.ts';
 import { type Search, START_MS_MAX } from '../faults/profile.ts';
 import { shortLogLine } from '../log-line.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
-import { OLD_REQUEST_FIX } from '../rig/old-requests.ts';
 import { appliedOf } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import type { Settled } from './settle.ts';
@@ -28,7 +28,7 @@ export function explainStart(rig: Rig): string {
     [...rig.instances, rig.previous, rig.latest].find((each) => each?.exit) ??
     rig.running.find(({ isReady }) => !isReady) ??
     rig.latest!;
-  const remark = isStillStarting(instance, performance.now())
+  const remark = isStillStarting(instance, rig.now())
     ? ` It was still printing after ${START_MS_MAX / 1000} s, the limit for a start. If it is only slow, check it on a less busy machine.`
     : '';
   return withOutput(rig, startProblem(rig, instance).trim() + remark, instance);

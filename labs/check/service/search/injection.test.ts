@@ -9,11 +9,16 @@ function killsOf(fault: Fault, { commitsPromptly = false, isCommitted = false } 
   const conversation = {
     interceptors: new Set(),
     commitAtMs: 0,
-    activeAtMs: performance.now(),
+    activeAtMs: 0,
     isCommitted: () => isCommitted,
     noteFault: () => {},
   };
-  const rig = { conversation, settings: { services: [{}] }, runningOf: () => [{ name: 'A', kill: () => kills++ }] };
+  const rig = {
+    now: () => 0,
+    conversation,
+    settings: { services: [{}] },
+    runningOf: () => [{ name: 'A', kill: () => kills++ }],
+  };
   const search = { rig, profile: { ...initialProfile(1000), commitsPromptly } } as unknown as Search;
   const injection = new Injection(search, fault, [{ id: 'order-1', partition: 0 }] as never);
   injection.onComplete();

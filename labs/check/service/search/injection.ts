@@ -1,5 +1,3 @@
-/** Gives the messages of one run, and fires its fault when the service reaches the point. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, isWorkload, type Moment, type Scene, TIMED, TRAFFIC } from '../faults/plugin.ts';
 import { COMMIT_WAIT_MS, type Search } from '../faults/profile.ts';
@@ -63,7 +61,7 @@ export class Injection {
     const { point } = this.scene.fault;
     if (this.hasFired || !(point === BUSY_COMMIT || COMMIT_APIS.includes(channelOf(point)))) return false;
     const isCommitted = this.#batch.every((message) => conversation.isCommitted(message));
-    return !isCommitted && performance.now() - conversation.activeAtMs < COMMIT_WAIT_MS;
+    return !isCommitted && this.scene.rig.now() - conversation.activeAtMs < COMMIT_WAIT_MS;
   }
 
   start(): void {
@@ -102,7 +100,7 @@ export class Injection {
       if (call.channel !== 'delivery') return 'pass';
       this.hasFired = true;
       const delayMs = Number(point.slice(TIMED.length)) * this.scene.profile.timed.workMs;
-      this.#track(sleep(delayMs).then(() => void this.#fire(call, null, delayMs)));
+      this.#track(this.scene.rig.clock.sleep(delayMs).then(() => void this.#fire(call, null, delayMs)));
       return 'pass';
     }
     const message = this.#targets.find((each) => call.points.get(each) === point);

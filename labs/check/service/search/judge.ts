@@ -1,5 +1,6 @@
 /** Completes the history of a run with its final read, and has `../judge/` find the violations in it. */
 
+import { slotOf } from '../brokers/kafka/place.ts';
 import { groupBy } from '../group-by.ts';
 import type { EffectReading, Event, History, MessageState, Progress, ReadEvent } from '../judge/history.ts';
 import { type Finding, type Promises, violationsOf } from '../judge/verdict.ts';
@@ -67,7 +68,7 @@ export function historyOf(
   isProbe = false,
 ): History {
   const { stuck, idleMs } = settled;
-  const at = { process: 'mqlab', atMs: performance.now() };
+  const at = { process: 'mqlab', atMs: rig.now() };
   const stall: Event[] =
     stuck.length === 0 ? [] : [{ type: 'stall', ids: stuck.map(({ id }) => id), idleMs, isProbe, ...at }];
   return [...events, ...stall, { ...readOf(rig, messages, settled), ...at }];
@@ -91,7 +92,7 @@ function readOf(rig: Rig, messages: readonly Message[], settled: Settled): ReadE
   const counted = [...totals.open, ...[...totals.dormant].filter((each) => hasEffect(each, readings, rig))];
   const stateOf = (message: Message): MessageState => {
     const { id, key, isAcknowledged, hasFailedCall, isPoison, isAborted, deadLetter } = message;
-    const places = message.places.filter(({ topic }) => conversation.offsets.inputs.has(topic));
+    const places = message.places.filter(({ topic }) => conversation.offsets.inputs.has(topic)).map(slotOf);
     const state = {
       id,
       key,

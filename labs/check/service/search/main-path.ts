@@ -2,16 +2,18 @@
  * Makes sure that messages take the service's main path without faults. Otherwise the faults would test only a part of
  * it, or its error handling, and a verdict would mean nothing.
  */
+
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { isInternal } from '../brokers/kafka/bodies.ts';
+import { slotOf } from '../brokers/kafka/place.ts';
 import { stopGracefully } from '../faults/instances.ts';
 import { COMMIT_WAIT_MS, type Search, START_MS_MAX } from '../faults/profile.ts';
 import { alwaysRejected, destinationOf } from '../judge/failed-calls.ts';
-import { eventsOf, isPast } from '../judge/history.ts';
+import { covers, eventsOf } from '../judge/history.ts';
 import { isErrorLine } from '../log-line.ts';
 import { CheckSetupError } from '../result.ts';
 import { nameOf } from '../rig/effect-source.ts';
 import { isIgnored } from '../rig/expectations.ts';
-import { isInternal } from '../rig/kafka-bodies.ts';
 import type { Message } from '../rig/messages.ts';
 import { storedOffsetsIn } from '../stores/stored-offsets.ts';
 import { explainEffects, explainLateness, withOutput } from './explain-setup.ts';
@@ -44,7 +46,7 @@ export async function awaitRecords(search: Search): Promise<void> {
     .filter((each) => each.isAcknowledged && rig.conversation.batch.has(each));
   relay.awaited = feed.sent.length;
   if (batch.length === 0) return;
-  const beganMs = performance.now();
+  const beganMs = rig.now();
   const hasRecord = await rig.until(() => batch.some(isPublished) || hasExited(), lateTimeoutMs);
   // One poll of a relay can fall in the middle of the batch.
   if (hasRecord) await rig.until(() => isPublished(batch.at(-1)!) || hasExited(), stuckTimeoutMs);
@@ -144,8 +146,8 @@ async function resumesPast(search: Search, batch: readonly Message[]): Promise<b
   await rig.until(() => rig.instances.length === 0, START_MS_MAX);
   rig.conversation.beginRun();
   await rig.supervise();
-  const places = batch.flatMap((each) => each.places);
-  const resumed = (): ReturnType<typeof eventsOf<'resume'>> => eventsOf(rig.conversation.history, 'resume');
+  const places = batch.flatMap((each) => each.places.map(slotOf));
+  const resumed = (): ReturnType<typeof eventsOf<'resumed'>> => eventsOf(rig.conversation.history, 'resumed');
   await rig.until(() => rig.isUp || rig.running.length === 0, START_MS_MAX);
-  return rig.conversation.commitAtMs !== null || resumed().some((each) => places.some((place) => isPast(each, place)));
+  return rig.conversation.commitAtMs !== null || resumed().some((each) => places.some((place) => covers(each, place)));
 }

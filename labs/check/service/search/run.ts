@@ -5,6 +5,7 @@
  *
  * The instance that a run leaves behind serves the next one, so a restart is paid for once.
  */
+
 import { debuglog } from 'node:util';
 import { awaitSharing, retire, startSecond } from '../faults/instances.ts';
 import { pluginOf } from '../faults/list.ts';
@@ -15,12 +16,12 @@ import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import { hasEffect, isMissing, lacksEffect, readEffects } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
+import { PROBE_INTERVAL_MS } from '../timing.ts';
 import { type Fault, faultName, isFaultless } from './fault.ts';
 import { Injection } from './injection.ts';
 import { historyOf, promisesOf, type Sighting, sightingsOf } from './judge.ts';
 import { type Patience, type Settled, Settling } from './settle.ts';
 
-const PROBE_INTERVAL_MS = 300;
 /** `NODE_DEBUG=mqlab-check` prints the history of every run. */
 const debug = debuglog('mqlab-check');
 
@@ -141,11 +142,11 @@ async function commitsWithoutPause(injection: Injection): Promise<boolean> {
   const { conversation } = rig;
   const isSimple = profile.commitsPromptly && !rig.routine.isDeferred && rig.totals.effects.length === 0;
   if (!isSimple || rig.running.length !== 1 || pluginOf(fault.kind).phase !== 'no restart') return false;
-  const beganMs = performance.now();
+  const beganMs = rig.now();
   const isIdle = (): boolean => !injection.isActive && !feed.isBusy;
   const isCommitted = (): boolean => isIdle() && injection.hasFired && rig.isUp && conversation.isAllCommitted;
   const hasPaused = (): boolean =>
-    isIdle() && performance.now() - Math.max(beganMs, conversation.activeAtMs) > quietMsOf(profile);
+    isIdle() && rig.now() - Math.max(beganMs, conversation.activeAtMs) > quietMsOf(profile);
   await rig.until(() => isCommitted() || hasPaused() || !rig.isUp, profile.lossGraceMs);
   return isCommitted();
 }
@@ -179,7 +180,7 @@ export function markBadRecords({ rig, profile }: Search, messages: readonly Mess
  */
 async function probe(search: Search, injection: Injection, patience: Patience): Promise<Settled> {
   const { rig, feed } = search;
-  const beganMs = performance.now();
+  const beganMs = rig.now();
   for (let batch = feed.createRound(); ; ) {
     feed.give(batch);
     const settled = readable(await new Settling(search, batch, injection, { ...patience, awaitsHeld: true }).wait());
@@ -187,7 +188,7 @@ async function probe(search: Search, injection: Injection, patience: Patience): 
       (each) => !each.isAcknowledged || each.deadLetter !== undefined || lacksEffect(each, settled.readings, rig),
     );
     if (failed.length === 0 || settled.stuck.length > 0 || settled.skipped.length > 0) return settled;
-    const idleMs = performance.now() - beganMs;
+    const idleMs = rig.now() - beganMs;
     if (idleMs > patience.stuckMs!) return { ...settled, stuck: failed, idleMs };
     await rig.wait(PROBE_INTERVAL_MS);
     batch = failed.map(({ partition }) => feed.createIn(partition));

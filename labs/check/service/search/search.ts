@@ -16,6 +16,7 @@ import { CheckSetupError, type TriedFault } from '../result.ts';
 import { names } from '../rig/expectations.ts';
 import { type Rig, TimeLimitError } from '../rig/rig.ts';
 import { Feed } from '../sources/feed.ts';
+import { BACKOFF_MS_MIN, REPORT_INTERVAL_MS } from '../timing.ts';
 import { accountForWrites, judgedNames } from './accounting.ts';
 import { baseline } from './baseline.ts';
 import { Bypasses } from './bypasses.ts';
@@ -29,12 +30,10 @@ import { noteOldRequests, oldRequestProblem } from './warnings.ts';
 
 /** A point can depend on timing, so it gets a second chance. */
 const TRIES = 2;
-const REPORT_INTERVAL_MS = 5000;
 const BASELINE = 'running without faults';
 /** A warning is not worth a long wait. */
 const BRIEF_EXITS_MAX = 1;
 const BACKOFF_GROWTH = 1.25;
-const BACKOFF_MS_MIN = 1200;
 
 export interface Attempted {
   readonly fault: Fault;
@@ -75,7 +74,7 @@ export class FaultSearch implements Search {
 
   /** @throws CheckSetupError if the run without faults does not work. */
   async search(only?: Fault): Promise<void> {
-    const timer = setInterval(() => this.#report(), REPORT_INTERVAL_MS);
+    const stopReports = this.rig.clock.every(REPORT_INTERVAL_MS, () => this.#report());
     const bypasses = new Bypasses(this);
     this.profile.isGraceful = only?.isGraceful;
     try {
@@ -96,7 +95,7 @@ export class FaultSearch implements Search {
         this.interruption = `The time limit of ${this.rig.settings.timeLimitMs / 1000} s ended the search.${stalls.join('')} Raise --time-limit.`;
       } else throw error;
     } finally {
-      clearInterval(timer);
+      stopReports();
       bypasses.stop();
     }
     if (only === undefined && this.found.size === 0 && this.interruption === null) this.#checkExpectedTopics();
@@ -196,13 +195,13 @@ export class FaultSearch implements Search {
     const { warning } = pluginOf(fault.kind);
     const isWarning = warning !== undefined && !strict && replay === undefined && !chosen.named.includes(fault.kind);
     this.#report(faultName(fault));
-    const beganMs = performance.now();
+    const beganMs = this.rig.clock.real();
     const result = await run(this, fault, fullSizeOf(fault, this), this.examiner.since, {
       keepsPair: next !== undefined && fault.kind === 'join' && pluginOf(next.kind).needsPair === true,
       isFollowed: next !== undefined && pluginOf(next.kind).phase !== 'last',
       patience: isWarning ? { stuckMs: this.profile.stuckMs / 2, exitsMax: BRIEF_EXITS_MAX } : {},
     });
-    attempted.ms += performance.now() - beganMs;
+    attempted.ms += this.rig.clock.real() - beganMs;
     delete attempted.reason;
     if (result.hasFired) attempted.outcome = 'pass';
     else Object.assign(attempted, result.skipped ?? { reason: unreachedText(fault.point) });

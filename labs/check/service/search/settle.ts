@@ -5,24 +5,17 @@
  * the service has moved past it and has then been ready and silent about it for a while. If an outbox or a retry topic
  * may still have it, the run ends without it. Otherwise the service is stuck.
  */
+
 import { quietMsOf, type Search, START_MS_MAX } from '../faults/profile.ts';
 import { hasLease } from '../judge/holding.ts';
 import type { Message } from '../rig/messages.ts';
 import { hasEffect, isHeld, isMissing, lacksEffect, type Readings, readEffects } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
+import { HELD_GRACE_MS_MAX, READ_INTERVAL_MS_MAX, READ_INTERVAL_MS_MIN, RETRY_MS, TIMER_MS } from '../timing.ts';
 import type { Injection } from './injection.ts';
 
-const READ_INTERVAL_MS_MIN = 40;
-const READ_INTERVAL_MS_MAX = 600;
-/** How long a service that commits promptly gets to repeat a commit. */
-const COMMIT_RETRY_MS = 700;
 /** Later traffic can make a service commit past a message, or flush a buffer. */
 const FOLLOW_UP_SIZES = [1, 12, 120];
-const FOLLOW_UP_AFTER_MS = 700;
-/** Longer than the usual interval of automatic commits. */
-const FOLLOW_UP_INTERVAL_MS = 6500;
-/** A run waits no longer than this for a message that is held. */
-const HELD_GRACE_MS_MAX = 2000;
 /** A service that exits more often than this without progress is in a crash loop. */
 const EXITS_MAX = 4;
 
@@ -57,7 +50,7 @@ export class Settling {
   #readError: Error | null = null;
   #missing: readonly Message[];
   #completeAtMs = 0;
-  #progressAtMs = performance.now();
+  #progressAtMs: number;
   #startsAtProgress: number;
   #progress = '';
   /** The number of effects in each source, and when it last changed. */
@@ -70,6 +63,7 @@ export class Settling {
   constructor(search: Search, batch: readonly Message[], injection: Injection | null, patience: Patience = {}) {
     this.#search = search;
     this.#batch = batch;
+    this.#progressAtMs = search.rig.now();
     this.#missing = batch;
     this.#injection = injection;
     this.#patience = { awaitsHeld: injection === null, ...patience };
@@ -79,22 +73,22 @@ export class Settling {
   async wait(): Promise<Settled> {
     const { rig, feed, profile } = this.#search;
     let intervalMs = READ_INTERVAL_MS_MIN;
-    let firstReadAtMs = performance.now() + 4 * READ_INTERVAL_MS_MAX;
+    let firstReadAtMs = this.#search.rig.now() + 4 * READ_INTERVAL_MS_MAX;
     for (let readAtMs = 0; ; await rig.tick()) {
       if (this.#injection?.isActive) {
         this.#onProgress();
-        firstReadAtMs = performance.now() + 4 * READ_INTERVAL_MS_MAX;
+        firstReadAtMs = this.#search.rig.now() + 4 * READ_INTERVAL_MS_MAX;
         continue;
       }
       await rig.supervise();
       const isOverdue = this.#isOverdue();
-      const isQuiet = performance.now() - rig.conversation.activeAtMs > quietMsOf(profile);
-      const isDue = performance.now() - readAtMs > (isQuiet && rig.isUp ? intervalMs : 4 * READ_INTERVAL_MS_MAX);
-      if (!isQuiet && !isOverdue && performance.now() < firstReadAtMs) continue;
+      const isQuiet = this.#search.rig.now() - rig.conversation.activeAtMs > quietMsOf(profile);
+      const isDue = this.#search.rig.now() - readAtMs > (isQuiet && rig.isUp ? intervalMs : 4 * READ_INTERVAL_MS_MAX);
+      if (!isQuiet && !isOverdue && this.#search.rig.now() < firstReadAtMs) continue;
       if ((feed.isBusy && isQuiet && !isOverdue) || !(isDue || isOverdue)) continue;
       const [activeAtMs, wasBusy] = [rig.conversation.activeAtMs, feed.isBusy];
       const hasProgressed = await this.#read();
-      readAtMs = performance.now();
+      readAtMs = this.#search.rig.now();
       intervalMs = hasProgressed ? READ_INTERVAL_MS_MIN : Math.min(intervalMs * 1.5, READ_INTERVAL_MS_MAX);
       if (this.#injection?.isActive) continue;
       if (isQuiet && !wasBusy && this.#readError === null && this.#missing.length === 0) this.#injection?.onComplete();
@@ -113,7 +107,7 @@ export class Settling {
   }
 
   #onProgress(): void {
-    this.#progressAtMs = performance.now();
+    this.#progressAtMs = this.#search.rig.now();
     this.#startsAtProgress = this.#search.rig.starts;
   }
 
@@ -125,7 +119,7 @@ export class Settling {
   #isOverdue(): boolean {
     const { rig, profile } = this.#search;
     const { stuckMs = profile.stuckMs, exitsMax = EXITS_MAX } = this.#patience;
-    const now = performance.now();
+    const now = this.#search.rig.now();
     if (rig.starts - this.#startsAtProgress >= exitsMax + rig.settings.services.length) return true;
     if (!rig.isUp) {
       const startMsMax = rig.startMs === 0 ? START_MS_MAX : stuckMs + 6 * rig.startMs;
@@ -160,13 +154,13 @@ export class Settling {
     }
     const judged = this.#patience.ignoresTotals ? new Map(this.#readings) : this.#readings;
     const missing = this.#batch.filter((each) => isMissing(each, judged, rig, this.#injection === null));
-    if (missing.length < this.#missing.length || this.#completeAtMs === 0) this.#completeAtMs = performance.now();
+    if (missing.length < this.#missing.length || this.#completeAtMs === 0) this.#completeAtMs = this.#search.rig.now();
     this.#missing = missing;
     const committed = this.#batch.filter((each) => rig.conversation.isCommitted(each));
     // A total that grows beyond what is due is no progress.
     const growth = this.#readings.shortfall?.withHeld ? [...this.#readings.growth!.values()] : [];
     const sizes = [...[...this.#readings.values()].map(({ size }) => size), ...growth].join();
-    if (sizes !== this.#sizes) [this.#sizes, this.#effectAtMs] = [sizes, performance.now()];
+    if (sizes !== this.#sizes) [this.#sizes, this.#effectAtMs] = [sizes, this.#search.rig.now()];
     const progress = `${sizes} ${missing.length} ${committed.length}`;
     if (progress === this.#progress) return false;
     this.#progress = progress;
@@ -177,7 +171,7 @@ export class Settling {
   #isFinished(): boolean {
     const { rig, profile } = this.#search;
     const { conversation } = rig;
-    const now = performance.now();
+    const now = this.#search.rig.now();
     if (this.#missing.length > 0) {
       // The point may be in the work that is still to come.
       const mayLeaveHeld =
@@ -191,9 +185,7 @@ export class Settling {
     if (conversation.isAllCommitted) return true;
     // Waiting for an automatic commit would take most of the time. A later run finds what this one misses.
     const hasHadTime = now - conversation.deliveryAtMs > 1.2 * profile.workMs;
-    return (
-      isCaughtUp(rig) && hasHadTime && (!profile.commitsPromptly || now - conversation.activeAtMs > COMMIT_RETRY_MS)
-    );
+    return isCaughtUp(rig) && hasHadTime && (!profile.commitsPromptly || now - conversation.activeAtMs > RETRY_MS);
   }
 
   /** Without commits, a later message that took effect shows that the service has moved on. */
@@ -204,7 +196,7 @@ export class Settling {
     if (feed.source.isLog && !message.isAcknowledged) return false;
     if (offsets.duePlaces(message).length > 0) {
       if (commitAtMs !== null || traits.apis.has('OffsetCommit')) return rig.conversation.isCommitted(message);
-      if (performance.now() - this.#readyAtMs < FOLLOW_UP_INTERVAL_MS) return false;
+      if (this.#search.rig.now() - this.#readyAtMs < TIMER_MS) return false;
     }
     if (!profile.waitsForHeld && isHeld(message, this.#readings, rig)) return true;
     // A producer has no reason to send a record again that Kafka has acknowledged.
@@ -222,9 +214,9 @@ export class Settling {
     const { rig, feed, profile } = this.#search;
     const size = FOLLOW_UP_SIZES[this.#followUps];
     const waiting = this.#missing.filter((message) => !this.#isHeld(message) && !this.#isPassed(message));
-    const now = performance.now();
+    const now = this.#search.rig.now();
     // A slow handler must not get more work. The baseline does not know yet how slow it is.
-    const idleMsMin = this.#injection === null ? FOLLOW_UP_INTERVAL_MS : FOLLOW_UP_AFTER_MS + profile.workMs / 2;
+    const idleMsMin = this.#injection === null ? TIMER_MS : RETRY_MS + profile.workMs / 2;
     const isTime =
       now - Math.max(rig.conversation.activeAtMs, this.#effectAtMs) > idleMsMin && now > this.#followUpAtMs;
     if (size === undefined || waiting.length === 0 || !isTime || !isCaughtUp(rig)) return;
@@ -232,7 +224,7 @@ export class Settling {
     const length = feed.source.isLog ? size : 1;
     feed.give(partitions.flatMap((each) => Array.from({ length }, () => feed.createIn(each))));
     this.#followUps++;
-    this.#followUpAtMs = now + FOLLOW_UP_INTERVAL_MS;
+    this.#followUpAtMs = now + TIMER_MS;
   }
 
   #result(isOverdue: boolean): Settled {
@@ -247,7 +239,7 @@ export class Settling {
       skipped,
       stuck: isOverdue ? unfinished.filter((message) => !skipped.includes(message)) : [],
       completeAtMs: this.#completeAtMs,
-      idleMs: performance.now() - this.#progressAtMs,
+      idleMs: this.#search.rig.now() - this.#progressAtMs,
       readError: this.#readError,
     };
   }

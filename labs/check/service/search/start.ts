@@ -1,21 +1,24 @@
 /** Brings the service up for the first time, and gives it its first messages. */
+
+import { type Place, placeOf } from '../brokers/kafka/place.ts';
 import { FULL_SIZE, type Search, START_MS_MAX } from '../faults/profile.ts';
-import { eventsOf, type Place } from '../judge/history.ts';
+import { eventsOf } from '../judge/history.ts';
 import { CheckSetupError } from '../result.ts';
 import { usesPort } from '../rig/environment.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import { type Rig, TimeLimitError } from '../rig/rig.ts';
 import { storedOffsetsIn } from '../stores/stored-offsets.ts';
+import {
+  CONNECT_MS_MAX,
+  CONSUMER_SILENCE_MS,
+  JOIN_MS_MAX,
+  PROBE_INTERVAL_MS,
+  SILENCE_MS_MAX,
+  STEP_MS,
+} from '../timing.ts';
 import { explainEffects, explainStart } from './explain-setup.ts';
 
-/** How long a service that has connected may take to join its group, and then to fetch. */
-const JOIN_MS_MAX = 20_000;
-/** How long a service that prints nothing and has not connected may take. */
-const SILENCE_MS_MAX = 30_000;
-/** Among several services, one that shows nothing new for this long is not going to consume. */
-const IDLE_MS = 4000;
-const ASSIGNMENT_MS = 400;
 const CANNOT_CONNECT = /refused|could not be established|brokers are down|NoBrokersAvailable|unable to connect/i;
 /** A service may start again after mqlab has adapted to it. */
 const ATTEMPTS_MAX = 3;
@@ -112,13 +115,13 @@ function startGroupAtEnds({ conversation }: Rig): void {
 /** Returns whether every service is ready. */
 export async function startServices(rig: Rig, isReady = (): boolean => rig.isUp): Promise<boolean> {
   const { traits } = rig.conversation;
-  const beganMs = performance.now();
+  const beganMs = rig.now();
   await rig.supervise();
   const instances = rig.running;
   let apis = 0;
   let apiAtMs = beganMs;
   const isOver = (): boolean => {
-    const now = performance.now();
+    const now = rig.now();
     if (traits.apis.size > apis) [apis, apiAtMs] = [traits.apis.size, now];
     if (isReady() || instances.some(({ isAlive }) => !isAlive)) return true;
     const signAtMs = Math.max(...instances.map((each) => each.signAtMs));
@@ -133,7 +136,7 @@ export async function startServices(rig: Rig, isReady = (): boolean => rig.isUp)
   };
   await rig.until(isOver, START_MS_MAX).catch((error: unknown) => {
     // After this long, the explanation is more useful than "inconclusive".
-    if (!(error instanceof TimeLimitError) || performance.now() - beganMs < JOIN_MS_MAX / 2) throw error;
+    if (!(error instanceof TimeLimitError) || rig.now() - beganMs < JOIN_MS_MAX / 2) throw error;
   });
   if (instances.length > 1) await awaitConsumers(rig, instances);
   return isReady() && instances.every(({ isAlive }) => isAlive);
@@ -143,7 +146,7 @@ export async function startServices(rig: Rig, isReady = (): boolean => rig.isUp)
 async function awaitConsumers(rig: Rig, instances: readonly Instance[]): Promise<void> {
   const { consumers, members } = rig.conversation.traits;
   const isSettled = ({ service, signAtMs }: Instance): boolean =>
-    consumers.has(service) || (!members.has(service) && performance.now() - signAtMs > IDLE_MS);
+    consumers.has(service) || (!members.has(service) && rig.now() - signAtMs > CONSUMER_SILENCE_MS);
   await rig.until(() => instances.some(({ isAlive }) => !isAlive) || instances.every(isSettled), SILENCE_MS_MAX);
 }
 
@@ -152,8 +155,10 @@ async function positionsAhead(rig: Rig, batch: readonly Message[]): Promise<Plac
   const { conversation, settings } = rig;
   const { offsets } = conversation;
   const resumed = (): Place[] =>
-    eventsOf(conversation.history, 'resume').filter(({ topic }) => offsets.inputs.has(topic));
-  await rig.until(() => resumed().length >= offsets.inputs.size * settings.partitions, ASSIGNMENT_MS);
+    eventsOf(conversation.history, 'resumed')
+      .map(placeOf)
+      .filter(({ topic }) => offsets.inputs.has(topic));
+  await rig.until(() => resumed().length >= offsets.inputs.size * settings.partitions, STEP_MS);
   const firstOf = ({ topic, partition }: Place): number =>
     batch.find((each) => each.partition === partition)?.places[0]?.offset ?? offsets.logOf(topic, partition).length;
   return resumed().filter((place) => place.offset > firstOf(place));
@@ -193,15 +198,15 @@ async function awaitFirstSend(search: Search): Promise<void> {
   const { rig, feed } = search;
   const [service] = rig.settings.services;
   const instance = rig.runningOf(service!.name)[0]!;
-  const deadlineMs = performance.now() + (usesPort(service!) ? 5000 : SILENCE_MS_MAX);
+  const deadlineMs = rig.now() + (usesPort(service!) ? CONNECT_MS_MAX : SILENCE_MS_MAX);
   for (;;) {
     const batch = feed.create(1);
     feed.give(batch);
     await rig.until(() => !feed.isBusy, START_MS_MAX);
     if (batch[0]!.isAcknowledged) break;
     if (!instance.isAlive) throw new CheckSetupError(explainStart(rig));
-    if (performance.now() > deadlineMs) throw new CheckSetupError(await explainEffects(search, batch, null));
-    await rig.wait(200);
+    if (rig.now() > deadlineMs) throw new CheckSetupError(await explainEffects(search, batch, null));
+    await rig.wait(PROBE_INTERVAL_MS);
   }
-  rig.blindStartMs = usesPort(service!) ? 0 : 1.2 * (performance.now() - instance.startedAtMs);
+  rig.blindStartMs = usesPort(service!) ? 0 : 1.2 * (rig.now() - instance.startedAtMs);
 }

@@ -1,26 +1,19 @@
 /** Watches the stores, topics and HTTP calls before their effects are known, and tells when nothing changes any more. */
+
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { isChangelog, isInternal } from '../brokers/kafka/bodies.ts';
 import { quietMsOf, type Search } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
 import type { EffectSource } from '../rig/effect-source.ts';
 import { isIgnored } from '../rig/expectations.ts';
-import { isChangelog, isInternal } from '../rig/kafka-bodies.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import { changedBetween, type Snapshot } from '../stores/state.ts';
+import { HANDLER_SILENCE_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN, STEP_MS, TIMER_MS } from '../timing.ts';
 import { awaitRecords } from './main-path.ts';
 import { isCaughtUp } from './settle.ts';
 import { bypassesOf } from './warnings.ts';
 
-/** Longer than the usual interval of a flush, an outbox poll or an automatic commit. */
-const FIRST_STILL_MS = 6000;
-/** Enough for a service that has committed its work and has no background job. */
-const PROMPT_STILL_MS = 1500;
-const STILL_MS_MIN = 400;
-const READ_INTERVAL_MS = 80;
-const IDLE_MS = 400;
-/** A change this long after the last request is not the handler's. */
-const UNPROMPTED_MS = 1000;
 const UNPROMPTED_CHANGES_MAX = 2;
 const EXITS_MAX = 4;
 const EMPTY: Snapshot = { collections: [] };
@@ -34,7 +27,7 @@ export async function observeIdleStores({ rig }: Search): Promise<Snapshot> {
   let latest = first;
   // One change can be a key that expires.
   for (let round = 0; round < 2 && (round === 0 || changed.length > 0); round++) {
-    await rig.wait(IDLE_MS * (1 + 2 * round));
+    await rig.wait(STEP_MS * (1 + 2 * round));
     const earlier = latest;
     latest = await snapshotOf(rig);
     changed = changedBetween(earlier, latest).filter((name) => !isIgnored(name, rig.settings));
@@ -89,10 +82,7 @@ export class Stillness {
   }
 
   get laterStillMs(): number {
-    return Math.min(
-      FIRST_STILL_MS,
-      STILL_MS_MIN + 1.5 * this.#longestGapMs + (this.#hasBackgroundWork ? PROMPT_STILL_MS : 0),
-    );
+    return Math.min(TIMER_MS, STEP_MS + 1.5 * this.#longestGapMs + (this.#hasBackgroundWork ? PROCESS_SILENCE_MS : 0));
   }
 
   get #hasBackgroundWork(): boolean {
@@ -107,13 +97,13 @@ export class Stillness {
     const starts = rig.starts;
     await awaitRecords(this.#search);
     let snapshot = rig.stores?.latest ?? EMPTY;
-    let changedAtMs = performance.now();
+    let changedAtMs = rig.now();
     let readAtMs = changedAtMs;
-    for (let hasChanged = false; ; await rig.wait(READ_INTERVAL_MS)) {
+    for (let hasChanged = false; ; await rig.wait(2 * READ_INTERVAL_MS_MIN)) {
       await rig.supervise();
       // A large store takes seconds to read, and a change may be as old as the start of the previous read.
       const [earlier, earlierAtMs] = [snapshot, readAtMs];
-      readAtMs = performance.now();
+      readAtMs = rig.now();
       this.#watchTables();
       snapshot = await snapshotOf(rig);
       await rig.readDeadLetters();
@@ -126,7 +116,7 @@ export class Stillness {
         ),
       );
       const changed = changedBetween(earlier, snapshot).filter((name) => this.#isPrompted(name, earlierAtMs));
-      const now = performance.now();
+      const now = rig.now();
       const latest = sizes.filter(Boolean).join();
       if (changed.length > 0 || latest !== this.#sizes) {
         this.#longestGapMs = Math.max(this.#longestGapMs, readAtMs - Math.max(changedAtMs, conversation.deliveryAtMs));
@@ -143,14 +133,14 @@ export class Stillness {
       const stillMs =
         laterStillMs === undefined
           ? isPrompt
-            ? PROMPT_STILL_MS
-            : FIRST_STILL_MS
+            ? PROCESS_SILENCE_MS
+            : TIMER_MS
           : hasChanged || isPrompt
             ? laterStillMs
-            : Math.max(laterStillMs, PROMPT_STILL_MS);
+            : Math.max(laterStillMs, PROCESS_SILENCE_MS);
       const idleMs = readAtMs - Math.max(changedAtMs, conversation.activeAtMs);
       this.isBroken = rig.starts - starts > EXITS_MAX;
-      const isOver = now - changedAtMs > Math.max(settings.stuckTimeoutMs, FIRST_STILL_MS) + rig.startMs;
+      const isOver = now - changedAtMs > Math.max(settings.stuckTimeoutMs, TIMER_MS) + rig.startMs;
       const isStill = !feed.isBusy && rig.isUp && isCaughtUp(rig) && idleMs > Math.max(stillMs, quietMsOf(profile));
       if (this.isBroken || isOver || (isStill && !this.#hasWorkLeft(laterStillMs === undefined))) return snapshot;
     }
@@ -183,7 +173,7 @@ export class Stillness {
     const { activeAtMs, writeAtMs, traits } = rig.conversation;
     if (this.noisy.has(name) || isIgnored(name, rig.settings)) return false;
     // Without ids in its requests, the handler's work cannot be told from other changes.
-    if (sinceMs - activeAtMs < UNPROMPTED_MS || !rig.isUp) return true;
+    if (sinceMs - activeAtMs < HANDLER_SILENCE_MS || !rig.isUp) return true;
     // The setup command writes to the database directly, not through a proxy.
     if (typeof rig.settings.setup === 'string' && !this.#search.feed.isIdle) return true;
     const count = (this.#unprompted.get(name) ?? 0) + 1;
@@ -191,7 +181,7 @@ export class Stillness {
     const isVisible = traits.readableDependencies.size > 0 && rig.settings.sqlite.length === 0;
     if (count <= (isVisible ? UNPROMPTED_CHANGES_MAX : 5 * UNPROMPTED_CHANGES_MAX + 3 * this.#search.feed.sent.length))
       return true;
-    if (sinceMs - writeAtMs > UNPROMPTED_MS && isVisible && bypassesOf(this.#search).length === 0)
+    if (sinceMs - writeAtMs > HANDLER_SILENCE_MS && isVisible && bypassesOf(this.#search).length === 0)
       throw otherWriter([name], 'while the service sent no write');
     this.noisy.add(name);
     return false;

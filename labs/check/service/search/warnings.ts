@@ -1,9 +1,9 @@
 /** The warnings that need no fault. */
 
+import { OLD_REQUEST_FIX } from '../brokers/kafka/old-requests.ts';
 import { bypassingConnections } from '../discovery/connections.ts';
 import type { Search } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
-import { OLD_REQUEST_FIX } from '../rig/old-requests.ts';
 import type { Rig } from '../rig/rig.ts';
 
 export function noteOffsetReset({ rig, profile }: Search): void {

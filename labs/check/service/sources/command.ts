@@ -1,11 +1,12 @@
 /** Hands messages to the service through the `--send` command. Its exit code is the acknowledgement. */
+
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import type { CommandResult } from '../rig/processes.ts';
 import type { Rig } from '../rig/rig.ts';
+import { CALL_MS_MAX } from '../timing.ts';
 import { ACKNOWLEDGED, type Source } from './source.ts';
 
-const SEND_MS_MAX = 15_000;
 const CALLER = 'Caller';
 
 export class CommandSource implements Source {
@@ -36,14 +37,14 @@ export class CommandSource implements Source {
     const { conversation } = rig;
     const service = rig.settings.services[0]!.name;
     const isUp = (instance: Instance): boolean =>
-      instance.isReady && performance.now() - instance.startedAtMs > rig.blindStartMs;
+      instance.isReady && rig.now() - instance.startedAtMs > rig.blindStartMs;
     // After the limit, the send fails.
-    await rig.until(() => rig.runningOf(service).some(isUp), SEND_MS_MAX + 4 * rig.startMs);
+    await rig.until(() => rig.runningOf(service).some(isUp), CALL_MS_MAX + 4 * rig.startMs);
     const instance = rig.runningOf(service).at(-1) ?? rig.latest!;
     const { id } = message;
     conversation.note(CALLER, { type: 'send', id, to: instance.name });
     conversation.deliver(instance, [message]);
-    const result = await rig.runCommand(this.#command, instance, SEND_MS_MAX, id);
+    const result = await rig.runCommand(this.#command, instance, CALL_MS_MAX, id);
     const isAcknowledged = result.exitCode === 0;
     message.isAcknowledged = isAcknowledged;
     conversation.touch([message]);
@@ -52,7 +53,7 @@ export class CommandSource implements Source {
       this.lastFailure = result;
       return;
     }
-    message.declaredAtMs = performance.now();
+    message.declaredAtMs = rig.now();
     const channel = ACKNOWLEDGED.replace('#1', '');
     const points = conversation.pointsOf(channel, [message]);
     void conversation.call({ instance, channel, label: '', points, protocol: 'unknown' });

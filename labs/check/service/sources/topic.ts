@@ -1,11 +1,11 @@
 /** Writes messages to the topics that the service consumes. */
+
+import { laneOf } from '../brokers/kafka/place.ts';
 import { groupBy } from '../group-by.ts';
 import type { Message, PlainRecord } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
+import { STEP_MS } from '../timing.ts';
 import type { Source } from './source.ts';
-
-/** How long a service must be silent about a step of a sequence that it has not committed. */
-const STEP_QUIET_MS = 400;
 
 interface Item {
   readonly message: Message;
@@ -68,7 +68,12 @@ export class TopicSource implements Source {
     items.forEach(({ message, record }, at) => {
       const place = { topic, partition: message.partition, offset: offsets[at]! };
       conversation.offsets.place(message, place);
-      conversation.note('Kafka', { type: 'stored', id: message.id, isCopy: this.#written.has(record), ...place });
+      conversation.note('Kafka', {
+        type: 'stored',
+        ...laneOf(place),
+        records: [{ id: message.id, position: place.offset }],
+        isCopy: this.#written.has(record),
+      });
       this.#written.add(record);
     });
     conversation.touch(items.map(({ message }) => message));
@@ -79,7 +84,7 @@ export class TopicSource implements Source {
     const { conversation } = rig;
     const isFetched = ({ topic, partition, offset }: Message['places'][number]): boolean =>
       rig.running.some(({ positions }) => positions.get(`${topic}-${partition}`)! > offset);
-    const isQuiet = (): boolean => !rig.isFaultActive && performance.now() - conversation.activeAtMs > STEP_QUIET_MS;
+    const isQuiet = (): boolean => !rig.isFaultActive && rig.now() - conversation.activeAtMs > STEP_MS;
     const isProcessed = (message: Message): boolean =>
       conversation.isCommitted(message) || (isQuiet() && conversation.offsets.duePlaces(message).every(isFetched));
     await rig.until(() => messages.every(isProcessed), rig.settings.timeLimitMs);

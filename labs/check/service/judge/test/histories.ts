@@ -5,7 +5,7 @@ export const message = (id: string, more: Partial<MessageState> = {}): MessageSt
   key: 'k',
   progress: 'done',
   isAcknowledged: true,
-  places: [{ topic: 'orders', partition: 0, offset: Number(id.at(-1)) }],
+  places: [{ source: 'orders', lane: 'orders-0', position: Number(id.at(-1)) }],
   ...more,
 });
 

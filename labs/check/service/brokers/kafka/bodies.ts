@@ -1,11 +1,11 @@
 /** Reads the messages and offsets in decoded Kafka requests. */
+
 import type { Produce } from '@mqlab/core/protocol/messages/00-produce.ts';
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import { batchesIn, type RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
 import type { RequestOf } from '@mqlab/core/protocol/schema.ts';
-import type { Place } from '../judge/history.ts';
-import type { Conversation } from './conversation.ts';
-import type { Message } from './messages.ts';
+import type { Conversation, Message } from './host.ts';
+import type { Place } from './place.ts';
 
 const PARTITIONS_MAX = 10_000;
 
@@ -31,9 +31,9 @@ export interface GroupOffset extends Place {
 }
 
 /** The messages in the records that a Produce request has for one partition, by position. */
-interface ProducedPartition {
+interface ProducedPartition<M> {
   readonly partition: number;
-  readonly messages: readonly (readonly Message[])[];
+  readonly messages: readonly (readonly M[])[];
 }
 
 export function topicOf({ name, topic, topicId = '' }: NamedTopic, { topicNames }: Conversation): string {
@@ -53,14 +53,14 @@ export function recordText(
   return [...parts, ...record.headers.map(({ value }) => value)].map((part) => part ?? '').join(' ');
 }
 
-export function producedIn(
+export function producedIn<M extends Message>(
   { topicData }: ProduceRequest,
-  conversation: Conversation,
+  conversation: Conversation<M>,
 ): {
   readonly topic: string;
-  readonly messages: Message[];
+  readonly messages: M[];
   readonly batches: RecordBatch[];
-  readonly partitions: ProducedPartition[];
+  readonly partitions: ProducedPartition<M>[];
 }[] {
   return topicData.map((entry) => {
     const partitions = entry.partitionData.map(({ index, records }) => ({
@@ -76,7 +76,7 @@ export function producedIn(
   });
 }
 
-function messagesIn(batches: readonly RecordBatch[], { messages, decode }: Conversation): Message[][] {
+function messagesIn<M extends Message>(batches: readonly RecordBatch[], { messages, decode }: Conversation<M>): M[][] {
   try {
     return batches.flatMap((batch) => [...recordsOf(batch)].map((record) => messages.in(recordText(record, decode))));
   } catch {

@@ -1,12 +1,23 @@
 /** Where the messages are in each topic, and how far each consumer group has committed. */
-import type { Place } from '../judge/history.ts';
-import type { Instance } from './instance.ts';
-import type { Message } from './messages.ts';
 
-/** A restarted service may take this long to join its second group. */
-const GROUP_RETURN_MS = 3000;
+import type { Clock } from '../../clock.ts';
+import type { Records } from '../../judge/history.ts';
+import { MEMBER_SILENCE_MS } from '../../timing.ts';
+import { laneOf, type Place } from './place.ts';
 
-export class Offsets {
+export interface Placed {
+  readonly id: string;
+  readonly places: Place[];
+}
+
+export interface GroupUser {
+  readonly service: string;
+  readonly isAlive: boolean;
+  readonly startedAtMs: number;
+  readonly readyAtMs: number | null;
+}
+
+export class Offsets<Message extends Placed> {
   /** The topics that mqlab writes to. */
   readonly inputs: ReadonlySet<string>;
   /** The inputs, and the topics through which a message passes without faults. */
@@ -15,12 +26,14 @@ export class Offsets {
   readonly #logs = new Map<string, (Message | undefined)[][]>();
   /** By topic and group, the committed offset of each partition. */
   readonly #committed = new Map<string, Map<string, number[]>>();
-  readonly #users = new Map<string, Instance>();
-  readonly #newest = new Map<string, Instance>();
+  readonly #users = new Map<string, GroupUser>();
+  readonly #newest = new Map<string, GroupUser>();
   /** The number of commits at the last record of an input partition, and past it. */
   readonly #commits = { short: 0, full: 0 };
+  readonly #clock: Clock;
 
-  constructor(inputs: readonly string[], partitions: number) {
+  constructor(inputs: readonly string[], partitions: number, clock: Clock) {
+    this.#clock = clock;
     this.inputs = new Set(inputs);
     this.pipeline = new Set(inputs);
     for (const topic of inputs) this.logOf(topic, partitions - 1);
@@ -57,11 +70,20 @@ export class Offsets {
     if (!isKnown) message.places.push({ topic, partition, offset });
   }
 
-  onGroup(group: string, instance: Instance): void {
+  /** The messages of a partition from offset `from` up to `end`, which is excluded. */
+  recordsBefore(end: Place, from: number): Records {
+    const messages = this.logOf(end.topic, end.partition).slice(from, Math.max(from, end.offset));
+    return {
+      ...laneOf(end),
+      records: messages.flatMap((each, at) => (each ? { id: each.id, position: from + at } : [])),
+    };
+  }
+
+  onGroup(group: string, instance: GroupUser): void {
     this.#users.set(group, instance);
   }
 
-  onReady(instance: Instance): void {
+  onReady(instance: GroupUser): void {
     this.#newest.set(instance.service, instance);
   }
 
@@ -107,6 +129,6 @@ export class Offsets {
     const newest = user && this.#newest.get(user.service);
     if (user === undefined || user.isAlive || newest === undefined || newest.startedAtMs <= user.startedAtMs)
       return false;
-    return newest.isAlive && performance.now() - newest.readyAtMs! > GROUP_RETURN_MS;
+    return newest.isAlive && this.#clock.now() - newest.readyAtMs! > MEMBER_SILENCE_MS;
   }
 }

@@ -5,11 +5,9 @@ import type { Body } from '@mqlab/core/faults/request-subjects.ts';
 import type { RuleInput } from '@mqlab/core/faults/rule.ts';
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
-import type { ProduceEvent } from '../judge/history.ts';
-import { type Action, COMMIT_APIS, type Conversation, KAFKA, noteFailure } from './conversation.ts';
-import type { Instance } from './instance.ts';
-import { type CommitRequest, offsetsIn, type ProduceRequest, producedIn } from './kafka-bodies.ts';
-import type { Message } from './messages.ts';
+import type { PublishedEvent } from '../../judge/history.ts';
+import { type CommitRequest, offsetsIn, type ProduceRequest, producedIn } from './bodies.ts';
+import { type Action, COMMIT_APIS, type Conversation, type Instance, KAFKA, type Message } from './host.ts';
 
 export const RETRIABLE_ERRORS = { Produce: 'NOT_ENOUGH_REPLICAS', commit: 'COORDINATOR_LOAD_IN_PROGRESS' } as const;
 export const DENIED = 'TOPIC_AUTHORIZATION_FAILED';
@@ -44,7 +42,7 @@ export class KafkaFaults {
   readonly #conversation: Conversation;
   readonly #actions = new WeakMap<Body, Decision>();
   /** The events of the latest Produce request with each message. */
-  readonly #produced = new WeakMap<Message, ProduceEvent[]>();
+  readonly #produced = new WeakMap<Message, PublishedEvent[]>();
   /** The messages that the open transaction concerns. */
   readonly #inTransaction = new Set<Message>();
 
@@ -71,8 +69,12 @@ export class KafkaFaults {
     const events = new Set(messages.flatMap((each) => this.#produced.get(each) ?? []));
     return (error, topic) => {
       for (const event of events) {
-        if (event.isError || event.outcome === '' || event.topic !== (topic ?? event.topic)) continue;
-        Object.assign(event, { outcome: error === 'NONE' ? 'OK' : error, isError: error !== 'NONE' });
+        if (event.isError || event.outcome === '' || event.to !== (topic ?? event.to)) continue;
+        Object.assign(event, {
+          outcome: error === 'NONE' ? 'OK' : error,
+          isError: error !== 'NONE',
+          respondedAtMs: this.#conversation.now(),
+        });
       }
     };
   }
@@ -87,7 +89,7 @@ export class KafkaFaults {
     const instance = this.#instance;
     const outage = conversation.outageOf(KAFKA, instance);
     if (outage?.mode === 'down') return 'disconnect';
-    if (api === 'FindCoordinator') noteFailure(outage, instance);
+    if (api === 'FindCoordinator') conversation.noteFailure(KAFKA, instance);
     if (outage !== undefined && COORDINATOR_APIS.test(api)) return 'no-coordinator';
     if (api === 'Metadata') return this.onMetadata(body) ?? 'pass';
     if (api.endsWith('Heartbeat')) return instance.beforeHeartbeat?.() ?? 'pass';
@@ -121,11 +123,16 @@ export class KafkaFaults {
       const produced = producedIn(body as ProduceRequest, conversation).filter((each) => each.messages.length > 0);
       messages = [...new Set(produced.flatMap((each) => each.messages))];
       label = [...new Set(produced.map(({ topic }) => topic))].join(', ');
-      const events: ProduceEvent[] = [];
+      const events: PublishedEvent[] = [];
       for (const message of messages) this.#produced.set(message, events);
       for (const each of produced) {
         const ids = each.messages.filter((message) => conversation.batch.has(message)).map(({ id }) => id);
-        const data: ProduceEvent = { type: 'produce', topic: each.topic, ids, ...(body.acks === 0 && { outcome: '' }) };
+        const data: PublishedEvent = {
+          type: 'published',
+          to: each.topic,
+          ids,
+          ...(body.acks === 0 && { outcome: '', respondedAtMs: this.#conversation.now() }),
+        };
         if (ids.length > 0) events.push(conversation.note(this.#instance.name, data));
       }
     } else if (COMMIT_APIS.includes(api)) {

@@ -4,6 +4,7 @@
  * It changes four things, each within what a broker may do. Fetches return early, KIP-848 heartbeats are frequent,
  * OffsetCommit v1 is accepted, and a missing committed offset can be replaced by `groupStart`.
  */
+
 import type { Message as Body, Translator } from '@mqlab/core/faults/proxy/translator.ts';
 import { ErrorCode, errorOf } from '@mqlab/core/protocol/errors.ts';
 import type { Produce } from '@mqlab/core/protocol/messages/00-produce.ts';
@@ -14,10 +15,7 @@ import type { OffsetCommit } from '@mqlab/core/protocol/messages/08-offset-commi
 import type { OffsetFetch } from '@mqlab/core/protocol/messages/09-offset-fetch.ts';
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import type { Api, RequestOf, ResponseOf } from '@mqlab/core/protocol/schema.ts';
-import type { Place } from '../judge/history.ts';
-import type { Cluster } from './cluster.ts';
-import type { Conversation } from './conversation.ts';
-import type { Instance } from './instance.ts';
+import { FETCH_WAIT_MS_MAX, HEARTBEAT_MS_MAX } from '../../timing.ts';
 import {
   batchesOf,
   type CommitRequest,
@@ -28,13 +26,12 @@ import {
   producedIn,
   recordText,
   topicOf,
-} from './kafka-bodies.ts';
-import { DENIED, type KafkaFaults } from './kafka-faults.ts';
+} from './bodies.ts';
+import { DENIED, type KafkaFaults } from './faults.ts';
+import type { Cluster, Conversation, Instance } from './host.ts';
 import { upgradedCommit } from './old-requests.ts';
-import type { Settings } from './setup.ts';
+import { laneOf, type Place } from './place.ts';
 
-const FETCH_WAIT_MS_MAX = 200;
-const HEARTBEAT_MS_MAX = 250;
 const LATEST_TIMESTAMP = -1;
 const EARLIEST_TIMESTAMP = -2;
 const READ_UNCOMMITTED = 0;
@@ -44,7 +41,7 @@ const AWAITED = ['Produce', 'OffsetCommit', 'TxnOffsetCommit', 'EndTxn', 'JoinGr
 type Follower = ((response: never) => void) | undefined;
 
 export interface TapParts {
-  readonly settings: Settings;
+  readonly settings: { readonly send?: unknown; readonly services: readonly { readonly name: string }[] };
   readonly cluster: Cluster;
   readonly conversation: Conversation;
   readonly instance: Instance;
@@ -98,9 +95,9 @@ export class KafkaTap implements Translator {
 
   follow(api: Api, request: Body): ((response: Body) => void) | undefined {
     this.#conversation.traits.apis.add(api.name);
-    if (this.#apis.size < this.#apis.add(api.name).size) this.#instance.signAtMs = performance.now();
+    if (this.#apis.size < this.#apis.add(api.name).size) this.#instance.signAtMs = this.#conversation.now();
     if (typeof request.groupId === 'string') this.#conversation.offsets.onGroup(request.groupId, this.#instance);
-    if (typeof request.memberId === 'string') this.#instance.heardAtMs.set(request.memberId, performance.now());
+    if (typeof request.memberId === 'string') this.#instance.heardAtMs.set(request.memberId, this.#conversation.now());
     if (typeof request.transactionalId === 'string') this.#instance.transactionalIds.add(request.transactionalId);
     return this.#follower(api.name, request as never) as ((response: Body) => void) | undefined;
   }
@@ -250,7 +247,7 @@ export class KafkaTap implements Translator {
     const { send, services } = this.#parts.settings;
     const name = `${place.topic}-${place.partition}`;
     conversation.traits.fetchedTopics.add(place.topic);
-    if (!this.#fetched.has(name)) conversation.note(instance.name, { type: 'resume', ...place });
+    if (!this.#fetched.has(name)) this.#onResume(place);
     this.#fetched.add(name);
     instance.positions.set(name, place.offset);
     // The service behind `--send` is ready when it listens.
@@ -258,6 +255,15 @@ export class KafkaTap implements Translator {
     if (services.length === 1 && !conversation.offsets.inputs.has(place.topic)) return;
     conversation.traits.consumers.add(instance.service);
     conversation.ready(instance);
+  }
+
+  /** Of the messages that the instance starts after, names those that are uncommitted or belong to this run. */
+  #onResume(place: Place): void {
+    const { offsets, batch } = this.#conversation;
+    const committed = offsets.committed(place.topic, place.partition);
+    const first = offsets.logOf(place.topic, place.partition).findIndex((each) => each && batch.has(each));
+    const passed = offsets.recordsBefore(place, first < 0 ? committed : Math.min(first, committed));
+    this.#conversation.note(this.#instance.name, { type: 'resumed', ...passed, position: place.offset });
   }
 
   #onRecords({ topic, partition, offset: from }: Place, bytes: unknown): void {
@@ -274,9 +280,9 @@ export class KafkaTap implements Translator {
       });
     if (found.length === 0) return;
     for (const { message, offset } of found) conversation.place(message, partition, offset, topic);
-    const records = found.map(({ message: { id }, offset }) => ({ id, offset }));
+    const records = found.map(({ message: { id }, offset }) => ({ id, position: offset }));
     const messages = [...new Set(found.map(({ message }) => message))];
-    conversation.note(this.#instance.name, { type: 'fetch', topic, partition, records });
+    conversation.note(this.#instance.name, { type: 'delivered', ...laneOf({ topic, partition }), records });
     this.#parts.faults.delivered.push(...messages);
     conversation.deliver(this.#instance, messages);
   }
@@ -309,7 +315,7 @@ export class KafkaTap implements Translator {
       for (const message of messages) {
         conversation.onProduce(this.#instance, topic, message);
         message.forwardedTo.add(topic);
-        message.outputAtMs = performance.now();
+        message.outputAtMs = this.#conversation.now();
       }
     }
     return ({ responses }: ResponseOf<typeof Produce>) => {
@@ -358,8 +364,10 @@ export class KafkaTap implements Translator {
   #commit(offsets: readonly GroupOffset[]): void {
     const conversation = this.#conversation;
     for (const each of offsets) {
-      const isNew = conversation.commit(each.group, each.partition, each.offset, each.topic);
-      if (isNew) conversation.note(this.#instance.name, { type: 'commit', ...each });
+      const { group, topic, partition, offset } = each;
+      const covered = conversation.offsets.recordsBefore(each, conversation.offsets.committed(topic, partition, group));
+      if (conversation.commit(group, partition, offset, topic))
+        conversation.note(this.#instance.name, { type: 'acknowledged', ...covered, group, offset });
     }
   }
 }
