@@ -19,11 +19,12 @@ import {
   type Request,
   type Response,
   type Session,
+  type TransientError,
 } from './protocol.ts';
 import { redis } from './redis.ts';
 
 /** To add a protocol, add its file to this list. */
-const PROTOCOLS: readonly Protocol[] = [postgresql, mysql, redis, http, http2, mongodb, tls];
+export const PROTOCOLS: readonly Protocol[] = [postgresql, mysql, redis, http, http2, mongodb, tls];
 /** Bounds of the requests that wait for a response. */
 const OUTSTANDING_MAX = 50_000;
 const OUTSTANDING_BYTES_MAX = 64 * 1024 * 1024;
@@ -40,6 +41,10 @@ class DetectingDecoder implements Decoder {
   readonly #server = new ByteQueue();
   readonly #outstanding = new Set<Request>();
   #outstandingBytes = 0;
+  /** After an injected error, the client gets only whole frames, because any of them may be replaced. */
+  #replaces = false;
+  /** How much of the server's incomplete frame the client already has. */
+  #passedBytes = 0;
 
   get inTransaction(): boolean {
     return this.#session?.inTransaction ?? false;
@@ -75,7 +80,19 @@ class DetectingDecoder implements Decoder {
     return this.fromClient(Buffer.alloc(0));
   }
 
-  fromServer(chunk: Buffer): Response[] {
+  fail(requests: readonly Request[], error: TransientError): boolean {
+    if (!this.#session?.fail?.(requests, error)) return false;
+    if (!this.#replaces) this.#passedBytes = this.#server.bytes.length;
+    this.#replaces = true;
+    return true;
+  }
+
+  toServer(request: Request): Buffer {
+    return this.#session?.toServer?.(request) ?? request.bytes;
+  }
+
+  fromServer(chunk: Buffer, toClient?: (bytes: Buffer) => void): Response[] {
+    const frames: Buffer[] = [];
     const responses: Response[] = [];
     const respond = (response: Response): void => {
       responses.push(response);
@@ -84,11 +101,17 @@ class DetectingDecoder implements Decoder {
     this.#server.append(chunk);
     this.#drain('server', this.#server, (session, bytes) => {
       const before = responses.length;
-      const size = session.readResponse(bytes, respond);
+      const replacement = this.#replaces ? session.replace?.(bytes) : null;
+      if (replacement?.frame === null) return replacement.size;
+      const shown = replacement?.frame ?? bytes;
+      const size = session.readResponse(shown, respond);
       if (responses.length > before && !session.inTransaction)
-        responses.push({ ...responses.pop()!, endsTransaction: true });
-      return size;
+        responses.push({ endsTransaction: true, ...responses.pop()! });
+      if (this.#replaces) frames.push(shown.subarray(this.#passedBytes, size));
+      this.#passedBytes = Math.max(0, this.#passedBytes - size);
+      return replacement?.size ?? size;
     });
+    toClient?.(this.#replaces ? Buffer.concat(frames) : chunk);
     return responses;
   }
 

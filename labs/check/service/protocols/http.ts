@@ -2,6 +2,7 @@
  * HTTP/1.1. A request is a head with its body. With `Expect: 100-continue` the head is a request of its own, because
  * the client waits. A response body is not kept beyond its start, so it can have any size.
  */
+import { HTTP_ERRORS } from './http-errors.ts';
 import { describeHttp, type Headers, headersOf, responseText } from './http-message.ts';
 import { checkedSize, type Protocol, type Request, type Response, type Session, sessionRequest } from './protocol.ts';
 import { RESPONSE_CHARACTERS_MAX } from './text.ts';
@@ -30,6 +31,7 @@ interface Download {
 export const http: Protocol = {
   name: 'http',
   speaksFirst: 'client',
+  errors: HTTP_ERRORS,
   matches(bytes) {
     const start = bytes.toString('latin1', 0, 16);
     const starts = METHODS.flatMap((method) => [`${method} /`, `${method} http://`]);

@@ -5,8 +5,19 @@
  * message or a COPY message. A response ends with ReadyForQuery, or after a Flush with the last expected message.
  */
 import { Cursor } from './cursor.ts';
+import { type Failure, failureOf, MARKER, POSTGRES_ERRORS } from './postgresql-errors.ts';
 import { binaryCopyText, readValues } from './postgresql-values.ts';
-import { checkedSize, type Protocol, type Request, type Response, type Session, sessionRequest } from './protocol.ts';
+import {
+  canFail,
+  checkedSize,
+  type Protocol,
+  type Replacement,
+  type Request,
+  type Response,
+  type Session,
+  sessionRequest,
+  type TransientError,
+} from './protocol.ts';
 import { describe, describePrepared, parseStatement, type Statement, type Value } from './sql.ts';
 import { countOf, labelOf, ResponseText } from './text.ts';
 
@@ -16,6 +27,8 @@ const GSSENC_REQUEST = 80877104;
 const AUTHENTICATION_OK = 0;
 const AUTHENTICATION_SASL_FINAL = 12;
 const STATEMENTS_MAX = 10_000;
+/** The messages that complete a Parse, Bind, Close, Describe or Execute. */
+const STEP_ENDS = '123TnCIs';
 const UNKNOWN = parseStatement('EXECUTE', 'postgresql');
 
 interface Prepared {
@@ -45,6 +58,7 @@ interface Exchange {
 export const postgresql: Protocol = {
   name: 'postgresql',
   speaksFirst: 'client',
+  errors: POSTGRES_ERRORS,
   matches(bytes) {
     if (bytes[0] !== 0 || (bytes[1] ?? 0) !== 0) return 'no';
     if (bytes.length < 8) return 'maybe';
@@ -65,6 +79,9 @@ class PostgresSession implements Session {
   continuesAs?: 'tls';
   database: string | undefined;
   #hasStarted = false;
+  #isAborted = false;
+  readonly #executed = new WeakMap<Request, readonly Statement[]>();
+  readonly #failures = new WeakMap<Request, Failure>();
   readonly #prepared = new Map<string, Prepared>();
   readonly #portals = new Map<string, Portal>();
   readonly #exchanges: Exchange[] = [];
@@ -136,6 +153,10 @@ class PostgresSession implements Session {
     this.#hasUnsyncedWrite = last === 'H' && (this.#hasUnsyncedWrite || /write|delete|unknown/.test(request.role));
     if (!expectsResponse) return request;
     this.#expect(request, last === 'H' ? 'steps' : 'ready', steps);
+    this.#executed.set(
+      request,
+      executions.map(([statement]) => statement),
+    );
     const copy = executions.find(([{ shape }]) => /\bcopy .* from stdin\b/i.test(shape))?.[0];
     if (copy !== undefined) this.#copy = { statement: copy, exchange: this.#exchanges.at(-1)!, isSimple: last === 'Q' };
     return request;
@@ -190,6 +211,36 @@ class PostgresSession implements Session {
     return end;
   }
 
+  fail(requests: readonly Request[], { name }: TransientError): boolean {
+    const error = POSTGRES_ERRORS.find((each) => each.name === name);
+    let hasFailed = false;
+    for (const request of requests) {
+      if (error === undefined || !canFail(error, request.role, true)) continue;
+      const failure = failureOf(request.bytes, this.#executed.get(request) ?? [], error);
+      // The COMMIT of an aborted transaction is a ROLLBACK without an error.
+      if (failure === null || (failure.isAtCommit && (hasFailed || this.#isAborted))) continue;
+      this.#failures.set(request, failure);
+      hasFailed = true;
+    }
+    return hasFailed;
+  }
+
+  toServer(request: Request): Buffer {
+    return this.#failures.get(request)?.substitute ?? request.bytes;
+  }
+
+  replace(bytes: Buffer): Replacement | null {
+    const exchange = this.#exchanges[0];
+    const failure = exchange?.requests[0] && this.#failures.get(exchange.requests[0]);
+    if (failure === undefined || bytes.length < 5) return null;
+    const size = 1 + checkedSize(bytes.readInt32BE(1), 4);
+    if (bytes.length < size) return null;
+    const type = String.fromCharCode(bytes[0]!);
+    if (type === 'E') return bytes.subarray(0, size).includes(MARKER) ? { size, frame: failure.response } : null;
+    const endsStep = exchange!.steps.length > 0 ? STEP_ENDS.includes(type) : type === 'C';
+    return endsStep && failure.stepsBefore-- <= 0 && failure.hiddenSteps-- > 0 ? { size, frame: null } : null;
+  }
+
   readResponse(bytes: Buffer, respond: (response: Response) => void): number {
     const exchange = this.#exchanges[0];
     const finish = (): void => report(this.#exchanges.shift()!, respond);
@@ -204,7 +255,9 @@ class PostgresSession implements Session {
     const type = String.fromCharCode(bytes[0]!);
     const cursor = new Cursor(bytes.subarray(5, size));
     if (type === 'Z') {
-      this.inTransaction = cursor.take(1).toString() !== 'I';
+      const status = cursor.take(1).toString();
+      this.inTransaction = status !== 'I';
+      this.#isAborted = status === 'E';
       // Requests that ended with Flush and were discarded after an error.
       while (this.#exchanges[0]?.endsWith === 'steps') {
         this.#exchanges[0].error ??= this.#discardsAfter;
@@ -251,17 +304,19 @@ class PostgresSession implements Session {
       case 'W':
         throw new Error('The replication protocol is not decoded');
     }
-    if ('123TnCIs'.includes(type)) exchange.steps.shift();
+    if (STEP_ENDS.includes(type)) exchange.steps.shift();
     return exchange.endsWith === 'steps' && exchange.steps.length === 0;
   }
 }
 
-function report({ requests, rows, outcomes, error }: Exchange, respond: (response: Response) => void): void {
+function report({ requests, rows, outcomes, error, endsWith }: Exchange, respond: (response: Response) => void): void {
   const outcome = labelOf(error ?? (outcomes.filter((each) => each !== 'BEGIN').join('; ') || 'OK'));
   for (const request of requests) {
     // The server responds to the COMMIT of a failed transaction with ROLLBACK.
     const isError = error !== undefined || (request.role === 'commit' && outcomes.at(-1) === 'ROLLBACK');
-    respond({ request, text: rows.text, outcome, isError });
+    // What a Flush has executed can still be rolled back until the next Sync.
+    const isOpen = endsWith === 'steps' && !isError && request.role !== 'commit' && request.role !== 'rollback';
+    respond({ request, text: rows.text, outcome, isError, ...(isOpen && { endsTransaction: false }) });
   }
 }
 

@@ -45,6 +45,8 @@ export interface Request {
   readonly idempotencyKey?: string | undefined;
   /** For a request to a store. */
   readonly accesses?: readonly Access[];
+  /** For a protocol whose transactions are not bound to a connection. */
+  readonly isInTransaction?: boolean;
   /** The database that the connection has selected. */
   readonly database?: string | undefined;
 }
@@ -56,8 +58,41 @@ export interface Response {
   /** Such as `INSERT 0 1`, `1 row`, `nil` or `200`. Empty for an opaque response. */
   readonly outcome: string;
   readonly isError: boolean;
-  /** Set by the decoder on the last response of a frame after which no transaction is open. */
+  /** Set by the decoder on the last response of a frame after which no transaction is open, unless it is false. */
   readonly endsTransaction?: boolean;
+}
+
+export interface TransientError {
+  /** Its name in a replay token, such as `deadlock`. */
+  readonly name: string;
+  /** Completes "The request failed with …", such as `a deadlock (40P01)`. */
+  readonly text: string;
+  /** The request takes effect although it fails. */
+  readonly isAfterWork?: true;
+}
+
+export interface ListedError extends TransientError {
+  /** The requests for which a real server can return it. */
+  readonly roles: readonly Role[];
+  /** Further ones inside a transaction. */
+  readonly rolesInTransaction?: readonly Role[];
+}
+
+export const WRITES: readonly Role[] = ['write', 'delete'];
+export const WORK: readonly Role[] = [...WRITES, 'read', 'unknown'];
+
+export function canFail(
+  { roles, rolesInTransaction = [] }: ListedError,
+  role: Role,
+  isInTransaction: boolean,
+): boolean {
+  return roles.includes(role) || (isInTransaction && rolesInTransaction.includes(role));
+}
+
+/** The client gets `frame` instead of the server's next `size` bytes, or nothing if it is null. */
+export interface Replacement {
+  readonly size: number;
+  readonly frame: Buffer | null;
 }
 
 export interface Decoder {
@@ -71,10 +106,16 @@ export interface Decoder {
   /** Gives up on the rest: returns it as an opaque request. The connection is opaque from then on. */
   flush(): Request[];
   /**
-   * Only observes: the proxy forwards the bytes itself. A decoded request gets one response. On an opaque connection
-   * a chunk responds to all outstanding requests, or to the last request again.
+   * A decoded request gets one response. On an opaque connection a chunk responds to all outstanding requests, or to
+   * the last request again.
+   *
+   * @param toClient Receives the bytes for the client. They differ from the server's only after `fail`.
    */
-  fromServer(chunk: Buffer): Response[];
+  fromServer(chunk: Buffer, toClient?: (bytes: Buffer) => void): Response[];
+  /** Makes requests fail that are about to be forwarded. Returns false if that is not sound: close the connection then. */
+  fail(requests: readonly Request[], error: TransientError): boolean;
+  /** What the server gets for a request. Call it once for each, in order. */
+  toServer(request: Request): Buffer;
   /** Whether the response to a decoded request is still incomplete. */
   awaits(request: Request): boolean;
   /** Call it when the server's connection has closed. Returns the unfinished responses whose outcome is known. */
@@ -91,6 +132,11 @@ export interface Session {
   readRequest(bytes: Buffer): Request | null;
   /** Consumes one frame and reports the responses that it completes. Returns its size, or 0 if it is incomplete. */
   readResponse(bytes: Buffer, respond: (response: Response) => void): number;
+  /** As in `Decoder`. */
+  fail?(requests: readonly Request[], error: TransientError): boolean;
+  toServer?(request: Request): Buffer;
+  /** After `fail`, it sees each frame before `readResponse`. Returns null if the frame is incomplete or stays as it is. */
+  replace?(bytes: Buffer): Replacement | null;
   /** The connection has closed. Reports the unfinished responses whose outcome is known. */
   end?(respond: (response: Response) => void): void;
 }
@@ -101,6 +147,8 @@ export type Match = 'yes' | 'no' | 'maybe';
 export interface Protocol {
   readonly name: ProtocolName;
   readonly speaksFirst: 'client' | 'server';
+  /** The first that applies to a request is used for a call that keeps failing. */
+  readonly errors?: readonly ListedError[];
   matches(firstBytes: Buffer): Match;
   open(): Session;
 }

@@ -116,6 +116,14 @@ export function parseStatement(sql: string, dialect: Dialect, selected?: string)
   return { sql, role, targets: [...new Set(targets)], accesses, database, shape: shapeOf(bare), parts };
 }
 
+/** The statements of a query, without the empty ones. */
+export function splitStatements(sql: string, dialect: Dialect): Statement[] {
+  const masked = sql.replace(TOKENS[dialect], (token) => ' '.repeat(token.length));
+  return [...masked.matchAll(/[^;]+/g)]
+    .map(({ 0: text, index }) => parseStatement(sql.slice(index, index + text.length), dialect))
+    .filter(({ shape }) => shape !== '');
+}
+
 function accessesOf(statement: string, dialect: Dialect): Access[] {
   const role = roleOf(statement, dialect);
   const of = (kind: Access['kind'], name: string): Access => {

@@ -1,14 +1,8 @@
 /** The errors that each kind of server returns under a passing condition, such as a failover or a deadlock. */
-import type { Role } from './protocol.ts';
+import { PROTOCOLS } from './detect.ts';
+import { canFail, type Role, type TransientError } from './protocol.ts';
 
-export interface TransientError {
-  /** Its name in a replay token, such as `deadlock`. */
-  readonly name: string;
-  /** Completes "The request failed with …", such as `a deadlock (40P01)`. */
-  readonly text: string;
-  /** The request takes effect although it fails. */
-  readonly isAfterWork?: true;
-}
+export type { TransientError };
 
 export interface Target {
   readonly protocol: string;
@@ -17,6 +11,7 @@ export interface Target {
 }
 
 /** The errors that a real server can return for a request. The first can also last for one message alone. */
-export function transientErrorsOf({ protocol }: Target): readonly TransientError[] {
-  return protocol === 'http' ? [{ name: 'http-503', text: 'HTTP 503' }] : [];
+export function transientErrorsOf({ protocol, role = 'unknown', isInTransaction }: Target): readonly TransientError[] {
+  const errors = PROTOCOLS.find(({ name }) => name === protocol)?.errors ?? [];
+  return errors.filter((error) => canFail(error, role, isInTransaction === true));
 }

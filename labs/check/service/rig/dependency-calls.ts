@@ -23,6 +23,7 @@ const IDLE_MS = 400;
 const WARM_UP_MS = 1000;
 const WRITES_MAX = 50;
 const UNCOMMITTED_MAX = 20_000;
+const PENDING_MAX = 50_000;
 /** Weakest first. */
 const ROLES: readonly Role[] = ['session', 'begin', 'read', 'rollback', 'unknown', 'write', 'delete', 'commit'];
 
@@ -51,6 +52,8 @@ export class DependencyCalls {
   readonly #decoder: Decoder;
   readonly #shared: LastAnchor;
   readonly #sent = new WeakMap<Request, { readonly event?: RequestEvent; readonly messages: readonly Message[] }>();
+  /** The requests whose responses the service does not have. */
+  readonly #pending = new Set<Request>();
   #own: Anchor | undefined;
   /** It has learned of messages from a response. */
   #isPoller = false;
@@ -68,7 +71,7 @@ export class DependencyCalls {
   }
 
   /** Reports requests that arrived together, and returns what happens to them. */
-  onRequests(all: readonly Request[]): Action {
+  onRequests(all: readonly Request[], abort: () => void): Action {
     const { name, instance, conversation } = this.#channel;
     const { protocol, inTransaction } = this.#decoder;
     const requests = all.filter(({ role }) => role !== 'session');
@@ -96,20 +99,47 @@ export class DependencyCalls {
     const data: RequestEvent = { type: 'request', to: name, label, ids, ...(isFollowing && { isFollowing }) };
     const event = isShown ? conversation.note(instance.name, data) : undefined;
     for (const request of all) this.#sent.set(request, { ...(event && { event }), messages });
-    const isInTransaction = role !== 'commit' && (inTransaction || all.some((each) => each.role === 'begin'));
+    for (const request of all)
+      if (request.expectsResponse && this.#pending.size < PENDING_MAX) this.#pending.add(request);
+    const isInTransaction =
+      role !== 'commit' && all.some((each) => each.isInTransaction ?? (inTransaction || each.role === 'begin'));
     const shape = requests.map((each) => each.shape).join('; ');
-    return conversation.call({ instance, channel: name, label, points, protocol, role, shape, isInTransaction });
+    return conversation.call({ instance, channel: name, label, points, protocol, role, shape, isInTransaction, abort });
   }
 
-  onResponseBytes(chunk: Buffer): void {
-    for (const response of this.#decoder.fromServer(chunk)) {
+  /** @param toClient Undefined if the service does not get the bytes. */
+  onResponseBytes(chunk: Buffer, toClient?: (bytes: Buffer) => void): void {
+    for (const response of this.#decoder.fromServer(chunk, toClient)) {
+      if (toClient !== undefined) this.#pending.delete(response.request);
       this.#onResponse(response);
       if (response.endsTransaction) this.#onTransactionEnd(response);
     }
   }
 
-  onServerClose(): void {
-    for (const response of this.#decoder.end()) this.#onResponse(response);
+  onServerClose(isDelivered: boolean): void {
+    for (const response of this.#decoder.end()) {
+      if (isDelivered) this.#pending.delete(response.request);
+      this.#onResponse(response);
+    }
+  }
+
+  /** The proxy has responded to an HTTP request, whatever the server has said. */
+  onGatewayError(request: Request, status: number): void {
+    const event = this.#sent.get(request)?.event;
+    if (!this.#pending.delete(request) || event === undefined) return;
+    Object.assign(event, {
+      outcome: String(status),
+      isError: true,
+      respondedAtMs: this.#channel.conversation.clock.now(),
+    });
+  }
+
+  onClientClose(): void {
+    for (const request of this.#pending) {
+      const event = this.#sent.get(request)?.event;
+      if (event !== undefined) event.closedAtMs ??= this.#channel.conversation.clock.now();
+    }
+    this.#pending.clear();
   }
 
   #onTransactionEnd({ request, isError, outcome }: Response): void {

@@ -6,7 +6,7 @@
  * - Requests on a connection keep their order. Those behind a held request wait.
  * - A held request is dropped if the instance closes the connection. A forwarded one still completes.
  * - A response is observed to its end, however it is split, also if the instance never gets it.
- * - Bytes pass unchanged, except for HTTP's Host header and PostgreSQL's optional TLS negotiation.
+ * - Bytes pass unchanged, except for injected errors, HTTP's Host header and PostgreSQL's optional TLS negotiation.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
@@ -14,8 +14,9 @@ import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { newDecoder } from '../protocols/detect.ts';
 import { withHost } from '../protocols/http.ts';
+import { errorResponse, HTTP_ERRORS, isKeptAlive } from '../protocols/http-errors.ts';
 import { isEncryptionRequest } from '../protocols/postgresql.ts';
-import type { Request } from '../protocols/protocol.ts';
+import type { Request, TransientError } from '../protocols/protocol.ts';
 import { noteFailure } from './conversation.ts';
 import { type Channel, DependencyCalls, type LastAnchor } from './dependency-calls.ts';
 
@@ -34,7 +35,7 @@ const ENCRYPTION_REQUEST_START = Buffer.from([0, 0, 0, 8, 0x04, 0xd2, 0x16]);
 const QUEUED_BYTES_MAX = 1024 * 1024;
 /** How long the dependency may work on the last request of a closed connection. */
 const LINGER_MS = 1000;
-const UNAVAILABLE = 'HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\nConnection: close\r\n\r\n';
+const UNAVAILABLE = 503;
 
 interface Route extends Channel {
   readonly address: Address;
@@ -97,7 +98,8 @@ class ProxiedConnection {
   #awaitsResponse = false;
   /** The forwarded requests whose responses may be incomplete. */
   #forwarded: Request[] = [];
-  #dropsResponse = false;
+  /** Set while responses are dropped. It tells the client when they are over. */
+  #endDrop: (() => void) | undefined;
   #dropTimer: NodeJS.Timeout | undefined;
   /** The first bytes, while they may still become a request for encryption. */
   #undecided: Buffer | null = null;
@@ -112,6 +114,7 @@ class ProxiedConnection {
     const client = this.#client;
     client.on('data', (chunk: Buffer) => this.#onRequestBytes(chunk));
     client.on('end', () => this.#onClientEnd()).on('close', () => this.#onClientEnd());
+    client.on('close', () => this.#calls.onClientClose());
     client.on('drain', () => this.#server.resume()).on('close', () => this.#server.resume());
     this.#connect();
   }
@@ -121,7 +124,8 @@ class ProxiedConnection {
       .on('error', () => {})
       .on('data', (chunk: Buffer) => this.#onResponseBytes(chunk))
       .on('drain', () => this.#client.resume())
-      .on('close', () => this.#calls.onServerClose())
+      .on('close', () => this.#calls.onServerClose(this.#endDrop === undefined))
+      .on('close', () => this.#endDrop?.())
       // A server may close a connection that is idle only because its request is held.
       .on('close', () => this.#state !== 'holding' && this.#client.destroySoon());
   }
@@ -187,20 +191,59 @@ class ProxiedConnection {
     const requests = this.#queued;
     this.#queued = [];
     this.#queuedBytes = 0;
-    const action = this.#calls.onRequests(requests);
+    let isHeld = false;
+    // An interceptor may abort the call before it has returned its promise.
+    const abort = (): void => (isHeld ? this.#disconnect() : queueMicrotask(() => isHeld && this.#disconnect()));
+    const action = this.#calls.onRequests(requests, abort);
     const outage = conversation.outageOf(name, instance);
     if (outage !== undefined) {
       noteFailure(outage, instance);
-      this.#fail(outage.mode === 'down' ? 'disconnect' : 'error');
+      if (outage.mode === 'down') this.#disconnect();
+      else this.#refuse(requests, UNAVAILABLE);
     } else if (action instanceof Promise) {
       this.#state = 'holding';
-      void action.then(() => this.#release(requests));
-    } else if (action === 'error' || action === 'disconnect') this.#fail(action);
-    else if (typeof action === 'object') this.#fail('error');
+      isHeld = true;
+      void action.then(() => {
+        isHeld = false;
+        this.#release(requests);
+      });
+    } else if (action === 'disconnect') this.#disconnect();
+    else if (action === 'error') this.#refuse(requests, UNAVAILABLE);
+    else if (typeof action === 'object') this.#inject(requests, action);
     else {
-      this.#dropsResponse ||= action === 'drop-response';
+      if (action === 'drop-response') this.#endDrop ??= () => this.#client.destroy();
       this.#forward(requests);
     }
+  }
+
+  #inject(requests: readonly Request[], error: TransientError): void {
+    if (this.#decoder.fail(requests, error)) return this.#forward(requests);
+    const status = HTTP_ERRORS.find(({ name }) => name === error.name)?.status;
+    if (status === undefined || !this.#canRespond) return this.#disconnect();
+    if (error.isAfterWork) {
+      this.#endDrop = () => this.#respondLast(requests, status);
+      this.#forward(requests);
+    } else if (requests.every((each) => each.role !== 'session' && isKeptAlive(each))) {
+      this.#onResponseBytes(Buffer.concat(requests.map(() => errorResponse(status, 'keep-alive'))));
+      this.#client.resume();
+    } else this.#refuse(requests, status);
+  }
+
+  /** The client would take a response of the proxy for that of an earlier request. */
+  get #canRespond(): boolean {
+    return this.#decoder.protocol === 'http' && this.#forwarded.every(({ role }) => role === 'session');
+  }
+
+  #refuse(requests: readonly Request[], status: number): void {
+    if (!this.#canRespond) return this.#disconnect();
+    this.#respondLast(requests, status);
+    this.#closeServer();
+  }
+
+  #respondLast(requests: readonly Request[], status: number): void {
+    if (!this.#client.writable) return;
+    for (const request of requests) this.#calls.onGatewayError(request, status);
+    this.#client.resume().end(errorResponse(status, 'close'));
   }
 
   #release(requests: readonly Request[]): void {
@@ -208,7 +251,7 @@ class ProxiedConnection {
     if (this.#state !== 'holding' || !this.#route.instance.isAlive) return;
     if (this.#server.destroyed && this.#decoder.protocol !== 'http') {
       this.#route.conversation.noteFailedCall(this.#calls.requested);
-      return this.#fail('disconnect');
+      return this.#disconnect();
     }
     if (this.#server.destroyed) this.#connect();
     this.#forward(requests);
@@ -223,30 +266,35 @@ class ProxiedConnection {
     const isHttp = this.#decoder.protocol === 'http';
     this.#awaitsResponse = true;
     for (const request of requests) if (this.#decoder.awaits(request)) this.#forwarded.push(request);
-    const bytes = Buffer.concat(requests.map(({ bytes }) => (isHttp ? withHost(bytes, host) : bytes)));
+    const bytes = Buffer.concat(
+      requests.map((each) => (isHttp ? withHost(each.bytes, host) : this.#decoder.toServer(each))),
+    );
     if (this.#server.write(bytes)) this.#client.resume();
     else this.#client.pause();
   }
 
-  #fail(how: 'error' | 'disconnect'): void {
+  #disconnect(): void {
+    this.#client.destroy();
+    this.#closeServer();
+  }
+
+  #closeServer(): void {
     this.#state = 'closed';
     clearTimeout(this.#incomplete);
-    if (how === 'error' && this.#decoder.protocol === 'http') this.#client.end(UNAVAILABLE);
-    else this.#client.destroy();
     this.#server.destroy();
   }
 
   #onResponseBytes(chunk: Buffer): void {
-    this.#calls.onResponseBytes(chunk);
+    const toClient = (bytes: Buffer): void => {
+      if (!this.#client.write(bytes)) this.#server.pause();
+    };
+    this.#calls.onResponseBytes(chunk, this.#endDrop === undefined && this.#client.writable ? toClient : undefined);
     this.#forwarded = this.#forwarded.filter((request) => this.#decoder.awaits(request));
     this.#awaitsResponse = this.#forwarded.length > 0;
-    if (this.#dropsResponse) {
-      if (!this.#awaitsResponse) return this.#fail('disconnect');
-      this.#dropTimer ??= setTimeout(() => this.#client.destroy(), DROP_MS_MAX).unref();
-      return;
-    }
-    if (!this.#client.destroyed && !this.#client.write(chunk)) this.#server.pause();
-    if (this.#state === 'closed' && !this.#awaitsResponse) this.#server.end();
+    if (this.#endDrop !== undefined) {
+      if (this.#awaitsResponse) this.#dropTimer ??= setTimeout(this.#endDrop, DROP_MS_MAX).unref();
+      else this.#closeServer();
+    } else if (this.#state === 'closed' && !this.#awaitsResponse) this.#server.end();
   }
 
   #onClientEnd(): void {
@@ -265,6 +313,7 @@ class ProxiedConnection {
     this.#flush();
     this.#dispatch();
     this.#state = 'closed';
+    this.#calls.onClientClose();
     // Some servers cancel a request when the connection closes.
     if (!this.#awaitsResponse) this.#server.end();
     setTimeout(() => this.#server.destroy(), LINGER_MS).unref();

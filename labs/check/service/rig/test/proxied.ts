@@ -1,0 +1,39 @@
+/** A dependency proxy in front of a test's server, with one message whose calls the test can fail. */
+import { onTestFinished } from 'vitest';
+import { eventsOf } from '../../judge/history.ts';
+import { transientErrorsOf } from '../../protocols/transient-errors.ts';
+import { settingsOf } from '../../settings.ts';
+import { Conversation } from '../conversation.ts';
+import { DependencyProxy } from '../dependency-proxy.ts';
+import type { Instance } from '../instance.ts';
+import { Messages } from '../messages.ts';
+
+export async function proxied(serverUrl: string) {
+  const messages = await Messages.open(settingsOf({ command: 'x', topic: 'orders', effectsHttp: true }));
+  const [conversation, message] = [new Conversation(messages, 1), messages.next(0)];
+  conversation.batch.add(message);
+  const url = new URL(serverUrl);
+  const address = { host: '127.0.0.1', port: Number(url.port) };
+  const instance = { name: 'A', service: '', isAlive: true, isSignaled: false, clock: conversation.clock } as Instance;
+  const proxy = await DependencyProxy.open({ name: 'DB', address, conversation, instance });
+  onTestFinished(() => proxy.close());
+  url.port = String(proxy.port);
+  /** Fails the next call for which the error is listed. */
+  const failNext = (name: string): void => {
+    conversation.interceptors.add(function intercept(call) {
+      const error = transientErrorsOf(call).find((each) => each.name === name);
+      if (error !== undefined) conversation.interceptors.delete(intercept);
+      return error ?? 'pass';
+    });
+  };
+  const requests = () => eventsOf(conversation.history, 'request');
+  return { url: url.href, id: message.id, message, conversation, instance, proxy, failNext, requests };
+}
+
+/** The named fields of the error with which a call fails. */
+export async function errorOf(call: Promise<unknown>, ...fields: string[]): Promise<Record<string, unknown>> {
+  return call.then(
+    () => Promise.reject(new Error('The call succeeded')),
+    (error) => Object.fromEntries(fields.map((name) => [name, error[name]])),
+  );
+}
