@@ -77,6 +77,9 @@ export function checkCommand(): Command {
     flag('--all', 'Continue after a violation, and report each distinct cause'),
     flag('--strict', 'Fail on warnings, such as a poison record or auto.offset.reset=latest'),
     flag('--outage <duration>', 'How long a dependency or the broker is down (default: 10s)'),
+    flag('--soak <duration>', 'After a pass, continue with new random faults and longer outages, such as for 1h').not(
+      '--replay',
+    ),
     flag('--time-limit <duration>', 'End the search after this time, such as 90s or 5m (default: 15m)'),
     flag('--stuck-timeout <duration>', 'How long the service may make no progress after a fault (default: 20s)'),
     flag('--late-timeout <duration>', 'How long to wait for a message in an outbox or a retry topic (default: 90s)'),

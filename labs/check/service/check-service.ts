@@ -3,8 +3,10 @@ import type { ServiceCheck } from './options.ts';
 import { resultOf } from './report/assemble.ts';
 import { CheckSetupError, type ServiceResult } from './result.ts';
 import { Rig } from './rig/rig.ts';
+import type { Settings } from './rig/setup.ts';
 import { FaultSearch } from './search/search.ts';
 import { resolveSecrets } from './secrets/resolve.ts';
+import { soak } from './soak.ts';
 import { parseToken, tokenOf } from './token.ts';
 
 /**
@@ -24,14 +26,20 @@ import { parseToken, tokenOf } from './token.ts';
 export async function checkService(options: ServiceCheck): Promise<ServiceResult> {
   const only = typeof options?.replay === 'string' ? parseToken(options.replay).fault : undefined;
   const { settings, found } = await discover(resolveSecrets(options));
-  const search = new FaultSearch(await Rig.open(settings));
-  try {
-    await search.search(only);
-  } catch (error) {
-    if (!(error instanceof CheckSetupError)) throw error;
-    throw new CheckSetupError(search.rig.mask([error.message, ...found.map((text) => `Found: ${text}`)].join('\n')));
-  } finally {
-    await search.rig.close();
-  }
-  return resultOf(search, (fault) => tokenOf(options, fault), found);
+  let lastNumber: number | undefined;
+  const check = async (changes: Partial<Settings>, soakMs?: number): Promise<ServiceResult> => {
+    const search = new FaultSearch(await Rig.open({ ...settings, ...changes, lastNumber }));
+    try {
+      await search.search(only, soakMs);
+    } catch (error) {
+      if (!(error instanceof CheckSetupError)) throw error;
+      throw new CheckSetupError(search.rig.mask([error.message, ...found.map((text) => `Found: ${text}`)].join('\n')));
+    } finally {
+      await search.rig.close();
+    }
+    lastNumber = search.rig.conversation.messages.lastNumber ?? 0;
+    return resultOf(search, (fault) => tokenOf(options, fault), found);
+  };
+  const result = await check({});
+  return only === undefined ? soak(result, settings, check) : result;
 }

@@ -55,6 +55,7 @@ const TYPES: Types<ServiceCheck> = {
   minConcurrency: ['number'],
   strict: ['boolean'],
   all: ['boolean'],
+  soak: ['number', 'string'],
   outage: ['number', 'string'],
   lateTimeout: ['number', 'string'],
 };

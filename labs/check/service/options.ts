@@ -131,6 +131,8 @@ export interface ServiceCheck {
   readonly outage?: number | string;
   /** How long to wait for a message in an outbox or a retry topic. Seconds, or a duration. Default: 90 seconds. */
   readonly lateTimeout?: number | string;
+  /** After a pass, continues with random faults for this long. Seconds, or a duration such as `8h`. */
+  readonly soak?: number | string;
   /** Runs only the fault of this replay token. */
   readonly replay?: string;
 

@@ -90,6 +90,19 @@ export interface UnjudgedWrite {
   readonly isGuess: boolean;
 }
 
+/** What the service did when one message's call kept failing. */
+export interface RetryPolicy {
+  /** The dependency, or `Produce`. Among several services, it starts with `SERVICE/`. */
+  readonly target: string;
+  readonly attempts: number;
+  readonly seconds: number;
+  /**
+   * `retrying` means that the errors ended first. `rejected` is an error for the caller of a producer. `acknowledged`
+   * means that the service acknowledged the message while the call was failing, but was not seen to drop it.
+   */
+  readonly outcome: 'retrying' | 'dropped' | 'dead-lettered' | 'exits' | 'rejected' | 'acknowledged';
+}
+
 export interface ServiceResult {
   /** `pass` only if every fault was tried or is listed in `outOfReach`. With `strict`, a warning alone is a `fail`. */
   readonly verdict: 'pass' | 'fail' | 'inconclusive';
@@ -100,6 +113,8 @@ export interface ServiceResult {
   readonly effects: readonly EffectResult[];
   /** Everything else that the service writes. Absent only in a saved result of an earlier release. */
   readonly unjudged?: readonly UnjudgedWrite[];
+  /** Absent only in a saved result of an earlier release. */
+  readonly retries?: readonly RetryPolicy[];
   /** `total` includes the faults that could not be tried. */
   readonly faults: { readonly tried: number; readonly total: number };
   /** The most that the service was put through. 0 means that it was not tried. */
@@ -108,6 +123,8 @@ export interface ServiceResult {
     readonly backlogMessages: number;
     /** How long mqlab waited at the end for messages in an outbox or a retry topic. */
     readonly lateSeconds: number;
+    /** Absent without `soak`. */
+    readonly soakSeconds?: number;
     /** How long one batch may take before the consumer loses its partitions. Absent without a consumer group. */
     readonly pollIntervalSeconds?: number;
   };

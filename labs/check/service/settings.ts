@@ -5,12 +5,13 @@ import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
 import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { withTemplates } from './config-templates.ts';
 import { parseDependency } from './dependency-address.ts';
+import { selectionOf } from './faults/selection.ts';
 import { checkTypes, fail } from './option-types.ts';
 import type { Guarantee, ServiceCheck, StepOptions } from './options.ts';
 import { uses } from './rig/environment.ts';
 import type { Service, Settings, Step } from './rig/setup.ts';
-import { FAULT_KINDS, type FaultKind } from './search/fault.ts';
 import { serviceName } from './service-name.ts';
+import { DEFAULT_OUTAGE_MS } from './timing.ts';
 
 export type { Settings };
 
@@ -66,10 +67,11 @@ export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
     ignore: listOf(options.ignore),
     dependencies: Object.entries(options.dependencies ?? {}).map(([name, text]) => parseDependency(name, text)),
     effectsStdout: effectsStdout === undefined ? undefined : patternOf(effectsStdout),
-    faults: faultsOf(options.faults ?? []),
+    faults: selectionOf(options.faults ?? []),
     timeLimitMs: millisecondsOf('--time-limit', options.timeLimit ?? '15m'),
     stuckTimeoutMs: millisecondsOf('--stuck-timeout', options.stuckTimeout ?? 20),
-    outageMs: millisecondsOf('--outage', options.outage ?? 10),
+    outageMs: millisecondsOf('--outage', options.outage ?? DEFAULT_OUTAGE_MS / 1000),
+    soakMs: options.soak === undefined ? 0 : millisecondsOf('--soak', options.soak),
     lateTimeoutMs: millisecondsOf('--late-timeout', options.lateTimeout ?? 90),
   };
 }
@@ -219,21 +221,6 @@ function patternOf(text: string): RegExp {
   } catch (error) {
     return fail(`--effects-stdout: ${(error as Error).message}`);
   }
-}
-
-function faultsOf(given: string | readonly string[]): Settings['faults'] {
-  const names = [given].flat().flatMap((each) => each.split(/[\s,]+/).filter((name) => name !== ''));
-  const kinds = Object.keys(FAULT_KINDS) as FaultKind[];
-  /** `kill` stands for every kind with that word in its name. */
-  const kindsOf = (name: string): FaultKind[] => {
-    const exact = kinds.filter((kind) => kind === name || `${kind}s` === name);
-    const found = exact.length > 0 ? exact : kinds.filter((kind) => kind.split('-').includes(name));
-    return found.length > 0 ? found : fail(`--faults ${name}: expected some of ${kinds.join(', ')}`);
-  };
-  const named = names.filter((name) => !name.startsWith('-')).flatMap(kindsOf);
-  const excluded = names.filter((name) => name.startsWith('-')).flatMap((name) => kindsOf(name.slice(1)));
-  const selected = (named.length > 0 ? named : kinds).filter((kind) => !excluded.includes(kind));
-  return selected.length > 0 ? { named, selected } : fail(`--faults ${names.join(',')} excludes every kind of fault`);
 }
 
 function millisecondsOf(flag: string, given: number | string): number {

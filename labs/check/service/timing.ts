@@ -31,9 +31,43 @@ export const CONSUMER_SILENCE_MS = 4000;
 export const TIMER_MS = 6200;
 /** A client is backing off if a brief fault takes longer than this. */
 export const BACKOFF_MS_MIN = 1200;
+/** Apart from its own work, a service reacts to an error within this time. */
+export const REACTION_MS = 1500;
+/** A member learns of a rebalance from its next heartbeat. The usual interval is 3 s. */
+export const HEARTBEAT_WAIT_MS = 3600;
+/** The usual session timeout, which a rebalance waits for if a client has abandoned its member. */
+export const SESSION_MS = 45_000;
+
+// Faults.
+
+/** Long enough for other threads to finish their messages and commit. */
+export const SHORT_HOLD_MS = 250;
+/** The latency of a real network, which makes concurrent requests overlap. */
+export const LATENCY_MS = 40;
+export const SLOW_CALL_MS = 300;
+export const TRAFFIC_INTERVAL_MS = 100;
+export const SHUTDOWN_MS = 8000;
+/** The default of Kubernetes. A service gets this long only while it has unfinished work. */
+export const GRACE_PERIOD_MS = 30_000;
+export const DEFAULT_OUTAGE_MS = 10_000;
+/** A full backlog is given if it takes no longer than the first of these. Otherwise it is scaled to the second. */
+export const FULL_BACKLOG_MS_MAX = 15_000;
+export const SCALED_BACKLOG_MS = 5000;
+/** A handler that is this fast gets a large backlog. */
+export const LARGE_MESSAGE_MS_MAX = 1.5;
+/** A backlog does not outlast a longer `max.poll.interval.ms`. */
+export const POLL_INTERVAL_MS_MAX = 30_000;
+export const SOAK_ROUND_MS = 300_000;
+
+/** How long the lasting faults are. A hang outlasts a timeout of 10 s or 30 s. A short `--outage` shortens them all. */
+export function lastingMsOf(settings: { outageMs: number }): Record<'errors' | 'hang' | 'longHang' | 'random', number> {
+  const ms = Math.min(settings.outageMs, DEFAULT_OUTAGE_MS);
+  return { errors: 4.5 * ms, hang: 1.2 * ms, longHang: 3.6 * ms, random: 3 * ms };
+}
 
 // Upper limits of waits for an event.
 
+export const START_MS_MAX = 120_000;
 export const CONNECT_MS_MAX = 5000;
 /** A request to the cluster, or a `--send` command. */
 export const CALL_MS_MAX = 15_000;

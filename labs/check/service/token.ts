@@ -8,6 +8,7 @@ import { createHash } from 'node:crypto';
 import { pluginOf } from './faults/list.ts';
 import { SECOND_FAULTS } from './faults/pair.ts';
 import { isWorkload } from './faults/plugin.ts';
+import { decodePlan, encodePlan } from './faults/random/plan.ts';
 import type { ServiceCheck } from './options.ts';
 import { CheckSetupError } from './result.ts';
 import { FAULT_KINDS, type Fault } from './search/fault.ts';
@@ -15,8 +16,11 @@ import { FAULT_KINDS, type Fault } from './search/fault.ts';
 const TOKEN = /^mqc1\.([\da-f]{8})\.([\w-]+)$/;
 const POINT = /^[\w.#+:-]*$/;
 
-export function tokenOf(options: ServiceCheck, { kind, point, isAtEnd, variant, service, isGraceful }: Fault): string {
-  const fault = [kind, point, isAtEnd ? 'end' : '', variant ?? '', service ?? '', isGraceful ? 'term' : '']
+export function tokenOf(options: ServiceCheck, scenario: Fault): string {
+  const { kind, point, isAtEnd, variant, service, isGraceful, isWatched, plan } = scenario;
+  const fault = [kind, point, isAtEnd && 'end', variant, service, isGraceful && 'term', isWatched && 'watch']
+    .concat(plan && encodePlan(plan))
+    .map((field) => field || '')
     .join(' ')
     .trimEnd();
   return `mqc1.${optionsHash(options)}.${Buffer.from(fault).toString('base64url')}`;
@@ -40,11 +44,16 @@ export function withOptionsKey(token: string, key: string): string {
 
 export function parseToken(token: string): { readonly hash: string; readonly fault: Fault } {
   const [, hash, encoded = ''] = TOKEN.exec(token.trim()) ?? [];
-  const [kind = '', point = '', end, variant = '', service = '', stop] = Buffer.from(encoded, 'base64url')
+  const [kind = '', point = '', end, variant = '', service = '', stop, watch, steps = ''] = Buffer.from(
+    encoded,
+    'base64url',
+  )
     .toString()
     .split(' ');
+  const plan = decodePlan(steps);
   if (
     hash === undefined ||
+    (kind === 'random') !== (plan !== undefined) ||
     !(kind === 'none' || Object.hasOwn(FAULT_KINDS, kind)) ||
     !POINT.test(point + service) ||
     !isPlayable(kind, point, variant)
@@ -59,6 +68,8 @@ export function parseToken(token: string): { readonly hash: string; readonly fau
       isAtEnd: end === 'end',
       ...(variant && { variant }),
       ...(service && { service }),
+      ...(watch === 'watch' && { isWatched: true }),
+      ...(plan && { plan }),
       ...(stop === 'term' && { isGraceful: true }),
     },
   };

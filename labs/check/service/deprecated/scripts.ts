@@ -23,6 +23,7 @@ function adapted(kind: string): (moment: Given) => ReturnType<Inject> {
       size: batch.length,
       skip: () => {},
       propose: () => {},
+      track: (work: Promise<unknown>) => void work.catch(() => {}),
     } as const;
     return pluginOf(kind).inject?.({ ...defaults, ...moment }) ?? 'pass';
   };

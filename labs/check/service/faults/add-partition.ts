@@ -1,12 +1,11 @@
 import { isChangelog } from '../brokers/kafka/bodies.ts';
 import type { Interceptor } from '../rig/conversation.ts';
 import { awaitEffects } from '../rig/readings.ts';
+import { HANDLER_SILENCE_MS } from '../timing.ts';
 import { retire } from './instances.ts';
 import type { FaultPlugin } from './plugin.ts';
 
 const MESSAGES = 3;
-/** How long the service may take to notice the partition after it has refreshed its metadata. */
-const NOTICE_MS = 1000;
 
 export const addPartition: FaultPlugin = {
   description: 'The topic gets another partition, and records arrive there before the group notices.',
@@ -39,7 +38,11 @@ export const addPartition: FaultPlugin = {
     conversation.interceptors.add(refresh);
     scene.give(trigger);
     const isNoticed = (): boolean => rig.running.some(({ positions }) => positions.has(`${topic}-${partition}`));
-    if (await rig.until(isNoticed, NOTICE_MS + profile.workMs).finally(() => conversation.interceptors.delete(refresh)))
+    if (
+      await rig
+        .until(isNoticed, HANDLER_SILENCE_MS + profile.workMs)
+        .finally(() => conversation.interceptors.delete(refresh))
+    )
       return;
     // Other clients notice at their next start.
     await awaitEffects(rig, trigger, profile.lossGraceMs);

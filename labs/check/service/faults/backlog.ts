@@ -1,4 +1,11 @@
 import { awaitEffects } from '../rig/readings.ts';
+import {
+  FULL_BACKLOG_MS_MAX,
+  LARGE_MESSAGE_MS_MAX,
+  POLL_INTERVAL_MS_MAX,
+  REACTION_MS,
+  SCALED_BACKLOG_MS,
+} from '../timing.ts';
 import type { FaultPlugin, Scene } from './plugin.ts';
 import { messageMsOf, type Search } from './profile.ts';
 
@@ -7,24 +14,17 @@ export const POLL_RECORDS = 500;
 /** The first partition gets most of a backlog, so that it alone has more than one poll. */
 const FIRST_SHARE = 0.87;
 const FULL = 600;
-/** For a handler that is this fast. It fills the queues inside clients and services, which often hold 1,000. */
+/** For a handler that is very fast. It fills the queues inside clients and services, which often hold 1,000. */
 const LARGE = 5000;
-const LARGE_MESSAGE_MS_MAX = 1.5;
 const SMALLEST = 12;
-/** A full backlog is given if it takes no longer than this. Otherwise it is scaled to `SCALED_MS`. */
-const FULL_MS_MAX = 15_000;
-const SCALED_MS = 5000;
-/** A longer `max.poll.interval.ms` is not outlasted. */
-const POLL_INTERVAL_MS_MAX = 30_000;
 const GROWTH_MIN = 1.1;
-const PILOT_MS = 1500;
 const PILOT_SIZE_MAX = 90;
 
 function sizeOf(search: Search): number {
   const messageMs = messageMsOf(search.profile);
   if (messageMs <= LARGE_MESSAGE_MS_MAX && search.profile.messageMs !== null) return LARGE;
-  if (FULL * messageMs <= FULL_MS_MAX) return FULL;
-  const ms = Math.max(SCALED_MS, 1.6 * intervalToOutlast(search));
+  if (FULL * messageMs <= FULL_BACKLOG_MS_MAX) return FULL;
+  const ms = Math.max(SCALED_BACKLOG_MS, 1.6 * intervalToOutlast(search));
   // A service that keeps the order of each key needs several keys for each request in flight.
   const smallest = SMALLEST * (search.rig.settings.minConcurrency ?? 1);
   return Math.min(FULL, Math.max(smallest, Math.round(ms / messageMs)));
@@ -40,13 +40,13 @@ function intervalToOutlast({ rig, profile }: Search): number {
 /** Gives a backlog, and returns how long its effects took, or null if they take longer than `msMax`. */
 async function drain(scene: Scene, size: number, msMax: number): Promise<number | null> {
   const { rig, feed, profile } = scene;
-  const beganMs = performance.now();
-  give(scene, size);
+  const beganMs = rig.now();
+  giveBacklog(scene, size);
   await rig.until(() => !feed.isBusy, profile.stuckMs);
-  return (await awaitEffects(rig, scene.batch, msMax)) === null ? null : performance.now() - beganMs;
+  return (await awaitEffects(rig, scene.batch, msMax)) === null ? null : rig.now() - beganMs;
 }
 
-function give(scene: Scene, size: number): void {
+export function giveBacklog(scene: Scene, size: number): void {
   const { feed, profile } = scene;
   const { lanes } = feed.source;
   const laneOf = (at: number): number => (lanes === 1 || at < FIRST_SHARE * size ? 0 : 1 + (at % (lanes - 1)));
@@ -64,9 +64,9 @@ export const backlog: FaultPlugin = {
   async load(scene) {
     const { rig, profile } = scene;
     if (rig.http !== undefined) rig.http.peak = 0;
-    if (profile.messageMs !== null) return give(scene, scene.size);
+    if (profile.messageMs !== null) return giveBacklog(scene, scene.size);
     // A small batch is dominated by fixed delays, so a larger one measures the handler first.
-    const pilot = Math.min(PILOT_SIZE_MAX, Math.max(SMALLEST, Math.round(PILOT_MS / messageMsOf(profile))));
+    const pilot = Math.min(PILOT_SIZE_MAX, Math.max(SMALLEST, Math.round(REACTION_MS / messageMsOf(profile))));
     const pilotMs = await drain(scene, pilot, 3 * pilot * messageMsOf(profile) + 1000);
     // The time until the first effect is paid once, not for each message.
     const fixedMs = Math.min(profile.workMs, pilotMs ?? 0) * (pilot > 2 * SMALLEST ? 0.5 : 0);

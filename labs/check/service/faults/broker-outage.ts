@@ -1,5 +1,7 @@
 import { KAFKA, type Outage } from '../rig/conversation.ts';
-import { beginOutage, outlast, setMode } from './outage.ts';
+import { DEFAULT_OUTAGE_MS } from '../timing.ts';
+import { beginOutage, setMode } from './conditions/stage.ts';
+import { outlast } from './outage.ts';
 import type { FaultPlugin, Moment } from './plugin.ts';
 import { note } from './steps.ts';
 
@@ -8,8 +10,6 @@ const EXTENSION = 1.2;
 /** Each pause of such a client is between these multiples of the one before. */
 const GROWTH_MIN = 1.5;
 const NEXT_GAP_MAX = 3;
-/** Clients hide a shorter outage from an idle service. */
-const IDLE_OUTAGE_MS_MIN = 10_000;
 
 export const brokerOutage: FaultPlugin = {
   description:
@@ -17,7 +17,8 @@ export const brokerOutage: FaultPlugin = {
   phase: 'waiting',
   points: ({ produces, midBatch, isConsumer, search }) => [
     ...(produces.length > 0 ? produces.slice(0, 1) : midBatch),
-    ...(isConsumer && search.rig.settings.outageMs > IDLE_OUTAGE_MS_MIN ? [{ point: 'idle' }] : []),
+    // Clients hide a shorter outage from an idle service.
+    ...(isConsumer && search.rig.settings.outageMs > DEFAULT_OUTAGE_MS ? [{ point: 'idle' }] : []),
   ],
   withoutPoint: () => ({ point: 'idle' }),
   smallerSizes: () => [],
@@ -44,13 +45,13 @@ export const brokerOutage: FaultPlugin = {
     let backAtMs = 0;
     const secondHalf = (): void => {
       setMode(moment, outage, 'unavailable');
-      backAtMs = performance.now();
+      backAtMs = rig.now();
       note(moment, 'no coordinator', 'The broker was back, but had no coordinator.');
     };
     await outlast(moment, outage, secondHalf, () =>
       rig.until(() => !isBackingOff(moment, outage), EXTENSION * outageMs),
     );
-    const seconds = Math.round((performance.now() - backAtMs) / 1000);
+    const seconds = Math.round((rig.now() - backAtMs) / 1000);
     rig.conversation.noteFault(
       call.instance.name,
       'healed',
@@ -61,10 +62,10 @@ export const brokerOutage: FaultPlugin = {
 };
 
 /** Whether the pauses between the instance's requests for the coordinator still grow, and it may send another. */
-function isBackingOff({ call: { instance } }: Moment, { failures }: Outage): boolean {
+function isBackingOff({ rig, call: { instance } }: Moment, { failures }: Outage): boolean {
   const times = failures.filter((each) => each.instance === instance).map(({ atMs }) => atMs);
   const gaps = times.slice(1).map((atMs, at) => atMs - times[at]!);
   const [earlier, latest] = [Math.max(0, ...gaps.slice(0, -2)), Math.max(0, ...gaps.slice(-2))];
-  const isDue = performance.now() - times.at(-1)! < NEXT_GAP_MAX * latest;
+  const isDue = rig.now() - times.at(-1)! < NEXT_GAP_MAX * latest;
   return instance.isAlive && latest > GROWTH_MIN * earlier && isDue;
 }

@@ -1,16 +1,13 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Interceptor } from '../rig/conversation.ts';
 import { awaitEffects } from '../rig/readings.ts';
+import { HANDLER_SILENCE_MS, LATENCY_MS } from '../timing.ts';
+import { stageOf } from './conditions/stage.ts';
 import { takesEffect } from './lost-response.ts';
 import type { FaultPlugin } from './plugin.ts';
 import { isWork } from './profile.ts';
 import { hold, note, requestName } from './steps.ts';
 
 const CALLERS = 12;
-/** The latency of a real network, which makes the requests of different callers overlap. */
-const LATENCY_MS = 60;
-/** Apart from the service's own work, how long a second caller may take. It may be waiting for the first one's lock. */
-const OVERTAKING_MS = 800;
 
 export const concurrent: FaultPlugin = {
   description: 'Several --send commands run at once, and their transactions commit in any order.',
@@ -29,7 +26,8 @@ export const concurrent: FaultPlugin = {
     Object.assign(second, { key: second.id });
     note(moment, 'delayed', `${requestName(moment)} was delayed, and another caller sent ${second.id}.`);
     moment.overtakeWith(second);
-    const msMax = OVERTAKING_MS + 2 * profile.workMs;
+    // The second caller may be waiting for the first one's lock.
+    const msMax = HANDLER_SILENCE_MS + 2 * profile.workMs;
     await hold(moment, () => second.isAcknowledged, msMax);
     const isComplete = second.isAcknowledged && (await awaitEffects(rig, [second], msMax)) !== null;
     note(moment, 'arrives', `The delayed request arrived${isComplete ? ` after ${second.id} had taken effect` : ''}.`);
@@ -37,7 +35,7 @@ export const concurrent: FaultPlugin = {
 
   async load(scene) {
     const { rig, feed, size, profile } = scene;
-    const delay: Interceptor = (call) => (isWork(call) ? sleep(LATENCY_MS) : 'pass');
+    const delay: Interceptor = (call) => (isWork(call) ? stageOf(scene).delay(LATENCY_MS) : 'pass');
     const messages = Array.from({ length: size }, () => feed.createIn(0));
     // Concurrent messages have no order.
     for (const message of messages) Object.assign(message, { key: message.id });

@@ -6,13 +6,11 @@
 import { DENIED } from '../brokers/kafka/faults.ts';
 import type { Interceptor } from '../rig/conversation.ts';
 import { awaitEffects } from '../rig/readings.ts';
+import { PROBE_INTERVAL_MS, REACTION_MS } from '../timing.ts';
 import { retire } from './instances.ts';
 import type { FaultPlugin, Moment } from './plugin.ts';
 import { note, requestName } from './steps.ts';
 
-/** Apart from the service's own work, how long it may take to send the request, and to carry on after the error. */
-const REACTION_MS = 1500;
-const READ_MS = 300;
 /** librdkafka rejects sends locally until its next metadata refresh, so the first new messages may fail too. */
 const ROUNDS_AFTER_PRODUCE = 3;
 const OFFSET_APIS = ['OffsetCommit', 'TxnOffsetCommit'];
@@ -66,10 +64,10 @@ async function processesRound(moment: Moment): Promise<boolean> {
   const { instance } = moment.call;
   const later = feed.createRound();
   moment.give(later);
-  const deadlineMs = performance.now() + reactionMsOf(moment);
-  while (instance.isAlive && performance.now() < deadlineMs) {
+  const deadlineMs = rig.now() + reactionMsOf(moment);
+  while (instance.isAlive && rig.now() < deadlineMs) {
     if (!later.every(({ isAcknowledged }) => isAcknowledged)) await rig.tick();
-    else if ((await awaitEffects(rig, later, READ_MS)) !== null) return true;
+    else if ((await awaitEffects(rig, later, PROBE_INTERVAL_MS)) !== null) return true;
   }
   return false;
 }

@@ -1,10 +1,8 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Interceptor } from '../rig/conversation.ts';
 import { awaitEffects } from '../rig/readings.ts';
+import { LATENCY_MS } from '../timing.ts';
+import { stageOf } from './conditions/stage.ts';
 import type { FaultPlugin } from './plugin.ts';
-
-/** Gives two copies of a message time to race in a concurrent handler. */
-const DELAY_MS = 20;
 
 export const duplicate: FaultPlugin = {
   description: 'The same message at two offsets, as after a producer retry.',
@@ -29,7 +27,8 @@ export const duplicate: FaultPlugin = {
     const first = batch[0]!;
     const { records } = first;
     const steps = records.filter(({ step }) => !step.isSetup);
-    const delay: Interceptor = ({ protocol }) => (protocol === 'kafka' ? 'pass' : sleep(DELAY_MS));
+    // Two copies of a message get time to race in a concurrent handler.
+    const delay: Interceptor = ({ protocol }) => (protocol === 'kafka' ? 'pass' : stageOf(scene).delay(LATENCY_MS));
     rig.conversation.interceptors.add(delay);
     try {
       if (fault.point === 'adjacent') {
@@ -45,7 +44,7 @@ export const duplicate: FaultPlugin = {
         scene.give([first]);
       }
       await rig.until(() => !feed.isBusy, profile.stuckMs);
-      await rig.until(() => performance.now() - rig.conversation.activeAtMs > 3 * DELAY_MS, profile.lossGraceMs);
+      await rig.until(() => rig.now() - rig.conversation.activeAtMs > 3 * LATENCY_MS, profile.lossGraceMs);
     } finally {
       rig.conversation.interceptors.delete(delay);
     }

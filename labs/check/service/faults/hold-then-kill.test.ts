@@ -5,10 +5,10 @@ import { initialProfile } from './profile.ts';
 
 const work = ['DB#1', 'DB#1+1', 'DB#1+2'].map((point) => ({ point, channel: 'DB', protocol: 'postgresql' }));
 
-function pointsFor(service: Partial<Points>, selected = ['kill-before']): string[] {
+function pointsFor(service: Partial<Points>, selected = ['hang']): string[] {
   const profile = { ...initialProfile(1000), commitsPromptly: service.hasGroup === true && !service.commitsOnTimer };
-  const search = { profile, rig: { settings: { faults: { selected } } } };
-  const spots = holdThenKill.points({ work, search, isConsumer: true, ...service } as unknown as Points);
+  const search = { profile, rig: { routine: {}, settings: { faults: { selected } } } };
+  const spots = holdThenKill.points({ work, calls: work, search, isConsumer: true, ...service } as unknown as Points);
   return spots.map(({ point, phase = holdThenKill.phase }) => `${point} ${phase}`);
 }
 
@@ -24,7 +24,7 @@ test('with auto-commit, the first request is delayed early in the search, and th
   expect(pointsFor({ hasGroup: true, commitsOnTimer: true })).toEqual(['DB#1 restart', 'DB#1+2 waiting']);
 });
 
-test('with manual commits, only the last request is delayed, unless kill-before is not selected', () => {
+test('with manual commits, only the last request is delayed, unless hang is not selected', () => {
   expect(pointsFor({ hasGroup: true })).toEqual(['DB#1+2 waiting']);
   expect(pointsFor({ hasGroup: true }, [])).toEqual(['DB#1 waiting', 'DB#1+2 waiting']);
 });

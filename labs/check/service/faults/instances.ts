@@ -1,13 +1,18 @@
 /** Starts and stops further instances of a service, for the faults that need two. */
 import type { Instance } from '../rig/instance.ts';
+import {
+  HEARTBEAT_WAIT_MS,
+  JOIN_MS_MAX,
+  REACTION_MS,
+  RETRY_MS,
+  SHORT_HOLD_MS,
+  START_MS_MAX,
+  TIMER_MS,
+} from '../timing.ts';
 import type { Moment, Scene } from './plugin.ts';
-import { COMMIT_WAIT_MS, isWork, quietMsOf, type Search } from './profile.ts';
-import { awaitExit, hold, killIfOvertaken, note, requestName, SHORT_HOLD_MS } from './steps.ts';
+import { isWork, quietMsOf, type Search } from './profile.ts';
+import { awaitExit, hold, killIfOvertaken, note, requestName } from './steps.ts';
 
-/** A member learns of a rebalance from its next heartbeat. The usual interval is 3 s. */
-export const HEARTBEAT_WAIT_MS = 3600;
-const REVOKE_WAIT_MS = 700;
-const SHARING_MS_MAX = 12_000;
 const ERROR_CHARACTERS_MAX = 200;
 
 /** Also records whether the two instances can coexist. If the second does not join, the fault was not tried. */
@@ -54,7 +59,7 @@ export async function awaitSharing({ rig, profile }: Search, service: string): P
   const isSharing = (): boolean => {
     const instances = rig.runningOf(service);
     const owners = instances.filter(({ positions }) => positions.size > 0).length;
-    const isSettled = instances.every(({ joinAtMs }) => performance.now() - (joinAtMs ?? Infinity) > HEARTBEAT_WAIT_MS);
+    const isSettled = instances.every(({ joinAtMs }) => rig.now() - (joinAtMs ?? Infinity) > HEARTBEAT_WAIT_MS);
     // With one partition, one instance stays idle.
     const hasOnePartition =
       [...rig.conversation.offsets.inputs].length > 0 &&
@@ -65,15 +70,15 @@ export async function awaitSharing({ rig, profile }: Search, service: string): P
     );
   };
   const isOver = (): boolean => rig.runningOf(service).length < 2 || profile.singleInstance.has(service);
-  await rig.until(() => isOver() || isSharing(), SHARING_MS_MAX + 2 * rig.startMs);
+  await rig.until(() => isOver() || isSharing(), JOIN_MS_MAX + 2 * rig.startMs);
   return !isOver();
 }
 
 /** Waits until an instance has done what it can. It may be blocked by a lock of the other instance. */
 export async function workOf({ rig, profile }: Search, instance: Instance): Promise<void> {
-  const isIdle = (): boolean => performance.now() - rig.conversation.activeAtMs > SHORT_HOLD_MS + quietMsOf(profile);
-  const hasHadTime = (): boolean => performance.now() - (instance.readyAtMs ?? 0) > profile.timed.workMs;
-  await rig.until(() => !instance.isReady || (isIdle() && hasHadTime()), COMMIT_WAIT_MS + 2 * profile.workMs);
+  const isIdle = (): boolean => rig.now() - rig.conversation.activeAtMs > SHORT_HOLD_MS + quietMsOf(profile);
+  const hasHadTime = (): boolean => rig.now() - (instance.readyAtMs ?? 0) > profile.timed.workMs;
+  await rig.until(() => !instance.isReady || (isIdle() && hasHadTime()), TIMER_MS + 2 * profile.workMs);
 }
 
 export async function stopGracefully(search: Search, instance: Instance, sentence: string): Promise<void> {
@@ -82,9 +87,29 @@ export async function stopGracefully(search: Search, instance: Instance, sentenc
   await awaitExit(search, instance);
 }
 
+/** Stops every instance cleanly, and starts the service again without the offsets that mqlab supplies to a new group. */
+export async function restartUnaided(search: Search, meanwhile: () => Promise<void> | void): Promise<void> {
+  const { rig } = search;
+  const { conversation } = rig;
+  const { groupStart, offsets } = conversation;
+  await Promise.all(rig.running.map((instance) => stopGracefully(search, instance, 'got SIGTERM while it was idle')));
+  await rig.until(() => rig.instances.length === 0, START_MS_MAX);
+  await meanwhile();
+  // An empty map keeps the start of the topics between services.
+  conversation.groupStart &&= new Map();
+  try {
+    await rig.supervise();
+    await rig.until(() => rig.isUp || rig.running.length < rig.settings.services.length, START_MS_MAX);
+    const lanes = (): number => rig.running.reduce((sum, { positions }) => sum + positions.size, 0);
+    await rig.until(() => lanes() >= offsets.ends.length, REACTION_MS);
+  } finally {
+    conversation.groupStart = groupStart;
+  }
+}
+
 /** If crashes are not being checked, stopping an instance must not look like one. */
 export function retiresGracefully({ rig, profile }: Search): boolean {
-  return profile.isGraceful === true || !rig.settings.faults.selected.some((kind) => kind.includes('kill'));
+  return profile.isGraceful === true || !rig.settings.faults.combined.some((kind) => kind.includes('kill'));
 }
 
 /** Stops an instance that is no longer needed. */
@@ -95,7 +120,7 @@ export async function retire(search: Search, instance: Instance, reason?: string
     instance.kill();
     return conversation.noteFault(instance.name, 'removed', `${instance.name} was killed (SIGKILL)${when}.`);
   }
-  await search.rig.until(() => conversation.isAllCommitted, COMMIT_WAIT_MS);
+  await search.rig.until(() => conversation.isAllCommitted, TIMER_MS);
   await stopGracefully(search, instance, `got SIGTERM${when}`);
 }
 
@@ -116,7 +141,7 @@ export async function duringRebalance(
   if (moment.request !== 'failing') rig.conversation.interceptors.add(stall);
   try {
     if (isHeld) note(moment, 'delayed', `${requestName(moment)} was delayed, and so were those after it.`);
-    const sinceMs = performance.now();
+    const sinceMs = rig.now();
     let second: Instance | undefined;
     let isChanged = false;
     const changed = change()
@@ -126,7 +151,7 @@ export async function duringRebalance(
     const hasNoticed = (): boolean =>
       instance.rebalanceAtMs > sinceMs || second?.isReady === true || second?.isAlive === false;
     if (await killIfOvertaken(moment, hasNoticed, HEARTBEAT_WAIT_MS)) return;
-    if (await killIfOvertaken(moment, () => false, REVOKE_WAIT_MS)) return;
+    if (await killIfOvertaken(moment, () => false, RETRY_MS)) return;
     if (second !== undefined) await workOf(moment, second);
     if (isHeld && instance.isAlive) note(moment, 'arrives', 'The delayed requests arrived.');
   } finally {

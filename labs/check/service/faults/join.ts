@@ -1,14 +1,10 @@
 import type { Instance } from '../rig/instance.ts';
+import { REACTION_MS, STEP_MS } from '../timing.ts';
 import { awaitSharing, duringRebalance, startSecond } from './instances.ts';
 import { type FaultPlugin, type Scene, TRAFFIC } from './plugin.ts';
 import { withTraffic } from './steps.ts';
 
-/** Traffic continues for this long after the rebalance. */
-export const AFTERWARD_MS = 300;
 const BUFFERED = 'buffered';
-/** A service that takes this long to start on a batch collects records. */
-const BUFFER_MS_MIN = 400;
-const DELIVERY_MS_MAX = 1500;
 
 export const join: FaultPlugin = {
   description:
@@ -17,7 +13,7 @@ export const join: FaultPlugin = {
   // A rebalance may move either partition, so it starts while both have work left.
   hitsAnyMessage: true,
   points({ hasGroup, midBatch, isFirst, search }) {
-    const isBuffering = isFirst && search.profile.bufferMs >= BUFFER_MS_MIN;
+    const isBuffering = isFirst && search.profile.bufferMs >= STEP_MS;
     return hasGroup ? [...(isBuffering ? [{ point: BUFFERED }] : []), ...midBatch, { point: TRAFFIC }] : [];
   },
   // The outcome depends on which partition moves.
@@ -36,7 +32,7 @@ function joinUnderTraffic(scene: Scene): Promise<void> {
     if (first === undefined) return scene.skip('The service was not running.');
     await joinSecond(scene, first);
     await awaitSharing(scene, service);
-    await scene.rig.wait(AFTERWARD_MS);
+    await scene.rig.wait(STEP_MS);
   });
 }
 
@@ -51,8 +47,8 @@ async function joinWhileBuffered(scene: Scene): Promise<void> {
   if (first === undefined) return scene.skip('The service was not running.');
   const fillBuffer = async (): Promise<void> => {
     scene.give(feed.create(size));
-    await rig.until(() => rig.conversation.firstDeliveryAtMs !== null, DELIVERY_MS_MAX);
-    await rig.wait(Math.min(profile.bufferMs / 4, AFTERWARD_MS));
+    await rig.until(() => rig.conversation.firstDeliveryAtMs !== null, REACTION_MS);
+    await rig.wait(Math.min(profile.bufferMs / 4, STEP_MS));
   };
   let filled: Promise<void> | undefined;
   first.beforeHeartbeat = () => {

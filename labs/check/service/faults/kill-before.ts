@@ -1,5 +1,7 @@
+import { SHORT_HOLD_MS } from '../timing.ts';
 import type { FaultPlugin } from './plugin.ts';
-import { isCommit, kill, killIfOvertaken, requestName, SHORT_HOLD_MS } from './steps.ts';
+import { handlerMsOf } from './profile.ts';
+import { isCommit, kill, killIfOvertaken, requestName } from './steps.ts';
 
 export const killBefore: FaultPlugin = {
   description: 'SIGKILL before a request reaches its destination.',
@@ -14,8 +16,8 @@ export const killBefore: FaultPlugin = {
   ],
 
   inject: (moment) => async () => {
-    const { commitsPromptly, workMs } = moment.profile;
-    const holdMs = isCommit(moment) ? 0 : SHORT_HOLD_MS + (commitsPromptly ? workMs : 0);
+    const { profile } = moment;
+    const holdMs = isCommit(moment) ? 0 : SHORT_HOLD_MS + (profile.commitsPromptly ? handlerMsOf(profile) : 0);
     if (!(await killIfOvertaken(moment, () => false, holdMs))) kill(moment, ` before ${requestName(moment)} arrived`);
   },
 

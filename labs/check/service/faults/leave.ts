@@ -1,6 +1,6 @@
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
-import { duringRebalance, HEARTBEAT_WAIT_MS, stopGracefully } from './instances.ts';
-import { AFTERWARD_MS } from './join.ts';
+import { HEARTBEAT_WAIT_MS, STEP_MS } from '../timing.ts';
+import { duringRebalance, stopGracefully } from './instances.ts';
 import { type FaultPlugin, TRAFFIC } from './plugin.ts';
 import { withTraffic } from './steps.ts';
 
@@ -30,10 +30,10 @@ export const leave: FaultPlugin = {
       const [first, second] = rig.runningOf(fault.service ?? '');
       scene.give(feed.create(size));
       if (first === undefined || second === undefined) return scene.skip('The second instance had exited.');
-      await rig.wait(AFTERWARD_MS);
+      await rig.wait(STEP_MS);
       const moved = [...second.positions.keys()];
       await stopGracefully(scene, second, LEFT);
       await rig.until(() => !first.isAlive || moved.every((name) => first.positions.has(name)), 2 * HEARTBEAT_WAIT_MS);
-      await rig.wait(AFTERWARD_MS);
+      await rig.wait(STEP_MS);
     }),
 };

@@ -6,12 +6,16 @@ import { brokerOutage } from './broker-outage.ts';
 import { concurrent } from './concurrent.ts';
 import { denied } from './denied.ts';
 import { dependencyError } from './dependency-error.ts';
+import { downtime } from './downtime.ts';
 import { duplicate } from './duplicate.ts';
 import { evict } from './evict.ts';
+import { hang } from './hang.ts';
 import { holdThenKill } from './hold-then-kill.ts';
 import { join } from './join.ts';
 import { killAfter } from './kill-after.ts';
 import { killBefore } from './kill-before.ts';
+import { lastingError } from './lasting-error.ts';
+import { latency } from './latency.ts';
 import { leaderChange } from './leader-change.ts';
 import { leave } from './leave.ts';
 import { lostResponse } from './lost-response.ts';
@@ -20,14 +24,18 @@ import { outage } from './outage.ts';
 import { pair } from './pair.ts';
 import type { FaultPlugin } from './plugin.ts';
 import { poison, tombstone } from './poison.ts';
+import { random } from './random/random.ts';
 import { retriableError } from './retriable-error.ts';
+import { serverError } from './server-error.ts';
 import { sigint, sigterm } from './shutdown.ts';
 import { slowCall } from './slow-call.ts';
+import { spread } from './spread.ts';
 import { zombie } from './zombie.ts';
 
 export const FAULTS = {
   duplicate,
   'dependency-error': dependencyError,
+  'server-error': serverError,
   'lost-response': lostResponse,
   'slow-call': slowCall,
   'retriable-error': retriableError,
@@ -35,6 +43,7 @@ export const FAULTS = {
   evict,
   backlog,
   concurrent,
+  downtime,
   'hold-then-kill': holdThenKill,
   'kill-before': killBefore,
   'kill-after': killAfter,
@@ -42,11 +51,16 @@ export const FAULTS = {
   zombie,
   sigint,
   'new-group': newGroup,
+  'lasting-error': lastingError,
   outage,
   pair,
+  hang,
+  latency,
+  spread,
   'broker-outage': brokerOutage,
   join,
   leave,
+  random,
   denied,
   aborted,
   'add-partition': addPartition,

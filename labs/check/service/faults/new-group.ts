@@ -1,10 +1,10 @@
 /** A service that returns to its committed offset after a failure has none at its first start, or once it has expired. */
+
+import { HEARTBEAT_WAIT_MS, START_MS_MAX } from '../timing.ts';
 import { dependencyError } from './dependency-error.ts';
 import { retire } from './instances.ts';
 import type { FaultPlugin } from './plugin.ts';
-import { type Search, START_MS_MAX } from './profile.ts';
-
-const ASSIGNMENT_MS_MAX = 3000;
+import type { Search } from './profile.ts';
 
 export const newGroup: FaultPlugin = {
   description: 'A request to a dependency fails before the group has committed any offset.',
@@ -38,7 +38,7 @@ export const newGroup: FaultPlugin = {
     await rig.until(() => rig.isUp || rig.running.length === 0, START_MS_MAX);
     const isAt = ({ topic, partition, offset }: (typeof ends)[number]): boolean =>
       rig.running.some(({ positions }) => positions.get(`${topic}-${partition}`) === offset);
-    await rig.until(() => ends.every(isAt), ASSIGNMENT_MS_MAX);
+    await rig.until(() => ends.every(isAt), HEARTBEAT_WAIT_MS);
   },
 
   inject(moment) {

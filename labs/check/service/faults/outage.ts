@@ -1,36 +1,12 @@
-import { KAFKA, type Outage } from '../rig/conversation.ts';
-import type { Instance } from '../rig/instance.ts';
+import type { Outage } from '../rig/conversation.ts';
+import { REACTION_MS } from '../timing.ts';
+import { beginOutage, setMode } from './conditions/stage.ts';
 import { type FaultPlugin, type Points, type Scene, type Spot, TRAFFIC } from './plugin.ts';
-import type { Search } from './profile.ts';
-import { isOvertaken, note, withTraffic } from './steps.ts';
-
-/** A service that is still at one message after this long is retrying it. */
-const RETRYING_MS = 1500;
+import { note, withTraffic } from './steps.ts';
 
 /** The first request to each dependency. */
 export function firstCalls({ calls }: Points): Spot[] {
   return calls.filter((each) => each === calls.find(({ channel }) => channel === each.channel));
-}
-
-/** Makes every request on a channel fail. The caller removes the outage from the conversation to heal it. */
-export function beginOutage(
-  search: Search,
-  channel: string,
-  mode: Outage['mode'],
-  affects: (instance: Instance) => boolean,
-): Outage {
-  const outage: Outage = { channel, mode, affects, failures: [] };
-  search.rig.conversation.outages.add(outage);
-  // A refused connection names no message, and a closed one in a pool fails a later call.
-  if (channel !== KAFKA || search.profile.points.some((each) => each.channel === 'Produce'))
-    search.rig.conversation.noteHiddenFailures();
-  setMode(search, outage, mode);
-  return outage;
-}
-
-export function setMode({ rig }: Search, outage: Outage, mode: Outage['mode']): void {
-  outage.mode = mode;
-  if (mode === 'down') for (const instance of rig.running.filter(outage.affects)) instance.disconnect(outage.channel);
 }
 
 /** Runs the two halves of an outage under steady traffic. A service that exits is restarted once, in the middle. */
@@ -103,7 +79,7 @@ export const outage: FaultPlugin = {
       if (isWanted && selected.includes(kind)) moment.propose({ ...fault, kind: 'pair', variant });
     };
     const observe = async (): Promise<void> => {
-      await rig.wait(Math.min(RETRYING_MS, rig.settings.outageMs / 3));
+      await rig.wait(Math.min(REACTION_MS, rig.settings.outageMs / 3));
       // Its backoff may be longer.
       await rig.until(() => down.failures.length >= 2 || !instance.isAlive, rig.settings.outageMs / 6);
       if (!isInMemory() || down.failures.length < 2) return;
@@ -111,7 +87,8 @@ export const outage: FaultPlugin = {
       if (instance.joinAtMs !== null && rig.conversation.traits.consumers.has(instance.service)) propose('join');
     };
     await Promise.all([observe(), outlast(moment, down, () => setMode(moment, down, 'down'))]);
-    if (isInMemory() && (message === null || isOvertaken(moment))) propose('crash', 'hold-then-kill');
+    // The rule for early acknowledgements needs a request that names its message.
+    if (isInMemory() && message === null) propose('crash', 'hold-then-kill');
     rig.conversation.noteFault(instance.name, 'healed', `${channel} was available again.`);
   },
 };

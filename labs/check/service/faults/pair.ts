@@ -1,7 +1,10 @@
 /** A second fault while a call keeps failing. An outage proposes the pairs that fit what the service did during it. */
+
+import { REACTION_MS } from '../timing.ts';
+import { beginOutage } from './conditions/stage.ts';
 import { holdThenKill } from './hold-then-kill.ts';
 import { join } from './join.ts';
-import { beginOutage, firstCalls } from './outage.ts';
+import { firstCalls } from './outage.ts';
 import type { FaultPlugin, Script } from './plugin.ts';
 import { sigterm } from './shutdown.ts';
 import { note } from './steps.ts';
@@ -12,8 +15,6 @@ export const SECOND_FAULTS: Readonly<Record<string, readonly [kind: string, plug
   join: ['join', join],
   crash: ['hold-then-kill', holdThenKill],
 };
-/** How long to wait for the service's next attempt. */
-const RETRY_WAIT_MS = 1500;
 
 export const pair: FaultPlugin = {
   description: 'A shutdown, a rebalance or a crash while a call to a dependency keeps failing.',
@@ -33,7 +34,7 @@ export const pair: FaultPlugin = {
     const outage = beginOutage(moment, channel, 'down', (each) => each === instance);
     const nextFailure = (): Promise<boolean> => {
       const { length } = outage.failures;
-      return rig.until(() => outage.failures.length > Math.max(1, length) || !instance.isAlive, RETRY_WAIT_MS);
+      return rig.until(() => outage.failures.length > Math.max(1, length) || !instance.isAlive, REACTION_MS);
     };
     let healed: Promise<void> | undefined;
     // The service must see one more failure after the second fault.

@@ -20,6 +20,7 @@ import type { Action, Call } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import type { ObservedPoint, Search } from './profile.ts';
+import type { Plan } from './random/plan.ts';
 
 export interface Scenario {
   readonly kind: string;
@@ -32,6 +33,10 @@ export interface Scenario {
   readonly service?: string;
   /** In a replay token: the search tried no crashes, so it stopped spare instances with SIGTERM. */
   readonly isGraceful?: boolean;
+  /** An instance is killed when it has acknowledged a message too early. */
+  readonly isWatched?: boolean;
+  /** For overlapping faults. */
+  readonly plan?: Plan;
 }
 
 /** The search tries the phases in this order. */
@@ -77,6 +82,8 @@ export interface Scene extends Search {
   overtakeWith(message: Message): void;
   /** Says that the fault did not happen. `isImpossible` means that trying again would not help. */
   skip(reason: string, isImpossible?: boolean): void;
+  /** The fault is in progress until this has ended. */
+  track(work: Promise<unknown>): void;
   /** Proposes a further scenario, which is tried next if this one passes. */
   propose(scenario: Scenario): void;
 }

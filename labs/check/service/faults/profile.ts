@@ -1,8 +1,10 @@
 /** What the search knows about the service's behavior. Faults choose their points and their waits from it. */
+import type { Suspicion } from '../judge/suspicions.ts';
 import type { Warning } from '../result.ts';
 import type { Call } from '../rig/conversation.ts';
 import type { Rig } from '../rig/rig.ts';
 import type { Feed } from '../sources/feed.ts';
+import { REACTION_MS } from '../timing.ts';
 
 export interface ObservedPoint extends Pick<Call, 'channel' | 'label' | 'protocol' | 'role' | 'isInTransaction'> {
   readonly point: string;
@@ -38,6 +40,10 @@ export interface Profile {
   readonly badRecords: Set<string>;
   /** What the check has noticed so far, besides violations. */
   readonly warnings: Warning[];
+  /** Those that the search has yet to confirm. */
+  readonly suspicions: Suspicion[];
+  /** The destinations that it calls after an acknowledgement, where a kill for that has been tried or is listed. */
+  readonly deferred: Set<string>;
   /** What it cannot try or judge. */
   readonly notes: string[];
   /** Why a search without a violation is inconclusive, whatever faults it tries. */
@@ -57,9 +63,8 @@ export interface Search {
   readonly profile: Profile;
 }
 
-export const START_MS_MAX = 120_000;
-/** How long to wait for an automatic commit. The default interval of common clients is at most 5 s. */
-export const COMMIT_WAIT_MS = 5800;
+export { START_MS_MAX, TIMER_MS as COMMIT_WAIT_MS } from '../timing.ts';
+
 /** The messages in a run of the search: three in each of two partitions. */
 export const FULL_SIZE = 6;
 
@@ -79,14 +84,21 @@ export function initialProfile(stuckMs: number): Profile {
     badRecords: new Set(),
     warnings: [],
     notes: [],
+    suspicions: [],
+    deferred: new Set(),
     relay: { awaited: 0, delayMs: 0, isAnonymous: false },
     limits: { outageMs: 0, backlog: 0 },
   };
 }
 
+/** The time for a batch, without the time for which the service collects records. */
+export function handlerMsOf({ workMs, bufferMs }: Profile): number {
+  return bufferMs > REACTION_MS ? Math.max(0, workMs - bufferMs) : workMs;
+}
+
 /** A pause in the service's traffic that is too long to be the time between two steps of its handler. */
-export function quietMsOf({ workMs }: Profile): number {
-  return Math.min(2000, 100 + workMs / 3);
+export function quietMsOf(profile: Profile): number {
+  return Math.min(2000, 100 + handlerMsOf(profile) / 3);
 }
 
 /** Until a backlog has measured it, the estimate includes fixed delays and is too high. */

@@ -1,6 +1,7 @@
 import { RETRIABLE_ERRORS } from '../brokers/kafka/faults.ts';
+import { SHORT_HOLD_MS } from '../timing.ts';
 import type { FaultPlugin, Moment } from './plugin.ts';
-import { hold, isCommit, note, noteFailure, requestName, SHORT_HOLD_MS } from './steps.ts';
+import { hold, isCommit, note, noteFailure, requestName } from './steps.ts';
 
 export const retriableError: FaultPlugin = {
   description: 'A commit or a Produce request gets a retriable error, at once or when later requests are in flight.',

@@ -1,10 +1,9 @@
 /** A graceful shutdown. It is judged apart from a crash: the service may finish its work after the signal. */
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
+import { HANDLER_SILENCE_MS } from '../timing.ts';
 import type { FaultPlugin } from './plugin.ts';
 import { FULL_SIZE } from './profile.ts';
 import { awaitExit, during, withTraffic } from './steps.ts';
-
-const HOLD_MS = 800;
 
 function shutdown(signal: 'SIGTERM' | 'SIGINT'): FaultPlugin {
   return {
@@ -18,7 +17,7 @@ function shutdown(signal: 'SIGTERM' | 'SIGINT'): FaultPlugin {
       const { instance } = moment.call;
       rig.conversation.noteFault(instance.name, signal, `${instance.name} got ${signal}${during(moment)}.`);
       instance.signal(signal);
-      const pending = async (): Promise<void> => void (await rig.until(() => !instance.isAlive, HOLD_MS));
+      const pending = async (): Promise<void> => void (await rig.until(() => !instance.isAlive, HANDLER_SILENCE_MS));
       // Messages that arrive during the shutdown may be fetched and left behind.
       if (request !== 'none') await (feed.source.isLog && size >= FULL_SIZE ? withTraffic(moment, pending) : pending());
       release();

@@ -1,5 +1,7 @@
+import { SHORT_HOLD_MS } from '../timing.ts';
 import type { FaultPlugin } from './plugin.ts';
-import { hold, note, requestName, SHORT_HOLD_MS } from './steps.ts';
+import { handlerMsOf } from './profile.ts';
+import { hold, note, requestName } from './steps.ts';
 
 export const slowCall: FaultPlugin = {
   description: 'One request is slow, so that others can overtake it.',
@@ -8,7 +10,7 @@ export const slowCall: FaultPlugin = {
 
   inject: (moment) => async () => {
     note(moment, 'delayed', `${requestName(moment)} was delayed.`);
-    await hold(moment, () => false, SHORT_HOLD_MS + moment.profile.workMs);
+    await hold(moment, () => false, SHORT_HOLD_MS + handlerMsOf(moment.profile));
     note(moment, 'arrives', 'The delayed request arrived.');
   },
 };

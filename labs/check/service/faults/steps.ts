@@ -5,19 +5,13 @@ import { COMMIT_APIS } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import { isMissing, readEffects } from '../rig/readings.ts';
+import { GRACE_PERIOD_MS, REACTION_MS, SHUTDOWN_MS, TRAFFIC_INTERVAL_MS } from '../timing.ts';
 import type { Moment, Scene } from './plugin.ts';
 import { messageMsOf, type Search } from './profile.ts';
 
-/** Long enough for other threads to finish their messages and commit. */
-export const SHORT_HOLD_MS = 250;
-const SHUTDOWN_MS = 8000;
-/** The default of Kubernetes. A service gets this long only while it has unfinished work. */
-const GRACE_PERIOD_MS = 30_000;
-const TRAFFIC_INTERVAL_MS = 100;
-/** The lag at which traffic pauses: this much work, but at least this many messages. */
-const TRAFFIC_LAG_MS = 3000;
+/** Traffic pauses at a lag of a few seconds of work, but of at least this many messages. */
 const TRAFFIC_LAG_MIN = 16;
-const TRAFFIC_MESSAGES_MAX = 400;
+const TRAFFIC_MESSAGES_MAX = 4000;
 /** In these protocols, a connection carries one call at a time. */
 const UNSHARED = ['http', 'postgresql', 'mysql'];
 
@@ -96,18 +90,18 @@ export async function hold({ rig, call }: Moment, isOver: () => boolean, msMax: 
 /** Waits for an instance that has been signaled, and kills it when its grace period is over. */
 export async function awaitExit({ rig }: Search, instance: Instance): Promise<void> {
   const { conversation } = rig;
-  const beganMs = performance.now();
+  const beganMs = rig.now();
   const hasWork = async (): Promise<boolean> => {
     const readings = await readEffects(rig).catch(() => null);
     const started = [...conversation.batch].filter(({ seenAtMs }) => seenAtMs < beganMs + SHUTDOWN_MS / 2);
     return readings === null || started.some((each) => isMissing(each, readings, rig));
   };
   let hasExited = await rig.until(() => !instance.isAlive, SHUTDOWN_MS);
-  while (!hasExited && performance.now() - beganMs < GRACE_PERIOD_MS && (await hasWork())) {
+  while (!hasExited && rig.now() - beganMs < GRACE_PERIOD_MS && (await hasWork())) {
     hasExited = await rig.until(() => !instance.isAlive, 1000);
   }
   if (!hasExited) instance.kill();
-  const seconds = Math.round((performance.now() - beganMs) / 1000);
+  const seconds = Math.round((rig.now() - beganMs) / 1000);
   const sentence = hasExited ? 'exited' : `was killed, because it had not exited after ${seconds} s`;
   conversation.noteFault(instance.name, hasExited ? 'stopped' : 'SIGKILL', `${instance.name} ${sentence}.`);
 }
@@ -116,13 +110,16 @@ export async function awaitExit({ rig }: Search, instance: Instance): Promise<vo
 export async function withTraffic(scene: Scene, work: () => Promise<void>): Promise<void> {
   const { feed, profile, batch } = scene;
   const { source } = feed;
-  const lagMax = Math.max(TRAFFIC_LAG_MIN, TRAFFIC_LAG_MS / messageMsOf(profile));
-  const timer = setInterval(
-    () => {
-      const lag = batch.filter((message) => !source.isDeclaredDone(message)).length;
+  const lagMax = Math.max(TRAFFIC_LAG_MIN, (2 * REACTION_MS) / messageMsOf(profile));
+  const isWaiting = (message: Message): boolean =>
+    !source.isDeclaredDone(message) && message.writes.length === 0 && message.outputAtMs === null;
+  let isOver = false;
+  const give = async (): Promise<void> => {
+    while (!(await scene.rig.until(() => isOver, (source.isLog ? 1 : 4) * TRAFFIC_INTERVAL_MS))) {
+      // A caller whose request has failed does not wait any more.
+      const lag = source.isLog ? batch.filter(isWaiting).length : 0;
       if (feed.isIdle && lag < lagMax && batch.length < TRAFFIC_MESSAGES_MAX) scene.give(feed.createRound());
-    },
-    source.isLog ? TRAFFIC_INTERVAL_MS : 4 * TRAFFIC_INTERVAL_MS,
-  );
-  await work().finally(() => clearInterval(timer));
+    }
+  };
+  await Promise.all([give(), work().finally(() => (isOver = true))]);
 }

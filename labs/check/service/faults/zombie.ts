@@ -1,6 +1,7 @@
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import type { Instance } from '../rig/instance.ts';
-import { HEARTBEAT_WAIT_MS, startSecond, workOf } from './instances.ts';
+import { HEARTBEAT_WAIT_MS } from '../timing.ts';
+import { startSecond, workOf } from './instances.ts';
 import type { FaultPlugin } from './plugin.ts';
 import { during, requestName } from './steps.ts';
 
@@ -34,7 +35,7 @@ export const zombie: FaultPlugin = {
       await instance.evict();
       // It cannot fetch while the paused instance has offsets in an open transaction.
       const isUp = ({ isReady, joinAtMs }: Instance): boolean =>
-        isReady || (joinAtMs !== null && performance.now() - joinAtMs > HEARTBEAT_WAIT_MS + rig.startMs / 2);
+        isReady || (joinAtMs !== null && rig.now() - joinAtMs > HEARTBEAT_WAIT_MS + rig.startMs / 2);
       await workOf(moment, await startSecond(moment, instance, isUp));
     } finally {
       instance.signal('SIGCONT');

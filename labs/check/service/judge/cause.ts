@@ -2,6 +2,7 @@
 
 import { blockerOf } from './blocker.ts';
 import { isAnonymous, isConflict } from './failed-calls.ts';
+import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, slotsOf } from './history.ts';
 import type { Finding } from './verdict.ts';
 
@@ -53,6 +54,7 @@ export type Cause =
   | 'repeated-call'
   | 'stale-overwrite'
   | 'overtaken-produce'
+  | 'split-key'
   | 'late-retry'
   | 'concurrent-instances'
   | 'concurrent-handler'
@@ -103,6 +105,13 @@ export interface Case {
   readonly isLasting?: boolean | undefined;
 }
 
+const BASIC_KINDS: Readonly<Record<string, string>> = {
+  'server-error': 'dependency-error',
+  'lasting-error': 'outage',
+  hang: 'dependency-error',
+  latency: 'backlog',
+  downtime: 'sigterm',
+};
 const FAILURES = [
   'dependency-error',
   'lost-response',
@@ -119,7 +128,7 @@ const SHUTDOWNS = ['sigterm', 'sigint'];
 const CRASH_LOOP_EXITS = 3;
 
 export function causeOf(given: Case): Cause {
-  const facts = factsOf(given);
+  const facts = factsOf(narrowed(given));
   switch (given.finding.kind) {
     case 'lost':
       return weakAcks(facts) ?? (given.habits.isProducer && !facts.isConsumed ? lostByProducer : lostByConsumer)(facts);
@@ -134,6 +143,20 @@ export function causeOf(given: Case): Cause {
     case 'aborted':
       return 'read-uncommitted';
   }
+}
+
+/** The faults that touched the message, each as the basic kind whose effect on a service it has. */
+function narrowed(given: Case): Case {
+  const history = focused(given.history, given.id);
+  const faults = eventsOf(history, 'fault');
+  const kinds = [...given.fault.kinds, ...faults.flatMap(({ kind }) => kind ?? [])].map((kind) =>
+    kind === 'hang' && faults.some(({ label }) => label === 'SIGKILL') ? 'hold-then-kill' : (BASIC_KINDS[kind] ?? kind),
+  );
+  const isAtProduce =
+    given.fault.isAtProduce || faults.some(({ to, ids }) => to === 'Produce' && ids?.includes(given.id));
+  // A burst explains a violation only if no fault does.
+  const isPlain = kinds.every((kind) => kind === 'backlog' || kind === 'random');
+  return { ...given, history, fault: { kinds: kinds.filter((kind) => isPlain || kind !== 'backlog'), isAtProduce } };
 }
 
 type Facts = ReturnType<typeof factsOf>;
@@ -317,6 +340,7 @@ function duplicated(facts: Facts): Cause {
 }
 
 function reordered({ has, isAtProduce, isSequence, finding }: Facts): Cause {
+  if (finding.isSplit) return 'split-key';
   if (isSequence && finding.overtakenBy === undefined && !has(['slow-call'])) return 'stale-overwrite';
   if (isAtProduce && !has(['slow-call'])) return 'overtaken-produce';
   if (has(FAILURES)) return 'late-retry';

@@ -76,6 +76,10 @@ export interface Applied {
   readonly position?: number;
   /** Order is defined only within a lane, such as a partition of the output. */
   readonly lane?: string;
+  /** For a record: its key, which is empty if it has none. */
+  readonly key?: string;
+  /** Further records of the message have the same key, but another lane. */
+  readonly isScattered?: boolean;
 }
 
 interface Named {
@@ -158,6 +162,10 @@ export type EventData =
   /** `{http}` ignored a request, because another message had used its `Idempotency-Key`. */
   | { readonly type: 'key-reused'; readonly ids: readonly string[]; readonly by: string }
   | FaultEvent
+  /** A lasting fault made one more call fail. */
+  | { readonly type: 'failed'; readonly to: string; readonly ids: readonly string[] }
+  /** The outputs of these messages went to topics whose lanes did not change meanwhile. */
+  | { readonly type: 'partitioned'; readonly ids: readonly string[] }
   | { readonly type: 'log'; readonly line: string }
   | StallEvent
   /** The most requests that `{http}` had in flight during a backlog. */

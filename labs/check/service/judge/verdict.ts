@@ -33,6 +33,8 @@ export interface Finding {
   readonly isAnonymous?: boolean;
   /** For `reordered`: the message that overtook the first of `ids`. */
   readonly overtakenBy?: string;
+  /** Their outputs are in different lanes, so a consumer can get them in either order. */
+  readonly isSplit?: boolean;
   /** For example `+10`, and `+5`. */
   readonly actual?: string | undefined;
   readonly expected?: string;
@@ -48,6 +50,7 @@ export function violationsOf(history: History, promises: Promises = {}): Finding
     ),
     ...stalls(history),
     ...abortedReads(history),
+    ...splitKeys(history, promises),
     ...(promises.ordered ? finalReadOf(history).effects.flatMap((each) => reorderings(each, history)) : []),
     ...eventsOf(history, 'concurrency')
       .filter(({ peak }) => peak < (promises.minConcurrency ?? 0))
@@ -169,6 +172,28 @@ function hasApplied(effect: EffectReading, id: string): boolean {
 function stalls(history: History): Finding[] {
   const stall = eventsOf(history, 'stall').find(({ ids }) => ids.length > 0);
   return stall === undefined ? [] : [{ kind: 'stuck', effect: null, ids: stall.ids }];
+}
+
+function splitKeys(history: History, { isSequence }: Promises): Finding[] {
+  const ids = eventsOf(history, 'partitioned').flatMap((each) => each.ids);
+  const { messages, effects } = finalReadOf(history);
+  return effects.flatMap((effect): Finding[] => {
+    const firsts = new Map<string, string>();
+    if (effect.kind !== 'keyed') return [];
+    for (const { id, key, places } of messages.filter((each) => ids.includes(each.id))) {
+      const output = effect.byId[id];
+      if (output?.key === undefined) continue;
+      // A caller has no key, so the record's key orders its messages.
+      const entity = places.length === 0 ? output.key : key;
+      const first = firsts.get(entity) ?? id;
+      firsts.set(entity, first);
+      if (effect.byId[first]!.lane !== output.lane || (isSequence && output.isScattered))
+        return [
+          { kind: 'reordered', effect: effect.name, ids: [...new Set([first, id])], overtakenBy: id, isSplit: true },
+        ];
+    }
+    return [];
+  });
 }
 
 /** Compares first effects only, because a redelivery repeats older messages after newer ones. */

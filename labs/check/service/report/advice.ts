@@ -62,7 +62,7 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
   'resumed-late': [
     'lost',
     'After the restart, the service started past the message, although no commit had passed it.',
-    'Resume from the committed offset, not from the end of the topic.',
+    'Commit each message after its work, and resume from the committed offset, not from the end of the topic.',
   ],
   'offset-reset': [
     'lost',
@@ -77,7 +77,7 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
   'poison-batch': ['keeps-failing', 'The service gave up on valid messages together with the bad record.', BAD_RECORD],
   'gave-up': [
     'keeps-failing',
-    'The outage outlasted the retries, and the service committed past the message without completing it.',
+    'The errors outlasted the retries, and the service committed past the message without completing it.',
     RETRY,
   ],
   'gave-up-interrupted': [
@@ -264,6 +264,11 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
     'order',
     'A retried Produce request was overtaken by a later one.',
     'Turn on the idempotent producer, or allow only one request in flight.',
+  ],
+  'split-key': [
+    'order',
+    'Kafka keeps order only within a partition. The output has no key or another key, or the partitioner ignores the key.',
+    "Send each record with its entity's key, and use a partitioner that hashes the key. If your topics have one partition, add --partitions 1.",
   ],
   'late-retry': [
     'order',
@@ -466,6 +471,13 @@ const ROWS: readonly Row[] = [
 
 export const ADVICE: readonly Advice[] = ROWS.map(([id, client, causes, fix]) => ({ id, client, causes, fix }));
 
-export function fixOf(cause: Cause, client: string | undefined): string {
-  return ADVICE.find((each) => each.client === client && each.causes.includes(cause))?.fix ?? RULES[cause][2];
+/** The number of attempts that a piece of advice claims. */
+const CLAIMED_ATTEMPTS: Readonly<Record<string, number>> = { 'spring-error-handler': 10 };
+
+/** @param attempts How often the service tried the message. If that contradicts the advice, the general rule applies. */
+export function fixOf(cause: Cause, client: string | undefined, attempts?: number): string {
+  const advice = ADVICE.find((each) => each.client === client && each.causes.includes(cause));
+  const claimed = advice && CLAIMED_ATTEMPTS[advice.id];
+  const isContradicted = claimed !== undefined && attempts !== undefined && attempts !== claimed;
+  return advice === undefined || isContradicted ? RULES[cause][2] : advice.fix;
 }

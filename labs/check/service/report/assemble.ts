@@ -103,6 +103,7 @@ export function resultOf(
       observed: mask(each.observed),
     })),
     unjudged: rig.accounts.rows.map((each) => ({ ...each, name: mask(each.name) })),
+    retries: [...search.policies.values()],
     faults: { tried, total },
     limits: {
       outageSeconds: secondsOf(outageMs),

@@ -2,6 +2,7 @@
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { Search } from '../faults/profile.ts';
 import { type Cause, causeOf, isTopic } from '../judge/cause.ts';
+import { attemptsOf } from '../judge/policy.ts';
 import type { Violation } from '../result.ts';
 import { nameOf } from '../rig/effect-source.ts';
 import { caseOf } from '../search/case.ts';
@@ -46,6 +47,10 @@ export function diagnose({ sighting, run, search, client }: Evidence): Diagnosis
       'Also check that --effects lists the oldest effect first.',
   ];
   // With several services, the client that was seen may be that of another one.
-  const fix = fixOf(causeId, settings.services.length === 1 ? client?.name : undefined);
+  const fix = fixOf(
+    causeId,
+    settings.services.length === 1 ? client?.name : undefined,
+    attemptsOf(sighting.history, sighting.id),
+  );
   return { cause, causeId, fix: [fix, ...remarks.filter(Boolean)].join(' '), question };
 }

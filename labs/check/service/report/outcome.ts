@@ -14,6 +14,10 @@ export function outcomeOf(sighting: Sighting): string {
   if (kind === 'slow')
     return `During the backlog, at most ${actual} requests were in flight at once. ${expected} are required.`;
   if (kind === 'aborted') return `${id} took effect in ${placeOf(effect!)}, although its transaction was aborted.`;
+  if (finding.isSplit) {
+    const which = id === overtakenBy ? `The messages of ${id}` : `${id} and ${overtakenBy}`;
+    return `${which} have the same key, but their records are in different partitions of ${effect}. A consumer can read them out of order.`;
+  }
   if (overtakenBy !== undefined)
     return `${overtakenBy} took effect before ${id}, which was sent first with the same key.`;
   if (isAmbiguous(sighting))

@@ -4,6 +4,7 @@ import { kafkaStepOf } from '../brokers/kafka/wording.ts';
 import { groupBy } from '../group-by.ts';
 import { blockerOf } from '../judge/blocker.ts';
 import { isAnonymous, isRejected } from '../judge/failed-calls.ts';
+import { focused } from '../judge/focus.ts';
 import {
   covers,
   type Event,
@@ -43,12 +44,12 @@ type Step = Event | LateResponse;
 
 /** The second argument is not used, and is accepted for programs written against release 3f08882. */
 export function storyOf(sighting: Sighting, _run?: unknown): StoryLine[] {
-  const { history } = sighting;
+  const history = focused(sighting.history, sighting.id);
   const hasGroups =
     new Set(eventsOf(history, 'acknowledged').map(({ group, source }) => `${group} ${source}`)).size >
     new Set(eventsOf(history, 'acknowledged').map(({ source }) => source)).size;
   const ended = new Set<string>();
-  const lines = withLateResponses(eventsAbout(sighting)).map((event) => {
+  const lines = withLateResponses(eventsAbout({ ...sighting, history })).map((event) => {
     const line = lineOf(event, idsOf(sighting), ended.has(event.process), hasGroups);
     if (event.type === 'fault' && ENDINGS.includes(event.label)) ended.add(event.process);
     return line;

@@ -11,6 +11,7 @@ import {
   guideUrl,
   headline,
   limitsLine,
+  retryLines,
   timeLine,
   unjudgedLines,
   violationLine,
@@ -37,6 +38,7 @@ export function summaryLines(given: ServiceResult, report: string): string[] {
       ? violations.map((each) => violationLines(result, each))
       : [[hanging(`${verdict.toUpperCase()}  `, headline(result))]]),
     tableLines(result),
+    retryLines(result).map((text) => field('Retries', text)),
     unjudgedLines(result).map(([status, text]) => hanging(status.padEnd(STATUS_WIDTH), text)),
     warnings.flatMap(({ kind, text, fix }) => [field('Warning', `${kind}: ${text}`), field('', fix)]),
     isFail || tried === '' ? [] : ['Tried', hanging('  ', tried)],

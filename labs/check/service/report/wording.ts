@@ -69,7 +69,7 @@ export function headline(given: ServiceResult): string {
 
 /** What a verdict rests on, in one line. */
 export function limitsLine({
-  limits: { outageSeconds, backlogMessages, lateSeconds },
+  limits: { outageSeconds, backlogMessages, lateSeconds, soakSeconds },
   deadLetters,
   runs,
 }: ServiceResult): string {
@@ -79,8 +79,31 @@ export function limitsLine({
     outageSeconds === 0 ? 'No outage was tried' : `Longest outage ${outageSeconds} s${scope}`,
     backlogMessages === 0 ? 'no backlog was tried' : `largest backlog ${backlogMessages} messages`,
     counted(deadLetters, 'dead letter'),
+    ...(soakSeconds === undefined ? [] : [`a soak of ${soakSeconds} s`]),
     ...(lateSeconds === 0 ? [] : [`waited ${Math.round(lateSeconds)} s for late messages`]),
   ].join(', ');
+}
+
+const DECISIONS = {
+  dropped: 'the message is dropped',
+  'dead-lettered': 'the message is dead-lettered',
+  exits: 'the service exits',
+  rejected: 'the caller gets an error',
+  acknowledged: 'the service continues, and the message is already committed',
+} as const;
+
+export function retryLines({ retries = [] }: ServiceResult): string[] {
+  return retries.map(({ target, attempts, seconds, outcome }) => {
+    const time = `${seconds < 1 ? seconds : Math.round(seconds)} s`;
+    const count = counted(attempts, 'attempt');
+    const policy =
+      outcome !== 'retrying'
+        ? `${count}${attempts === 1 ? '' : ` in ${time}`}, then ${DECISIONS[outcome]}`
+        : attempts === 1
+          ? `no second attempt within ${time}`
+          : `still retrying after ${count} in ${time}`;
+    return `When ${target} keeps failing: ${policy}.`;
+  });
 }
 
 export function effectColumns({ sequenceLength }: ServiceResult): string[] {

@@ -10,7 +10,7 @@ import { type Action, COMMIT_APIS, KAFKA, type KafkaTraits } from '../brokers/ka
 import { Offsets } from '../brokers/kafka/offsets.ts';
 import { OldRequests } from '../brokers/kafka/old-requests.ts';
 import { CLOCK, type Clock } from '../clock.ts';
-import type { Event, EventData } from '../judge/history.ts';
+import type { Event, EventData, FaultEvent } from '../judge/history.ts';
 import { isErrorLine, shortLogLine } from '../log-line.ts';
 import type { ProtocolName, Role } from '../protocols/protocol.ts';
 import { Wire } from '../stores/wire.ts';
@@ -88,6 +88,7 @@ export class Conversation {
     requestedTopics: new Set(),
     fetchedTopics: new Set(),
     producedTopics: new Set(),
+    createdTopics: new Map(),
     apis: new Set(),
     members: new Set(),
     consumers: new Set(),
@@ -104,10 +105,12 @@ export class Conversation {
   };
   readonly oldRequests = new OldRequests();
   readonly topicNames = new Map<string, string>();
-  /** The first action other than `pass` applies. Every interceptor sees every call. */
+  /** The first action other than `pass` applies, and later interceptors do not see that call. */
   readonly interceptors = new Set<Interceptor>();
   /** They see each event as it is recorded. */
   readonly observers = new Set<(event: Event) => void>();
+  /** The calls that an interceptor keeps from their destination. */
+  readonly held = new Set<Call>();
   readonly outages = new Set<Outage>();
   /** @deprecated Add to `interceptors`. */
   intercept: Interceptor = () => 'pass';
@@ -181,9 +184,9 @@ export class Conversation {
   }
 
   /** Records a fault. `text` is its sentence in the story. */
-  noteFault(process: string, label: string, text: string): void {
+  noteFault(process: string, label: string, text: string, about: Partial<FaultEvent> = {}): void {
     this.#hasFault = true;
-    this.note(process, { type: 'fault', label, text });
+    this.note(process, { ...about, type: 'fault', label, text });
   }
 
   /** Keeps the first lines after a fault, and the errors before it. */
@@ -236,8 +239,15 @@ export class Conversation {
 
   call(call: Call): Action {
     if (call.points.size === 0 || !call.instance.isAlive) return 'pass';
-    const actions = [...this.interceptors, this.intercept].map((intercept) => intercept(call));
-    return actions.find((action) => action !== 'pass') ?? 'pass';
+    for (const intercept of [...this.interceptors, this.intercept]) {
+      const action = intercept(call);
+      if (action instanceof Promise) {
+        this.held.add(call);
+        void action.then(() => this.held.delete(call));
+      }
+      if (action !== 'pass') return action;
+    }
+    return 'pass';
   }
 
   outageOf(channel: string, instance: Instance): Outage | undefined {

@@ -80,6 +80,7 @@ export class Messages implements Lens {
   private constructor(settings: Settings, input: readonly InputRecord[]) {
     this.#settings = settings;
     this.#input = input;
+    this.#number = settings.lastNumber;
     const records = input.map(({ value }) => fieldsOf(value));
     const varying = Object.keys(records[0] ?? {}).filter((field) =>
       records.some((each) => each[field] !== records[0]![field]),
@@ -94,6 +95,10 @@ export class Messages implements Lens {
       settings,
       await readInput({ file: resolve(cwd, input), key: id!, recordsMax: INPUT_RECORDS_MAX }),
     );
+  }
+
+  get lastNumber(): number | undefined {
+    return this.#number;
   }
 
   avoid(effects: readonly string[]): void {
@@ -225,7 +230,8 @@ export class Messages implements Lens {
 
   /** A record is used again with a new id of the same form. A store may know the record's own id from earlier use. */
   #idFor(own: string): string {
-    if (!this.#settings.isAutomatic && !AMBIGUOUS_ID.test(own) && !this.#isUsed(own)) return own;
+    const { isAutomatic, lastNumber } = this.#settings;
+    if (!isAutomatic && lastNumber === undefined && !AMBIGUOUS_ID.test(own) && !this.#isUsed(own)) return own;
     let id: string;
     do id = similarId(own, this.#nextNumber());
     while (this.#isUsed(id));

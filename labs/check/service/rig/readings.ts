@@ -75,7 +75,10 @@ export function appliedOf(message: Message, source: EffectSource, reading: Readi
   }
   // A caller has no key, so the record's key orders its messages.
   const lane = `${rig.conversation.offsets.inputs.size === 0 ? (first.key ?? '') : ''} ${first.partition}`;
-  return { times, actual: counted(effects.length, source.unit ?? 'line'), position: first.position, lane };
+  const { key, partition, position } = first;
+  const isScattered = effects.some((each) => each.key === key && each.partition !== partition);
+  const record = { ...(key !== undefined && { key }), ...(isScattered && { isScattered }) };
+  return { times, actual: counted(effects.length, source.unit ?? 'line'), position, lane, ...record };
 }
 
 export function finalTextOf(effects: readonly Effect[], { conversation }: Rig): string {

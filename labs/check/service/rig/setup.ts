@@ -48,7 +48,11 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly sqlite: readonly string[];
   readonly ignore: readonly string[];
   readonly deadLetterTopics: readonly string[];
-  readonly faults: { readonly named: readonly string[]; readonly selected: readonly string[] };
+  /** `combined` are the kinds that random plans and the rules may use. */
+  readonly faults: Readonly<Record<'named' | 'selected' | 'combined', readonly string[]>>;
+  readonly soakMs: number;
+  /** In a soak: the number in the last id of the round before. */
+  readonly lastNumber?: number | undefined;
   readonly timeLimitMs: number;
   readonly stuckTimeoutMs: number;
   readonly outageMs: number;

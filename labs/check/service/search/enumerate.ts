@@ -1,10 +1,17 @@
 /** Lists every scenario for the points of the baseline, in the order of the search, and says what is left out. */
+import { randomInt } from 'node:crypto';
 import { FAULTS, pluginOf } from '../faults/list.ts';
 import { PHASES, type Points, type Spot, TIMED, TRAFFIC } from '../faults/plugin.ts';
 import { isWork, type Search } from '../faults/profile.ts';
+import { durationOf } from '../faults/random/plan.ts';
 import { COMMIT_APIS } from '../rig/conversation.ts';
 import { ACKNOWLEDGED } from '../sources/source.ts';
 import type { Fault } from './fault.ts';
+import { DEFAULT_SEED, randomFaults } from './plans.ts';
+
+/** The longest plans have outages of over a minute, which outlast a session timeout. */
+const SOAK_STRETCHES = [1, 2, 4, 1, 7];
+const SEED_MAX = 1e6;
 
 export interface Enumeration {
   readonly faults: readonly Fault[];
@@ -14,7 +21,7 @@ export interface Enumeration {
 export function enumerate(search: Search): Enumeration {
   const { services, faults: chosen } = search.rig.settings;
   const byService = services.map(({ name }) => ({ service: name, points: pointsOf(search, name) }));
-  const all = byService.flatMap(({ service, points }) =>
+  const all: { fault: Fault; rank: number }[] = byService.flatMap(({ service, points }) =>
     Object.entries(FAULTS).flatMap(([kind, plugin]) =>
       plugin.points(points).map(({ point, isAtEnd, variant, phase = plugin.phase }: Spot) => ({
         fault: { kind, point, ...(isAtEnd && { isAtEnd }), ...(variant && { variant }), ...(service && { service }) },
@@ -23,6 +30,10 @@ export function enumerate(search: Search): Enumeration {
       })),
     ),
   );
+  for (const { service, points } of byService) {
+    const rank = 2 * PHASES.indexOf('waiting') + 1;
+    all.push(...randomFaults(points, service, DEFAULT_SEED).map((fault) => ({ fault, rank })));
+  }
   const kinds = [...new Set(all.map(({ fault }) => fault.kind))];
   const unselected = kinds.filter((kind) => !chosen.selected.includes(kind));
   const leftOut = new Map(
@@ -45,6 +56,23 @@ export function enumerate(search: Search): Enumeration {
       ...unreadableDependencies(search),
     ],
   };
+}
+
+/** New plans for each service in turn, until the clock reaches `untilMs`. */
+export function* soakFaults(search: Search, untilMs: number): Generator<Fault> {
+  const { rig } = search;
+  for (let isFirst = true; ; ) {
+    for (const stretch of SOAK_STRETCHES) {
+      const seed = randomInt(DEFAULT_SEED + 1, SEED_MAX);
+      const plans = rig.settings.services.flatMap(({ name }) =>
+        randomFaults(pointsOf(search, name), name, seed, stretch),
+      );
+      if (plans.length === 0 || (rig.now() > untilMs && !isFirst)) return;
+      const fault = plans[seed % plans.length]!;
+      if (stretch === SOAK_STRETCHES[0] || rig.now() + durationOf(fault.plan!) < untilMs) yield fault;
+      isFirst = false;
+    }
+  }
 }
 
 function pointsOf(search: Search, service: string): Points {

@@ -1,20 +1,22 @@
 /** Estimates how long scenarios take if the service passes them. */
 
-import { HEARTBEAT_WAIT_MS } from '../faults/instances.ts';
 import { pluginOf } from '../faults/list.ts';
-import { COMMIT_WAIT_MS, type Search } from '../faults/profile.ts';
-import { RUN_MS } from '../timing.ts';
+import type { Search } from '../faults/profile.ts';
+import { durationOf } from '../faults/random/plan.ts';
+import { HEARTBEAT_WAIT_MS, lastingMsOf, RUN_MS, TIMER_MS } from '../timing.ts';
 import type { Fault } from './fault.ts';
 
 export function secondsLeftOf(faults: readonly Fault[], { rig, profile }: Search): number {
-  const msOf = ({ kind, point }: Fault): number => {
+  const msOf = ({ kind, point, plan }: Fault): number => {
+    if (plan !== undefined) return durationOf(plan) + 2 * rig.startMs + 2 * profile.workMs;
+    if (['lasting-error', 'hang', 'latency'].includes(kind)) return lastingMsOf(rig.settings).hang + 2 * profile.workMs;
     const { phase, beforeTimer } = pluginOf(kind);
     const awaitsCommit = point.startsWith('OffsetCommit') && !profile.commitsPromptly && beforeTimer === undefined;
     const isOnTimer = kind === 'hold-then-kill' || awaitsCommit;
     const waitMs = kind.endsWith('outage')
       ? rig.settings.outageMs
       : isOnTimer
-        ? COMMIT_WAIT_MS
+        ? TIMER_MS
         : phase === 'waiting' || kind === 'backlog'
           ? HEARTBEAT_WAIT_MS
           : 0;

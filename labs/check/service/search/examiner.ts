@@ -14,6 +14,7 @@ import { isDoubtful, refute, withdraw } from './doubts.ts';
 import { type Fault, faultName } from './fault.ts';
 import { historyOf, isAbsence, promisesOf, sightingsOf } from './judge.ts';
 import { type Run, startOver, UnreadableError } from './run.ts';
+import { shrink } from './shrink.ts';
 
 export class Examiner {
   /** By kind of violation, and with `--all` by its cause too. */
@@ -174,7 +175,7 @@ export class Examiner {
     keep(first);
     let confirmed = first;
     for (const suspect of suspectsOf(first, previous)) {
-      confirmed = await confirm(search, confirmed, suspect, keep);
+      confirmed = await (suspect.plan ? shrink : confirm)(search, confirmed, suspect, keep);
       if (confirmed.reproduced > 0) break;
     }
     const isRefuted = confirmed.reproduced === 0 && isDoubtful(search, first.sighting);

@@ -43,6 +43,7 @@ export class Injection {
       skip: (reason, isImpossible = false) => {
         this.skipped ??= { reason, isImpossible };
       },
+      track: (work) => this.#track(work),
       propose: (scenario) => void this.proposals.push(scenario),
     };
     if (!isWorkload(fault.point)) rig.conversation.interceptors.add(this.#intercept);
@@ -127,7 +128,7 @@ export class Injection {
     const { rig, fault } = this.scene;
     this.#scripts++;
     // A sequence waits for the end of a fault, but a workload waits for its sequences.
-    rig.isFaultActive = !isWorkload(fault.point) || fault.point === TRAFFIC;
+    rig.isFaultActive = !isWorkload(fault.point) || fault.point === TRAFFIC || fault.plan !== undefined;
     void script
       .catch((error: unknown) => this.#fail(error))
       .finally(() => {

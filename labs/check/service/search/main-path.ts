@@ -5,11 +5,11 @@
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { isInternal } from '../brokers/kafka/bodies.ts';
-import { slotOf } from '../brokers/kafka/place.ts';
-import { stopGracefully } from '../faults/instances.ts';
+import { restartUnaided } from '../faults/instances.ts';
 import { COMMIT_WAIT_MS, type Search, START_MS_MAX } from '../faults/profile.ts';
 import { alwaysRejected, destinationOf } from '../judge/failed-calls.ts';
-import { covers, eventsOf } from '../judge/history.ts';
+import { eventsOf } from '../judge/history.ts';
+import { suspicionsOf } from '../judge/suspicions.ts';
 import { isErrorLine } from '../log-line.ts';
 import { CheckSetupError } from '../result.ts';
 import { nameOf } from '../rig/effect-source.ts';
@@ -139,15 +139,12 @@ async function missingCommit(search: Search, batch: readonly Message[]): Promise
   );
 }
 
-/** Whether the service remembers its position across a clean restart. */
+/** Whether the service starts past its messages after a clean restart. It may also skip what it has not read. */
 async function resumesPast(search: Search, batch: readonly Message[]): Promise<boolean> {
   const { rig } = search;
-  for (const instance of rig.running) await stopGracefully(search, instance, 'got SIGTERM');
-  await rig.until(() => rig.instances.length === 0, START_MS_MAX);
-  rig.conversation.beginRun();
-  await rig.supervise();
-  const places = batch.flatMap((each) => each.places.map(slotOf));
-  const resumed = (): ReturnType<typeof eventsOf<'resumed'>> => eventsOf(rig.conversation.history, 'resumed');
-  await rig.until(() => rig.isUp || rig.running.length === 0, START_MS_MAX);
-  return rig.conversation.commitAtMs !== null || resumed().some((each) => places.some((place) => covers(each, place)));
+  await restartUnaided(search, () => {});
+  const { history, commitAtMs } = rig.conversation;
+  search.profile.suspicions.push(...suspicionsOf(history));
+  const skipped = eventsOf(history, 'resumed').flatMap(({ records }) => records.map(({ id }) => id));
+  return commitAtMs !== null || batch.some(({ id }) => skipped.includes(id));
 }

@@ -11,16 +11,19 @@ import { awaitSharing, retire, startSecond } from '../faults/instances.ts';
 import { pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, isWorkload, TIMED } from '../faults/plugin.ts';
 import { FULL_SIZE, quietMsOf, type Search, START_MS_MAX } from '../faults/profile.ts';
+import { durationOf } from '../faults/random/plan.ts';
 import type { History } from '../judge/history.ts';
+import type { Suspicion } from '../judge/suspicions.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import { hasEffect, isMissing, lacksEffect, readEffects } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
-import { PROBE_INTERVAL_MS } from '../timing.ts';
+import { lastingMsOf, PROBE_INTERVAL_MS, SESSION_MS, TIMER_MS } from '../timing.ts';
 import { type Fault, faultName, isFaultless } from './fault.ts';
 import { Injection } from './injection.ts';
 import { historyOf, promisesOf, type Sighting, sightingsOf } from './judge.ts';
 import { type Patience, type Settled, Settling } from './settle.ts';
+import { Watch } from './watch.ts';
 
 /** `NODE_DEBUG=mqlab-check` prints the history of every run. */
 const debug = debuglog('mqlab-check');
@@ -32,6 +35,8 @@ export interface Run {
   readonly hasFired: boolean;
   readonly skipped?: Injection['skipped'];
   readonly proposals?: readonly Fault[];
+  /** The suspicion for which an instance was killed. */
+  readonly confirmed?: Suspicion | undefined;
   readonly batch: readonly Message[];
   readonly history: History;
   readonly sightings: readonly Sighting[];
@@ -69,18 +74,19 @@ export async function run(
   const service = fault.service ?? settings.services[0]!.name;
   if (profile.isBlocked) await recover(search);
   await plugin.prepare?.(search);
-  await arrange(search, plugin.needsPair ? service : null);
+  await arrange(search, plugin.needsPair || fault.plan?.instances === 2 ? service : null);
   const oldest = rig.runningOf(service)[0];
   const first = feed.sent.length;
   const batch = isWorkload(fault.point) ? [] : feed.create(size);
+  const watch = new Watch(search);
+  if (fault.isWatched) watch.start();
   const injection = new Injection(search, fault, batch, size);
   try {
     if (plugin.needsPair) await pairUp(injection, service);
     conversation.beginRun();
     injection.start();
     await retireFenced(search, injection, service);
-    // A client's backoff grows with the length of an outage.
-    const stuckMs = profile.stuckMs + (fault.kind.endsWith('outage') ? settings.outageMs : 0);
+    const stuckMs = profile.stuckMs + backoffMsOf(fault, rig);
     const patience = { stuckMs, ...options.patience };
     const settle = async (): Promise<Settled> =>
       readable(await new Settling(search, batch, injection, patience).wait());
@@ -89,7 +95,8 @@ export async function run(
     let settled = isProbedAtOnce ? await probe(search, injection, patience) : await settle();
     if (isProbedAtOnce && batch.some((each) => isMissing(each, settled.readings, rig, false)))
       settled = merged(settled, await settle(), rig);
-    const hasFired = fault.kind === 'none' || (injection.hasFired && injection.skipped === null);
+    const hasFired =
+      fault.kind === 'none' || watch.confirmed !== undefined || (injection.hasFired && injection.skipped === null);
     injection.end();
     plugin.finish?.(injection.scene);
 
@@ -108,8 +115,10 @@ export async function run(
     let result = judged(isProbedAtOnce && !settled.stuck.some((each) => batch.includes(each)));
     const sufferer = injection.instance ?? oldest;
     const isOpen = result.sightings.length === 0 || (settings.all === true && settled.stuck.length === 0);
-    if (isOpen && !isProbedAtOnce && (sufferer?.isAlive || !options.isFollowed)) {
-      if (!options.keepsPair) await keepOnly(search, sufferer, service);
+    // The next run also shows whether a single instance works, which saves a slow service half of its time.
+    const isWorthProbing = sufferer?.isAlive && (profile.workMs < TIMER_MS / 2 || rig.runningOf(service).length > 1);
+    if (isOpen && !isProbedAtOnce && (isWorthProbing || !options.isFollowed)) {
+      if (!options.keepsPair && fault.plan === undefined) await keepOnly(search, sufferer, service);
       const ignoresTotals = settled.readings.shortfall?.withHeld === true;
       settled = merged(settled, await probe(search, injection, { ...patience, ignoresTotals }), rig);
       result = judged(true);
@@ -121,10 +130,30 @@ export async function run(
     const isOutstanding = [...rig.totals.open].some((each) => isMissing(each, settled.readings, rig));
     if (result.sightings.length === 0 && !isOutstanding)
       rig.totals.checkpoint((each) => hasEffect(each, settled.readings, rig));
-    return { fault, size, hasFired, skipped, proposals, batch: feed.sent.slice(first), settled, ...result };
+    const { confirmed } = watch;
+    // A replay kills only if this run did.
+    const played = { ...fault, isWatched: confirmed !== undefined };
+    return {
+      fault: played,
+      confirmed,
+      size,
+      hasFired,
+      skipped,
+      proposals,
+      batch: feed.sent.slice(first),
+      settled,
+      ...result,
+    };
   } finally {
+    watch.stop();
     injection.end();
   }
+}
+
+/** A client's backoff grows with the length of a fault. */
+function backoffMsOf({ kind, plan }: Fault, { settings }: Rig): number {
+  if (plan !== undefined) return Math.max(SESSION_MS, durationOf(plan));
+  return kind === 'lasting-error' ? lastingMsOf(settings).errors : kind.endsWith('outage') ? settings.outageMs : 0;
 }
 
 function merged(earlier: Settled, later: Settled, rig: Rig): Settled {

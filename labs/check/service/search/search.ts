@@ -12,7 +12,10 @@ import { pluginOf } from '../faults/list.ts';
 import { initialProfile, type Profile, type Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { coverageOf } from '../judge/coverage.ts';
-import { CheckSetupError, type TriedFault } from '../result.ts';
+import { destinationOf } from '../judge/failed-calls.ts';
+import { policyOf } from '../judge/policy.ts';
+import { suspicionsOf } from '../judge/suspicions.ts';
+import { CheckSetupError, type RetryPolicy, type TriedFault } from '../result.ts';
 import { names } from '../rig/expectations.ts';
 import { type Rig, TimeLimitError } from '../rig/rig.ts';
 import { Feed } from '../sources/feed.ts';
@@ -21,15 +24,18 @@ import { accountForWrites, judgedNames } from './accounting.ts';
 import { baseline } from './baseline.ts';
 import { Bypasses } from './bypasses.ts';
 import type { Confirmed } from './confirm.ts';
-import { enumerate } from './enumerate.ts';
+import { enumerate, soakFaults } from './enumerate.ts';
 import { secondsLeftOf } from './estimate.ts';
 import { Examiner } from './examiner.ts';
 import { channelOf, type Fault, faultName } from './fault.ts';
-import { fullSizeOf, run, UnreadableError } from './run.ts';
+import { fullSizeOf, type Run, run, UnreadableError } from './run.ts';
 import { noteOldRequests, oldRequestProblem } from './warnings.ts';
+import { confirms } from './watch.ts';
 
 /** A point can depend on timing, so it gets a second chance. */
 const TRIES = 2;
+/** The same plan can meet the service at other moments. */
+const PLAN_REPLAYS = 3;
 const BASELINE = 'running without faults';
 /** A warning is not worth a long wait. */
 const BRIEF_EXITS_MAX = 1;
@@ -52,6 +58,9 @@ export class FaultSearch implements Search {
   faults: Attempted[] = [];
   /** Why the search ended early, or covered too little. */
   interruption: string | null = null;
+  /** By dependency. */
+  readonly policies = new Map<string, RetryPolicy>();
+  #more: Iterator<Fault> | undefined;
   #text = '';
   /** The writes under all faults but the last ones have been accounted for. */
   #hasAccounted = false;
@@ -72,8 +81,11 @@ export class FaultSearch implements Search {
     return coverageOf(this.faults).tried;
   }
 
-  /** @throws CheckSetupError if the run without faults does not work. */
-  async search(only?: Fault): Promise<void> {
+  /**
+   * @param soakMs Tries only new random plans, for this long.
+   * @throws CheckSetupError if the run without faults does not work.
+   */
+  async search(only?: Fault, soakMs?: number): Promise<void> {
     const stopReports = this.rig.clock.every(REPORT_INTERVAL_MS, () => this.#report());
     const bypasses = new Bypasses(this);
     this.profile.isGraceful = only?.isGraceful;
@@ -82,9 +94,15 @@ export class FaultSearch implements Search {
       bypasses.start();
       const first = await baseline(this);
       bypasses.endBaseline();
-      const { faults, outOfReach } = only === undefined ? enumerate(this) : { faults: [only], outOfReach: [] };
-      this.faults = faults.map(untried);
-      this.outOfReach.push(...outOfReach);
+      if (soakMs !== undefined) this.#more = soakFaults(this, this.rig.startedAtMs + soakMs);
+      else if (only !== undefined)
+        this.faults = Array.from({ length: only.plan ? PLAN_REPLAYS : 1 }, () => untried(only));
+      else {
+        const { faults, outOfReach } = enumerate(this);
+        this.faults = faults.map(untried);
+        this.outOfReach.push(...outOfReach);
+        this.#followUp(first, 0);
+      }
       if (!(await this.examiner.examineBaseline(first))) await this.#tryAll();
     } catch (error) {
       if (error instanceof UnreadableError) this.interruption = `The effects could not be read: ${error.message}`;
@@ -98,7 +116,8 @@ export class FaultSearch implements Search {
       stopReports();
       bypasses.stop();
     }
-    if (only === undefined && this.found.size === 0 && this.interruption === null) this.#checkExpectedTopics();
+    if ((only ?? soakMs) === undefined && this.found.size === 0 && this.interruption === null)
+      this.#checkExpectedTopics();
     if (!this.#hasAccounted && this.faults.length > 0) accountForWrites(this.rig);
     this.interruption = [bypasses.report(), this.interruption, this.rig.accounts.gap].filter(Boolean).join(' ') || null;
     noteOldRequests(this);
@@ -109,7 +128,7 @@ export class FaultSearch implements Search {
   async #tryAll(): Promise<void> {
     const isLast = (each?: Attempted): boolean => each !== undefined && pluginOf(each.fault.kind).phase === 'last';
     // A scenario may propose others, so the list grows.
-    for (let at = 0; at < this.faults.length; at++) {
+    for (let at = 0; at < this.faults.length || this.#listMore(); at++) {
       const attempted = this.faults[at]!;
       // The last faults can leave the service unable to finish what it holds.
       if (isLast(attempted) && !isLast(this.faults[at - 1]) && (await this.#finalRead())) return;
@@ -138,6 +157,39 @@ export class FaultSearch implements Search {
     accountForWrites(this.rig, this.#hasAccounted);
     this.#hasAccounted = true;
     return isOver;
+  }
+
+  #listMore(): boolean {
+    const next: Fault | undefined = this.#more?.next().value;
+    if (next !== undefined) this.faults.push(untried(next));
+    return next !== undefined;
+  }
+
+  /** Moves the scenarios that would confirm the suspicions of a run to position `at`. */
+  #followUp({ history, confirmed }: Run, at: number): void {
+    const { suspicions, deferred } = this.profile;
+    if (confirmed !== undefined) deferred.add(destinationOf(confirmed.call!));
+    const all = [...suspicions.splice(0), ...suspicionsOf(history)];
+    for (const suspicion of all.toReversed()) {
+      const index = this.faults.findIndex(({ fault }) => confirms(fault, suspicion));
+      if (index < at) continue;
+      this.faults.splice(at, 0, ...this.faults.splice(index, 1));
+      if (suspicion.rule === 'early-acknowledgement' && at === 0) deferred.add(destinationOf(suspicion.call!));
+    }
+  }
+
+  #notePolicy({ fault: { kind, service }, history }: Run): void {
+    if (kind !== 'lasting-error') return;
+    const policy = policyOf(history);
+    const target = [service, policy?.target].filter(Boolean).join('/');
+    if (policy !== undefined) this.policies.set(target, { ...policy, target });
+  }
+
+  /** A fault that is a kill needs no second one. */
+  #isWatched({ kind }: Fault): boolean {
+    const { settings } = this.rig;
+    const allowsCrashes = settings.faults.combined.includes('hold-then-kill') && settings.expect !== 'at-most-once';
+    return allowsCrashes && !kind.includes('kill') && pluginOf(kind).phase !== 'last';
   }
 
   /** An outage needs no point, so it is tried without one that the service did not reach again. */
@@ -189,8 +241,9 @@ export class FaultSearch implements Search {
   }
 
   /** Returns true if the search is over. */
-  async #try(attempted: Attempted, next: Fault | undefined): Promise<boolean> {
-    const { fault } = attempted;
+  async #try(attempted: Attempted, next: Fault | undefined, mayKill = true): Promise<boolean> {
+    const isWatched = mayKill && this.#isWatched(attempted.fault);
+    const fault = this.rig.settings.replay === undefined ? { ...attempted.fault, isWatched } : attempted.fault;
     const { faults: chosen, strict, replay } = this.rig.settings;
     const { warning } = pluginOf(fault.kind);
     const isWarning = warning !== undefined && !strict && replay === undefined && !chosen.named.includes(fault.kind);
@@ -208,7 +261,12 @@ export class FaultSearch implements Search {
     const isProposing = replay === undefined && (result.sightings.length === 0 || this.rig.settings.all === true);
     if (isProposing)
       this.faults.splice(this.faults.indexOf(attempted) + 1, 0, ...(result.proposals ?? []).map(untried));
-    return this.examiner.examine(result, isWarning);
+    this.#followUp(result, this.faults.indexOf(attempted) + 1);
+    this.#notePolicy(result);
+    if (await this.examiner.examine(result, isWarning)) return true;
+    // A kill that did no damage may have healed what the fault itself would have done.
+    const isCutShort = result.confirmed !== undefined && result.sightings.length === 0 && replay === undefined;
+    return isCutShort && fault.plan === undefined && this.#try(attempted, next, false);
   }
 
   #report(text = this.#text): void {

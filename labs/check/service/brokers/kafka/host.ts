@@ -55,6 +55,8 @@ export interface KafkaTraits {
   readonly requestedTopics: Set<string>;
   readonly fetchedTopics: Set<string>;
   readonly producedTopics: Set<string>;
+  /** The number of partitions that it requested for each topic that it created. */
+  readonly createdTopics: Map<string, number>;
   readonly apis: Set<string>;
   /** The services that have joined a group, and those that have fetched. */
   readonly members: Set<string>;

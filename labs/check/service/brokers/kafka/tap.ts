@@ -108,6 +108,8 @@ export class KafkaTap implements Translator {
         return this.#onApiVersions(request);
       case 'Metadata':
         return this.#onMetadata(request);
+      case 'CreateTopics':
+        return this.#onCreateTopics(request);
       case 'JoinGroup':
       case 'ConsumerGroupHeartbeat':
         return this.#onJoin(request, api === 'JoinGroup');
@@ -133,6 +135,11 @@ export class KafkaTap implements Translator {
 
   #onApiVersions({ clientSoftwareName: name, clientSoftwareVersion: version }: Body): Follower {
     if (name) this.#conversation.traits.clientNames.add(`software ${name} ${version}`);
+    return undefined;
+  }
+
+  #onCreateTopics({ topics }: { topics: { name: string; numPartitions: number }[] }): Follower {
+    for (const { name, numPartitions } of topics) this.#conversation.traits.createdTopics.set(name, numPartitions);
     return undefined;
   }
 

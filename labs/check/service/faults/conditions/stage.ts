@@ -1,0 +1,62 @@
+/** The stage of a real run. */
+import type { FaultEvent } from '../../judge/history.ts';
+import { type Call, KAFKA, type Outage } from '../../rig/conversation.ts';
+import type { Instance } from '../../rig/instance.ts';
+import type { Scene } from '../plugin.ts';
+import type { Search } from '../profile.ts';
+import type { Stage } from './condition.ts';
+
+/** @param tags Added to each event, to tell overlapping conditions apart. */
+export function stageOf(scene: Scene, tags: Pick<FaultEvent, 'kind' | 'step'> = {}): Stage {
+  const { rig, fault } = scene;
+  const { conversation } = rig;
+  const isOwn = ({ service }: Instance): boolean => service === (fault.service ?? '');
+  const aboutOf = ({ channel, points }: Call) => ({ to: channel, ids: [...points.keys()].map(({ id }) => id) });
+  return {
+    intercept(interceptor) {
+      const own: typeof interceptor = (call) => (isOwn(call.instance) ? interceptor(call) : 'pass');
+      conversation.interceptors.add(own);
+      return () => void conversation.interceptors.delete(own);
+    },
+    cutOff(channel, mode) {
+      const outage = beginOutage(scene, channel, mode, isOwn);
+      return () => {
+        conversation.outages.delete(outage);
+        if (channel === KAFKA) for (const instance of rig.running) instance.expireSilentMembers();
+      };
+    },
+    // The run reports the time limit.
+    delay: (ms) => rig.wait(ms).catch(() => {}),
+    note(subject, label, text) {
+      if (typeof subject === 'string') conversation.noteFault(subject, label, text, { ...tags, to: subject });
+      else if ('points' in subject)
+        conversation.noteFault(subject.instance.name, label, text, { ...tags, ...aboutOf(subject) });
+      else conversation.noteFault(subject.name, label, text, tags);
+    },
+    noteFailure(call) {
+      conversation.note(call.instance.name, { type: 'failed', ...aboutOf(call) });
+      // A failed Produce request can fail the sends behind it inside the client.
+      if (call.channel === 'Produce') conversation.noteHiddenFailures();
+    },
+  };
+}
+
+/** Makes every request on a channel fail. The caller removes the outage from the conversation to heal it. */
+export function beginOutage(
+  search: Search,
+  channel: string,
+  mode: Outage['mode'],
+  affects: (instance: Instance) => boolean,
+): Outage {
+  const outage: Outage = { channel, mode, affects, failures: [] };
+  search.rig.conversation.outages.add(outage);
+  if (channel === KAFKA && search.profile.points.some((each) => each.channel === 'Produce'))
+    search.rig.conversation.noteHiddenFailures();
+  setMode(search, outage, mode);
+  return outage;
+}
+
+export function setMode({ rig }: Search, outage: Outage, mode: Outage['mode']): void {
+  outage.mode = mode;
+  if (mode === 'down') for (const instance of rig.running.filter(outage.affects)) instance.disconnect(outage.channel);
+}

@@ -1,0 +1,32 @@
+import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
+import { awaitEffects } from '../rig/readings.ts';
+import { TIMER_MS } from '../timing.ts';
+import { restartUnaided } from './instances.ts';
+import type { FaultPlugin } from './plugin.ts';
+
+export const downtime: FaultPlugin = {
+  description: 'The service stops cleanly, and messages arrive before it starts again.',
+  phase: 'restart',
+  points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'idle' }] : []),
+  whyImpossible: () => platformLacks('sigterm'),
+  smallerSizes: () => [],
+
+  async load(scene) {
+    const { rig, feed, profile } = scene;
+    const { conversation } = rig;
+    const { offsets } = conversation;
+    scene.give(feed.createRound());
+    await rig.until(() => !feed.isBusy, profile.stuckMs);
+    await awaitEffects(rig, scene.batch, profile.stuckMs);
+    // A group that has run for a while has offsets, unless it never saves any.
+    const hasOffsets = (): boolean =>
+      offsets.ends.every(({ topic, partition }) => offsets.committed(topic, partition) > 0);
+    if (conversation.groupStart !== null) await rig.until(hasOffsets, profile.stuckMs);
+    await restartUnaided(scene, async () => {
+      const messages = feed.createRound();
+      scene.give(messages);
+      await rig.until(() => messages.every(({ places }) => places.length > 0), TIMER_MS);
+      conversation.noteFault('Kafka', 'downtime', 'Messages arrived while the service was down.');
+    });
+  },
+};

@@ -1,0 +1,32 @@
+/** A service needs no timeout to pass: in the end the connection closes, as it does after TCP keepalives. */
+import { eventsOf } from '../judge/history.ts';
+import { lastingMsOf } from '../timing.ts';
+import { stageOf } from './conditions/stage.ts';
+import { firstCalls } from './outage.ts';
+import type { FaultPlugin } from './plugin.ts';
+import { hold, noteFailure, requestName, withTraffic } from './steps.ts';
+
+export const hang: FaultPlugin = {
+  description: 'A request gets no response, while its partition keeps receiving messages.',
+  phase: 'waiting',
+  points: firstCalls,
+  smallerSizes: () => [],
+
+  inject: (moment) => async () => {
+    const { rig, call, feed } = moment;
+    const { history } = rig.conversation;
+    const since = history.length;
+    const { hang: shortMs, longHang: longMs } = lastingMsOf(rig.settings);
+    const hasGivenUp = (): boolean => eventsOf(history, 'fault').some(({ label }) => label === 'gives up');
+    stageOf(moment).note(call, 'delayed', `There was no response to ${requestName(moment)}.`);
+    await withTraffic(moment, async () => {
+      await hold(moment, hasGivenUp, shortMs);
+      // A thread that is not blocked by the call may stop waiting for it.
+      const isConcurrent = feed.source.isLog && eventsOf(history.slice(since), 'request').some(({ ids }) => ids[0]);
+      if (isConcurrent) await hold(moment, hasGivenUp, longMs - shortMs);
+    });
+    if (hasGivenUp() || !call.instance.isAlive) return;
+    noteFailure(moment, 'connection closed', 'The connection closed, and the request was not processed.');
+    call.abort!();
+  },
+};

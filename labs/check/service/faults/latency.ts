@@ -1,0 +1,35 @@
+import { lastingMsOf, SLOW_CALL_MS } from '../timing.ts';
+import { giveBacklog } from './backlog.ts';
+import { slow } from './conditions/calls.ts';
+import { under } from './conditions/condition.ts';
+import { stageOf } from './conditions/stage.ts';
+import type { FaultPlugin } from './plugin.ts';
+import { isWork, messageMsOf } from './profile.ts';
+
+const SIZE_MIN = 24;
+/** More than the queues inside clients and services hold, which is often 1,000. */
+const SIZE_MAX = 2500;
+
+export const latency: FaultPlugin = {
+  description: 'Every call is slow while the service drains a backlog.',
+  phase: 'waiting',
+  points: ({ work, isConsumer, search }) =>
+    isConsumer && search.feed.source.isLog && work.length > 0 ? [{ point: 'backlog' }] : [],
+  size: ({ rig, profile }) =>
+    Math.min(SIZE_MAX, Math.max(SIZE_MIN, Math.round(lastingMsOf(rig.settings).hang / 2 / messageMsOf(profile)))),
+  smallerSizes: () => [],
+
+  async load(scene) {
+    const { rig, feed, size, batch } = scene;
+    const text = `Every call took ${SLOW_CALL_MS} ms longer, during a backlog of ${size} messages.`;
+    const isOver = (): boolean =>
+      !feed.isBusy &&
+      rig.now() - rig.conversation.activeAtMs > 2 * SLOW_CALL_MS &&
+      batch.every((each) => feed.source.isDeclaredDone(each));
+    rig.conversation.noteFault(rig.latest!.name, 'slow calls', text);
+    await under({ ...stageOf(scene), note: () => {} }, slow(isWork, SLOW_CALL_MS), async () => {
+      giveBacklog(scene, size);
+      await rig.until(() => isOver() || !rig.isUp, lastingMsOf(rig.settings).hang);
+    });
+  },
+};

@@ -1,0 +1,97 @@
+/** Keeps the instances of one service running during a plan, as an orchestrator would, and has the faults on them. */
+import type { Instance } from '../../rig/instance.ts';
+import { REACTION_MS } from '../../timing.ts';
+import type { Condition, Heal, Stage } from '../conditions/condition.ts';
+import { awaitSharing, retire, startSecond } from '../instances.ts';
+import type { Scene } from '../plugin.ts';
+import { awaitExit } from '../steps.ts';
+
+export class Fleet {
+  readonly #scene: Scene;
+  readonly #service: string;
+  readonly #shutdowns = new Set<Instance>();
+  #size = 1;
+  #startAtMs = 0;
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+    this.#service = scene.fault.service ?? '';
+  }
+
+  /** Adds a second instance, if two can run together. */
+  async grow(): Promise<void> {
+    const scene = { ...this.#scene, skip: () => {} };
+    const { rig, profile } = scene;
+    const [first, second] = rig.runningOf(this.#service);
+    if (first !== undefined && second === undefined && !profile.singleInstance.has(this.#service))
+      await startSecond(scene, first, ({ joinAtMs }) => joinAtMs !== null);
+    if (await awaitSharing(scene, this.#service)) this.#size = 2;
+    else for (const older of rig.runningOf(this.#service).slice(0, -1)) await retire(scene, older);
+  }
+
+  /** Replaces an instance that has ended, with a backoff. */
+  async supervise(): Promise<void> {
+    const { rig } = this.#scene;
+    if (rig.now() < this.#startAtMs + REACTION_MS / 3) return;
+    this.#startAtMs = rig.now();
+    if (rig.instances.filter(({ service }) => service === this.#service).length < this.#size)
+      (await rig.startInstance(this.#service)).isDelayed = true;
+    await rig.supervise();
+  }
+
+  crash(choice: number): Condition {
+    return this.#on(choice, (instance, stage) => {
+      instance.kill();
+      stage.note(instance, 'SIGKILL', `${instance.name} was killed (SIGKILL).`);
+    });
+  }
+
+  /** The grace period starts when the plan has healed, because a fault can delay a shutdown for any time. */
+  shutdown(choice: number): Condition {
+    return this.#on(choice, (instance, stage) => {
+      stage.note(instance, 'SIGTERM', `${instance.name} got SIGTERM.`);
+      instance.signal('SIGTERM');
+      this.#shutdowns.add(instance);
+      instance.child.once('close', () => {
+        if (this.#shutdowns.delete(instance)) stage.note(instance, 'stopped', `${instance.name} exited.`);
+      });
+    });
+  }
+
+  async finishShutdowns(): Promise<void> {
+    const instances = [...this.#shutdowns];
+    this.#shutdowns.clear();
+    await Promise.all(instances.map((instance) => awaitExit(this.#scene, instance)));
+  }
+
+  pause(choice: number): Condition {
+    return this.#on(choice, (instance, stage) => {
+      const { conversation } = this.#scene.rig;
+      instance.signal('SIGSTOP');
+      stage.note(instance, 'paused', `${instance.name} was paused, and lost its partitions.`);
+      void instance.evict();
+      return () => {
+        // Its timeouts have expired, and its locks may have failed the calls of the other instance.
+        conversation.noteFailedCall();
+        if (!instance.isAlive) return;
+        instance.signal('SIGCONT');
+        stage.note(instance, 'resumes', `${instance.name} resumed.`);
+      };
+    });
+  }
+
+  eviction(choice: number): Condition {
+    return this.#on(choice, (instance, stage) => {
+      stage.note(instance, 'evicted', `${instance.name} was removed from the group.`);
+      void instance.evict();
+    });
+  }
+
+  #on(choice: number, start: (instance: Instance, stage: Stage) => Heal | undefined): Condition {
+    return (stage) => {
+      const ready = this.#scene.rig.runningOf(this.#service).filter((each) => each.isReady && !each.isSignaled);
+      const instance = ready[choice % ready.length];
+      return (instance && start(instance, stage)) ?? (() => {});
+    };
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * Generates plans with fast-check. One fault can heal the damage of another, as a crash does that of a stall. Each
+ * plan therefore has only some of the kinds (Groce et al., "Swarm Testing", ISSTA 2012).
+ */
+import fc from 'fast-check';
+import { CHOICES, PLAN_UNIT_MS, type Plan, STEPS_MAX, type Step, type StepKind } from './plan.ts';
+
+/** Bugs need a fault of each family more often than two of one, so a plan has some of each. */
+const FAMILIES: readonly (readonly StepKind[])[] = [
+  ['server-error', 'lasting-error', 'dependency-error', 'lost-response'],
+  ['slow-call', 'latency', 'outage'],
+  ['retriable-error', 'broker-outage', 'duplicate', 'backlog'],
+  ['kill-after', 'sigterm', 'zombie', 'evict'],
+];
+export const PLANS_PER_SEED = 3;
+const STEPS_PER_KIND = 2;
+/** In a soak, these last for most of their plan. */
+const OUTAGES: readonly StepKind[] = ['outage', 'broker-outage', 'lasting-error', 'slow-call'];
+
+export interface Bounds {
+  readonly kinds: readonly StepKind[];
+  readonly instances: number;
+  readonly planMs: number;
+  /** How long a step lasts at most, and an outage. */
+  readonly stepMsMax: number;
+  readonly outageMsMax: number;
+}
+
+/** The plans of a seed together have every kind. */
+export function plansOf(seed: number, bounds: Bounds): Plan[] {
+  const families = FAMILIES.map((family) => family.filter((kind) => bounds.kinds.includes(kind)));
+  const shuffled = families.map((family) => fc.shuffledSubarray(family, { minLength: family.length }));
+  const plans = fc.tuple(...shuffled).chain((orders) => {
+    const kindsOf = (plan: number): StepKind[] =>
+      orders.flatMap((order) => order.filter((_, at) => at % PLANS_PER_SEED === plan % order.length));
+    return fc.tuple(...Array.from({ length: PLANS_PER_SEED }, (_, plan) => planOf(kindsOf(plan), bounds)));
+  });
+  return fc.sample(plans, { seed, numRuns: 1, unbiased: true })[0]!.filter(({ steps }) => steps.length > 0);
+}
+
+function planOf(kinds: readonly StepKind[], bounds: Bounds): fc.Arbitrary<Plan> {
+  const { instances, planMs, stepMsMax, outageMsMax } = bounds;
+  const steps = kinds.flatMap((kind) => {
+    const msMax = OUTAGES.includes(kind) ? outageMsMax : stepMsMax;
+    // Each kind is in force for about half of the plan, and an outage leaves time for the others.
+    const length = kind.endsWith('outage') ? 1 : Math.max(STEPS_PER_KIND, Math.round(planMs / msMax / 2));
+    return Array.from({ length }, () => stepOf(kind, planMs, msMax));
+  });
+  return fc
+    .tuple(...steps.slice(0, STEPS_MAX))
+    .map((all) => ({ instances, steps: all.toSorted((a, b) => a.atMs - b.atMs) }));
+}
+
+function stepOf(kind: StepKind, planMs: number, msMax: number): fc.Arbitrary<Step> {
+  const time = (fromMs: number, toMs: number): fc.Arbitrary<number> =>
+    fc
+      .integer({ min: Math.ceil(fromMs / PLAN_UNIT_MS), max: Math.ceil(Math.max(fromMs, toMs) / PLAN_UNIT_MS) })
+      .map((units) => units * PLAN_UNIT_MS);
+  return time(msMax / 4, msMax).chain((forMs) =>
+    fc
+      .tuple(time(0, planMs - forMs), fc.nat(CHOICES - 1))
+      .map(([atMs, choice]): Step => ({ kind, atMs, forMs, choice })),
+  );
+}

@@ -1,0 +1,129 @@
+/** What each kind of step does, and to which services it applies. */
+import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
+import { type Call, COMMIT_APIS, KAFKA } from '../../rig/conversation.ts';
+import { REACTION_MS, SLOW_CALL_MS } from '../../timing.ts';
+import {
+  CLOSED,
+  errorsOf,
+  failing,
+  held,
+  RESPONSE_LOST,
+  type Selector,
+  slow,
+  unavailable,
+} from '../conditions/calls.ts';
+import type { Condition } from '../conditions/condition.ts';
+import { duplicate } from '../duplicate.ts';
+import type { Points, Scene } from '../plugin.ts';
+import { isWork, messageMsOf } from '../profile.ts';
+import type { Fleet } from './fleet.ts';
+import { STEP_KINDS, type Step, type StepKind } from './plan.ts';
+
+/** A step hits one call or message in this many. */
+const PERIODS = [3, 5, 7];
+const BURST_MAX = 600;
+const COPIES = 3;
+
+export function stepKindsOf({ work, calls, hasGroup, isFirst, search }: Points): StepKind[] {
+  const { settings } = search.rig;
+  const isFed = isFirst && search.feed.source.isLog;
+  const applies: Record<StepKind, boolean> = {
+    'server-error': calls.some((each) => errorsOf(each).length > 0),
+    'lasting-error': calls.length > 0,
+    'dependency-error': calls.length > 0,
+    'lost-response': work.length > 0 || hasGroup,
+    'slow-call': work.length > 0,
+    latency: work.length > 0,
+    outage: calls.length > 0,
+    'retriable-error': work.length > calls.length || hasGroup,
+    'broker-outage': true,
+    duplicate: isFed && settings.steps.length === 1 && duplicate.whyLeftOut!(search) === null,
+    backlog: isFed,
+    'kill-after': true,
+    sigterm: platformLacks('sigterm') === null,
+    zombie: hasGroup && platformLacks('pause-signals') === null,
+    evict: hasGroup,
+  };
+  return STEP_KINDS.filter((kind) => applies[kind] && settings.faults.combined.includes(kind));
+}
+
+export function conditionOf({ kind, choice }: Step, scene: Scene, fleet: Fleet): Condition {
+  const pick = <T>(all: readonly T[]): T | undefined => all[choice % all.length];
+  const own = scene.profile.points.filter(({ service }) => service === (scene.fault.service ?? ''));
+  const dependency = pick(own.filter((each) => isWork(each) && each.protocol !== 'kafka'));
+  const isCall: Selector = ({ channel }) => channel === dependency?.channel;
+  const isWrite: Selector = (call) => isWork(call) || COMMIT_APIS.includes(call.channel);
+  const period = pick(PERIODS)!;
+  switch (kind) {
+    case 'server-error':
+      return failing(someCalls(isCall, period), (call) => pick(errorsOf(call)));
+    case 'lasting-error':
+      return failing(someMessages(isCall, period), (call) => errorsOf(call)[0] ?? CLOSED);
+    case 'dependency-error':
+      return failing(someCalls(isCall, period), () => CLOSED);
+    case 'lost-response':
+      return failing(someCalls(isWrite, period), () => RESPONSE_LOST);
+    case 'retriable-error':
+      return failing(
+        (call) => call.protocol === 'kafka' && isWrite(call),
+        (call) => errorsOf(call)[0],
+      );
+    case 'slow-call':
+      return held(someCalls(isWork, period));
+    case 'latency':
+      return slow(isWrite, Math.round((2 * SLOW_CALL_MS) / period));
+    case 'outage':
+      return unavailable(dependency?.channel ?? KAFKA, 'down');
+    case 'broker-outage':
+      return unavailable(KAFKA, choice % 2 === 0 || !scene.feed.source.isLog ? 'down' : 'unavailable');
+    case 'duplicate':
+      return copies(scene);
+    case 'backlog':
+      return burst(scene);
+    case 'kill-after':
+      return fleet.crash(choice);
+    case 'sigterm':
+      return fleet.shutdown(choice);
+    case 'zombie':
+      return fleet.pause(choice);
+    case 'evict':
+      return fleet.eviction(choice);
+  }
+}
+
+function someCalls(hits: Selector, period: number): Selector {
+  let count = 0;
+  return (call) => hits(call) && count++ % period === 1;
+}
+
+/** Every call that names one of the chosen messages, or any call if none shows its message. */
+function someMessages(hits: Selector, period: number): Selector {
+  const chosen = new Map<object, boolean>();
+  const isChosen = (message: object): boolean =>
+    chosen.get(message) ?? chosen.set(message, chosen.size % period === 1).get(message)!;
+  return (call: Call) =>
+    hits(call) &&
+    [...call.points].some(([message, point]) => point.includes('#0+') || (!point.includes('+') && isChosen(message)));
+}
+
+/** With `--ordered`, a copy of a dead letter could rightly take effect after later messages, so none is copied. */
+function copies(scene: Scene): Condition {
+  const { rig, feed, batch } = scene;
+  return (stage) => {
+    const messages = batch.filter(
+      (each) => !rig.settings.ordered || (feed.source.isDeclaredDone(each) && !each.hasFailedCall),
+    );
+    scene.give(messages.slice(-COPIES));
+    if (messages.length > 0) stage.note(KAFKA, 'copies', 'The producer sent its last messages again.');
+    return () => {};
+  };
+}
+
+function burst(scene: Scene): Condition {
+  const size = Math.min(BURST_MAX, Math.ceil(REACTION_MS / messageMsOf(scene.profile)));
+  return (stage) => {
+    scene.give(scene.feed.create(size));
+    stage.note(KAFKA, 'burst', `${size} messages arrived at once.`);
+    return () => {};
+  };
+}

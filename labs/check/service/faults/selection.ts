@@ -1,0 +1,36 @@
+/** Which kinds of fault `--faults` selects. */
+import { CheckSetupError } from '../result.ts';
+import type { Settings } from '../rig/setup.ts';
+import { FAULTS, type FaultKind } from './list.ts';
+
+const KINDS = Object.keys(FAULTS) as FaultKind[];
+
+/** A service that promises nothing under a kind promises nothing under its stronger forms either. */
+const WEAKER_FORMS: Partial<Record<FaultKind, readonly FaultKind[]>> = {
+  'server-error': ['dependency-error', 'lost-response'],
+  'lasting-error': ['dependency-error', 'retriable-error', 'outage'],
+  hang: ['dependency-error', 'slow-call'],
+  latency: ['slow-call', 'backlog'],
+  downtime: ['sigterm'],
+};
+
+/** @throws CheckSetupError */
+export function selectionOf(given: string | readonly string[]): Settings['faults'] {
+  const names = [given].flat().flatMap((each) => each.split(/[\s,]+/).filter((name) => name !== ''));
+  const named = names.filter((name) => !name.startsWith('-')).flatMap(kindsOf);
+  const excluded = names.filter((name) => name.startsWith('-')).flatMap((name) => kindsOf(name.slice(1)));
+  const allowed = KINDS.filter(
+    (kind) => ![kind, ...(WEAKER_FORMS[kind] ?? [])].some((each) => excluded.includes(each)),
+  );
+  const selected = named.length > 0 ? named.filter((kind) => !excluded.includes(kind)) : allowed;
+  if (selected.length === 0) throw new CheckSetupError(`--faults ${names.join(',')} excludes every kind of fault`);
+  return { named, selected, combined: selected.every((kind) => kind === 'random') ? allowed : selected };
+}
+
+/** `kill` stands for every kind with that word in its name. */
+function kindsOf(name: string): FaultKind[] {
+  const exact = KINDS.filter((kind) => kind === name || `${kind}s` === name);
+  const found = exact.length > 0 ? exact : KINDS.filter((kind) => kind.split('-').includes(name));
+  if (found.length === 0) throw new CheckSetupError(`--faults ${name}: expected some of ${KINDS.join(', ')}`);
+  return found;
+}

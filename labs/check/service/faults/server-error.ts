@@ -1,0 +1,26 @@
+import { errorsOf } from './conditions/calls.ts';
+import type { FaultPlugin } from './plugin.ts';
+import { noteFailure, requestName } from './steps.ts';
+
+export const serverError: FaultPlugin = {
+  description: 'A dependency responds once with one of its transient errors, such as a deadlock or HTTP 429.',
+  phase: 'no restart',
+
+  /** Each request gets an error, and each error of a dependency is tried. A write gets those that are still untried. */
+  points({ calls }) {
+    const tried = new Set<string>();
+    return calls.flatMap((call) => {
+      const all = errorsOf(call).map(({ label }) => label);
+      const fresh = call.role === 'read' ? [] : all.filter((name) => !tried.has(`${call.channel} ${name}`));
+      for (const name of fresh) tried.add(`${call.channel} ${name}`);
+      return (fresh.length > 0 ? fresh : all.slice(0, 1)).map((variant) => ({ ...call, variant }));
+    });
+  },
+
+  inject(moment) {
+    const failure = errorsOf(moment.call).find(({ label }) => label === moment.fault.variant);
+    if (failure === undefined) moment.skip('The request at this point cannot get this error.');
+    else noteFailure(moment, failure.label, `${requestName(moment)} ${failure.text}.`);
+    return failure?.action ?? 'pass';
+  },
+};

@@ -1,0 +1,61 @@
+/** mqlab creates an output topic with one partition, which keeps any records in order. A real one has several. */
+import { awaitEffects, readEffects } from '../rig/readings.ts';
+import { START_MS_MAX } from '../timing.ts';
+import { retire } from './instances.ts';
+import type { FaultPlugin, Scene } from './plugin.ts';
+import type { Search } from './profile.ts';
+
+const PARTITIONS = 8;
+/** A sticky partitioner, or a hash with a random seed, chooses another partition in a new process. */
+const STARTS = 2;
+const STARTS_WITHOUT_KEY = 6;
+const BATCHES = 2;
+
+export const spread: FaultPlugin = {
+  description: `The output topic has ${PARTITIONS} partitions. The records of one key must stay in one of them.`,
+  phase: 'waiting',
+  points: ({ isFirst, search }) =>
+    isFirst && search.rig.settings.ordered && outputsOf(search).length > 0 ? [{ point: 'output' }] : [],
+  whyLeftOut: ({ rig }) => (rig.settings.partitions === 1 ? 'Left out by --partitions 1.' : null),
+  smallerSizes: () => [],
+
+  async load(scene) {
+    const { rig, feed, profile, size, batch } = scene;
+    const { cluster, conversation } = rig;
+    for (const topic of outputsOf(scene)) {
+      const count = await cluster.partitionCount(topic);
+      const wanted = conversation.traits.createdTopics.get(topic) === 1 ? 1 : Math.max(count, PARTITIONS);
+      if (wanted > count) await cluster.admin.createPartitions(cluster.nameOf(topic), wanted);
+      if (wanted > 1) conversation.noteFault('Kafka', 'partitions', `The topic ${topic} had ${wanted} partitions.`);
+    }
+    for (let starts = 0; starts < (await startsOf(scene)); starts++) {
+      for (const instance of rig.running) await retire(scene, instance);
+      await rig.until(() => rig.instances.length === 0, START_MS_MAX);
+      await rig.supervise();
+      await rig.until(() => rig.isUp || rig.running.length === 0, START_MS_MAX);
+      for (let at = 0; at < BATCHES; at++) {
+        scene.give(feed.create(size));
+        await rig.until(() => !feed.isBusy, profile.stuckMs);
+        await awaitEffects(rig, batch, profile.lossGraceMs);
+      }
+    }
+    conversation.note('mqlab', { type: 'partitioned', ids: batch.map(({ id }) => id) });
+  },
+};
+
+/** A topic between two services would give the second one new partitions, which is another fault. */
+function outputsOf({ rig }: Search): string[] {
+  const { producedTopics, fetchedTopics } = rig.conversation.traits;
+  return [...producedTopics].filter(
+    (topic) => !fetchedTopics.has(topic) && rig.sources.some(({ name }) => name === `topic ${topic}`),
+  );
+}
+
+/** Records without a key can share a partition by chance. */
+async function startsOf({ rig, batch }: Scene): Promise<number> {
+  const isByChance = [...(await readEffects(rig)).values()].some((reading) => {
+    const unkeyed = batch.flatMap((each) => reading.get(each)?.[0] ?? []).filter(({ key }) => key === '');
+    return new Set(unkeyed.map(({ partition }) => partition)).size === 1;
+  });
+  return isByChance ? STARTS_WITHOUT_KEY : STARTS;
+}

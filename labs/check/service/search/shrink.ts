@@ -1,0 +1,49 @@
+/** Repeats the violation of a plan with fewer and fewer steps, within a time budget. */
+import { retire } from '../faults/instances.ts';
+import type { Search } from '../faults/profile.ts';
+import type { Plan, Step } from '../faults/random/plan.ts';
+import { focused } from '../judge/focus.ts';
+import { eventsOf } from '../judge/history.ts';
+import { lastingMsOf, REACTION_MS } from '../timing.ts';
+import type { Confirmed } from './confirm.ts';
+import type { Fault } from './fault.ts';
+import { run, startOver } from './run.ts';
+
+/** Has the contract of `confirm`. */
+export async function shrink(
+  search: Search,
+  first: Confirmed,
+  fault: Fault,
+  onStep: (confirmed: Confirmed) => void,
+): Promise<Confirmed> {
+  const { rig, profile } = search;
+  const deadlineMs = rig.now() + 2 * lastingMsOf(rig.settings).random;
+  const plan = fault.plan!;
+  let best = first;
+  const repeats = async (steps: readonly Step[]): Promise<boolean> => {
+    // The damage may last as long as the process.
+    if (!profile.isBlocked) for (const instance of rig.running) await retire(search, instance);
+    await startOver(search);
+    const last = await run(search, { ...fault, plan: withSteps(plan, steps) }, first.run.size);
+    const sighting = last.sightings.find(({ kind }) => kind === first.sighting.kind);
+    if (sighting !== undefined) onStep((best = { run: last, sighting, reproduced: 1, attempts: 1 }));
+    return sighting !== undefined;
+  };
+  const touched = eventsOf(focused(first.sighting.history, first.sighting.id), 'fault').map(({ step }) => step);
+  let steps: readonly Step[] = plan.steps.filter((_, at) => touched.includes(at));
+  if (steps.length === 0 || !(await repeats(steps))) {
+    steps = plan.steps;
+    if (!(await repeats(steps))) return { ...first, attempts: 1 };
+  }
+  for (const kind of new Set(steps.map((each) => each.kind))) {
+    const others = steps.filter((each) => each.kind !== kind);
+    if (others.length > 0 && rig.now() < deadlineMs && (await repeats(others))) steps = others;
+  }
+  return best;
+}
+
+/** Leaves out the time before the first step, except for some traffic. */
+function withSteps({ instances }: Plan, steps: readonly Step[]): Plan {
+  const idleMs = Math.max(0, steps[0]!.atMs - REACTION_MS);
+  return { instances, steps: steps.map((each) => ({ ...each, atMs: each.atMs - idleMs })) };
+}

@@ -1,0 +1,86 @@
+/** Confirms suspicions: an early acknowledgement with a kill at that moment, and the others with the next scenario. */
+import type { Search } from '../faults/profile.ts';
+import type { CallEvent } from '../judge/failed-calls.ts';
+import { destinationOf } from '../judge/failed-calls.ts';
+import type { Event } from '../judge/history.ts';
+import { EarlyAcknowledgements, type Suspicion } from '../judge/suspicions.ts';
+import type { Call, Interceptor } from '../rig/conversation.ts';
+import { channelOf, type Fault } from './fault.ts';
+
+const CONFIRMATIONS: Readonly<Record<Suspicion['rule'], string>> = {
+  'early-acknowledgement': 'hold-then-kill',
+  'unsaved-position': 'downtime',
+  overlap: 'hang',
+  'unkeyed-output': 'spread',
+};
+
+/** Whether a scenario would turn the suspicion into damage. */
+export function confirms({ kind, point }: Fault, { rule, call }: Suspicion): boolean {
+  return kind === CONFIRMATIONS[rule] && (call === undefined || channelOf(point) === channelTo(call));
+}
+
+function channelTo(call: CallEvent): string {
+  return call.type === 'request' ? call.to : 'Produce';
+}
+
+/**
+ * Kills an instance, once in a run, when it has acknowledged a message whose request has not reached its destination.
+ * A request that is already on its way would complete, so that kill would prove nothing.
+ */
+export class Watch {
+  /** The suspicion for which it has killed. */
+  confirmed: Suspicion | undefined;
+  readonly #search: Search;
+  readonly #rule = new EarlyAcknowledgements();
+  /** Concerns the request that the proxy is about to forward. */
+  #next: Suspicion | undefined;
+
+  constructor(search: Search) {
+    this.#search = search;
+  }
+
+  start(): void {
+    const { observers, interceptors } = this.#search.rig.conversation;
+    observers.add(this.#observe);
+    interceptors.add(this.#intercept);
+  }
+
+  stop(): void {
+    const { observers, interceptors } = this.#search.rig.conversation;
+    observers.delete(this.#observe);
+    interceptors.delete(this.#intercept);
+  }
+
+  readonly #observe = (event: Event): void => {
+    const { rig, profile } = this.#search;
+    for (const suspicion of this.#rule.observe(event)) {
+      const held = [...rig.conversation.held].find((call) => concerns(call, suspicion));
+      if (held !== undefined) return this.#kill(held, suspicion);
+      if (suspicion.call === event && !profile.deferred.has(destinationOf(event))) this.#next = suspicion;
+    }
+  };
+
+  readonly #intercept: Interceptor = (call) => {
+    const suspicion = this.#next;
+    this.#next = undefined;
+    if (suspicion === undefined || !concerns(call, suspicion)) return 'pass';
+    this.#kill(call, suspicion);
+    // A held request is dropped when its instance has ended.
+    return Promise.resolve();
+  };
+
+  #kill({ instance, channel }: Call, suspicion: Suspicion): void {
+    const { id, call } = suspicion;
+    const text = `${instance.name} was killed (SIGKILL). It had acknowledged ${id}, whose request to ${destinationOf(call!)} had not arrived.`;
+    this.stop();
+    this.confirmed = suspicion;
+    instance.kill();
+    const about = { kind: 'hold-then-kill', ids: [id], to: channel };
+    this.#search.rig.conversation.noteFault(instance.name, 'SIGKILL', text, about);
+  }
+}
+
+function concerns({ instance, channel, points }: Call, { id, process, call }: Suspicion): boolean {
+  const isOwn = instance.isAlive && instance.name === process && channel === channelTo(call!);
+  return isOwn && [...points.keys()].some((message) => message.id === id);
+}

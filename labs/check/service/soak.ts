@@ -1,0 +1,74 @@
+/**
+ * Continues a check that has passed, with new seeds and longer outages.
+ *
+ * Invariant: each round has a new broker and new instances, and leaves only its result behind. Memory and the cost of
+ * reading the effects therefore do not grow with the length of the soak.
+ */
+import { CLOCK } from './clock.ts';
+import { groupBy } from './group-by.ts';
+import type { CheckProgress } from './options.ts';
+import { CheckSetupError, type ServiceResult } from './result.ts';
+import type { Settings } from './rig/setup.ts';
+import { SOAK_ROUND_MS } from './timing.ts';
+
+/** @param round Runs plans for about that long. */
+export async function soak(
+  first: ServiceResult,
+  settings: Pick<Settings, 'soakMs' | 'timeLimitMs' | 'onProgress'>,
+  round: (changes: Partial<Settings>, ms: number) => Promise<ServiceResult>,
+): Promise<ServiceResult> {
+  let result = first;
+  for (let leftMs = settings.soakMs; leftMs > 0 && result.verdict === 'pass'; ) {
+    const ms = leftMs / Math.ceil(leftMs / SOAK_ROUND_MS);
+    const endMs = CLOCK.now() + leftMs;
+    const { faults } = result;
+    const onProgress = ({ tried, total, text }: CheckProgress): void =>
+      settings.onProgress?.({
+        tried: faults.tried + tried,
+        total: faults.total + total,
+        text: `soak: ${text}`,
+        secondsLeft: Math.max(0, Math.round((endMs - CLOCK.now()) / 1000)),
+      });
+    try {
+      const next = await round({ timeLimitMs: settings.timeLimitMs + ms, onProgress }, ms);
+      result = merged(result, next);
+      leftMs -= 1000 * next.seconds;
+    } catch (error) {
+      if (!(error instanceof CheckSetupError)) throw error;
+      return { ...result, verdict: 'inconclusive', reason: `The soak could not continue. ${error.message}` };
+    }
+  }
+  return result;
+}
+
+function merged(a: ServiceResult, b: ServiceResult): ServiceResult {
+  const sum = (of: (result: ServiceResult) => number): number => Math.round(10 * (of(a) + of(b))) / 10;
+  const distinct = <T>(all: readonly T[], keyOf: (each: T) => string): T[] =>
+    [...groupBy(all, keyOf).values()].map((same) => same.at(-1)!);
+  const weaker = b.effects.filter(({ observed }) => observed !== 'exactly once');
+  return {
+    ...a,
+    verdict: b.verdict,
+    reason: b.reason,
+    violations: b.violations,
+    warnings: distinct([...a.warnings, ...b.warnings], ({ text }) => text),
+    effects: distinct([...a.effects, ...weaker], ({ name }) => name),
+    unjudged: distinct([...a.unjudged!, ...b.unjudged!], ({ name }) => name),
+    runs: [...a.runs, ...b.runs],
+    deadLetters: sum(({ deadLetters }) => deadLetters),
+    faults: { tried: sum(({ faults }) => faults.tried), total: sum(({ faults }) => faults.total) },
+    limits: {
+      ...a.limits,
+      outageSeconds: Math.max(a.limits.outageSeconds, b.limits.outageSeconds),
+      lateSeconds: Math.max(a.limits.lateSeconds, b.limits.lateSeconds),
+      soakSeconds: Math.round((a.limits.soakSeconds ?? 0) + b.seconds),
+    },
+    seconds: sum(({ seconds }) => seconds),
+    starts: sum(({ starts }) => starts),
+    time: {
+      startup: sum(({ time }) => time.startup),
+      faults: sum(({ time }) => time.faults),
+      other: sum(({ time }) => time.other),
+    },
+  };
+}
