@@ -8,6 +8,8 @@
 export const TICK_MS = 15;
 export const READ_INTERVAL_MS_MIN = 40;
 export const READ_INTERVAL_MS_MAX = 500;
+/** While the service is at work or down. */
+export const BUSY_READ_INTERVAL_MS = 2400;
 /** Between messages that test whether the service works. */
 export const PROBE_INTERVAL_MS = 300;
 export const BYPASS_INTERVAL_MS = 250;

@@ -3,8 +3,6 @@ import type { FaultPlugin } from './plugin.ts';
 export const aborted: FaultPlugin = {
   description: 'A record of a transaction that its producer aborts.',
   phase: 'last',
-  warning: 'aborted',
-  risks: ['aborted'],
   smallerSizes: () => [],
 
   points({ isFirst, search: { rig, feed } }) {

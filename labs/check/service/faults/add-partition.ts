@@ -10,7 +10,6 @@ const MESSAGES = 3;
 export const addPartition: FaultPlugin = {
   description: 'The topic gets another partition, and records arrive there before the group notices.',
   phase: 'last',
-  warning: 'add-partition',
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'topic' }] : []),
   smallerSizes: () => [],
 

@@ -18,9 +18,6 @@ const OFFSET_APIS = ['OffsetCommit', 'TxnOffsetCommit'];
 export const denied: FaultPlugin = {
   description: 'A request fails with TOPIC_AUTHORIZATION_FAILED, as after a change of ACLs.',
   phase: 'last',
-  warning: 'denied',
-  // The service may exit or be restarted, and so repeat its work.
-  risks: ['duplicated', 'reordered'],
   smallerSizes: () => [],
 
   points({ produces, midBatch, isConsumer, commitsOnTimer, hasGroup }) {

@@ -45,7 +45,7 @@ function spotsOf(work: readonly ObservedPoint[]): ObservedPoint[] {
 async function awaitMark(moment: Moment, sinceMs: number): Promise<void> {
   const { rig, profile } = moment;
   const { conversation, routine } = rig;
-  if (!routine.isDeferred || routine.shapes.size === 0) return;
+  if (!routine.isDeferred || routine.shapes.length === 0) return;
   // The write that marks the message may be followed by its COMMIT.
   const isMarked = (): boolean =>
     conversation.writeAtMs > sinceMs &&

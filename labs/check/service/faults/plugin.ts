@@ -15,7 +15,6 @@
  * Invariant: a fault does only what can happen in production, heals before it ends, and bounds every wait. A correct
  * service passes whether or not a wait ends early.
  */
-import type { ViolationKind, Warning } from '../result.ts';
 import type { Action, Call } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
@@ -105,10 +104,6 @@ export type Script = (release: () => void) => Promise<void>;
 export interface FaultPlugin {
   readonly description: string;
   readonly phase: Phase;
-  /** Its violations are warnings of this kind, unless it is named in `--faults` or the check is strict. */
-  readonly warning?: Warning['kind'];
-  /** The violations that this covers, besides a loss and a stall. */
-  readonly risks?: readonly ViolationKind[];
   points(points: Points): readonly Spot[];
   /** The workload to try in its place if the service does not reach the point again. */
   withoutPoint?(channel: string): Spot;

@@ -17,7 +17,6 @@ function giveAround(scene: Scene, label: string, what: string, valueFor: (id: st
 export const poison: FaultPlugin = {
   description: 'A record that cannot be parsed.',
   phase: 'last',
-  warning: 'poison',
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: RECORD }] : []),
   smallerSizes: () => [],
 

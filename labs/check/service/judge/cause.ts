@@ -1,10 +1,13 @@
 /** Infers the likely cause of a violation from its history. `report/` has the words for each cause. */
 
 import { blockerOf } from './blocker.ts';
+import type { Habits } from './context.ts';
 import { isAnonymous, isConflict } from './failed-calls.ts';
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, slotsOf } from './history.ts';
 import type { Finding } from './verdict.ts';
+
+export type { Habits };
 
 export type Cause =
   | 'weak-acks'
@@ -70,28 +73,6 @@ export type Cause =
   | 'late-relay'
   | 'sequential'
   | 'read-uncommitted';
-
-/** What the run without faults, and the service's requests, showed about it. */
-export interface Habits {
-  /** Messages come from `--send`. */
-  readonly isProducer: boolean;
-  readonly commitsOnTimer: boolean;
-  readonly commitsOffsetsInTransaction: boolean;
-  /** Its commits reach the last record of a partition, and never pass it. */
-  readonly commitsOneShort: boolean;
-  readonly hasDatabase: boolean;
-  /** It has a database whose requests mqlab does not see, such as SQLite. */
-  readonly hasHiddenStore?: boolean;
-  /** It reads a database for messages to publish. */
-  readonly hasRelay: boolean;
-  /** Its work passes through a proxy, so a message without a request was never started. */
-  readonly isVisible: boolean;
-  readonly isSequence: boolean;
-  readonly producer: { readonly acks: number; readonly isIdempotent: boolean } | null;
-  /** The topics that it writes without faults. */
-  readonly outputTopics: ReadonlySet<string>;
-  readonly readTopics: ReadonlySet<string>;
-}
 
 export interface Case {
   readonly finding: Finding;
@@ -173,7 +154,7 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
   const fetches = eventsOf(history, 'delivered').filter(({ records }) => records.some((each) => each.id === id));
   // With several services, the last topic that delivered the message is the one that matters.
   const lastTopic = fetches.findLast(
-    ({ source }) => message?.places.some((each) => each.source === source) || habits.outputTopics.has(source),
+    ({ source }) => message?.places.some((each) => each.source === source) || habits.outputTopics.includes(source),
   )?.source;
   const deliveries = fetches.filter(({ source }) => source === lastTopic);
   const place = deliveries[0] ? slotsOf(deliveries[0], [id])[0] : message?.places[0];
@@ -216,7 +197,8 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     hasPoison: has(['poison', 'tombstone']),
     isKeyReused: eventsOf(history, 'key-reused').some(({ ids }) => ids.includes(id)),
     isInUnreadTopic: eventsOf(history, 'published').some(
-      ({ to: topic, ids }) => ids.includes(id) && !habits.outputTopics.has(topic) && !habits.readTopics.has(topic),
+      ({ to: topic, ids }) =>
+        ids.includes(id) && !habits.outputTopics.includes(topic) && !habits.readTopics.includes(topic),
     ),
     isProduced: eventsOf(history, 'published').some(({ ids }) => ids.includes(id)),
     isOutput: eventsOf(history, 'published').some(
@@ -355,7 +337,7 @@ function stuck(facts: Facts): Cause {
   if (has(['none'])) return exits > 0 || isRedelivered || isRepeating ? 'poison' : 'hung';
   if (has(['backlog']) && (isRepeating || isRedelivered)) return 'poll-interval';
   if (facts.hasConflict && (isRepeating || isBlocked))
-    return facts.outputTopics.size > 0 ? 'retry-conflict' : 'crash-loop';
+    return facts.outputTopics.length > 0 ? 'retry-conflict' : 'crash-loop';
   if (exits >= CRASH_LOOP_EXITS || isBlocked || (has(['duplicate']) && !isRedelivered)) return 'crash-loop';
   if (has(REBALANCES)) return has(['outage']) ? 'left-paused' : 'stopped-after-rebalance';
   if (has(['backlog', 'concurrent'])) return 'hung';

@@ -3,9 +3,11 @@
  *
  * Invariants:
  * - A history is plain data, and contains no judgment. The other files of this directory are pure functions of it.
- * - It ends with a `read` event, which also covers the messages of earlier runs.
+ * - Events are only appended. The last `read` counts, and also covers the messages of earlier runs.
  */
+
 import type { Guarantee } from '../options.ts';
+import type { ScenarioEvent, ServiceState, Wait, Write } from './context.ts';
 import type { Sum } from './total.ts';
 
 export interface Lane {
@@ -37,28 +39,33 @@ export type BrokerEvent = Records &
     | { readonly type: 'acknowledged'; readonly group?: string; readonly offset?: number }
   );
 
-/**
- * Where a message was when the run ended.
- *
- * - `done`: mqlab was not waiting for it.
- * - `passed`: the service had moved past it, and had had time to finish it.
- * - `held`: an outbox or a retry topic may still have it.
- * - `open`: the service had not moved past it.
- */
-export type Progress = 'done' | 'passed' | 'held' | 'open';
-
 export interface MessageState {
   readonly id: string;
   readonly key: string;
-  readonly progress: Progress;
+  /** The input lane to which it was given. */
+  readonly lane: number;
+  /** It was given before the current run. */
+  readonly isEarlier?: boolean;
+  /** When a request or a response last concerned it. */
+  readonly seenAtMs: number;
   /** By Kafka, or with `--send` by the service. */
   readonly isAcknowledged: boolean;
   /** Its places in the input topics. */
   readonly places: readonly Slot[];
   /** The dead-letter topic in which it is committed. */
   readonly deadLetter?: string;
-  /** Every group had committed past it. */
+  /** It is in a topic in which the service has to commit it. */
+  readonly needsCommit?: boolean;
+  /** Every group had committed past it: in all such topics, and in the inputs. */
   readonly isCommitted?: boolean;
+  readonly isInputCommitted?: boolean;
+  /** The service has sent it to another topic. */
+  readonly isForwarded?: boolean;
+  readonly isInBroker?: boolean;
+  /** It is uncommitted in a topic that the service reads only after a failure. */
+  readonly isInRetryTopic?: boolean;
+  /** Left out if it has all of its effects. */
+  readonly writes?: readonly Write[];
   /** A call for it failed, or one that may have been for it. */
   readonly hasFailedCall?: boolean;
   /** The service cannot parse it. */
@@ -142,15 +149,12 @@ export interface ReadEvent {
   /** In the order in which they were given. */
   readonly messages: readonly MessageState[];
   readonly effects: readonly EffectReading[];
+  readonly service: ServiceState;
+  readonly wait?: Wait | undefined;
 }
 
-export interface StallEvent {
-  readonly type: 'stall';
-  readonly ids: readonly string[];
-  readonly idleMs: number;
-  /** They were given after the fault had ended. */
-  readonly isProbe?: boolean;
-}
+/** Its time is that at which the read began. */
+export type Read = Event & ReadEvent;
 
 export type EventData =
   | BrokerEvent
@@ -167,7 +171,9 @@ export type EventData =
   /** The outputs of these messages went to topics whose lanes did not change meanwhile. */
   | { readonly type: 'partitioned'; readonly ids: readonly string[] }
   | { readonly type: 'log'; readonly line: string }
-  | StallEvent
+  | ScenarioEvent
+  /** These effects also deviated without a fault, so what was expected of them is wrong. */
+  | { readonly type: 'withdrawn'; readonly effects: readonly string[] }
   /** The most requests that `{http}` had in flight during a backlog. */
   | { readonly type: 'concurrency'; readonly peak: number; readonly ids: readonly string[] }
   | ReadEvent;
@@ -181,8 +187,14 @@ export function eventsOf<T extends Event['type']>(history: History, type: T): (E
   return history.filter((event): event is Event & { readonly type: T } => event.type === type);
 }
 
-export function finalReadOf(history: History): ReadEvent {
-  return eventsOf(history, 'read').at(-1) ?? { type: 'read', messages: [], effects: [] };
+export function finalReadOf(history: History): Pick<ReadEvent, 'messages' | 'effects'> {
+  return eventsOf(history, 'read').at(-1) ?? { messages: [], effects: [] };
+}
+
+export function scenarioOf(history: History): ScenarioEvent {
+  const scenario = eventsOf(history, 'scenario').at(-1);
+  if (scenario === undefined) throw new Error('The history has no scenario');
+  return scenario;
 }
 
 export function slotsOf({ source, lane, records }: Records, ids: readonly string[]): Slot[] {

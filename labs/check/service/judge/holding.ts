@@ -5,31 +5,10 @@
  */
 
 import { wordsOf } from '../words.ts';
+import type { Routine, Write } from './context.ts';
 import { covers, type History, type Slot, slotsOf } from './history.ts';
 
-/** A write that a dependency has committed. */
-export interface Write {
-  readonly channel: string;
-  /** The statement without its values. */
-  readonly shape: string;
-  readonly targets: readonly string[];
-  readonly isDelete: boolean;
-  readonly atMs: number;
-}
-
-/** How the service handled a message without faults. */
-export interface Routine {
-  readonly shapes: ReadonlySet<string>;
-  readonly writeCount: number;
-  /** It writes one table or key twice, as when it claims a row and later marks it as done. */
-  readonly isTwoPhase: boolean;
-  /** It does its work after it has committed or acknowledged the message. */
-  readonly isDeferred: boolean;
-  /** Its last step is to send the message to Kafka or over HTTP. */
-  readonly endsInOutput: boolean;
-  /** The write by which it lets go of a message, such as marking an outbox row as sent. */
-  readonly closing: string | null;
-}
+export type { Routine, Write };
 
 export const NO_ROUTINE: Routine = routineOf([], null, false);
 
@@ -59,7 +38,7 @@ export function routineOf(writes: readonly Write[], outputAtMs: number | null, i
   const last = rewrites.at(-1);
   const isClosing = last !== undefined && (last.isDelete || (outputAtMs !== null && last.atMs > outputAtMs));
   return {
-    shapes: new Set(writes.map(({ shape }) => shape)),
+    shapes: [...new Set(writes.map(({ shape }) => shape))],
     writeCount: writes.length,
     isTwoPhase: last !== undefined,
     isDeferred,
@@ -95,7 +74,7 @@ export function mayBeHeld(evidence: Evidence, routine: Routine): boolean {
   // A database that is not proxied can be an outbox too.
   if (writes.length === 0) return isPartlyApplied && routine.isDeferred;
   // A write that is not routine may have put the message aside for a retry.
-  if (writes.some(({ shape }) => !routine.shapes.has(shape))) return true;
+  if (writes.some(({ shape }) => !routine.shapes.includes(shape))) return true;
   if (writes.at(-1)!.shape === routine.closing) return false;
   // The steps of a sequence write one row again and again. More writes than usual mean that steps were repeated.
   const isRepeated = isSequence === true && writes.length > routine.writeCount && !hasLease(writes);

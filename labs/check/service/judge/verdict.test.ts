@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { coverageOf, guaranteesOf } from './coverage.ts';
 import type { EffectReading, MessageState } from './history.ts';
 import { mayBeHeld, routineOf, type Write, worksAfterCommit } from './holding.ts';
-import { history, keyed, message, total } from './test/histories.ts';
+import { history, keyed, message, stallAt, total } from './test/histories.ts';
 import { deviationsOf, type Promises, violationsOf } from './verdict.ts';
 
 const verdict = (messages: MessageState[], effects: EffectReading[], promises?: Promises) =>
@@ -50,7 +50,7 @@ describe('violationsOf() for side effects that contain the message id', () => {
 
   test('a message lost in the fault-free baseline run is a violation even under at-most-once', () => {
     const effects = [keyed({}, { guarantee: 'at-most-once' })];
-    expect(verdict([message('m1', passed)], effects, { isBaseline: true })).toEqual(['lost m1']);
+    expect(verdict([message('m1', { isCommitted: true })], effects, { isBaseline: true })).toEqual(['lost m1']);
   });
 
   test('an unacknowledged message may have no side effects, but counts as lost if it has only some of them', () => {
@@ -138,7 +138,7 @@ describe('order', () => {
 });
 
 test('violationsOf() lists a stuck consumer before a duplicate', () => {
-  const stalled = history([{ type: 'stall', ids: ['m2'], idleMs: 20_000 }], [message('m1')], [keyed({ m1: 2 })]);
+  const stalled = history([stallAt('m2')], [message('m1')], [keyed({ m1: 2 })]);
   expect(violationsOf(stalled).map(({ kind }) => kind)).toEqual(['stuck', 'duplicated']);
 });
 

@@ -6,24 +6,19 @@
  * - A dead letter excuses a missing effect only if a call for that message failed or the record was poison.
  * - A message without an acknowledgement must have all of its effects or none. An aborted one must have none.
  */
+
 import type { ViolationKind } from '../result.ts';
 import { MISSING } from '../stores/effect.ts';
+import type { Promises } from './context.ts';
 import { type EffectReading, eventsOf, finalReadOf, type History, type MessageState } from './history.ts';
+import { type JudgedMessage, progressOf, unfinishedOf } from './progress.ts';
+import { TOLERANCE } from './tally.ts';
 import { deviationOf } from './total.ts';
 
-/** Sums of decimals are not exact. */
-const TOLERANCE = 1e-6;
+export type { Promises };
+
 /** Most severe first. */
 const KINDS: readonly ViolationKind[] = ['lost', 'stuck', 'aborted', 'duplicated', 'reordered', 'slow'];
-
-export interface Promises {
-  readonly ordered?: boolean | undefined;
-  readonly minConcurrency?: number | undefined;
-  /** No fault was injected, so even `at-most-once` allows no loss. */
-  readonly isBaseline?: boolean;
-  /** Each id stands for a sequence of messages. */
-  readonly isSequence?: boolean | undefined;
-}
 
 export interface Finding {
   readonly kind: ViolationKind;
@@ -59,12 +54,15 @@ export function violationsOf(history: History, promises: Promises = {}): Finding
         return { kind: 'slow', effect: null, ids: ids.slice(0, 1), actual: String(peak), expected };
       }),
   ];
-  return findings.toSorted((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));
+  const withdrawn = eventsOf(history, 'withdrawn').flatMap(({ effects }) => effects);
+  return findings
+    .filter(({ effect }) => effect === null || !withdrawn.includes(effect))
+    .toSorted((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));
 }
 
 /** Every difference from exactly once, including those that the effect's guarantee allows. */
 export function deviationsOf(history: History, promises: Promises = {}): Finding[] {
-  const { messages, effects } = finalReadOf(history);
+  const [messages, { effects }] = [progressOf(history), finalReadOf(history)];
   const byId = effects.filter((each) => each.kind !== 'total');
   const timesOf = ({ id }: MessageState): number[] => byId.map((each) => each.byId[id]?.times ?? 0);
   const isDue = (message: MessageState): boolean =>
@@ -87,13 +85,13 @@ function isForbidden({ kind, effect }: Finding, history: History): boolean {
   return guarantee !== (kind === 'duplicated' ? 'at-least-once' : kind === 'lost' ? 'at-most-once' : null);
 }
 
-function findingOf(kind: ViolationKind, effect: ByIdReading, messages: readonly MessageState[]): Finding[] {
+function findingOf(kind: ViolationKind, effect: ByIdReading, messages: readonly JudgedMessage[]): Finding[] {
   const ids = messages.map(({ id }) => id);
   const { name, perMessage: expected, byId } = effect;
   return ids.length === 0 ? [] : [{ kind, effect: name, ids, actual: byId[ids[0]!]?.actual, expected }];
 }
 
-function wrongCounts(effect: ByIdReading, all: readonly MessageState[], due: readonly MessageState[]): Finding[] {
+function wrongCounts(effect: ByIdReading, all: readonly JudgedMessage[], due: readonly JudgedMessage[]): Finding[] {
   const timesOf = ({ id }: MessageState): number => effect.byId[id]?.times ?? 0;
   const lost = due.filter((each) => each.progress === 'passed' && timesOf(each) < 1 - TOLERANCE);
   const duplicated = all.filter((each) => timesOf(each) > 1 + TOLERANCE);
@@ -103,7 +101,7 @@ function wrongCounts(effect: ByIdReading, all: readonly MessageState[], due: rea
 /** In a sequence, a wrong final value is older state that overwrote newer state, or an update that was lost. */
 function wrongValues(
   effect: ByIdReading,
-  due: readonly MessageState[],
+  due: readonly JudgedMessage[],
   { isSequence }: Promises,
   history: History,
 ): Finding[] {
@@ -131,7 +129,7 @@ function wrongValues(
 }
 
 /** A message that is not due, or not finished, may or may not be counted. */
-function wrongTotal(effect: EffectReading & { kind: 'total' }, due: readonly MessageState[]): Finding[] {
+function wrongTotal(effect: EffectReading & { kind: 'total' }, due: readonly JudgedMessage[]): Finding[] {
   const { name, amounts, actual } = effect;
   const counted = due.filter(({ id }) => Object.hasOwn(amounts, id));
   const required = counted.filter(({ progress }) => progress === 'done' || progress === 'passed');
@@ -170,8 +168,8 @@ function hasApplied(effect: EffectReading, id: string): boolean {
 }
 
 function stalls(history: History): Finding[] {
-  const stall = eventsOf(history, 'stall').find(({ ids }) => ids.length > 0);
-  return stall === undefined ? [] : [{ kind: 'stuck', effect: null, ids: stall.ids }];
+  const ids = [...unfinishedOf(history).stuck.keys()];
+  return ids.length === 0 ? [] : [{ kind: 'stuck', effect: null, ids }];
 }
 
 function splitKeys(history: History, { isSequence }: Promises): Finding[] {

@@ -6,12 +6,12 @@ import { retiresGracefully } from '../faults/instances.ts';
 import { pluginOf } from '../faults/list.ts';
 import { messageMsOf } from '../faults/profile.ts';
 import { coverageOf, guaranteesOf } from '../judge/coverage.ts';
+import { isAmbiguous, warningKindOf } from '../judge/sightings.ts';
 import type { ServiceResult, Violation, Warning } from '../result.ts';
 import { nameOf, perMessageOf } from '../rig/effect-source.ts';
 import { guaranteeOf } from '../rig/expectations.ts';
 import type { Confirmed } from '../search/confirm.ts';
 import { type Fault, faultName } from '../search/fault.ts';
-import { isAmbiguous } from '../search/judge.ts';
 import type { FaultSearch } from '../search/search.ts';
 import { clientOf } from './clients.ts';
 import { diagnose } from './diagnosis.ts';
@@ -52,8 +52,8 @@ export function resultOf(
   const violations = confirmed.map(violationOf);
   const warned = examiner.warned.map((each): Warning => {
     const { story, fix, replay } = violationOf(each);
-    const { warning, description } = pluginOf(each.run.fault.kind);
-    return { kind: warning!, text: `${description} ${story.at(-1)!.text}`, fix, replay };
+    const { description } = pluginOf(each.run.fault.kind);
+    return { kind: warningKindOf(each.run.fault.kind)!, text: `${description} ${story.at(-1)!.text}`, fix, replay };
   });
   const effects = [
     ...rig.sources.map((each) => ({

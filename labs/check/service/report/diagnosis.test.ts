@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { causeOf, type Habits } from '../judge/cause.ts';
 import type { EventData } from '../judge/history.ts';
-import { history, keyed, message, total } from '../judge/test/histories.ts';
-import { sightingsOf } from '../search/judge.ts';
+import { sightingsOf } from '../judge/sightings.ts';
+import { history, keyed, message, stallAt, total } from '../judge/test/histories.ts';
 import { RULES } from './advice.ts';
 import { clientOf } from './clients.ts';
 import { storyOf } from './story.ts';
@@ -17,8 +17,8 @@ const HABITS: Habits = {
   isVisible: true,
   isSequence: false,
   producer: null,
-  outputTopics: new Set(['out']),
-  readTopics: new Set(['orders']),
+  outputTopics: ['out'],
+  readTopics: ['orders'],
 };
 const at = { source: 'orders', lane: 'orders-0' };
 const before = (length: number) => ({
@@ -181,7 +181,7 @@ test.for([
 ] as const)(
   'a stuck service is diagnosed as "%s" from its event history under the fault %s',
   ([cause, kinds, events, habits]) => {
-    const stall = { type: 'stall', ids: ['m1'], idleMs: 20_000, isProbe: true } as const;
+    const stall = stallAt('m1');
     const result = diagnosed(kinds, [...events, stall], 1, habits);
     expect(result.cause).toBe(cause);
     if (cause === 'hung') expect(result.story.at(-1)!.text).toBe('The service made no progress on m1 for 20 s.');
@@ -246,7 +246,7 @@ test.for(['confluent-kafka-javascript 1.2.0', 'librdkafka 2.8.0'])(
 );
 
 test('a stall behind a redelivery that keeps failing is told with that message', () => {
-  const stall = { type: 'stall', ids: ['m1'], idleMs: 20_000, isProbe: true } as const;
+  const stall = stallAt('m1');
   const attempts = [fetch(0, 1), request('m0'), request('m0'), fetch(0, 1), request('m0')];
   const { cause, story } = diagnosed('lost-response', [fault('response lost'), ...attempts, stall], 1);
   expect(cause).toBe('crash-loop');
@@ -263,9 +263,7 @@ test.for(['ERROR 23505 duplicate key', 'ERROR 1062 Duplicate entry', 'ERROR 1100
     );
     const given = { fault: { kinds: ['lost-response'], isAtProduce: false }, habits: HABITS };
     expect(causeOf({ ...lost!, ...given })).toBe('retry-conflict');
-    expect(diagnosed('lost-response', [...events, { type: 'stall', ids: ['m1'], idleMs: 1 }], 1).cause).toBe(
-      'retry-conflict',
-    );
+    expect(diagnosed('lost-response', [...events, stallAt('m1')], 1).cause).toBe('retry-conflict');
   },
 );
 

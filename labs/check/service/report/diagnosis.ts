@@ -1,12 +1,13 @@
 /** Words the likely cause of a violation and its fix. */
+
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { Search } from '../faults/profile.ts';
-import { type Cause, causeOf, isTopic } from '../judge/cause.ts';
+import { type Cause, isTopic } from '../judge/cause.ts';
+import { scenarioOf } from '../judge/history.ts';
 import { attemptsOf } from '../judge/policy.ts';
+import { causeIn, type Sighting } from '../judge/sightings.ts';
 import type { Violation } from '../result.ts';
-import { nameOf } from '../rig/effect-source.ts';
-import { caseOf } from '../search/case.ts';
-import type { Sighting } from '../search/judge.ts';
+import { scenarioFor } from '../search/case.ts';
 import type { Run } from '../search/run.ts';
 import { fixOf, type Question, RULES } from './advice.ts';
 import type { Client } from './clients.ts';
@@ -25,32 +26,33 @@ interface Evidence {
   readonly client: Client | null;
 }
 
+/** Also accepts a sighting whose history has no scenario. */
 export function diagnose({ sighting, run, search, client }: Evidence): Diagnosis {
-  const causeId = causeOf(caseOf(search, run, sighting));
+  const { history } = sighting;
+  const added = history.some(({ type }) => type === 'scenario') ? [] : [scenarioFor(search, run.fault)];
+  return diagnosisOf({ ...sighting, history: [...history, ...added] }, client?.name);
+}
+
+export function diagnosisOf(sighting: Sighting, client: string | undefined): Diagnosis {
+  const causeId = causeIn(sighting);
   const [question, cause] = RULES[causeId];
-  const { sources, totals, settings } = search.rig;
+  const { fault, habits, setup } = scenarioOf(sighting.history);
   const { effect } = sighting.finding;
-  const isBookkeeping =
-    sources.some((each) => each.isBookkeeping && nameOf(each) === effect) ||
-    totals.effects.some((each) => each.isBookkeeping && each.name === effect);
+  const isBookkeeping = effect !== null && setup.bookkeeping.includes(effect);
   const remarks = [
     isBookkeeping && `If ${effect} only records attempts, add --ignore ${shellQuoted(effect!)}.`,
     causeId === 'marked-early' &&
       isTopic(effect) &&
       'A send to Kafka cannot be part of that step, so use an outbox, or publish also when the id is already recorded. Delete or mark an outbox row only after Kafka acknowledges it.',
-    settings.sequence !== undefined &&
+    habits.isSequence &&
       BY_ID.includes(causeId) &&
       "The messages of a sequence share their entity's id, so deduplicate on an event id or a version.",
     causeId === 'concurrent-handler' &&
-      run.fault.kind === 'none' &&
-      settings.effects !== undefined &&
+      fault.name === 'none' &&
+      setup.hasEffectsCommand &&
       'Also check that --effects lists the oldest effect first.',
   ];
   // With several services, the client that was seen may be that of another one.
-  const fix = fixOf(
-    causeId,
-    settings.services.length === 1 ? client?.name : undefined,
-    attemptsOf(sighting.history, sighting.id),
-  );
+  const fix = fixOf(causeId, setup.services === 1 ? client : undefined, attemptsOf(sighting.history, sighting.id));
   return { cause, causeId, fix: [fix, ...remarks.filter(Boolean)].join(' '), question };
 }

@@ -1,6 +1,8 @@
 /** The last sentence of a story: what the final read showed. */
+
 import { eventsOf, finalReadOf } from '../judge/history.ts';
-import { isAmbiguous, type Sighting } from '../search/judge.ts';
+import { unfinishedOf } from '../judge/progress.ts';
+import { isAmbiguous, type Sighting } from '../judge/sightings.ts';
 
 const CRASH_LOOP_EXITS = 2;
 /** The names of the effects that an `--effects` flag selects. */
@@ -43,7 +45,7 @@ function placeOf(name: string): string {
 
 function stallOf({ id, history }: Sighting): string {
   const exits = eventsOf(history, 'fault').filter(({ label }) => label === 'exit').length;
-  const { idleMs, isProbe } = eventsOf(history, 'stall')[0]!;
+  const { idleMs, isProbe } = unfinishedOf(history).stuck.get(id)!;
   const seconds = Math.round(idleMs / 1000);
   const { deadLetter } = finalReadOf(history).messages.find((each) => each.id === id) ?? {};
   if (exits >= CRASH_LOOP_EXITS) return `The service exited ${exits} times and never got past ${id}.`;

@@ -15,9 +15,9 @@ import {
   type Slot,
   slotsOf,
 } from '../judge/history.ts';
+import type { Sighting } from '../judge/sightings.ts';
 import { shortLogLine } from '../log-line.ts';
 import type { StoryLine } from '../result.ts';
-import type { Sighting } from '../search/judge.ts';
 import { outcomeOf } from './outcome.ts';
 
 const KAFKA = 'Kafka';

@@ -30,7 +30,7 @@ export function violationLine(
   { kind, ids, reproduced, attempts, fault, isAmbiguous }: Violation,
 ): string {
   const more = ids.length > IDS_SHOWN_MAX ? ` and ${ids.length - IDS_SHOWN_MAX} more` : '';
-  const times = attempts === 0 ? 'seen once' : `reproduced ${reproduced} of ${attempts} times`;
+  const times = reproduced === 0 ? 'seen once' : `reproduced ${reproduced} of ${attempts} times`;
   return `${service} ${VERBS[kind]} ${isAmbiguous ? 'at least one of ' : ''}${ids.slice(0, IDS_SHOWN_MAX).join(', ')}${more}${/^(none|backlog|concurrent)\b/.test(fault) ? ' without any fault' : ''} (${times})`;
 }
 

@@ -178,7 +178,7 @@ export class Conversation {
   /** A full history drops only the events that no verdict depends on. */
   note<T extends EventData>(process: string, data: T): T {
     const event = { ...data, process, atMs: this.now() };
-    if (this.history.length < EVENTS_MAX || ['stall', 'concurrency'].includes(data.type)) this.history.push(event);
+    if (this.history.length < EVENTS_MAX || data.type === 'concurrency') this.history.push(event);
     for (const observe of this.observers) observe(event);
     return event;
   }

@@ -3,7 +3,7 @@
 import { isChangelog } from '../brokers/kafka/bodies.ts';
 import type { Applied } from '../judge/history.ts';
 import { mayBeHeld } from '../judge/holding.ts';
-import { deviationOf } from '../judge/total.ts';
+import * as tally from '../judge/tally.ts';
 import { READ_INTERVAL_MS_MAX } from '../timing.ts';
 import { counted, type Effect, type EffectSource, nameOf } from './effect-source.ts';
 import { guaranteeOf } from './expectations.ts';
@@ -11,7 +11,6 @@ import type { Message } from './messages.ts';
 import type { Rig } from './rig.ts';
 import type { Total } from './totals.ts';
 
-const TOLERANCE = 1e-6;
 const TEXT_CHARACTERS_MAX = 80;
 
 /** The effects of each message in one source, with their positions in it. */
@@ -20,8 +19,7 @@ export type Reading = ReadonlyMap<Message, readonly (Effect & { readonly positio
 export interface Readings extends ReadonlyMap<EffectSource, Reading> {
   /** How much each total has grown since its checkpoint. */
   readonly growth?: ReadonlyMap<Total, number>;
-  /** A total lacks something, with or without the messages that may still be held. */
-  readonly shortfall?: { readonly withHeld: boolean; readonly withoutHeld: boolean };
+  readonly shortfall?: tally.Shortfall;
 }
 
 export async function readEffects(rig: Rig): Promise<Readings> {
@@ -31,21 +29,11 @@ export async function readEffects(rig: Rig): Promise<Readings> {
   await rig.readDeadLetters();
   for (const total of rig.totals.effects) await total.refresh?.();
   const growth = rig.totals.growth();
-  const due = [...rig.totals.open].filter((each) => isDue(each) && !lacksEffect(each, readings, rig));
-  const isShort = (messages: readonly Message[]): boolean =>
-    [...growth].some(([total, actual]) => {
-      const required = new Set(messages);
-      const optional = [...rig.totals.open].filter((each) => !required.has(each));
-      const deviation = deviationOf(
-        { actual, error: total.error?.() },
-        messages.map(total.amountOf),
-        optional.map(total.amountOf),
-      );
-      const isRequired = guaranteeOf(total.name, rig.settings) !== 'at-most-once';
-      return isRequired && deviation?.kind === 'lost';
-    });
-  const unheld = growth.size === 0 ? [] : due.filter((each) => !isHeld(each, readings, rig));
-  return Object.assign(readings, { growth, shortfall: { withHeld: isShort(due), withoutHeld: isShort(unheld) } });
+  const sums = [...growth]
+    .filter(([{ name }]) => guaranteeOf(name, rig.settings) !== 'at-most-once')
+    .map(([total, actual]) => ({ actual, error: total.error?.(), amountOf: total.amountOf }));
+  const shortfall = tally.shortfallOf(sums, [...rig.totals.open], tallyOf(readings, rig));
+  return Object.assign(readings, { growth, shortfall });
 }
 
 export async function readingOf(source: EffectSource, { conversation }: Rig): Promise<Reading> {
@@ -88,21 +76,25 @@ export function finalTextOf(effects: readonly Effect[], { conversation }: Rig): 
     .join(', ');
 }
 
-function isDue({ isAcknowledged, isPoison, deadLetter }: Message): boolean {
-  return isAcknowledged && !isPoison && deadLetter === undefined;
-}
-
-function timesOf(message: Message, readings: Readings, rig: Rig): number[] {
-  return [...readings].map(([source, reading]) => appliedOf(message, source, reading, rig).times);
+function tallyOf(readings: Readings, rig: Rig): tally.Tally<Message> {
+  return {
+    timesOf: (message, isStrict) =>
+      [...readings]
+        .filter(([source]) => isStrict || guaranteeOf(nameOf(source), rig.settings) !== 'at-most-once')
+        .map(([source, reading]) => appliedOf(message, source, reading, rig).times),
+    isHeld: (message) => isHeld(message, readings, rig),
+    isInTotals: (message) => rig.totals.open.has(message),
+    shortfall: readings.shortfall,
+  };
 }
 
 export function hasEffect(message: Message, readings: Readings, rig: Rig): boolean {
-  return timesOf(message, readings, rig).some((times) => times > 0);
+  return tally.hasEffect(message, tallyOf(readings, rig));
 }
 
 /** Whether an effect with its id is absent, whatever the guarantee and the dead letters. */
 export function lacksEffect(message: Message, readings: Readings, rig: Rig): boolean {
-  return timesOf(message, readings, rig).some((times) => times < 1 - TOLERANCE);
+  return tally.lacksEffect(message, tallyOf(readings, rig));
 }
 
 /**
@@ -111,21 +103,12 @@ export function lacksEffect(message: Message, readings: Readings, rig: Rig): boo
  * @param isStrict Also counts effects whose guarantee allows a loss.
  */
 export function isMissing(message: Message, readings: Readings, rig: Rig, isStrict = true): boolean {
-  if (message.isPoison || message.deadLetter !== undefined) return false;
-  const isAbsent = [...readings].some(
-    ([source, reading]) =>
-      (isStrict || guaranteeOf(nameOf(source), rig.settings) !== 'at-most-once') &&
-      appliedOf(message, source, reading, rig).times < 1 - TOLERANCE,
-  );
-  if (isAbsent) return message.isAcknowledged || hasEffect(message, readings, rig);
-  if (!readings.shortfall?.withHeld || !message.isAcknowledged || !rig.totals.open.has(message)) return false;
-  return readings.shortfall.withoutHeld || isHeld(message, readings, rig);
+  return tally.isMissing(message, tallyOf(readings, rig), isStrict);
 }
 
-/** Whether an outbox or a retry topic may still have a message. */
-export function isHeld(message: Message, readings: Readings, rig: Rig): boolean {
+export function isInRetryTopic(message: Message, rig: Rig): boolean {
   const { offsets, traits } = rig.conversation;
-  const isInRetryTopic = message.places.some(
+  return message.places.some(
     (place) =>
       !offsets.pipeline.has(place.topic) &&
       traits.fetchedTopics.has(place.topic) &&
@@ -133,11 +116,15 @@ export function isHeld(message: Message, readings: Readings, rig: Rig): boolean 
       !rig.isDeadLetterTopic(place.topic) &&
       !offsets.isPast(place),
   );
-  const isPartlyApplied = readings.size > 1 && hasEffect(message, readings, rig) && lacksEffect(message, readings, rig);
-  const { polledDependencies: polled, tracksOutput } = traits;
+}
+
+/** Whether an outbox or a retry topic may still have a message. */
+export function isHeld(message: Message, readings: Readings, rig: Rig): boolean {
+  const isPartlyApplied = tally.isPartlyApplied(message, tallyOf(readings, rig));
+  const { polledDependencies: polled, tracksOutput } = rig.conversation.traits;
   const isSequence = rig.settings.sequence !== undefined;
-  const evidence = { writes: message.writes, isInRetryTopic, isPartlyApplied, polled, tracksOutput, isSequence };
-  return mayBeHeld(evidence, rig.routine);
+  const evidence = { writes: message.writes, isPartlyApplied, polled, tracksOutput, isSequence };
+  return mayBeHeld({ ...evidence, isInRetryTopic: isInRetryTopic(message, rig) }, rig.routine);
 }
 
 /** Waits until no message is missing. Returns when that was last seen to be otherwise, or null after `msMax`. */

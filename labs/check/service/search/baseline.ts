@@ -12,12 +12,13 @@ import type { Call, Interceptor } from '../rig/conversation.ts';
 import type { Message } from '../rig/messages.ts';
 import { appliedOf, awaitEffects, lacksEffect, readEffects } from '../rig/readings.ts';
 import { STEP_MS, TIMED_WORK_MS_MIN } from '../timing.ts';
+import { judged } from './case.ts';
 import { explainEffects, explainLateness } from './explain-setup.ts';
 import { NO_FAULT } from './fault.ts';
 import { middlesOf } from './injection.ts';
-import { historyOf, promisesOf, sightingsOf } from './judge.ts';
 import { checkExpectations, learnEffects } from './learn.ts';
 import { awaitRecords, checkMainPath } from './main-path.ts';
+import { idsOf, readOf } from './observe.ts';
 import { pointsIn } from './points.ts';
 import { markBadRecords, type Run } from './run.ts';
 import { type Settled, Settling } from './settle.ts';
@@ -46,7 +47,8 @@ export async function baseline(search: Search): Promise<Run> {
   let skippedRun: Run | undefined;
   let { batch, skipped } = await start(search, async (early) => {
     const readings = await readEffects(rig).catch(() => new Map());
-    const settled = { readings, skipped: early, stuck: [], completeAtMs: 0, idleMs: 0, readError: null };
+    const reads = [readOf(rig, early, readings, { kind: 'start', ids: idsOf(early) })];
+    const settled = { readings, reads, skipped: early, stuck: [], completeAtMs: 0, idleMs: 0, readError: null };
     skippedRun = runOf(search, early, settled);
   });
   const again = async (): Promise<void> => {
@@ -107,19 +109,12 @@ async function hasDeviation(search: Search, messages: readonly Message[]): Promi
   );
 }
 
-function runOf({ rig }: Search, batch: readonly Message[], settled: Settled): Run {
+function runOf(search: Search, batch: readonly Message[], settled: Settled): Run {
+  const { rig } = search;
   // A total also covers the batches since its checkpoint.
   const earlier = rig.totals.effects.length === 0 ? [] : rig.totals.open;
-  const history = historyOf(rig, [...new Set([...earlier, ...batch])], settled);
-  return {
-    fault: NO_FAULT,
-    size: FULL_SIZE,
-    hasFired: true,
-    batch,
-    history,
-    settled,
-    sightings: sightingsOf(history, { ...promisesOf(rig), isBaseline: true }),
-  };
+  const result = judged(search, NO_FAULT, [...new Set([...earlier, ...batch])], settled);
+  return { fault: NO_FAULT, size: FULL_SIZE, hasFired: true, batch, settled, ...result };
 }
 
 /** @throws CheckSetupError if no message works, or if the effects list every message several times. */

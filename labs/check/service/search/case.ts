@@ -1,26 +1,62 @@
-/** Collects what `../judge/cause.ts` needs to know about a sighting. */
+/** Completes the history of a run with its reads and its scenario, so that `../judge/` needs nothing else. */
+
 import { SECOND_FAULTS } from '../faults/pair.ts';
 import { isWork, type Search } from '../faults/profile.ts';
-import type { Case } from '../judge/cause.ts';
-import { channelOf } from './fault.ts';
-import type { Sighting } from './judge.ts';
-import type { Run } from './run.ts';
+import type { Promises, ScenarioEvent } from '../judge/context.ts';
+import type { Event, History } from '../judge/history.ts';
+import { type Sighting, sightingsIn } from '../judge/sightings.ts';
+import { nameOf } from '../rig/effect-source.ts';
+import type { Message } from '../rig/messages.ts';
+import type { Rig } from '../rig/rig.ts';
+import { channelOf, type Fault, faultName } from './fault.ts';
+import { readOf } from './observe.ts';
+import type { Settled } from './settle.ts';
 
-export function caseOf(
-  { rig, feed, profile }: Search,
-  { fault }: Pick<Run, 'fault'>,
-  { finding, id, history, isLasting }: Sighting,
-): Case {
+/** Judges `messages`, which may include those of earlier runs. */
+export function judged(
+  search: Search,
+  fault: Fault,
+  messages: readonly Message[],
+  settled: Settled,
+  target?: string,
+): { readonly history: History; readonly sightings: readonly Sighting[] } {
+  const history = [...historyOf(search.rig, messages, settled), { ...scenarioFor(search, fault), target }];
+  return { history, sightings: sightingsIn(history) };
+}
+
+export function historyOf(rig: Rig, messages: readonly Message[], { reads = [], readings }: Settled): History {
+  return [...rig.conversation.history, ...reads, readOf(rig, messages, readings)];
+}
+
+export function promisesOf({ settings: { ordered, minConcurrency, sequence } }: Rig): Promises {
+  return { ordered, minConcurrency, isSequence: sequence !== undefined };
+}
+
+export function isStrictAbout({ kind }: Fault, { settings: { strict, replay, faults } }: Rig): boolean {
+  return strict === true || replay !== undefined || faults.named.includes(kind);
+}
+
+export function scenarioFor({ rig, feed, profile }: Search, fault: Fault): Event & ScenarioEvent {
   const { traits } = rig.conversation;
   const work = profile.points.filter(isWork);
   const produces = work.filter(({ channel }) => channel === 'Produce');
   const hasDatabase = work.some(({ protocol }) => !['kafka', 'http', 'http2'].includes(protocol));
   return {
-    finding,
-    id,
-    history,
-    isLasting,
+    type: 'scenario',
+    process: 'mqlab',
+    atMs: rig.now(),
+    isStrict: isStrictAbout(fault, rig),
+    promises: { ...promisesOf(rig), isBaseline: fault.kind === 'none' },
+    setup: {
+      services: rig.settings.services.length,
+      hasEffectsCommand: rig.settings.effects !== undefined,
+      bookkeeping: [
+        ...rig.sources.filter((each) => each.isBookkeeping).map(nameOf),
+        ...rig.totals.effects.filter((each) => each.isBookkeeping).map(({ name }) => name),
+      ],
+    },
     fault: {
+      name: faultName(fault),
       kinds: fault.kind === 'pair' ? ['outage', SECOND_FAULTS[fault.variant!]![0]] : [fault.kind],
       isAtProduce: channelOf(fault.point) === 'Produce',
     },
@@ -39,8 +75,8 @@ export function caseOf(
       isVisible: work.some(({ point }) => !point.includes('#0+')),
       isSequence: rig.settings.sequence !== undefined,
       producer: traits.producer,
-      outputTopics: new Set(produces.flatMap(({ label }) => label.split(', '))),
-      readTopics: traits.fetchedTopics,
+      outputTopics: produces.flatMap(({ label }) => label.split(', ')),
+      readTopics: [...traits.fetchedTopics],
     },
   };
 }

@@ -4,13 +4,17 @@ import { retire } from '../faults/instances.ts';
 import { pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, TIMED } from '../faults/plugin.ts';
 import type { Search } from '../faults/profile.ts';
+import { eventsOf, finalReadOf, type History } from '../judge/history.ts';
+import { isAbsence, mustRepeat, type Sighting, sightingsIn } from '../judge/sightings.ts';
 import type { ViolationKind } from '../result.ts';
-import { isMissing, readEffects } from '../rig/readings.ts';
-import { READ_INTERVAL_MS_MAX } from '../timing.ts';
+import { readEffects } from '../rig/readings.ts';
+import { READ_INTERVAL_MS_MAX, REPEATS_MS } from '../timing.ts';
+import { isDoubtful } from './doubts.ts';
 import type { Fault } from './fault.ts';
-import { isAbsence, type Sighting } from './judge.ts';
+import { idsOf, readOf } from './observe.ts';
 import { fullSizeOf, type Run, run, startOver } from './run.ts';
 import type { Patience } from './settle.ts';
+import { withReads } from './settle.ts';
 
 const ATTEMPTS = 3;
 
@@ -22,16 +26,22 @@ export interface Confirmed {
   readonly attempts: number;
 }
 
-/** `onStep` gets the result so far after each attempt, so that the time limit loses nothing. */
+/**
+ * @param onStep Gets the result so far after each attempt, so that the time limit loses nothing.
+ * @param deadlineMs No attempt begins that would end after it, unless the violation has yet to be proven.
+ */
 export async function confirm(
   search: Search,
   first: Confirmed,
   fault: Fault,
   onStep: (confirmed: Confirmed) => void,
+  deadlineMs = search.rig.now() + REPEATS_MS,
 ): Promise<Confirmed> {
   const { kind } = first.sighting;
   const sizes = sizesOf(search, fault, kind);
   let best = first;
+  let isProven = !mustRepeat(first.sighting) && !isDoubtful(search, first.sighting);
+  let attemptMs = scenarioTimeOf(first.run.history);
   const { profile } = search;
   const { stuckMs, lossGraceMs, waitsForHeld } = profile;
   // The first run has shown that the effect does not come late.
@@ -58,10 +68,14 @@ export async function confirm(
     for (const [at, { size, isFresh }] of rounds.entries()) {
       let reproduced = 0;
       for (let attempts = 1; attempts <= ATTEMPTS; attempts++) {
+        const beganMs = search.rig.now();
+        if (isProven && beganMs + attemptMs > deadlineMs) break;
         // Two runs have shown that waiting does not help.
         const isSure = kind === 'stuck' && reproduced > 0;
         const patience = isSure ? { stuckMs: Math.min(0.9 * stuckMs, stuckMs / 5 + 2 * profile.workMs) } : {};
         const [last, sighting] = await attempt(size, isFresh, patience);
+        attemptMs = search.rig.now() - beganMs;
+        isProven ||= sighting !== undefined;
         if (sighting === undefined && (at < sizes.length - 1 || (!isFresh && reproduced === 0))) break;
         if (sighting !== undefined) reproduced++;
         // The story of a stall is that of the run that waited for the whole timeout.
@@ -77,6 +91,11 @@ export async function confirm(
   return best;
 }
 
+/** How long a run took, without the reads that were appended later. */
+function scenarioTimeOf(history: History): number {
+  return (eventsOf(history, 'scenario')[0]?.atMs ?? 0) - (history[0]?.atMs ?? 0);
+}
+
 function sizesOf(search: Search, fault: Fault, kind: ViolationKind): number[] {
   const full = fullSizeOf(fault, search);
   // These depend on timing, or on which records of `--input` a batch has.
@@ -89,11 +108,13 @@ function sizesOf(search: Search, fault: Fault, kind: ViolationKind): number[] {
 
 /**
  * A service may do its work long after it has committed, where mqlab cannot see it, as with an inbox in a file. Leaves
- * the service alone for long enough, and returns whether the effects are still missing.
+ * the service alone for long enough, and returns the run with a later read.
  */
-export async function isStillLost({ rig }: Search, { settled: { skipped, readings } }: Run): Promise<boolean> {
+export async function awaitLateEffects(search: Search, first: Run): Promise<Run> {
+  const { rig } = search;
+  const { skipped } = first.settled;
   const { stuckTimeoutMs, lateTimeout, lateTimeoutMs } = rig.settings;
-  if (skipped.length === 0) return true;
+  if (skipped.length === 0) return first;
   const sinceMs = Math.max(
     ...rig.running.map(({ readyAtMs }) => readyAtMs ?? 0),
     ...skipped.map(({ seenAtMs }) => seenAtMs),
@@ -106,8 +127,31 @@ export async function isStillLost({ rig }: Search, { settled: { skipped, reading
       : stuckTimeoutMs * (rig.routine.isDeferred && rig.conversation.offsets.inputs.size === 0 ? 0.6 : 0.3));
   for (;;) {
     await rig.wait(Math.min(READ_INTERVAL_MS_MAX, deadlineMs - rig.now()));
-    const latest = await readEffects(rig).catch(() => readings);
-    if (!skipped.some((message) => isMissing(message, latest, rig))) return false;
-    if (rig.now() >= deadlineMs) return true;
+    const isLast = rig.now() >= deadlineMs;
+    const latest = await readAgain(search, first);
+    if (isLast || latest.settled.skipped.length === 0) return latest;
   }
+}
+
+/**
+ * Appends a read to the history of a run, and judges it again.
+ *
+ * @param hasTotals False if other runs have added to the totals since.
+ */
+export async function readAgain(search: Search, first: Run, hasTotals = true): Promise<Run> {
+  const { rig, feed } = search;
+  const all = await readEffects(rig).catch(() => null);
+  if (all === null) return first;
+  const readings = hasTotals ? all : new Map(all);
+  const ids = new Set(idsOf(finalReadOf(first.history).messages));
+  const messages = feed.sent.filter(({ id }) => ids.has(id));
+  const read = readOf(rig, messages, readings, { kind: 'again', ids: idsOf(first.settled.skipped) });
+  const history = [...first.history, read];
+  const settled = withReads(search, { ...first.settled, readings }, eventsOf(history, 'read'));
+  return { ...first, history, settled, sightings: sightingsIn(history) };
+}
+
+/** @deprecated Use `awaitLateEffects`. */
+export async function isStillLost(search: Search, first: Run): Promise<boolean> {
+  return first.settled.skipped.length === 0 || (await awaitLateEffects(search, first)).settled.skipped.length > 0;
 }

@@ -2,15 +2,16 @@
  * Tells a violation from a wrong expectation. While mqlab learns, each message may get a new row only because no key
  * has recurred yet, or because a size limit is not reached. Such an effect later falls short without any fault.
  */
+
 import { retire } from '../faults/instances.ts';
 import { FULL_SIZE, type Search } from '../faults/profile.ts';
+import type { Sighting } from '../judge/sightings.ts';
 import type { Finding } from '../judge/verdict.ts';
 import { withdrawn } from '../stores/audit.ts';
 import { unaccounted } from '../stores/effect.ts';
 import { isInDoubt } from '../stores/learn.ts';
 import { judgedNames } from './accounting.ts';
 import { type Fault, isFaultless, NO_FAULT } from './fault.ts';
-import type { Sighting } from './judge.ts';
 import { run, startOver, UnreadableError } from './run.ts';
 
 /** Whether a sighting rests only on effects whose expectation may be wrong. */

@@ -1,22 +1,33 @@
-/** Decides what the sightings of each run amount to: a violation, a warning or a false alarm. */
+/** Gathers the further evidence that the sightings of a run need, by later reads and repeats, and keeps the results. */
 
 import { pluginOf } from '../faults/list.ts';
 import type { Search } from '../faults/profile.ts';
-import { causeOf } from '../judge/cause.ts';
+import type { FinalWait } from '../judge/context.ts';
+import { type Event, eventsOf, finalReadOf, type History } from '../judge/history.ts';
+import { causeIn, isAbsence, mustRepeat, sightingsIn, weigh } from '../judge/sightings.ts';
 import { deviationsOf, type Finding } from '../judge/verdict.ts';
+import { outcomeOfWait } from '../judge/waiting.ts';
+import type { Warning } from '../result.ts';
 import { counted } from '../rig/effect-source.ts';
 import type { Message } from '../rig/messages.ts';
-import { isHeld, isMissing, type Readings, readEffects } from '../rig/readings.ts';
-import { HANDLER_SILENCE_MS, READ_INTERVAL_MS_MAX } from '../timing.ts';
-import { caseOf } from './case.ts';
-import { type Confirmed, confirm, isStillLost } from './confirm.ts';
+import { isMissing, type Readings, readEffects } from '../rig/readings.ts';
+import { READ_INTERVAL_MS_MAX, REPEATS_MS } from '../timing.ts';
+import { judgedNames } from './accounting.ts';
+import { promisesOf } from './case.ts';
+import { awaitLateEffects, type Confirmed, confirm, readAgain } from './confirm.ts';
 import { isDoubtful, refute, withdraw } from './doubts.ts';
 import { type Fault, faultName } from './fault.ts';
-import { historyOf, isAbsence, promisesOf, sightingsOf } from './judge.ts';
+import { idsOf, readOf } from './observe.ts';
 import { type Run, startOver, UnreadableError } from './run.ts';
+import { withReads } from './settle.ts';
 import { shrink } from './shrink.ts';
 
+/** The events and message states in `Examiner.histories`. */
+const KEPT_ENTRIES_MAX = 50_000;
+
 export class Examiner {
+  /** Of the latest runs that were examined. */
+  readonly histories: History[] = [];
   /** By kind of violation, and with `--all` by its cause too. */
   readonly found = new Map<string, Confirmed>();
   /** The runs whose violations are only warnings. */
@@ -44,19 +55,19 @@ export class Examiner {
   async examineBaseline(first: Run): Promise<boolean> {
     this.since = this.#search.feed.sent.indexOf(first.batch[0]!);
     const [sighting] = first.sightings;
-    if (sighting !== undefined && causeOf(caseOf(this.#search, first, sighting)) === 'offset-reset') {
+    if (sighting !== undefined && causeIn(sighting) === 'offset-reset') {
       this.found.set(sighting.kind, { run: first, sighting, reproduced: 0, attempts: 0 });
       this.since = this.#search.feed.sent.length;
       return !this.#search.rig.settings.all;
     }
-    const isOver = await this.examine(first, false);
+    const isOver = await this.examine(first);
     return (
       isOver || [...this.found.values()].some(({ sighting, reproduced }) => sighting.kind === 'stuck' && reproduced > 0)
     );
   }
 
   /** Returns true if the search is over. */
-  async examine(result: Run, isWarning: boolean): Promise<boolean> {
+  async examine(result: Run): Promise<boolean> {
     const { rig, profile } = this.#search;
     const previous = this.#previous;
     this.#previous = result;
@@ -65,45 +76,39 @@ export class Examiner {
       if (isMissing(message, readings, rig, false) && !skipped.includes(message) && !stuck.includes(message))
         this.#pending.set(message, result);
     }
-    const risks = ['stuck', ...(pluginOf(result.fault.kind).risks ?? [])];
-    const risk = isWarning ? result.sightings.find((each) => isAbsence(each) || risks.includes(each.kind)) : undefined;
-    if (risk !== undefined) {
-      this.warned.push({ run: result, sighting: risk, reproduced: 0, attempts: 0 });
-      this.outcomes.set(faultName(result.fault), 'warning');
-      for (const message of result.batch) this.#pending.delete(message);
-      await this.#moveOn();
-      return false;
+    const looksLost = ({ sightings }: Run): boolean => weigh(sightings).failures.slice(0, 1).some(isAbsence);
+    const run = looksLost(result) ? await awaitLateEffects(this.#search, result) : result;
+    if (looksLost(result) && !looksLost(run)) {
+      profile.lossGraceMs = Math.max(profile.lossGraceMs, 0.5 * profile.stuckMs);
+      if (run.sightings.length === 0) await startOver(this.#search);
     }
-    const isLate = result.sightings.slice(0, 1).some(isAbsence) && !(await isStillLost(this.#search, result));
-    if (isLate) profile.lossGraceMs = Math.max(profile.lossGraceMs, 0.5 * profile.stuckMs);
-    const deviations = deviationsOf(result.history, promisesOf(rig)).filter(({ kind }) => !(isLate && kind === 'lost'));
+    const deviations = weigh(run.sightings).warning === undefined ? deviationsOf(run.history, promisesOf(rig)) : [];
     for (const each of deviations) this.deviations.set(`${each.kind} ${each.effect}`, each);
-    if (isLate && result.sightings.length === 1) await startOver(this.#search);
-    return this.#pursueAll({ ...result, sightings: result.sightings.slice(Number(isLate)) }, previous);
+    return this.#pursueAll(run, previous);
   }
 
   /** Waits for what may still be held, and judges everything once more. Returns true if the search is over. */
   async finalRead(): Promise<boolean> {
     const { rig, feed } = this.#search;
     if (this.#previous === undefined || this.#search.profile.isBlocked) return false;
-    const readings = await this.#awaitPending();
-    const missing = [...this.#pending].filter(
-      ([message]) => isMissing(message, readings, rig, false) && isDeclared(message, this.#search),
-    );
+    const { readings, wait, missing } = await this.#awaitPending();
+    const run = this.#pending.get(missing[0]!) ?? this.#previous;
+    const own = missing.filter((each) => this.#pending.get(each) === run);
     this.#pending.clear();
-    const run = missing[0]?.[1] ?? this.#previous;
-    const skipped = missing.filter(([, own]) => own === run).map(([message]) => message);
-    const settled = { ...run.settled, readings, skipped, stuck: [] };
-    const events = run.history.filter(({ type }) => type !== 'read' && type !== 'stall' && type !== 'concurrency');
-    const history = historyOf(rig, [...new Set([...feed.sent.slice(this.since), ...skipped])], settled, events);
-    return this.#pursueAll({ ...run, history, settled, sightings: sightingsOf(history, promisesOf(rig)) }, undefined);
+    const messages = [...new Set([...feed.sent.slice(this.since), ...own])];
+    const read = readOf(rig, messages, readings, { ...wait, ids: idsOf(own) });
+    // This read also covers runs with faults, even if it follows the baseline.
+    const scenario = { ...eventsOf(run.history, 'scenario').at(-1)!, promises: promisesOf(rig) };
+    const history = [...run.history.filter(({ type }) => type !== 'concurrency'), read, scenario];
+    const settled = withReads(this.#search, { ...run.settled, readings }, [read]);
+    return this.#pursueAll({ ...run, history, settled, sightings: sightingsIn(history) }, undefined);
   }
 
-  /** A timeout that has not been repeated proves nothing. Returns the faults after which it was seen. */
+  /** Drops what needed a repeat and got none. Returns the faults after which that was a stall. */
   dropUnconfirmed(): Fault[] {
-    const stalls = [...this.found].filter(([, each]) => each.sighting.kind === 'stuck' && each.reproduced === 0);
-    for (const [key] of stalls) this.found.delete(key);
-    return stalls.map(([, { run }]) => run.fault);
+    const dropped = [...this.found].filter(([, each]) => each.reproduced === 0 && mustRepeat(each.sighting));
+    for (const [key] of dropped) this.found.delete(key);
+    return dropped.flatMap(([, { run, sighting }]) => (sighting.kind === 'stuck' ? run.fault : []));
   }
 
   async #moveOn(): Promise<void> {
@@ -112,31 +117,28 @@ export class Examiner {
   }
 
   /** The service is left alone meanwhile, because a restart would reset its timers. */
-  async #awaitPending(): Promise<Readings> {
+  async #awaitPending(): Promise<{ readings: Readings; wait: FinalWait; missing: Message[] }> {
     const { rig } = this.#search;
     const { lateTimeoutMs, stuckTimeoutMs } = rig.settings;
     const beganMs = rig.now();
+    const pending = [...this.#pending.keys()];
+    const limits = { lateMs: lateTimeoutMs, graceMs: Math.min(lateTimeoutMs, 0.3 * stuckTimeoutMs) };
+    const wait = { kind: 'final', ids: idsOf(pending), beganAtMs: beganMs, limits } as const;
     for (let isFirst = true; ; isFirst = false) {
+      const atMs = rig.now();
       const readings = await readEffects(rig).catch((error: Error) => {
         throw new UnreadableError(error.message);
       });
-      const missing = [...this.#pending.keys()].filter(
-        (each) => isMissing(each, readings, rig, false) && isDeclared(each, this.#search),
-      );
-      const readyAtMs = Math.min(beganMs, Math.max(...rig.running.map(({ readyAtMs }) => readyAtMs ?? beganMs)));
-      const isAwaited = (message: Message): boolean => {
-        const msMax = isHeld(message, readings, rig) ? lateTimeoutMs : Math.min(lateTimeoutMs, 0.3 * stuckTimeoutMs);
-        const leftAloneAtMs = Math.max(readyAtMs, Math.min(beganMs, message.seenAtMs));
-        const lastStepEndsAtMs = Math.min(message.seenAtMs + HANDLER_SILENCE_MS, beganMs + lateTimeoutMs);
-        return rig.now() < Math.max(leftAloneAtMs + msMax, lastStepEndsAtMs);
-      };
-      if (!missing.some(isAwaited)) {
+      const read = readOf(rig, [...new Set([...pending, ...rig.totals.open])], readings, wait, atMs);
+      const { isOver, open, passed } = outcomeOfWait(read);
+      if (isOver) {
+        const missing = pending.filter(({ id }) => passed.some((each) => each.id === id));
+        const readyAtMs = Math.min(beganMs, read.service.readyAtMs || beganMs);
         const waitedMs = missing.length > 0 ? rig.now() - readyAtMs : isFirst ? 0 : rig.now() - beganMs;
         this.lateMs = Math.max(this.lateMs, waitedMs);
-        return readings;
+        return { readings, wait, missing };
       }
-      if (isFirst)
-        this.#report(`waiting up to ${lateTimeoutMs / 1000} s for ${counted(missing.length, 'late message')}`);
+      if (isFirst) this.#report(`waiting up to ${lateTimeoutMs / 1000} s for ${counted(open.length, 'late message')}`);
       await rig.supervise();
       await rig.wait(READ_INTERVAL_MS_MAX);
     }
@@ -145,22 +147,41 @@ export class Examiner {
   /** Returns true if the search is over. */
   async #pursueAll(run: Run, previous: Run | undefined): Promise<boolean> {
     const search = this.#search;
-    for (const sighting of run.sightings) {
+    const { failures, warning } = weigh(run.sightings);
+    const later: Event[] = [];
+    for (const sighting of failures) {
       const isInDoubt = isDoubtful(search, sighting);
       if (isInDoubt && (await refute(search, run.fault, sighting))) continue;
-      if (await this.#pursue({ run, sighting, reproduced: 0, attempts: 0 }, previous)) return true;
-      if (!search.rig.settings.all && !isInDoubt) break;
+      if (await this.#pursue({ run, sighting, reproduced: 0, attempts: 0 }, previous, later)) return true;
+      if (!search.rig.settings.all && !isInDoubt && this.found.size > 0) break;
     }
+    if (warning !== undefined) {
+      this.warned.push({ run, sighting: warning, reproduced: 0, attempts: 0 });
+      if (!this.outcomes.has(faultName(run.fault))) this.outcomes.set(faultName(run.fault), 'warning');
+      for (const message of run.batch) this.#pending.delete(message);
+    } else this.#keep([...run.history, ...later]);
     if (run.sightings.length > 0) await this.#moveOn();
     return false;
   }
 
-  /** Repeats a sighting, unless its cause is known. Returns true if the search is over. */
-  async #pursue(first: Confirmed, previous: Run | undefined): Promise<boolean> {
+  #keep(history: History): void {
+    const { rig } = this.#search;
+    const effects = finalReadOf(history).effects.flatMap(({ name }) => (judgedNames(rig).includes(name) ? [] : name));
+    const withdrawn: Event = { type: 'withdrawn', process: 'mqlab', atMs: rig.now(), effects };
+    this.histories.push(effects.length === 0 ? history : [...history, withdrawn]);
+    const add = (sum: number, each: History): number => sum + each.length + finalReadOf(each).messages.length;
+    while (this.histories.reduce(add, 0) > KEPT_ENTRIES_MAX) this.histories.shift();
+  }
+
+  /**
+   * Repeats a sighting, unless its cause is known. Returns true if the search is over.
+   *
+   * @param later Gets the read that refutes it.
+   */
+  async #pursue(first: Confirmed, previous: Run | undefined, later: Event[]): Promise<boolean> {
     const search = this.#search;
     const { all } = search.rig.settings;
-    const keyOf = ({ run, sighting }: Confirmed): string =>
-      all ? `${sighting.kind} ${causeOf(caseOf(search, run, sighting))}` : sighting.kind;
+    const keyOf = ({ sighting }: Confirmed): string => (all ? `${sighting.kind} ${causeIn(sighting)}` : sighting.kind);
     const key = keyOf(first);
     const earlier = this.found.get(key);
     if (all && earlier !== undefined && earlier.reproduced > 0) {
@@ -174,12 +195,15 @@ export class Examiner {
     };
     keep(first);
     let confirmed = first;
+    const deadlineMs = search.rig.now() + REPEATS_MS;
     for (const suspect of suspectsOf(first, previous)) {
-      confirmed = await (suspect.plan ? shrink : confirm)(search, confirmed, suspect, keep);
+      confirmed = await (suspect.plan ? shrink : confirm)(search, confirmed, suspect, keep, deadlineMs);
       if (confirmed.reproduced > 0) break;
     }
     const isRefuted = confirmed.reproduced === 0 && isDoubtful(search, first.sighting);
-    const isFalseAlarm = isRefuted || (await this.#isFalseAlarm(first, confirmed));
+    const isUnproven = !isRefuted && confirmed.reproduced === 0 && mustRepeat(first.sighting);
+    if (isUnproven) search.profile.warnings.push(unrepeatedWarningOf(first));
+    const isFalseAlarm = isRefuted || isUnproven || (await this.#hasComeLate(first, later));
     // The smallest run may show a cause that is already known.
     const isKnown = keyOf(confirmed) !== key && (this.found.get(keyOf(confirmed))?.reproduced ?? 0) > 0;
     if (isFalseAlarm || isKnown) {
@@ -188,46 +212,41 @@ export class Examiner {
     }
     if (isRefuted) withdraw(search, first.sighting.findings);
     if (!isFalseAlarm) this.outcomes.set(faultName(confirmed.run.fault), 'fail');
-    return !isFalseAlarm && confirmed.reproduced > 0 && !all;
+    // After repeats that failed, another fault may give a token that reproduces the violation.
+    return !isFalseAlarm && (confirmed.reproduced > 0 || confirmed.attempts === 0) && !all;
   }
 
-  async #isFalseAlarm({ run, sighting }: Confirmed, { reproduced }: Confirmed): Promise<boolean> {
-    const { rig, profile } = this.#search;
-    const { skipped } = run.settled;
-    const after = `after ${faultName(run.fault)}`;
-    if (sighting.kind === 'stuck' && reproduced === 0) {
-      // A client's backoff can exceed the timeout once.
-      profile.warnings.push({
-        kind: 'stall',
-        text: `The service stalled once ${after}. This did not repeat.`,
-        fix: 'If its backoff is that long on purpose, raise --stuck-timeout.',
-      });
-      return true;
-    }
+  /** The repeats have given the effects of a lost message more time. */
+  async #hasComeLate({ run, sighting }: Confirmed, later: Event[]): Promise<boolean> {
+    const { profile } = this.#search;
     if (sighting.kind !== 'lost' || sighting.finding.isAnonymous) return false;
-    if (skipped.length === 0) {
-      if (reproduced > 0) return false;
-      // A connection that an earlier fault broke can fail in a later run.
-      const text = `${sighting.id} was dead-lettered ${after}, although no call for it was seen to fail. This did not repeat.`;
-      profile.warnings.push({
-        kind: 'dead-letter',
-        text,
-        fix: 'Validate pooled connections, and retry a call before you give up on its message.',
-      });
-      return true;
-    }
-    const readings = await readEffects(rig).catch(() => run.settled.readings);
-    // `--reset` has cleared the effects if the service got stuck meanwhile.
-    if (skipped.some((message) => isMissing(message, readings, rig))) return false;
+    const { history, sightings } = await readAgain(this.#search, run, false);
+    if (sightings.some(({ kind }) => kind === 'lost')) return false;
+    later.push(history.at(-1)!);
     profile.lossGraceMs = 0.9 * profile.stuckMs;
+    // A duplicate or a wrong order in that read is a violation of its own.
+    const others = sightings.filter(({ kind }) => !run.sightings.some((each) => each.kind === kind));
+    for (const each of weigh(others).failures.filter(
+      (one) => !isAbsence(one) && !isDoubtful(this.#search, one) && !this.found.has(one.kind),
+    ))
+      this.found.set(each.kind, { run, sighting: each, reproduced: 0, attempts: 0 });
     return true;
   }
 }
 
-/** A message that is still uncommitted would be delivered again. */
-function isDeclared(message: Message, { rig: { conversation } }: Search): boolean {
-  const inputs = message.places.filter(({ topic }) => conversation.offsets.inputs.has(topic));
-  return inputs.every((place) => conversation.offsets.isPast(place));
+function unrepeatedWarningOf({ run, sighting }: Confirmed): Warning {
+  const after = `after ${faultName(run.fault)}`;
+  return sighting.kind === 'stuck'
+    ? {
+        kind: 'stall',
+        text: `The service stalled once ${after}. This did not repeat.`,
+        fix: 'If its backoff is that long on purpose, raise --stuck-timeout.',
+      }
+    : {
+        kind: 'dead-letter',
+        text: `${sighting.id} was dead-lettered ${after}, although no call for it was seen to fail. This did not repeat.`,
+        fix: 'Validate pooled connections, and retry a call before you give up on its message.',
+      };
 }
 
 /** A violation can show up one run late. The fault of the run whose message it concerns is tried first. */

@@ -1,3 +1,4 @@
+/** Gives the messages of one run, and fires its fault when the service reaches the point. */
 import { pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, isWorkload, type Moment, type Scene, TIMED, TRAFFIC } from '../faults/plugin.ts';
 import { COMMIT_WAIT_MS, type Search } from '../faults/profile.ts';

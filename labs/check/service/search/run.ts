@@ -13,16 +13,19 @@ import { BUSY_COMMIT, isWorkload, TIMED } from '../faults/plugin.ts';
 import { FULL_SIZE, quietMsOf, type Search, START_MS_MAX } from '../faults/profile.ts';
 import { durationOf } from '../faults/random/plan.ts';
 import type { History } from '../judge/history.ts';
+import type { Sighting } from '../judge/sightings.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
+import { outcomeOfWait } from '../judge/waiting.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
-import { hasEffect, isMissing, lacksEffect, readEffects } from '../rig/readings.ts';
+import { hasEffect, isMissing, readEffects } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { lastingMsOf, PROBE_INTERVAL_MS, SESSION_MS, TIMER_MS } from '../timing.ts';
+import { judged } from './case.ts';
 import { type Fault, faultName, isFaultless } from './fault.ts';
 import { Injection } from './injection.ts';
-import { historyOf, promisesOf, type Sighting, sightingsOf } from './judge.ts';
-import { type Patience, type Settled, Settling } from './settle.ts';
+import { idsOf, readOf } from './observe.ts';
+import { type Patience, type Settled, Settling, withReads } from './settle.ts';
 import { Watch } from './watch.ts';
 
 /** `NODE_DEBUG=mqlab-check` prints the history of every run. */
@@ -94,25 +97,17 @@ export async function run(
     const isProbedAtOnce = since !== undefined && (await commitsWithoutPause(injection));
     let settled = isProbedAtOnce ? await probe(search, injection, patience) : await settle();
     if (isProbedAtOnce && batch.some((each) => isMissing(each, settled.readings, rig, false)))
-      settled = merged(settled, await settle(), rig);
+      settled = merged(settled, await settle(), search);
     const hasFired =
       fault.kind === 'none' || watch.confirmed !== undefined || (injection.hasFired && injection.skipped === null);
     injection.end();
     plugin.finish?.(injection.scene);
 
-    const judged = (isProbe: boolean): Pick<Run, 'history' | 'sightings'> => {
+    const judge = (): Pick<Run, 'history' | 'sightings'> => {
       markBadRecords(search, feed.sent.slice(first), isFaultless(fault));
-      const history = historyOf(rig, feed.sent.slice(since ?? first), settled, conversation.history, isProbe);
-      return {
-        history,
-        sightings: sightingsOf(
-          history,
-          { ...promisesOf(rig), isBaseline: fault.kind === 'none' },
-          injection.message?.id,
-        ),
-      };
+      return judged(search, fault, feed.sent.slice(since ?? first), settled, injection.message?.id);
     };
-    let result = judged(isProbedAtOnce && !settled.stuck.some((each) => batch.includes(each)));
+    let result = judge();
     const sufferer = injection.instance ?? oldest;
     const isOpen = result.sightings.length === 0 || (settings.all === true && settled.stuck.length === 0);
     // The next run also shows whether a single instance works, which saves a slow service half of its time.
@@ -120,8 +115,8 @@ export async function run(
     if (isOpen && !isProbedAtOnce && (isWorthProbing || !options.isFollowed)) {
       if (!options.keepsPair && fault.plan === undefined) await keepOnly(search, sufferer, service);
       const ignoresTotals = settled.readings.shortfall?.withHeld === true;
-      settled = merged(settled, await probe(search, injection, { ...patience, ignoresTotals }), rig);
-      result = judged(true);
+      settled = merged(settled, await probe(search, injection, { ...patience, ignoresTotals }), search);
+      result = judge();
     }
     if (debug.enabled) trace(`${faultName(fault)}${hasFired ? '' : ', not reached'}`, result.history, search);
     const { skipped, proposals } = injection;
@@ -156,13 +151,8 @@ function backoffMsOf({ kind, plan }: Fault, { settings }: Rig): number {
   return kind === 'lasting-error' ? lastingMsOf(settings).errors : kind.endsWith('outage') ? settings.outageMs : 0;
 }
 
-function merged(earlier: Settled, later: Settled, rig: Rig): Settled {
-  const isStillMissing = (message: Message): boolean => isMissing(message, later.readings, rig);
-  return {
-    ...later,
-    skipped: [...earlier.skipped.filter(isStillMissing), ...later.skipped],
-    stuck: [...earlier.stuck.filter(isStillMissing), ...later.stuck],
-  };
+function merged(earlier: Settled, later: Settled, search: Search): Settled {
+  return withReads(search, later, [...earlier.reads!, ...later.reads!]);
 }
 
 /** Whether a single instance gets over a brief fault and commits its batch, and only its effects remain to be read. */
@@ -212,15 +202,16 @@ async function probe(search: Search, injection: Injection, patience: Patience): 
   const beganMs = rig.now();
   for (let batch = feed.createRound(); ; ) {
     feed.give(batch);
-    const settled = readable(await new Settling(search, batch, injection, { ...patience, awaitsHeld: true }).wait());
-    const failed = batch.filter(
-      (each) => !each.isAcknowledged || each.deadLetter !== undefined || lacksEffect(each, settled.readings, rig),
+    const settled = readable(
+      await new Settling(search, batch, injection, { ...patience, awaitsHeld: true, isProbe: true }).wait(),
     );
-    if (failed.length === 0 || settled.stuck.length > 0 || settled.skipped.length > 0) return settled;
-    const idleMs = rig.now() - beganMs;
-    if (idleMs > patience.stuckMs!) return { ...settled, stuck: failed, idleMs };
+    if (settled.stuck.length > 0 || settled.skipped.length > 0) return settled;
+    const wait = { kind: 'probes', ids: idsOf(batch), beganAtMs: beganMs, stuckMs: patience.stuckMs! } as const;
+    const read = readOf(rig, batch, settled.readings, wait);
+    const { isOver, open: failed } = outcomeOfWait(read);
+    if (isOver) return failed.length === 0 ? settled : withReads(search, settled, [...settled.reads!, read]);
     await rig.wait(PROBE_INTERVAL_MS);
-    batch = failed.map(({ partition }) => feed.createIn(partition));
+    batch = failed.map(({ lane }) => feed.createIn(lane));
   }
 }
 

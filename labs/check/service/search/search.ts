@@ -14,6 +14,7 @@ import { groupBy } from '../group-by.ts';
 import { coverageOf } from '../judge/coverage.ts';
 import { destinationOf } from '../judge/failed-calls.ts';
 import { policyOf } from '../judge/policy.ts';
+import { warningKindOf } from '../judge/sightings.ts';
 import { suspicionsOf } from '../judge/suspicions.ts';
 import { CheckSetupError, type RetryPolicy, type TriedFault } from '../result.ts';
 import { names } from '../rig/expectations.ts';
@@ -23,6 +24,7 @@ import { BACKOFF_MS_MIN, REPORT_INTERVAL_MS } from '../timing.ts';
 import { accountForWrites, judgedNames } from './accounting.ts';
 import { baseline } from './baseline.ts';
 import { Bypasses } from './bypasses.ts';
+import { isStrictAbout } from './case.ts';
 import type { Confirmed } from './confirm.ts';
 import { enumerate, soakFaults } from './enumerate.ts';
 import { secondsLeftOf } from './estimate.ts';
@@ -244,9 +246,8 @@ export class FaultSearch implements Search {
   async #try(attempted: Attempted, next: Fault | undefined, mayKill = true): Promise<boolean> {
     const isWatched = mayKill && this.#isWatched(attempted.fault);
     const fault = this.rig.settings.replay === undefined ? { ...attempted.fault, isWatched } : attempted.fault;
-    const { faults: chosen, strict, replay } = this.rig.settings;
-    const { warning } = pluginOf(fault.kind);
-    const isWarning = warning !== undefined && !strict && replay === undefined && !chosen.named.includes(fault.kind);
+    const { replay } = this.rig.settings;
+    const isWarning = warningKindOf(fault.kind) !== undefined && !isStrictAbout(fault, this.rig);
     this.#report(faultName(fault));
     const beganMs = this.rig.clock.real();
     const result = await run(this, fault, fullSizeOf(fault, this), this.examiner.since, {
@@ -263,7 +264,7 @@ export class FaultSearch implements Search {
       this.faults.splice(this.faults.indexOf(attempted) + 1, 0, ...(result.proposals ?? []).map(untried));
     this.#followUp(result, this.faults.indexOf(attempted) + 1);
     this.#notePolicy(result);
-    if (await this.examiner.examine(result, isWarning)) return true;
+    if (await this.examiner.examine(result)) return true;
     // A kill that did no damage may have healed what the fault itself would have done.
     const isCutShort = result.confirmed !== undefined && result.sightings.length === 0 && replay === undefined;
     return isCutShort && fault.plan === undefined && this.#try(attempted, next, false);

@@ -1,6 +1,8 @@
 /** Gets the verdict for a generated case from the real decoders, readers, learner and judge, without a broker or a wait. */
+
 import { createHash } from 'node:crypto';
 import type { EffectReading, History } from '../../../judge/history.ts';
+import { history, message } from '../../../judge/test/histories.ts';
 import { type Finding, violationsOf } from '../../../judge/verdict.ts';
 import { audit, withdrawn } from '../../audit.ts';
 import type { Subject } from '../../effect.ts';
@@ -144,8 +146,6 @@ function historyOf(effects: readonly StateEffect[], { before, after, subjects }:
     const amounts = Object.fromEntries(subjects.map((each) => [each.id, effect.amountOf(each)]));
     return { ...named, kind, amounts, actual: read(after).total! - read(before).total!, error: read(after).error };
   });
-  const messages = subjects.map(
-    ({ id }) => ({ id, key: id, progress: 'passed', isAcknowledged: true, places: [] }) as const,
-  );
-  return [{ type: 'read', process: 'mqlab', atMs: 0, messages, effects: readings }];
+  const messages = subjects.map(({ id }) => message(id, { key: id, progress: 'passed', places: [] }));
+  return history([], messages, readings);
 }

@@ -1,0 +1,151 @@
+/** What a history records besides the traffic: the scenario, the service's habits, and how long mqlab waited. */
+
+export interface ScenarioEvent {
+  readonly type: 'scenario';
+  /** `kinds` has two names for a pair. */
+  readonly fault: { readonly name: string; readonly kinds: readonly string[]; readonly isAtProduce: boolean };
+  /** The message at which the fault was injected. */
+  readonly target?: string | undefined;
+  /** The user asked for this fault, or allows no warnings. */
+  readonly isStrict: boolean;
+  readonly promises: Promises;
+  readonly habits: Habits;
+  /** These only select the advice. */
+  readonly setup: {
+    readonly services: number;
+    readonly hasEffectsCommand: boolean;
+    /** The effects that may only record attempts. */
+    readonly bookkeeping: readonly string[];
+  };
+}
+
+export interface Promises {
+  readonly ordered?: boolean | undefined;
+  readonly minConcurrency?: number | undefined;
+  /** No fault was injected, so even `at-most-once` allows no loss. */
+  readonly isBaseline?: boolean;
+  /** Each id stands for a sequence of messages. */
+  readonly isSequence?: boolean | undefined;
+}
+
+/** What the run without faults, and the service's requests, showed about it. */
+export interface Habits {
+  /** Messages come from `--send`. */
+  readonly isProducer: boolean;
+  readonly commitsOnTimer: boolean;
+  readonly commitsOffsetsInTransaction: boolean;
+  /** Its commits reach the last record of a partition, and never pass it. */
+  readonly commitsOneShort: boolean;
+  readonly hasDatabase: boolean;
+  /** It has a database whose requests mqlab does not see, such as SQLite. */
+  readonly hasHiddenStore?: boolean;
+  /** It reads a database for messages to publish. */
+  readonly hasRelay: boolean;
+  /** Its work passes through a proxy, so a message without a request was never started. */
+  readonly isVisible: boolean;
+  readonly isSequence: boolean;
+  readonly producer: { readonly acks: number; readonly isIdempotent: boolean } | null;
+  /** The topics that it writes without faults. */
+  readonly outputTopics: readonly string[];
+  readonly readTopics: readonly string[];
+}
+
+/** A write that a dependency has committed. */
+export interface Write {
+  readonly channel: string;
+  /** The statement without its values. */
+  readonly shape: string;
+  readonly targets: readonly string[];
+  readonly isDelete: boolean;
+  readonly atMs: number;
+}
+
+/** How the service handled a message without faults. */
+export interface Routine {
+  readonly shapes: readonly string[];
+  readonly writeCount: number;
+  /** It writes one table or key twice, as when it claims a row and later marks it as done. */
+  readonly isTwoPhase: boolean;
+  /** It does its work after it has committed or acknowledged the message. */
+  readonly isDeferred: boolean;
+  /** Its last step is to send the message to Kafka or over HTTP. */
+  readonly endsInOutput: boolean;
+  /** The write by which it lets go of a message, such as marking an outbox row as sent. */
+  readonly closing: string | null;
+}
+
+/** The service at the time of a read. */
+export interface ServiceState {
+  /** Messages come from `--send`. */
+  readonly isProducer: boolean;
+  readonly isSequence: boolean;
+  readonly hasFetched: boolean;
+  readonly hasCommitted: boolean;
+  readonly routine: Routine;
+  /** The dependencies that it reads while it has no message. */
+  readonly polled: readonly string[];
+  /** It has made a write that may record what it has sent. */
+  readonly tracksOutput: boolean;
+  /** When an instance last became ready. With two instances, one may have no partition. */
+  readonly readyAtMs: number;
+}
+
+/** A wait for the service to finish a batch. */
+export interface BatchWait {
+  readonly kind: 'batch';
+  readonly ids: readonly string[];
+  /** They were given after the fault had ended. */
+  readonly isProbe: boolean;
+  /** Null in the baseline, where every message needs an effect whatever the guarantee. */
+  readonly fault: { readonly hasFired: boolean; readonly isPending: boolean } | null;
+  /** No request concerned a message shortly before the read or during it. */
+  readonly isStill: boolean;
+  /** Every message has been delivered. */
+  readonly isCaughtUp: boolean;
+  readonly isAllCommitted: boolean;
+  /** Some message of the check has had an effect. */
+  readonly hasWorked: boolean;
+  /** When the newest instance was started, if the service is not up. */
+  readonly startingAtMs: number | null;
+  /** When the effects or the commits last changed, and the instances that were started since. */
+  readonly progressAtMs: number;
+  readonly starts: number;
+  readonly effectAtMs: number;
+  readonly deliveryAtMs: number;
+  readonly activeAtMs: number;
+  readonly limits: Limits;
+}
+
+export interface Limits {
+  /** The silence after which a missing effect is lost. */
+  readonly graceMs: number;
+  /** The time without progress after which the service is stuck: as a rule, with a held message, and while it starts. */
+  readonly stuckMs: number;
+  readonly lateMs: number;
+  readonly startMs: number;
+  readonly startsMax: number;
+  /** The time for the work after a delivery, and for the commit after that. */
+  readonly workMs: number;
+  readonly commitMs: number;
+  /** A message that may be held is awaited, left to the final read, or treated like any other. */
+  readonly held: 'await' | 'leave' | 'ignore';
+  /** The totals already lack an earlier message, so they say nothing about this batch. */
+  readonly ignoresTotals: boolean;
+}
+
+/** The wait at the end of a search, for messages that were missing when their run ended. */
+export interface FinalWait {
+  readonly kind: 'final';
+  readonly ids: readonly string[];
+  readonly beganAtMs: number;
+  readonly limits: Pick<Limits, 'graceMs' | 'lateMs'>;
+}
+
+/** What mqlab was waiting for when it read the effects. */
+export type Wait =
+  | BatchWait
+  | FinalWait
+  /** Messages that were written before the first start, or that had looked lost. */
+  | { readonly kind: 'start' | 'again'; readonly ids: readonly string[] }
+  /** The latest of a series of probes. Each replaced one that had failed. */
+  | { readonly kind: 'probes'; readonly ids: readonly string[]; readonly beganAtMs: number; readonly stuckMs: number };

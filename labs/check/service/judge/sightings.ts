@@ -1,0 +1,92 @@
+/** Groups the findings of a history by kind, and decides what each group amounts to. */
+import { groupBy } from '../group-by.ts';
+import type { ViolationKind, Warning } from '../result.ts';
+import { wordsOf } from '../words.ts';
+import { type Cause, causeOf } from './cause.ts';
+import { finalReadOf, type History, scenarioOf } from './history.ts';
+import { type Finding, type Promises, violationsOf } from './verdict.ts';
+
+/** By kind of fault: its warning, and the consequences that can be a policy. `absence` is a missing effect. */
+const TOLERATED: Readonly<Record<string, readonly [Warning['kind'], ...(ViolationKind | 'absence')[]]>> = {
+  poison: ['poison', 'stuck'],
+  tombstone: ['poison', 'stuck'],
+  // The service may exit or be restarted, and so repeat its work.
+  denied: ['denied', 'stuck', 'duplicated', 'reordered'],
+  aborted: ['aborted', 'stuck', 'aborted'],
+  'add-partition': ['add-partition', 'stuck', 'absence'],
+};
+const BOOKKEEPING = /\b(audits?|attempts?|retry|retries|logs?)\b/;
+
+export interface Sighting {
+  readonly kind: ViolationKind;
+  readonly ids: readonly string[];
+  /** The message that the story is about. */
+  readonly id: string;
+  readonly history: History;
+  /** The finding that the story is about, and those of the same kind in every effect. */
+  readonly finding: Finding;
+  readonly findings: readonly Finding[];
+  /** The instance went on failing after the fault had ended, until it was restarted. */
+  readonly isLasting?: boolean;
+}
+
+/** Whether only a sum shows it, to which several messages contributed. */
+export function isAmbiguous({ finding }: Sighting): boolean {
+  return finding.isAnonymous === true && finding.ids.length > 1;
+}
+
+/** Whether an effect that came late would refute it: a loss, or a sequence that lacks its final state. */
+export function isAbsence({ kind, finding }: Sighting): boolean {
+  return kind === 'lost' || (kind === 'reordered' && finding.overtakenBy === undefined);
+}
+
+/** Returns one sighting per kind, most severe first. */
+export function sightingsOf(history: History, promises: Promises, lastId?: string): Sighting[] {
+  return [...groupBy(violationsOf(history, promises), ({ kind }) => kind)].map(([kind, findings]) => {
+    // An effect that names its message tells a better story.
+    const rank = ({ isAnonymous, effect }: Finding): number =>
+      2 * Number(BOOKKEEPING.test(wordsOf(effect ?? ''))) + Number(isAnonymous ?? false);
+    const finding = findings.toSorted((a, b) => rank(a) - rank(b))[0]!;
+    const { ids } = finding;
+    const id = kind === 'stuck' || kind === 'reordered' ? ids[0]! : (ids.find((each) => each === lastId) ?? ids[0]!);
+    return { kind, ids, id, history, finding, findings };
+  });
+}
+
+/** The same, by the promises that the history records. */
+export function sightingsIn(history: History): Sighting[] {
+  const { promises, target } = scenarioOf(history);
+  return sightingsOf(history, promises, target);
+}
+
+export function causeIn(sighting: Sighting): Cause {
+  const { fault, habits } = scenarioOf(sighting.history);
+  return causeOf({ ...sighting, fault, habits });
+}
+
+export function warningKindOf(faultKind: string): Warning['kind'] | undefined {
+  return TOLERATED[faultKind]?.[0];
+}
+
+/** Splits the sightings of one run. Whatever accompanies a tolerated consequence is part of it, except a loss. */
+export function weigh(sightings: readonly Sighting[]): { failures: Sighting[]; warning: Sighting | undefined } {
+  const isTolerated = (sighting: Sighting): boolean => {
+    const { fault, isStrict } = scenarioOf(sighting.history);
+    const [, ...kinds] = TOLERATED[fault.kinds[0]!] ?? [];
+    return !isStrict && kinds.some((kind) => kind === sighting.kind || (kind === 'absence' && isAbsence(sighting)));
+  };
+  const warning = sightings.find(isTolerated);
+  const failures = sightings.filter((each) => warning === undefined || (each.kind === 'lost' && !isTolerated(each)));
+  return { failures, warning };
+}
+
+/**
+ * Whether one run does not prove it. A client's backoff can exceed the timeout once. A message can be dead-lettered
+ * because an earlier fault broke a pooled connection, whose failure no proxy sees.
+ */
+export function mustRepeat({ kind, findings, history }: Sighting): boolean {
+  const dead = new Set(
+    finalReadOf(history).messages.flatMap(({ id, deadLetter }) => (deadLetter === undefined ? [] : id)),
+  );
+  return kind === 'stuck' || (kind === 'lost' && findings.every(({ ids }) => ids.every((id) => dead.has(id))));
+}
