@@ -1,6 +1,4 @@
 /** The steps that several faults share, and their sentences in the story. */
-import { hasOverlap } from '../judge/failed-calls.ts';
-import { eventsOf } from '../judge/history.ts';
 import { COMMIT_APIS } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
@@ -12,8 +10,6 @@ import { messageMsOf, type Search } from './profile.ts';
 /** Traffic pauses at a lag of a few seconds of work, but of at least this many messages. */
 const TRAFFIC_LAG_MIN = 16;
 const TRAFFIC_MESSAGES_MAX = 4000;
-/** In these protocols, a connection carries one call at a time. */
-const UNSHARED = ['http', 'postgresql', 'mysql'];
 
 export function isCommit({ call }: Moment): boolean {
   return COMMIT_APIS.includes(call.channel);
@@ -39,24 +35,14 @@ export function note({ rig, call }: Moment, label: string, sentence: string): vo
   rig.conversation.noteFault(call.instance.name, label, sentence[0]!.toUpperCase() + sentence.slice(1));
 }
 
-/** Records a fault that the service sees as a failed call. */
+/** Records a fault that the service sees as a failed call. A dependency's proxy notes the failed messages itself. */
 export function noteFailure(moment: Moment, label: string, sentence: string): void {
+  const { rig, call, fault } = moment;
   note(moment, label, sentence);
-  moment.rig.conversation.noteFailedCall(ownersOf(moment));
-}
-
-/** The messages whose work fails with the call. Empty if the wire does not show which they are. */
-function ownersOf({ rig: { conversation }, call, fault }: Moment): Message[] {
-  const { history, batch, traits } = conversation;
-  const { protocol, channel, points, role, isInTransaction } = call;
+  if (call.protocol !== 'kafka') return;
   // A closed connection or an aborted transaction also fails the sends that are still in the producer.
-  if (protocol === 'kafka')
-    return fault.kind === 'lost-response' || traits.producer?.isTransactional ? [] : [...points.keys()];
-  const isUnnamed = fault.point.includes('#0+') || (fault.point.includes('+') && role !== 'commit');
-  if (isUnnamed || (!UNSHARED.includes(protocol) && hasOverlap(history, channel))) return [];
-  if (!isInTransaction && role !== 'commit') return [...points.keys()];
-  const started = new Set(eventsOf(history, 'request').flatMap(({ to, ids }) => (to === channel ? ids : [])));
-  return [...batch].filter((each) => points.has(each) || started.has(each.id));
+  const failsAll = fault.kind === 'lost-response' || rig.conversation.traits.producer?.isTransactional;
+  rig.conversation.noteFailedCall(failsAll ? [] : [...call.points.keys()]);
 }
 
 export function kill(moment: Moment, when = during(moment)): void {

@@ -1,16 +1,20 @@
 /** MongoDB's wire protocol: OP_MSG, and OP_QUERY for the handshake. A compressed connection becomes opaque. */
 import { Binary, type Document, deserialize } from 'bson';
 import { Cursor } from './cursor.ts';
+import { errorReply, MONGO_ERRORS, type MongoError, substituteFor } from './mongodb-errors.ts';
 import {
   type Access,
+  canFail,
   checkedSize,
   FRAME_BYTES_MAX,
   type Protocol,
+  type Replacement,
   type Request,
   type Response,
   type Role,
   type Session,
   sessionRequest,
+  type TransientError,
 } from './protocol.ts';
 import { countOf, labelOf, ResponseText, textOfBytes } from './text.ts';
 
@@ -31,6 +35,7 @@ const ARGUMENTS = ['documents', 'updates', 'deletes', 'filter', 'query', 'update
 export const mongodb: Protocol = {
   name: 'mongodb',
   speaksFirst: 'client',
+  errors: MONGO_ERRORS,
   matches(bytes) {
     if (bytes.length >= 4 && bytes.readUInt32LE() > FRAME_BYTES_MAX) return 'no';
     if (bytes.length < HEADER_BYTES) return 'maybe';
@@ -42,6 +47,7 @@ export const mongodb: Protocol = {
 
 class MongoSession implements Session {
   inTransaction = false;
+  readonly #errors = new WeakMap<Request, MongoError>();
   readonly #requests = new Map<number, { readonly request: Request; readonly isTransactional: boolean }>();
 
   readRequest(input: Buffer): Request | null {
@@ -54,6 +60,31 @@ class MongoSession implements Session {
     const isTransactional = 'autocommit' in command && request.role !== 'commit' && request.role !== 'rollback';
     if (request.expectsResponse) this.#requests.set(bytes.readInt32LE(4), { request, isTransactional });
     return request;
+  }
+
+  fail(requests: readonly Request[], { name }: TransientError): boolean {
+    const error = MONGO_ERRORS.find((each) => each.name === name);
+    if (error === undefined) return false;
+    const targets = requests.filter(({ role, transactionId }) => canFail(error, role, transactionId !== null));
+    if (targets.length === 0 || !targets.every((each) => each.expectsResponse)) return false;
+    for (const request of targets) this.#errors.set(request, error);
+    return true;
+  }
+
+  toServer(request: Request): Buffer {
+    const { bytes } = request;
+    return this.#errors.has(request) ? substituteFor(readSections(bytes), bytes.readInt32LE(4)) : bytes;
+  }
+
+  replace(input: Buffer): Replacement | null {
+    const bytes = messageAt(input);
+    if (bytes === null) return null;
+    const request = this.#requests.get(bytes.readInt32LE(8))?.request;
+    const error = request && this.#errors.get(request);
+    if (request === undefined || error === undefined) return null;
+    const hello = readSections(bytes);
+    const fields = error.fields(readSections(request.bytes), request.role, hello);
+    return { size: bytes.length, frame: errorReply(fields, hello, bytes.readInt32LE(8)) };
   }
 
   readResponse(input: Buffer, respond: (response: Response) => void): number {
@@ -91,6 +122,7 @@ function requestOf(bytes: Buffer, command: Document, expectsResponse: boolean): 
     expectsResponse,
     accesses,
     database: command.$db,
+    transactionId: 'autocommit' in command ? `${command.lsid?.id?.toString('hex')} ${command.txnNumber}` : null,
   };
 }
 

@@ -16,6 +16,8 @@ export interface Prepared {
   id?: number;
   parameterCount: number;
   parameterTypes: readonly number[];
+  /** As the client sent them in an execution that the server did not get. */
+  unsentTypes?: Buffer | undefined;
   columnTypes: number[];
   /** Parameters that were sent ahead with COM_STMT_SEND_LONG_DATA. */
   readonly longData: Map<number, string>;

@@ -1,8 +1,20 @@
 /** The client/server protocol of MySQL and MariaDB. A request is one packet. A compressed connection is opaque. */
 import { Cursor } from './cursor.ts';
+import { ER_LOCK_DEADLOCK, MYSQL_ERRORS } from './mysql-errors.ts';
 import { type Capabilities, type Prepared, type ResponseKind, ResponseReader } from './mysql-response.ts';
+import { bytesForServer, type Command } from './mysql-substitutes.ts';
 import { hasBit, queryText, readBinaryValue, readLength } from './mysql-values.ts';
-import { checkedSize, type Protocol, type Request, type Response, type Session, sessionRequest } from './protocol.ts';
+import {
+  canFail,
+  checkedSize,
+  type Protocol,
+  type Replacement,
+  type Request,
+  type Response,
+  type Session,
+  sessionRequest,
+  type TransientError,
+} from './protocol.ts';
 import { type Description, describe, describePrepared, parseStatement, type Value } from './sql.ts';
 import { labelOf } from './text.ts';
 
@@ -41,12 +53,12 @@ const COM = {
 const LAST_PREPARED = 0xffffffff;
 const PARAMETER_COUNT_AVAILABLE = 0x08;
 const BULK_SENDS_TYPES = 0x80;
-const ER_LOCK_DEADLOCK = 1213;
 const STATEMENTS_MAX = 20_000;
 
 export const mysql: Protocol = {
   name: 'mysql',
   speaksFirst: 'server',
+  errors: MYSQL_ERRORS,
   matches(bytes) {
     if (bytes.length <= HEADER_BYTES) return bytes.subarray(2).every((byte) => byte === 0) ? 'maybe' : 'no';
     return bytes.readUInt16LE(2) === 0 && bytes[HEADER_BYTES] === PROTOCOL_VERSION ? 'yes' : 'no';
@@ -61,6 +73,9 @@ class MysqlSession implements Session {
   #offered: { readonly flags: number; readonly mariadb: number } | undefined;
   #capabilities: Capabilities | undefined;
   #sendsFile = false;
+  #usesXa = false;
+  #hiddenResponses = 0;
+  readonly #commands = new WeakMap<Request, Command>();
   readonly #prepared = new Map<number, Prepared>();
   readonly #exchanges: { readonly request: Request; readonly reader: ResponseReader }[] = [];
 
@@ -73,10 +88,15 @@ class MysqlSession implements Session {
     if (this.#sendsFile) return this.#readFile(bytes, cursor);
     if (bytes[3] !== 0) return this.#expect(sessionRequest(bytes, 'authenticate'), 'authentication');
     const command = cursor.byte();
-    const request = (description: Description): Request => ({ ...description, bytes, expectsResponse: true });
+    const parts: Command = {};
+    const request = (description: Description): Request => {
+      const described = { ...description, bytes, expectsResponse: true };
+      this.#commands.set(described, parts);
+      return described;
+    };
     switch (command) {
       case COM.query:
-        return this.#expect(request(this.#readQuery(cursor)), 'result');
+        return this.#expect(request(this.#readQuery(cursor, parts)), 'result');
       case COM.prepare: {
         const prepared = newPrepared(cursor.rest().toString(), this.database);
         this.#prepared.set(LAST_PREPARED, prepared);
@@ -85,7 +105,8 @@ class MysqlSession implements Session {
       case COM.execute:
       case COM.bulkExecute: {
         const prepared = this.#statementAt(cursor);
-        const rows = command === COM.execute ? [this.#readExecute(cursor, prepared)] : readBulk(cursor, prepared);
+        const rows =
+          command === COM.execute ? [this.#readExecute(cursor, prepared, parts)] : readBulk(cursor, prepared);
         return this.#expect(request(describe(rows.map((values) => [prepared.statement, values]))), 'result', prepared);
       }
       case COM.fetch:
@@ -152,13 +173,15 @@ class MysqlSession implements Session {
     return this.#sendsFile ? request : this.#expect(request, 'result');
   }
 
-  #readQuery(cursor: Cursor): Description {
+  #readQuery(cursor: Cursor, command: Command): Description {
     if (this.#capabilities!.hasQueryAttributes) {
       const count = readLength(cursor);
       readLength(cursor);
       this.#readParameters(cursor, newPrepared(''), count);
     }
-    const statement = parseStatement(queryText(cursor.rest()), 'mysql', this.database);
+    command.sql = cursor.rest();
+    const statement = parseStatement(queryText(command.sql), 'mysql', this.database);
+    this.#usesXa ||= /^xa /i.test(statement.shape);
     this.database = statement.database;
     const description = describe([[statement, []]]);
     // Turning autocommit on commits the open transaction.
@@ -171,20 +194,28 @@ class MysqlSession implements Session {
     return this.#prepared.get(cursor.uintLE(4)) ?? newPrepared('EXECUTE');
   }
 
-  #readExecute(cursor: Cursor, prepared: Prepared): Value[] {
+  #readExecute(cursor: Cursor, prepared: Prepared, command: Command): Value[] {
+    command.prepared = prepared;
+    command.hasLongData = prepared.longData.size > 0;
     const flags = cursor.take(5)[0]!;
     const hasCount =
       this.#capabilities!.hasQueryAttributes &&
       cursor.remaining > 0 &&
       (prepared.parameterCount > 0 || (flags & PARAMETER_COUNT_AVAILABLE) !== 0);
-    const values = this.#readParameters(cursor, prepared, hasCount ? readLength(cursor) : prepared.parameterCount);
+    const values = this.#readParameters(
+      cursor,
+      prepared,
+      hasCount ? readLength(cursor) : prepared.parameterCount,
+      command,
+    );
     prepared.longData.clear();
     return values;
   }
 
-  #readParameters(cursor: Cursor, prepared: Prepared, count: number): Value[] {
+  #readParameters(cursor: Cursor, prepared: Prepared, count: number, command: Command = {}): Value[] {
     if (count === 0) return [];
     const nulls = cursor.take(Math.ceil(count / 8));
+    const from = cursor.remaining;
     if (cursor.byte() === 1) {
       prepared.parameterTypes = cursor.list(count, () => {
         const type = cursor.uintLE(2);
@@ -192,11 +223,34 @@ class MysqlSession implements Session {
         return type;
       });
     }
+    command.types = { from, to: cursor.remaining };
     return prepared.parameterTypes.map((type, index) => {
       const text = prepared.longData.get(index);
       if (text !== undefined) return { text, isNumber: false };
       return hasBit(nulls, index) ? null : readBinaryValue(cursor, type);
     });
+  }
+
+  fail(requests: readonly Request[], { name }: TransientError): boolean {
+    const error = MYSQL_ERRORS.find((each) => each.name === name);
+    // ROLLBACK does not end an XA transaction.
+    if (error === undefined || (error.code === ER_LOCK_DEADLOCK && this.#usesXa)) return false;
+    const targets = requests.filter(({ role }) => canFail(error, role, true));
+    if (targets.length === 0 || !targets.every((each) => this.#commands.has(each))) return false;
+    for (const request of targets) this.#commands.get(request)!.error = error;
+    return true;
+  }
+
+  toServer(request: Request): Buffer {
+    const command = this.#commands.get(request);
+    return command ? bytesForServer(request.bytes, command, this.#capabilities!.hasQueryAttributes) : request.bytes;
+  }
+
+  replace(input: Buffer): Replacement | null {
+    const bytes = this.#hiddenResponses > 0 ? packetAt(input) : null;
+    if (bytes === null) return null;
+    this.#hiddenResponses--;
+    return { size: bytes.length, frame: null };
   }
 
   readResponse(input: Buffer, respond: (response: Response) => void): number {
@@ -207,7 +261,8 @@ class MysqlSession implements Session {
     if (this.#offered === undefined) this.#readGreeting(new Cursor(packet, 1));
     else if (exchange?.reader.read(packet)) {
       const { request, reader } = this.#exchanges.shift()!;
-      this.inTransaction = reader.inTransaction ?? (this.inTransaction && reader.errorCode !== ER_LOCK_DEADLOCK);
+      this.inTransaction = (reader.inTransaction ?? this.inTransaction) && reader.errorCode !== ER_LOCK_DEADLOCK;
+      this.#hiddenResponses = this.#commands.get(request)?.hiddenResponses ?? 0;
       this.#sendsFile = packet[0] === 0xfb && /^load /i.test(request.shape);
       if (request.role === 'session' && reader.prepared?.id !== undefined) this.#register(reader.prepared);
       const hasRowCount = !/begin|commit|rollback|session/.test(request.role) || !reader.outcome.startsWith('OK');

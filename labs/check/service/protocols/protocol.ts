@@ -45,8 +45,8 @@ export interface Request {
   readonly idempotencyKey?: string | undefined;
   /** For a request to a store. */
   readonly accesses?: readonly Access[];
-  /** For a protocol whose transactions are not bound to a connection. */
-  readonly isInTransaction?: boolean;
+  /** For a protocol whose transactions are not bound to a connection. Null outside a transaction. */
+  readonly transactionId?: string | null;
   /** The database that the connection has selected. */
   readonly database?: string | undefined;
 }

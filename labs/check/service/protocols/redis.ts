@@ -4,12 +4,15 @@ import {
   type Access,
   checkedSize,
   type Protocol,
+  type Replacement,
   type Request,
   type Response,
   type Role,
   type Session,
   sessionRequest,
+  type TransientError,
 } from './protocol.ts';
+import { type Failure, failuresOf, REDIS_ERRORS } from './redis-errors.ts';
 import { countOf, labelOf, ResponseText, textOfBytes, withoutValues } from './text.ts';
 
 const COMMANDS: Partial<Record<Role, string>> = {
@@ -39,6 +42,7 @@ const KINDS: readonly (readonly [RegExp, Access['kind']])[] = [
   [/^([LR]PUSHX?|LINSERT|XADD)$/, 'insert'],
   [/^([HM]?SETNX|SADD|PFADD|P?EXPIRE(AT)?|PERSIST)$/, 'claim'],
 ];
+const QUEUED_MAX = 50_000;
 const LINE_BYTES_MAX = 64 * 1024;
 
 interface Frame {
@@ -54,6 +58,7 @@ interface Frame {
 export const redis: Protocol = {
   name: 'redis',
   speaksFirst: 'client',
+  errors: REDIS_ERRORS,
   matches(bytes) {
     const start = bytes.toString('latin1', 0, 16);
     if (/^\*\d+\r\n\$/.test(start)) return 'yes';
@@ -67,6 +72,10 @@ class RedisSession implements Session {
   continuesAs?: 'tcp';
   database = '0';
   readonly #requests: Request[] = [];
+  /** The commands since MULTI. */
+  #queued: Request[] = [];
+  readonly #transactions = new WeakMap<Request, readonly Request[]>();
+  readonly #failures = new WeakMap<Request, Failure>();
 
   readRequest(input: Buffer): Request | null {
     if (input.toString('latin1', 0, 1) !== '*') throw new Error('Inline commands are not decoded');
@@ -76,9 +85,31 @@ class RedisSession implements Session {
     const request = requestOf(input.subarray(0, frame.size), first!.toUpperCase(), args);
     if (/^(SELECT|RESET)$/.test(request.shape)) this.database = args[0] ?? '0';
     if (UNPAIRED.test(`${first} ${args[0]}`)) this.continuesAs = 'tcp';
+    if (this.inTransaction) {
+      this.#transactions.set(request, this.#queued);
+      if (this.#queued.length < QUEUED_MAX) this.#queued.push(request);
+    } else this.#queued = [];
     if (/^(MULTI|EXEC|DISCARD|RESET)$/.test(request.shape)) this.inTransaction = request.shape === 'MULTI';
     this.#requests.push(request);
     return request;
+  }
+
+  fail(requests: readonly Request[], { name }: TransientError): boolean {
+    const error = REDIS_ERRORS.find((each) => each.name === name);
+    if (error === undefined) return false;
+    const failures = failuresOf(requests, error, (request) => this.#transactions.get(request));
+    for (const [request, failure] of failures) this.#failures.set(request, failure);
+    return failures.size > 0;
+  }
+
+  toServer(request: Request): Buffer {
+    return this.#failures.get(request)?.substitute ?? request.bytes;
+  }
+
+  replace(bytes: Buffer): Replacement | null {
+    const failure = this.#requests[0] && this.#failures.get(this.#requests[0]);
+    const frame = failure && readFrame(bytes);
+    return frame && frame.type !== '>' ? { size: frame.size, frame: failure.reply } : null;
   }
 
   readResponse(bytes: Buffer, respond: (response: Response) => void): number {

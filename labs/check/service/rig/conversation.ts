@@ -14,6 +14,7 @@ import type { Event, EventData, FaultEvent } from '../judge/history.ts';
 import { isErrorLine, shortLogLine } from '../log-line.ts';
 import type { ProtocolName, Role } from '../protocols/protocol.ts';
 import { Wire } from '../stores/wire.ts';
+import { Excuses } from './excuses.ts';
 import type { Instance } from './instance.ts';
 import type { Message, Messages } from './messages.ts';
 
@@ -142,6 +143,7 @@ export class Conversation {
   commitAtMs: number | null = null;
   readonly #topic: string;
   readonly #counts = new Map<string, number>();
+  readonly #excuses = new Map<string, Excuses>();
   #logLines = 0;
   #hasFault = false;
 
@@ -169,6 +171,7 @@ export class Conversation {
     this.firstDeliveryAtMs = null;
     this.hasHiddenFailures = false;
     this.blocked.clear();
+    for (const excuses of this.#excuses.values()) excuses.beginRun();
     this.errorLines = [];
     this.#counts.clear();
     this.#logLines = 0;
@@ -204,6 +207,11 @@ export class Conversation {
   noteFailedCall(messages: readonly Message[] = []): void {
     const owners = messages.length > 0 ? messages : [...this.batch];
     for (const message of owners) if (message.deadLetter === undefined) message.hasFailedCall = true;
+  }
+
+  excusesOf({ name, service }: Pick<Instance, 'name' | 'service'>): Excuses {
+    if (!this.#excuses.has(name)) this.#excuses.set(name, new Excuses(this, service));
+    return this.#excuses.get(name)!;
   }
 
   /** For the rest of the run, the call of any message may fail where mqlab cannot see it. */
@@ -261,6 +269,7 @@ export class Conversation {
   /** Reports that messages reached an instance. */
   deliver(instance: Instance, messages: readonly Message[]): void {
     this.touch(messages);
+    this.excusesOf(instance).onReceived(messages);
     this.deliveryAtMs = this.activeAtMs;
     const points = this.pointsOf('delivery', messages, instance.service);
     if (points.size > 0) this.firstDeliveryAtMs ??= this.activeAtMs;

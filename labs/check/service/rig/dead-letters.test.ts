@@ -17,7 +17,7 @@ async function isDeadLetter(topic: string, behavior: string, more: Partial<Servi
   if (behavior.includes('is read')) conversation.traits.fetchedTopics.add(topic);
   const records: { text: string }[] = [];
   for (const message of behavior.includes('every') ? batch : batch.slice(0, 1)) {
-    deadLetters.onProduce({ name: 'Instance 1', isSignaled: false }, topic, message);
+    deadLetters.onProduce({ name: 'Instance 1', service: '', isSignaled: false }, topic, message);
     message.forwardedTo.add(topic);
     records.push({ text: behavior.includes('the id') ? message.id : JSON.stringify({ original: message.value }) });
     await deadLetters.read(() => ({ read: async () => records }));

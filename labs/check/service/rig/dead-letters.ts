@@ -58,7 +58,11 @@ export class DeadLetters {
     return this.#choiceFor(topic) ?? hasDeadLetterName(topic);
   }
 
-  onProduce({ name, isSignaled }: Pick<Instance, 'name' | 'isSignaled'>, topic: string, message: Message): void {
+  onProduce(
+    { name, service, isSignaled }: Pick<Instance, 'name' | 'service' | 'isSignaled'>,
+    topic: string,
+    message: Message,
+  ): void {
     const { history, batch, blocked } = this.#conversation;
     const use = this.#uses.get(topic) ?? { ...UNUSED, followsFailures: true };
     this.#uses.set(topic, use);
@@ -66,11 +70,13 @@ export class DeadLetters {
     if (mayHoldThem && this.#choiceFor(topic) !== false) {
       const { id, writes, outputAtMs } = message;
       const countsTimeouts = !isSignaled && !this.isBaseline;
-      const isUncommitted = writes.length === 0 && outputAtMs === null;
+      const excuses = this.#conversation.excusesOf({ name, service });
+      const isUncommitted = excuses.sharesTransactions && writes.length === 0 && outputAtMs === null;
       const hasFailed =
         message.hasFailedCall ||
         (countsTimeouts && blocked.has(message)) ||
-        hasFailedCall(history, { id, process: name, topic, countsTimeouts, isUncommitted });
+        hasFailedCall(history, { id, process: name, topic, countsTimeouts, isUncommitted }) ||
+        (!message.isPoison && excuses.claimUnseenFailure());
       // Without faults, a valid message has no excuse.
       message.hasFailedCall = hasFailed && !this.isBaseline;
       // Earlier dead letters stay what they are. This one is then judged as lost.

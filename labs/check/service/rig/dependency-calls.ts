@@ -5,10 +5,12 @@
  * ids: that of its connection inside a transaction, and otherwise that of the instance.
  */
 import { createHash } from 'node:crypto';
+import { hasOverlap } from '../judge/failed-calls.ts';
 import type { RequestEvent } from '../judge/history.ts';
 import type { Write } from '../judge/holding.ts';
-import type { Decoder, Request, Response, Role } from '../protocols/protocol.ts';
+import { type Decoder, type Request, type Response, type Role, WORK } from '../protocols/protocol.ts';
 import type { Action, Conversation } from './conversation.ts';
+import type { Excuses } from './excuses.ts';
 import { effectTextOf } from './http-effect.ts';
 import type { Instance } from './instance.ts';
 import type { Message } from './messages.ts';
@@ -24,6 +26,8 @@ const WARM_UP_MS = 1000;
 const WRITES_MAX = 50;
 const UNCOMMITTED_MAX = 20_000;
 const PENDING_MAX = 50_000;
+/** In these protocols, a connection serves one caller at a time, and its failure concerns no other. */
+const UNSHARED = ['http', 'postgresql', 'mysql'];
 /** Weakest first. */
 const ROLES: readonly Role[] = ['session', 'begin', 'read', 'rollback', 'unknown', 'write', 'delete', 'commit'];
 
@@ -70,6 +74,10 @@ export class DependencyCalls {
     return this.#decoder.protocol === 'tcp' || this.#decoder.protocol === 'tls';
   }
 
+  get #excuses(): Excuses {
+    return this.#channel.conversation.excusesOf(this.#channel.instance);
+  }
+
   /** Reports requests that arrived together, and returns what happens to them. */
   onRequests(all: readonly Request[], abort: () => void): Action {
     const { name, instance, conversation } = this.#channel;
@@ -102,7 +110,11 @@ export class DependencyCalls {
     for (const request of all)
       if (request.expectsResponse && this.#pending.size < PENDING_MAX) this.#pending.add(request);
     const isInTransaction =
-      role !== 'commit' && all.some((each) => each.isInTransaction ?? (inTransaction || each.role === 'begin'));
+      role !== 'commit' &&
+      all.some((each) =>
+        each.transactionId === undefined ? inTransaction || each.role === 'begin' : each.transactionId !== null,
+      );
+    this.#excuses.onCall(this.requested, isInTransaction ? this.#transactionOf(all[0]!) : undefined);
     const shape = requests.map((each) => each.shape).join('; ');
     return conversation.call({ instance, channel: name, label, points, protocol, role, shape, isInTransaction, abort });
   }
@@ -110,7 +122,7 @@ export class DependencyCalls {
   /** @param toClient Undefined if the service does not get the bytes. */
   onResponseBytes(chunk: Buffer, toClient?: (bytes: Buffer) => void): void {
     for (const response of this.#decoder.fromServer(chunk, toClient)) {
-      if (toClient !== undefined) this.#pending.delete(response.request);
+      if (toClient !== undefined) this.#onDelivered(response);
       this.#onResponse(response);
       if (response.endsTransaction) this.#onTransactionEnd(response);
     }
@@ -118,7 +130,7 @@ export class DependencyCalls {
 
   onServerClose(isDelivered: boolean): void {
     for (const response of this.#decoder.end()) {
-      if (isDelivered) this.#pending.delete(response.request);
+      if (isDelivered) this.#onDelivered(response);
       this.#onResponse(response);
     }
   }
@@ -140,6 +152,40 @@ export class DependencyCalls {
       if (event !== undefined) event.closedAtMs ??= this.#channel.conversation.clock.now();
     }
     this.#pending.clear();
+    this.#excuses.onTransactionEnd(this);
+  }
+
+  /** Excuses the messages whose work fails with these requests. */
+  onFailure(requests: readonly Request[]): void {
+    const { name, conversation } = this.#channel;
+    const excuses = this.#excuses;
+    const owners = requests.map((each) => [
+      ...conversation.messages.in(each.text),
+      ...excuses.membersOf(this.#transactionOf(each)),
+    ]);
+    excuses.onFailure([...new Set(owners.flat())]);
+    // On a shared connection, a request without an id may be another caller's.
+    const hasUnowned = requests.some(({ role }, at) => WORK.includes(role) && owners[at]!.length === 0);
+    if (hasUnowned && !UNSHARED.includes(this.#decoder.protocol) && hasOverlap(conversation.history, name))
+      excuses.onFailure([]);
+  }
+
+  /** The connection is about to close, which fails its pending requests and the `queued` ones. */
+  onBreak(queued: readonly Request[]): void {
+    this.onFailure([...this.#pending, ...queued]);
+    if (!UNSHARED.includes(this.#decoder.protocol)) this.#excuses.onUnreachable(this.#channel.name);
+  }
+
+  #transactionOf({ transactionId }: Request): unknown {
+    return transactionId ?? this;
+  }
+
+  #onDelivered({ request, isError, endsTransaction }: Response): void {
+    const { name, instance, conversation } = this.#channel;
+    this.#pending.delete(request);
+    if (endsTransaction) this.#excuses.onTransactionEnd(this.#transactionOf(request));
+    if (!isError && request.role !== 'session' && conversation.outageOf(name, instance) === undefined)
+      this.#excuses.onSuccess(name);
   }
 
   #onTransactionEnd({ request, isError, outcome }: Response): void {
@@ -178,6 +224,7 @@ export class DependencyCalls {
     if (found.length === 0) return [];
     conversation.traits.polledDependencies.add(name);
     this.#isPoller = true;
+    this.#excuses.onReceived(found);
     this.#anchorAt(found);
     return found;
   }

@@ -43,6 +43,7 @@ interface Route extends Channel {
 
 export class DependencyProxy {
   readonly name: string;
+  readonly #route: Route;
   readonly #server: Server;
   readonly #clients = new Set<Socket>();
 
@@ -50,11 +51,13 @@ export class DependencyProxy {
     const { name, instance, conversation } = route;
     const shared: LastAnchor = {};
     this.name = name;
+    this.#route = route;
     this.#server = createServer({ noDelay: true, allowHalfOpen: true }, (client) => {
       client.on('error', () => {});
       const outage = conversation.outageOf(name, instance);
       if (outage?.mode === 'down') {
         noteFailure(outage, instance);
+        conversation.excusesOf(instance).onUnreachable(name);
         return void client.resetAndDestroy();
       }
       this.#clients.add(client.once('close', () => this.#clients.delete(client)));
@@ -74,12 +77,18 @@ export class DependencyProxy {
 
   /** Closes the connections. New ones are accepted. */
   disconnect(): void {
-    for (const client of this.#clients) client.destroy();
+    const excuses = this.#route.conversation.excusesOf(this.#route.instance);
+    for (const client of this.#clients) {
+      excuses.onUnreachable(this.name);
+      excuses.onStaleConnection();
+      client.destroy();
+    }
+    this.#clients.clear();
   }
 
   close(): void {
     this.#server.close();
-    this.disconnect();
+    for (const client of this.#clients) client.destroy();
   }
 }
 
@@ -198,6 +207,7 @@ class ProxiedConnection {
     const outage = conversation.outageOf(name, instance);
     if (outage !== undefined) {
       noteFailure(outage, instance);
+      conversation.excusesOf(instance).onUnreachable(name);
       if (outage.mode === 'down') this.#disconnect();
       else this.#refuse(requests, UNAVAILABLE);
     } else if (action instanceof Promise) {
@@ -211,12 +221,16 @@ class ProxiedConnection {
     else if (action === 'error') this.#refuse(requests, UNAVAILABLE);
     else if (typeof action === 'object') this.#inject(requests, action);
     else {
-      if (action === 'drop-response') this.#endDrop ??= () => this.#client.destroy();
+      if (action === 'drop-response') {
+        this.#calls.onFailure(requests);
+        this.#endDrop ??= () => this.#closeClient();
+      }
       this.#forward(requests);
     }
   }
 
   #inject(requests: readonly Request[], error: TransientError): void {
+    this.#calls.onFailure(requests);
     if (this.#decoder.fail(requests, error)) return this.#forward(requests);
     const status = HTTP_ERRORS.find(({ name }) => name === error.name)?.status;
     if (status === undefined || !this.#canRespond) return this.#disconnect();
@@ -236,6 +250,7 @@ class ProxiedConnection {
 
   #refuse(requests: readonly Request[], status: number): void {
     if (!this.#canRespond) return this.#disconnect();
+    this.#calls.onFailure(requests);
     this.#respondLast(requests, status);
     this.#closeServer();
   }
@@ -249,10 +264,7 @@ class ProxiedConnection {
   #release(requests: readonly Request[]): void {
     // The close of a killed instance may not have been noticed yet.
     if (this.#state !== 'holding' || !this.#route.instance.isAlive) return;
-    if (this.#server.destroyed && this.#decoder.protocol !== 'http') {
-      this.#route.conversation.noteFailedCall(this.#calls.requested);
-      return this.#disconnect();
-    }
+    if (this.#server.destroyed && this.#decoder.protocol !== 'http') return this.#disconnect();
     if (this.#server.destroyed) this.#connect();
     this.#forward(requests);
     this.#route.conversation.touch(this.#calls.requested);
@@ -274,8 +286,13 @@ class ProxiedConnection {
   }
 
   #disconnect(): void {
-    this.#client.destroy();
+    this.#closeClient();
     this.#closeServer();
+  }
+
+  #closeClient(): void {
+    if (this.#client.writable && !this.#client.readableEnded) this.#calls.onBreak(this.#queued);
+    this.#client.destroy();
   }
 
   #closeServer(): void {
@@ -306,7 +323,7 @@ class ProxiedConnection {
       const text = `${instance.name} closed its connection to ${name} without a response.`;
       conversation.noteFault(instance.name, 'gives up', text);
       // A call that a shutdown cancels has not failed.
-      if (!instance.isSignaled) conversation.noteFailedCall(this.#calls.requested);
+      if (!instance.isSignaled) this.#calls.onBreak(this.#queued);
     }
     // Bytes that were sent before the close still arrive, unless they are held.
     clearTimeout(this.#incomplete);

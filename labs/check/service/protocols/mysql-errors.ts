@@ -1,0 +1,47 @@
+/** MySQL's transient errors. The server raises them itself, with a SIGNAL statement in the place of the real one. */
+import { canFail, type ListedError, WORK, WRITES } from './protocol.ts';
+import { splitStatements } from './sql.ts';
+
+export interface MysqlError extends ListedError {
+  readonly code: number;
+  readonly state: string;
+  readonly message: string;
+}
+
+export const ER_LOCK_DEADLOCK = 1213;
+
+export const MYSQL_ERRORS: readonly MysqlError[] = [
+  {
+    name: 'lock-wait-timeout',
+    text: 'a lock wait timeout (1205)',
+    roles: WORK,
+    code: 1205,
+    state: 'HY000',
+    message: 'Lock wait timeout exceeded; try restarting transaction',
+  },
+  {
+    name: 'deadlock',
+    text: 'a deadlock (1213)',
+    roles: [...WRITES, 'unknown'],
+    rolesInTransaction: ['read'],
+    code: ER_LOCK_DEADLOCK,
+    state: '40001',
+    message: 'Deadlock found when trying to get lock; try restarting transaction',
+  },
+  {
+    name: 'read-only',
+    text: 'a read-only error (1290)',
+    roles: WRITES,
+    code: 1290,
+    state: 'HY000',
+    message: 'The MySQL server is running with the --read-only option so it cannot execute this statement',
+  },
+];
+
+/** Runs the statements of `sql` up to the first that can have the error, and then raises it. */
+export function failingQuery(error: MysqlError, sql = ''): string {
+  const statements = splitStatements(sql, 'mysql');
+  const index = statements.findIndex(({ role }) => canFail(error, role, true));
+  const signal = `SIGNAL SQLSTATE '${error.state}' SET MYSQL_ERRNO = ${error.code}, MESSAGE_TEXT = '${error.message}'`;
+  return [...statements.slice(0, Math.max(0, index)).map((each) => each.sql), signal].join(';');
+}
