@@ -21,7 +21,8 @@ export const downtime: FaultPlugin = {
     // A group that has run for a while has offsets, unless it never saves any.
     const hasOffsets = (): boolean =>
       offsets.ends.every(({ topic, partition }) => offsets.committed(topic, partition) > 0);
-    if (conversation.groupStart !== null) await rig.until(hasOffsets, profile.stuckMs);
+    const hasShownNone = conversation.commitAtMs === null && rig.starts > rig.settings.services.length;
+    if (conversation.groupStart !== null) await rig.until(hasOffsets, hasShownNone ? TIMER_MS : profile.stuckMs);
     await restartUnaided(scene, async () => {
       const messages = feed.createRound();
       scene.give(messages);

@@ -18,6 +18,15 @@ export class Fleet {
     this.#service = scene.fault.service ?? '';
   }
 
+  /** Whether an instance can get messages. */
+  get isServing(): boolean {
+    const { rig } = this.#scene;
+    const isConsumer = rig.conversation.traits.consumers.has(this.#service);
+    return rig
+      .runningOf(this.#service)
+      .some(({ isReady, positions }) => isReady && (!isConsumer || positions.size > 0));
+  }
+
   /** Adds a second instance, if two can run together. */
   async grow(): Promise<void> {
     const scene = { ...this.#scene, skip: () => {} };
@@ -90,7 +99,11 @@ export class Fleet {
   #on(choice: number, start: (instance: Instance, stage: Stage) => Heal | undefined): Condition {
     return (stage) => {
       const ready = this.#scene.rig.runningOf(this.#service).filter((each) => each.isReady && !each.isSignaled);
-      const instance = ready[choice % ready.length];
+      // An instance that is in the middle of another fault has more to get wrong.
+      const troubled = this.#scene.rig.conversation.history.findLast(
+        (each) => each.type === 'fault' && each.ids,
+      )?.process;
+      const instance = (choice % 3 > 0 && ready.find(({ name }) => name === troubled)) || ready[choice % ready.length];
       return (instance && start(instance, stage)) ?? (() => {});
     };
   }

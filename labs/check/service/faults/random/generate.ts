@@ -42,23 +42,23 @@ function planOf(kinds: readonly StepKind[], bounds: Bounds): fc.Arbitrary<Plan> 
   const { instances, planMs, stepMsMax, outageMsMax } = bounds;
   const steps = kinds.flatMap((kind) => {
     const msMax = OUTAGES.includes(kind) ? outageMsMax : stepMsMax;
-    // Each kind is in force for about half of the plan, and an outage leaves time for the others.
+    // Each kind recurs throughout the plan, but an outage leaves time for the others.
     const length = kind.endsWith('outage') ? 1 : Math.max(STEPS_PER_KIND, Math.round(planMs / msMax / 2));
-    return Array.from({ length }, () => stepOf(kind, planMs, msMax));
+    return Array.from({ length }, (_, at) => stepOf(kind, (at * planMs) / length, ((at + 1) * planMs) / length, msMax));
   });
   return fc
     .tuple(...steps.slice(0, STEPS_MAX))
     .map((all) => ({ instances, steps: all.toSorted((a, b) => a.atMs - b.atMs) }));
 }
 
-function stepOf(kind: StepKind, planMs: number, msMax: number): fc.Arbitrary<Step> {
+function stepOf(kind: StepKind, startMs: number, endMs: number, msMax: number): fc.Arbitrary<Step> {
   const time = (fromMs: number, toMs: number): fc.Arbitrary<number> =>
     fc
       .integer({ min: Math.ceil(fromMs / PLAN_UNIT_MS), max: Math.ceil(Math.max(fromMs, toMs) / PLAN_UNIT_MS) })
       .map((units) => units * PLAN_UNIT_MS);
   return time(msMax / 4, msMax).chain((forMs) =>
     fc
-      .tuple(time(0, planMs - forMs), fc.nat(CHOICES - 1))
+      .tuple(time(startMs, endMs - forMs), fc.nat(CHOICES - 1))
       .map(([atMs, choice]): Step => ({ kind, atMs, forMs, choice })),
   );
 }

@@ -1,9 +1,10 @@
+import type { Event } from '../../judge/history.ts';
 import type { Heal } from '../conditions/condition.ts';
 import { stageOf } from '../conditions/stage.ts';
 import type { FaultPlugin, Scene } from '../plugin.ts';
 import { withTraffic } from '../steps.ts';
 import { Fleet } from './fleet.ts';
-import type { Plan, Step } from './plan.ts';
+import { durationOf, type Plan, type Step } from './plan.ts';
 import { conditionOf } from './steps.ts';
 
 export const random: FaultPlugin = {
@@ -13,40 +14,53 @@ export const random: FaultPlugin = {
   points: () => [],
 
   async load(scene) {
-    const { rig, feed, fault, size } = scene;
+    const { feed, fault, size } = scene;
     const fleet = new Fleet(scene);
     if (fault.plan!.instances > 1) await fleet.grow();
     scene.give(feed.create(size));
     await withTraffic(scene, () => play(fault.plan!, scene, fleet));
     await fleet.finishShutdowns();
-    if (!rig.conversation.history.some((each) => each.type === 'fault' && each.step !== undefined))
-      scene.skip('No fault of the plan hit the service.');
   },
 };
 
-async function play({ steps }: Plan, scene: Scene, fleet: Fleet): Promise<void> {
+/**
+ * A fault is wasted on a service that is starting or rebalancing. The plan's time is paused meanwhile, for at most
+ * as long as the plan is. A step that has hit the service lasts for its own time from then on.
+ */
+async function play(plan: Plan, scene: Scene, fleet: Fleet): Promise<void> {
   const { rig, profile } = scene;
+  const { observers } = rig.conversation;
   const beganMs = rig.now();
-  const waiting = new Set(steps);
+  const waiting = new Set(plan.steps);
   const active = new Map<Step, Heal>();
+  const hitAtMs = new Map<Step, number>();
+  const observe = (event: Event): void => {
+    const step = event.type === 'fault' ? plan.steps[event.step ?? -1] : undefined;
+    if (step !== undefined && !hitAtMs.has(step)) hitAtMs.set(step, event.atMs);
+  };
+  observers.add(observe);
   try {
-    for (; waiting.size + active.size > 0; await rig.tick()) {
-      const nowMs = rig.now() - beganMs;
+    for (let planMs = 0, lastMs = beganMs; waiting.size + active.size > 0; await rig.tick()) {
+      const nowMs = rig.now();
+      if (fleet.isServing || nowMs - beganMs - planMs > durationOf(plan)) planMs += nowMs - lastMs;
+      lastMs = nowMs;
       for (const [step, heal] of active) {
-        if (nowMs < step.atMs + step.forMs) continue;
+        if ((hitAtMs.has(step) ? nowMs - hitAtMs.get(step)! : planMs - step.atMs) < step.forMs) continue;
         active.delete(step);
         heal();
         if (step.kind.endsWith('outage')) profile.limits.outageMs = Math.max(profile.limits.outageMs, step.forMs);
       }
       for (const step of waiting) {
-        if (nowMs < step.atMs) continue;
+        if (planMs < step.atMs) continue;
         waiting.delete(step);
-        const stage = stageOf(scene, { kind: step.kind, step: steps.indexOf(step) });
+        const stage = stageOf(scene, { kind: step.kind, step: plan.steps.indexOf(step) });
         active.set(step, conditionOf(step, scene, fleet)(stage));
       }
       await fleet.supervise();
     }
   } finally {
+    observers.delete(observe);
     for (const heal of active.values()) heal();
   }
+  if (hitAtMs.size === 0) scene.skip('No fault of the plan hit the service.', true);
 }
