@@ -17,8 +17,8 @@ const TOKEN = /^mqc1\.([\da-f]{8})\.([\w-]+)$/;
 const POINT = /^[\w.#+:-]*$/;
 
 export function tokenOf(options: ServiceCheck, scenario: Fault): string {
-  const { kind, point, isAtEnd, variant, service, isGraceful, isWatched, plan } = scenario;
-  const fault = [kind, point, isAtEnd && 'end', variant, service, isGraceful && 'term', isWatched && 'watch']
+  const { kind, point, isAtEnd, variant, service, isGraceful, watches, plan } = scenario;
+  const fault = [kind, point, isAtEnd && 'end', variant, service, isGraceful && 'term', watches]
     .concat(plan && encodePlan(plan))
     .map((field) => field || '')
     .join(' ')
@@ -44,7 +44,7 @@ export function withOptionsKey(token: string, key: string): string {
 
 export function parseToken(token: string): { readonly hash: string; readonly fault: Fault } {
   const [, hash, encoded = ''] = TOKEN.exec(token.trim()) ?? [];
-  const [kind = '', point = '', end, variant = '', service = '', stop, watch, steps = ''] = Buffer.from(
+  const [kind = '', point = '', end, variant = '', service = '', stop, watches = '', steps = ''] = Buffer.from(
     encoded,
     'base64url',
   )
@@ -55,7 +55,7 @@ export function parseToken(token: string): { readonly hash: string; readonly fau
     hash === undefined ||
     (kind === 'random') !== (plan !== undefined) ||
     !(kind === 'none' || Object.hasOwn(FAULT_KINDS, kind)) ||
-    !POINT.test(point + service) ||
+    !POINT.test(point + service + watches) ||
     !isPlayable(kind, point, variant)
   ) {
     throw new CheckSetupError(`--replay ${token}: expected the complete token that a failed check printed (mqc1.…)`);
@@ -68,7 +68,7 @@ export function parseToken(token: string): { readonly hash: string; readonly fau
       isAtEnd: end === 'end',
       ...(variant && { variant }),
       ...(service && { service }),
-      ...(watch === 'watch' && { isWatched: true }),
+      ...(watches && { watches }),
       ...(plan && { plan }),
       ...(stop === 'term' && { isGraceful: true }),
     },

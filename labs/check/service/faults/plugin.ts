@@ -32,8 +32,8 @@ export interface Scenario {
   readonly service?: string;
   /** In a replay token: the search tried no crashes, so it stopped spare instances with SIGTERM. */
   readonly isGraceful?: boolean;
-  /** An instance is killed when it has acknowledged a message too early. */
-  readonly isWatched?: boolean;
+  /** An instance is killed when it has acknowledged a message before its call on this channel. `*` is any. */
+  readonly watches?: string | undefined;
   /** For overlapping faults. */
   readonly plan?: Plan;
 }

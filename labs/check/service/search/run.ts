@@ -26,7 +26,7 @@ import { type Fault, faultName, isFaultless } from './fault.ts';
 import { Injection } from './injection.ts';
 import { idsOf, readOf } from './observe.ts';
 import { type Patience, type Settled, Settling, withReads } from './settle.ts';
-import { Watch } from './watch.ts';
+import { channelTo, Watch } from './watch.ts';
 
 /** `NODE_DEBUG=mqlab-check` prints the history of every run. */
 const debug = debuglog('mqlab-check');
@@ -81,8 +81,8 @@ export async function run(
   const oldest = rig.runningOf(service)[0];
   const first = feed.sent.length;
   const batch = isWorkload(fault.point) ? [] : feed.create(size);
-  const watch = new Watch(search);
-  if (fault.isWatched) watch.start();
+  const watch = new Watch(search, fault.watches);
+  if (fault.watches !== undefined) watch.start();
   const injection = new Injection(search, fault, batch, size);
   try {
     if (plugin.needsPair) await pairUp(injection, service);
@@ -127,7 +127,7 @@ export async function run(
       rig.totals.checkpoint((each) => hasEffect(each, settled.readings, rig));
     const { confirmed } = watch;
     // A replay kills only if this run did.
-    const played = { ...fault, isWatched: confirmed !== undefined };
+    const played = { ...fault, watches: confirmed && channelTo(confirmed.call!) };
     return {
       fault: played,
       confirmed,

@@ -244,8 +244,8 @@ export class FaultSearch implements Search {
 
   /** Returns true if the search is over. */
   async #try(attempted: Attempted, next: Fault | undefined, mayKill = true): Promise<boolean> {
-    const isWatched = mayKill && this.#isWatched(attempted.fault);
-    const fault = this.rig.settings.replay === undefined ? { ...attempted.fault, isWatched } : attempted.fault;
+    const watches = mayKill && this.#isWatched(attempted.fault) ? '*' : undefined;
+    const fault = this.rig.settings.replay === undefined ? { ...attempted.fault, watches } : attempted.fault;
     const { replay } = this.rig.settings;
     const isWarning = warningKindOf(fault.kind) !== undefined && !isStrictAbout(fault, this.rig);
     this.#report(faultName(fault));

@@ -19,7 +19,7 @@ export function confirms({ kind, point }: Fault, { rule, call }: Suspicion): boo
   return kind === CONFIRMATIONS[rule] && (call === undefined || channelOf(point) === channelTo(call));
 }
 
-function channelTo(call: CallEvent): string {
+export function channelTo(call: CallEvent): string {
   return call.type === 'request' ? call.to : 'Produce';
 }
 
@@ -31,11 +31,13 @@ export class Watch {
   /** The suspicion for which it has killed. */
   confirmed: Suspicion | undefined;
   readonly #search: Search;
+  readonly #channel: Fault['watches'];
   readonly #rule = new EarlyAcknowledgements();
   /** Concerns the request that the proxy is about to forward. */
   #next: Suspicion | undefined;
 
-  constructor(search: Search) {
+  constructor(search: Search, channel: Fault['watches']) {
+    this.#channel = channel;
     this.#search = search;
   }
 
@@ -54,9 +56,11 @@ export class Watch {
   readonly #observe = (event: Event): void => {
     const { rig, profile } = this.#search;
     for (const suspicion of this.#rule.observe(event)) {
+      if (this.#channel !== '*' && this.#channel !== channelTo(suspicion.call!)) continue;
       const held = [...rig.conversation.held].find((call) => concerns(call, suspicion));
       if (held !== undefined) return this.#kill(held, suspicion);
-      if (suspicion.call === event && !profile.deferred.has(destinationOf(event))) this.#next = suspicion;
+      const isCleared = this.#channel === '*' && profile.deferred.has(destinationOf(suspicion.call!));
+      if (suspicion.call === event && !isCleared) this.#next = suspicion;
     }
   };
 

@@ -42,6 +42,7 @@ consumer.subscribe([has('other-topic') ? 'payments' : 'orders'], {
 async function post(id: string) {
   const headers: Record<string, string> = has('idempotent') ? { 'Idempotency-Key': id } : {};
   const response = await fetch(`${process.env.URL}/charges`, { method: 'POST', headers, body: id });
+  if (has('skip-4xx') && response.status < 500) return;
   if (!response.ok) throw new Error(`HTTP ${response.status}`);
 }
 
@@ -64,6 +65,8 @@ async function retried(id: string) {
 }
 
 let isBroken = false;
+/** What runs after the next commit. */
+const committed: (() => unknown)[] = [];
 
 async function handle(id: string) {
   if (has('no-reconnect')) return void (isBroken || (await post(id).catch(() => (isBroken = true))));
@@ -73,6 +76,7 @@ async function handle(id: string) {
   }
   if (has('missing-topic')) console.error(`ERROR ${id} Unknown Topic Or Partition`);
   if (has('drop-third') && ++handled % 3 === 0) return;
+  if (has('retry-in-background')) return post(id).catch(() => void committed.push(() => retried(id)));
   if (has('retry')) return retried(id);
   if (has('dead-letter'))
     return post(id).catch(async () => void (await producer.send({ topic: process.env.DLQ!, value: id })));
@@ -118,8 +122,13 @@ for (;;) {
   if (has('commit-first') && ids.length > 0) await consumer.commitSync();
   if (has('concurrent')) await Promise.all(ids.map((id, at) => sleep(15 * at).then(() => handle(id))));
   else if (has('hand-off')) for (const id of ids) queue = queue.then(() => handle(id));
-  else for (const id of ids) await handle(id);
-  if (!has('auto-commit') && records.length > 0) await consumer.commitSync();
+  else if (has('wait-briefly')) for (const id of ids) await Promise.race([handle(id), sleep(2000)]);
+  else if (has('forward'))
+    for (const { key, value } of records)
+      await producer.send({ topic: 'events', key: has('keyed') ? key : null, value });
+  else for (const id of ids) if (!has('batch-budget') || performance.now() < flushAtMs + 3000) await handle(id);
+  if (!has('auto-commit') && !has('no-commit') && records.length > 0) await consumer.commitSync();
+  for (const work of committed.splice(0)) work();
   if (has('dead-letter-rest')) isBroken = false;
   if (isStopping) process.exit(0);
 }

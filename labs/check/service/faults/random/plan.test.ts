@@ -1,0 +1,42 @@
+import { fc, test as property } from '@fast-check/vitest';
+import { expect, test } from 'vitest';
+import { parseToken, tokenOf } from '../../token.ts';
+import { selectionOf } from '../selection.ts';
+import { plansOf } from './generate.ts';
+import { decodePlan, durationOf, STEP_KINDS } from './plan.ts';
+
+const bounds = fc
+  .tuple(fc.subarray([...STEP_KINDS], { minLength: 1 }), fc.integer({ min: 1, max: 7 }))
+  .map(([kinds, n]) => ({ kinds, instances: 2, planMs: n * 10_000, stepMsMax: 4000, outageMsMax: n * 10_000 - 5000 }));
+
+property.prop([fc.nat(), bounds])(
+  'the plans of a seed are fixed, and have every allowed kind and no other',
+  (seed, given) => {
+    const plans = plansOf(seed, given);
+    expect(plans).toEqual(plansOf(seed, given));
+    expect(new Set(plans.flatMap(({ steps }) => steps.map(({ kind }) => kind)))).toEqual(new Set(given.kinds));
+    for (const plan of plans) expect(durationOf(plan)).toBeLessThanOrEqual(1.5 * given.planMs);
+  },
+);
+
+property.prop([fc.nat(), bounds])('a replay token carries its whole plan', (seed, given) => {
+  const fault = { kind: 'random', point: '1.1', isAtEnd: false, watches: 'DB', plan: plansOf(seed, given)[0]! };
+  expect(parseToken(tokenOf({}, fault)).fault).toEqual(fault);
+});
+
+test('a token keeps its meaning, and a damaged plan is rejected', () => {
+  expect(parseToken('mqc1.04554ca1.cmFuZG9tIDEuMSAgICAgIDIxMGYxMHIx').fault.plan).toEqual({
+    instances: 2,
+    steps: [{ kind: 'lasting-error', atMs: 1500, forMs: 3600, choice: 973 }],
+  });
+  for (const text of ['', '2', '210f10r', '310f10r1', '2z0f10r1']) expect(decodePlan(text)).toBeUndefined();
+  expect(() => parseToken(tokenOf({}, { kind: 'random', point: '1.1' }))).toThrow('expected the complete token');
+});
+
+test('plans and stronger faults leave out what --faults leaves out', () => {
+  expect(selectionOf('random,sigterm').combined).toEqual(['random', 'sigterm']);
+  expect(selectionOf('random').combined).toContain('kill-after');
+  expect(selectionOf('random,-kill').combined).not.toContain('kill-after');
+  expect(selectionOf('-outage').selected).not.toContain('lasting-error');
+  expect(selectionOf('lasting-error,-outage').selected).toEqual(['lasting-error']);
+});
