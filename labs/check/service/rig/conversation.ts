@@ -93,6 +93,7 @@ export class Conversation {
     apis: new Set(),
     members: new Set(),
     consumers: new Set(),
+    batchingServices: new Set(),
     readableDependencies: new Set(),
     polledDependencies: new Set(),
     encryptedDependencies: new Set(),

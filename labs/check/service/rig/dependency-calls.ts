@@ -184,6 +184,9 @@ export class DependencyCalls {
     const { name, instance, conversation } = this.#channel;
     this.#pending.delete(request);
     if (endsTransaction) this.#excuses.onTransactionEnd(this.#transactionOf(request));
+    // With autocommit off, only the response shows that a statement has begun a transaction.
+    else if (endsTransaction === false || (this.#decoder.inTransaction && UNSHARED.includes(this.#decoder.protocol)))
+      this.#excuses.onCall(conversation.messages.in(request.text), this);
     if (!isError && request.role !== 'session' && conversation.outageOf(name, instance) === undefined)
       this.#excuses.onSuccess(name);
   }

@@ -7,13 +7,11 @@ import type { Message } from './messages.ts';
 /** The part of the conversation that it needs. */
 interface Run {
   readonly batch: ReadonlySet<Message>;
-  readonly traits: { readonly consumers: ReadonlySet<string> };
+  readonly traits: { readonly consumers: ReadonlySet<string>; readonly batchingServices: Set<string> };
   noteFailedCall(messages: readonly Message[]): void;
 }
 
 export class Excuses {
-  /** One of its transactions has covered several messages. */
-  sharesTransactions = false;
   readonly #conversation: Run;
   readonly #service: string;
   /** The messages that have reached it since the last failure without an owner. */
@@ -27,6 +25,10 @@ export class Excuses {
   constructor(conversation: Run, service: string) {
     this.#conversation = conversation;
     this.#service = service;
+  }
+
+  get sharesTransactions(): boolean {
+    return this.#conversation.traits.batchingServices.has(this.#service);
   }
 
   /** The failures of one run excuse nothing in the next. */
@@ -50,7 +52,7 @@ export class Excuses {
     const members = this.#transactions.get(transaction) ?? new Set();
     for (const message of messages) members.add(message);
     this.#transactions.set(transaction, members);
-    this.sharesTransactions ||= members.size > 1;
+    if (members.size > 1) this.#conversation.traits.batchingServices.add(this.#service);
   }
 
   membersOf(transaction: unknown): Message[] {

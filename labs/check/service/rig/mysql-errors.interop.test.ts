@@ -60,6 +60,17 @@ describe.skipIf(whyNoMariadb() !== null)('MySQL', () => {
     expect([injected, message.writes]).toEqual([[real, real], []]);
   });
 
+  test('a deadlock excuses the first message of a transaction without BEGIN', async () => {
+    const { client, write, failNext, conversation, message } = await open();
+    const second = conversation.messages.next(0);
+    conversation.batch.add(second);
+    await client.query('SET autocommit = 0');
+    await client.query(write);
+    failNext('deadlock');
+    await errorOf(client.query(write.replace(message.id, second.id)));
+    expect([message.hasFailedCall, second.hasFailedCall]).toEqual([true, true]);
+  });
+
   test('a multi-statement query runs up to the failing statement, 30 times', async () => {
     const { client, state, write, failNext } = await open();
     for (let attempt = 0; attempt < 30; attempt++) {
