@@ -34,12 +34,13 @@ export interface CheckFlags
     Partial<Record<keyof typeof PAIRS, readonly string[]>> {
   readonly config?: string;
   readonly example?: boolean;
+  readonly judge?: string;
   readonly init?: boolean;
   readonly sampleFrom?: string;
 }
 
 export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceCheck & Output {
-  const { config, example, init, sampleFrom, ...given } = flags;
+  const { config, example, judge, init, sampleFrom, ...given } = flags;
   const file = config ?? (!init && existsSync(DEFAULT_CONFIG) ? DEFAULT_CONFIG : undefined);
   const isBareReplay = given.replay !== undefined && words.length === 0 && config === undefined;
   const saved = isBareReplay ? savedOptions(given.replay!) : undefined;

@@ -6,14 +6,17 @@ import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
-import { checkService } from '../check/service/check-service.ts';
+import { checkAndCollect } from '../check/service/check-service.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { junitOf } from '../check/service/report/junit.ts';
 import { reportFiles, reportPaths } from '../check/service/report/report.ts';
 import { summaryLines } from '../check/service/report/summary.ts';
 import type { ServiceResult } from '../check/service/result.ts';
+import { HistoryCollector } from '../check/service/saved/collector.ts';
+import { historyText } from '../check/service/saved/format.ts';
 import { withOptionsKey } from '../check/service/token.ts';
 import { cacheOptions } from './check-cache.ts';
+import { judgeFile } from './check-judge.ts';
 import { type CheckFlags, type Output, optionsOf } from './check-options.ts';
 import { outputFile } from './output-file.ts';
 
@@ -23,6 +26,11 @@ const EXAMPLE_OUTAGE_SECONDS = 2;
 const PIPE_INTERVAL_MS = 15_000;
 
 export async function runCheck(words: readonly string[], flags: CheckFlags): Promise<void> {
+  if (flags.judge !== undefined) {
+    if (words.length > 0) throw new UsageError('--judge cannot be used with a command');
+    process.exitCode = EXIT_CODES[judgeFile(flags.judge, flags.json === true)];
+    return;
+  }
   if (flags.example && words.length > 0) throw new UsageError('--example cannot be used with a command');
   if (flags.example) return withCleanup(() => runExample(flags));
   const { out, junit, json, ...options } = optionsOf(words, flags);
@@ -59,7 +67,8 @@ async function runExample(flags: CheckFlags): Promise<void> {
 
 async function check(options: ServiceCheck, output: Output, name: string): Promise<ServiceResult> {
   const { out = 'mqlab-reports', junit, json } = output;
-  checkReportPaths(out, reportPaths(name));
+  const historyPath = `${name}-history.json`;
+  checkReportPaths(out, [...reportPaths(name), historyPath]);
   const writeJunit = junit === undefined ? undefined : outputFile(junit, 'junit');
   const progress = new Progress();
   let nextLineAtMs = 0;
@@ -73,14 +82,15 @@ async function check(options: ServiceCheck, output: Output, name: string): Promi
     const elapsed = process.stderr.isTTY ? '' : ` after ${Math.round(process.uptime())} s`;
     progress.show(`check${elapsed}`, tried, total, `${text}${left}`);
   };
-  const found = await checkService({ ...options, onProgress }).finally(() => progress.clear());
+  const collector = new HistoryCollector();
+  const found = await checkAndCollect({ ...options, onProgress }, collector).finally(() => progress.clear());
   const result = withSavedOptions(found, options);
   const report = join(out, `${name}.html`);
   const nearby = relative('.', report);
   if (json) sayJson(result);
   else for (const line of summaryLines(result, nearby.startsWith('..') ? report : nearby)) say(line);
   writeJunit?.(junitOf(result));
-  writeReportFiles(out, reportFiles(result, name));
+  writeReportFiles(out, reportFiles(result, name).set(historyPath, historyText(collector.saved(result.reason))));
   return result;
 }
 

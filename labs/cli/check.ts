@@ -113,6 +113,11 @@ export function checkCommand(): Command {
         ...ofService.map(({ long }) => long!),
       ),
       ...ofService,
+      flag('--judge <file>', 'Judge a saved check-history.json again, without running the service').not(
+        '--example',
+        '--out',
+        ...ofService.map(({ long }) => long!),
+      ),
       flag('--out <dir>', 'The report directory (default: mqlab-reports)'),
       flag('--json', 'Print the result as one line of JSON'),
     ],

@@ -4,6 +4,7 @@ import { resultOf } from './report/assemble.ts';
 import { CheckSetupError, type ServiceResult } from './result.ts';
 import { Rig } from './rig/rig.ts';
 import type { Settings } from './rig/setup.ts';
+import type { HistoryCollector } from './saved/collector.ts';
 import { FaultSearch } from './search/search.ts';
 import { resolveSecrets } from './secrets/resolve.ts';
 import { soak } from './soak.ts';
@@ -23,7 +24,12 @@ import { parseToken, tokenOf } from './token.ts';
  *   dependencies: { REDIS_ADDR: '127.0.0.1:6379' },
  * });
  */
-export async function checkService(options: ServiceCheck): Promise<ServiceResult> {
+export function checkService(options: ServiceCheck): Promise<ServiceResult> {
+  return checkAndCollect(options);
+}
+
+/** `checkService`, which also gives its runs to a collector. */
+export async function checkAndCollect(options: ServiceCheck, collector?: HistoryCollector): Promise<ServiceResult> {
   const only = typeof options?.replay === 'string' ? parseToken(options.replay).fault : undefined;
   const { settings, found } = await discover(resolveSecrets(options));
   let lastNumber: number | undefined;
@@ -38,6 +44,7 @@ export async function checkService(options: ServiceCheck): Promise<ServiceResult
       await search.rig.close();
     }
     lastNumber = search.rig.conversation.messages.lastNumber ?? 0;
+    collector?.add(search);
     return resultOf(search, (fault) => tokenOf(options, fault), found);
   };
   const result = await check({});

@@ -1,5 +1,15 @@
-/** The time of a check. Every timestamp in a history, and every wait for the service, comes from one clock. */
+/**
+ * The time of a check. Every timestamp in a history, and every wait for the service, comes from one clock.
+ *
+ * mqlab is the service's broker and its proxies. While mqlab's event loop is starved, the service cannot make progress,
+ * so that time does not count as its silence.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
+
+import { BEAT_MS, LAG_MS_MAX } from './timing.ts';
+
+/** Not 0, so that the events of a starved period keep their order. */
+const STARVED_RATE = 0.001;
 
 export interface Clock {
   /** Monotonic, in milliseconds. */
@@ -10,6 +20,20 @@ export interface Clock {
   /** These two do not keep the process alive. They return a function that cancels the timer. */
   after(ms: number, callback: () => void): () => void;
   every(ms: number, callback: () => void): () => void;
+}
+
+/** A clock that nearly stops whenever its own timer is overdue. `stop` ends that timer. */
+export function withoutStarvation(base: Clock): Clock & { stop(): void } {
+  let beat = { baseMs: base.now(), ownMs: base.now() };
+  const at = (baseMs: number): number => {
+    const gapMs = baseMs - beat.baseMs;
+    return beat.ownMs + gapMs - (1 - STARVED_RATE) * Math.max(0, gapMs - BEAT_MS - LAG_MS_MAX);
+  };
+  const stop = base.every(BEAT_MS, () => {
+    const baseMs = base.now();
+    beat = { baseMs, ownMs: at(baseMs) };
+  });
+  return { ...base, now: () => at(base.now()), stop };
 }
 
 export const CLOCK: Clock = {

@@ -83,6 +83,9 @@ export const HELD_GRACE_MS_MAX = 2000;
 
 // The rig and the search.
 
+/** The clock sets a timer this often. If it is later than `LAG_MS_MAX`, the event loop was starved. */
+export const BEAT_MS = 20;
+export const LAG_MS_MAX = 30;
 export const FETCH_WAIT_MS_MAX = 200;
 export const HEARTBEAT_MS_MAX = 250;
 /** Lets the proxies forward what a process sent before it ended. */

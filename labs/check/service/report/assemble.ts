@@ -6,7 +6,6 @@ import { retiresGracefully } from '../faults/instances.ts';
 import { pluginOf } from '../faults/list.ts';
 import { messageMsOf } from '../faults/profile.ts';
 import { coverageOf, guaranteesOf } from '../judge/coverage.ts';
-import { isAmbiguous, warningKindOf } from '../judge/sightings.ts';
 import type { ServiceResult, Violation, Warning } from '../result.ts';
 import { nameOf, perMessageOf } from '../rig/effect-source.ts';
 import { guaranteeOf } from '../rig/expectations.ts';
@@ -14,10 +13,8 @@ import type { Confirmed } from '../search/confirm.ts';
 import { type Fault, faultName } from '../search/fault.ts';
 import type { FaultSearch } from '../search/search.ts';
 import { clientOf } from './clients.ts';
-import { diagnose } from './diagnosis.ts';
-import { cutLogLine, logOf, storyOf } from './story.ts';
-
-const IDS_MAX = 100;
+import { explained, warningOf } from './explain.ts';
+import { cutLogLine } from './story.ts';
 
 export function resultOf(
   search: FaultSearch,
@@ -30,31 +27,21 @@ export function resultOf(
   const client = clientOf(rig.conversation.traits.clientNames, rig.framework);
   const violationOf = ({ run, sighting, reproduced, attempts }: Confirmed): Violation => {
     const isFaultless = !sighting.history.some(({ type }) => type === 'fault');
-    const log = isFaultless
-      ? (rig.latest?.output ?? []).filter((line) => line.trim() !== '').slice(-5)
-      : logOf(sighting);
+    const lastLines = (rig.latest?.output ?? []).filter((line) => line.trim() !== '').slice(-5);
     return {
-      kind: sighting.kind,
-      ids: [sighting.id, ...sighting.ids.filter((id) => id !== sighting.id)].slice(0, IDS_MAX),
-      ...(isAmbiguous(sighting) && { isAmbiguous: true }),
-      fault: faultName(run.fault),
+      ...explained(sighting, client?.name, mask),
       reproduced,
       attempts,
       replay: tokenFor({ ...run.fault, ...(retiresGracefully(search) && { isGraceful: true }) }),
       messages: Math.min(run.size, run.batch.length),
-      story: storyOf(sighting).map((line) => ({ ...line, text: mask(line.text), label: mask(line.label) })),
-      effect: sighting.finding.effect,
-      ...diagnose({ sighting, run, search, client }),
-      log: log.map((line) => cutLogLine(mask(line))),
+      ...(isFaultless && { log: lastLines.map((line) => cutLogLine(mask(line))) }),
     };
   };
   const confirmed = [...search.found.values()].sort((a, b) => b.reproduced - a.reproduced);
   const violations = confirmed.map(violationOf);
-  const warned = examiner.warned.map((each): Warning => {
-    const { story, fix, replay } = violationOf(each);
-    const { description } = pluginOf(each.run.fault.kind);
-    return { kind: warningKindOf(each.run.fault.kind)!, text: `${description} ${story.at(-1)!.text}`, fix, replay };
-  });
+  const warned = examiner.warned.map(
+    (each): Warning => ({ ...warningOf(each.sighting, client?.name), replay: violationOf(each).replay }),
+  );
   const effects = [
     ...rig.sources.map((each) => ({
       name: nameOf(each),

@@ -55,7 +55,10 @@ export function summaryLines(given: ServiceResult, report: string): string[] {
   return blocks.filter(({ length }) => length > 0).flatMap((block, at) => (at === 0 ? block : ['', ...block]));
 }
 
-function violationLines(result: ServiceResult, violation: Violation): string[] {
+export function violationLines(
+  result: Pick<ServiceResult, 'service'>,
+  violation: Omit<Violation, 'replay' | 'messages'> & { readonly replay?: string },
+): string[] {
   const { story, log, cause, fix, replay } = violation;
   return [
     hanging('FAIL  ', violationLine(result, violation)),
@@ -73,7 +76,7 @@ function violationLines(result: ServiceResult, violation: Violation): string[] {
     hanging('Likely cause  ', cause),
     hanging('Fix           ', fix),
     `Study         ${guideUrl(violation)} (after npx mqlab report serve)`,
-    `Replay        npx mqlab check --replay ${replay}`,
+    ...(replay === undefined ? [] : [`Replay        npx mqlab check --replay ${replay}`]),
   ];
 }
 
@@ -89,10 +92,10 @@ function tableLines(result: ServiceResult): string[] {
   );
 }
 
-function field(name: string, text: string): string {
+export function field(name: string, text: string): string {
   return hanging(name.padEnd(NAME_WIDTH), text);
 }
 
-function hanging(start: string, text: string): string {
+export function hanging(start: string, text: string): string {
   return start + wrap(visibleName(text), ' '.repeat(start.length), WIDTH).trimStart();
 }

@@ -26,8 +26,8 @@ export function completed(result: ServiceResult): ServiceResult {
 }
 
 export function violationLine(
-  { service }: ServiceResult,
-  { kind, ids, reproduced, attempts, fault, isAmbiguous }: Violation,
+  { service }: Pick<ServiceResult, 'service'>,
+  { kind, ids, reproduced, attempts, fault, isAmbiguous }: Omit<Violation, 'replay' | 'messages'>,
 ): string {
   const more = ids.length > IDS_SHOWN_MAX ? ` and ${ids.length - IDS_SHOWN_MAX} more` : '';
   const times = reproduced === 0 ? 'seen once' : `reproduced ${reproduced} of ${attempts} times`;
@@ -151,6 +151,6 @@ export function timeLine({ seconds, time, starts }: ServiceResult): string {
 }
 
 /** Where `mqlab report serve` shows a question by default. */
-export function guideUrl({ question }: Violation): string {
+export function guideUrl({ question }: Pick<Violation, 'question'>): string {
   return `http://127.0.0.1:8080/#${question}`;
 }

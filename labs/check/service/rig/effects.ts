@@ -1,6 +1,7 @@
 /** The places where the effects of messages can be seen. Each returns all effects so far, oldest first. */
 
 import { recordText } from '../brokers/kafka/bodies.ts';
+import { CLOCK } from '../clock.ts';
 import { CALL_MS_MAX } from '../timing.ts';
 import type { Cluster } from './cluster.ts';
 import { CollectedEffects, type EffectSource } from './effect-source.ts';
@@ -57,10 +58,10 @@ export function topicEffects(cluster: Cluster, name: string, decode: (bytes: Buf
       if (partitions.length !== reader.assignment().length) reader.assign(partitions);
       const queries = partitions.map((each) => ({ ...each, timestamp: LATEST_TIMESTAMP }));
       const ends = await cluster.admin.listOffsets(queries, READ_COMMITTED);
-      const deadlineMs = performance.now() + CALL_MS_MAX;
+      const deadlineMs = CLOCK.real() + CALL_MS_MAX;
       for (const each of partitions) {
         while ((await reader.position(each)) < ends.get(`${topic}-${each.partition}`)!.offset) {
-          if (performance.now() > deadlineMs) throw new Error(`timed out while reading ${name}`);
+          if (CLOCK.real() > deadlineMs) throw new Error(`timed out while reading ${name}`);
           for (const record of await reader.poll(20)) {
             const [key, value] = [record.key, record.value].map((part) => (part === null ? '' : decode(part)));
             effects.add({

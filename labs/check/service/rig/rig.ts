@@ -9,7 +9,7 @@
 
 import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
-import { CLOCK, type Clock } from '../clock.ts';
+import { CLOCK, type Clock, withoutStarvation } from '../clock.ts';
 import { NO_ROUTINE, type Routine } from '../judge/holding.ts';
 import { maskSecrets } from '../protocols/masking.ts';
 import { CheckSetupError } from '../result.ts';
@@ -107,7 +107,10 @@ export class Rig implements Surroundings {
   }
 
   static async open(settings: Settings, clock: Clock = CLOCK): Promise<Rig> {
-    const rig = new Rig(settings, await Messages.open(settings), clock);
+    const messages = await Messages.open(settings);
+    const own = withoutStarvation(clock);
+    const rig = new Rig(settings, messages, own);
+    rig.#closers.push(own.stop);
     await rig.#open().catch(async (error: unknown) => {
       await rig.close();
       throw error;

@@ -33,11 +33,11 @@ export class Bypasses {
 
   start(): void {
     const { clock } = this.#search.rig;
-    const beganMs = clock.now();
+    const [beganMs, realMs] = [clock.now(), clock.real()];
     const isBusy = this.#isEager && beganMs - this.#search.rig.conversation.activeAtMs < STEP_MS;
     const isDue = beganMs - this.#lookedAtMs > BYPASS_INTERVAL_MS;
     if (isDue || isBusy) this.#look(isDue && !isBusy && this.#isEager);
-    const pauseMs = PAUSE_FACTOR * (clock.now() - beganMs);
+    const pauseMs = PAUSE_FACTOR * (clock.real() - realMs);
     this.#cancel = clock.after(this.#isEager ? Math.min(pauseMs, 10) : BYPASS_INTERVAL_MS, () => this.start());
   }
 

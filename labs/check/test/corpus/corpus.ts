@@ -1,10 +1,13 @@
 // Checks one service of the corpus: builds it, starts its store, runs `mqlab check` and compares the verdict.
+
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Missing } from '@mqlab/bench/toolchains/build.ts';
 import { buildPrograms, type Launcher } from '../../harness/programs.ts';
 import { type CheckOutcome, runCheck } from '../../harness/run-check.ts';
 import { ADVICE } from '../../service/report/advice.ts';
+import { parseHistory } from '../../service/saved/format.ts';
+import { judgeAgain } from '../../service/saved/judge-again.ts';
 import type { Service } from './rows/row.ts';
 import { type OpenStore, Stores, whyNoProgram, whyNoStore } from './stores.ts';
 
@@ -17,6 +20,8 @@ export interface CorpusResult extends CheckOutcome {
 }
 
 export interface CheckOptions {
+  /** Ignores the repeats and the cause, which a race can change on a busy machine. */
+  readonly isVerdictOnly?: boolean;
   /** Adds the row's `quick` flags. */
   readonly quick?: boolean;
   /** Leaves out `--effects` and `--reset`, where mqlab can read the store itself. */
@@ -65,7 +70,7 @@ export class Corpus {
       for (let left = checks; ; left--) {
         const flags = flagsOf(service, store, options);
         const outcome = await runCheck(flags, command, directory, options.onOutput, options.launcher);
-        const mismatch = mismatchOf(outcome, service, options.quick === true);
+        const mismatch = mismatchOf(outcome, service, options) ?? historyMismatchOf(outcome, directory);
         if (left === 1 || mismatch !== null)
           return { name, expected, asExpected: mismatch === null, mismatch, ...outcome };
       }
@@ -92,8 +97,18 @@ function flagsOf(service: Service, store: OpenStore | undefined, options: CheckO
   return [...flags, ...(options.flags ?? [])];
 }
 
-/** @param isQuick The cause depends on the fault that finds the bug, so it is compared only under the `quick` faults. */
-function mismatchOf(outcome: CheckOutcome, service: Service, isQuick: boolean): string | null {
+function historyMismatchOf(outcome: CheckOutcome, directory: string): string | null {
+  if (outcome.verdict === 'error') return null;
+  const file = join(directory, 'check-history.json');
+  const [live, saved] = [outcome, judgeAgain(parseHistory(readFileSync(file, 'utf8'), file))].map(
+    ({ verdict, violations }) =>
+      JSON.stringify([verdict, violations.map(({ story, causeId, fix }) => [story, causeId, fix])]),
+  );
+  return live === saved ? null : 'the same result from the saved history';
+}
+
+/** The cause depends on the fault that finds the bug, so it is compared only under the `quick` faults. */
+function mismatchOf(outcome: CheckOutcome, service: Service, { quick, isVerdictOnly }: CheckOptions): string | null {
   const { verdict, violations, exitCode, effects = [], faults, deadLetters } = outcome;
   const { expected, cause, advice } = service;
   if (service.output?.test(readFileSync(outcome.log, 'utf8')) === false) return `the output ${service.output}`;
@@ -108,8 +123,9 @@ function mismatchOf(outcome: CheckOutcome, service: Service, isQuick: boolean): 
   }
   const [violation] = violations;
   if (verdict !== 'fail' || exitCode !== 1 || violations.some(({ kind }) => kind !== expected)) return expected;
+  if (isVerdictOnly) return null;
   if (violation!.attempts > 0 && violation!.reproduced === 0) return 'a violation that is reproduced';
-  if (!isQuick) return null;
+  if (!quick) return null;
   if (cause !== undefined && violation!.causeId !== cause) return `the cause ${cause}`;
   const isAdvised = advice === undefined || violation!.fix === ADVICE.find(({ id }) => id === advice)?.fix;
   return isAdvised ? null : `the advice ${advice}`;

@@ -1,0 +1,34 @@
+/** The part of a violation or a warning that follows from its history alone. */
+import { pluginOf } from '../faults/list.ts';
+import { scenarioOf } from '../judge/history.ts';
+import { isAmbiguous, type Sighting, warningKindOf } from '../judge/sightings.ts';
+import type { Violation, Warning } from '../result.ts';
+import { diagnosisOf } from './diagnosis.ts';
+import { cutLogLine, logOf, storyOf } from './story.ts';
+
+const IDS_MAX = 100;
+
+export type Explained = Omit<Violation, 'reproduced' | 'attempts' | 'replay' | 'messages'>;
+
+export function explained(
+  sighting: Sighting,
+  client: string | undefined,
+  mask = (text: string): string => text,
+): Explained {
+  return {
+    kind: sighting.kind,
+    ids: [sighting.id, ...sighting.ids.filter((id) => id !== sighting.id)].slice(0, IDS_MAX),
+    ...(isAmbiguous(sighting) && { isAmbiguous: true }),
+    fault: scenarioOf(sighting.history).fault.name,
+    story: storyOf(sighting).map((line) => ({ ...line, text: mask(line.text), label: mask(line.label) })),
+    effect: sighting.finding.effect,
+    ...diagnosisOf(sighting, client),
+    log: logOf(sighting).map((line) => cutLogLine(mask(line))),
+  };
+}
+
+export function warningOf(sighting: Sighting, client: string | undefined): Warning {
+  const { story, fix } = explained(sighting, client);
+  const kind = scenarioOf(sighting.history).fault.kinds[0]!;
+  return { kind: warningKindOf(kind)!, text: `${pluginOf(kind).description} ${story.at(-1)!.text}`, fix };
+}

@@ -1,0 +1,114 @@
+/**
+ * Collects the runs that are saved, over any number of searches.
+ *
+ * Invariants: its size does not grow with the number of searches, and it holds only masked text.
+ */
+import { eventsOf, type History, type MessageState, type ReadEvent, scenarioOf } from '../judge/history.ts';
+import { sightingsIn } from '../judge/sightings.ts';
+import { clientOf } from '../report/clients.ts';
+import type { Warning } from '../result.ts';
+import type { FaultSearch } from '../search/search.ts';
+import { type SavedHistory, type SavedRun, SCHEMA } from './format.ts';
+
+/** For the runs that the report does not show. */
+export const OTHER_CHARACTERS_MAX = 2_000_000;
+const WARNINGS_MAX = 50;
+/** Their values are words of the format. A password that equals one is not revealed by it. */
+const KEYWORD_FIELDS = ['type', 'kind', 'kinds', 'guarantee', 'held'];
+const PROSE_FIELDS = ['label', 'text', 'line', 'outcome', 'actual', 'perMessage'];
+const BY_ID_FIELDS = ['byId', 'amounts'];
+
+type Mask = (text: string) => string;
+
+export class HistoryCollector {
+  #head = { service: '', client: null as string | null, isStrict: false };
+  #warnings: Warning[] = [];
+  readonly #shown = new Map<string, SavedRun>();
+  readonly #others: { readonly events: History; readonly characters: number }[] = [];
+
+  add({ rig, profile, examiner }: FaultSearch): void {
+    const mask: Mask = (text) => rig.mask(text);
+    const client = clientOf(rig.conversation.traits.clientNames, rig.framework);
+    this.#head = {
+      service: mask(rig.settings.service),
+      client: client && mask(client.name),
+      isStrict: rig.settings.strict === true,
+    };
+    const added = masked(profile.warnings, mask).filter(
+      ({ text }) => !this.#warnings.some((each) => each.text === text),
+    );
+    this.#warnings = [...this.#warnings, ...added].slice(0, WARNINGS_MAX);
+    const warned = examiner.warned.map((each) => [scenarioOf(each.sighting.history).fault.name, each] as const);
+    for (const [key, { sighting, reproduced, attempts }] of [...examiner.found, ...warned]) {
+      const { kind, isLasting, history } = sighting;
+      this.#shown.set(key, {
+        repeats: { kind, reproduced, attempts, isLasting },
+        events: masked(trimmed(history), mask),
+      });
+    }
+    for (const history of examiner.histories) this.addOther(history, mask);
+  }
+
+  addOther(history: History, mask: Mask): void {
+    const events = masked(trimmed(history), mask);
+    const characters = JSON.stringify(events).length;
+    if (characters <= OTHER_CHARACTERS_MAX) this.#others.push({ events, characters });
+    while (this.#others.reduce((sum, each) => sum + each.characters, 0) > OTHER_CHARACTERS_MAX) this.#others.shift();
+  }
+
+  /** @param gap The `reason` of the result. */
+  saved(gap: string | null): SavedHistory {
+    const runs = [...this.#shown.values(), ...this.#others.map(({ events }) => ({ events }))];
+    return { schema: SCHEMA, ...this.#head, gap, warnings: this.#warnings, runs };
+  }
+}
+
+/** Leaves out the messages of earlier runs that had each effect once, and play no part in this one. */
+function trimmed(history: History): History {
+  const named = new Set([
+    ...sightingsIn(history).flatMap(({ findings }) => findings.flatMap(({ ids }) => ids)),
+    ...eventsOf(history, 'read').flatMap(({ wait }) => wait?.ids ?? []),
+  ]);
+  const isPlain = ({ id, isEarlier }: MessageState, { effects }: ReadEvent): boolean =>
+    isEarlier === true &&
+    !named.has(id) &&
+    effects.every((each) => (each.kind === 'total' ? !Object.hasOwn(each.amounts, id) : each.byId[id]?.times === 1));
+  return history.map((event) => {
+    if (event.type !== 'read') return event;
+    const messages = event.messages.filter((each) => !isPlain(each, event));
+    const effects = event.effects.map((each) =>
+      each.kind === 'total'
+        ? each
+        : {
+            ...each,
+            byId: Object.fromEntries(messages.flatMap(({ id }) => (each.byId[id] ? [[id, each.byId[id]]] : []))),
+          },
+    );
+    return { ...event, messages, effects };
+  });
+}
+
+/** Masks every string. Ids and names that differ stay different, because the verdict depends on that. */
+export function masked<T>(data: T, mask: Mask): T {
+  const [names, counts] = [new Map<string, string>(), new Map<string, number>()];
+  const nameOf: Mask = (name) => {
+    if (!names.has(name)) {
+      const hidden = mask(name);
+      const count = (counts.get(hidden) ?? 0) + 1;
+      counts.set(hidden, count);
+      names.set(name, count === 1 ? hidden : `${hidden}~${count}`);
+    }
+    return names.get(name)!;
+  };
+  const walk = (value: unknown, field: string): unknown => {
+    if (KEYWORD_FIELDS.includes(field)) return value;
+    if (typeof value === 'string') return (PROSE_FIELDS.includes(field) ? mask : nameOf)(value);
+    if (Array.isArray(value)) return value.map((each) => walk(each, field));
+    if (value === null || typeof value !== 'object') return value;
+    const isById = BY_ID_FIELDS.includes(field);
+    return Object.fromEntries(
+      Object.entries(value).map(([key, each]) => (isById ? [nameOf(key), walk(each, '')] : [key, walk(each, key)])),
+    );
+  };
+  return walk(data, '') as T;
+}
