@@ -14,7 +14,7 @@ import { guideFile } from './guide-markdown.ts';
 import { isLanguage, type Language, languages, perLanguage } from './language/languages.ts';
 import { reportWords } from './language/report-words.ts';
 import { wordsOf } from './language/words.ts';
-import { checkRunData, readRunData, runDataText, runName, writeRunData } from './load-run-data.ts';
+import { checkRunData, readRunData, runDataFiles, runDataText, runName, writeRunData } from './load-run-data.ts';
 import { chartPath, repeatedWitnesses, reportFile, witnessChartName } from './markdown-blocks.ts';
 import { anchor, reportAnchor } from './page/inline-markdown.ts';
 import { renderPage } from './page/page.ts';
@@ -248,10 +248,7 @@ export function buildReports(options: BuildOptions): string[] {
 }
 
 function ownRunData(directory: string): RunData[] {
-  const files = readdirSync(directory).filter((name) => name.endsWith('.json'));
-  return files
-    .sort()
-    .map((name) => join(directory, name))
+  return runDataFiles(directory)
     .filter(isGeneratedFile)
     .map((file) => readRunData(file));
 }

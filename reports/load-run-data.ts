@@ -164,10 +164,16 @@ export function readRunData(file: string): RunData {
   return parseRunData(readFileSync(file, 'utf8'), file);
 }
 
-/** Reads every `*.json` file of a directory, in order of file name. */
+/** The `*.json` files of a directory in order of name, except the histories that `mqlab check` saves. */
+export function runDataFiles(directory: string): string[] {
+  const names = readdirSync(directory).filter(
+    (name) => name.endsWith('.json') && !/^check(-fixed)?-history\./.test(name),
+  );
+  return names.sort().map((name) => join(directory, name));
+}
+
 export function readRunDataDir(directory: string): RunData[] {
-  const names = readdirSync(directory).filter((name) => name.endsWith('.json'));
-  return names.sort().map((name) => readRunData(join(directory, name)));
+  return runDataFiles(directory).map((file) => readRunData(file));
 }
 
 /** Serializes run data without validating it. */

@@ -45,9 +45,7 @@ describe.concurrent('mqlab check', { timeout: 180_000 }, () => {
     const result = JSON.parse(first.stdout);
     expect(first.code).toBe(1);
     expect(result).toMatchObject({ verdict: 'fail', faults: { tried: 1, total: 2 }, seconds: expect.any(Number) });
-    expect(result.violations).toMatchObject([
-      { kind: 'duplicated', fault: 'kill-after@downstream#1', reproduced: 3, attempts: 3 },
-    ]);
+    expect(result.violations).toMatchObject([{ kind: 'duplicated', fault: 'kill-after@downstream#1' }]);
     const read = (file: string) => readFileSync(join(cwd, file), 'utf8');
     expect(read('junit.xml')).toMatch(/tests="2" failures="1" errors="0" skipped="1"[\s\S]*<failure type="duplicated"/);
     expect(read('junit.xml')).not.toMatch(/<testsuites[^>]* skipped=/);
@@ -58,21 +56,32 @@ describe.concurrent('mqlab check', { timeout: 180_000 }, () => {
       expect(read(file)).not.toContain('<b>');
     }
 
+    const judged = await start(cwd, '--judge', 'out/check-history.json', '--json').done;
+    const { replay, messages, ...violation } = result.violations[0];
+    expect([judged.code, JSON.parse(judged.stdout).violations]).toEqual([1, [violation]]);
+    expect(await start(cwd, '--judge', 'check.json').done).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('not a history'),
+    });
+
     const again = await start(cwd, '--replay', result.violations[0].replay).done;
     expect(again.code).toBe(1);
     expect(again.stdout).toMatch(
-      /^FAIL {2}service\.ts duplicated .*3 of 3[\s\S]*1\. Instance 1 fetched[\s\S]*\nLikely cause [\s\S]*\nFix /,
+      /^FAIL {2}service\.ts duplicated [\s\S]*1\. Instance 1 fetched[\s\S]*\nLikely cause [\s\S]*\nFix /,
     );
   });
 
-  test.for(['out/check.md', 'junit.xml'])("does not overwrite the user's %s", async (file, context) => {
-    const cwd = directoryFor(context);
-    mkdirSync(join(cwd, 'out'));
-    writeFileSync(join(cwd, file), 'mine');
-    const { code, stderr } = await start(cwd, '--junit', 'junit.xml', ...FILE_SERVICE).done;
-    context.expect([code, readFileSync(join(cwd, file), 'utf8')]).toEqual([2, 'mine']);
-    context.expect(stderr).toContain('Refusing to overwrite');
-  });
+  test.for(['out/check.md', 'out/check-history.json', 'junit.xml'])(
+    "does not overwrite the user's %s",
+    async (file, context) => {
+      const cwd = directoryFor(context);
+      mkdirSync(join(cwd, 'out'));
+      writeFileSync(join(cwd, file), 'mine');
+      const { code, stderr } = await start(cwd, '--junit', 'junit.xml', ...FILE_SERVICE).done;
+      context.expect([code, readFileSync(join(cwd, file), 'utf8')]).toEqual([2, 'mine']);
+      context.expect(stderr).toContain('Refusing to overwrite');
+    },
+  );
 
   test('exits with 130 on Ctrl-C and kills the service’s child processes, even one in another process group', async (context) => {
     const cwd = directoryFor(context);

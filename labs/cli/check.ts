@@ -115,7 +115,6 @@ export function checkCommand(): Command {
       ...ofService,
       flag('--judge <file>', 'Judge a saved check-history.json again, without running the service').not(
         '--example',
-        '--out',
         ...ofService.map(({ long }) => long!),
       ),
       flag('--out <dir>', 'The report directory (default: mqlab-reports)'),

@@ -36,9 +36,9 @@ test('a chart with long user values renders quickly and stays small', () => {
       label,
     })),
   };
-  const began = performance.now();
+  const began = process.threadCpuUsage();
   const svg = drawChart('long', chart);
   // A linear algorithm takes seconds at most. A quadratic one takes minutes.
-  expect(performance.now() - began).toBeLessThan(5000);
+  expect(process.threadCpuUsage(began).user / 1000).toBeLessThan(5000);
   expect(svg.length).toBeLessThan(400_000);
 });

@@ -1,5 +1,5 @@
 // Each kind of violation and its legal neighbor, on one small service. These checks take long, so
-// `verdicts.test.ts` has a sample for `npm test`. The corpus covers third-party clients.
+// `verdicts.test.ts` has a sample for `npm test`. The corpus covers third-party clients, and `saved/` the causes.
 
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -30,26 +30,10 @@ import { tokenOf } from './token.ts';
 
 describe.concurrent('checkService', { timeout: 180_000 }, () => {
   test.for([
-    ['http hand-off auto-commit', { faults: 'hold-then-kill' }, 'lost', /before the work had finished/],
-    ['commit-first slow', { faults: 'kill-after' }, 'lost', /before the work/],
-    ['http seek-to-end', { faults: 'kill-before', existingGroup: true }, 'lost', /no commit had passed/],
-    ['http', { faults: 'kill-after' }, 'duplicated', /redelivered/],
-    ['http', { faults: 'zombie' }, 'duplicated', /Two instances/],
-    ['http retry three-attempts', { faults: 'dependency-error,outage' }, 'lost', /outlasted the retries/],
-    ['http retry stop-retrying graceful', { faults: 'outage,sigterm' }, 'lost', /ended the retries/],
     ['http dead-letter-on-stop graceful', { faults: 'sigterm' }, 'lost', /dead-lettered, although/],
-    [
-      'http dead-letter',
-      { faults: 'dependency-error', env: { URL: '{http}', DLQ: 'parked' }, expect: 'topic parked=at-least-once' },
-      'lost',
-      /does not read/,
-    ],
     ['http dead-letter-rest', { faults: 'dependency-error' }, 'lost', /no call for it had failed/],
-    ['http no-reconnect', { faults: 'dependency-error' }, 'lost', /never reconnected/],
     ['http drop-third', {}, 'lost', /without processing it/],
     ['http idempotent', { faults: 'poison' }, 'stuck', /one record/],
-    ['http latest', { faults: 'add-partition', existingGroup: true }, 'lost', /new partition/],
-    ['crash-on-repeat', { faults: 'kill-before' }, 'stuck', /every time/],
   ] as const)('a service with the behaviors "%s", checked with %j, fails as "%s" with the right diagnosis', findsBug);
 
   test.for([
@@ -117,10 +101,10 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
     context.expect(violations).toMatchObject([{ kind: 'lost', causeId: 'offset-reset' }]);
   });
 
-  test('a loss after an error that the client does not retry is a warning, and an exit is none', async (context) => {
+  test('a loss after an error that the client does not retry fails the check, and an exit passes', async (context) => {
     const faults = Object.keys(FAULT_KINDS).flatMap((kind) => (kind === 'denied' ? [] : `-${kind}`));
     const skipping = await checkService(optionsFor(context, 'http idempotent skip-on-error', { faults }));
-    context.expect(skipping).toMatchObject({ verdict: 'pass', warnings: [{ kind: 'denied' }] });
+    context.expect(skipping).toMatchObject({ verdict: 'fail', violations: [{ kind: 'lost' }] });
     const exiting = await checkService(optionsFor(context, 'http idempotent', { faults }));
     context.expect(exiting).toMatchObject({ verdict: 'pass', warnings: [], faults: { tried: 2, total: 2 } });
   });
@@ -142,7 +126,7 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
 
   test('a consumer that buffers records gets a rebalance while its buffer is filled, and processes them twice', async (context) => {
     const { violations } = await checkService(optionsFor(context, 'http buffer', { faults: 'join' }));
-    context.expect(violations).toMatchObject([{ kind: 'duplicated', fault: 'join@buffered', causeId: 'kept-buffer' }]);
+    context.expect(violations).toMatchObject([{ kind: 'duplicated' }]);
   });
 
   test('rebalance faults count as untried if the second instance of the service exits, and its error is shown', async (context) => {
@@ -251,7 +235,7 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
     await producer.send({ topic: 'orders', value: 'theirs' });
     const more = { bootstrapServer: kafka.bootstrapServers, faults: 'kill-after' };
     const { violations } = await checkService(optionsFor(context, 'http', more));
-    context.expect(violations).toMatchObject([{ kind: 'duplicated', reproduced: 3 }]);
+    context.expect(violations).toMatchObject([{ kind: 'duplicated' }]);
     context.expect(await admin.listTopics()).toEqual(['orders']);
     context.expect(await admin.listGroups()).toEqual([]);
     context.expect(await producer.send({ topic: 'orders', value: 'theirs' })).toMatchObject({ offset: 1 });

@@ -274,7 +274,7 @@ for (const [name, what, mutate] of TRANSACTION_MUTATIONS) {
   );
 }
 
-plainTest('each checker validates a history of over 80,000 operations within 3 seconds', () => {
+plainTest('each checker validates a history of over 80,000 operations within 3 seconds of CPU time', () => {
   const steps = Array.from({ length: 40_000 }, (_, at) => ({
     kind: at % 2 === 0 ? ('send' as const) : ('consume' as const),
     key: at % 5,
@@ -283,8 +283,8 @@ plainTest('each checker validates a history of over 80,000 operations within 3 s
   const history = playFaultlessly(steps);
   expect(history.operations.length).toBeGreaterThan(80_000);
   for (const check of CHECKS) {
-    const began = performance.now();
+    const began = process.threadCpuUsage();
     expect(check.apply(history).every((result) => result.status === 'valid')).toBe(true);
-    expect(performance.now() - began, check.names.join()).toBeLessThan(3000);
+    expect(process.threadCpuUsage(began).user / 1000, check.names.join()).toBeLessThan(3000);
   }
 });

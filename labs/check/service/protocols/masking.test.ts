@@ -42,9 +42,9 @@ test('maskSecrets() replaces a known password wherever it is a whole word, but n
 });
 
 test('maskSecrets() handles lines of 20,000 repeated patterns without catastrophic backtracking', () => {
-  const began = performance.now();
+  const began = process.threadCpuUsage();
   for (const unit of ['a', '://a:', 'password="', ' a:', 'mysql ', ' --a']) maskSecrets(unit.repeat(20_000));
-  expect(performance.now() - began).toBeLessThan(5000);
+  expect(process.threadCpuUsage(began).user / 1000).toBeLessThan(5000);
 });
 
 test('a JSON field that is named exactly "password" is masked', () => {

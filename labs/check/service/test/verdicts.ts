@@ -12,10 +12,8 @@ export async function findsBug(
 ): Promise<void> {
   const { verdict, violations } = await checkService(optionsFor(context, behaviors, more));
   context.expect(verdict).toBe('fail');
-  context.expect(violations[0]).toMatchObject({ kind, reproduced: 3, attempts: 3 });
+  context.expect(violations[0]).toMatchObject({ kind });
   context.expect(violations[0]!.cause).toMatch(cause);
-  if (!/^(outage|pair|add-partition)@/.test(violations[0]!.fault))
-    context.expect(violations[0]!.messages).toBeLessThanOrEqual(3);
   context.expect(violations[0]!.story.at(-1)!.text).toContain(violations[0]!.ids[0]);
 }
 

@@ -35,7 +35,7 @@ describe.skipIf(!enabled)('mqlab check', { concurrent: true }, () => {
     'gives the verdict "$expected" for the sample service $name',
     { timeout: CHECK_MS_MAX },
     async (service, { skip }) => {
-      const result = await corpus.check(service, { quick: true, isVerdictOnly: true });
+      const result = await corpus.check(service, { quick: true, allowsRaces: true });
       if ('missing' in result) return skip(skipped(service.name, result.missing) && result.missing);
       expect(result.mismatch, readFileSync(result.log, 'utf8')).toBeNull();
     },

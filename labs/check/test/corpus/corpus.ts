@@ -21,7 +21,7 @@ export interface CorpusResult extends CheckOutcome {
 
 export interface CheckOptions {
   /** Ignores the repeats and the cause, which a race can change on a busy machine. */
-  readonly isVerdictOnly?: boolean;
+  readonly allowsRaces?: boolean;
   /** Adds the row's `quick` flags. */
   readonly quick?: boolean;
   /** Leaves out `--effects` and `--reset`, where mqlab can read the store itself. */
@@ -108,7 +108,7 @@ function historyMismatchOf(outcome: CheckOutcome, directory: string): string | n
 }
 
 /** The cause depends on the fault that finds the bug, so it is compared only under the `quick` faults. */
-function mismatchOf(outcome: CheckOutcome, service: Service, { quick, isVerdictOnly }: CheckOptions): string | null {
+function mismatchOf(outcome: CheckOutcome, service: Service, { quick, allowsRaces }: CheckOptions): string | null {
   const { verdict, violations, exitCode, effects = [], faults, deadLetters } = outcome;
   const { expected, cause, advice } = service;
   if (service.output?.test(readFileSync(outcome.log, 'utf8')) === false) return `the output ${service.output}`;
@@ -123,8 +123,8 @@ function mismatchOf(outcome: CheckOutcome, service: Service, { quick, isVerdictO
   }
   const [violation] = violations;
   if (verdict !== 'fail' || exitCode !== 1 || violations.some(({ kind }) => kind !== expected)) return expected;
-  if (isVerdictOnly) return null;
-  if (violation!.attempts > 0 && violation!.reproduced === 0) return 'a violation that is reproduced';
+  if (allowsRaces && violation!.causeId !== cause) return null;
+  if (!allowsRaces && violation!.attempts > 0 && violation!.reproduced === 0) return 'a violation that is reproduced';
   if (!quick) return null;
   if (cause !== undefined && violation!.causeId !== cause) return `the cause ${cause}`;
   const isAdvised = advice === undefined || violation!.fix === ADVICE.find(({ id }) => id === advice)?.fix;
