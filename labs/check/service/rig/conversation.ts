@@ -73,6 +73,8 @@ export interface Traits extends KafkaTraits {
   readonly polledDependencies: Set<string>;
   /** The dependencies that must be allowed to negotiate TLS. */
   readonly encryptedDependencies: Set<string>;
+  /** The services that have had several messages in one transaction of a dependency. */
+  readonly batchingServices: Set<string>;
   readonly protocols: Map<string, ProtocolName>;
   /** It has written to a dependency after it sent a message on, or for no message. */
   tracksOutput: boolean;

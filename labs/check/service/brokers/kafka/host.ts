@@ -61,8 +61,6 @@ export interface KafkaTraits {
   /** The services that have joined a group, and those that have fetched. */
   readonly members: Set<string>;
   readonly consumers: Set<string>;
-  /** The services that have had several messages in one transaction of a dependency. */
-  readonly batchingServices: Set<string>;
   /** Of its last Produce request. */
   producer: { readonly acks: number; readonly isIdempotent: boolean; readonly isTransactional: boolean } | null;
   /** It asked for the end of the topic in order to start there. */
