@@ -80,7 +80,7 @@ export function checkCommand(): Command {
     flag('--soak <duration>', 'After a pass, continue with new random faults and longer outages, such as for 1h').not(
       '--replay',
     ),
-    flag('--time-limit <duration>', 'End the search after this time, such as 90s or 5m (default: 15m)'),
+    flag('--time-limit <duration>', 'End the search after this time, such as 90s or 5m (default: 30m)'),
     flag('--stuck-timeout <duration>', 'How long the service may make no progress after a fault (default: 20s)'),
     flag('--late-timeout <duration>', 'How long to wait for a message in an outbox or a retry topic (default: 90s)'),
     flag('--replay <token>', 'Run only the fault of a violation again'),

@@ -123,7 +123,7 @@ export interface ServiceCheck {
   readonly all?: boolean;
   /** The kinds of fault to try. A name that starts with `-` excludes that kind. Default: all that apply. */
   readonly faults?: string | readonly string[];
-  /** Seconds, or a duration such as `5m`. Default: 15 minutes. */
+  /** Seconds, or a duration such as `5m`. Default: 30 minutes. */
   readonly timeLimit?: number | string;
   /** How long the service may make no progress after a fault. Seconds, or a duration. Default: 20 seconds. */
   readonly stuckTimeout?: number | string;

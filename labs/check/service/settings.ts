@@ -68,7 +68,7 @@ export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
     dependencies: Object.entries(options.dependencies ?? {}).map(([name, text]) => parseDependency(name, text)),
     effectsStdout: effectsStdout === undefined ? undefined : patternOf(effectsStdout),
     faults: selectionOf(options.faults ?? []),
-    timeLimitMs: millisecondsOf('--time-limit', options.timeLimit ?? '15m'),
+    timeLimitMs: millisecondsOf('--time-limit', options.timeLimit ?? '30m'),
     stuckTimeoutMs: millisecondsOf('--stuck-timeout', options.stuckTimeout ?? 20),
     outageMs: millisecondsOf('--outage', options.outage ?? DEFAULT_OUTAGE_MS / 1000),
     soakMs: options.soak === undefined ? 0 : millisecondsOf('--soak', options.soak),

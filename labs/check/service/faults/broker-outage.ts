@@ -1,6 +1,8 @@
 import { KAFKA, type Outage } from '../rig/conversation.ts';
 import { DEFAULT_OUTAGE_MS } from '../timing.ts';
-import { beginOutage, setMode } from './conditions/stage.ts';
+import { unavailable } from './conditions/calls.ts';
+import { under } from './conditions/condition.ts';
+import { beginOutage, setMode, stageOf } from './conditions/stage.ts';
 import { outlast } from './outage.ts';
 import type { FaultPlugin, Moment } from './plugin.ts';
 import { note } from './steps.ts';
@@ -25,14 +27,9 @@ export const brokerOutage: FaultPlugin = {
 
   /** A consumer that is at work waits in its commit. An idle one gets the error from its poll. */
   async load(scene) {
-    const { rig, feed, profile, fault, size } = scene;
-    const { conversation, settings } = rig;
-    const outage = beginOutage(scene, KAFKA, 'down', ({ service }) => service === (fault.service ?? ''));
-    const text = `The broker was unreachable for ${settings.outageMs / 1000} s, while the service was idle.`;
-    conversation.noteFault(KAFKA, 'broker down', text);
-    await rig.wait(settings.outageMs).finally(() => conversation.outages.delete(outage));
-    profile.limits.outageMs = settings.outageMs;
-    for (const instance of rig.running) instance.expireSilentMembers();
+    const { rig, feed, profile, size } = scene;
+    await under(stageOf(scene), unavailable(KAFKA, 'down'), () => rig.wait(rig.settings.outageMs));
+    profile.limits.outageMs = rig.settings.outageMs;
     scene.give(feed.create(size));
   },
 

@@ -1,6 +1,7 @@
-import type { Interceptor } from '../rig/conversation.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { HANDLER_SILENCE_MS, LATENCY_MS } from '../timing.ts';
+import { quietlySlow } from './conditions/calls.ts';
+import { under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
 import { takesEffect } from './lost-response.ts';
 import type { FaultPlugin } from './plugin.ts';
@@ -35,12 +36,10 @@ export const concurrent: FaultPlugin = {
 
   async load(scene) {
     const { rig, feed, size, profile } = scene;
-    const delay: Interceptor = (call) => (isWork(call) ? stageOf(scene).delay(LATENCY_MS) : 'pass');
     const messages = Array.from({ length: size }, () => feed.createIn(0));
     // Concurrent messages have no order.
     for (const message of messages) Object.assign(message, { key: message.id });
-    rig.conversation.interceptors.add(delay);
     scene.give(messages, true);
-    await rig.until(() => !feed.isBusy, profile.stuckMs).finally(() => rig.conversation.interceptors.delete(delay));
+    await under(stageOf(scene), quietlySlow(isWork, LATENCY_MS), () => rig.until(() => !feed.isBusy, profile.stuckMs));
   },
 };

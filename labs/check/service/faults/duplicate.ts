@@ -1,6 +1,7 @@
-import type { Interceptor } from '../rig/conversation.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { LATENCY_MS } from '../timing.ts';
+import { quietlySlow } from './conditions/calls.ts';
+import { under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
 import type { FaultPlugin } from './plugin.ts';
 
@@ -28,9 +29,8 @@ export const duplicate: FaultPlugin = {
     const { records } = first;
     const steps = records.filter(({ step }) => !step.isSetup);
     // Two copies of a message get time to race in a concurrent handler.
-    const delay: Interceptor = ({ protocol }) => (protocol === 'kafka' ? 'pass' : stageOf(scene).delay(LATENCY_MS));
-    rig.conversation.interceptors.add(delay);
-    try {
+    const delay = quietlySlow(({ protocol }) => protocol !== 'kafka', LATENCY_MS);
+    await under(stageOf(scene), delay, async () => {
       if (fault.point === 'adjacent') {
         first.records = records.flatMap((record) => (steps.includes(record) ? [record, record] : record));
         scene.give(batch);
@@ -45,8 +45,6 @@ export const duplicate: FaultPlugin = {
       }
       await rig.until(() => !feed.isBusy, profile.stuckMs);
       await rig.until(() => rig.now() - rig.conversation.activeAtMs > 3 * LATENCY_MS, profile.lossGraceMs);
-    } finally {
-      rig.conversation.interceptors.delete(delay);
-    }
+    });
   },
 };

@@ -1,6 +1,6 @@
 import { lastingMsOf, SLOW_CALL_MS } from '../timing.ts';
 import { giveBacklog } from './backlog.ts';
-import { slow } from './conditions/calls.ts';
+import { quietlySlow } from './conditions/calls.ts';
 import { under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
 import type { FaultPlugin } from './plugin.ts';
@@ -27,7 +27,7 @@ export const latency: FaultPlugin = {
       rig.now() - rig.conversation.activeAtMs > 2 * SLOW_CALL_MS &&
       batch.every((each) => feed.source.isDeclaredDone(each));
     rig.conversation.noteFault(rig.latest!.name, 'slow calls', text);
-    await under({ ...stageOf(scene), note: () => {} }, slow(isWork, SLOW_CALL_MS), async () => {
+    await under(stageOf(scene), quietlySlow(isWork, SLOW_CALL_MS), async () => {
       giveBacklog(scene, size);
       await rig.until(() => isOver() || !rig.isUp, lastingMsOf(rig.settings).hang);
     });

@@ -101,16 +101,29 @@ export interface Moment extends Scene {
 /** Holds the request until it calls `release` or ends. */
 export type Script = (release: () => void) => Promise<void>;
 
-export interface FaultPlugin {
+/** A kind of scenario. A fault that can overlap with others is a `Condition`, which a scenario starts and heals. */
+export interface FaultPlugin extends Applicability, RunSetup {
   readonly description: string;
   readonly phase: Phase;
   points(points: Points): readonly Spot[];
+  /** What happens at a point that is a request or a time. */
+  inject?(moment: Moment): Exclude<Action, Promise<void>> | Script;
+  /** Gives the messages and injects the fault, for a point that names a workload. */
+  load?(scene: Scene): Promise<void>;
+}
+
+/** For a kind that cannot always be tried. */
+interface Applicability {
   /** The workload to try in its place if the service does not reach the point again. */
   withoutPoint?(channel: string): Spot;
   /** Why it does not apply to this service, although it has points. */
   whyLeftOut?(search: Search): string | null;
   /** Why this platform cannot inject it. */
   whyImpossible?(): string | null;
+}
+
+/** For a kind that needs more than a small batch on one instance. */
+interface RunSetup {
   /** It starts with two instances in the group. */
   readonly needsPair?: true;
   /** It fires at the first message that reaches the point, not only in the middle of a partition's batch. */
@@ -121,12 +134,8 @@ export interface FaultPlugin {
   size?(search: Search, fault: Scenario): number;
   /** The smaller runs in which to repeat a violation. Default: one, two and three messages. */
   smallerSizes?(fault: Scenario, size: number): readonly number[];
-  /** What happens at a point that is a request or a time. */
-  inject?(moment: Moment): Exclude<Action, Promise<void>> | Script;
   /** Takes the place of `inject` at a commit on a timer, as soon as the work is complete. */
   beforeTimer?(scene: Scene, instance: Instance): void;
-  /** Gives the messages and injects the fault, for a point that names a workload. */
-  load?(scene: Scene): Promise<void>;
   /** Called when the service has finished with the messages. */
   finish?(scene: Scene): void;
 }

@@ -51,14 +51,12 @@ test.for([
 });
 
 test('a loss that does not recur fails as "seen once", and a stall that does not recur passes', () => {
-  const [loss, stall] = [LOSS, STALL]
-    .map(kept)
-    .map((saved) =>
-      judgeAgain({
-        ...saved,
-        runs: saved.runs.map((run) => ({ ...run, repeats: { ...run.repeats!, reproduced: 0 } })),
-      }),
-    );
+  const [loss, stall] = [LOSS, STALL].map(kept).map((saved) =>
+    judgeAgain({
+      ...saved,
+      runs: saved.runs.map((run) => ({ ...run, repeats: { ...run.repeats!, reproduced: 0 } })),
+    }),
+  );
   expect([loss!.verdict, stall!.verdict]).toEqual(['fail', 'pass']);
   expect(violationLine(loss!, loss!.violations[0]!)).toMatch(/\(seen once\)$/);
 });

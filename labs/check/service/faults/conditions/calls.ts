@@ -62,6 +62,11 @@ export function slow(hits: Selector, ms: number): Condition {
   };
 }
 
+/** The same, for a delay that the story need not show for each call. */
+export function quietlySlow(hits: Selector, ms: number): Condition {
+  return (stage) => slow(hits, ms)({ ...stage, note: () => {} });
+}
+
 /** The calls wait until the condition is healed, and then arrive. */
 export function held(hits: Selector): Condition {
   return (stage) => {
