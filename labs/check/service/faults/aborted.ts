@@ -1,3 +1,4 @@
+import { STEP_MS } from '../timing.ts';
 import type { FaultPlugin } from './plugin.ts';
 
 export const aborted: FaultPlugin = {
@@ -5,19 +6,23 @@ export const aborted: FaultPlugin = {
   phase: 'last',
   smallerSizes: () => [],
 
-  points({ isFirst, search: { rig, feed } }) {
-    const isRelevant = rig.conversation.traits.readsUncommitted || rig.settings.faults.named.includes('aborted');
-    return isFirst && feed.source.isLog && isRelevant ? [{ point: 'record' }] : [];
-  },
+  points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'record' }] : []),
 
   /** Many clients read uncommitted records by default, which is harmless unless the topic has transactions. */
   whyLeftOut({ rig: { settings, conversation } }) {
     if (settings.faults.named.includes('aborted') || conversation.traits.apis.has('EndTxn')) return null;
+    if (!conversation.traits.readsUncommitted)
+      return settings.bootstrapServer === undefined
+        ? null
+        : 'It needs a transaction on your cluster. Add --faults aborted.';
     return 'The service reads uncommitted records. If its topic is written in transactions, add --faults aborted.';
   },
 
   async load(scene) {
     const { rig, feed } = scene;
+    // A large transaction fills whole Fetch responses, which then have neither a valid record nor its marker.
+    rig.conversation.hasShortFetches = true;
+    await rig.wait(STEP_MS);
     const [message, after] = [feed.createIn(0), feed.createIn(0)];
     Object.assign(message, { isPoison: true, isAborted: true });
     rig.conversation.noteFault('Kafka', 'aborted', `${message.id} was written in a transaction that was aborted.`);

@@ -9,7 +9,7 @@ import { messageMsOf, type Search } from './profile.ts';
 
 /** Traffic pauses at a lag of a few seconds of work, but of at least this many messages. */
 const TRAFFIC_LAG_MIN = 16;
-const TRAFFIC_MESSAGES_MAX = 4000;
+const TRAFFIC_MESSAGES_MAX = 6000;
 
 export function isCommit({ call }: Moment): boolean {
   return COMMIT_APIS.includes(call.channel);
@@ -92,19 +92,24 @@ export async function awaitExit({ rig }: Search, instance: Instance): Promise<vo
   conversation.noteFault(instance.name, hasExited ? 'stopped' : 'SIGKILL', `${instance.name} ${sentence}.`);
 }
 
+/** Whether the run can take more messages: fewer than `lagMax` are waiting for the service. */
+export function canTakeMore({ feed, batch }: Scene, lagMax: number): boolean {
+  const isWaiting = (message: Message): boolean =>
+    message.writes.length === 0 && message.outputAtMs === null && !feed.source.isDeclaredDone(message);
+  // A caller whose request has failed does not wait any more.
+  const lag = feed.source.isLog ? batch.filter(isWaiting).length : 0;
+  return feed.isIdle && lag < lagMax && batch.length < TRAFFIC_MESSAGES_MAX;
+}
+
 /** Gives a message to every partition at a steady rate while `work` runs. It pauses while the service is far behind. */
 export async function withTraffic(scene: Scene, work: () => Promise<void>): Promise<void> {
-  const { feed, profile, batch } = scene;
+  const { feed, profile } = scene;
   const { source } = feed;
   const lagMax = Math.max(TRAFFIC_LAG_MIN, (2 * REACTION_MS) / messageMsOf(profile));
-  const isWaiting = (message: Message): boolean =>
-    !source.isDeclaredDone(message) && message.writes.length === 0 && message.outputAtMs === null;
   let isOver = false;
   const give = async (): Promise<void> => {
     while (!(await scene.rig.until(() => isOver, (source.isLog ? 1 : 4) * TRAFFIC_INTERVAL_MS))) {
-      // A caller whose request has failed does not wait any more.
-      const lag = source.isLog ? batch.filter(isWaiting).length : 0;
-      if (feed.isIdle && lag < lagMax && batch.length < TRAFFIC_MESSAGES_MAX) scene.give(feed.createRound());
+      if (canTakeMore(scene, lagMax)) scene.give(feed.createRound());
     }
   };
   await Promise.all([give(), work().finally(() => (isOver = true))]);

@@ -135,7 +135,7 @@ function narrowed(given: Case): Case {
   );
   const isAtProduce =
     given.fault.isAtProduce || faults.some(({ to, ids }) => to === 'Produce' && ids?.includes(given.id));
-  // A burst explains a violation only if no fault does.
+  // A backlog explains a violation only if no fault does.
   const isPlain = kinds.every((kind) => kind === 'backlog' || kind === 'random');
   return { ...given, history, fault: { kinds: kinds.filter((kind) => isPlain || kind !== 'backlog'), isAtProduce } };
 }

@@ -12,7 +12,7 @@ const TOLERATED: Readonly<Record<string, readonly [Warning['kind'], ...(Violatio
   tombstone: ['poison', 'stuck'],
   // The service may exit or be restarted, and so repeat its work.
   denied: ['denied', 'stuck', 'duplicated', 'reordered'],
-  aborted: ['aborted', 'stuck', 'aborted'],
+  aborted: ['aborted', 'aborted'],
   'add-partition': ['add-partition', 'stuck', 'absence'],
 };
 const BOOKKEEPING = /\b(audits?|attempts?|retry|retries|logs?)\b/;

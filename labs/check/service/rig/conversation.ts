@@ -115,6 +115,8 @@ export class Conversation {
   readonly observers = new Set<(event: Event) => void>();
   /** The calls that an interceptor keeps from their destination. */
   readonly held = new Set<Call>();
+  /** The first of these delays the last step of a rebalance. */
+  readonly rebalanceDelays = new Set<() => Promise<void>>();
   readonly outages = new Set<Outage>();
   /** @deprecated Add to `interceptors`. */
   intercept: Interceptor = () => 'pass';
@@ -125,6 +127,8 @@ export class Conversation {
   /** Called for each message in a Produce request that goes to the broker. */
   onProduce: (instance: Instance, topic: string, message: Message) => void = () => {};
   history: Event[] = [];
+  /** In the current run, a Fetch response has one batch per partition, as it does if the batches are large. */
+  hasShortFetches = false;
   /** The messages of the current run. */
   batch = new Set<Message>();
   /** In the current run, calls can fail without reaching a proxy. */
@@ -170,6 +174,7 @@ export class Conversation {
 
   beginRun(): void {
     this.history = [];
+    this.hasShortFetches = false;
     this.batch = new Set();
     this.firstDeliveryAtMs = null;
     this.hasHiddenFailures = false;

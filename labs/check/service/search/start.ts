@@ -67,7 +67,11 @@ export async function start(search: Search, onSkipped: (batch: readonly Message[
     const isAtEnd =
       traits.startsAtEnd &&
       ahead.every(({ topic, partition, offset }) => offset === offsets.logOf(topic, partition).length);
-    const canAdapt = isUp ? ahead.length > 0 && !isAtEnd : traits.encryptedDependencies.size > encrypted;
+    // On a busy machine, the first response of a new broker can come too late for a client.
+    const mayHaveTimedOut = attempt === 1 && traits.apis.size <= 1 && rig.latest!.exit !== null;
+    const canAdapt = isUp
+      ? ahead.length > 0 && !isAtEnd
+      : traits.encryptedDependencies.size > encrypted || mayHaveTimedOut;
     if (canAdapt && attempt < ATTEMPTS_MAX) {
       await restartBeyond(rig, ahead);
       continue;

@@ -92,6 +92,7 @@ export class KafkaFaults {
     if (api === 'FindCoordinator') conversation.noteFailure(KAFKA, instance);
     if (outage !== undefined && COORDINATOR_APIS.test(api)) return 'no-coordinator';
     if (api === 'Metadata') return this.onMetadata(body) ?? 'pass';
+    if (api === 'SyncGroup' && conversation.rebalanceDelays.size > 0) return [...conversation.rebalanceDelays][0]!();
     if (api.endsWith('Heartbeat')) return instance.beforeHeartbeat?.() ?? 'pass';
     const { messages, label } = this.#subjectOf(api, body);
     if (messages.length === 0) return 'pass';

@@ -101,6 +101,8 @@ export interface Conversation<M extends Message = Message> {
   commit(group: string, partition: number, offset: number, topic: string): boolean;
   pointsOf(channel: string, messages: readonly M[], service: string): Map<M, string>;
   call(call: Call): Action;
+  readonly hasShortFetches: boolean;
+  readonly rebalanceDelays: ReadonlySet<() => Promise<void>>;
   outageOf(channel: string, instance: Instance): { readonly mode: 'down' | 'unavailable' } | undefined;
   noteFailure(channel: string, instance: Instance): void;
 }

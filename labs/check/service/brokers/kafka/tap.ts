@@ -219,6 +219,8 @@ export class KafkaTap implements Translator {
       const topic = topicOf(entry, this.#conversation);
       if (isChangelog(topic)) continue;
       if (request.isolationLevel === READ_UNCOMMITTED && offsets.inputs.has(topic)) traits.readsUncommitted = true;
+      if (this.#conversation.hasShortFetches)
+        for (const each of entry.partitions) Object.assign(each, { partitionMaxBytes: 1 });
       for (const { partition, fetchOffset: offset } of entry.partitions) {
         positions.set(`${topic}-${partition}`, offset);
         this.#onPosition({ topic, partition, offset });

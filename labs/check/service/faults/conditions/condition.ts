@@ -13,11 +13,21 @@ export interface Stage {
   intercept(interceptor: Interceptor): Heal;
   /** Fails every request and connection on a channel. */
   cutOff(channel: string, mode: Outage['mode']): Heal;
+  delayRebalances(ms: number): Heal;
   delay(ms: number): Promise<void>;
   /** Records what happened to a call, to an instance, or to a whole channel. `text` is its sentence in the story. */
   note(subject: Call | Instance | string, label: string, text: string): void;
   /** Records that a call was made to fail. */
   noteFailure(call: Call): void;
+}
+
+export function together(...conditions: readonly Condition[]): Condition {
+  return (stage) => {
+    const heals = conditions.map((condition) => condition(stage));
+    return () => {
+      for (const heal of heals) heal();
+    };
+  };
 }
 
 /** Keeps a condition in force while `work` runs. */

@@ -25,8 +25,12 @@ export function stageOf(scene: Scene, tags: Pick<FaultEvent, 'kind' | 'step'> = 
         if (channel === KAFKA) for (const instance of rig.running) instance.expireSilentMembers();
       };
     },
-    // The run reports the time limit.
-    delay: (ms) => rig.wait(ms).catch(() => {}),
+    delayRebalances(ms) {
+      const delay = (): Promise<void> => rig.clock.sleep(ms);
+      conversation.rebalanceDelays.add(delay);
+      return () => void conversation.rebalanceDelays.delete(delay);
+    },
+    delay: (ms) => rig.clock.sleep(ms),
     note(subject, label, text) {
       if (typeof subject === 'string') conversation.noteFault(subject, label, text, { ...tags, to: subject });
       else if ('points' in subject)

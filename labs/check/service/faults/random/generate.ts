@@ -3,14 +3,17 @@
  * plan therefore has only some of the kinds (Groce et al., "Swarm Testing", ISSTA 2012).
  */
 import fc from 'fast-check';
-import { CHOICES, PLAN_UNIT_MS, type Plan, STEPS_MAX, type Step, type StepKind } from './plan.ts';
+import { CHOICES, PLAN_UNIT_MS, type Plan, type Step, type StepKind } from './plan.ts';
 
+const ON_INSTANCES: readonly StepKind[] = ['kill-after', 'sigterm', 'zombie', 'evict'];
+/** An idle service on a fast network has nothing to get wrong, so one of these surrounds each fault on an instance. */
+const LOADS: readonly StepKind[] = ['backlog', 'latency'];
 /** Bugs need a fault of each family more often than two of one, so a plan has some of each. */
 const FAMILIES: readonly (readonly StepKind[])[] = [
   ['server-error', 'lasting-error', 'dependency-error', 'lost-response'],
   ['slow-call', 'latency', 'outage'],
   ['retriable-error', 'broker-outage', 'duplicate', 'backlog'],
-  ['kill-after', 'sigterm', 'zombie', 'evict'],
+  ON_INSTANCES,
 ];
 export const PLANS_PER_SEED = 3;
 const STEPS_PER_KIND = 2;
@@ -46,9 +49,17 @@ function planOf(kinds: readonly StepKind[], bounds: Bounds): fc.Arbitrary<Plan> 
     const length = kind.endsWith('outage') ? 1 : Math.max(STEPS_PER_KIND, Math.round(planMs / msMax / 2));
     return Array.from({ length }, (_, at) => stepOf(kind, (at * planMs) / length, ((at + 1) * planMs) / length, msMax));
   });
-  return fc
-    .tuple(...steps.slice(0, STEPS_MAX))
-    .map((all) => ({ instances, steps: all.toSorted((a, b) => a.atMs - b.atMs) }));
+  const loads = LOADS.filter((kind) => bounds.kinds.includes(kind));
+  const leadMs = Math.ceil(stepMsMax / 8 / PLAN_UNIT_MS) * PLAN_UNIT_MS;
+  const withLoad = (step: Step, at: number): Step[] => {
+    const kind = loads[at % loads.length];
+    if (kind === undefined || !ON_INSTANCES.includes(step.kind)) return [step];
+    return [
+      { ...step, kind, forMs: 8 * leadMs },
+      { ...step, atMs: step.atMs + leadMs },
+    ];
+  };
+  return fc.tuple(...steps).map((all) => ({ instances, steps: all.flatMap(withLoad).sort((a, b) => a.atMs - b.atMs) }));
 }
 
 function stepOf(kind: StepKind, startMs: number, endMs: number, msMax: number): fc.Arbitrary<Step> {

@@ -39,7 +39,7 @@ export interface Plan {
 /** All times of a plan are multiples of this. */
 export const PLAN_UNIT_MS = 100;
 export const CHOICES = 36 ** 2;
-export const STEPS_MAX = 60;
+const STEPS_MAX = 200;
 /** In base 36, a step has one digit for its kind, and two for each number. */
 const ENCODED = new RegExp(`^[12]([\\da-z]{7}){1,${STEPS_MAX}}$`);
 

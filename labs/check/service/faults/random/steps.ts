@@ -1,27 +1,29 @@
 /** What each kind of step does, and to which services it applies. */
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { type Call, COMMIT_APIS, KAFKA } from '../../rig/conversation.ts';
-import { REACTION_MS, SLOW_CALL_MS } from '../../timing.ts';
+import { HANDLER_SILENCE_MS, REACTION_MS, SLOW_CALL_MS, TRAFFIC_INTERVAL_MS } from '../../timing.ts';
 import {
   CLOSED,
   errorsOf,
   failing,
   held,
+  quietlySlow,
   RESPONSE_LOST,
   type Selector,
   slow,
   unavailable,
 } from '../conditions/calls.ts';
-import type { Condition } from '../conditions/condition.ts';
+import { type Condition, together } from '../conditions/condition.ts';
 import { duplicate } from '../duplicate.ts';
 import type { Points, Scene } from '../plugin.ts';
 import { isWork, messageMsOf } from '../profile.ts';
+import { canTakeMore } from '../steps.ts';
 import type { Fleet } from './fleet.ts';
 import { STEP_KINDS, type Step, type StepKind } from './plan.ts';
 
 /** A step hits one call or message in this many. */
 const PERIODS = [3, 5, 7];
-const BURST_MAX = 600;
+const BACKLOG_MAX = 600;
 const COPIES = 3;
 
 export function stepKindsOf({ work, calls, hasGroup, isFirst, search }: Points): StepKind[] {
@@ -71,7 +73,9 @@ export function conditionOf({ kind, choice }: Step, scene: Scene, fleet: Fleet):
     case 'slow-call':
       return held(someCalls(isWork, period));
     case 'latency':
-      return slow(isWrite, Math.round((2 * SLOW_CALL_MS) / period));
+      return together(slow(isWrite, Math.round((2 * SLOW_CALL_MS) / period)), (stage) =>
+        stage.delayRebalances(HANDLER_SILENCE_MS),
+      );
     case 'outage':
       return unavailable(dependency?.channel ?? KAFKA, 'down');
     case 'broker-outage':
@@ -79,7 +83,8 @@ export function conditionOf({ kind, choice }: Step, scene: Scene, fleet: Fleet):
     case 'duplicate':
       return copies(scene);
     case 'backlog':
-      return burst(scene);
+      // Without a delay, a fast service would need many thousands of messages to fall behind.
+      return together(quietlySlow(isWork, period), backlog(scene));
     case 'kill-after':
       return fleet.crash(choice);
     case 'sigterm':
@@ -119,11 +124,17 @@ function copies(scene: Scene): Condition {
   };
 }
 
-function burst(scene: Scene): Condition {
-  const size = Math.min(BURST_MAX, Math.ceil(REACTION_MS / messageMsOf(scene.profile)));
+function backlog(scene: Scene): Condition {
+  const { rig, feed, profile } = scene;
+  const size = Math.min(BACKLOG_MAX, Math.ceil((2 * REACTION_MS) / messageMsOf(profile)));
   return (stage) => {
-    scene.give(scene.feed.create(size));
-    stage.note(KAFKA, 'burst', `${size} messages arrived at once.`);
-    return () => {};
+    stage.note(KAFKA, 'backlog', `A backlog of about ${size} messages built up.`);
+    const stop = rig.clock.every(TRAFFIC_INTERVAL_MS, () => {
+      if (canTakeMore(scene, size / 2)) scene.give(feed.create(size));
+    });
+    return () => {
+      stop();
+      stage.note(KAFKA, 'normal traffic', 'The traffic returned to normal.');
+    };
   };
 }
