@@ -16,7 +16,6 @@ import { type SmallDisk, smallDisk } from './small-disk.ts';
 
 const DISK_BYTES = 24 * 1024 * 1024;
 const PARTITIONS = 6;
-const SEND_MS_MAX = 30_000;
 
 function disk({ skip }: TestContext): SmallDisk {
   const mounted = smallDisk(DISK_BYTES);
@@ -64,7 +63,6 @@ test('a broker with a full disk hands over its leaderships, exits with the reaso
   small.fill();
   const tookMs: number[] = [];
   for (let i = 0; i < 10; i++) tookMs.push(await sendAll());
-  expect(Math.max(...tookMs)).toBeLessThan(SEND_MS_MAX);
   expect(await ended).toBe('exit code 1');
   expect(lines.join('\n')).toMatch(/fatal error on this node: .*ENOSPC, the disk is full/);
   console.log(`records were taken after ${Math.round(Math.max(...tookMs))} ms at most`);

@@ -60,6 +60,11 @@ describe.skipIf(reason !== null && skipped('scale', reason))('scale', { timeout:
     return Number(match![1]) * 1024;
   };
 
+  const cpuMs = (): number => {
+    const [user, system] = readFileSync(`/proc/${broker.pid}/stat`, 'utf8').split(') ').at(-1)!.split(' ').slice(11);
+    return 10 * (Number(user) + Number(system));
+  };
+
   async function open(count: number): Promise<Wire[]> {
     const opened: Wire[] = [];
     while (opened.length < count) {
@@ -70,16 +75,16 @@ describe.skipIf(reason !== null && skipped('scale', reason))('scale', { timeout:
     return opened;
   }
 
-  /** Produces, fetches and requests metadata ten times. Returns the median and maximum time of a round, in ms. */
+  /** Produces, fetches and requests metadata ten times. Returns the broker's median and maximum CPU time per round. */
   async function work(): Promise<{ medianMs: number; longestMs: number }> {
     const times: number[] = [];
     for (let i = 0; i < 10; i++) {
-      const began = performance.now();
+      const began = cpuMs();
       const { errorCode, baseOffset } = await produce(wire, topic, batchOf(['work']));
       expect(errorCode).toBe(0);
       expect((await fetch(wire, topic, baseOffset)).highWatermark).toBe(baseOffset + 1);
       expect((await wire.request(Metadata, 9, { topics: [{ name: topic }] })).topics[0]!.errorCode).toBe(0);
-      times.push(performance.now() - began);
+      times.push(cpuMs() - began);
     }
     return { medianMs: median(times), longestMs: Math.max(...times) };
   }

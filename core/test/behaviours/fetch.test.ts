@@ -140,15 +140,15 @@ describe('fetch', () => {
     const late = await fetch(wire, topic, 3, { maxWaitMs: 300, minBytes: 1 });
     expect([late.errorCode, late.records?.length ?? 0]).toEqual([0, 0]);
     expect(Date.now() - began).toBeGreaterThanOrEqual(290);
-    expect((await fetch(wire, topic, 99, { maxWaitMs: 10_000 })).errorCode).toBe(1);
-    expect((await fetch(wire, 'no-such-topic', 0, { maxWaitMs: 10_000 })).errorCode).toBe(3);
-    expect(Date.now() - began).toBeLessThan(5000);
+    // These would outlast the test if they waited.
+    const maxWaitMs = 3_600_000;
+    expect((await fetch(wire, topic, 99, { maxWaitMs })).errorCode).toBe(1);
+    expect((await fetch(wire, 'no-such-topic', 0, { maxWaitMs })).errorCode).toBe(3);
 
     const other = await Wire.open(broker);
-    const parked = other.send(Fetch, 12, fetchBody([{ topic, offset: 3 }], { maxWaitMs: 10_000, minBytes: 2 * bytes }));
+    const parked = other.send(Fetch, 12, fetchBody([{ topic, offset: 3 }], { maxWaitMs, minBytes: 2 * bytes }));
     for (let i = 0; i < 2; i++) await produce(wire, topic, batchOf(['a', 'b', 'c'].map((each) => each.repeat(100))));
     expect(offsets((await parked()).responses[0]!.partitions[0]!.records)).toEqual([3, 6]);
-    expect(Date.now() - began).toBeLessThan(8000);
     other.close();
   });
 
