@@ -17,6 +17,8 @@ import { BYPASS_INTERVAL_MS, STEP_MS } from '../timing.ts';
 const NOT_DATABASES = [53, 80, 443, 4317, 4318, 8126, 9411, 14250, 14268];
 /** The pause after a look, as a multiple of the time that it took. */
 const PAUSE_FACTOR = 3;
+/** After the baseline. A look reads the machine's whole table of sockets, which a backlog can make very long. */
+const LATER_PAUSE_FACTOR = 100;
 
 export class Bypasses {
   /** Looks as often as it can while the service handles messages. */
@@ -37,8 +39,11 @@ export class Bypasses {
     const isBusy = this.#isEager && beganMs - this.#search.rig.conversation.activeAtMs < STEP_MS;
     const isDue = beganMs - this.#lookedAtMs > BYPASS_INTERVAL_MS;
     if (isDue || isBusy) this.#look(isDue && !isBusy && this.#isEager);
-    const pauseMs = PAUSE_FACTOR * (clock.real() - realMs);
-    this.#cancel = clock.after(this.#isEager ? Math.min(pauseMs, 10) : BYPASS_INTERVAL_MS, () => this.start());
+    const lookMs = clock.real() - realMs;
+    const pauseMs = this.#isEager
+      ? Math.min(PAUSE_FACTOR * lookMs, 10)
+      : Math.max(LATER_PAUSE_FACTOR * lookMs, BYPASS_INTERVAL_MS);
+    this.#cancel = clock.after(pauseMs, () => this.start());
   }
 
   /** Takes a complete look, and looks less often from now on. */

@@ -28,7 +28,7 @@ export interface Confirmed {
 
 /**
  * @param onStep Gets the result so far after each attempt, so that the time limit loses nothing.
- * @param deadlineMs No attempt begins that would end after it, unless the violation has yet to be proven.
+ * @param deadlineMs No attempt begins that would end after it, but a violation that has yet to be proven gets longer.
  */
 export async function confirm(
   search: Search,
@@ -47,6 +47,7 @@ export async function confirm(
   // The first run has shown that the effect does not come late.
   if (isAbsence(first.sighting)) Object.assign(profile, { lossGraceMs: 300 + 2 * profile.workMs, waitsForHeld: false });
   let isLasting = false;
+  let hasTried = false;
   const restart = async (): Promise<void> => {
     if (!profile.isBlocked) for (const instance of search.rig.running) await retire(search, instance);
   };
@@ -69,7 +70,8 @@ export async function confirm(
       let reproduced = 0;
       for (let attempts = 1; attempts <= ATTEMPTS; attempts++) {
         const beganMs = search.rig.now();
-        if (isProven && beganMs + attemptMs > deadlineMs) break;
+        if (isProven ? beganMs + attemptMs > deadlineMs : hasTried && beganMs > deadlineMs + 2 * REPEATS_MS) break;
+        hasTried = true;
         // Two runs have shown that waiting does not help.
         const isSure = kind === 'stuck' && reproduced > 0;
         const patience = isSure ? { stuckMs: Math.min(0.9 * stuckMs, stuckMs / 5 + 2 * profile.workMs) } : {};
