@@ -72,6 +72,7 @@ export type Cause =
   | 'hung'
   | 'late-relay'
   | 'sequential'
+  | 'mishandled-abort'
   | 'read-uncommitted';
 
 export interface Case {
@@ -122,7 +123,7 @@ export function causeOf(given: Case): Cause {
     case 'slow':
       return 'sequential';
     case 'aborted':
-      return 'read-uncommitted';
+      return given.habits.readsCommitted ? 'mishandled-abort' : 'read-uncommitted';
   }
 }
 
@@ -332,6 +333,7 @@ function reordered({ has, isAtProduce, isSequence, finding }: Facts): Cause {
 function stuck(facts: Facts): Cause {
   const { has, exits, hasPoison, isRepeating, isRedelivered, isProducer, isConsumed, isBlocked } = facts;
   if (has(['none']) && isProducer && !isConsumed) return 'late-relay';
+  if (has(['aborted']) && facts.readsCommitted) return 'mishandled-abort';
   if (has(['tombstone'])) return 'tombstone';
   if (hasPoison) return 'poison';
   if (has(['none'])) return exits > 0 || isRedelivered || isRepeating ? 'poison' : 'hung';

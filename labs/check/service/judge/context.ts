@@ -36,6 +36,8 @@ export interface Habits {
   readonly commitsOffsetsInTransaction: boolean;
   /** Its commits reach the last record of a partition, and never pass it. */
   readonly commitsOneShort: boolean;
+  /** It asks the broker for committed records only. */
+  readonly readsCommitted?: boolean;
   readonly hasDatabase: boolean;
   /** It has a database whose requests mqlab does not see, such as SQLite. */
   readonly hasHiddenStore?: boolean;

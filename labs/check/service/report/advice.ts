@@ -336,6 +336,11 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
     'The service does not process enough messages at the same time.',
     `Process different keys concurrently, for example with one queue per key hash. ${PREFIX}`,
   ],
+  'mishandled-abort': [
+    'exactly-once',
+    'The consumer asks for committed records, but did not skip an aborted one whose marker came in a later Fetch response.',
+    'Skipping aborted records is the job of the client library, so upgrade it or report the bug. If the topic has no transactions, add --faults=-aborted.',
+  ],
   'read-uncommitted': [
     'exactly-once',
     'The consumer also reads the records of open and aborted transactions.',

@@ -75,6 +75,7 @@ export function scenarioFor({ rig, feed, profile }: Search, fault: Fault): Event
       isVisible: work.some(({ point }) => !point.includes('#0+')),
       isSequence: rig.settings.sequence !== undefined,
       producer: traits.producer,
+      readsCommitted: !traits.readsUncommitted,
       outputTopics: produces.flatMap(({ label }) => label.split(', ')),
       readTopics: [...traits.fetchedTopics],
     },
