@@ -33,6 +33,19 @@ describe.concurrent('checkService', { timeout: 300_000 }, () => {
     context.expect(result).toMatchObject({ verdict, retries: [{ target: 'downstream', ...policy }] });
   });
 
+  test('a batch whose effects appear only at its end is not stuck while its calls succeed', async (context) => {
+    const more = {
+      faults: 'hang',
+      stuckTimeout: 4,
+      outage: 4,
+      partitions: 1,
+      stubs: { '/*': { delay: 200 } },
+      env: { URL: '{http}' },
+      expect: 'at-least-once',
+    } as const;
+    context.expect((await checkService(optionsFor(context, 'slow effects-at-end', more))).verdict).toBe('pass');
+  });
+
   test('a retry after the commit is confirmed with a kill, and so is its replay', async (context) => {
     const options = optionsFor(context, 'http retry-in-background');
     const [violation] = (await checkService({ ...options, faults: 'dependency-error,hold-then-kill' })).violations;

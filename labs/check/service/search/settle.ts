@@ -6,7 +6,7 @@
 
 import { quietMsOf, type Search, START_MS_MAX } from '../faults/profile.ts';
 import type { BatchWait, Limits } from '../judge/context.ts';
-import type { MessageState, Read } from '../judge/history.ts';
+import { eventsOf, type MessageState, type Read } from '../judge/history.ts';
 import { unfinishedOf } from '../judge/progress.ts';
 import { outcomeOfWait } from '../judge/waiting.ts';
 import type { Message } from '../rig/messages.ts';
@@ -61,6 +61,8 @@ export class Settling {
   /** The number of effects in each source, and when it last changed. */
   #sizes = '';
   #effectAtMs = 0;
+  /** A position in the history. */
+  #faultEndsAt = 0;
   #followUps = 0;
   #followUpAtMs = 0;
 
@@ -81,6 +83,7 @@ export class Settling {
     let busyReadAtMs = rig.now() + BUSY_READ_INTERVAL_MS;
     for (let readAtMs = 0; ; await rig.tick()) {
       if (this.#injection?.isActive) {
+        this.#faultEndsAt = rig.conversation.history.length;
         this.#onProgress();
         busyReadAtMs = rig.now() + BUSY_READ_INTERVAL_MS;
         continue;
@@ -171,11 +174,17 @@ export class Settling {
     const growth = this.#readings.shortfall?.withHeld ? [...this.#readings.growth!.values()] : [];
     const sizes = [...[...this.#readings.values()].map(({ size }) => size), ...growth].join();
     if (sizes !== this.#sizes) [this.#sizes, this.#effectAtMs] = [sizes, rig.now()];
-    const progress = `${sizes} ${missing.length} ${committed.length}`;
+    const progress = `${sizes} ${missing.length} ${committed.length} ${this.#reached()}`;
     if (progress === this.#progress) return false;
     this.#progress = progress;
     this.#onProgress();
     return true;
+  }
+
+  /** The number of messages with a successful call since the fault. A long transaction shows no other progress. */
+  #reached(): number {
+    const requests = eventsOf(this.#search.rig.conversation.history.slice(this.#faultEndsAt), 'request');
+    return new Set(requests.flatMap(({ ids, outcome, isError }) => (outcome === undefined || isError ? [] : ids))).size;
   }
 
   #followUp(waiting: readonly MessageState[]): void {

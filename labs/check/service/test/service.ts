@@ -127,6 +127,7 @@ for (;;) {
     for (const { key, value } of records)
       await producer.send({ topic: 'events', key: has('keyed') ? key : null, value });
   else for (const id of ids) if (!has('batch-budget') || performance.now() < flushAtMs + 3000) await handle(id);
+  if (has('effects-at-end')) for (const id of ids) append('effects', id);
   if (!has('auto-commit') && !has('no-commit') && records.length > 0) await consumer.commitSync();
   for (const work of committed.splice(0)) work();
   if (has('dead-letter-rest')) isBroken = false;
