@@ -52,8 +52,11 @@ export class HistoryCollector {
   addOther(history: History, mask: Mask): void {
     const events = masked(trimmed(history), mask);
     const characters = JSON.stringify(events).length;
-    if (characters <= OTHER_CHARACTERS_MAX) this.#others.push({ events, characters });
-    while (this.#others.reduce((sum, each) => sum + each.characters, 0) > OTHER_CHARACTERS_MAX) this.#others.shift();
+    const others = this.#others;
+    // A history without a run cannot be judged, so one is kept whatever its size.
+    if (characters <= OTHER_CHARACTERS_MAX || others.length === 0) others.push({ events, characters });
+    while (others.length > 1 && others.reduce((sum, each) => sum + each.characters, 0) > OTHER_CHARACTERS_MAX)
+      others.shift();
   }
 
   /** @param gap The `reason` of the result. */
@@ -63,7 +66,7 @@ export class HistoryCollector {
   }
 }
 
-/** Leaves out the messages of earlier runs that had each effect once, and play no part in this one. */
+/** Leaves out the messages of earlier runs that play no part in this one. */
 function trimmed(history: History): History {
   const named = new Set([
     ...sightingsIn(history).flatMap(({ findings }) => findings.flatMap(({ ids }) => ids)),
@@ -72,7 +75,7 @@ function trimmed(history: History): History {
   const isPlain = ({ id, isEarlier }: MessageState, { effects }: ReadEvent): boolean =>
     isEarlier === true &&
     !named.has(id) &&
-    effects.every((each) => (each.kind === 'total' ? !Object.hasOwn(each.amounts, id) : each.byId[id]?.times === 1));
+    effects.every((each) => each.kind !== 'total' || !Object.hasOwn(each.amounts, id));
   return history.map((event) => {
     if (event.type !== 'read') return event;
     const messages = event.messages.filter((each) => !isPlain(each, event));

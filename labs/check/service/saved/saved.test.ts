@@ -110,6 +110,13 @@ test('the collector keeps the latest runs up to a fixed size', () => {
   expect(parseHistory(text, 'file').runs.at(-1)!.events[0]!.atMs).toBe(29);
 });
 
+test('the collector keeps one run if all of them are too large', () => {
+  const collector = new HistoryCollector();
+  const large = { type: 'log', process: 'A', atMs: 0, line: 'x'.repeat(OTHER_CHARACTERS_MAX) } as const;
+  for (let at = 0; at < 3; at++) collector.addOther([large, ...kept('node-retry-topic').runs[0]!.events], String);
+  expect(collector.saved(null).runs).toHaveLength(1);
+});
+
 test.for<[string, (text: string) => string, RegExp]>([
   ['an empty file', () => '', /is not a history/],
   ['a result', () => '{"verdict":"pass"}', /is not a history/],

@@ -170,7 +170,7 @@ export class Examiner {
     const withdrawn: Event = { type: 'withdrawn', process: 'mqlab', atMs: rig.now(), effects };
     this.histories.push(effects.length === 0 ? history : [...history, withdrawn]);
     const add = (sum: number, each: History): number => sum + each.length + finalReadOf(each).messages.length;
-    while (this.histories.reduce(add, 0) > KEPT_ENTRIES_MAX) this.histories.shift();
+    while (this.histories.length > 1 && this.histories.reduce(add, 0) > KEPT_ENTRIES_MAX) this.histories.shift();
   }
 
   /**
