@@ -88,7 +88,11 @@ async function check(options: ServiceCheck, output: Output, name: string): Promi
   const report = join(out, `${name}.html`);
   const nearby = relative('.', report);
   if (json) sayJson(result);
-  else for (const line of summaryLines(result, nearby.startsWith('..') ? report : nearby)) say(line);
+  else {
+    const shown = nearby.startsWith('..') ? report : nearby;
+    for (const line of summaryLines(result, shown)) say(line);
+    say(`History ${shown.replace(/\.html$/, '-history.json')} (--judge gives the verdict again)`);
+  }
   writeJunit?.(junitOf(result));
   writeReportFiles(out, reportFiles(result, name).set(historyPath, historyText(collector.saved(result.reason))));
   return result;

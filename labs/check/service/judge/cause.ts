@@ -177,6 +177,8 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
   const endAt = faultAt('SIGKILL', 'exit', 'arrives');
   const delayedAt = faultAt('delayed');
   const has = (kinds: readonly string[]): boolean => fault.kinds.some((kind) => kinds.includes(kind));
+  // An attempt whose connection is refused shows no request.
+  const isRefused = has(['outage']) && Number.isFinite(faultAt('outage')) && message?.hasFailedCall === true;
   const blocker = blockerOf(history, id);
   const failing = finding.kind === 'stuck' ? (blocker ?? id) : id;
   return {
@@ -209,7 +211,7 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     /** The service retried by seeking back, and stopped before the outage was over. */
     isRetriedBySeek: has(['outage']) && deliveries.length > 2 && commitAt < faultAt('healed'),
     isRedeliveredElsewhere: deliveries.some(({ process }) => process !== deliveries[0]!.process),
-    isStarted: !habits.isVisible || finding.isAnonymous === true || Number.isFinite(workAt),
+    isStarted: !habits.isVisible || isRefused || finding.isAnonymous === true || Number.isFinite(workAt),
     isCommittedFirst: habits.isVisible && commitAt < workAt && Number.isFinite(workAt),
     isSkippedOnResume: firstAt((each) => passes(each, 'resumed')) < commitAt,
     isCommittedAfterSignal: commitAt > faultAt('SIGTERM', 'SIGINT') && Number.isFinite(commitAt),

@@ -28,10 +28,14 @@ export function focused(history: History, id: string): History {
   };
   const hit = faults.filter(({ ids }) => ids?.includes(id));
   const around = faults.filter((each) => isNear(each) && overlaps(each));
-  const touched = [...hit, ...around.filter(({ ids }) => ids === undefined)];
+  // One line says all about the load.
+  const load = around.find(({ kind }) => kind === 'backlog');
+  const touched = [...hit, ...around.filter(({ ids, kind }) => ids === undefined && kind !== 'backlog')];
   const isExplained = touched.length > 0 && calls.length > 0;
-  const earlier = faults.filter((each) => (isNear(each) || own.length <= 1) && each.atMs <= lastMs).slice(-EARLIER_MAX);
-  const kept = new Set<Event>([...touched, ...(isExplained ? [] : earlier)]);
+  const earlier = faults
+    .filter((each) => (isNear(each) || own.length <= 1) && each.atMs <= lastMs && each.kind !== 'backlog')
+    .slice(-EARLIER_MAX);
+  const kept = new Set<Event>([...touched, ...(load ? [load] : []), ...(isExplained ? [] : earlier)]);
   const resumedAt = history.findIndex(({ type, atMs }) => type === 'resumed' && atMs > toMs);
   const isStray = ({ type, atMs, process }: Event): boolean =>
     type === 'resumed' && (atMs < fromMs || (atMs > toMs && process !== history[resumedAt]?.process));

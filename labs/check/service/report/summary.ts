@@ -38,7 +38,7 @@ export function summaryLines(given: ServiceResult, report: string): string[] {
       ? violations.map((each) => violationLines(result, each))
       : [[hanging(`${verdict.toUpperCase()}  `, headline(result))]]),
     tableLines(result),
-    retryLines(result).map((text) => field('Retries', text)),
+    retryLines(result).map((text) => hanging('', text)),
     unjudgedLines(result).map(([status, text]) => hanging(status.padEnd(STATUS_WIDTH), text)),
     warnings.flatMap(({ kind, text, fix }) => [field('Warning', `${kind}: ${text}`), field('', fix)]),
     isFail || tried === '' ? [] : ['Tried', hanging('  ', tried)],

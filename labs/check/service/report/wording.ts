@@ -1,7 +1,7 @@
 /** The sentences that the terminal, the reports and the JUnit file share. */
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { groupBy } from '../group-by.ts';
-import type { ServiceResult, Violation } from '../result.ts';
+import type { RetryPolicy, ServiceResult, Violation } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
 import { counted } from '../rig/effect-source.ts';
 
@@ -92,18 +92,15 @@ const DECISIONS = {
   acknowledged: 'the service continues, and the message is already committed',
 } as const;
 
+export function policyText({ attempts, seconds, outcome }: RetryPolicy): string {
+  const time = `${seconds < 1 ? seconds : Math.round(seconds)} s`;
+  const count = counted(attempts, 'attempt');
+  if (outcome !== 'retrying') return `${count}${attempts === 1 ? '' : ` in ${time}`}, then ${DECISIONS[outcome]}`;
+  return attempts === 1 ? `no second attempt within ${time}` : `still retrying after ${count} in ${time}`;
+}
+
 export function retryLines({ retries = [] }: ServiceResult): string[] {
-  return retries.map(({ target, attempts, seconds, outcome }) => {
-    const time = `${seconds < 1 ? seconds : Math.round(seconds)} s`;
-    const count = counted(attempts, 'attempt');
-    const policy =
-      outcome !== 'retrying'
-        ? `${count}${attempts === 1 ? '' : ` in ${time}`}, then ${DECISIONS[outcome]}`
-        : attempts === 1
-          ? `no second attempt within ${time}`
-          : `still retrying after ${count} in ${time}`;
-    return `When ${target} keeps failing: ${policy}.`;
-  });
+  return retries.map((policy) => `When ${policy.target} keeps failing: ${policyText(policy)}.`);
 }
 
 export function effectColumns({ sequenceLength }: ServiceResult): string[] {

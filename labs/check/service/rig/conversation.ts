@@ -109,7 +109,7 @@ export class Conversation {
   };
   readonly oldRequests = new OldRequests();
   readonly topicNames = new Map<string, string>();
-  /** The first action other than `pass` applies, and later interceptors do not see that call. */
+  /** The first failure applies. Without one, the call waits until every hold has ended. */
   readonly interceptors = new Set<Interceptor>();
   /** They see each event as it is recorded. */
   readonly observers = new Set<(event: Event) => void>();
@@ -255,15 +255,15 @@ export class Conversation {
 
   call(call: Call): Action {
     if (call.points.size === 0 || !call.instance.isAlive) return 'pass';
+    const holds: Promise<void>[] = [];
     for (const intercept of [...this.interceptors, this.intercept]) {
-      const action = intercept(call);
-      if (action instanceof Promise) {
-        this.held.add(call);
-        void action.then(() => this.held.delete(call));
-      }
-      if (action !== 'pass') return action;
+      const action = call.instance.isAlive ? intercept(call) : 'pass';
+      if (action instanceof Promise) holds.push(action);
+      else if (action !== 'pass') return action;
     }
-    return 'pass';
+    if (holds.length === 0) return 'pass';
+    this.held.add(call);
+    return Promise.all(holds).then(() => void this.held.delete(call));
   }
 
   outageOf(channel: string, instance: Instance): Outage | undefined {

@@ -49,7 +49,11 @@ export function enumerate(search: Search): Enumeration {
       .map(({ fault }) => fault),
     outOfReach: [
       ...[...leftOut].map(([kind, reason]) => `${kind}: ${reason}`),
-      ...(unselected.length === 0 ? [] : [`${unselected.join(', ')}: left out by --faults.`]),
+      ...(unselected.length === 0
+        ? []
+        : [
+            `${unselected.join(', ')}: left out by --faults${chosen.combined.length > chosen.selected.length ? ', except as steps of random plans' : ''}.`,
+          ]),
       ...byService.flatMap(({ service, points }) =>
         blindSpotsOf(points).map((text) => (service ? `${service}: ${text}` : text)),
       ),

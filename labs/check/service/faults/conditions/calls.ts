@@ -86,7 +86,8 @@ export function held(hits: Selector): Condition {
 export function unavailable(channel: string, mode: Outage['mode']): Condition {
   const name = channel !== KAFKA ? channel : mode === 'down' ? 'the broker' : 'the coordinator';
   return (stage) => {
-    stage.note(channel, 'outage', `An outage of ${name} began.`);
+    const unseen = channel === KAFKA ? '' : ' It refused connections, so attempts during it are not shown.';
+    stage.note(channel, 'outage', `An outage of ${name} began.${unseen}`);
     const heal = stage.cutOff(channel, mode);
     return () => {
       heal();

@@ -60,7 +60,7 @@ export function conditionOf({ kind, choice }: Step, scene: Scene, fleet: Fleet):
     case 'server-error':
       return failing(someCalls(isCall, period), (call) => pick(errorsOf(call)));
     case 'lasting-error':
-      return failing(someMessages(isCall, period), (call) => errorsOf(call)[0] ?? CLOSED);
+      return failing(someMessages(isCall, period), (call) => pick(errorsOf(call)) ?? CLOSED);
     case 'dependency-error':
       return failing(someCalls(isCall, period), () => CLOSED);
     case 'lost-response':
@@ -129,6 +129,7 @@ function backlog(scene: Scene): Condition {
   const size = Math.min(BACKLOG_MAX, Math.ceil((2 * REACTION_MS) / messageMsOf(profile)));
   return (stage) => {
     stage.note(KAFKA, 'backlog', `A backlog of about ${size} messages built up.`);
+    profile.limits.backlog = Math.max(profile.limits.backlog, size);
     const stop = rig.clock.every(TRAFFIC_INTERVAL_MS, () => {
       if (canTakeMore(scene, size / 2)) scene.give(feed.create(size));
     });
