@@ -160,7 +160,13 @@ export type EventData =
   | BrokerEvent
   /** mqlab ran the `--send` command, and it ended. */
   | { readonly type: 'send'; readonly id: string; readonly to: string }
-  | { readonly type: 'sent'; readonly id: string; readonly to: string; readonly isAcknowledged: boolean }
+  | {
+      readonly type: 'sent';
+      readonly id: string;
+      readonly to: string;
+      readonly isAcknowledged: boolean;
+      readonly hasTimedOut?: boolean;
+    }
   | PublishedEvent
   | RequestEvent
   /** `{http}` ignored a request, because another message had used its `Idempotency-Key`. */

@@ -14,13 +14,18 @@ export function policyOf(history: History): RetryPolicy | undefined {
   const isAcknowledged = eventsOf(history, 'acknowledged').some(
     ({ records, atMs }) => atMs < healedAtMs && records.some(({ id }) => ids.includes(id)),
   );
+  // A caller that times out says nothing about the service, which may still be retrying.
+  const isRejected = eventsOf(history, 'sent').some((sent) => {
+    const afterMs = sent.atMs - failures.at(-1)!.atMs;
+    return ids.includes(sent.id) && !sent.isAcknowledged && afterMs >= 0 && !sent.hasTimedOut;
+  });
   const lostIds = deviationsOf(history).flatMap((each) => (each.kind === 'lost' ? each.ids : []));
   const outcomes: [RetryPolicy['outcome'], boolean][] = [
     ['dead-lettered', messages.some(({ deadLetter }) => deadLetter !== undefined)],
     ['acknowledged', faults.some(({ kind }) => kind === 'hold-then-kill')],
     ['dropped', ids.some((id) => lostIds.includes(id))],
     ['exits', faults.some(({ label }) => label === 'exit')],
-    ['rejected', messages.some((each) => !each.isAcknowledged)],
+    ['rejected', isRejected],
     ['acknowledged', isAcknowledged],
   ];
   const outcome = outcomes.find(([, holds]) => holds)?.[0] ?? 'retrying';

@@ -17,6 +17,7 @@ const done = (id: string) => ({ ...pending(id), outcome: 'OK', respondedAtMs: 0 
 const rejected = (id: string) => ({ ...done(id), isError: true });
 const fault = (label: string, more = {}) => ({ type: 'fault', label, text: label, ...more }) as const;
 const failed = { type: 'failed', to: 'DB', ids: ['m1'] } as const;
+const refused = { type: 'sent', id: 'm1', to: 'Instance 1', isAcknowledged: false } as const;
 const EARLY = ['early-acknowledgement'];
 
 test.for<[string, Events, string[]]>([
@@ -66,7 +67,8 @@ test.for<[string, Events, Parameters<typeof message>[1], number]>([
   ['acknowledged', [acknowledged('m1'), fault('healed')], {}, 1],
   ['dead-lettered', [fault('healed')], { deadLetter: 'dlq', hasFailedCall: true }, 0],
   ['exits', [fault('exit'), { ...failed, process: 'B' }, fault('healed')], {}, 1],
-  ['rejected', [fault('healed')], { isAcknowledged: false }, 0],
+  ['rejected', [refused, fault('healed')], { isAcknowledged: false }, 0],
+  ['retrying', [{ ...refused, hasTimedOut: true }, fault('healed')], { isAcknowledged: false }, 1],
 ])('three failed attempts can end as %s', ([outcome, events, state, times]) => {
   const run = history([failed, failed, failed, ...events], [message('m1', state)], [keyed({ m1: times })]);
   expect(policyOf(run)).toMatchObject({ target: 'DB', attempts: 3, outcome });

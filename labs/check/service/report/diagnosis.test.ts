@@ -3,7 +3,7 @@ import { causeOf, type Habits } from '../judge/cause.ts';
 import type { EventData } from '../judge/history.ts';
 import { sightingsOf } from '../judge/sightings.ts';
 import { history, keyed, message, stallAt, total } from '../judge/test/histories.ts';
-import { RULES } from './advice.ts';
+import { fixOf, RULES } from './advice.ts';
 import { clientOf } from './clients.ts';
 import { storyOf } from './story.ts';
 
@@ -281,4 +281,24 @@ test('a shortened trace keeps its fault', () => {
   const many = Array.from({ length: 20 }, (_, step) => ({ ...request('m1'), label: `step ${step}` }));
   const { story } = diagnosed('outage', [fetch(1), ...many, fault('outage'), ...many, commit(2)], 0);
   expect(story.map(({ label }) => label)).toContain('outage');
+});
+
+test('a message whose connections an outage refused was given up, although it shows no request', () => {
+  const lost = message('m1', { progress: 'passed', hasFailedCall: true });
+  const [sighting] = sightingsOf(history([fetch(1), fault('outage'), commit(2)], [lost], [keyed({})]), {});
+  expect(causeOf({ ...sighting!, fault: { kinds: ['outage'], isAtProduce: false }, habits: HABITS })).toBe('gave-up');
+});
+
+test.for([
+  [false, 'read-uncommitted'],
+  [true, 'mishandled-abort'],
+] as const)('if read_committed is %s, the effect of an aborted record has the cause %s', ([readsCommitted, cause]) => {
+  const run = history([fetch(1)], [message('m1', { isAborted: true, isPoison: true })], [keyed({ m1: 1 })]);
+  const given = { fault: { kinds: ['aborted'], isAtProduce: false }, habits: { ...HABITS, readsCommitted } };
+  expect(causeOf({ ...sightingsOf(run, {})[0]!, ...given })).toBe(cause);
+});
+
+test('advice that claims ten attempts gives way to the general rule if three were seen', () => {
+  expect(fixOf('gave-up', 'Spring Kafka', 10)).toContain('DefaultErrorHandler');
+  expect(fixOf('gave-up', 'Spring Kafka', 3)).toBe(RULES['gave-up'][2]);
 });

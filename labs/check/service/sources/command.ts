@@ -48,7 +48,13 @@ export class CommandSource implements Source {
     const isAcknowledged = result.exitCode === 0;
     message.isAcknowledged = isAcknowledged;
     conversation.touch([message]);
-    conversation.note(CALLER, { type: 'sent', id, to: instance.name, isAcknowledged });
+    conversation.note(CALLER, {
+      type: 'sent',
+      id,
+      to: instance.name,
+      isAcknowledged,
+      hasTimedOut: result.exitCode === null,
+    });
     if (!isAcknowledged) {
       this.lastFailure = result;
       return;
