@@ -76,7 +76,14 @@ async function checkRole(client: Client, role: Role): Promise<RecordedRow> {
 async function check(client: Client, role: Role, expect: Guarantee, safe: boolean): Promise<RecordedCheck> {
   const title = `${client.name} ${role} ${safe ? 'changed' : 'defaults'} ${expect}`;
   const env = [`ROLE=${role}`, `SAFE=${Number(safe)}`, 'PYTHONDONTWRITEBYTECODE=1'].flatMap((each) => ['--env', each]);
-  const { verdict, violations, faults, seconds, log } = await runCheck(
+  const {
+    verdict,
+    violations,
+    faults,
+    retries = [],
+    seconds,
+    log,
+  } = await runCheck(
     [...FLAGS[role], ...env, '--expect', expect],
     launchers.get(client.language)!(client.program),
     mkdtempSync(join(logs, `${title.replace(/\W+/g, '-')}-`)),
@@ -89,6 +96,7 @@ async function check(client: Client, role: Role, expect: Guarantee, safe: boolea
     expect,
     verdict,
     violations: violations.map(({ kind, fault, reproduced, attempts }) => ({ kind, fault, reproduced, attempts })),
+    retries,
     faults: { tried: faults.tried, total: faults.total },
   };
 }

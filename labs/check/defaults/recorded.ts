@@ -1,6 +1,7 @@
 // The format of `recorded.json`.
 import { existsSync, readFileSync } from 'node:fs';
 import type { ViolationKind } from '../harness/run-check.ts';
+import type { RetryPolicy } from '../service/result.ts';
 import type { Role } from './clients.ts';
 
 export type Guarantee = 'exactly-once' | 'at-least-once' | 'at-most-once';
@@ -16,6 +17,7 @@ export interface RecordedCheck {
     readonly reproduced: number;
     readonly attempts: number;
   }[];
+  readonly retries?: readonly RetryPolicy[];
   readonly faults: { readonly tried: number; readonly total: number };
 }
 
