@@ -154,10 +154,9 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
     expect(existsSync(join(app, 'mqlab-reports/index.html'))).toBe(true);
   });
 
-  test('the first commands of the README check a service, run a lab and serve its report', async ({
-    skip,
-    onTestFinished,
-  }) => {
+  test('the first commands of the README check a service, run a lab and serve its report', {
+    timeout: 600_000,
+  }, async ({ skip, onTestFinished }) => {
     if (problem !== null) skip(problem);
     const block = /```sh\n([\s\S]*?)```/.exec(readFileSync(join(ROOT, 'README.md'), 'utf8'))![1]!;
     const commands = [...block.matchAll(/^npx mqlab ([^#\n]+)/gm)].map((match) => match[1]!.trim().split(' '));

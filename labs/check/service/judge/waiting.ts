@@ -85,6 +85,8 @@ function isOverdue({ atMs, service }: Read, wait: BatchWait, mayBeLate: boolean)
   const { limits, progressAtMs, startingAtMs } = wait;
   if (wait.starts >= limits.startsMax) return true;
   if (startingAtMs !== null) return atMs - Math.max(progressAtMs, startingAtMs) > limits.startMs;
+  // Until a first commit is due, a skipped message cannot be told from a stall.
+  if (!service.isProducer && !service.hasCommitted && atMs - service.readyAtMs < TIMER_MS) return false;
   return atMs - Math.max(progressAtMs, service.readyAtMs) > Math.max(limits.stuckMs, mayBeLate ? limits.lateMs : 0);
 }
 
