@@ -4,10 +4,13 @@
  */
 
 import { DENIED } from '../brokers/kafka/faults.ts';
-import type { Interceptor } from '../rig/conversation.ts';
+import type { Call, Interceptor } from '../rig/conversation.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { PROBE_INTERVAL_MS, REACTION_MS } from '../timing.ts';
+import { CLOSED, type Failure } from './conditions/calls.ts';
+import { FALLBACK } from './fallback.ts';
 import { retire } from './instances.ts';
+import { keepFailing } from './lasting-error.ts';
 import type { FaultPlugin, Moment } from './plugin.ts';
 import { note, requestName } from './steps.ts';
 
@@ -28,23 +31,36 @@ export const denied: FaultPlugin = {
     ];
   },
 
-  inject: (moment) => async (release) => {
-    const { rig, call, fault } = moment;
-    if (fault.variant === 'Produce') {
-      if (call.acks === 0) return moment.skip('A Produce request with acks=0 gets no response.', true);
-      note(moment, DENIED, `${requestName(moment)} failed with ${DENIED}.`);
-      // The client may reject later sends by itself.
-      rig.conversation.noteHiddenFailures();
-      call.reject!(DENIED);
-      release();
-    } else if (!(await denyNext(moment, release))) {
-      return moment.skip(`The service sent no ${fault.variant} request in time.`, true);
-    }
-    // The later steps of a sequence wait for the end of the fault.
-    if (rig.settings.sequence === undefined && (await hasStopped(moment)))
-      await retire(moment, call.instance, 'it had stopped on the error');
+  inject(moment) {
+    if (moment.fault.variant !== FALLBACK) return (release) => denyOnce(moment, release);
+    return keepFailing(moment, denialOf, () => restartIfStopped(moment));
   },
 };
+
+function denialOf({ protocol }: Call): Failure {
+  return protocol === 'kafka' ? { action: 'denied', label: DENIED, text: `failed with ${DENIED}` } : CLOSED;
+}
+
+async function denyOnce(moment: Moment, release: () => void): Promise<void> {
+  const { rig, call, fault } = moment;
+  if (fault.variant === 'Produce') {
+    if (call.acks === 0) return moment.skip('A Produce request with acks=0 gets no response.', true);
+    note(moment, DENIED, `${requestName(moment)} failed with ${DENIED}.`);
+    // The client may reject later sends by itself.
+    rig.conversation.noteHiddenFailures();
+    call.reject!(DENIED);
+    release();
+  } else if (!(await denyNext(moment, release))) {
+    return moment.skip(`The service sent no ${fault.variant} request in time.`, true);
+  }
+  await restartIfStopped(moment);
+}
+
+async function restartIfStopped(moment: Moment): Promise<void> {
+  // The later steps of a sequence wait for the end of the fault.
+  if (moment.rig.settings.sequence === undefined && (await hasStopped(moment)))
+    await retire(moment, moment.call.instance, 'it had stopped on the error');
+}
 
 /** Whether the instance still runs, but does not process new messages. */
 async function hasStopped(moment: Moment): Promise<boolean> {

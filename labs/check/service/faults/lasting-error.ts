@@ -1,11 +1,13 @@
 /** Fast errors use up a retry budget that an outage does not, because a connection pool waits through an outage. */
 import { groupBy } from '../group-by.ts';
-import { eventsOf } from '../judge/history.ts';
+import { eventsOf, type History } from '../judge/history.ts';
+import type { Call } from '../rig/conversation.ts';
 import { isHeld } from '../rig/readings.ts';
 import { lastingMsOf, REACTION_MS } from '../timing.ts';
 import { CLOSED, errorsOf, type Failure, failing, type Selector } from './conditions/calls.ts';
-import { under } from './conditions/condition.ts';
+import { together, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
+import { FALLBACK, fallbacksOf, proposeFaultsAt } from './fallback.ts';
 import type { FaultPlugin, Moment } from './plugin.ts';
 import type { ObservedPoint } from './profile.ts';
 import { isOvertaken, note, requestName, withTraffic } from './steps.ts';
@@ -22,22 +24,61 @@ export const lastingError: FaultPlugin = {
   smallerSizes: () => [],
 
   inject(moment) {
-    const { call } = moment;
-    if (call.acks === 0) {
-      moment.skip('A Produce request with acks=0 gets no response.', true);
-      return 'pass';
-    }
-    const failureOf = (each: typeof call): Failure => errorsOf(each)[0] ?? CLOSED;
-    const { action, label, text } = failureOf(call);
-    // One sentence stands for all attempts.
-    const stage = { ...stageOf(moment), note: () => {} };
-    note(moment, label, `${requestName(moment)} ${text}, and kept failing.`);
-    stage.noteFailure(call);
-    const condition = failing(attemptsOf(moment), failureOf);
-    moment.track(under(stage, condition, () => withTraffic(moment, () => awaitDecision(moment))));
-    return action;
+    const failFallback = moment.fault.variant === FALLBACK ? transientFailureOf : undefined;
+    return keepFailing(moment, failFallback);
   },
 };
+
+function transientFailureOf(call: Call): Failure {
+  return errorsOf(call)[0] ?? CLOSED;
+}
+
+/**
+ * Fails the call and each further attempt, until the service has decided what to do with the message.
+ *
+ * @param failFallback Also fails the message's fallback. Without it, the faults that would are proposed.
+ * @param afterwards Runs when the errors have ended, as a part of the fault.
+ */
+export function keepFailing(
+  moment: Moment,
+  failFallback?: (call: Call) => Failure,
+  afterwards?: () => Promise<void>,
+): Failure['action'] {
+  const { rig, call } = moment;
+  if (call.acks === 0) {
+    moment.skip('A Produce request with acks=0 gets no response.', true);
+    return 'pass';
+  }
+  const { action, label, text } = transientFailureOf(call);
+  const budget = budgetOf(moment);
+  // One sentence stands for all attempts.
+  const stage = { ...stageOf(moment), note: () => {} };
+  note(moment, label, `${requestName(moment)} ${text}, and kept failing.`);
+  stage.noteFailure(call);
+
+  let hasFallback = false;
+  const onFallback = (write: Call): Failure | undefined => {
+    const failure = failFallback?.(write);
+    if (hasFallback) return failure;
+    hasFallback = true;
+    if (failure === undefined) return void proposeFaultsAt(write, moment);
+    const place = write.protocol === 'kafka' ? write.label : write.channel;
+    const sentence = `That write to ${place} ${failure.text}, as did any further attempt.`;
+    stageOf(moment, { kind: FALLBACK }).note(write, failure.label, sentence);
+    Object.assign(budget, budgetOf(moment));
+    return failure;
+  };
+  const errors = together(failing(attemptsOf(moment), transientFailureOf), failing(fallbacksOf(moment), onFallback));
+  const play = async (): Promise<void> => {
+    await under(stage, errors, () => withTraffic(moment, () => awaitDecision(moment, budget)));
+    rig.conversation.noteFault(call.protocol === 'kafka' ? 'Kafka' : call.channel, 'healed', 'The errors ended.');
+    if (failFallback !== undefined && !hasFallback)
+      moment.skip('The service did not put the message aside again.', true);
+    await afterwards?.();
+  };
+  moment.track(play());
+  return action;
+}
 
 /** An outage hits the first request. A failure of the last write also leaves earlier work behind. */
 function lastWriteOf(points: readonly ObservedPoint[]): ObservedPoint {
@@ -56,25 +97,32 @@ function attemptsOf({ call: first, message }: Moment): Selector {
   };
 }
 
-async function awaitDecision(moment: Moment): Promise<void> {
-  const { rig, call } = moment;
-  const deadlineMs = rig.now() + lastingMsOf(rig.settings).errors;
-  while (rig.now() < deadlineMs && !hasDecided(moment)) {
+/** The errors count from a position in the history, and end at a deadline. */
+interface Budget {
+  readonly since: number;
+  readonly deadlineMs: number;
+}
+
+function budgetOf({ rig }: Moment): Budget {
+  return { since: rig.conversation.history.length, deadlineMs: rig.now() + lastingMsOf(rig.settings).errors };
+}
+
+async function awaitDecision(moment: Moment, budget: Budget): Promise<void> {
+  const { rig } = moment;
+  while (rig.now() < budget.deadlineMs && !hasDecided(moment, rig.conversation.history.slice(budget.since))) {
     await rig.supervise();
     await rig.tick();
   }
-  rig.conversation.noteFault(call.protocol === 'kafka' ? 'Kafka' : call.channel, 'healed', 'The errors ended.');
 }
 
-function hasDecided(moment: Moment): boolean {
+function hasDecided(moment: Moment, history: History): boolean {
   const { rig, profile, message } = moment;
-  const { history } = rig.conversation;
   const times = eventsOf(history, 'failed').map(({ atMs }) => atMs);
   const exits = eventsOf(history, 'fault').filter(({ label }) => label === 'exit');
   if (times.length >= ATTEMPTS_MAX || exits.length >= EXITS_MAX) return true;
   if (message === null) return false;
   if ([...message.forwardedTo].some((topic) => rig.isDeadLetterTopic(topic))) return true;
-  const isOver = isOvertaken(moment) || eventsOf(history, 'sent').some(({ id }) => id === message.id);
+  const isOver = isOvertaken(moment) || eventsOf(rig.conversation.history, 'sent').some(({ id }) => id === message.id);
   const gapMs = Math.max(0, ...times.slice(1).map((atMs, at) => atMs - times[at]!));
   const isSilent = rig.now() - times.at(-1)! > REACTION_MS + profile.workMs + BACKOFF_GROWTH_MAX * gapMs;
   // A retry topic or an outbox has a budget too.

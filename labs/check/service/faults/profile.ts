@@ -6,7 +6,8 @@ import type { Rig } from '../rig/rig.ts';
 import type { Feed } from '../sources/feed.ts';
 import { REACTION_MS } from '../timing.ts';
 
-export interface ObservedPoint extends Pick<Call, 'channel' | 'label' | 'protocol' | 'role' | 'isInTransaction'> {
+export interface ObservedPoint
+  extends Pick<Call, 'channel' | 'label' | 'protocol' | 'role' | 'shape' | 'isInTransaction'> {
   readonly point: string;
   readonly service: string;
   /** No message in the middle of a batch had this point. */

@@ -13,6 +13,7 @@ export type Cause =
   | 'weak-acks'
   | 'key-reused'
   | 'dead-lettered'
+  | 'failed-fallback'
   | 'unread-topic'
   | 'marked-early'
   | 'resumed-late'
@@ -179,6 +180,9 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
   const has = (kinds: readonly string[]): boolean => fault.kinds.some((kind) => kinds.includes(kind));
   // An attempt whose connection is refused shows no request.
   const isRefused = has(['outage']) && Number.isFinite(faultAt('outage')) && message?.hasFailedCall === true;
+  const putAside = eventsOf(history, 'published').filter(
+    ({ to: topic, ids }) => ids.includes(id) && !habits.outputTopics.includes(topic),
+  );
   const blocker = blockerOf(history, id);
   const failing = finding.kind === 'stuck' ? (blocker ?? id) : id;
   return {
@@ -199,10 +203,10 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     isDeadLettered: message?.deadLetter !== undefined,
     hasPoison: has(['poison', 'tombstone']),
     isKeyReused: eventsOf(history, 'key-reused').some(({ ids }) => ids.includes(id)),
-    isInUnreadTopic: eventsOf(history, 'published').some(
-      ({ to: topic, ids }) =>
-        ids.includes(id) && !habits.outputTopics.includes(topic) && !habits.readTopics.includes(topic),
-    ),
+    hasFailedFallback:
+      has(['fallback']) ||
+      (putAside.length > 0 && putAside.every(({ isError, outcome }) => isError || outcome === undefined)),
+    isInUnreadTopic: putAside.some(({ to: topic }) => !habits.readTopics.includes(topic)),
     isProduced: eventsOf(history, 'published').some(({ ids }) => ids.includes(id)),
     isOutput: eventsOf(history, 'published').some(
       ({ to: topic, ids }) => ids.includes(id) && finding.effect?.includes(topic),
@@ -267,6 +271,7 @@ function lostByConsumer(facts: Facts): Cause {
   if (has(['add-partition'])) return 'new-partition';
   if (facts.isDeadLettered) return facts.hasPoison ? 'poison-batch' : 'dead-lettered';
   if (facts.hasPoison) return 'poison-batch';
+  if (facts.hasFailedFallback) return 'failed-fallback';
   if (facts.isInUnreadTopic) return 'unread-topic';
   if (facts.isSkippedOnResume) return facts.isFaultless ? 'offset-reset' : 'resumed-late';
   if (facts.isLasting && has(CLOSED_CONNECTIONS) && !facts.isAtProduce) return 'no-reconnect';
@@ -297,6 +302,7 @@ function lostByProducer(facts: Facts): Cause {
   const { has } = facts;
   if (has(['concurrent'])) return facts.hasRelay && !facts.isProduced ? 'late-commit' : 'overlapping-sends';
   if (!facts.isAcknowledged) return 'dual-write';
+  if (facts.hasFailedFallback) return 'failed-fallback';
   if (facts.hasRelay) return 'unawaited-relay';
   if (facts.hasDatabase) return 'dual-write';
   if (facts.hasHiddenStore || facts.isStored) return 'stored-unsent';

@@ -3,7 +3,7 @@ import { groupBy } from '../group-by.ts';
 import type { ViolationKind, Warning } from '../result.ts';
 import { wordsOf } from '../words.ts';
 import { type Cause, causeOf } from './cause.ts';
-import { finalReadOf, type History, scenarioOf } from './history.ts';
+import { eventsOf, finalReadOf, type History, scenarioOf } from './history.ts';
 import { type Finding, type Promises, violationsOf } from './verdict.ts';
 
 /** By kind of fault: its warning, and the consequences that can be a policy. `absence` is a missing effect. */
@@ -68,12 +68,25 @@ export function warningKindOf(faultKind: string): Warning['kind'] | undefined {
   return TOLERATED[faultKind]?.[0];
 }
 
+/**
+ * Whether only messages are lost that the service had rejected, and whose fallback was denied. That takes a failing
+ * dependency and a missing ACL at once, so it is a warning.
+ */
+export function isDeniedFallback({ kind, findings, history }: Sighting): boolean {
+  const { fault } = scenarioOf(history);
+  if (kind !== 'lost' || fault.kinds[0] !== 'denied') return false;
+  const denied = eventsOf(history, 'fault').some((each) => each.kind === 'fallback');
+  const rejected = new Set(eventsOf(history, 'failed').flatMap(({ ids }) => ids));
+  return denied && findings.every(({ ids, isAnonymous }) => isAnonymous || ids.every((id) => rejected.has(id)));
+}
+
 /** Splits the sightings of one run. Whatever accompanies a tolerated consequence is part of it, except a loss. */
 export function weigh(sightings: readonly Sighting[]): { failures: Sighting[]; warning: Sighting | undefined } {
   const isTolerated = (sighting: Sighting): boolean => {
     const { fault, isStrict } = scenarioOf(sighting.history);
     const [, ...kinds] = TOLERATED[fault.kinds[0]!] ?? [];
-    return !isStrict && kinds.some((kind) => kind === sighting.kind || (kind === 'absence' && isAbsence(sighting)));
+    const isListed = kinds.some((kind) => kind === sighting.kind || (kind === 'absence' && isAbsence(sighting)));
+    return !isStrict && (isListed || isDeniedFallback(sighting));
   };
   const warning = sightings.find(isTolerated);
   const failures = sightings.filter((each) => warning === undefined || (each.kind === 'lost' && !isTolerated(each)));

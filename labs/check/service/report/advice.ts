@@ -100,6 +100,11 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
     'A send failed, and the service committed past its message. A commit of a later offset also covers the earlier ones.',
     'Check the result of each send before the commit. If a send fails, retry it or exit. Do not continue with the next record.',
   ],
+  'failed-fallback': [
+    'lost',
+    'After a failure, the service tried to put the message aside, as in a dead-letter topic. It moved on although that write had not succeeded.',
+    'Wait for that write and check its result before the commit. If it fails, retry it or exit.',
+  ],
   skipped: [
     'lost',
     'The service moved past the message without processing it. It dropped fetched records, for example when it paused, seeked or filtered.',

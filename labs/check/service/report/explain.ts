@@ -1,12 +1,14 @@
 /** The part of a violation or a warning that follows from its history alone. */
 import { pluginOf } from '../faults/list.ts';
 import { scenarioOf } from '../judge/history.ts';
-import { isAmbiguous, type Sighting, warningKindOf } from '../judge/sightings.ts';
+import { isAmbiguous, isDeniedFallback, type Sighting, warningKindOf } from '../judge/sightings.ts';
 import type { Violation, Warning } from '../result.ts';
 import { diagnosisOf } from './diagnosis.ts';
 import { cutLogLine, logOf, storyOf } from './story.ts';
 
 const IDS_MAX = 100;
+const DENIED_FALLBACK =
+  'A message is lost if its call keeps failing and the service is not authorized to write to its dead-letter or retry topic.';
 
 export type Explained = Omit<Violation, 'reproduced' | 'attempts' | 'replay' | 'messages'>;
 
@@ -30,5 +32,6 @@ export function explained(
 export function warningOf(sighting: Sighting, client: string | undefined): Warning {
   const { story, fix } = explained(sighting, client);
   const kind = scenarioOf(sighting.history).fault.kinds[0]!;
-  return { kind: warningKindOf(kind)!, text: `${pluginOf(kind).description} ${story.at(-1)!.text}`, fix };
+  const what = isDeniedFallback(sighting) ? DENIED_FALLBACK : pluginOf(kind).description;
+  return { kind: warningKindOf(kind)!, text: `${what} ${story.at(-1)!.text}`, fix };
 }

@@ -233,7 +233,13 @@ class ProxiedConnection {
     this.#calls.onFailure(requests);
     if (this.#decoder.fail(requests, error)) return this.#forward(requests);
     const status = HTTP_ERRORS.find(({ name }) => name === error.name)?.status;
-    if (status === undefined || !this.#canRespond) return this.#disconnect();
+    if (status === undefined || !this.#canRespond) {
+      const { name, instance, conversation } = this.#route;
+      const text = `That error cannot be injected into this request, so the connection to ${name} closed instead.`;
+      if (!conversation.history.some((each) => each.type === 'fault' && each.text === text))
+        conversation.noteFault(instance.name, 'connection closed', text);
+      return this.#disconnect();
+    }
     if (error.isAfterWork) {
       this.#endDrop = () => this.#respondLast(requests, status);
       this.#forward(requests);

@@ -57,7 +57,7 @@ export function pointsIn(
     }
     names.add(`${instance.service} ${point}`);
     shapes.set(shape, count + 1);
-    const request = { ...(role && { role }), ...(isInTransaction && { isInTransaction }) };
+    const request = { ...(role && { role, shape: call.shape }), ...(isInTransaction && { isInTransaction }) };
     found.points.push({ point, channel, label, protocol, service: instance.service, isAtEnd, ...request });
   }
   return found;

@@ -128,7 +128,6 @@ export class FaultSearch implements Search {
   }
 
   async #tryAll(): Promise<void> {
-    const isLast = (each?: Attempted): boolean => each !== undefined && pluginOf(each.fault.kind).phase === 'last';
     // A scenario may propose others, so the list grows.
     for (let at = 0; at < this.faults.length || this.#listMore(); at++) {
       const attempted = this.faults[at]!;
@@ -180,8 +179,17 @@ export class FaultSearch implements Search {
     }
   }
 
-  #notePolicy({ fault: { kind, service }, history }: Run): void {
-    if (kind !== 'lasting-error') return;
+  /** A proposal comes next, unless its kind belongs to the last phase. */
+  #addAfter(proposer: Attempted, proposals: readonly Fault[]): void {
+    for (const added of proposals.map(untried).toReversed()) {
+      if (this.faults.some(({ fault }) => faultName(fault) === faultName(added.fault))) continue;
+      const before = isLast(added) ? this.faults.findLast((each) => !isLast(each))! : proposer;
+      this.faults.splice(this.faults.indexOf(before) + 1, 0, added);
+    }
+  }
+
+  #notePolicy({ fault: { kind, service, variant }, history }: Run): void {
+    if (kind !== 'lasting-error' || variant !== undefined) return;
     const policy = policyOf(history);
     const target = [service, policy?.target].filter(Boolean).join('/');
     if (policy !== undefined) this.policies.set(target, { ...policy, target });
@@ -260,8 +268,7 @@ export class FaultSearch implements Search {
     if (result.hasFired) attempted.outcome = 'pass';
     else Object.assign(attempted, result.skipped ?? { reason: unreachedText(fault.point) });
     const isProposing = replay === undefined && (result.sightings.length === 0 || this.rig.settings.all === true);
-    if (isProposing)
-      this.faults.splice(this.faults.indexOf(attempted) + 1, 0, ...(result.proposals ?? []).map(untried));
+    if (isProposing) this.#addAfter(attempted, result.proposals ?? []);
     this.#followUp(result, this.faults.indexOf(attempted) + 1);
     this.#notePolicy(result);
     if (await this.examiner.examine(result)) return true;
@@ -282,6 +289,10 @@ export class FaultSearch implements Search {
 
 function untried(fault: Fault): Attempted {
   return { fault, outcome: 'untried', ms: 0 };
+}
+
+function isLast(attempted: Attempted | undefined): boolean {
+  return attempted !== undefined && pluginOf(attempted.fault.kind).phase === 'last';
 }
 
 function unreachedText(point: string): string {

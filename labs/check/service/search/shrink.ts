@@ -4,7 +4,7 @@ import type { Search } from '../faults/profile.ts';
 import type { Plan, Step } from '../faults/random/plan.ts';
 import { focused } from '../judge/focus.ts';
 import { eventsOf } from '../judge/history.ts';
-import { lastingMsOf, REACTION_MS } from '../timing.ts';
+import { REACTION_MS } from '../timing.ts';
 import type { Confirmed } from './confirm.ts';
 import type { Fault } from './fault.ts';
 import { run, startOver } from './run.ts';
@@ -15,9 +15,9 @@ export async function shrink(
   first: Confirmed,
   fault: Fault,
   onStep: (confirmed: Confirmed) => void,
+  deadlineMs: number,
 ): Promise<Confirmed> {
   const { rig, profile } = search;
-  const deadlineMs = rig.now() + 2 * lastingMsOf(rig.settings).random;
   const plan = fault.plan!;
   let best = first;
   const repeats = async (steps: readonly Step[]): Promise<boolean> => {

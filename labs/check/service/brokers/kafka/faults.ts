@@ -105,6 +105,7 @@ export class KafkaFaults {
     const action = conversation.call({ instance, channel: api, label, points, protocol: 'kafka', acks, reject });
     if (api === 'Produce' && (action === 'error' || (action === 'leader-change' && acks === -1)))
       this.outcomeNoterFor(messages)(action === 'error' ? RETRIABLE_ERRORS.Produce : 'NOT_LEADER_OR_FOLLOWER');
+    if (api === 'Produce' && action === 'denied') this.outcomeNoterFor(messages)(DENIED);
     if (action !== 'leader-change' || acks === -1) return action;
     this.unstoredWrite = ErrorCode.NONE;
     return 'pass';

@@ -122,6 +122,17 @@ export const INCIDENTS: readonly Service[] = [
     cause: 'gave-up',
     isInCi: true,
   }),
+  row('node-unawaited-dead-letter', 'unchecked-dead-letter.mjs unawaited', 'lost', {
+    flags: CHARGES,
+    quick: 'lasting-error,hold-then-kill',
+    cause: 'failed-fallback',
+  }),
+  ...pair('node-swallowed-dead-letter', 'unchecked-dead-letter.mjs', 'lost', {
+    flags: CHARGES,
+    quick: 'lasting-error,denied',
+    cause: 'failed-fallback',
+    isInCi: true,
+  }),
   ...pair('node-silent-crash', 'silent-crash.mjs', 'stuck', {
     flags: CHARGES,
     quick: 'broker-outage',
