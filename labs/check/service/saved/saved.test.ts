@@ -86,6 +86,16 @@ test.for([
   ]);
 });
 
+test('a denied dead letter is a warning, but the loss of a message whose call did not fail is not', () => {
+  const name = 'spring-denied-dead-letter';
+  const lenient = (event: Event) => (event.type === 'scenario' ? { ...event, isStrict: false } : event);
+  expect(judgeAgain(edited(name, lenient))).toMatchObject({
+    verdict: 'pass',
+    warnings: [{ kind: 'denied', text: expect.stringMatching(/^A message is lost if/) }],
+  });
+  expect(judgeAgain(edited(name, (each) => (each.type === 'failed' ? [] : lenient(each)))).verdict).toBe('fail');
+});
+
 test('a history is inconclusive if its search was, or if it has no run', () => {
   expect(resultOf({ ...kept('node-retry-topic'), gap: 'The time limit ended the search.' })).toBe('inconclusive');
   expect(resultOf({ ...kept(LOSS), runs: [] })).toBe('inconclusive');
