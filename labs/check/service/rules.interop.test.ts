@@ -1,6 +1,7 @@
 // The rules, the lasting faults and the random plans, each on a service whose bug needs it.
 import { describe, test } from 'vitest';
 import { checkService } from './check-service.ts';
+import { FAULT_KINDS } from './search/fault.ts';
 import { optionsFor } from './test/checks.ts';
 
 const OUTPUT = { effects: undefined, effectsTopic: 'events', ordered: true, expect: 'at-least-once' } as object;
@@ -15,6 +16,14 @@ describe.concurrent('checkService', { timeout: 300_000 }, () => {
   ] as const)('a service with the behaviors "%s" fails under %j', async ([behaviors, more, kind, fault], context) => {
     const { violations } = await checkService(optionsFor(context, behaviors, more));
     context.expect(violations).toMatchObject([{ kind, fault: context.expect.stringMatching(fault) }]);
+  });
+
+  test('a service that skips an unparsable record then gets a tombstone', async (context) => {
+    // If it were named, it would be listed from the start.
+    const others = Object.keys(FAULT_KINDS).filter((kind) => kind !== 'poison' && kind !== 'tombstone');
+    const faults = others.map((kind) => `-${kind}`).join();
+    const { runs } = await checkService(optionsFor(context, 'http idempotent skip-poison', { faults }));
+    context.expect(runs.map(({ kind, outcome }) => `${kind} ${outcome}`)).toEqual(['poison pass', 'tombstone pass']);
   });
 
   test('output that has the key of its input passes in a topic with several partitions', async (context) => {

@@ -179,18 +179,18 @@ export class FaultSearch implements Search {
     }
   }
 
-  /** A proposal comes next, unless its kind belongs to the last phase. */
+  /** A proposal comes next, unless its kind belongs to the last phase and that has not begun. */
   #addAfter(proposer: Attempted, proposals: readonly Fault[]): void {
     for (const added of proposals.map(untried).toReversed()) {
       if (this.faults.some(({ fault }) => faultName(fault) === faultName(added.fault))) continue;
-      const before = isLast(added) ? this.faults.findLast((each) => !isLast(each))! : proposer;
+      const isLater = isLast(added) && !isLast(proposer);
+      const before = isLater ? this.faults.findLast((each) => !isLast(each))! : proposer;
       this.faults.splice(this.faults.indexOf(before) + 1, 0, added);
     }
   }
 
   #notePolicy({ fault: { kind, service, variant }, history }: Run): void {
-    if (kind !== 'lasting-error' || variant !== undefined) return;
-    const policy = policyOf(history);
+    const policy = kind === 'lasting-error' && variant === undefined ? policyOf(history) : undefined;
     const target = [service, policy?.target].filter(Boolean).join('/');
     if (policy !== undefined) this.policies.set(target, { ...policy, target });
   }
@@ -281,7 +281,9 @@ export class FaultSearch implements Search {
     this.#text = text;
     const left = this.faults.flatMap(({ fault, outcome, reason }) => (outcome === 'untried' && !reason ? fault : []));
     const isSearching = left.length > 0 && (this.found.size === 0 || this.rig.settings.all === true);
-    const estimate = isSearching ? { secondsLeft: secondsLeftOf(left, this) } : {};
+    // How long one fault takes is up to the service. Only over many does it average out.
+    const estimate =
+      isSearching && this.rig.settings.replay === undefined ? { secondsLeft: secondsLeftOf(left, this) } : {};
     const shown = text === BASELINE && !this.rig.isUp ? 'starting the service' : text;
     this.rig.settings.onProgress?.({ tried: this.tried, total: this.faults.length, text: shown, ...estimate });
   }
