@@ -98,8 +98,7 @@ export async function restartUnaided(search: Search, meanwhile: () => Promise<vo
   // An empty map keeps the start of the topics between services.
   conversation.groupStart &&= new Map();
   try {
-    await rig.supervise();
-    await rig.until(() => rig.isUp || rig.running.length < rig.settings.services.length, START_MS_MAX);
+    await startAll(search);
     const lanes = (): number => rig.running.reduce((sum, { positions }) => sum + positions.size, 0);
     await rig.until(() => lanes() >= offsets.ends.length, REACTION_MS);
   } finally {
@@ -122,6 +121,12 @@ export async function retire(search: Search, instance: Instance, reason?: string
   }
   await search.rig.until(() => conversation.isAllCommitted, TIMER_MS);
   await stopGracefully(search, instance, `got SIGTERM${when}`);
+}
+
+/** Starts each service that has no instance, and waits until all are ready or one has exited. */
+export async function startAll({ rig }: Search): Promise<void> {
+  await rig.supervise();
+  await rig.until(() => rig.isUp || rig.running.length < rig.settings.services.length, START_MS_MAX);
 }
 
 /** Stalls all work of the instance while `change` causes a rebalance, until the instance has had time to react. */

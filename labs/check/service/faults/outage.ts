@@ -1,8 +1,14 @@
+import { REGISTRY } from '../judge/history.ts';
 import type { Outage } from '../rig/conversation.ts';
-import { REACTION_MS } from '../timing.ts';
+import { REACTION_MS, TIMER_MS } from '../timing.ts';
 import { beginOutage, setMode } from './conditions/stage.ts';
+import { retire } from './instances.ts';
 import { type FaultPlugin, type Points, type Scene, type Spot, TRAFFIC } from './plugin.ts';
+import type { Search } from './profile.ts';
 import { note, withTraffic } from './steps.ts';
+
+/** The outage begins before a new instance gets its first message. */
+const COLD = 'cold';
 
 /** The first request to each dependency. */
 export function firstCalls({ calls }: Points): Spot[] {
@@ -32,10 +38,15 @@ function underTraffic(channel: string): Spot {
   return { point: TRAFFIC, variant: channel };
 }
 
-/** The dependencies that the service uses without a request per message, such as a replication stream. */
-function withoutCalls({ isFirst, search: { rig, profile } }: Points): Spot[] {
-  const used = isFirst ? [...rig.conversation.traits.protocols.keys()] : [];
-  return used.filter((name) => !profile.points.some(({ channel }) => channel === name)).map(underTraffic);
+function dependenciesOf({ rig }: Search): string[] {
+  return [...rig.conversation.traits.protocols.keys(), ...(rig.registryUrl === undefined ? [] : [REGISTRY])];
+}
+
+/** A dependency without a request per message is a stream, or the service caches what it gets there. */
+function withoutCalls({ isFirst, search }: Points): Spot[] {
+  return (isFirst ? dependenciesOf(search) : [])
+    .filter((name) => !search.profile.points.some(({ channel }) => channel === name))
+    .flatMap((name) => [...(name === REGISTRY ? [] : [underTraffic(name)]), { point: COLD, variant: name }]);
 }
 
 export const outage: FaultPlugin = {
@@ -45,15 +56,25 @@ export const outage: FaultPlugin = {
   withoutPoint: underTraffic,
   smallerSizes: () => [],
 
+  async prepare(search, { point }) {
+    const { rig } = search;
+    if (point !== COLD) return;
+    // A redelivery would fill the caches of the next instance.
+    await rig.until(() => rig.conversation.isAllCommitted, TIMER_MS);
+    await Promise.all(rig.running.map((instance) => retire(search, instance)));
+  },
+
   async load(scene) {
     const { rig, feed, fault, size } = scene;
     const { conversation, settings } = rig;
     const channel = fault.variant ?? '';
-    if (!conversation.traits.protocols.has(channel))
-      return scene.skip('The service does not use this dependency.', true);
+    if (!dependenciesOf(scene).includes(channel)) return scene.skip('The service does not use this dependency.', true);
+    if (fault.point === COLD) conversation.noteHiddenFailures();
     const { name } = rig.runningOf(fault.service ?? '')[0] ?? rig.latest!;
     const down = beginOutage(scene, channel, 'down', () => true);
-    conversation.noteFault(name, 'outage', `An outage of ${channel} began, and lasted ${settings.outageMs / 1000} s.`);
+    const when = fault.point === COLD ? ` before the first message of ${name}` : '';
+    const text = `An outage of ${channel} began${when}, and lasted ${settings.outageMs / 1000} s.`;
+    conversation.noteFault(name, 'outage', text, { to: channel });
     scene.give(feed.create(size));
     await outlast(scene, down, () => {});
     conversation.noteFault(name, 'healed', `${channel} was available again.`);

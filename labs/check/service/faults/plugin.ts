@@ -129,7 +129,7 @@ interface RunSetup {
   /** It fires at the first message that reaches the point, not only in the middle of a partition's batch. */
   readonly hitsAnyMessage?: true;
   /** Called before a run begins. */
-  prepare?(search: Search): Promise<void>;
+  prepare?(search: Search, fault: Scenario): Promise<void>;
   /** The number of messages of a run, if it is not a small batch. */
   size?(search: Search, fault: Scenario): number;
   /** The smaller runs in which to repeat a violation. Default: one, two and three messages. */

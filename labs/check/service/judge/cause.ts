@@ -4,7 +4,7 @@ import { blockerOf } from './blocker.ts';
 import type { Habits } from './context.ts';
 import { isAnonymous, isConflict } from './failed-calls.ts';
 import { focused } from './focus.ts';
-import { covers, type Event, eventsOf, finalReadOf, type History, slotsOf } from './history.ts';
+import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
 import type { Finding } from './verdict.ts';
 
 export type { Habits };
@@ -14,6 +14,7 @@ export type Cause =
   | 'key-reused'
   | 'dead-lettered'
   | 'failed-fallback'
+  | 'failed-schema-lookup'
   | 'unread-topic'
   | 'marked-early'
   | 'resumed-late'
@@ -203,6 +204,7 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     isDeadLettered: message?.deadLetter !== undefined,
     hasPoison: has(['poison', 'tombstone']),
     isKeyReused: eventsOf(history, 'key-reused').some(({ ids }) => ids.includes(id)),
+    isRegistryDown: eventsOf(history, 'fault').some(({ to }) => to === REGISTRY),
     hasFailedFallback:
       has(['fallback']) ||
       (putAside.length > 0 && putAside.every(({ isError, outcome }) => isError || outcome === undefined)),
@@ -273,6 +275,7 @@ function lostByConsumer(facts: Facts): Cause {
   if (facts.hasPoison) return 'poison-batch';
   if (facts.hasFailedFallback) return 'failed-fallback';
   if (facts.isInUnreadTopic) return 'unread-topic';
+  if (facts.isRegistryDown && exits === 0) return 'failed-schema-lookup';
   if (facts.isSkippedOnResume) return facts.isFaultless ? 'offset-reset' : 'resumed-late';
   if (facts.isLasting && has(CLOSED_CONNECTIONS) && !facts.isAtProduce) return 'no-reconnect';
   if (facts.hasConflict && !facts.isFaultless) return isTopic(facts.finding.effect) ? 'retry-conflict' : 'marked-early';
@@ -330,10 +333,12 @@ function duplicated(facts: Facts): Cause {
   return isRedelivered ? 'redelivered' : 'repeated-call';
 }
 
-function reordered({ has, isAtProduce, isSequence, finding }: Facts): Cause {
+function reordered({ has, isAtProduce, isSequence, finding, producer }: Facts): Cause {
   if (finding.isSplit) return 'split-key';
   if (isSequence && finding.overtakenBy === undefined && !has(['slow-call'])) return 'stale-overwrite';
-  if (isAtProduce && !has(['slow-call'])) return 'overtaken-produce';
+  // An idempotent producer keeps the order of its own retries, and an error that lasts reaches the service's code.
+  const isOwnRetry = has(['outage']) || (has(FAILURES) && producer?.isIdempotent === true);
+  if (isAtProduce && !has(['slow-call']) && !isOwnRetry) return 'overtaken-produce';
   if (has(FAILURES)) return 'late-retry';
   return has(REBALANCES) ? 'concurrent-instances' : 'concurrent-handler';
 }

@@ -210,3 +210,6 @@ export function slotsOf({ source, lane, records }: Records, ids: readonly string
 export function covers({ lane, records }: Records, slot: Slot): boolean {
   return lane === slot.lane && records.some(({ position }) => position === slot.position);
 }
+
+/** The destination of a fault on the Schema Registry. */
+export const REGISTRY = 'registry';

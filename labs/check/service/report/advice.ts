@@ -75,6 +75,11 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
     'Start at the earliest offset if there is no committed one (auto.offset.reset=earliest).',
   ],
   'poison-batch': ['keeps-failing', 'The service gave up on valid messages together with the bad record.', BAD_RECORD],
+  'failed-schema-lookup': [
+    'keeps-failing',
+    'The service could not get a schema, and skipped a valid message as if it were a bad record.',
+    'Retry or exit if the Schema Registry is unreachable. A deserializer may wrap that error in the exception for bad data, so check its cause.',
+  ],
   'gave-up': [
     'keeps-failing',
     'The errors outlasted the retries, and the service committed past the message without completing it.',

@@ -18,6 +18,7 @@ import type { Address } from '@mqlab/core/ports/network.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { KafkaFaults } from '../brokers/kafka/faults.ts';
 import { KafkaTap } from '../brokers/kafka/tap.ts';
+import { REGISTRY } from '../judge/history.ts';
 import { fillCommand } from '../shell/fill-command.ts';
 import { DRAIN_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN } from '../timing.ts';
 import type { Cluster } from './cluster.ts';
@@ -27,6 +28,7 @@ import { addressesOf, environmentOf, QUICK_JVM_START, substitute, uses, usesPort
 import { Instance } from './instance.ts';
 import type { Processes } from './processes.ts';
 import type { Service, Settings } from './setup.ts';
+import { openRelay, type Relay } from './sockets.ts';
 
 /** The name of the dependency at `{http}`. */
 export const HTTP_CHANNEL = 'downstream';
@@ -93,7 +95,7 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
   const tap = new KafkaTap({ settings, cluster, conversation, instance, faults });
   const { bootstrap, ports: clusterPorts } = cluster;
   const kafka = await KafkaProxy.start({ ports, clusterPorts, bootstrap, engine: faults.engine, translator: tap });
-  const proxies: DependencyProxy[] = [];
+  const proxies: (Relay & { readonly name: string })[] = [];
   const portFor = async (name: string, address: Address): Promise<number> => {
     proxies.push(await DependencyProxy.open({ name, address, instance, conversation }));
     return proxies.at(-1)!.port;
@@ -110,7 +112,13 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
   if (httpPort !== undefined) {
     addresses.http = `http://127.0.0.1:${await portFor(HTTP_CHANNEL, { host: '127.0.0.1', port: httpPort })}`;
   }
-  if (registryUrl !== undefined) addresses.registry = registryUrl;
+  if (registryUrl !== undefined) {
+    // Clients cache its responses, so its requests are neither fault points nor effects.
+    const { host } = new URL(registryUrl);
+    const relay = await openRelay(0, () => (conversation.outageOf(REGISTRY, instance) ? undefined : host));
+    proxies.push({ ...relay, name: REGISTRY });
+    addresses.registry = `http://127.0.0.1:${relay.port}`;
+  }
   if (uses('dir', service)) addresses.dir = await mkdtemp(join(tmpdir(), 'mqlab-instance-'));
   for (const [name, text] of Object.entries(service.templates ?? {})) {
     await writeFile(join(addresses.dir!, name), substitute(text, addresses));

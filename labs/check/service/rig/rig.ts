@@ -280,7 +280,10 @@ export class Rig implements Surroundings {
     this.#closers.push(() => Promise.all([...this.#topics.values()].map((source) => source.close?.())));
     if ([settings.seed, settings.reset, settings.setup, settings.effects].some((each) => typeof each === 'string')) {
       const proxy = await openCommandProxy(this);
-      this.#commandAddresses = { bootstrap: addressText(proxy.address) };
+      this.#commandAddresses = {
+        bootstrap: addressText(proxy.address),
+        ...(this.registryUrl && { registry: this.registryUrl }),
+      };
       this.#closers.push(() => proxy.close());
     }
     await this.#openEffects();

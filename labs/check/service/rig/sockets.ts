@@ -1,7 +1,7 @@
-/** The two things that the rig does with plain sockets: it probes dependencies, and serves a hard-coded port. */
+/** The two things that the rig does with plain sockets: it probes dependencies, and relays connections unread. */
 
 import { once } from 'node:events';
-import { connect, createServer, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { addressOf } from '@mqlab/core/client/client-config.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
@@ -30,23 +30,40 @@ async function whyUnreachable(address: Address): Promise<string | null> {
   }
 }
 
-/** Relays each connection to the address that `target` returns at that time. Returns a function that stops it. */
+export interface Relay {
+  readonly port: number;
+  /** Closes the connections. New ones are accepted. */
+  disconnect(): void;
+  close(): void;
+}
+
+/** Serves a hard-coded port. Returns a function that stops it. */
 export async function relayPort(port: number, target: () => string | undefined): Promise<() => void> {
+  const { close } = await openRelay(port, target).catch((error: Error) => {
+    throw new CheckSetupError(`--port ${port}: cannot listen on it (${error.message}). Stop the program that uses it.`);
+  });
+  return close;
+}
+
+/** Relays each connection to the address that `target` returns at that time, or resets it if there is none. */
+export async function openRelay(port: number, target: () => string | undefined): Promise<Relay> {
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, (client) => {
     const address = target();
-    if (address === undefined) return void client.destroy();
+    if (address === undefined) return void client.on('error', () => {}).resetAndDestroy();
     const proxy = connect({ ...addressOf(address), noDelay: true });
     for (const [from, to] of [[client, proxy] as const, [proxy, client] as const]) {
       sockets.add(from.on('error', () => to.destroy()).on('close', () => sockets.delete(from)));
       from.pipe(to);
     }
   });
-  await once(server.listen(port, '127.0.0.1'), 'listening').catch((error: Error) => {
-    throw new CheckSetupError(`--port ${port}: cannot listen on it (${error.message}). Stop the program that uses it.`);
-  });
-  return () => {
-    server.close();
+  await once(server.listen(port, '127.0.0.1'), 'listening');
+  const disconnect = (): void => {
     for (const socket of sockets) socket.destroy();
   };
+  const close = (): void => {
+    server.close();
+    disconnect();
+  };
+  return { port: (server.address() as AddressInfo).port, disconnect, close };
 }

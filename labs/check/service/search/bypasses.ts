@@ -103,7 +103,7 @@ export class Bypasses {
   }
 
   #addresses(): string[] {
-    const { settings, conversation, stores, registryUrl } = this.#search.rig;
+    const { settings, conversation, stores } = this.#search.rig;
     const { dependencies } = settings;
     const own = new Set([
       ...[...this.#watched].flatMap(([{ ports, addresses }, { listening }]) => [
@@ -111,7 +111,6 @@ export class Bypasses {
         Number(addresses.port),
         ...listening,
       ]),
-      Number(new URL(registryUrl ?? 'http://none').port),
       settings.port,
     ]);
     const seen = [...this.#watched.values()]

@@ -7,7 +7,7 @@
  */
 
 import { debuglog } from 'node:util';
-import { awaitSharing, retire, startSecond } from '../faults/instances.ts';
+import { awaitSharing, retire, startAll, startSecond } from '../faults/instances.ts';
 import { pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, isWorkload, TIMED } from '../faults/plugin.ts';
 import { FULL_SIZE, quietMsOf, type Search, START_MS_MAX } from '../faults/profile.ts';
@@ -76,7 +76,7 @@ export async function run(
   const plugin = pluginOf(fault.kind);
   const service = fault.service ?? settings.services[0]!.name;
   if (profile.isBlocked) await recover(search);
-  await plugin.prepare?.(search);
+  await plugin.prepare?.(search, fault);
   await arrange(search, plugin.needsPair || fault.plan?.instances === 2 ? service : null);
   const oldest = rig.runningOf(service)[0];
   const first = feed.sent.length;
@@ -242,8 +242,7 @@ async function arrange(search: Search, paired: string | null): Promise<void> {
     for (const older of rig.runningOf(name).slice(0, name === paired ? -2 : -1)) await retire(search, older);
   }
   await rig.until(() => rig.instances.length === rig.running.length, START_MS_MAX);
-  await rig.supervise();
-  await rig.until(() => rig.running.length < rig.settings.services.length || rig.isUp, START_MS_MAX);
+  await startAll(search);
 }
 
 async function pairUp(injection: Injection, service: string): Promise<void> {

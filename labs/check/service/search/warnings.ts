@@ -16,9 +16,8 @@ export function noteOffsetReset({ rig, profile }: Search): void {
 
 /** The addresses that the service reaches without a proxy. */
 export function bypassesOf({ rig }: Search): string[] {
-  const registryPort = Number(new URL(rig.registryUrl ?? 'http://none').port);
   const own = rig.running.flatMap(({ ports, addresses }) => [...ports, Number(addresses.port)]);
-  const allowed = new Set([...own, registryPort, rig.settings.port ?? 0]);
+  const allowed = new Set([...own, rig.settings.port ?? 0]);
   return [
     ...new Set(
       rig.running.flatMap(({ child }) => (child.pid === undefined ? [] : bypassingConnections(child.pid, allowed))),

@@ -10,6 +10,12 @@ export const SYSTEMS: readonly Service[] = [
     cause: 'unawaited-produce',
     isInCi: true,
   }),
+  ...pair('node-skipped-schema-error', 'skipped-schema-error.mjs', 'lost', {
+    config: 'avro.yaml',
+    quick: 'outage',
+    cause: 'failed-schema-lookup',
+    isInCi: true,
+  }),
   ...pair('node-protobuf', 'protobuf-payments.mjs', 'duplicated', {
     store: 'postgres',
     config: 'protobuf.yaml',
