@@ -5,13 +5,15 @@ import { type Event, eventsOf, type History } from './history.ts';
 type Fault = Event & { readonly type: 'fault' };
 
 const ENDINGS = ['SIGKILL', 'stopped', 'exit'];
+const DEPARTURES = ['paused', 'evicted'];
 /** A message that no fault touched may suffer from what the last ones left behind. */
 const EARLIER_MAX = 2;
 
 /** The history without the other faults. That of a single fault is returned as it is. */
-export function focused(history: History, id: string): History {
-  const faults = eventsOf(history, 'fault');
-  if (faults.every(({ step }) => step === undefined)) return history;
+export function focused(whole: History, id: string): History {
+  const faults = eventsOf(whole, 'fault');
+  if (faults.every(({ step }) => step === undefined)) return whole;
+  const history = withoutFalseStarts(whole, id);
   const own = history.filter((event) => concerns(event, id));
   const handlers = new Set(own.map((event) => (event.type === 'send' ? event.to : event.process)));
   const fromMs = (own.find(({ type }) => type !== 'stored') ?? own[0])?.atMs ?? 0;
@@ -35,11 +37,40 @@ export function focused(history: History, id: string): History {
   const earlier = faults
     .filter((each) => (isNear(each) || own.length <= 1) && each.atMs <= lastMs && each.kind !== 'backlog')
     .slice(-EARLIER_MAX);
-  const kept = new Set<Event>([...touched, ...(load ? [load] : []), ...(isExplained ? [] : earlier)]);
+  const kept = new Set<Event>([
+    ...touched,
+    ...(load ? [load] : []),
+    ...(isExplained ? [] : earlier),
+    ...rebalanceAt(history, own.at(-1)),
+  ]);
   const resumedAt = history.findIndex(({ type, atMs }) => type === 'resumed' && atMs > toMs);
   const isStray = ({ type, atMs, process }: Event): boolean =>
     type === 'resumed' && (atMs < fromMs || (atMs > toMs && process !== history[resumedAt]?.process));
   return history.filter((event) => (event.type === 'fault' ? kept.has(event) : !isStray(event)));
+}
+
+/** If all calls for a message failed, its deliveries to other instances before the first call explain nothing. */
+function withoutFalseStarts(history: History, id: string): History {
+  const own = history.filter((event) => concerns(event, id));
+  const calls = own.filter(isCall);
+  const [first] = calls;
+  if (first === undefined || !calls.every(({ isError }) => isError)) return history;
+  const deliveries = own.filter(({ type, atMs }) => type === 'delivered' && atMs < first.atMs);
+  // Among several services, a message is rightly delivered to each.
+  const isPassedOn = own.some(({ type, atMs }) => type === 'acknowledged' && atMs < first.atMs);
+  const unused = deliveries.filter(({ process }) => process !== first.process && !isPassedOn);
+  return history.filter((event) => !unused.includes(event));
+}
+
+/** The fault on another member that started a rebalance, if the next step after this commit was a new assignment. */
+function rebalanceAt(history: History, commit: Event | undefined): Fault[] {
+  if (commit?.type !== 'acknowledged') return [];
+  const at = history.indexOf(commit);
+  const isOwn = ({ process }: Event): boolean => process === commit.process;
+  const next = history.slice(at).find((each) => isOwn(each) && ['resumed', 'delivered'].includes(each.type));
+  const assignedAt = history.slice(0, at).findLastIndex((each) => isOwn(each) && each.type === 'resumed');
+  const faults = next?.type === 'resumed' ? eventsOf(history.slice(assignedAt + 1, at), 'fault') : [];
+  return faults.filter((each) => !isOwn(each) && DEPARTURES.includes(each.label)).slice(-1);
 }
 
 function concerns(event: Event, id: string): boolean {
