@@ -71,7 +71,7 @@ export async function writeConfig({ cwd, ...given }: ServiceCheck, sampleServers
   ];
   writeFileSync(
     DEFAULT_CONFIG,
-    `${lines.map((line) => `# ${line}\n`).join('')}${configText({ ...content }, { ...COMMENTS, secrets: secrets.join('\n') })}${FURTHER}`,
+    `${lines.map((line) => `# ${line}\n`).join('')}${lines.length > 0 ? '\n' : ''}${configText({ ...content }, { ...COMMENTS, secrets: secrets.join('\n') })}${FURTHER}`,
     { flag: 'wx' },
   );
   for (const line of lines) say(`Found   ${line}`);

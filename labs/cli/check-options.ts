@@ -46,7 +46,7 @@ export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceC
   const saved = isBareReplay ? savedOptions(given.replay!) : undefined;
   if (isBareReplay && saved === undefined && file === undefined) {
     throw new UsageError(
-      '--replay: this token was not created on this machine. Add the options and the command of the check.',
+      '--replay: this token was not created on this machine. Add the options and the command of the check. To see its result without the service, use --judge on its check-history.json.',
     );
   }
   const base = saved ?? (file === undefined ? {} : fileOptions(file));

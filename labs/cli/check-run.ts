@@ -91,7 +91,7 @@ async function check(options: ServiceCheck, output: Output, name: string): Promi
   else {
     const shown = nearby.startsWith('..') ? report : nearby;
     for (const line of summaryLines(result, shown)) say(line);
-    say(`History ${shown.replace(/\.html$/, '-history.json')} (--judge gives the verdict again)`);
+    say(`History ${shown.replace(/\.html$/, '-history.json')} (--judge gives the verdict again, without the service)`);
   }
   writeJunit?.(junitOf(result));
   writeReportFiles(out, reportFiles(result, name).set(historyPath, historyText(collector.saved(result.reason))));

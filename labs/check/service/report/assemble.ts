@@ -2,6 +2,7 @@
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { POLL_RECORDS } from '../faults/backlog.ts';
+import { FALLBACK } from '../faults/fallback.ts';
 import { retiresGracefully } from '../faults/instances.ts';
 import { pluginOf } from '../faults/list.ts';
 import { messageMsOf } from '../faults/profile.ts';
@@ -112,7 +113,7 @@ export function resultOf(
     runs: faults.map(({ fault, outcome, reason, ms }) => ({
       fault: faultName(fault),
       kind: fault.kind,
-      description: pluginOf(fault.kind).description,
+      description: descriptionOf(fault),
       outcome,
       ...(reason !== undefined && outcome === 'untried' && { reason: mask(reason) }),
       seconds: secondsOf(ms),
@@ -126,6 +127,14 @@ export function resultOf(
     time: { startup: secondsOf(startup), faults: secondsOf(inFaults), other: secondsOf(totalMs - startup - inFaults) },
     starts: rig.starts,
   };
+}
+
+function descriptionOf({ kind, variant, plan }: Fault): string {
+  const { description } = pluginOf(kind);
+  if (plan !== undefined)
+    return `${description} This plan: ${[...new Set(plan.steps.map((each) => each.kind))].join(', ')}.`;
+  if (variant !== FALLBACK) return description;
+  return `One message's call keeps failing, and the write that puts it aside ${kind === 'denied' ? 'is denied' : 'fails too'}.`;
 }
 
 function secondsOf(ms: number): number {

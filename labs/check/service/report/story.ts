@@ -275,9 +275,11 @@ function collapsed(lines: readonly StoryLine[]): StoryLine[] {
     if (same === undefined) runs.push({ line, count: 1 });
     else same.count++;
   }
-  return runs.map(({ line, count }) =>
-    count === 1 ? line : { ...line, text: line.text.replace(/\.$/, count === 2 ? ', twice.' : `, ${count} times.`) },
-  );
+  return runs.map(({ line, count }, at) => {
+    const isContinued = runs.slice(0, at).some((each) => each.line.text === line.text);
+    const times = isContinued ? `${count} more times` : count === 2 ? 'twice' : `${count} times`;
+    return count === 1 ? line : { ...line, text: line.text.replace(/\.$/, `, ${times}.`) };
+  });
 }
 
 /** Keeps the first steps, the last ones, and the first fault of each kind with the step before it. */

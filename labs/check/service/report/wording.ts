@@ -53,13 +53,13 @@ export function headline(given: ServiceResult): string {
   const ignored = (result.unjudged ?? []).filter(({ reason }) => reason === IGNORED).length;
   const besides = [
     ...(ignored === 0 ? [] : [counted(ignored, 'ignored write')]),
-    ...(result.deadLetters === 0 ? [] : [counted(result.deadLetters, 'dead letter')]),
     ...(warnings.length === 0 ? [] : [counted(warnings.length, 'warning')]),
   ];
   const passed = faults.tried - warned.length;
   return [
     `${service} ${how}${ordered ? ' and in order' : ''} under ${counted(passed, 'fault')}`,
     passed < faults.total ? ` of ${faults.total}` : '',
+    result.deadLetters === 0 ? '' : `, except for ${counted(result.deadLetters, 'dead letter')}`,
     besides.length === 0 ? '' : `, with ${besides.join(' and ')}`,
     warned.length === 0
       ? ''
