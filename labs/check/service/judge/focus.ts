@@ -37,16 +37,25 @@ export function focused(whole: History, id: string): History {
   const earlier = faults
     .filter((each) => (isNear(each) || own.length <= 1) && each.atMs <= lastMs && each.kind !== 'backlog')
     .slice(-EARLIER_MAX);
-  const kept = new Set<Event>([
-    ...touched,
-    ...(load ? [load] : []),
-    ...(isExplained ? [] : earlier),
-    ...rebalanceAt(history, own.at(-1)),
-  ]);
+  const kept = new Set<Event>([...touched, ...(load ? [load] : []), ...(isExplained ? [] : earlier)]);
+  const departure = departureBefore(
+    history,
+    own.at(-1),
+    calls.at(-1)?.isError ? [...DEPARTURES, ...ENDINGS] : DEPARTURES,
+  );
   const resumedAt = history.findIndex(({ type, atMs }) => type === 'resumed' && atMs > toMs);
   const isStray = ({ type, atMs, process }: Event): boolean =>
     type === 'resumed' && (atMs < fromMs || (atMs > toMs && process !== history[resumedAt]?.process));
-  return history.filter((event) => (event.type === 'fault' ? kept.has(event) : !isStray(event)));
+  return history.flatMap((event) => {
+    if (event.type !== 'fault') return isStray(event) ? [] : event;
+    if (kept.has(event)) return event;
+    return event === departure ? asRebalance(event) : [];
+  });
+}
+
+/** The instance that has the message sees the end of another member as a rebalance, not as a crash. */
+function asRebalance(fault: Fault): Fault {
+  return ENDINGS.includes(fault.label) ? { ...fault, kind: 'leave', label: 'leaves' } : fault;
 }
 
 /** If all calls for a message failed, its deliveries to other instances before the first call explain nothing. */
@@ -63,14 +72,14 @@ function withoutFalseStarts(history: History, id: string): History {
 }
 
 /** The fault on another member that started a rebalance, if the next step after this commit was a new assignment. */
-function rebalanceAt(history: History, commit: Event | undefined): Fault[] {
-  if (commit?.type !== 'acknowledged') return [];
+function departureBefore(history: History, commit: Event | undefined, labels: readonly string[]): Fault | undefined {
+  if (commit?.type !== 'acknowledged') return undefined;
   const at = history.indexOf(commit);
   const isOwn = ({ process }: Event): boolean => process === commit.process;
   const next = history.slice(at).find((each) => isOwn(each) && ['resumed', 'delivered'].includes(each.type));
   const assignedAt = history.slice(0, at).findLastIndex((each) => isOwn(each) && each.type === 'resumed');
   const faults = next?.type === 'resumed' ? eventsOf(history.slice(assignedAt + 1, at), 'fault') : [];
-  return faults.filter((each) => !isOwn(each) && DEPARTURES.includes(each.label)).slice(-1);
+  return faults.findLast((each) => !isOwn(each) && labels.includes(each.label));
 }
 
 function concerns(event: Event, id: string): boolean {

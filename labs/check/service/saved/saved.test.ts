@@ -31,6 +31,16 @@ test.for(NAMES)('the saved history %s gives its verdict, cause and advice', (nam
   expect(resultOf(kept(name))).toBe(kept(name).expected);
 });
 
+test.for(['SIGKILL', 'stopped', 'exit'])('the end of another member (%s) can interrupt a retry', (label) => {
+  const name = 'retry-ended-by-other-member';
+  const saved = edited(name, (event) => {
+    if (event.type !== 'fault' || event.step !== 14) return event;
+    return event.label === 'paused' ? { ...event, kind: 'kill-after', label, text: 'Instance 16 ended.' } : [];
+  });
+  expect(resultOf(saved)).toBe(kept(name).expected);
+  expect(judgeAgain(saved).violations[0]!.story.map(({ text }) => text)).toContain('Instance 2 ended.');
+});
+
 test('a loss and a stall follow from the recorded times and limits', () => {
   const patient = ({ limits }: BatchWait) => ({ limits: { ...limits, graceMs: 60_000, stuckMs: 60_000 } });
   expect([LOSS, STALL].map((name) => resultOf(withWait(name, patient)))).toEqual(['pass', 'pass']);
