@@ -26,6 +26,12 @@ describe.concurrent('checkService', { timeout: 300_000 }, () => {
     context.expect(runs.map(({ kind, outcome }) => `${kind} ${outcome}`)).toEqual(['poison pass', 'tombstone pass']);
   });
 
+  test('an outage of a Schema Registry that the service never calls does not count as tried', async (context) => {
+    const more = { faults: 'outage', registry: true };
+    const { runs } = await checkService(optionsFor(context, 'http retry idempotent', more));
+    context.expect(runs.map(({ outcome }) => outcome)).toEqual(['pass', 'untried']);
+  });
+
   test('output that has the key of its input passes in a topic with several partitions', async (context) => {
     const result = await checkService(optionsFor(context, 'forward keyed', { faults: 'spread', ...OUTPUT }));
     context.expect(result).toMatchObject({ verdict: 'pass', faults: { tried: 1 } });

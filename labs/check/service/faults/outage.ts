@@ -78,6 +78,8 @@ export const outage: FaultPlugin = {
     scene.give(feed.create(size));
     await outlast(scene, down, () => {});
     conversation.noteFault(name, 'healed', `${channel} was available again.`);
+    if (fault.point === COLD && down.failures.length === 0)
+      scene.skip('The service did not try to connect during the outage.', true);
   },
 
   inject: (moment) => async () => {

@@ -211,5 +211,5 @@ export function covers({ lane, records }: Records, slot: Slot): boolean {
   return lane === slot.lane && records.some(({ position }) => position === slot.position);
 }
 
-/** The destination of a fault on the Schema Registry. */
-export const REGISTRY = 'registry';
+/** The destination of a fault on the Schema Registry. No dependency has a hyphen in its name. */
+export const REGISTRY = 'schema-registry';

@@ -115,7 +115,10 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
   if (registryUrl !== undefined) {
     // Clients cache its responses, so its requests are neither fault points nor effects.
     const { host } = new URL(registryUrl);
-    const relay = await openRelay(0, () => (conversation.outageOf(REGISTRY, instance) ? undefined : host));
+    const relay = await openRelay(0, () => {
+      conversation.noteFailure(REGISTRY, instance);
+      return conversation.outageOf(REGISTRY, instance) ? undefined : host;
+    });
     proxies.push({ ...relay, name: REGISTRY });
     addresses.registry = `http://127.0.0.1:${relay.port}`;
   }
