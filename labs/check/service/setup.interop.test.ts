@@ -114,7 +114,7 @@ describe.concurrent('a service that does not work without faults', { timeout: 12
     ['', { effects: 'echo no table >&2; exit 1' }, /--effects exited with code 1: no table/],
     ['', { effects: 'cat effects effects' }, /shows order-\d+ 2 times/],
     ['', { reset: 'exit 4' }, /--reset command exited with code 4/],
-    ['', { message: 'not JSON {id}' }, /exited \d times while it handled messages[\s\S]*--message/],
+    ['', { message: 'not JSON {id}' }, /exited \d+ times while it handled messages[\s\S]*--message/],
   ] as const)(
     'with the behavior "%s" and the options %j, checkService() throws a CheckSetupError that explains the problem',
     async ([behaviors, more, message], context) => {
