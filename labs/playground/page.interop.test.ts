@@ -95,6 +95,19 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', { tim
     expect([...messages, ...shared.messages]).toEqual([]);
   });
 
+  test('a changed setting keeps its new value until the worker responds', async () => {
+    const { page } = await open('#play');
+    await page.waitForSelector('.on .settings');
+    await page.evaluate('Worker.prototype.postMessage = () => {}');
+    const settings = page.locator('.on .settings');
+    const unclean = settings.getByLabel('unclean.leader.election.enable');
+    await unclean.click();
+    await settings.getByLabel('min.insync.replicas').selectOption('3');
+    expect(await unclean.isChecked()).toBe(true);
+    expect(await settings.getByLabel('min.insync.replicas').inputValue()).toBe('3');
+    expect(await settings.locator('[data-pending]').count()).toBe(2);
+  });
+
   test('acks=all is rejected once two leaders are dead, and an unclean election loses an order', async () => {
     const { page, messages } = await open('');
     await page.click('.on .demo a[href="#play"]');

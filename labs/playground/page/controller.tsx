@@ -116,8 +116,8 @@ export class Controller {
   }
 
   #render(): void {
-    const { response, drawn, latest, mode } = this.playback;
-    const { snapshot, canGoBack, error } = response;
+    const { response, snapshot, drawn, latest, mode } = this.playback;
+    const { canGoBack, error } = response;
     if (drawn !== null && drawn !== this.#reported)
       this.#host.onSnapshot(drawn, this.#tour !== null ? 'tour' : this.#isDemo ? 'demo' : null);
     this.#reported = drawn;

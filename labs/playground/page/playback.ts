@@ -5,7 +5,7 @@
  * one network hop at a time and pauses while the records of that hop move. Between events it continues, at half speed
  * during a wait. It stops when nothing more can happen without a command.
  */
-import type { Command } from '../plan.ts';
+import { type Command, withSetting } from '../plan.ts';
 import type { PlayRequest, PlayResponse } from '../player.ts';
 import type { PlayEvent, PlaySnapshot } from '../snapshot.ts';
 import { launchFlights } from './flights.ts';
@@ -63,6 +63,16 @@ export class Playback {
 
   constructor(host: PlaybackHost) {
     this.#host = host;
+  }
+
+  /** The latest state. Its `wanted` settings include the changes to which the worker has not responded yet. */
+  get snapshot(): PlaySnapshot | null {
+    const { snapshot } = this.response;
+    if (snapshot === null) return null;
+    const wanted = [this.#inFlight, ...this.#queue]
+      .flatMap((request) => (request?.kind === 'do' && request.command.do === 'set' ? request.command : []))
+      .reduce((settings, { name, value }) => withSetting(settings, name, value), snapshot.wanted);
+    return { ...snapshot, wanted };
   }
 
   /** Opens a session. If `from` is a prefix of `token`, the session starts there and plays the rest. */
