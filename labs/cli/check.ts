@@ -74,6 +74,13 @@ export function checkCommand(): Command {
       '--faults <kinds>',
       `Try only these kinds, or all but those that start with "-": ${Object.keys(FAULT_KINDS).join(', ')}`,
     ).not('--replay'),
+    flag('--profile <name>', 'quick: the faults that find the most bugs, in about a minute. default: all faults').not(
+      '--replay',
+    ),
+    flag(
+      '--shard <i/n>',
+      'Run part I of a default check that is divided among N jobs, each with its own databases',
+    ).not('--replay'),
     flag('--all', 'Continue after a violation, and report each distinct cause'),
     flag('--strict', 'Fail on warnings, such as a poison record or auto.offset.reset=latest'),
     flag('--outage <duration>', 'How long a dependency or the broker is down (default: 10s)'),

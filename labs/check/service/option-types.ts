@@ -54,6 +54,9 @@ const TYPES: Types<ServiceCheck> = {
   keys: ['number'],
   minConcurrency: ['number'],
   strict: ['boolean'],
+  accept: ['objects'],
+  profile: ['string'],
+  shard: ['string'],
   all: ['boolean'],
   soak: ['number', 'string'],
   outage: ['number', 'string'],
@@ -85,6 +88,8 @@ export function checkTypes(options: ServiceCheck): void {
   const { services = {}, sequence = [], setup, stubs = {} } = options;
   for (const [name, each] of Object.entries(services)) check(each, SERVICE, `services.${name}.`);
   for (const [at, each] of sequence.entries()) check(each, STEP, `sequence.${at + 1}.`);
+  for (const [at, each] of (options.accept ?? []).entries())
+    check(each, { kind: ['string'], effect: ['string'], reason: ['string'] }, `accept.${at + 1}.`);
   if (typeof setup === 'object') check(setup, STEP, 'setup.');
   for (const [route, each] of Object.entries(stubs)) check(each, STUB, `stubs.${route}.`);
 }

@@ -1,4 +1,5 @@
 /** The options of `checkService`, which are also the flags of `mqlab check` and the keys of its config file. */
+import type { ViolationKind, Warning } from './result.ts';
 
 /** What the service promises for each message. */
 export type Guarantee = 'exactly-once' | 'at-least-once' | 'at-most-once';
@@ -30,6 +31,15 @@ export interface StubOptions {
   readonly headers?: Readonly<Record<string, string>>;
   /** Milliseconds until the response. */
   readonly delay?: number;
+}
+
+/** A known finding that does not fail the check. */
+export interface AcceptEntry {
+  readonly kind: ViolationKind | Warning['kind'];
+  /** The exact name of one effect. Required for `lost`, `duplicated` and `reordered`, and not allowed otherwise. */
+  readonly effect?: string;
+  /** Why the team accepts it. */
+  readonly reason: string;
 }
 
 export interface ServiceCheck {
@@ -119,6 +129,12 @@ export interface ServiceCheck {
   readonly minConcurrency?: number;
   /** Makes every warning fail the check. */
   readonly strict?: boolean;
+  /** Known findings and warnings. They are reported, but do not fail the check. */
+  readonly accept?: readonly AcceptEntry[];
+  /** `quick` tries only the faults that find the most bugs, in about a minute. */
+  readonly profile?: 'quick' | 'default';
+  /** `I/N`: runs part I of a default check that is divided among N jobs. Each job needs its own databases. */
+  readonly shard?: string;
   /** Continues after a violation, and reports each distinct cause. */
   readonly all?: boolean;
   /** The kinds of fault to try. A name that starts with `-` excludes that kind. Default: all that apply. */

@@ -1,5 +1,5 @@
 /** The result of `checkService`. `mqlab check --json` prints it as it is, so its fields are public. */
-import type { Guarantee } from './options.ts';
+import type { AcceptEntry, Guarantee } from './options.ts';
 
 /** `slow` occurs only with `minConcurrency`. `aborted` is the effect of a record whose transaction was aborted. */
 export type ViolationKind = 'lost' | 'duplicated' | 'reordered' | 'stuck' | 'slow' | 'aborted';
@@ -31,6 +31,10 @@ export interface Violation {
   readonly story: readonly StoryLine[];
   /** The name of the effect that shows it, or null if it concerns none. */
   readonly effect: string | null;
+  /** Every effect that has a violation of this kind. Absent only in a saved result of an earlier release. */
+  readonly effects?: readonly string[];
+  /** The warning that it would be without `strict`, or if `faults` did not name its fault. */
+  readonly warning?: Warning['kind'];
   /** Inferred from the story. */
   readonly cause: string;
   /** A stable name of the cause, such as `early-commit`. */
@@ -46,7 +50,7 @@ export interface TriedFault {
   readonly fault: string;
   readonly kind: string;
   readonly description: string;
-  readonly outcome: 'pass' | 'fail' | 'warning' | 'untried';
+  readonly outcome: 'pass' | 'fail' | 'warning' | 'accepted' | 'untried';
   /** Why it was not tried, unless the search ended before it. */
   readonly reason?: string;
   readonly seconds: number;
@@ -103,11 +107,25 @@ export interface RetryPolicy {
   readonly outcome: 'retrying' | 'dropped' | 'dead-lettered' | 'exits' | 'rejected' | 'acknowledged';
 }
 
+/** What became of an entry of `accept`. */
+export interface AcceptResult extends AcceptEntry {
+  /** `gone` means that a complete check did not see it. A check that tried only some faults gives `not-seen`. */
+  readonly status: 'occurred' | 'gone' | 'not-seen' | 'no-such-effect';
+}
+
 export interface ServiceResult {
   /** `pass` only if every fault was tried or is listed in `outOfReach`. With `strict`, a warning alone is a `fail`. */
   readonly verdict: 'pass' | 'fail' | 'inconclusive';
   readonly violations: readonly Violation[];
   readonly warnings: readonly Warning[];
+  /** One for each entry of `accept`. What they cover is in neither `violations` nor `warnings`. */
+  readonly accepted?: readonly AcceptResult[];
+  /** Absent only in a saved result of an earlier release. */
+  readonly profile?: 'quick' | 'default';
+  /** `I/N`, if the check was one shard. */
+  readonly shard?: string;
+  /** The faults of a default check that the profile or the shard left out. They are not in `runs` or `faults`. */
+  readonly leftOut?: readonly string[];
   /** The number of messages that the service committed to a dead-letter topic. */
   readonly deadLetters: number;
   readonly effects: readonly EffectResult[];

@@ -3,8 +3,10 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
 import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { checkAccept } from './accept.ts';
 import { withTemplates } from './config-templates.ts';
 import { parseDependency } from './dependency-address.ts';
+import { depthOf } from './depth.ts';
 import { selectionOf } from './faults/selection.ts';
 import { checkTypes, fail } from './option-types.ts';
 import type { Guarantee, ServiceCheck, StepOptions } from './options.ts';
@@ -45,6 +47,7 @@ export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
   checkInteger('--partitions', partitions, PARTITIONS_MAX);
   if (options.keys !== undefined) checkInteger('--keys', options.keys, 1000);
   checkStubs(options, services);
+  checkAccept(options.accept);
   if (options.topicPrefix !== undefined) checkedTopicPrefix(options.topicPrefix);
   checkVariables('--dependency', options.dependencies);
   checkVariables('--reader', options.readers);
@@ -57,6 +60,7 @@ export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
   const expectations = expectationsOf(options.expect ?? []);
   return {
     ...options,
+    ...depthOf(options),
     ...(topic !== undefined && { topic }),
     ...(isOutputGiven && { effectsTopic: topic }),
     service: services.map(({ title }) => title).join(' + '),

@@ -67,6 +67,17 @@ export function headline(given: ServiceResult): string {
   ].join('');
 }
 
+/** What the quick profile or a shard left out. */
+export function scopeLine({ profile, shard, leftOut = [], runs }: ServiceResult): string | undefined {
+  if (shard !== undefined)
+    return `This is shard ${shard}. The other shards try ${counted(leftOut.length, 'more fault')}, and the service passes only if every shard does.`;
+  if (profile !== 'quick') return undefined;
+  const tried = new Set(runs.flatMap(({ kind, outcome }) => (outcome === 'untried' ? [] : kind)));
+  const kinds = [...new Set(leftOut.map((name) => name.split('@')[0]!))].filter((kind) => !tried.has(kind));
+  const whole = kinds.length === 0 ? '' : `, including every ${kinds.join(', ')}`;
+  return `The quick profile shortened the lasting faults, and left out ${counted(leftOut.length, 'fault')}${whole}. Run the default profile before a merge.`;
+}
+
 /** What a verdict rests on, in one line. */
 export function limitsLine({
   limits: { outageSeconds, backlogMessages, lateSeconds, soakSeconds },

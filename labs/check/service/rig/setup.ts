@@ -50,6 +50,9 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly deadLetterTopics: readonly string[];
   /** `combined` are the kinds that random plans and the rules may use. */
   readonly faults: Readonly<Record<'named' | 'selected' | 'combined', readonly string[]>>;
+  readonly isQuick?: boolean;
+  /** The shard. `index` starts at 1. */
+  readonly part?: { readonly index: number; readonly count: number };
   readonly soakMs: number;
   /** In a soak: the number in the last id of the round before. */
   readonly lastNumber?: number | undefined;

@@ -1,0 +1,50 @@
+/** What a result says about `accept`, and about the next step after a failure. */
+import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { HAS_EFFECT } from '../accept.ts';
+import type { AcceptEntry } from '../options.ts';
+import type { ServiceResult, Violation } from '../result.ts';
+
+type Subject = Omit<AcceptEntry, 'reason'>;
+
+export function acceptanceLines({ accepted = [] }: ServiceResult): [label: string, text: string][] {
+  return accepted.map(({ kind, effect, reason, status }) => {
+    const name = effect === undefined ? kind : `${kind} in ${effect}`;
+    if (status === 'occurred') return ['Accepted', `${name}: ${reason}`];
+    if (status === 'gone') return ['Obsolete', `${name} no longer occurs. Remove its entry from "accept".`];
+    if (status === 'no-such-effect') return ['Obsolete', `${name} is in "accept", but no effect has that name.`];
+    return ['Not seen', `${name} is in "accept". It did not occur, but this check tried only some of the faults.`];
+  });
+}
+
+export function nextStep({ violations }: ServiceResult): string | undefined {
+  const duplicate = violations.find(({ kind }) => kind === 'duplicated');
+  if (duplicate === undefined) return undefined;
+  const flags = effectsOf(duplicate).map((name) => `--expect ${shellWord(`${name}=at-least-once`)}`);
+  const worst = { lost: 'loss', stuck: 'stall' }[violations[0]!.kind as string];
+  const fix = worst === undefined ? 'Fix the duplicate.' : `Fix the ${worst} first, and then the duplicate.`;
+  return `${fix} If duplicates are harmless by design, declare that instead: ${flags.join(' ')}`;
+}
+
+/** The YAML that accepts every finding of the result, once the reasons are filled in. */
+export function entriesToPaste({ violations, warnings = [], accepted = [] }: ServiceResult): string {
+  const subjects: Subject[] = [...violations.flatMap(subjectsOf), ...warnings.map(({ kind }) => ({ kind }))];
+  const lines = new Set(
+    subjects.map(
+      ({ kind, effect }) =>
+        `  - { kind: ${kind}, ${effect === undefined ? '' : `effect: ${JSON.stringify(effect)}, `}reason: "" }`,
+    ),
+  );
+  // A second `accept` key would make the file invalid.
+  return lines.size === 0 ? '' : [accepted.length === 0 ? 'accept:' : '  # Add to "accept":', ...lines].join('\n');
+}
+
+function subjectsOf(violation: Violation): Subject[] {
+  const { kind, warning, fault } = violation;
+  if (warning !== undefined) return [{ kind: warning }];
+  if (kind === 'stuck' && fault === 'none') return [];
+  return HAS_EFFECT[kind] ? effectsOf(violation).map((effect) => ({ kind, effect })) : [{ kind }];
+}
+
+function effectsOf({ effect, effects }: Violation): readonly string[] {
+  return effects ?? (effect ? [effect] : []);
+}
