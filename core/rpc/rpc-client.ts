@@ -9,6 +9,7 @@ import { FrameAssembler } from './frame-assembler.ts';
 import { logIn } from './login.ts';
 import { type AnyApi, decodeResponse, encodeRequest, RESPONSE_BYTES_MIN, readCorrelationId } from './request-codec.ts';
 import { RpcError } from './rpc-error.ts';
+import { SOFTWARE_VERSION } from './software-version.ts';
 
 /**
  * The client side of one connection to one broker.
@@ -53,7 +54,7 @@ export const RPC_CLIENT_DEFAULTS: RpcClientOptions = {
   pendingMax: 10_000,
   frameBytesMax: 1024 * 1024 * 1024,
   softwareName: 'mqlab',
-  softwareVersion: '0.1.0',
+  softwareVersion: SOFTWARE_VERSION,
 };
 
 export interface SendOptions {

@@ -17,6 +17,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import { thisRelease } from '@mqlab/bench/release.ts';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { kafkaClasspath } from '../../core/test/foreign/java.ts';
 import { MANUALS, parse, read } from '../docs/test/markdown.ts';
@@ -289,6 +290,14 @@ test('an install from git builds the package', async ({ skip }) => {
   expect(installed.code, installed.errors).toBe(0);
   const listed = await run(systemNode, ['node_modules/.bin/mqlab', 'lab', 'list'], systemNode, cwd);
   expect(listed.output, listed.errors).toContain('dedup');
+  const { output } = await run(systemNode, ['node_modules/.bin/mqlab', '--version'], systemNode, cwd);
+  expect(output).toBe(`mqlab ${thisRelease().replace('.changed', '')}\n`);
+});
+
+test('the packed package prints the version and the commit that it was built from', async ({ skip }) => {
+  if (problem !== null) skip(problem);
+  for (const args of [['--version'], ['broker', '--version']])
+    expect(await expectRun(systemNode, ['node_modules/.bin/mqlab', ...args])).toBe(`mqlab ${thisRelease()}\n`);
 });
 
 test.skipIf(!hasJest)('the Jest example passes against the installed package', async ({ skip }) => {

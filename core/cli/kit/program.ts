@@ -23,7 +23,7 @@ export async function runProgram(commands: readonly Command[], usageErrors: read
       new Command('help').argument('[command]').description('Show help for a command').helpGroup('Learn:'),
     );
   for (const command of commands) program.addCommand(command);
-  withVersion(program);
+  withVersion(program, true);
   configure(program);
   endQuietly();
   try {

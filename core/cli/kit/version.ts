@@ -1,24 +1,24 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync } from 'node:fs';
 import { type Command, CommanderError, Option } from 'commander';
+import { manifestOf, releaseName } from './release.ts';
 
-/** Returns the package version, in a checkout or an installed package. */
-function packageVersion(): string {
-  for (let folder = import.meta.dirname; ; folder = dirname(folder)) {
-    const manifest = join(folder, 'package.json');
-    if (existsSync(manifest)) {
-      const { name, version } = JSON.parse(readFileSync(manifest, 'utf8')) as { name: string; version: string };
-      if (name === 'mqlab') return version;
-    }
-    if (folder === dirname(folder)) return 'unknown';
+/** Searches upwards for core's manifest, because the start image is not stored where this file is. */
+function release(): string {
+  for (let directory = new URL('./', import.meta.url); ; directory = new URL('../', directory)) {
+    if (existsSync(new URL('package.json', directory))) return releaseName(manifestOf(directory));
+    if (directory.href === new URL('../', directory).href) return 'unknown';
   }
 }
 
-/** Adds `--version`, which takes precedence over all other flags, as in Kafka's scripts. */
-export function withVersion(command: Command): Command {
-  command.addOption(new Option('--version', 'Print the version').hideHelp());
+/**
+ * Adds `--version`, which takes precedence over all other flags, as in Kafka's scripts.
+ *
+ * @param isListed Whether the help shows it. Every command accepts it, but only the program's help lists it.
+ */
+export function withVersion(command: Command, isListed = false): Command {
+  command.addOption(new Option('--version', 'Print the version and the commit').hideHelp(!isListed));
   return command.on('option:version', () => {
-    const text = `mqlab ${packageVersion()}`;
+    const text = `mqlab ${release()}`;
     process.stdout.write(`${text}\n`);
     throw new CommanderError(0, 'commander.version', text);
   });

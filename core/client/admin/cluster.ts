@@ -2,6 +2,7 @@ import { ApiVersions } from '../../protocol/messages/18-api-versions.ts';
 import { DescribeQuorum } from '../../protocol/messages/55-describe-quorum.ts';
 import { UpdateFeatures } from '../../protocol/messages/57-update-features.ts';
 import { UnregisterBroker } from '../../protocol/messages/64-unregister-broker.ts';
+import { SOFTWARE_VERSION } from '../../rpc/software-version.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
 
 /** A voter or observer of the KRaft quorum. */
@@ -71,7 +72,7 @@ export function describeFeatures(
   options: CallOptions & { readonly brokerId?: number },
 ): Promise<FeatureDescription> {
   const ask = async (): Promise<FeatureDescription> => {
-    const body = { clientSoftwareName: 'mqlab', clientSoftwareVersion: '0.1.0' };
+    const body = { clientSoftwareName: 'mqlab', clientSoftwareVersion: SOFTWARE_VERSION };
     const { brokerId } = options;
     const response = await (brokerId === undefined
       ? calls.atAny(ApiVersions, body)
