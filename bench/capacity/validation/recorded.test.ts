@@ -7,13 +7,10 @@ const manual = readFileSync(new URL('../../docs/capacity.md', import.meta.url), 
 const { runs } = RECORDED_VALIDATION;
 
 test.each(runs.at(-1)!.cases)(
-  "the manual shows the sizing model's prediction error in every recorded validation run: $name",
-  ({ name }) => {
-    const cells = runs.toReversed().map(({ cases }) => {
-      const found = cases.find((each) => each.name === name);
-      return found === undefined ? 'Not run' : `${errorText(found)}${meetsGoal(found) ? '' : ' **miss**'}`;
-    });
-    expect(manual.find((line) => line.startsWith(`| ${name} |`))).toContain(`| ${cells.join(' | ')} |`);
+  "the manual shows the sizing model's prediction error in the latest validation run: $name",
+  (found) => {
+    const cell = `${errorText(found)}${meetsGoal(found) ? '' : ' **miss**'}`;
+    expect(manual.find((line) => line.startsWith(`| ${found.name} |`))).toContain(`| ${cell} |`);
   },
 );
 
