@@ -49,7 +49,7 @@ describe.concurrent('mqlab check', { timeout: 180_000 }, () => {
     const read = (file: string) => readFileSync(join(cwd, file), 'utf8');
     expect(read('junit.xml')).toMatch(/tests="2" failures="1" errors="0" skipped="1"[\s\S]*<failure type="duplicated"/);
     expect(read('junit.xml')).not.toMatch(/<testsuites[^>]* skipped=/);
-    expect(read('out/check.md')).toContain('](check-duplicated.svg)');
+    expect(read('out/check.md')).toMatch(/^# FAIL: /);
     expect(read('out/check.html')).toContain('<svg');
     for (const file of ['junit.xml', 'out/check.md', 'out/check.html', 'out/check-duplicated.svg']) {
       expect(read(file)).toContain('&lt;b&gt;');

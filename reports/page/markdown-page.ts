@@ -72,7 +72,7 @@ function anchorOf(documentId: string, href: string): string | undefined {
  * Prepares an SVG file for inlining. The page's style sheet provides the dark colors. To stay legible on a narrow
  * screen, a chart shrinks to at most 80% and then scrolls.
  */
-function inlined(svg: string): string {
+export function inlined(svg: string): string {
   const width = Number(/ width="([\d.]+)"/.exec(svg)?.[1] ?? 0);
   return svg
     .replace(/<style>[\s\S]*?<\/style>/, '')

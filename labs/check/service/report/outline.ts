@@ -1,0 +1,178 @@
+/** What the report of a check says, and in which order: the verdict, the guarantees, what to fix, and the evidence. */
+import type { EffectResult, ServiceResult, TriedFault, Violation } from '../result.ts';
+import { counted } from '../rig/effect-source.ts';
+import { acceptanceLines, entriesToPaste, nextStep } from './acceptance.ts';
+import { backgroundOf } from './background.ts';
+import { type Block, type Field, folded, section, type Tone, withoutEmpty } from './blocks.ts';
+import {
+  effectColumns,
+  effectRows,
+  headline,
+  limitsLine,
+  retryLines,
+  scopeLine,
+  timeLine,
+  unjudgedLines,
+  violationLine,
+} from './wording.ts';
+
+const TONES: Readonly<Record<string, Tone>> = {
+  pass: 'good',
+  fail: 'bad',
+  inconclusive: 'warn',
+  warning: 'warn',
+  accepted: 'warn',
+};
+
+/** @param diagrams The SVG of each violation. */
+export function outlineOf(result: ServiceResult, diagrams: readonly string[]): Block[] {
+  const { verdict, violations, warnings, effects } = result;
+  const next = nextStep(result);
+  const unjudged = unjudgedLines(result);
+  return withoutEmpty([
+    { type: 'verdict', word: verdict.toUpperCase(), text: headline(result), tone: TONES[verdict]! },
+    { type: 'paragraph', text: scopeLine(result) ?? '' },
+    {
+      type: 'table',
+      columns: effectColumns(result),
+      // Without a fault, the table would claim a guarantee that nothing has tested.
+      items:
+        result.faults.tried + violations.length === 0
+          ? []
+          : effectRows(result).map((cells, at) => ({ cells, tone: toneOf(effects[at]!, result) })),
+    },
+    {
+      type: 'fields',
+      items: [...unjudged.filter(([status]) => status === 'Unaccounted'), ...acceptanceLines(result)],
+      tone: 'warn',
+    },
+    { type: 'fields', items: next === undefined ? [] : [['Next step', next]] },
+    ...violations.flatMap((each, at) => violationBlocks(result, each, diagrams[at]!)),
+    ...section(
+      'Warnings',
+      ...warnings.flatMap(({ kind, text, fix, replay }): Block[] => [
+        {
+          type: 'fields',
+          items: [
+            [kind, text],
+            ['Fix', fix],
+          ],
+          tone: 'warn',
+        },
+        ...replayBlocks(replay),
+      ]),
+    ),
+    ...section(
+      'Accept a known finding',
+      ...captioned(
+        'To report only new findings, add this to mqlab.yaml and fill in each reason:',
+        entriesToPaste(result),
+        'yaml',
+      ),
+    ),
+    ...section('Faults', ...faultBlocks(result)),
+    ...section('About this check', {
+      type: 'fields',
+      items: [...unjudged.filter(([status]) => status !== 'Unaccounted'), ...factsOf(result)],
+    }),
+  ]);
+}
+
+/** Only a pass shows that a guarantee held. One that was broken without a violation is an accepted finding. */
+function toneOf({ name, expected, observed }: EffectResult, { verdict, violations }: ServiceResult): Tone | undefined {
+  if (['exactly once', expected.replaceAll('-', ' ')].includes(observed))
+    return verdict === 'pass' ? 'good' : undefined;
+  const isViolated = violations.some(
+    ({ kind, effect, effects = [effect] }) => kind === 'stuck' || effects.includes(name),
+  );
+  return isViolated ? 'bad' : 'warn';
+}
+
+function violationBlocks(result: ServiceResult, violation: Violation, svg: string): Block[] {
+  const { story, log, cause, fix, replay, question } = violation;
+  return section(
+    result.violations.length > 1 ? violationLine(result, violation) : 'What happened',
+    {
+      type: 'fields',
+      items: [
+        ['Likely cause', cause],
+        ['Fix', fix],
+      ],
+      tone: 'bad',
+    },
+    { type: 'steps', items: story },
+    { type: 'diagram', svg },
+    ...captioned("The service's output at that time:", log.join('\n'), 'text'),
+    ...replayBlocks(replay),
+    ...backgroundOf(question),
+  );
+}
+
+function captioned(caption: string, text: string, language: string): Block[] {
+  return text === ''
+    ? []
+    : [
+        { type: 'paragraph', text: caption },
+        { type: 'code', text, language },
+      ];
+}
+
+/** Without `npx`, which would look for the name on the npm registry if the reader has not installed mqlab. */
+function replayBlocks(token: string | undefined): Block[] {
+  return token === undefined ? [] : captioned('To run this fault again:', `mqlab check --replay ${token}`, 'sh');
+}
+
+function faultBlocks({ runs, outOfReach, points, leftOut = [], shard }: ServiceResult): Block[] {
+  const having = (wanted: string): TriedFault[] => runs.filter(({ outcome }) => outcome === wanted);
+  const [passed, untried] = [having('pass'), having('untried')];
+  return [
+    triedTable(['fail', 'warning', 'accepted'].flatMap(having)),
+    folded(`Passed: ${counted(passed.length, 'fault')}`, triedTable(passed)),
+    folded(
+      untried.length === 0 ? 'Not tried' : `Not tried: ${counted(untried.length, 'fault')}`,
+      { type: 'list', items: outOfReach },
+      {
+        type: 'table',
+        columns: ['Fault', 'What happens', 'Reason'],
+        items: untried.map(({ fault, description, reason = 'The search ended before it.' }) => ({
+          cells: [{ code: fault }, description, reason],
+        })),
+      },
+    ),
+    folded(
+      `${shard === undefined ? 'Left out by the quick profile' : 'Left to the other shards'}: ${counted(leftOut.length, 'fault')}`,
+      { type: 'list', items: leftOut },
+    ),
+    folded('The request at each point', {
+      type: 'table',
+      columns: ['Point', 'Request'],
+      items: Object.entries(points).map((cells) => ({ cells: cells.map((code) => ({ code })) })),
+    }),
+  ];
+}
+
+function triedTable(runs: readonly TriedFault[]): Block {
+  return {
+    type: 'table',
+    columns: ['Fault', 'What happens', 'Seconds', 'Result'],
+    items: runs.map(({ fault, description, seconds, outcome }) => ({
+      cells: [{ code: fault }, description, String(seconds), outcome],
+      tone: TONES[outcome],
+    })),
+  };
+}
+
+function factsOf(result: ServiceResult): Field[] {
+  const { commands, client, discovered, effects, expect, ordered } = result;
+  const labeled = (label: string, texts: readonly string[]): Field[] => texts.map((text) => [label, text]);
+  return [
+    ['Limits', limitsLine(result)],
+    ...labeled('Retries', retryLines(result)),
+    ...labeled('Guarantee', effects.length === 0 ? [expect] : []),
+    ...labeled('Order', ordered ? ['Checked for each key'] : []),
+    ...commands.map((code): Field => ['Command', { code }]),
+    ...labeled('Client', client === null ? [] : [client]),
+    ...labeled('Found', discovered),
+    ['Time', timeLine(result)],
+  ];
+}
