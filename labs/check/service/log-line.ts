@@ -1,35 +1,100 @@
 /** Reads one line of a service's log, which may be plain text, JSON or logfmt. */
+import { type LogField, logFieldsOf } from './log-fields.ts';
 
-const QUOTED = String.raw`"(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.)*'?`;
-const field = (names: string): RegExp =>
-  new RegExp(String.raw`(?:["'](?:${names})["']\s*:\s*|(?:^|\s)(?:${names})=)(${QUOTED}|[^\s,{}[]+)`, 'gi');
-const LEVEL = field(String.raw`(?:log\.?)?level(?:name)?|severity|@l`);
-const MESSAGE = field('(?:short_|@)?message|msg|event|@mt?');
-const ERROR = field(String.raw`err|error(?:\.message)?|exception|exc_info|@x`);
+/** Loguru nests its fields in `record`, and Rust's tracing in `fields`. */
+const named = (names: string): RegExp => new RegExp(String.raw`^(?:record\.|fields\.)?(?:${names})$`, 'i');
+const LEVEL = named('(?:log[._]?)?level(?:[._]?name)?|severity|@l');
+const MESSAGE = named('(?:short_|@|formatted)?message|msg|event|@mt?');
+const ERROR =
+  /(?:^|\.)(?:err|error|exception|exc_info|thrown|throwable|cause|@x)(?:[._]?(?:message|msg|value|exc_value))?$/i;
+const ERROR_TYPE = /(?:^|\.)(?:err|error|exception|thrown|throwable|cause)\.(?:type|exc_type|name|class_?name)$/i;
+const STACK = /(?:^|[._])(?:stack(?:_?trace)?|traceback)$/i;
+/** Fields about the logger or the process, and credentials. The others may name the message. */
+const OMITTED =
+  /(?:^|[.@_])(?:(?:asc)?time(?:stamp)?|ts|v|version|pid|host(?:name)?|level|log|logger|thread|process|caller|source|file|function|line|module|elapsed|frames|exception|thrown|throwable|nanoseconds)(?:name)?(?:$|[._])|passw|secret|token|authorization|cookie|api.?key/i;
+const CONTEXT_CHARACTERS_MAX = 80;
+/** A longer message comes after its error. */
+const MESSAGE_CHARACTERS_MAX = 100;
+/** A line is shortened for the history, and again for a report. Its error is then near its start. */
+const REDUCED = /^(warn(ing)?|error|fatal|severe|critical) [a-z]/i;
+/** The numbers of pino and Bunyan. */
+const LEVEL_NAMES = new Map(
+  ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'].map((name, at) => [`${at + 1}0`, name]),
+);
 
-function valuesOf(line: string, pattern: RegExp): string[] {
-  return [...line.matchAll(pattern)].map(([, value]) =>
-    value!
-      .replace(/^(["'])(.*)\1$/s, '$2')
-      .replace(/\\(["'\\nrt])/g, (_, sign: string) => (/\w/.test(sign) ? ' ' : sign)),
+function valuesOf(fields: readonly LogField[], pattern: RegExp): string[] {
+  return fields.flatMap(([name, value]) =>
+    pattern.test(name) && !/^(|null|<?nil>?|None|true|false)$/.test(value) ? value : [],
   );
 }
 
-/** A long structured line is reduced to its level, message and error. Any other keeps its start and its end. */
+function levelOf(fields: readonly LogField[]): string | undefined {
+  const [level] = valuesOf(fields, LEVEL);
+  return LEVEL_NAMES.get(level ?? '') ?? level;
+}
+
+/** The line of a stack trace that names the error. That is the last `Caused by` in Java, and follows the frames in Python. */
+function causeIn(trace: string): string {
+  const cause =
+    [...trace.matchAll(/^Caused by: (.*)/gm)].at(-1)?.[1] ??
+    (trace.includes('Traceback (most') ? [...trace.matchAll(/^ .*\n(\S.*)/gm)].at(-1)?.[1] : undefined);
+  return cause ?? trace.split(/\n\s/)[0]!;
+}
+
+/** The root cause comes first, so that it survives a cut. */
+function errorsOf(fields: readonly LogField[]): string[] {
+  // A Go stack trace has only frames.
+  const traced = valuesOf(fields, STACK)
+    .map(causeIn)
+    .filter((text) => /^\S+(: |(Exception|Error)$)/.test(text));
+  const stated = valuesOf(fields, ERROR).map(causeIn).reverse();
+  return [...(traced.length > 0 ? traced : valuesOf(fields, ERROR_TYPE).slice(-1)), ...stated];
+}
+
+function cut(text: string, charactersMax: number, startShare: number): string {
+  if (text.length <= charactersMax) return text;
+  const start = Math.floor(charactersMax * startShare);
+  return `${text.slice(0, start)}…${text.slice(start + 1 - charactersMax)}`;
+}
+
+/**
+ * A long structured line is reduced to its level, message and error, and the other fields that fit. Any other long
+ * line keeps its start and its end.
+ */
 export function shortLogLine(line: string, charactersMax: number): string {
   if (line.length <= charactersMax) return line;
-  const isStructured = /^\s*(\{|[\w.@]+=)/.test(line) || valuesOf(line, LEVEL).length > 0;
-  const said = isStructured ? [...new Set([...valuesOf(line, MESSAGE), ...valuesOf(line, ERROR)])] : [];
-  const text = said.length === 0 ? line : [...valuesOf(line, LEVEL).slice(0, 1), said.join(': ')].join(' ');
-  if (text.length <= charactersMax) return text;
-  const start = Math.floor(charactersMax * (said.length === 0 ? 0.4 : 0.7));
-  return `${text.slice(0, start)}…${text.slice(start + 1 - charactersMax)}`;
+  const fields = logFieldsOf(line);
+  const level = levelOf(fields);
+  const isStructured = /^\s*(\{|[\w.@]+=)/.test(line) || level !== undefined;
+  const errors = errorsOf(fields);
+  const messages = valuesOf(fields, MESSAGE);
+  const parts = messages.join().length > MESSAGE_CHARACTERS_MAX ? [...errors, ...messages] : [...messages, ...errors];
+  const said = parts.filter((text, at) => !parts.slice(0, at).some((each) => each.includes(text)));
+  if (!isStructured || said.length === 0) return cut(line, charactersMax, REDUCED.test(line) ? 0.8 : 0.4);
+  const core = cut(`${level ?? ''} ${said.join(': ')}`.replace(/\s+/g, ' ').trim(), charactersMax, 0.8);
+  return contextOf(fields).reduce(
+    (text, pair) => (text.length + pair.length < charactersMax ? `${text} ${pair}` : text),
+    core,
+  );
+}
+
+function contextOf(fields: readonly LogField[]): string[] {
+  return fields
+    .filter(([name]) => ![LEVEL, MESSAGE, ERROR, ERROR_TYPE, STACK, OMITTED].some((each) => each.test(name)))
+    .filter(([, value]) => value.length <= CONTEXT_CHARACTERS_MAX && /^\S+$/.test(value))
+    .map(([name, value]) => `${name}=${value}`);
 }
 
 /** Whether the line has the level of an error, or names an exception. The word "error" alone is not enough. */
 export function isErrorLine(line: string): boolean {
   const level =
-    valuesOf(line, LEVEL)[0] ?? /\b(TRACE|DEBUG|INFO|WARN(ING)?|ERROR|FATAL|SEVERE|CRITICAL)\b/.exec(line)?.[0];
-  // 50 and 60 are the numbers of pino and Bunyan.
-  return level === undefined ? /(Exception|Error): /.test(line) : /^(error|fatal|severe|critical|[56]0)$/i.test(level);
+    levelOf(logFieldsOf(line)) ?? /\b(TRACE|DEBUG|INFO|WARN(ING)?|ERROR|FATAL|SEVERE|CRITICAL)\b/.exec(line)?.[0];
+  return level === undefined ? /(Exception|Error): /.test(line) : /^(error|fatal|severe|critical)$/i.test(level);
+}
+
+/** What a line says, without the names of its fields and without values such as a trace id. */
+export function gistOf(line: string): string {
+  const fields = logFieldsOf(line);
+  const [level, messages] = [levelOf(fields), valuesOf(fields, MESSAGE)];
+  return level === undefined || messages.length === 0 ? line : [level, ...messages, ...errorsOf(fields)].join(' ');
 }

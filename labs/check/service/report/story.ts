@@ -1,7 +1,6 @@
 /** Tells the steps of a history that concern one message. Every sentence stands for an observed event. */
 
 import { kafkaStepOf } from '../brokers/kafka/wording.ts';
-import { groupBy } from '../group-by.ts';
 import { blockerOf } from '../judge/blocker.ts';
 import { isAnonymous, isRejected } from '../judge/failed-calls.ts';
 import { focused } from '../judge/focus.ts';
@@ -18,6 +17,7 @@ import {
 import type { Sighting } from '../judge/sightings.ts';
 import { shortLogLine } from '../log-line.ts';
 import type { StoryLine } from '../result.ts';
+import { excerptOf } from './log-excerpt.ts';
 import { outcomeOf } from './outcome.ts';
 
 const KAFKA = 'Kafka';
@@ -31,9 +31,7 @@ const SUSPECTS_MAX = 3;
 const ANONYMOUS_MAX = 3;
 /** These are shown beyond that limit, because an update of a shared row can be the duplicate. */
 const DECISIVE = /(^|; )(COMMIT|INSERT|UPDATE|DELETE|MERGE)\b/i;
-const LOG_LINES_MAX = 8;
 const LOG_CHARACTERS_MAX = 240;
-const NOTABLE = /error|exception|fail|fatal|panic|warn|drop|skip|giv(e|ing) up|exhaust|crash|timeout|timed out/i;
 
 interface LateResponse
   extends Pick<Event, 'process' | 'atMs'>,
@@ -62,27 +60,10 @@ export function storyOf(sighting: Sighting, _run?: unknown): StoryLine[] {
   ];
 }
 
-/** The service's output from the moment of the fault: the first lines, and later ones about the message or an error. */
+/** An excerpt of the service's output from the moment of the fault. */
 export function logOf({ history, id }: Sighting): string[] {
   const sufferer = eventsOf(history, 'fault').find(({ process }) => process !== KAFKA)?.process;
-  const all = eventsOf(history, 'log').filter(({ line }) => line.trim() !== '');
-  const isRelevant = ({ process, line }: (typeof all)[number], at: number): boolean =>
-    line.includes(id) ||
-    (process === (sufferer ?? process) && (at < LOG_LINES_MAX / 2 || (NOTABLE.test(line) && !/^\s+at /.test(line))));
-  // Repeated attempts differ only in their numbers.
-  const distinct = [
-    ...groupBy(all.filter(isRelevant), ({ line }) => `${line.includes(id)} ${line.replace(/\d+/g, '')}`).values(),
-  ].map(([first]) => first!);
-  const chosen = new Set(
-    [...distinct.filter(({ line }) => line.includes(id)).slice(-LOG_LINES_MAX / 2), ...distinct].slice(
-      0,
-      LOG_LINES_MAX + LOG_LINES_MAX / 2,
-    ),
-  );
-  return distinct
-    .filter((each) => chosen.has(each))
-    .slice(0, LOG_LINES_MAX + 2)
-    .map(({ line }) => line);
+  return excerptOf(eventsOf(history, 'log'), id, sufferer);
 }
 
 export function cutLogLine(line: string): string {
