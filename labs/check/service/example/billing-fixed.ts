@@ -1,6 +1,7 @@
 /**
- * The service of `billing.ts`, fixed. It waits for each charge and commits afterward. On any error it exits, and the
- * next instance gets the order again. The idempotency key makes that safe.
+ * The service of `billing.ts`, fixed. It waits for each charge and commits afterward. If a call fails it exits, and the
+ * next instance gets the order again. The idempotency key makes that safe. A record that is not an order is logged and
+ * skipped, because it would fail again after every restart.
  */
 import { Consumer, realPorts } from '@mqlab/core';
 
@@ -15,8 +16,12 @@ consumer.subscribe(['orders']);
 
 for (;;) {
   const records = await consumer.poll(200);
-  for (const { value } of records) {
-    const { id } = JSON.parse(String(value)) as { id: string };
+  for (const { value, partition, offset } of records) {
+    const id = orderIdOf(String(value));
+    if (id === undefined) {
+      console.error(`Skipped the invalid record at offset ${offset} of orders-${partition}`);
+      continue;
+    }
     // On Node.js 20, the first call of a process hangs if the server closes the connection at once.
     const signal = AbortSignal.timeout(7000);
     const request = { method: 'POST', headers: { 'Idempotency-Key': id }, body: String(value), signal };
@@ -24,4 +29,13 @@ for (;;) {
     if (!response.ok) throw new Error(`Charging ${id} failed with HTTP ${response.status}`);
   }
   if (records.length > 0) await consumer.commitSync();
+}
+
+function orderIdOf(json: string): string | undefined {
+  try {
+    const { id } = JSON.parse(json) as { id?: unknown };
+    return typeof id === 'string' ? id : undefined;
+  } catch {
+    return undefined;
+  }
 }
