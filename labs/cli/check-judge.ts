@@ -2,6 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { acceptanceLines } from '../check/service/report/acceptance.ts';
 import { field, hanging, violationLines } from '../check/service/report/summary.ts';
 import { parseHistory } from '../check/service/saved/format.ts';
 import { type Judgment, judgeAgain } from '../check/service/saved/judge-again.ts';
@@ -26,13 +27,15 @@ function judgmentOf(file: string): Judgment {
 
 function linesOf(judgment: Judgment): string[] {
   const { verdict, service, violations, warnings, reason } = judgment;
+  const accepted = acceptanceLines(judgment).map(([label, text]) => hanging(`${label}  `, text));
   const remark = reason ?? (verdict === 'fail' ? '--strict does not allow its warnings.' : '');
   const headline = hanging(
     `${verdict.toUpperCase()}  `,
-    `The saved runs of ${service} show no violation. ${remark}`.trim(),
+    `The saved runs of ${service} show no ${accepted.length > 0 ? 'new ' : ''}violation. ${remark}`.trim(),
   );
   const blocks = [
     ...(violations.length > 0 ? violations.map((each) => violationLines(judgment, each)) : [[headline]]),
+    ...(accepted.length > 0 ? [accepted] : []),
     ...warnings.map(({ kind, text, fix }) => [field('Warning', `${kind}: ${text}`), field('', fix)]),
   ];
   return blocks.flatMap((block, at) => (at === 0 ? block : ['', ...block]));

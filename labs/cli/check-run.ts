@@ -5,6 +5,7 @@ import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import { checkAndCollect } from '../check/service/check-service.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
@@ -72,7 +73,11 @@ async function check(options: ServiceCheck, output: Output, name: string): Promi
   const writeJunit = junit === undefined ? undefined : outputFile(junit, 'junit');
   const progress = new Progress();
   let nextLineAtMs = 0;
-  const onProgress: ServiceCheck['onProgress'] = ({ tried, total, text, secondsLeft }) => {
+  const onProgress: ServiceCheck['onProgress'] = ({ tried, total, text, secondsLeft, finding }) => {
+    if (finding !== undefined) {
+      progress.clear();
+      return note(`check after ${Math.round(process.uptime())} s: ${visibleName(finding.text)}`);
+    }
     if (!process.stderr.isTTY && performance.now() < nextLineAtMs) return;
     nextLineAtMs = performance.now() + PIPE_INTERVAL_MS;
     const left =
@@ -94,7 +99,10 @@ async function check(options: ServiceCheck, output: Output, name: string): Promi
     say(`History ${shown.replace(/\.html$/, '-history.json')} (--judge gives the verdict again, without the service)`);
   }
   writeJunit?.(junitOf(result));
-  writeReportFiles(out, reportFiles(result, name).set(historyPath, historyText(collector.saved(result.reason))));
+  writeReportFiles(
+    out,
+    reportFiles(result, name).set(historyPath, historyText(collector.saved(result.reason, result.accepted))),
+  );
   return result;
 }
 

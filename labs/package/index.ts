@@ -10,7 +10,9 @@ export { type ConsumerCheck, type ConsumerVerdict, checkConsumer } from '../chec
 export type { FaultPoints, HandledRecord } from '../check/consumer/handler.ts';
 export { checkService } from '../check/service/check-service.ts';
 export type {
+  AcceptEntry,
   CheckProgress,
+  EarlyFinding,
   Guarantee,
   ServiceCheck,
   ServiceOptions,

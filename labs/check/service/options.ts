@@ -33,6 +33,15 @@ export interface StubOptions {
   readonly delay?: number;
 }
 
+/** A topic that the service expects to exist. */
+export interface TopicOptions {
+  readonly name: string;
+  /** Default: 1. */
+  readonly partitions?: number;
+  /** Topic configs, such as `{ 'cleanup.policy': 'compact' }`. */
+  readonly configs?: Readonly<Record<string, string>>;
+}
+
 /** A known finding that does not fail the check. */
 export interface AcceptEntry {
   readonly kind: ViolationKind | Warning['kind'];
@@ -62,6 +71,8 @@ export interface ServiceCheck {
   readonly topic?: string;
   /** The number of partitions of `topic`. Default: 2. */
   readonly partitions?: number;
+  /** Topics that are created before the service starts. A string is `NAME` or `NAME:PARTITIONS`. */
+  readonly topics?: readonly (string | TopicOptions)[];
   /** The message, with `{id}` in place of its id. Default: `{"id":"{id}"}`. */
   readonly message?: string;
   /** The headers of each message. `{id}` is replaced here too, and `{uuid}` by one UUID per message. */
@@ -93,6 +104,8 @@ export interface ServiceCheck {
 
   /** Databases and downstream services: the name of a variable, and `HOST:PORT` or a URL. */
   readonly dependencies?: Readonly<Record<string, string>>;
+  /** By dependency, a port of localhost on which its proxy also listens, for a service with a hard-coded address. */
+  readonly dependencyPorts?: Readonly<Record<string, number>>;
   /** SQLite databases that the service writes to. */
   readonly sqlite?: string | readonly string[];
   /** By dependency, the address at which mqlab reads it, for example with a read-only user. */
@@ -163,7 +176,17 @@ export interface ServiceCheck {
   readonly onProgress?: (progress: CheckProgress) => void;
 }
 
+/** What a run has shown, before it is confirmed. Only the result is a verdict. */
+export interface EarlyFinding {
+  readonly kind: ViolationKind;
+  readonly text: string;
+  /** Takes back the earlier finding of this kind. */
+  readonly isWithdrawn: boolean;
+}
+
 export interface CheckProgress {
+  /** Present in the one call that reports it. */
+  readonly finding?: EarlyFinding;
   readonly tried: number;
   /** 0 until the faults are known. */
   readonly total: number;

@@ -22,10 +22,11 @@ export async function soak(
     const ms = leftMs / Math.ceil(leftMs / SOAK_ROUND_MS);
     const endMs = CLOCK.now() + leftMs;
     const { faults } = result;
-    const onProgress = ({ tried, total, text }: CheckProgress): void =>
+    const onProgress = ({ tried, total, text, finding }: CheckProgress): void =>
       settings.onProgress?.({
         tried: faults.tried + tried,
         total: faults.total + total,
+        ...(finding && { finding }),
         text: `soak: ${text}`,
         secondsLeft: Math.max(0, Math.round((endMs - CLOCK.now()) / 1000)),
       });
@@ -51,6 +52,7 @@ function merged(a: ServiceResult, b: ServiceResult): ServiceResult {
     verdict: b.verdict,
     reason: b.reason,
     violations: b.violations,
+    accepted: (a.accepted ?? []).map((each, at) => (b.accepted?.[at]?.status === 'occurred' ? b.accepted[at] : each)),
     warnings: distinct([...a.warnings, ...b.warnings], ({ text }) => text),
     effects: distinct([...a.effects, ...weaker], ({ name }) => name),
     unjudged: distinct([...a.unjudged!, ...b.unjudged!], ({ name }) => name),

@@ -59,6 +59,8 @@ export const SCALED_BACKLOG_MS = 5000;
 export const LARGE_MESSAGE_MS_MAX = 1.5;
 /** A backlog does not outlast a longer `max.poll.interval.ms`. */
 export const POLL_INTERVAL_MS_MAX = 30_000;
+/** In the quick profile, errors and a plan last this long. That outlasts Spring's retries and an automatic commit. */
+export const QUICK_FAULT_MS = 7000;
 export const SOAK_ROUND_MS = 300_000;
 
 /** How long the lasting faults are. A hang outlasts a timeout of 10 s or 30 s. A short `--outage` shortens them all. */
@@ -96,3 +98,4 @@ export const TIMED_WORK_MS_MIN = 400;
 export const RUN_MS = 500;
 /** The time for the repeats of one violation. */
 export const REPEATS_MS = 45_000;
+export const QUICK_REPEATS_MS = 15_000;

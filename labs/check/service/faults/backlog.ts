@@ -46,6 +46,17 @@ async function drain(scene: Scene, size: number, msMax: number): Promise<number 
   return (await awaitEffects(rig, scene.batch, msMax)) === null ? null : rig.now() - beganMs;
 }
 
+/** A small batch is dominated by fixed delays, so a larger one measures the handler. Returns its size. */
+export async function measurePace(scene: Scene): Promise<number> {
+  const { profile } = scene;
+  const pilot = Math.min(PILOT_SIZE_MAX, Math.max(SMALLEST, Math.round(REACTION_MS / messageMsOf(profile))));
+  const pilotMs = await drain(scene, pilot, 3 * pilot * messageMsOf(profile) + 1000);
+  // The time until the first effect is paid once, not for each message.
+  const fixedMs = Math.min(profile.workMs, pilotMs ?? 0) * (pilot > 2 * SMALLEST ? 0.5 : 0);
+  profile.messageMs = pilotMs === null ? messageMsOf(profile) : Math.max(1, (pilotMs - fixedMs) / pilot);
+  return pilot;
+}
+
 export function giveBacklog(scene: Scene, size: number): void {
   const { feed, profile } = scene;
   const { lanes } = feed.source;
@@ -65,16 +76,11 @@ export const backlog: FaultPlugin = {
     const { rig, profile } = scene;
     if (rig.http !== undefined) rig.http.peak = 0;
     if (profile.messageMs !== null) return giveBacklog(scene, scene.size);
-    // A small batch is dominated by fixed delays, so a larger one measures the handler first.
-    const pilot = Math.min(PILOT_SIZE_MAX, Math.max(SMALLEST, Math.round(REACTION_MS / messageMsOf(profile))));
-    const pilotMs = await drain(scene, pilot, 3 * pilot * messageMsOf(profile) + 1000);
-    // The time until the first effect is paid once, not for each message.
-    const fixedMs = Math.min(profile.workMs, pilotMs ?? 0) * (pilot > 2 * SMALLEST ? 0.5 : 0);
-    profile.messageMs = pilotMs === null ? messageMsOf(profile) : Math.max(1, (pilotMs - fixedMs) / pilot);
+    const pilot = await measurePace(scene);
     // On a busy machine the pilot can overestimate the handler. A backlog that drains too soon is given again, larger.
     for (let size = pilot; sizeOf(scene) > GROWTH_MIN * size; ) {
       size = sizeOf(scene);
-      const soonMs = size === LARGE ? 0 : size * (size === FULL ? LARGE_MESSAGE_MS_MAX : 0.8 * profile.messageMs);
+      const soonMs = size === LARGE ? 0 : size * (size === FULL ? LARGE_MESSAGE_MS_MAX : 0.8 * messageMsOf(profile));
       const ms = await drain(scene, size, soonMs);
       if (ms === null) return;
       profile.messageMs = Math.max(1, ms / size);

@@ -1,6 +1,6 @@
 /** A service needs no timeout to pass: in the end the connection closes, as it does after TCP keepalives. */
 import { eventsOf } from '../judge/history.ts';
-import { lastingMsOf } from '../timing.ts';
+import { lastingMsOf, QUICK_FAULT_MS } from '../timing.ts';
 import { stageOf } from './conditions/stage.ts';
 import { firstCalls } from './outage.ts';
 import type { FaultPlugin } from './plugin.ts';
@@ -13,14 +13,15 @@ export const hang: FaultPlugin = {
   smallerSizes: () => [],
 
   inject: (moment) => async () => {
-    const { rig, call, feed } = moment;
+    const { rig, call, feed, profile } = moment;
     const { history } = rig.conversation;
     const since = history.length;
     const { hang: shortMs, longHang: longMs } = lastingMsOf(rig.settings);
     const hasGivenUp = (): boolean => eventsOf(history, 'fault').some(({ label }) => label === 'gives up');
     stageOf(moment).note(call, 'delayed', `There was no response to ${requestName(moment)}.`);
     await withTraffic(moment, async () => {
-      await hold(moment, hasGivenUp, shortMs);
+      await hold(moment, hasGivenUp, Math.min(shortMs, profile.isQuick ? QUICK_FAULT_MS : Infinity));
+      if (profile.isQuick) return;
       // A thread that is not blocked by the call may stop waiting for it.
       const isConcurrent = feed.source.isLog && eventsOf(history.slice(since), 'request').some(({ ids }) => ids[0]);
       if (isConcurrent) await hold(moment, hasGivenUp, longMs - shortMs);

@@ -3,7 +3,7 @@ import { groupBy } from '../group-by.ts';
 import { eventsOf, type History } from '../judge/history.ts';
 import type { Call } from '../rig/conversation.ts';
 import { isHeld } from '../rig/readings.ts';
-import { lastingMsOf, REACTION_MS } from '../timing.ts';
+import { lastingMsOf, QUICK_FAULT_MS, REACTION_MS } from '../timing.ts';
 import { CLOSED, errorsOf, type Failure, failing, type Selector } from './conditions/calls.ts';
 import { together, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
@@ -103,8 +103,9 @@ interface Budget {
   readonly deadlineMs: number;
 }
 
-function budgetOf({ rig }: Moment): Budget {
-  return { since: rig.conversation.history.length, deadlineMs: rig.now() + lastingMsOf(rig.settings).errors };
+function budgetOf({ rig, profile }: Moment): Budget {
+  const ms = Math.min(lastingMsOf(rig.settings).errors, profile.isQuick ? QUICK_FAULT_MS : Infinity);
+  return { since: rig.conversation.history.length, deadlineMs: rig.now() + ms };
 }
 
 async function awaitDecision(moment: Moment, budget: Budget): Promise<void> {

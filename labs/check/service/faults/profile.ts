@@ -1,6 +1,6 @@
 /** What the search knows about the service's behavior. Faults choose their points and their waits from it. */
 import type { Suspicion } from '../judge/suspicions.ts';
-import type { Warning } from '../result.ts';
+import type { ViolationKind, Warning } from '../result.ts';
 import type { Call } from '../rig/conversation.ts';
 import type { Rig } from '../rig/rig.ts';
 import type { Feed } from '../sources/feed.ts';
@@ -49,6 +49,10 @@ export interface Profile {
   readonly notes: string[];
   /** Why a search without a violation is inconclusive, whatever faults it tries. */
   gap?: string;
+  /** The search tries only the quick profile, by choice or because it has found a duplicate. */
+  isQuick?: boolean;
+  /** The kinds of violation that it has found, and now overlooks in order to find a worse one. */
+  overlooked?: readonly ViolationKind[];
   /** The scenario that is replayed comes from a search without crashes. */
   isGraceful?: boolean | undefined;
   /** With `--send`: how many messages were awaited at the broker, their longest delay, and whether records lack ids. */

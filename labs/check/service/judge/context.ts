@@ -1,4 +1,5 @@
 /** What a history records besides the traffic: the scenario, the service's habits, and how long mqlab waited. */
+import type { Acceptance } from './accepted.ts';
 
 export interface ScenarioEvent {
   readonly type: 'scenario';
@@ -20,6 +21,8 @@ export interface ScenarioEvent {
 }
 
 export interface Promises {
+  /** What these cover is not a violation. */
+  readonly accepted?: readonly Acceptance[];
   readonly ordered?: boolean | undefined;
   readonly minConcurrency?: number | undefined;
   /** No fault was injected, so even `at-most-once` allows no loss. */

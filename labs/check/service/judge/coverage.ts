@@ -9,6 +9,8 @@ export interface Outcome {
   readonly isImpossible?: boolean;
 }
 
+type Shown = Finding & { readonly isAccepted?: boolean };
+
 export interface Coverage {
   readonly tried: number;
   readonly total: number;
@@ -35,7 +37,7 @@ export function coverageOf(outcomes: readonly Outcome[]): Coverage {
  */
 export function guaranteesOf(
   effects: readonly Pick<EffectReading, 'name' | 'guarantee' | 'perMessage'>[],
-  violations: readonly Finding[],
+  violations: readonly Shown[],
   deviations: readonly Finding[],
 ): EffectResult[] {
   return effects.map(({ name, guarantee: expected, perMessage }) => {
@@ -57,7 +59,8 @@ export function guaranteesOf(
   });
 }
 
-function violationText({ kind, ids, actual, expected, isAnonymous }: Finding): string {
+function violationText({ kind, ids, actual, expected, isAnonymous, isAccepted }: Shown): string {
+  if (isAccepted) return `${kind} (accepted)`;
   if (isAnonymous && ids.length > 1) return `${kind}: ${actual} in place of ${expected}`;
   return actual ? `${kind}: ${actual} for ${ids[0]}` : `${kind}: ${ids[0]}`;
 }

@@ -80,14 +80,26 @@ export function isDeniedFallback({ kind, findings, history }: Sighting): boolean
   return denied && findings.every(({ ids, isAnonymous }) => isAnonymous || ids.every((id) => rejected.has(id)));
 }
 
+/** The warning that a sighting is, unless the check is strict about its fault. */
+export function toleratedAs(sighting: Sighting): Warning['kind'] | undefined {
+  const [warning, ...kinds] = TOLERATED[scenarioOf(sighting.history).fault.kinds[0]!] ?? [];
+  const isListed = kinds.some((kind) => kind === sighting.kind || (kind === 'absence' && isAbsence(sighting)));
+  return isListed || isDeniedFallback(sighting) ? warning : undefined;
+}
+
+export function toleratesStall(faultKind: string): boolean {
+  return TOLERATED[faultKind]?.includes('stuck') === true;
+}
+
+/** Whether a worse violation may be behind one of this kind, so that the search continues after it. */
+export function isMinor(kind: ViolationKind): boolean {
+  return kind === 'duplicated' || kind === 'reordered';
+}
+
 /** Splits the sightings of one run. Whatever accompanies a tolerated consequence is part of it, except a loss. */
 export function weigh(sightings: readonly Sighting[]): { failures: Sighting[]; warning: Sighting | undefined } {
-  const isTolerated = (sighting: Sighting): boolean => {
-    const { fault, isStrict } = scenarioOf(sighting.history);
-    const [, ...kinds] = TOLERATED[fault.kinds[0]!] ?? [];
-    const isListed = kinds.some((kind) => kind === sighting.kind || (kind === 'absence' && isAbsence(sighting)));
-    return !isStrict && (isListed || isDeniedFallback(sighting));
-  };
+  const isTolerated = (each: Sighting): boolean =>
+    !scenarioOf(each.history).isStrict && toleratedAs(each) !== undefined;
   const warning = sightings.find(isTolerated);
   const failures = sightings.filter((each) => warning === undefined || (each.kind === 'lost' && !isTolerated(each)));
   return { failures, warning };

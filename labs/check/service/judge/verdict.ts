@@ -9,6 +9,7 @@
 
 import type { ViolationKind } from '../result.ts';
 import { MISSING } from '../stores/effect.ts';
+import { isAccepted } from './accepted.ts';
 import type { Promises } from './context.ts';
 import { type EffectReading, eventsOf, finalReadOf, type History, type MessageState } from './history.ts';
 import { type JudgedMessage, progressOf, unfinishedOf } from './progress.ts';
@@ -39,6 +40,21 @@ type ByIdReading = Exclude<EffectReading, { kind: 'total' }>;
 
 /** Returns the violations, most severe first. */
 export function violationsOf(history: History, promises: Promises = {}): Finding[] {
+  return findingsOf(history, promises).filter((each) => !isAccepted(each, promises.accepted));
+}
+
+/** Returns what would be a violation if it were not accepted. */
+export function acceptedFindingsOf(history: History, promises: Promises): Finding[] {
+  const { accepted = [] } = promises;
+  return accepted.length === 0 ? [] : findingsOf(history, promises).filter((each) => isAccepted(each, accepted));
+}
+
+/** Sorts the most severe first. */
+export function bySeverity(a: Pick<Finding, 'kind'>, b: Pick<Finding, 'kind'>): number {
+  return KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind);
+}
+
+function findingsOf(history: History, promises: Promises): Finding[] {
   const findings = [
     ...deviationsOf(history, promises).filter(
       (each) => isForbidden(each, history) || (promises.isBaseline && each.kind === 'lost'),
@@ -55,9 +71,7 @@ export function violationsOf(history: History, promises: Promises = {}): Finding
       }),
   ];
   const withdrawn = eventsOf(history, 'withdrawn').flatMap(({ effects }) => effects);
-  return findings
-    .filter(({ effect }) => effect === null || !withdrawn.includes(effect))
-    .toSorted((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));
+  return findings.filter(({ effect }) => effect === null || !withdrawn.includes(effect)).toSorted(bySeverity);
 }
 
 /** Every difference from exactly once, including those that the effect's guarantee allows. */

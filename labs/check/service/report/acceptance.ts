@@ -6,7 +6,7 @@ import type { ServiceResult, Violation } from '../result.ts';
 
 type Subject = Omit<AcceptEntry, 'reason'>;
 
-export function acceptanceLines({ accepted = [] }: ServiceResult): [label: string, text: string][] {
+export function acceptanceLines({ accepted = [] }: Pick<ServiceResult, 'accepted'>): [label: string, text: string][] {
   return accepted.map(({ kind, effect, reason, status }) => {
     const name = effect === undefined ? kind : `${kind} in ${effect}`;
     if (status === 'occurred') return ['Accepted', `${name}: ${reason}`];
@@ -22,7 +22,7 @@ export function nextStep({ violations }: ServiceResult): string | undefined {
   const flags = effectsOf(duplicate).map((name) => `--expect ${shellWord(`${name}=at-least-once`)}`);
   const worst = { lost: 'loss', stuck: 'stall' }[violations[0]!.kind as string];
   const fix = worst === undefined ? 'Fix the duplicate.' : `Fix the ${worst} first, and then the duplicate.`;
-  return `${fix} If duplicates are harmless by design, declare that instead: ${flags.join(' ')}`;
+  return `${fix} If duplicates are harmless by design, declare that with ${flags.join(' ')}. Then check again.`;
 }
 
 /** The YAML that accepts every finding of the result, once the reasons are filled in. */

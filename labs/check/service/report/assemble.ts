@@ -4,12 +4,16 @@ import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { POLL_RECORDS } from '../faults/backlog.ts';
 import { FALLBACK } from '../faults/fallback.ts';
 import { retiresGracefully } from '../faults/instances.ts';
-import { pluginOf } from '../faults/list.ts';
+import { FAULTS, pluginOf } from '../faults/list.ts';
 import { messageMsOf } from '../faults/profile.ts';
+import { covers, isAccepted, type Subject } from '../judge/accepted.ts';
 import { coverageOf, guaranteesOf } from '../judge/coverage.ts';
-import type { ServiceResult, Violation, Warning } from '../result.ts';
+import { bySeverity, type Finding } from '../judge/verdict.ts';
+import type { AcceptEntry } from '../options.ts';
+import type { AcceptResult, ServiceResult, Violation, Warning } from '../result.ts';
 import { nameOf, perMessageOf } from '../rig/effect-source.ts';
 import { guaranteeOf } from '../rig/expectations.ts';
+import { judgedNames } from '../search/accounting.ts';
 import type { Confirmed } from '../search/confirm.ts';
 import { type Fault, faultName } from '../search/fault.ts';
 import type { FaultSearch } from '../search/search.ts';
@@ -26,11 +30,15 @@ export function resultOf(
   const { settings } = rig;
   const mask = (text: string): string => rig.mask(text);
   const client = clientOf(rig.conversation.traits.clientNames, rig.framework);
+  const excused = [...examiner.excused.values()];
+  const isNew = (subject: Subject): boolean => !isAccepted(subject, settings.accept);
   const violationOf = ({ run, sighting, reproduced, attempts }: Confirmed): Violation => {
     const isFaultless = !sighting.history.some(({ type }) => type === 'fault');
     const lastLines = (rig.latest?.output ?? []).filter((line) => line.trim() !== '').slice(-5);
+    const findings = [...sighting.findings, ...excused.filter((each) => each.kind === sighting.kind && isNew(each))];
     return {
       ...explained(sighting, client?.name, mask),
+      effects: [...new Set(findings.flatMap(({ effect }) => effect ?? []))],
       reproduced,
       attempts,
       replay: tokenFor({ ...run.fault, ...(retiresGracefully(search) && { isGraceful: true }) }),
@@ -38,7 +46,9 @@ export function resultOf(
       ...(isFaultless && { log: lastLines.map((line) => cutLogLine(mask(line))) }),
     };
   };
-  const confirmed = [...search.found.values()].sort((a, b) => b.reproduced - a.reproduced);
+  const confirmed = [...search.found.values()].sort(
+    (a, b) => bySeverity(a.sighting, b.sighting) || b.reproduced - a.reproduced,
+  );
   const violations = confirmed.map(violationOf);
   const warned = examiner.warned.map(
     (each): Warning => ({ ...warningOf(each.sighting, client?.name), replay: violationOf(each).replay }),
@@ -79,14 +89,23 @@ export function resultOf(
           : [each.ids.find((id) => id === sighting.id) ?? each.ids[0]!],
     })),
   );
-  const failsOnWarning = settings.strict === true && profile.warnings.length > 0;
+  const failsOnWarning = settings.strict === true && profile.warnings.some(isNew);
+  const warnings = [...profile.warnings, ...warned];
   return {
     verdict:
       violations.length > 0 ? 'fail' : interruption === null ? (failsOnWarning ? 'fail' : 'pass') : 'inconclusive',
     violations,
-    warnings: [...profile.warnings, ...warned].map((each) => ({ ...each, text: mask(each.text) })),
+    warnings: warnings.filter(isNew).map((each) => ({ ...each, text: mask(each.text) })),
+    accepted: acceptResultsOf(search, [...excused, ...warnings]),
+    profile: settings.isQuick ? 'quick' : 'default',
+    ...(settings.part && { shard: `${settings.part.index}/${settings.part.count}` }),
+    leftOut: search.leftOut.map(faultName),
     deadLetters: feed.sent.filter(({ deadLetter }) => deadLetter !== undefined).length,
-    effects: guaranteesOf(effects, broken, [...examiner.deviations.values()]).map((each) => ({
+    effects: guaranteesOf(
+      effects,
+      [...broken, ...excused.map((each) => ({ ...each, isAccepted: !isNew(each) }))],
+      [...examiner.deviations.values()],
+    ).map((each) => ({
       ...each,
       observed: mask(each.observed),
     })),
@@ -123,16 +142,35 @@ export function resultOf(
         protocol === 'kafka' || label === '' ? [] : [[service ? `${service}/${point}` : point, mask(label)]],
       ),
     ),
-    outOfReach: [...search.outOfReach, ...smallBacklog].map(mask),
+    outOfReach: [...search.outOfReach, ...smallBacklog, ...excused.flatMap(maskedLossOf)].map(mask),
     time: { startup: secondsOf(startup), faults: secondsOf(inFaults), other: secondsOf(totalMs - startup - inFaults) },
     starts: rig.starts,
   };
 }
 
+function acceptResultsOf({ rig, leftOut, found, interruption }: FaultSearch, seen: readonly Subject[]): AcceptResult[] {
+  const { accept = [], replay, faults } = rig.settings;
+  const hasAllFaults =
+    leftOut.length === 0 && replay === undefined && faults.selected.length === Object.keys(FAULTS).length;
+  const isComplete = hasAllFaults && found.size === 0 && interruption === null;
+  const effects = judgedNames(rig);
+  const statusOf = (entry: AcceptEntry): AcceptResult['status'] => {
+    if (seen.some((each) => covers(entry, each))) return 'occurred';
+    if (entry.effect !== undefined && effects.length > 0 && !effects.includes(entry.effect)) return 'no-such-effect';
+    return isComplete ? 'gone' : 'not-seen';
+  };
+  return accept.map((entry) => ({ ...entry, reason: rig.mask(entry.reason), status: statusOf(entry) }));
+}
+
+function maskedLossOf({ kind, effect, isAnonymous }: Finding): string[] {
+  if (kind !== 'duplicated' || !isAnonymous) return [];
+  return [`A loss only in ${effect}, under a fault that also duplicates there. In a sum, the two cancel out.`];
+}
+
 function descriptionOf({ kind, variant, plan }: Fault): string {
   const { description } = pluginOf(kind);
   if (plan !== undefined)
-    return `${description} This plan: ${[...new Set(plan.steps.map((each) => each.kind))].join(', ')}.`;
+    return `${plan.instances > 1 ? description : 'Faults overlap while one instance gets steady traffic.'} This plan: ${[...new Set(plan.steps.map((each) => each.kind))].join(', ')}.`;
   if (variant !== FALLBACK) return description;
   return `One message's call keeps failing, and the write that puts it aside ${kind === 'denied' ? 'is denied' : 'fails too'}.`;
 }

@@ -1,7 +1,7 @@
 /** The part of a violation or a warning that follows from its history alone. */
 import { pluginOf } from '../faults/list.ts';
 import { scenarioOf } from '../judge/history.ts';
-import { isAmbiguous, isDeniedFallback, type Sighting, warningKindOf } from '../judge/sightings.ts';
+import { isAmbiguous, isDeniedFallback, type Sighting, toleratedAs, warningKindOf } from '../judge/sightings.ts';
 import type { Violation, Warning } from '../result.ts';
 import { diagnosisOf } from './diagnosis.ts';
 import { cutLogLine, logOf, storyOf } from './story.ts';
@@ -17,14 +17,19 @@ export function explained(
   client: string | undefined,
   mask = (text: string): string => text,
 ): Explained {
+  const diagnosis = diagnosisOf(sighting, client);
+  const fault = scenarioOf(sighting.history).fault.name;
+  const warning = fault === 'none' && diagnosis.causeId === 'offset-reset' ? 'offset-reset' : toleratedAs(sighting);
   return {
     kind: sighting.kind,
     ids: [sighting.id, ...sighting.ids.filter((id) => id !== sighting.id)].slice(0, IDS_MAX),
     ...(isAmbiguous(sighting) && { isAmbiguous: true }),
-    fault: scenarioOf(sighting.history).fault.name,
+    fault,
     story: storyOf(sighting).map((line) => ({ ...line, text: mask(line.text), label: mask(line.label) })),
     effect: sighting.finding.effect,
-    ...diagnosisOf(sighting, client),
+    effects: sighting.findings.flatMap(({ effect }) => effect ?? []),
+    ...(warning && { warning }),
+    ...diagnosis,
     log: logOf(sighting).map((line) => cutLogLine(mask(line))),
   };
 }

@@ -1,7 +1,8 @@
 /** The result as JUnit XML, with one test case per fault. */
 import { escapeXml } from '@mqlab/reports/escape.ts';
 import type { ServiceResult, TriedFault, Violation } from '../result.ts';
-import { completed, limitsLine, unjudgedLines, violationLine } from './wording.ts';
+import { acceptanceLines } from './acceptance.ts';
+import { completed, limitsLine, scopeLine, unjudgedLines, violationLine } from './wording.ts';
 
 export function junitOf(given: ServiceResult): string {
   const result = completed(given);
@@ -14,12 +15,15 @@ export function junitOf(given: ServiceResult): string {
   const errors = verdict === 'inconclusive' ? [testCase('search', 0, `<error message="${escapeXml(reason!)}"/>`)] : [];
   const bodyOf = ({ outcome, reason: why }: TriedFault): string => {
     if (outcome === 'untried') return why === undefined ? '<skipped/>' : `<skipped message="${escapeXml(why)}"/>`;
-    return outcome === 'fail' ? '<failure message="The same cause as that of another failure"/>' : '';
+    if (outcome === 'accepted') return '<system-out>It shows an accepted finding.</system-out>';
+    return outcome === 'fail' ? '<failure message="It shows a violation that another test case describes"/>' : '';
   };
   const repeats = others.filter(({ outcome }) => outcome === 'fail');
   const notes = [
     ...result.commands,
+    ...[scopeLine(result) ?? []].flat(),
     limitsLine(result),
+    ...acceptanceLines(result).map((line) => line.join(': ')),
     ...unjudgedLines(result).map((line) => line.join(': ')),
     ...result.warnings.map(({ kind, text, fix }) => `Warning (${kind}): ${text} ${fix}`),
   ];

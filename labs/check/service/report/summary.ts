@@ -4,6 +4,7 @@ import { visibleName, widthOf } from '@mqlab/core/cli/kit/visible.ts';
 import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
 import { groupBy } from '../group-by.ts';
 import type { ServiceResult, Violation } from '../result.ts';
+import { acceptanceLines, entriesToPaste, nextStep } from './acceptance.ts';
 import {
   completed,
   effectColumns,
@@ -12,6 +13,7 @@ import {
   headline,
   limitsLine,
   retryLines,
+  scopeLine,
   timeLine,
   unjudgedLines,
   violationLine,
@@ -33,14 +35,18 @@ export function summaryLines(given: ServiceResult, report: string): string[] {
   const tried = kinds.map(([kind, { length }]) => (length === 1 ? kind : `${kind} (${length})`)).join(', ');
   const points = Object.entries(result.points).map(([point, label]) => hanging(`  ${point.padEnd(17)} `, label));
   const isFail = violations.length > 0;
+  const scope = scopeLine(result);
   const blocks = [
     ...(isFail
       ? violations.map((each) => violationLines(result, each))
       : [[hanging(`${verdict.toUpperCase()}  `, headline(result))]]),
+    isFail || scope === undefined ? [] : [hanging('', scope)],
     tableLines(result),
+    acceptanceLines(result).map(([label, text]) => hanging(label.padEnd(STATUS_WIDTH), text)),
     retryLines(result).map((text) => hanging('', text)),
     unjudgedLines(result).map(([status, text]) => hanging(status.padEnd(STATUS_WIDTH), text)),
     warnings.flatMap(({ kind, text, fix }) => [field('Warning', `${kind}: ${text}`), field('', fix)]),
+    nextLines(result),
     isFail || tried === '' ? [] : ['Tried', hanging('  ', tried)],
     isFail || points.length === 0 ? [] : ['Requests', ...points],
     isFail || outOfReach.length === 0 ? [] : ['Not tried', ...outOfReach.map((text) => hanging('  - ', text))],
@@ -77,6 +83,21 @@ export function violationLines(
     hanging('Fix           ', fix),
     `Study         ${guideUrl(violation)} (after npx mqlab report serve)`,
     ...(replay === undefined ? [] : [`Replay        npx mqlab check --replay ${replay}`]),
+  ];
+}
+
+function nextLines(result: ServiceResult): string[] {
+  const [step, entries] = [nextStep(result), entriesToPaste(result)];
+  const offer =
+    result.verdict === 'fail'
+      ? 'To fail only on new findings, add this to mqlab.yaml, with a reason for each entry:'
+      : 'Warnings change the exit code only with --strict. To accept them, add this to mqlab.yaml, with a reason for each entry:';
+  return [
+    ...(step === undefined ? [] : [field('Next', step)]),
+    // Without indentation, it can be pasted as it is.
+    ...(entries === ''
+      ? []
+      : [field(step === undefined ? 'Next' : '', offer), '', ...entries.split('\n').map(visibleName)]),
   ];
 }
 

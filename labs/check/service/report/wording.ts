@@ -36,35 +36,43 @@ export function violationLine(
 
 export function headline(given: ServiceResult): string {
   const result = completed(given);
-  const { service, expect, ordered, faults, violations } = result;
+  const { service, faults, violations } = result;
   if (violations[0] !== undefined) return violationLine(result, violations[0]);
   if (result.verdict === 'inconclusive')
     return `No violation in ${faults.tried} of ${faults.total} faults. ${result.reason}`;
-  const { warnings } = result;
-  if (result.verdict === 'fail')
-    return `${service} has ${counted(warnings.length, 'warning')} (${[...new Set(warnings.map(({ kind }) => kind))].join(', ')}), which --strict does not allow`;
+  if (result.verdict === 'fail') return `${service} has ${warningsText(result)}, which --strict does not allow`;
+  return passLine(result);
+}
+
+function passLine(result: ServiceResult): string {
+  const { service, expect, ordered, faults, warnings, runs, profile, shard } = result;
+  if (shard !== undefined && faults.tried === 0) return `Shard ${shard} has no fault that applies to ${service}`;
   const promised = new Set(result.effects.map(({ expected }) => expected));
-  const how =
+  const kept =
     promised.size > 1
       ? 'kept the guarantee of each effect'
       : `processed each message ${([...promised][0] ?? expect).replaceAll('-', ' ')}`;
-  // The guarantee did not hold under a fault that gave a warning.
-  const warned = result.runs.filter(({ outcome }) => outcome === 'warning').map(({ kind }) => kind);
+  const accepted = (result.accepted ?? []).filter(({ status }) => status === 'occurred').length;
   const ignored = (result.unjudged ?? []).filter(({ reason }) => reason === IGNORED).length;
   const besides = [
+    ...(accepted === 0 ? [] : [counted(accepted, 'accepted finding')]),
     ...(ignored === 0 ? [] : [counted(ignored, 'ignored write')]),
-    ...(warnings.length === 0 ? [] : [counted(warnings.length, 'warning')]),
+    ...(warnings.length === 0 ? [] : [warningsText(result)]),
   ];
-  const passed = faults.tried - warned.length;
+  // The guarantee did not hold under a fault that gave a warning.
+  const passed = faults.tried - runs.filter(({ outcome }) => outcome === 'warning').length;
   return [
-    `${service} ${how}${ordered ? ' and in order' : ''} under ${counted(passed, 'fault')}`,
-    passed < faults.total ? ` of ${faults.total}` : '',
+    `${service} ${accepted > 0 ? 'had no new violation' : `${kept}${ordered ? ' and in order' : ''}`}`,
+    ` under ${passed < faults.total ? `${passed} of ` : ''}${counted(faults.total, 'fault')}`,
+    shard === undefined ? '' : ` in shard ${shard}`,
+    profile === 'quick' ? ' in the quick profile' : '',
     result.deadLetters === 0 ? '' : `, except for ${counted(result.deadLetters, 'dead letter')}`,
     besides.length === 0 ? '' : `, with ${besides.join(' and ')}`,
-    warned.length === 0
-      ? ''
-      : `. It failed under ${[...new Set(warned)].join(' and ')}. Warnings fail the check only with --strict`,
   ].join('');
+}
+
+function warningsText({ warnings }: ServiceResult): string {
+  return `${counted(warnings.length, 'warning')} (${[...new Set(warnings.map(({ kind }) => kind))].join(', ')})`;
 }
 
 /** What the quick profile or a shard left out. */
@@ -74,8 +82,8 @@ export function scopeLine({ profile, shard, leftOut = [], runs }: ServiceResult)
   if (profile !== 'quick') return undefined;
   const tried = new Set(runs.flatMap(({ kind, outcome }) => (outcome === 'untried' ? [] : kind)));
   const kinds = [...new Set(leftOut.map((name) => name.split('@')[0]!))].filter((kind) => !tried.has(kind));
-  const whole = kinds.length === 0 ? '' : `, including every ${kinds.join(', ')}`;
-  return `The quick profile shortened the lasting faults, and left out ${counted(leftOut.length, 'fault')}${whole}. Run the default profile before a merge.`;
+  const whole = kinds.length === 0 ? '' : ` These kinds had no run of their own: ${kinds.join(', ')}.`;
+  return `The quick profile shortened the lasting faults, and left out ${counted(leftOut.length, 'fault')}.${whole} Run the default profile before a merge.`;
 }
 
 /** What a verdict rests on, in one line. */

@@ -3,10 +3,12 @@
  *
  * Invariants: its size does not grow with the number of searches, and it holds only masked text.
  */
+
+import { isAccepted } from '../judge/accepted.ts';
 import { eventsOf, type History, type MessageState, type ReadEvent, scenarioOf } from '../judge/history.ts';
-import { sightingsIn } from '../judge/sightings.ts';
+import { sightingsIn, toleratedAs } from '../judge/sightings.ts';
 import { clientOf } from '../report/clients.ts';
-import type { Warning } from '../result.ts';
+import type { AcceptResult, Warning } from '../result.ts';
 import type { FaultSearch } from '../search/search.ts';
 import { type SavedHistory, type SavedRun, SCHEMA } from './format.ts';
 
@@ -34,11 +36,15 @@ export class HistoryCollector {
       client: client && mask(client.name),
       isStrict: rig.settings.strict === true,
     };
-    const added = masked(profile.warnings, mask).filter(
-      ({ text }) => !this.#warnings.some((each) => each.text === text),
-    );
+    const isNew = (kind: string): boolean => !isAccepted({ kind }, rig.settings.accept);
+    const added = masked(
+      profile.warnings.filter(({ kind }) => isNew(kind)),
+      mask,
+    ).filter(({ text }) => !this.#warnings.some((each) => each.text === text));
     this.#warnings = [...this.#warnings, ...added].slice(0, WARNINGS_MAX);
-    const warned = examiner.warned.map((each) => [scenarioOf(each.sighting.history).fault.name, each] as const);
+    const warned = examiner.warned
+      .filter(({ sighting }) => isNew(toleratedAs(sighting)!))
+      .map((each) => [scenarioOf(each.sighting.history).fault.name, each] as const);
     for (const [key, { sighting, reproduced, attempts }] of [...examiner.found, ...warned]) {
       const { kind, isLasting, history } = sighting;
       this.#shown.set(key, {
@@ -60,9 +66,16 @@ export class HistoryCollector {
   }
 
   /** @param gap The `reason` of the result. */
-  saved(gap: string | null): SavedHistory {
+  saved(gap: string | null, accepted: readonly AcceptResult[] = []): SavedHistory {
     const runs = [...this.#shown.values(), ...this.#others.map(({ events }) => ({ events }))];
-    return { schema: SCHEMA, ...this.#head, gap, warnings: this.#warnings, runs };
+    return {
+      schema: SCHEMA,
+      ...this.#head,
+      gap,
+      warnings: this.#warnings,
+      ...(accepted.length > 0 && { accepted }),
+      runs,
+    };
   }
 }
 

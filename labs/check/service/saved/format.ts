@@ -1,7 +1,7 @@
 /** The history file that is saved beside a report. `labs/docs/check-history.md` describes it. */
 import * as v from 'valibot';
 import type { History } from '../judge/history.ts';
-import { CheckSetupError, type Violation, type Warning } from '../result.ts';
+import { type AcceptResult, CheckSetupError, type Violation, type Warning } from '../result.ts';
 
 const FAMILY = 'mqlab.check-history/';
 export const SCHEMA = `${FAMILY}1`;
@@ -22,6 +22,8 @@ export interface SavedHistory {
   readonly gap: string | null;
   /** Those that no single run shows. */
   readonly warnings: readonly Warning[];
+  /** For display. Each run records what was accepted in it. */
+  readonly accepted?: readonly AcceptResult[];
   readonly runs: readonly SavedRun[];
 }
 
@@ -48,6 +50,7 @@ const FILE = v.looseObject({
   client: v.nullable(v.string()),
   gap: v.nullable(v.string()),
   warnings: v.array(v.looseObject({ kind: v.string(), text: v.string(), fix: v.string() })),
+  accepted: v.optional(v.array(v.looseObject({ kind: v.string(), reason: v.string(), status: v.string() }))),
   runs: v.array(v.looseObject({ repeats: v.optional(REPEATS), events: EVENTS })),
 });
 

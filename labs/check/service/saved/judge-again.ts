@@ -1,15 +1,16 @@
 /** Judges a saved history, with the functions that judge a live check. */
 import { groupBy } from '../group-by.ts';
 import { mustRepeat, sightingsIn, weigh } from '../judge/sightings.ts';
+import { bySeverity } from '../judge/verdict.ts';
 import { type Explained, explained, warningOf } from '../report/explain.ts';
 import type { ServiceResult, Violation } from '../result.ts';
 import type { SavedHistory } from './format.ts';
 
-export interface Judgment extends Pick<ServiceResult, 'verdict' | 'service' | 'warnings' | 'reason'> {
+export interface Judgment extends Pick<ServiceResult, 'verdict' | 'service' | 'warnings' | 'reason' | 'accepted'> {
   readonly violations: readonly (Explained & Pick<Violation, 'reproduced' | 'attempts'>)[];
 }
 
-export function judgeAgain({ service, client, isStrict, gap, warnings, runs }: SavedHistory): Judgment {
+export function judgeAgain({ service, client, isStrict, gap, warnings, accepted, runs }: SavedHistory): Judgment {
   const weighed = runs.map(({ events, repeats }) => ({ repeats, ...weigh(sightingsIn(events)) }));
   const proven = weighed.flatMap(({ failures, repeats }) =>
     failures
@@ -24,12 +25,12 @@ export function judgeAgain({ service, client, isStrict, gap, warnings, runs }: S
       const { reproduced = 0, attempts = 0, isLasting = false } = repeats ?? {};
       return { ...explained({ ...sighting, isLasting }, client ?? undefined), reproduced, attempts };
     })
-    .sort((a, b) => b.reproduced - a.reproduced);
+    .sort((a, b) => bySeverity(a, b) || b.reproduced - a.reproduced);
   const warned = weighed.flatMap(({ warning, repeats }) =>
     warning !== undefined && warning.kind === (repeats ?? warning).kind ? warningOf(warning, client ?? undefined) : [],
   );
   const reason = violations.length > 0 ? null : (gap ?? (runs.length === 0 ? 'The history has no run.' : null));
   const isFail = violations.length > 0 || (isStrict && warnings.length > 0);
   const verdict = reason !== null ? 'inconclusive' : isFail ? 'fail' : 'pass';
-  return { verdict, service, violations, warnings: [...warnings, ...warned], reason };
+  return { verdict, service, violations, warnings: [...warnings, ...warned], reason, ...(accepted && { accepted }) };
 }

@@ -6,6 +6,7 @@
 
 import { isChangelog } from '../brokers/kafka/bodies.ts';
 import { FULL_SIZE, isWork, type Search } from '../faults/profile.ts';
+import { isAccepted } from '../judge/accepted.ts';
 import { routineOf, worksAfterCommit } from '../judge/holding.ts';
 import { CheckSetupError } from '../result.ts';
 import type { Call, Interceptor } from '../rig/conversation.ts';
@@ -89,7 +90,8 @@ export async function baseline(search: Search): Promise<Run> {
   rig.deadLetters.isBaseline = false;
   checkOldRequests(search);
 
-  if (skipped !== null && settings.strict && skippedRun?.sightings.length) return skippedRun;
+  const isStrict = settings.strict && !isAccepted({ kind: 'offset-reset' }, settings.accept);
+  if (skipped !== null && isStrict && skippedRun?.sightings.length) return skippedRun;
   if (skipped !== null) noteOffsetReset(search);
   profile.isBlocked = settled.stuck.length > 0;
   const result = runOf(search, batch, settled);

@@ -12,6 +12,7 @@ import type { Search } from '../faults/profile.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import type { Instance } from '../rig/instance.ts';
 import { BYPASS_INTERVAL_MS, STEP_MS } from '../timing.ts';
+import { hardCodedHint } from './explain-setup.ts';
 
 /** DNS, HTTP, HTTPS, OTLP, Datadog, Zipkin and Jaeger. */
 const NOT_DATABASES = [53, 80, 443, 4317, 4318, 8126, 9411, 14250, 14268];
@@ -80,7 +81,7 @@ export class Bypasses {
       profile.warnings.push({
         kind: 'bypass',
         text: `${service} reaches ${what}, so no fault was injected there.`,
-        fix: `${fix} To accept it, add --ignore ${shellWord(address)}`,
+        fix: `${fix}${hardCodedHint(address, name)} To accept it, add --ignore ${shellWord(address)}`,
       });
       // `--faults=-dependency-error` also accepts the bypass of a declared dependency.
       const isWaived = faults.named.length === 0 && !faults.selected.includes('dependency-error');

@@ -4,7 +4,7 @@ import { SECOND_FAULTS } from '../faults/pair.ts';
 import { isWork, type Search } from '../faults/profile.ts';
 import type { Promises, ScenarioEvent } from '../judge/context.ts';
 import type { Event, History } from '../judge/history.ts';
-import { type Sighting, sightingsIn } from '../judge/sightings.ts';
+import { type Sighting, sightingsIn, toleratesStall, warningKindOf } from '../judge/sightings.ts';
 import { nameOf } from '../rig/effect-source.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
@@ -32,11 +32,29 @@ export function promisesOf({ settings: { ordered, minConcurrency, sequence } }: 
   return { ordered, minConcurrency, isSequence: sequence !== undefined };
 }
 
-export function isStrictAbout({ kind }: Fault, { settings: { strict, replay, faults } }: Rig): boolean {
+export function isStrictAbout({ kind }: Fault, { settings: { strict, replay, faults, accept } }: Rig): boolean {
+  if (accept?.some((entry) => entry.kind === warningKindOf(kind))) return false;
   return strict === true || replay !== undefined || faults.named.includes(kind);
 }
 
-export function scenarioFor({ rig, feed, profile }: Search, fault: Fault): Event & ScenarioEvent {
+/** A stall without a fault cannot be accepted, because no fault could be judged. One that is a warning stays one. */
+function acceptedUnder(fault: Fault, { rig, profile }: Search): Pick<Promises, 'accepted'> {
+  const keepsStalls = fault.kind === 'none' || toleratesStall(fault.kind);
+  const accepted = [
+    ...(rig.settings.accept ?? []).flatMap(({ reason, ...entry }) =>
+      entry.kind === 'stuck' && keepsStalls ? [] : entry,
+    ),
+    ...(profile.overlooked ?? []).map((kind) => ({ kind })),
+  ];
+  return accepted.length === 0 ? {} : { accepted };
+}
+
+export function promisesUnder(fault: Fault, search: Search): Promises {
+  return { ...promisesOf(search.rig), ...acceptedUnder(fault, search) };
+}
+
+export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent {
+  const { rig, feed, profile } = search;
   const { traits } = rig.conversation;
   const work = profile.points.filter(isWork);
   const produces = work.filter(({ channel }) => channel === 'Produce');
@@ -46,7 +64,7 @@ export function scenarioFor({ rig, feed, profile }: Search, fault: Fault): Event
     process: 'mqlab',
     atMs: rig.now(),
     isStrict: isStrictAbout(fault, rig),
-    promises: { ...promisesOf(rig), isBaseline: fault.kind === 'none' },
+    promises: { ...promisesUnder(fault, search), isBaseline: fault.kind === 'none' },
     setup: {
       services: rig.settings.services.length,
       hasEffectsCommand: rig.settings.effects !== undefined,

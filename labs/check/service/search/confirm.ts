@@ -5,7 +5,7 @@ import { pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, TIMED } from '../faults/plugin.ts';
 import type { Search } from '../faults/profile.ts';
 import { eventsOf, finalReadOf, type History } from '../judge/history.ts';
-import { isAbsence, mustRepeat, type Sighting, sightingsIn } from '../judge/sightings.ts';
+import { isAbsence, isMinor, mustRepeat, type Sighting, sightingsIn } from '../judge/sightings.ts';
 import type { ViolationKind } from '../result.ts';
 import { readEffects } from '../rig/readings.ts';
 import { READ_INTERVAL_MS_MAX, REPEATS_MS } from '../timing.ts';
@@ -86,7 +86,7 @@ export async function confirm(
       }
       if (reproduced === ATTEMPTS || (reproduced > 0 && at === sizes.length - 1)) break;
     }
-    if (isLasting && search.rig.settings.all) await restart();
+    if (isLasting && (search.rig.settings.all || isMinor(kind))) await restart();
   } finally {
     Object.assign(profile, { lossGraceMs, waitsForHeld });
   }

@@ -7,24 +7,29 @@ import { durationOf } from '../faults/random/plan.ts';
 import { COMMIT_APIS } from '../rig/conversation.ts';
 import { ACKNOWLEDGED } from '../sources/source.ts';
 import type { Fault } from './fault.ts';
-import { DEFAULT_SEED, randomFaults } from './plans.ts';
+import { type Listed, picksOf } from './order.ts';
+import { DEFAULT_SEED, quickPlanOf, randomFaults } from './plans.ts';
 
 /** The longest plans have outages of over a minute, which outlast a session timeout. */
 const SOAK_STRETCHES = [1, 2, 4, 1, 7];
 const SEED_MAX = 1e6;
 
 export interface Enumeration {
+  /** Those of a default check. */
   readonly faults: readonly Fault[];
+  /** Those of the quick profile. All but its plan are also among `faults`. */
+  readonly quick: readonly Fault[];
   readonly outOfReach: readonly string[];
 }
 
 export function enumerate(search: Search): Enumeration {
   const { services, faults: chosen } = search.rig.settings;
   const byService = services.map(({ name }) => ({ service: name, points: pointsOf(search, name) }));
-  const all: { fault: Fault; rank: number }[] = byService.flatMap(({ service, points }) =>
+  const all: (Listed & { rank: number })[] = byService.flatMap(({ service, points }) =>
     Object.entries(FAULTS).flatMap(([kind, plugin]) =>
       plugin.points(points).map(({ point, isAtEnd, variant, phase = plugin.phase }: Spot) => ({
         fault: { kind, point, ...(isAtEnd && { isAtEnd }), ...(variant && { variant }), ...(service && { service }) },
+        phase,
         // A `leave` takes over the two instances that the `join` before it leaves behind.
         rank: 2 * PHASES.indexOf(phase) + Number(point === TRAFFIC),
       })),
@@ -32,7 +37,9 @@ export function enumerate(search: Search): Enumeration {
   );
   for (const { service, points } of byService) {
     const rank = 2 * PHASES.indexOf('waiting') + 1;
-    all.push(...randomFaults(points, service, DEFAULT_SEED).map((fault) => ({ fault, rank })));
+    all.push(
+      ...randomFaults(points, service, DEFAULT_SEED).map((fault) => ({ fault, rank, phase: 'waiting' as const })),
+    );
   }
   const kinds = [...new Set(all.map(({ fault }) => fault.kind))];
   const unselected = kinds.filter((kind) => !chosen.selected.includes(kind));
@@ -42,11 +49,14 @@ export function enumerate(search: Search): Enumeration {
       return reason ? [[kind, reason] as const] : [];
     }),
   );
+  const listed = all.filter(({ fault }) => chosen.selected.includes(fault.kind) && !leftOut.has(fault.kind));
+  const picks = picksOf(listed);
+  const rest = listed.toSorted((a, b) => a.rank - b.rank).flatMap(({ fault }) => (picks.includes(fault) ? [] : fault));
+  const hasPlan = chosen.selected.includes('random') && chosen.named.length === 0;
+  const plans = hasPlan ? byService.flatMap(({ service, points }) => quickPlanOf(points, service)) : [];
   return {
-    faults: all
-      .filter(({ fault }) => chosen.selected.includes(fault.kind) && !leftOut.has(fault.kind))
-      .sort((a, b) => a.rank - b.rank)
-      .map(({ fault }) => fault),
+    faults: [...picks, ...rest],
+    quick: [...picks, ...plans, ...rest.filter(({ kind }) => search.profile.isQuick && chosen.named.includes(kind))],
     outOfReach: [
       ...[...leftOut].map(([kind, reason]) => `${kind}: ${reason}`),
       ...(unselected.length === 0

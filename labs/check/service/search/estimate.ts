@@ -3,13 +3,14 @@
 import { pluginOf } from '../faults/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { durationOf } from '../faults/random/plan.ts';
-import { HEARTBEAT_WAIT_MS, lastingMsOf, RUN_MS, TIMER_MS } from '../timing.ts';
+import { HEARTBEAT_WAIT_MS, lastingMsOf, QUICK_FAULT_MS, RUN_MS, TIMER_MS } from '../timing.ts';
 import type { Fault } from './fault.ts';
 
 export function secondsLeftOf(faults: readonly Fault[], { rig, profile }: Search): number {
   const msOf = ({ kind, point, plan }: Fault): number => {
     if (plan !== undefined) return durationOf(plan) + 2 * rig.startMs + 2 * profile.workMs;
-    if (['lasting-error', 'hang', 'latency'].includes(kind)) return lastingMsOf(rig.settings).hang + 2 * profile.workMs;
+    if (['lasting-error', 'hang', 'latency'].includes(kind))
+      return (profile.isQuick ? QUICK_FAULT_MS : lastingMsOf(rig.settings).hang) + 2 * profile.workMs;
     const { phase, beforeTimer } = pluginOf(kind);
     const awaitsCommit = point.startsWith('OffsetCommit') && !profile.commitsPromptly && beforeTimer === undefined;
     const isOnTimer = kind === 'hold-then-kill' || awaitsCommit;

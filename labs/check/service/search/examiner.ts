@@ -2,18 +2,21 @@
 
 import { pluginOf } from '../faults/list.ts';
 import type { Search } from '../faults/profile.ts';
+import { isAccepted } from '../judge/accepted.ts';
 import type { FinalWait } from '../judge/context.ts';
-import { type Event, eventsOf, finalReadOf, type History } from '../judge/history.ts';
-import { causeIn, isAbsence, mustRepeat, sightingsIn, weigh } from '../judge/sightings.ts';
-import { deviationsOf, type Finding } from '../judge/verdict.ts';
+import { type Event, eventsOf, finalReadOf, type History, scenarioOf } from '../judge/history.ts';
+import { causeIn, isAbsence, isMinor, mustRepeat, sightingsIn, toleratedAs, weigh } from '../judge/sightings.ts';
+import { acceptedFindingsOf, deviationsOf, type Finding } from '../judge/verdict.ts';
 import { outcomeOfWait } from '../judge/waiting.ts';
+import type { EarlyFinding } from '../options.ts';
 import type { Warning } from '../result.ts';
 import { counted } from '../rig/effect-source.ts';
 import type { Message } from '../rig/messages.ts';
 import { isMissing, type Readings, readEffects } from '../rig/readings.ts';
-import { READ_INTERVAL_MS_MAX, REPEATS_MS } from '../timing.ts';
+import { QUICK_REPEATS_MS, READ_INTERVAL_MS_MAX, REPEATS_MS } from '../timing.ts';
 import { judgedNames } from './accounting.ts';
-import { promisesOf } from './case.ts';
+import { Announcer } from './announcer.ts';
+import { promisesOf, promisesUnder } from './case.ts';
 import { awaitLateEffects, type Confirmed, confirm, readAgain } from './confirm.ts';
 import { isDoubtful, refute, withdraw } from './doubts.ts';
 import { type Fault, faultName } from './fault.ts';
@@ -25,6 +28,8 @@ import { shrink } from './shrink.ts';
 /** The events and message states in `Examiner.histories`. */
 const KEPT_ENTRIES_MAX = 50_000;
 
+type Report = (text: string, finding?: EarlyFinding) => void;
+
 export class Examiner {
   /** Of the latest runs that were examined. */
   readonly histories: History[] = [];
@@ -33,7 +38,9 @@ export class Examiner {
   /** The runs whose violations are only warnings. */
   readonly warned: Confirmed[] = [];
   /** By the name of a fault, if it did not pass. */
-  readonly outcomes = new Map<string, 'fail' | 'warning'>();
+  readonly outcomes = new Map<string, 'fail' | 'warning' | 'accepted'>();
+  /** One example of each kind and effect that was accepted, or overlooked after its kind had been found. */
+  readonly excused = new Map<string, Finding>();
   /** One example of each way in which an effect differed from exactly once. */
   readonly deviations = new Map<string, Finding>();
   /** Messages before this position in `feed.sent` have been examined. */
@@ -41,12 +48,14 @@ export class Examiner {
   /** How long the final reads waited for messages that were held. */
   lateMs = 0;
   readonly #search: Search;
-  readonly #report: (text: string) => void;
+  readonly #report: Report;
+  readonly #announcer: Announcer;
   /** The messages that were missing when their run ended. */
   readonly #pending = new Map<Message, Run>();
   #previous: Run | undefined;
 
-  constructor(search: Search, report: (text: string) => void) {
+  constructor(search: Search, report: Report) {
+    this.#announcer = new Announcer((finding) => report(`${finding.kind}: examining`, finding));
     this.#search = search;
     this.#report = report;
   }
@@ -77,7 +86,10 @@ export class Examiner {
         this.#pending.set(message, result);
     }
     const looksLost = ({ sightings }: Run): boolean => weigh(sightings).failures.slice(0, 1).some(isAbsence);
-    const run = looksLost(result) ? await awaitLateEffects(this.#search, result) : result;
+    this.#announcer.announce(weigh(result.sightings).failures);
+    // The late effect of an accepted loss would look like a duplicate in the sums of the next run.
+    const mayCountLate = rig.totals.effects.length > 0 && excusedIn(result).some(({ kind }) => kind === 'lost');
+    const run = looksLost(result) || mayCountLate ? await awaitLateEffects(this.#search, result) : result;
     if (looksLost(result) && !looksLost(run)) {
       profile.lossGraceMs = Math.max(profile.lossGraceMs, 0.5 * profile.stuckMs);
       if (run.sightings.length === 0) await startOver(this.#search);
@@ -94,14 +106,22 @@ export class Examiner {
     const { readings, wait, missing } = await this.#awaitPending();
     const run = this.#pending.get(missing[0]!) ?? this.#previous;
     const own = missing.filter((each) => this.#pending.get(each) === run);
+    const others = missing
+      .filter((each) => !own.includes(each))
+      .map((each) => [each, this.#pending.get(each)!] as const);
     this.#pending.clear();
     const messages = [...new Set([...feed.sent.slice(this.since), ...own])];
     const read = readOf(rig, messages, readings, { ...wait, ids: idsOf(own) });
     // This read also covers runs with faults, even if it follows the baseline.
-    const scenario = { ...eventsOf(run.history, 'scenario').at(-1)!, promises: promisesOf(rig) };
+    const scenario = { ...eventsOf(run.history, 'scenario').at(-1)!, promises: promisesUnder(run.fault, this.#search) };
     const history = [...run.history.filter(({ type }) => type !== 'concurrency'), read, scenario];
     const settled = withReads(this.#search, { ...run.settled, readings }, [read]);
-    return this.#pursueAll({ ...run, history, settled, sightings: sightingsIn(history) }, undefined);
+    const last = { ...run, history, settled, sightings: sightingsIn(history) };
+    if (await this.#pursueAll(last, undefined)) return true;
+    if (others.length === 0 || excusedIn(last).every(({ kind }) => kind === 'duplicated')) return false;
+    // What another run lacks may not be accepted.
+    for (const [message, its] of others) this.#pending.set(message, its);
+    return this.finalRead();
   }
 
   /** Drops what needed a repeat and got none. Returns the faults after which that was a stall. */
@@ -149,19 +169,46 @@ export class Examiner {
     const search = this.#search;
     const { failures, warning } = weigh(run.sightings);
     const later: Event[] = [];
+    const isDisturbed = this.#noteExcused(run);
+    this.#announcer.announce(failures);
     for (const sighting of failures) {
       const isInDoubt = isDoubtful(search, sighting);
       if (isInDoubt && (await refute(search, run.fault, sighting))) continue;
-      if (await this.#pursue({ run, sighting, reproduced: 0, attempts: 0 }, previous, later)) return true;
-      if (!search.rig.settings.all && !isInDoubt && this.found.size > 0) break;
+      if (await this.#pursue({ run, sighting, reproduced: 0, attempts: 0 }, previous, later)) {
+        if (!isMinor(sighting.kind) || search.rig.settings.replay !== undefined) return true;
+        search.profile.overlooked = [...(search.profile.overlooked ?? []), sighting.kind];
+      }
+      if (!search.rig.settings.all && !isInDoubt && this.found.has(sighting.kind)) break;
     }
+    this.#announcer.withdrawExcept([...this.found.values()].map(({ sighting }) => sighting.kind));
     if (warning !== undefined) {
       this.warned.push({ run, sighting: warning, reproduced: 0, attempts: 0 });
-      if (!this.outcomes.has(faultName(run.fault))) this.outcomes.set(faultName(run.fault), 'warning');
+      const isKnown = isAccepted({ kind: toleratedAs(warning)! }, search.rig.settings.accept);
+      if (!this.outcomes.has(faultName(run.fault)))
+        this.outcomes.set(faultName(run.fault), isKnown ? 'accepted' : 'warning');
       for (const message of run.batch) this.#pending.delete(message);
     } else this.#keep([...run.history, ...later]);
-    if (run.sightings.length > 0) await this.#moveOn();
+    if (run.sightings.length > 0 || isDisturbed) await this.#moveOn();
     return false;
+  }
+
+  /**
+   * An accepted duplicate is treated as under `at-least-once`, so later runs still judge the messages of its run.
+   * Returns true if there is any other finding, whose missing effects would disturb those runs.
+   */
+  #noteExcused(run: Run): boolean {
+    const name = faultName(run.fault);
+    const findings = excusedIn(run);
+    const own = new Set(idsOf(run.batch));
+    for (const finding of findings) {
+      const { kind, effect, ids } = finding;
+      if (!this.excused.has(`${kind} ${effect}`)) this.excused.set(`${kind} ${effect}`, finding);
+      if (ids.some((id) => own.has(id)) && this.outcomes.get(name) !== 'fail')
+        this.outcomes.set(name, isAccepted(finding, this.#search.rig.settings.accept) ? 'accepted' : 'fail');
+      // The recovery skips the backlog and resets the effects.
+      if (kind === 'stuck') this.#pending.clear();
+    }
+    return findings.some(({ kind }) => kind !== 'duplicated');
   }
 
   #keep(history: History): void {
@@ -195,7 +242,7 @@ export class Examiner {
     };
     keep(first);
     let confirmed = first;
-    const deadlineMs = search.rig.now() + REPEATS_MS;
+    const deadlineMs = search.rig.now() + (search.profile.isQuick ? QUICK_REPEATS_MS : REPEATS_MS);
     for (const suspect of suspectsOf(first, previous)) {
       confirmed = await (suspect.plan ? shrink : confirm)(search, confirmed, suspect, keep, deadlineMs);
       if (confirmed.reproduced > 0) break;
@@ -232,6 +279,10 @@ export class Examiner {
       this.found.set(each.kind, { run, sighting: each, reproduced: 0, attempts: 0 });
     return true;
   }
+}
+
+function excusedIn({ history }: Run): Finding[] {
+  return acceptedFindingsOf(history, scenarioOf(history).promises);
 }
 
 function unrepeatedWarningOf({ run, sighting }: Confirmed): Warning {

@@ -1,6 +1,7 @@
 /** Says why the run without faults did not work, and what to change. Each message ends with the service's output. */
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { OLD_REQUEST_FIX } from '../brokers/kafka/old-requests.ts';
+import { isLoopbackHost } from '../discovery/addresses.ts';
 import { type Search, START_MS_MAX } from '../faults/profile.ts';
 import { shortLogLine } from '../log-line.ts';
 import type { Instance } from '../rig/instance.ts';
@@ -17,10 +18,28 @@ const LINE_CHARACTERS_SHOWN = 200;
 const MESSAGE_CHARACTERS_SHOWN = 2000;
 const ERROR = /error|exception|fatal|panic|traceback|failed/i;
 const STACK_FRAME = /^\s+(at |\.\.\. \d+)/;
+/** By a line in the output of a service that did not start. */
+const START_HINTS = [
+  [
+    /unknown.?topic|topic.{0,80}(not (present|found|exist)|missing)/i,
+    'If it needs a topic to exist, add --create-topic NAME.',
+  ],
+  [
+    /^(?=.*refused).*\b(5432|3306|6379|27017|1433)\b/i,
+    'For a hard-coded database address, add --dependency-port NAME=PORT.',
+  ],
+] as const;
 
 /** Whether the service's first fetch left out the messages that were already there. */
 export function isSkippingBacklog({ latest, conversation }: Rig): boolean {
   return conversation.firstDeliveryAtMs === null && [...latest!.positions.values()].some((offset) => offset > 0);
+}
+
+/** A sentence to append to the advice for a bypass, if a proxy can listen on that address. */
+export function hardCodedHint(address: string, name = 'NAME'): string {
+  const [, host = '', port] = /^(.*):(\d+)$/.exec(address) ?? [];
+  if (!isLoopbackHost(host)) return '';
+  return ` If the address is hard-coded, move the test database to another port, and add --dependency-port ${name}=${port}.`;
 }
 
 export function explainStart(rig: Rig): string {
@@ -31,7 +50,8 @@ export function explainStart(rig: Rig): string {
   const remark = isStillStarting(instance, rig.now())
     ? ` It was still printing after ${START_MS_MAX / 1000} s, the limit for a start. If it is only slow, check it on a less busy machine.`
     : '';
-  return withOutput(rig, startProblem(rig, instance).trim() + remark, instance);
+  const hints = START_HINTS.flatMap(([sign, hint]) => (instance.output.some((line) => sign.test(line)) ? hint : []));
+  return withOutput(rig, [startProblem(rig, instance).trim() + remark, ...hints].join(' '), instance);
 }
 
 export function isStillStarting(
@@ -104,7 +124,7 @@ export function explainNoEffects(search: Search, batch: readonly Message[], foun
     const unread = rig.stores?.unread ?? [];
     const where =
       bypass !== undefined
-        ? `It is connected to ${bypass}. If that is its database, add --dependency NAME=ADDRESS with the variable that it reads.`
+        ? `It is connected to ${bypass}. If that is its database, add --dependency NAME=ADDRESS with the variable that it reads.${hardCodedHint(bypass)}`
         : unread.length > 0
           ? `mqlab cannot read ${unread.join(', ')}. List the effects there with --effects.`
           : dependencies.length + sqlite.length === 0

@@ -22,8 +22,7 @@ import { explainEffects, explainLateness, withOutput } from './explain-setup.ts'
 const NO_COMMIT = 'no-commit';
 const LOGGED_ERRORS = 'logged-errors';
 const UNKNOWN_TOPIC = /unknown.?topic|topic.{0,80}not (present|found|exist)/i;
-const CREATE_TOPIC =
-  "If it needs an output topic to exist, create that first, for example with --seed 'echo x | kcat -P -b {bootstrap} -t TOPIC'.";
+const CREATE_TOPIC = 'If it needs an output topic to exist, add --create-topic NAME, or "topics" in mqlab.yaml.';
 
 function isPublished({ forwardedTo, places }: Message): boolean {
   return forwardedTo.size > 0 || places.length > 0;

@@ -109,7 +109,7 @@ export async function run(
     };
     let result = judge();
     const sufferer = injection.instance ?? oldest;
-    const isOpen = result.sightings.length === 0 || (settings.all === true && settled.stuck.length === 0);
+    const isOpen = settled.stuck.length === 0 && (result.sightings.length === 0 || settings.all === true);
     // The next run also shows whether a single instance works, which saves a slow service half of its time.
     const isWorthProbing = sufferer?.isAlive && (profile.workMs < TIMER_MS / 2 || rig.runningOf(service).length > 1);
     if (isOpen && !isProbedAtOnce && (isWorthProbing || !options.isFollowed)) {

@@ -1,6 +1,6 @@
 /**
  * Tries each scenario in turn. It stops at the first violation that can be repeated, or with `--all` keeps one for each
- * cause.
+ * cause. After a duplicate, it first completes the quick profile, because a loss may be behind it.
  *
  * Invariants:
  * - Every scenario is either tried, or listed with the reason why it was not.
@@ -15,7 +15,8 @@ import { coverageOf } from '../judge/coverage.ts';
 import { destinationOf } from '../judge/failed-calls.ts';
 import { policyOf } from '../judge/policy.ts';
 import { warningKindOf } from '../judge/sightings.ts';
-import { suspicionsOf } from '../judge/suspicions.ts';
+import { type Suspicion, suspicionsOf } from '../judge/suspicions.ts';
+import type { EarlyFinding } from '../options.ts';
 import { CheckSetupError, type RetryPolicy, type TriedFault } from '../result.ts';
 import { names } from '../rig/expectations.ts';
 import { type Rig, TimeLimitError } from '../rig/rig.ts';
@@ -31,6 +32,7 @@ import { secondsLeftOf } from './estimate.ts';
 import { Examiner } from './examiner.ts';
 import { channelOf, type Fault, faultName } from './fault.ts';
 import { fullSizeOf, type Run, run, UnreadableError } from './run.ts';
+import { shardOf } from './shards.ts';
 import { noteOldRequests, oldRequestProblem } from './warnings.ts';
 import { confirms } from './watch.ts';
 
@@ -58,10 +60,13 @@ export class FaultSearch implements Search {
   readonly examiner: Examiner;
   readonly outOfReach: string[] = [];
   faults: Attempted[] = [];
+  /** Those of a default check that the profile or the shard does not have. */
+  leftOut: readonly Fault[] = [];
   /** Why the search ended early, or covered too little. */
   interruption: string | null = null;
   /** By dependency. */
   readonly policies = new Map<string, RetryPolicy>();
+  #quick: Fault[] = [];
   #more: Iterator<Fault> | undefined;
   #text = '';
   /** The writes under all faults but the last ones have been accounted for. */
@@ -71,7 +76,7 @@ export class FaultSearch implements Search {
     this.rig = rig;
     this.feed = new Feed(rig);
     this.profile = initialProfile(rig.settings.stuckTimeoutMs);
-    this.examiner = new Examiner(this, (text) => this.#report(text));
+    this.examiner = new Examiner(this, (text, finding) => this.#report(text, finding));
   }
 
   /** By kind of violation, and with `--all` by its cause too. */
@@ -91,6 +96,7 @@ export class FaultSearch implements Search {
     const stopReports = this.rig.clock.every(REPORT_INTERVAL_MS, () => this.#report());
     const bypasses = new Bypasses(this);
     this.profile.isGraceful = only?.isGraceful;
+    this.profile.isQuick = this.rig.settings.isQuick === true && soakMs === undefined;
     try {
       this.#report(BASELINE);
       bypasses.start();
@@ -100,9 +106,7 @@ export class FaultSearch implements Search {
       else if (only !== undefined)
         this.faults = Array.from({ length: only.plan ? PLAN_REPLAYS : 1 }, () => untried(only));
       else {
-        const { faults, outOfReach } = enumerate(this);
-        this.faults = faults.map(untried);
-        this.outOfReach.push(...outOfReach);
+        this.#list();
         this.#followUp(first, 0);
       }
       if (!(await this.examiner.examineBaseline(first))) await this.#tryAll();
@@ -118,7 +122,12 @@ export class FaultSearch implements Search {
       stopReports();
       bypasses.stop();
     }
-    if ((only ?? soakMs) === undefined && this.found.size === 0 && this.interruption === null)
+    if (
+      (only ?? soakMs) === undefined &&
+      this.leftOut.length === 0 &&
+      this.found.size === 0 &&
+      this.interruption === null
+    )
       this.#checkExpectedTopics();
     if (!this.#hasAccounted && this.faults.length > 0) accountForWrites(this.rig);
     this.interruption = [bypasses.report(), this.interruption, this.rig.accounts.gap].filter(Boolean).join(' ') || null;
@@ -127,10 +136,39 @@ export class FaultSearch implements Search {
     this.outOfReach.push(...untriedLines(this.faults), ...this.profile.notes);
   }
 
+  #list(): void {
+    const { part } = this.rig.settings;
+    const { faults, quick, outOfReach } = enumerate(this);
+    const isInShard = (fault: Fault): boolean => part === undefined || shardOf(fault, part.count) === part.index;
+    const own = this.profile.isQuick ? quick : faults.filter(isInShard);
+    this.faults = own.map(untried);
+    this.leftOut = faults.filter((fault) => !own.includes(fault));
+    this.#quick = [...quick];
+    this.outOfReach.push(...outOfReach);
+  }
+
+  /**
+   * After a duplicate, a check without shards moves on to the quick profile. A shard has only a part of that profile,
+   * so it completes its own list.
+   */
+  #narrow(at: number): void {
+    if (this.profile.overlooked === undefined || this.profile.isQuick) return;
+    this.#more = undefined;
+    if (this.rig.settings.part !== undefined) return;
+    this.profile.isQuick = true;
+    const plans = this.#quick.filter((each) => !this.faults.some(({ fault }) => fault === each));
+    const lastPick = this.faults.findLastIndex(({ fault }) => this.#quick.includes(fault));
+    // Later in the search, the single faults have covered most of the plan.
+    if (lastPick + 1 >= at) this.faults.splice(lastPick + 1, 0, ...plans.map(untried));
+  }
+
   async #tryAll(): Promise<void> {
     // A scenario may propose others, so the list grows.
-    for (let at = 0; at < this.faults.length || this.#listMore(); at++) {
+    for (let at = 0; ; at++) {
+      this.#narrow(at);
+      if (at === this.faults.length && !this.#listMore()) break;
       const attempted = this.faults[at]!;
+      if (!this.#isDue(attempted.fault)) continue;
       // The last faults can leave the service unable to finish what it holds.
       if (isLast(attempted) && !isLast(this.faults[at - 1]) && (await this.#finalRead())) return;
       const isPossible = Object.assign(attempted, this.#obstacleOf(attempted.fault)).reason === undefined;
@@ -146,7 +184,17 @@ export class FaultSearch implements Search {
       else if (isPossible) this.#resetBackoff(at);
     }
     if (!(await this.#finalRead()))
-      this.interruption = this.profile.gap ?? oldRequestProblem(this.rig) ?? coverageOf(this.faults).gap;
+      this.interruption = this.profile.gap ?? oldRequestProblem(this.rig) ?? this.#coverageGap();
+  }
+
+  #isDue(fault: Fault): boolean {
+    return !this.profile.isQuick || this.rig.settings.isQuick === true || this.#quick.includes(fault);
+  }
+
+  /** A shard may have only faults that do not apply to the service. The other shards then decide. */
+  #coverageGap(): string | null {
+    const hasOtherShards = this.rig.settings.part !== undefined && this.leftOut.length > 0;
+    return hasOtherShards && this.faults.every(({ isImpossible }) => isImpossible) ? null : coverageOf(this.faults).gap;
   }
 
   /** Returns true if the search is over. */
@@ -172,17 +220,28 @@ export class FaultSearch implements Search {
     if (confirmed !== undefined) deferred.add(destinationOf(confirmed.call!));
     const all = [...suspicions.splice(0), ...suspicionsOf(history)];
     for (const suspicion of all.toReversed()) {
+      this.#include(suspicion);
       const index = this.faults.findIndex(({ fault }) => confirms(fault, suspicion));
       if (index < at) continue;
+      this.#quick.push(this.faults[index]!.fault);
       this.faults.splice(at, 0, ...this.faults.splice(index, 1));
       if (suspicion.rule === 'early-acknowledgement' && at === 0) deferred.add(destinationOf(suspicion.call!));
     }
+  }
+
+  /** The quick profile confirms every rule, also with a scenario that it would otherwise leave out. */
+  #include(suspicion: Suspicion): void {
+    if (!this.rig.settings.isQuick || this.faults.some(({ fault }) => confirms(fault, suspicion))) return;
+    const needed = this.leftOut.find((fault) => confirms(fault, suspicion));
+    if (needed !== undefined) this.faults.push(untried(needed));
+    this.leftOut = this.leftOut.filter((fault) => fault !== needed);
   }
 
   /** A proposal comes next, unless its kind belongs to the last phase and that has not begun. */
   #addAfter(proposer: Attempted, proposals: readonly Fault[]): void {
     for (const added of proposals.map(untried).toReversed()) {
       if (this.faults.some(({ fault }) => faultName(fault) === faultName(added.fault))) continue;
+      if (!isLast(added)) this.#quick.push(added.fault);
       const isLater = isLast(added) && !isLast(proposer);
       const before = isLater ? this.faults.findLast((each) => !isLast(each))! : proposer;
       this.faults.splice(this.faults.indexOf(before) + 1, 0, added);
@@ -277,7 +336,7 @@ export class FaultSearch implements Search {
     return isCutShort && fault.plan === undefined && this.#try(attempted, next, false);
   }
 
-  #report(text = this.#text): void {
+  #report(text = this.#text, finding?: EarlyFinding): void {
     this.#text = text;
     const left = this.faults.flatMap(({ fault, outcome, reason }) => (outcome === 'untried' && !reason ? fault : []));
     const isSearching = left.length > 0 && (this.found.size === 0 || this.rig.settings.all === true);
@@ -285,7 +344,13 @@ export class FaultSearch implements Search {
     const estimate =
       isSearching && this.rig.settings.replay === undefined ? { secondsLeft: secondsLeftOf(left, this) } : {};
     const shown = text === BASELINE && !this.rig.isUp ? 'starting the service' : text;
-    this.rig.settings.onProgress?.({ tried: this.tried, total: this.faults.length, text: shown, ...estimate });
+    this.rig.settings.onProgress?.({
+      tried: this.tried,
+      total: this.faults.length,
+      text: shown,
+      ...estimate,
+      ...(finding && { finding: { ...finding, text: this.rig.mask(finding.text) } }),
+    });
   }
 }
 

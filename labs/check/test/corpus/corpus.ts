@@ -70,7 +70,10 @@ export class Corpus {
       for (let left = checks; ; left--) {
         const flags = flagsOf(service, store, options);
         const outcome = await runCheck(flags, command, directory, options.onOutput, options.launcher);
-        const mismatch = mismatchOf(outcome, service, options) ?? historyMismatchOf(outcome, directory);
+        // An earlier release saves no history.
+        const mismatch =
+          mismatchOf(outcome, service, options) ??
+          (options.launcher === undefined ? historyMismatchOf(outcome, directory) : null);
         if (left === 1 || mismatch !== null)
           return { name, expected, asExpected: mismatch === null, mismatch, ...outcome };
       }

@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util';
 import { inParallel } from '../../harness/run-check.ts';
 import { Corpus, type CorpusResult } from './corpus.ts';
 import { SERVICES } from './services.ts';
+import { yieldTable } from './yield.ts';
 
 const USAGE = `Usage: run.ts [NAME-PATTERN...] [--only bugs|correct|ci] [--quick] [--state] [--repeat N] [--parallel N]
               [--verbose] [--summary FILE] [-- CHECK FLAGS]`;
@@ -92,6 +93,7 @@ try {
   await corpus.close();
 }
 
+if (options.only === 'bugs') console.log(yieldTable(results));
 const asExpected = results.filter((result) => result.asExpected).length;
 console.log(`${asExpected} of ${results.length} checks as expected. Logs and reports: ${directory}`);
 if (options.summary !== undefined) {

@@ -1,4 +1,5 @@
 import type { Event } from '../../judge/history.ts';
+import { measurePace } from '../backlog.ts';
 import type { Heal } from '../conditions/condition.ts';
 import { stageOf } from '../conditions/stage.ts';
 import type { FaultPlugin, Scene } from '../plugin.ts';
@@ -14,7 +15,9 @@ export const random: FaultPlugin = {
   points: () => [],
 
   async load(scene) {
-    const { feed, fault, size } = scene;
+    const { rig, feed, profile, fault, size } = scene;
+    // Another shard may have the backlog, whose measurement sizes the traffic.
+    if (rig.settings.part !== undefined && feed.source.isLog && profile.messageMs === null) await measurePace(scene);
     const fleet = new Fleet(scene);
     if (fault.plan!.instances > 1) await fleet.grow();
     scene.give(feed.create(size));

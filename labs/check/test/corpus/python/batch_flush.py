@@ -39,7 +39,7 @@ signal.signal(signal.SIGTERM, lambda *_: signals.append(True))
 consumer.subscribe(["orders"], on_revoke=flush)
 while not signals:
     if not buffer:
-        deadline = time.monotonic() + 2
+        deadline = time.monotonic() + float(os.environ.get("FLUSH_SECONDS", 2))
     record = consumer.poll(0.2)
     if record is not None and not record.error():
         buffer.append(record)

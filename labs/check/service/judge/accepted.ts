@@ -1,0 +1,20 @@
+/** Matches findings and warnings against the entries of `accept`. */
+
+/** Without `effect`, it covers its kind in every effect. Users can write that only for kinds that have no effect. */
+export interface Acceptance {
+  readonly kind: string;
+  readonly effect?: string | undefined;
+}
+
+export interface Subject {
+  readonly kind: string;
+  readonly effect?: string | null;
+}
+
+export function covers(entry: Acceptance, { kind, effect }: Subject): boolean {
+  return entry.kind === kind && (entry.effect === undefined || entry.effect === effect);
+}
+
+export function isAccepted(subject: Subject, entries: readonly Acceptance[] = []): boolean {
+  return entries.some((entry) => covers(entry, subject));
+}

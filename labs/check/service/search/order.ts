@@ -1,0 +1,58 @@
+/**
+ * The order of the search, and the part of it that is the quick profile.
+ *
+ * A kind finds most of its bugs at a few points. Those picks come first, and the kinds are sorted by the bugs that they
+ * find per second. `npm run corpus -- --only bugs` prints that yield.
+ */
+import type { FaultKind } from '../faults/list.ts';
+import type { Phase } from '../faults/plugin.ts';
+import { groupBy } from '../group-by.ts';
+import type { Fault } from './fault.ts';
+
+export interface Listed {
+  readonly fault: Fault;
+  readonly phase: Phase;
+}
+
+/** For each service. With its first start, these are five. */
+const RESTARTS_MAX = 4;
+
+/** How many points of each kind are picked. A negative number counts from the last point. */
+const PICKS: readonly (readonly [FaultKind, number])[] = [
+  ['duplicate', 2],
+  ['dependency-error', 5],
+  ['concurrent', 2],
+  ['lost-response', 4],
+  ['leader-change', 1],
+  ['slow-call', 1],
+  ['retriable-error', 2],
+  ['evict', 1],
+  ['hold-then-kill', 1],
+  ['kill-before', -1],
+  ['sigterm', -1],
+  ['zombie', 1],
+  ['kill-after', 2],
+  ['server-error', -2],
+  ['lasting-error', 2],
+];
+/** Any other point of the phase `waiting` waits for a commit on a timer, and is not picked. */
+const PICKED_WAITS: readonly string[] = ['kill-before', 'lasting-error'];
+const RESTARTS: readonly string[] = ['hold-then-kill', 'kill-before', 'kill-after', 'sigterm', 'zombie'];
+
+/** The scenarios that every check begins with, in order. */
+export function picksOf(listed: readonly Listed[]): Fault[] {
+  const prompt = listed.flatMap(({ fault, phase }) =>
+    phase !== 'waiting' || PICKED_WAITS.includes(fault.kind) ? fault : [],
+  );
+  const picks = [...groupBy(prompt, ({ service }) => service ?? '').values()].flatMap(picksOfService);
+  const rankOf = ({ kind }: Fault): number => PICKS.findIndex(([each]) => each === kind);
+  return picks.sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+function picksOfService(faults: readonly Fault[]): Fault[] {
+  let restarts = 0;
+  return PICKS.flatMap(([kind, count]) => {
+    const own = faults.filter((each) => each.kind === kind);
+    return count < 0 ? own.slice(count) : own.slice(0, count);
+  }).filter(({ kind }) => !RESTARTS.includes(kind) || ++restarts <= RESTARTS_MAX);
+}
