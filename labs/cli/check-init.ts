@@ -1,15 +1,21 @@
 /** `mqlab check --init`: prints what mqlab finds, and writes it to a commented config file. */
-import { existsSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
+import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import { parseDependency } from '../check/service/dependency-address.ts';
-import { discover, merged } from '../check/service/discover.ts';
+import { type Discovery, discover, merged } from '../check/service/discover.ts';
+import { type Composed, fromCompose } from '../check/service/discovery/compose/compose.ts';
 import { configText } from '../check/service/discovery/config-file.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { maskSecrets } from '../check/service/protocols/masking.ts';
+import { CheckSetupError } from '../check/service/result.ts';
 import { extractSecrets } from '../check/service/secrets/extract.ts';
-import { DEFAULT_CONFIG } from './check-options.ts';
+import { settingsOf } from '../check/service/settings.ts';
+import { DEFAULT_CONFIG, existingConfig } from './check-file.ts';
+import { type CheckFlags, optionsOf } from './check-options.ts';
+import { provideSchema } from './check-schema.ts';
 
 const COMMENTS: Readonly<Record<string, string>> = {
   command: 'Starts the service in the foreground. mqlab restarts it whenever it exits.',
@@ -19,6 +25,8 @@ const COMMENTS: Readonly<Record<string, string>> = {
   key: 'The record key.',
   headers: 'The record headers.',
   dependencies: 'The service gets the address of a proxy in each of these variables. Use test databases.',
+  dependencyPorts: 'The proxies also listen on these ports of localhost, for hard-coded addresses.',
+  topics: 'Topics that are created before the service starts.',
   sqlite: 'The SQLite databases that the service writes to.',
   env: 'Further variables. {bootstrap} is the broker, {port} a free port, and {http} a stub for an HTTP API.',
   existingGroup: 'The service has auto.offset.reset=latest. Set this to true if that is intended.',
@@ -27,17 +35,30 @@ const FURTHER = `
 # Further options:
 # seed: psql "$DATABASE_URL" -f seed.sql   # adds test data after the service's migrations
 # expect: { payments: at-least-once }      # the guarantee of one effect
+# topics: [invoices]                       # topics that the service expects to exist
 # ignore: [audit_log]                      # effects that are not judged
 `;
 
-export async function writeConfig({ cwd, ...given }: ServiceCheck, sampleServers: string | undefined): Promise<void> {
-  if (existsSync(DEFAULT_CONFIG))
-    throw new UsageError(`--init: ${DEFAULT_CONFIG} exists. Edit it, or move it away first.`);
+interface Findings extends Discovery {
+  readonly options: ServiceCheck;
+  readonly composed: Composed | undefined;
+}
+
+export function runInit(words: readonly string[], flags: CheckFlags): Promise<void> {
+  const { out, junit, json, ...options } = optionsOf(words, flags);
+  return withCleanup(() => writeConfig(options, flags.sampleFrom, flags));
+}
+
+export async function writeConfig(
+  { cwd, ...given }: ServiceCheck,
+  sampleServers: string | undefined,
+  flags: CheckFlags = {},
+): Promise<void> {
+  if (existingConfig()) throw new UsageError(`--init: ${existingConfig()} exists. Edit it, or move it away first.`);
   const { commandConfig, ...local } = given;
-  const options = given.bootstrapServer === undefined ? local : given;
-  const { added, found, settings, startsAtEnd } = await discover(
-    { ...options, onProgress: ({ text }) => note(`check: ${text}`) },
-    true,
+  const { options, composed, added, found, settings, startsAtEnd } = await find(
+    given.bootstrapServer === undefined ? local : given,
+    flags,
   );
   const { notes, ...sample } =
     sampleServers === undefined ? { notes: [] } : await sampleOf(sampleServers, settings.topic, commandConfig);
@@ -53,31 +74,80 @@ export async function writeConfig({ cwd, ...given }: ServiceCheck, sampleServers
     ...sample,
     ...merged(options, isLeftOut ? withoutDependencies : added),
   };
-  const { options: content, variables } = extractSecrets({
-    command,
-    ...(topic && { topic }),
-    ...rest,
-    ...(startsAtEnd && !options.existingGroup && { existingGroup: false }),
-  });
+  const { options: content, variables } = extractSecrets(
+    {
+      command,
+      ...(topic && { topic }),
+      ...rest,
+      ...(startsAtEnd && !options.existingGroup && { existingGroup: false }),
+    },
+    { ...composed?.dotenv, ...process.env },
+  );
   const leftOut = isLeftOut
     ? ['The addresses contain a password, so they are not in the file. Each check finds them again.']
     : [];
   const values = variables.map(({ value }) => value);
   const lines = [...found, ...notes, ...leftOut].map((line) => visibleName(maskSecrets(line, values)));
-  const needed = variables.map(({ name, meaning }) => visibleName(`${name} to ${meaning}`));
+  const originOf = (name: string, value: string): string => {
+    if (composed === undefined || JSON.stringify(given).includes(value)) return '';
+    return ` (see ${composed.dotenv[name] === value ? '.env' : composed.title})`;
+  };
+  const needed = variables.map(({ name, value, meaning }) =>
+    visibleName(`${name} to ${meaning}${originOf(name, value)}`),
+  );
   const secrets = [
     'These environment variables keep secrets out of this file.',
     ...needed.map((each) => `Set ${each}.`),
   ];
+  const schema = provideSchema();
+  const head = [`yaml-language-server: $schema=./${schema.path}`, ...lines].map((line) => `# ${line}\n`).join('');
   writeFileSync(
     DEFAULT_CONFIG,
-    `${lines.map((line) => `# ${line}\n`).join('')}${lines.length > 0 ? '\n' : ''}${configText({ ...content }, { ...COMMENTS, secrets: secrets.join('\n') })}${FURTHER}`,
+    `${head}\n${configText({ ...content }, { ...COMMENTS, secrets: secrets.join('\n') })}${FURTHER}`,
     { flag: 'wx' },
   );
   for (const line of lines) say(`Found   ${line}`);
   for (const line of needed) say(`Set     ${line}.`);
+  if (schema.isNew) say(`Wrote ${schema.path}, with which an editor completes the keys. The check does not need it.`);
   const first = needed.length === 0 ? 'Review it' : 'Review it and export the variables above';
   say(`Wrote ${DEFAULT_CONFIG}. ${first}, then run: npx mqlab check`);
+}
+
+/** A Compose file that no flag has selected cannot stop a setup that works without it. */
+async function find(
+  given: ServiceCheck,
+  { compose: files, composeService: service, ignoreCompose }: CheckFlags,
+): Promise<Findings> {
+  settingsOf(given, false);
+  if (ignoreCompose) return findWith(given, undefined);
+  try {
+    const composed = await fromCompose(given, { files, service });
+    if (composed !== undefined) return await findWith(composed.options, composed);
+  } catch (error) {
+    if (!(error instanceof CheckSetupError) || files !== undefined || service !== undefined) throw error;
+    for (const line of `mqlab: warning: ${error.message}`.split('\n')) note(line);
+    note('check: trying without the Compose file');
+    const [problem] = error.message.split('\n');
+    const plain = await findWith(given, undefined).catch((other: unknown) => {
+      throw other instanceof CheckSetupError
+        ? new CheckSetupError(`${other.message}\nThe Compose file was not used. ${problem}`)
+        : other;
+    });
+    const unused = `A Compose file, which was not used. ${problem} To use it, delete ${DEFAULT_CONFIG} and run --init again.`;
+    return { ...plain, found: [...plain.found, unused] };
+  }
+  return findWith(given, undefined);
+}
+
+async function findWith(options: ServiceCheck, composed: Composed | undefined): Promise<Findings> {
+  const { found = [] } = composed ?? {};
+  try {
+    const discovery = await discover({ ...options, onProgress: ({ text }) => note(`check: ${text}`) }, true);
+    return { ...discovery, options, composed, found: [...found, ...discovery.found] };
+  } catch (error) {
+    if (!(error instanceof CheckSetupError)) throw error;
+    throw new CheckSetupError([error.message, ...found.map((text) => `Found: ${text}`)].join('\n'));
+  }
 }
 
 async function sampleOf(

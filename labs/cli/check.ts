@@ -1,6 +1,7 @@
 /** The flags of `mqlab check`. `check-run.ts` runs it. */
 import { TOPIC_PREFIX_HELP } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { command, flag } from '@mqlab/core/cli/kit/flags.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Command } from 'commander';
 import { FAULT_KINDS } from '../check/service/search/fault.ts';
 import type { CheckFlags } from './check-options.ts';
@@ -15,6 +16,11 @@ export function checkCommand(): Command {
       '--dependency <name=address>',
       'A database or downstream service, as HOST:PORT, a URL or a connection string. The service gets the address of a proxy in the variable NAME. Repeatable',
     ).many(),
+    flag(
+      '--dependency-port <name=port>',
+      'Also serve the proxy of a dependency on this port of localhost, for a hard-coded address. Repeatable',
+    ).many(),
+    flag('--create-topic <name[:partitions]>', 'A topic that the service expects to exist. Repeatable').many(),
     flag('--sqlite <file>', 'An SQLite database that the service writes to. Repeatable').many(),
     flag(
       '--env <name=value>',
@@ -100,6 +106,14 @@ export function checkCommand(): Command {
       '--config',
     ),
     flag(
+      '--compose <file>',
+      "Take the service's environment from this Compose file (default: the nearest in the repository). Repeatable",
+    )
+      .many()
+      .with('--init'),
+    flag('--compose-service <name>', 'The service of the Compose file that the command starts').with('--init'),
+    flag('--ignore-compose', 'Do not read a Compose file').with('--init').not('--compose', '--compose-service'),
+    flag(
       '--sample-from <servers>',
       'Take the format of the messages from the newest records of --topic on this cluster',
     ).with('--init'),
@@ -124,11 +138,23 @@ export function checkCommand(): Command {
         '--example',
         ...ofService.map(({ long }) => long!),
       ),
+      flag('--print-schema', 'Print the JSON Schema of mqlab.yaml, for an editor').not(
+        '--example',
+        '--judge',
+        '--out',
+        '--json',
+        ...ofService.map(({ long }) => long!),
+      ),
       flag('--out <dir>', 'The report directory (default: mqlab-reports)'),
       flag('--json', 'Print the result as one line of JSON'),
     ],
   })
     .usage('[options] -- COMMAND…')
     .argument('[command...]', 'The service. It gets KAFKA_BOOTSTRAP_SERVERS and SPRING_KAFKA_BOOTSTRAP_SERVERS')
-    .action(async (words: string[], flags: CheckFlags) => (await import('./check-run.ts')).runCheck(words, flags));
+    .action(async (words: string[], flags: CheckFlags) => {
+      if (flags.init) return (await import('./check-init.ts')).runInit(words, flags);
+      if (!flags.printSchema) return (await import('./check-run.ts')).runCheck(words, flags);
+      if (words.length > 0) throw new UsageError('--print-schema cannot be used with a command');
+      process.stdout.write((await import('./check-schema.ts')).schemaText());
+    });
 }

@@ -1,127 +1,86 @@
-/** Checks the JavaScript types of the options, which may come from a config file. */
-import type { ServiceCheck, ServiceOptions, StepOptions, StubOptions } from './options.ts';
+/**
+ * Checks the options against `option-schema.ts`, and words the first problem.
+ *
+ * Invariant: an error quotes no text value, because any of them can be a password.
+ */
+import { nearestName } from '@mqlab/core/config/config-definition.ts';
+import * as v from 'valibot';
+import { optionsSchema } from './option-schema.ts';
+import type { ServiceCheck } from './options.ts';
 import { CheckSetupError } from './result.ts';
 
-type Type = 'string' | 'number' | 'boolean' | 'function' | 'list' | 'objects' | 'object';
-type Types<T> = Readonly<Record<keyof T, readonly Type[]>>;
+/** The fields by which valibot's schemas contain others. */
+interface Node {
+  readonly type: string;
+  readonly wrapped?: Node;
+  readonly pipe?: readonly Node[];
+  readonly options?: readonly Node[];
+  readonly entries?: Readonly<Record<string, Node>>;
+  readonly item?: Node;
+  readonly value?: Node;
+}
 
-const TYPES: Types<ServiceCheck> = {
-  command: ['list', 'string'],
-  cwd: ['string'],
-  env: ['object'],
-  secrets: ['list'],
-  port: ['number'],
-  topic: ['string'],
-  partitions: ['number'],
-  message: ['string'],
-  headers: ['object'],
-  input: ['string'],
-  id: ['string'],
-  existingGroup: ['boolean'],
-  send: ['string'],
-  dependencies: ['object'],
-  effects: ['string', 'function'],
-  effectsTopic: ['string'],
-  effectsHttp: ['boolean'],
-  effectsStdout: ['string'],
-  reset: ['string', 'function'],
-  expect: ['string', 'list', 'object'],
-  ordered: ['boolean'],
-  faults: ['list', 'string'],
-  timeLimit: ['number', 'string'],
-  stuckTimeout: ['number', 'string'],
-  replay: ['string'],
-  bootstrapServer: ['string'],
-  commandConfig: ['string'],
-  topicPrefix: ['string'],
-  onProgress: ['function'],
-  services: ['object'],
-  key: ['string'],
-  keyFormat: ['string'],
-  idFormat: ['string'],
-  schema: ['string'],
-  registry: ['boolean'],
-  encode: ['string'],
-  sequence: ['objects'],
-  setup: ['string', 'object'],
-  sqlite: ['string', 'list'],
-  template: ['string', 'list'],
-  readers: ['object'],
-  stubs: ['object'],
-  seed: ['string', 'function'],
-  ignore: ['string', 'list'],
-  deadLetterTopic: ['string', 'list'],
-  keys: ['number'],
-  minConcurrency: ['number'],
-  strict: ['boolean'],
-  accept: ['objects'],
-  profile: ['string'],
-  shard: ['string'],
-  all: ['boolean'],
-  soak: ['number', 'string'],
-  outage: ['number', 'string'],
-  lateTimeout: ['number', 'string'],
-};
-
-const SERVICE: Types<ServiceOptions> = { command: ['list', 'string'], cwd: ['string'], env: ['object'] };
-const STEP: Types<StepOptions> = {
-  message: ['string'],
-  topic: ['string'],
-  key: ['string'],
-  headers: ['object'],
-  schema: ['string'],
-};
-const STUB: Types<StubOptions> = {
-  status: ['number'],
-  body: ['string', 'object', 'list', 'objects', 'number', 'boolean'],
-  headers: ['object'],
-  delay: ['number'],
-};
-const NAMES: Partial<Record<Type, string>> = { list: 'list of strings', objects: 'list of objects' };
+/** What other tools call a key. */
+const SYNONYMS = new Map([
+  ['environment', 'env'],
+  ['cmd', 'command'],
+  ['timeout', 'timeLimit'],
+  ['workingDir', 'cwd'],
+]);
 
 export function fail(message: string): never {
   throw new CheckSetupError(message);
 }
 
-export function checkTypes(options: ServiceCheck): void {
-  check(options, TYPES, '');
-  const { services = {}, sequence = [], setup, stubs = {} } = options;
-  for (const [name, each] of Object.entries(services)) check(each, SERVICE, `services.${name}.`);
-  for (const [at, each] of sequence.entries()) check(each, STEP, `sequence.${at + 1}.`);
-  for (const [at, each] of (options.accept ?? []).entries())
-    check(each, { kind: ['string'], effect: ['string'], reason: ['string'] }, `accept.${at + 1}.`);
-  if (typeof setup === 'object') check(setup, STEP, 'setup.');
-  for (const [route, each] of Object.entries(stubs)) check(each, STUB, `stubs.${route}.`);
+/** @param hasOutput Also allows `out`, `junit` and `json`. */
+export function checkTypes(options: ServiceCheck, hasOutput = false): void {
+  const schema = optionsSchema(hasOutput);
+  let issue: v.GenericIssue | undefined = v.safeParse(schema, options, { abortEarly: true }).issues?.[0];
+  if (issue === undefined) return;
+  const path: v.IssuePathItem[] = [];
+  // In a union, the alternative of the right type has the problem further down.
+  for (; issue !== undefined; issue = issue.issues?.find((each) => each.path)) path.push(...(issue.path ?? []));
+  const last = path.at(-1) ?? fail('The options must be an object');
+  const name = path.map(({ key }) => (typeof key === 'number' ? key + 1 : shownKey(String(key)))).join('.');
+  const allowed = schemasAt(schema, path);
+  if (allowed.length > 0)
+    fail(`Option "${name}": expected ${allowed.map(typeName).join(' or ')}, got ${shownValue(last.value)}`);
+  const keys = schemasAt(schema, path.slice(0, -1)).flatMap(({ entries = {} }) => Object.keys(entries));
+  const nearest = nearestName(SYNONYMS.get(String(last.key)) ?? String(last.key), keys);
+  fail(
+    `Unknown option "${name}"${nearest === null ? `; the options are ${keys.join(', ')}` : `. Did you mean "${nearest}"?`}`,
+  );
 }
 
-function check(options: unknown, types: Readonly<Record<string, readonly Type[]>>, path: string): void {
-  if (typeOf(options) !== 'object')
-    fail(
-      path === ''
-        ? 'The options must be an object'
-        : `Option "${path.slice(0, -1)}": expected an object with ${Object.keys(types).join(', ')}`,
-    );
-  for (const [name, value] of Object.entries(options as object)) {
-    if (!Object.hasOwn(types, name))
-      fail(`Unknown option "${path}${name}"; the options are ${Object.keys(types).join(', ')}`);
-    const allowed = types[name]!;
-    const type = typeOf(value);
-    if (
-      value === undefined ||
-      allowed.includes(type as Type) ||
-      (Array.isArray(value) && value.length === 0 && allowed.includes('objects'))
-    )
-      continue;
-    // A value can contain a password.
-    const got =
-      ['number', 'boolean', 'null'].includes(type) || /^"[\w .-]{0,20}"$/.test(JSON.stringify(value) ?? '')
-        ? JSON.stringify(value)
-        : (NAMES[type as Type] ?? type);
-    fail(`Option "${path}${name}": expected ${allowed.map((each) => NAMES[each] ?? each).join(' or ')}, got ${got}`);
-  }
+function schemasAt(root: Node, path: readonly v.IssuePathItem[]): Node[] {
+  const childOf = ({ item, value, entries = {} }: Node, key: unknown): Node | undefined =>
+    typeof key === 'number' ? item : (value ?? new Map(Object.entries(entries)).get(String(key)));
+  return path.reduce(
+    (nodes, { key }) => nodes.flatMap((node) => childOf(node, key) ?? []).flatMap(alternativesOf),
+    alternativesOf(root),
+  );
 }
 
-function typeOf(value: unknown): string {
-  if (!Array.isArray(value)) return value === null ? 'null' : typeof value;
-  return value.every((each) => typeof each === 'string') ? 'list' : 'objects';
+function alternativesOf(node: Node): Node[] {
+  const inner = node.wrapped ? [node.wrapped] : (node.pipe ?? node.options);
+  return inner?.flatMap(alternativesOf) ?? (['custom', 'description', 'metadata'].includes(node.type) ? [] : [node]);
+}
+
+function typeName({ type, item, entries }: Node): string {
+  if (item !== undefined)
+    return `list of ${alternativesOf(item)
+      .map((each) => (each.entries ? 'objects' : `${each.type}s`))
+      .join(' or ')}`;
+  if (entries !== undefined) return `an object with ${Object.keys(entries).join(', ')}`;
+  return type === 'record' ? 'object' : type === 'boolean' ? 'boolean (true or false)' : type;
+}
+
+/** Without a space after the colon, YAML reads the value as a part of the key. */
+function shownKey(key: string): string {
+  return key.replace(/([:=]).+/s, '$1…');
+}
+
+function shownValue(value: unknown): string {
+  if (value === null || value === undefined) return 'no value';
+  return Array.isArray(value) ? 'a list' : typeof value === 'object' ? 'an object' : `a ${typeof value}`;
 }

@@ -7,9 +7,11 @@ import { checkAccept } from './accept.ts';
 import { withTemplates } from './config-templates.ts';
 import { parseDependency } from './dependency-address.ts';
 import { depthOf } from './depth.ts';
+import { isLoopbackHost } from './discovery/addresses.ts';
 import { selectionOf } from './faults/selection.ts';
+import { GUARANTEES, INTEGERS_MAX, TOPIC_PARTITIONS_MAX } from './option-schema.ts';
 import { checkTypes, fail } from './option-types.ts';
-import type { Guarantee, ServiceCheck, StepOptions } from './options.ts';
+import type { Guarantee, ServiceCheck, StepOptions, TopicOptions } from './options.ts';
 import { uses } from './rig/environment.ts';
 import type { Service, Settings, Step } from './rig/setup.ts';
 import { serviceName } from './service-name.ts';
@@ -17,8 +19,9 @@ import { DEFAULT_OUTAGE_MS } from './timing.ts';
 
 export type { Settings };
 
-export const GUARANTEES: readonly Guarantee[] = ['exactly-once', 'at-least-once', 'at-most-once'];
-export const PARTITIONS_MAX = 16;
+export { GUARANTEES };
+
+export const PARTITIONS_MAX = INTEGERS_MAX.partitions;
 const VARIABLE = /^[A-Za-z_][\w.]*$/;
 const ID = /\{(id|uuid|n)\}/;
 const CONTAINER =
@@ -27,8 +30,10 @@ const CONTAINER =
 /** @param needsTopic False while the topic is still to be discovered. */
 export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
   checkTypes(options);
-  const { send, port, partitions = 2, effectsTopic, effectsStdout } = options;
+  const { send, port, effectsTopic, effectsStdout } = options;
   const topic = options.topic ?? options.sequence?.[0]?.topic;
+  const topics = declaredTopics(options.topics);
+  const { partitions = Math.min(topics.find(({ name }) => name === topic)?.partitions ?? 2, PARTITIONS_MAX) } = options;
   const cwd = directoryOf(options.cwd ?? '.');
   checkVariables('--env', options.env);
   const services = withTemplates(servicesOf(options, cwd), [options.template ?? []].flat(), cwd);
@@ -43,9 +48,9 @@ export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
   if (send === undefined && topic !== undefined && topic === effectsTopic)
     fail('--effects-topic must differ from --topic');
   checkMessages(options, steps);
-  if (port !== undefined) checkInteger('--port', port, 65_535);
+  if (port !== undefined) checkInteger('--port', port, INTEGERS_MAX.port);
   checkInteger('--partitions', partitions, PARTITIONS_MAX);
-  if (options.keys !== undefined) checkInteger('--keys', options.keys, 1000);
+  if (options.keys !== undefined) checkInteger('--keys', options.keys, INTEGERS_MAX.keys);
   checkStubs(options, services);
   checkAccept(options.accept);
   if (options.topicPrefix !== undefined) checkedTopicPrefix(options.topicPrefix);
@@ -55,6 +60,7 @@ export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
     if (!Object.hasOwn(options.dependencies ?? {}, name) && needsTopic)
       fail(`--reader ${name}: expected the name of a dependency`);
   }
+  checkDependencyPorts(options, needsTopic);
   const sqlite = [options.sqlite ?? []].flat();
   const isOutputGiven = !hasEffects(options) && send !== undefined && topic !== undefined;
   const expectations = expectationsOf(options.expect ?? []);
@@ -65,7 +71,7 @@ export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
     ...(isOutputGiven && { effectsTopic: topic }),
     service: services.map(({ title }) => title).join(' + '),
     command: services[0]!.command,
-    ...{ services, cwd, partitions, steps, expectations, sqlite, deadLetterTopics },
+    ...{ services, cwd, partitions, topics, steps, expectations, sqlite, deadLetterTopics },
     isAutomatic: sqlite.length > 0 || !(hasEffects(options) || isOutputGiven),
     expect: expectations.get('*') ?? 'exactly-once',
     ignore: listOf(options.ignore),
@@ -142,6 +148,47 @@ function checkTopics(flag: string, names: readonly (string | undefined)[]): void
   if (invalid !== undefined) fail(`${flag} ${invalid}: expected 1 to 200 ASCII letters, digits, '.', '_' or '-'`);
 }
 
+/** A later entry changes an earlier one, so that a flag overrides the file. */
+function declaredTopics(given: ServiceCheck['topics'] = []): TopicOptions[] {
+  const parse = (text: string): TopicOptions => {
+    const [, name = '', count] = /^(.*?)(?::(\d+))?$/s.exec(text)!;
+    return { name, ...(count && { partitions: Number(count) }) };
+  };
+  const topics = new Map<string, TopicOptions>();
+  for (const topic of given.flatMap((each) => (typeof each === 'string' ? listOf(each).map(parse) : each))) {
+    const { name, partitions = 1 } = topic;
+    if (!name) fail('Each entry of "topics" needs a "name"');
+    checkTopics('--create-topic', [name]);
+    checkInteger(`--create-topic ${name}, partitions`, partitions, TOPIC_PARTITIONS_MAX);
+    topics.set(name, { ...topics.get(name), ...topic });
+  }
+  return [...topics.values()];
+}
+
+/** @param isComplete False while dependencies are still to be discovered. */
+function checkDependencyPorts(
+  { dependencyPorts = {}, dependencies = {}, port }: ServiceCheck,
+  isComplete: boolean,
+): void {
+  const taken = new Set([port]);
+  const all = Object.entries(dependencies).map(([name, text]) => parseDependency(name, text));
+  for (const [name, fixed] of Object.entries(dependencyPorts)) {
+    checkInteger(`--dependency-port ${name}`, fixed, INTEGERS_MAX.port);
+    const flag = `--dependency-port ${name}=${fixed}`;
+    if (isComplete && !Object.hasOwn(dependencies, name))
+      fail(`${flag}: expected the name of a dependency. Add --dependency ${name}=ADDRESS for the test database.`);
+    if (taken.has(fixed)) fail(`${flag}: another proxy of the check has that port`);
+    taken.add(fixed);
+    const owner = all.find(({ addresses }) =>
+      addresses.some((each) => each.port === fixed && isLoopbackHost(each.host)),
+    );
+    if (owner !== undefined)
+      fail(
+        `${flag}: the proxy needs that port, but ${owner.name} has it. Run the test database on another port, and put that one in its address.`,
+      );
+  }
+}
+
 function checkMessages(options: ServiceCheck, steps: readonly Step[]): void {
   const { send, input, id, idFormat, setup, sequence, message, schema, encode } = options;
   if ((input === undefined) !== (id === undefined)) fail('--input and --id must be given together');
@@ -164,26 +211,21 @@ function checkMessages(options: ServiceCheck, steps: readonly Step[]): void {
       step.message.includes(`{${id}}`) ||
       step.message.includes('{record}');
     // The key is the id, unless it is set.
-    if (!hasId && !ID.test(step.key ?? '') && !Object.values(step.headers).some((text) => text.includes?.('{id}'))) {
+    if (!hasId && !ID.test(step.key ?? '') && !Object.values(step.headers).some((text) => text.includes('{id}'))) {
       fail(`--message must contain {id} or {uuid}; got: ${step.message}. If only the key has the id, add --key {id}.`);
-    }
-    for (const [name, value] of Object.entries(step.headers)) {
-      if (typeof value !== 'string') fail(`--header ${name}: expected a string, got ${JSON.stringify(value)}`);
     }
   }
 }
 
 function checkStubs({ stubs = {}, minConcurrency }: ServiceCheck, services: readonly Service[]): void {
-  for (const [route, { status = 200, delay = 0, headers = {} }] of Object.entries(stubs)) {
+  for (const [route, { status = 200, delay = 0 }] of Object.entries(stubs)) {
     if (!/^([A-Za-z]+ +)?\/\S*$/.test(route.trim()))
       fail(`stubs.${route}: expected a route such as "POST /charges" or "GET /users/{user}"`);
     if (!Number.isInteger(status) || status < 200 || status > 599)
       fail(`stubs.${route}.status ${status}: expected an integer from 200 to 599`);
     if (!(delay >= 0 && delay <= 10_000)) fail(`stubs.${route}.delay ${delay}: expected 0 to 10000 milliseconds`);
-    if (Object.values(headers).some((value) => typeof value !== 'string'))
-      fail(`stubs.${route}.headers: expected strings`);
   }
-  if (minConcurrency !== undefined) checkInteger('--min-concurrency', minConcurrency, 1000);
+  if (minConcurrency !== undefined) checkInteger('--min-concurrency', minConcurrency, INTEGERS_MAX.minConcurrency);
   if (
     (minConcurrency !== undefined || Object.keys(stubs).length > 0) &&
     !services.some((service) => uses('http', service))
@@ -213,9 +255,10 @@ function checkInteger(flag: string, value: number, max: number): void {
 }
 
 function checkVariables(flag: string, variables: object = {}): void {
-  for (const [name, value] of Object.entries(variables)) {
-    if (!VARIABLE.test(name)) fail(`${flag} ${name}: expected the name of an environment variable, such as REDIS_ADDR`);
-    if (typeof value !== 'string') fail(`${flag} ${name}: expected a string, got ${JSON.stringify(value)}`);
+  for (const name of Object.keys(variables)) {
+    // Spring also reads a variable such as spring.kafka.bootstrap-servers. A dependency's name is a placeholder too.
+    if (!VARIABLE.test(flag.endsWith('env') ? name.replace(/(?<=.)-/g, '_') : name))
+      fail(`${flag} ${name}: expected the name of an environment variable, such as REDIS_ADDR`);
   }
 }
 

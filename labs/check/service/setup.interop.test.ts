@@ -37,7 +37,7 @@ test.for([
   [{ template: SERVICE }, /Pass \{dir\}\/service\.ts to it/],
   [{ template: [SERVICE, SERVICE] }, /another template has the name service\.ts/],
   [{ ordered: 'yes' }, /"ordered": expected boolean/],
-  [{ topics: 'orders' }, /Unknown option "topics"/],
+  [{ topics: 'orders' }, /"topics": expected list/],
 ] as const)('settingsOf() rejects the options %j with an error that names the problem', ([change, message]) => {
   expect(() => settingsOf({ ...valid, ...change } as never)).toThrow(message);
 });

@@ -4,7 +4,9 @@
  * Invariant: an error names the file, the line and the cause, and quotes nothing from the file, which has passwords.
  */
 import { readFileSync } from 'node:fs';
-import { Document, type ErrorCode, isMap, isPair, isScalar, parseDocument, Scalar, visit, type YAMLMap } from 'yaml';
+import { parse } from 'lossless-json';
+import { Document, type ErrorCode, isMap, isScalar, parseDocument, Scalar, visit, type YAMLMap } from 'yaml';
+import { bare } from '../codecs/json.ts';
 import { CheckSetupError } from '../result.ts';
 import { decodeText } from './text-file.ts';
 
@@ -20,8 +22,11 @@ const CAUSES: Partial<Record<ErrorCode, string>> = {
   MULTILINE_IMPLICIT_KEY: 'expected "name: value", with a space after the colon',
   MULTIPLE_DOCS: 'expected one document, but --- starts another',
 };
-/** The values of these options are text, even if they look like numbers. */
-const TEXT_OPTIONS = ['env', 'headers', 'dependencies', 'command'];
+/** The values at these paths are text, even if they look like numbers. A path has one key per line. */
+const TEXT_PATH =
+  /^((services|stubs)\n.*\n|(sequence|setup|topics|accept)\n)?((env|headers?|dependenc(y|ies)|readers?|command|configs)(\n|$)|(topics?|key|id|name|cwd|effect|reason)$)/;
+const MESSAGE_PATH = /^(((sequence|setup)\n)?message|stubs\n.*\nbody)(\n|$)/;
+const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?(e[-+]?\d+)?$/i;
 const JSON_STRING = String.raw`"(?:[^"\\\n]|\\.)*"`;
 const COMMENT_COLUMNS = 118;
 
@@ -30,7 +35,17 @@ const COMMENT_COLUMNS = 118;
  * @throws {CheckSetupError} If the file cannot be read or parsed.
  */
 export function readConfig(flag: string, path: string): unknown {
-  const name = `${flag} ${path}`.trim();
+  const { text, fail } = readYamlText(`${flag} ${path}`.trim(), path);
+  const isJson = /\.json[c5]?$/i.test(path) || (!/\.ya?ml$/i.test(path) && /^\s*(\{|\/[/*])/.test(text));
+  return typed(isJson ? parseJson(text, fail) : parseYaml(text, fail), []);
+}
+
+export function causeOf(code: ErrorCode): string {
+  return CAUSES[code] ?? QUOTE_IT;
+}
+
+/** The text with its indentation repaired, and a function that reports a problem in it. */
+export function readYamlText(name: string, path: string): { readonly text: string; readonly fail: Fail } {
   let text: string;
   try {
     text = decodeText(readFileSync(path));
@@ -50,11 +65,38 @@ export function readConfig(flag: string, path: string): unknown {
   if (text.trimStart().startsWith('```')) fail(text.indexOf('`'), 'remove the lines of the Markdown code fence');
   // Text that was copied from a web page often has no-break spaces.
   text = text.replace(/^[ \u00a0]*(?:["\w.-]+:[ \u00a0]+)?/gm, (start) => start.replaceAll('\u00a0', ' '));
-  const isJson = /\.json[c5]?$/i.test(path) || (!/\.ya?ml$/i.test(path) && /^\s*(\{|\/[/*])/.test(text));
-  if (isJson) return parseJson(text, fail);
-  if (parseDocument(text).errors.length > 0)
-    text = text.replace(/^[ \t]+/gm, (indent) => indent.replaceAll('\t', '  '));
-  return parseYaml(text, fail);
+  if (!/^ *\t/m.test(text)) return { text, fail };
+  // YAML does not allow tabs there. Next to spaces, only a certain width lines them up.
+  const original = text;
+  const repairs = [2, 4, 8].map((width) =>
+    original.replace(/^[ \t]+/gm, (indent) => indent.replaceAll('\t', ' '.repeat(width))),
+  );
+  text = [original, ...repairs].find((each) => parseDocument(each).errors.length === 0) ?? repairs[0]!;
+  return { text, fail };
+}
+
+/** An unquoted number or boolean. Its place decides whether it is text, and an alias can put it in several places. */
+class Unquoted {
+  readonly source: string;
+  readonly value: unknown;
+
+  constructor(source: string, value: unknown) {
+    this.source = source;
+    this.value = value;
+  }
+}
+
+function typed(node: unknown, path: readonly string[]): unknown {
+  if (typeof node !== 'object' || node === null || node instanceof Date) return node;
+  if (Array.isArray(node)) return node.map((each) => typed(each, path));
+  if (!(node instanceof Unquoted))
+    return Object.fromEntries(Object.entries(node).map(([key, each]) => [key, typed(each, [...path, key])]));
+  const { source, value } = node;
+  if (TEXT_PATH.test(path.join('\n'))) return source;
+  if (typeof value !== 'number' || String(value) === source) return value;
+  // A message keeps the digits of `1.10` and of a 64-bit integer. JSON has no numbers such as `0123` or `+4930123`.
+  if (MESSAGE_PATH.test(path.join('\n'))) return JSON_NUMBER.test(source) ? bare(source) : source;
+  return /^(0\d+|-?\d{16,})$/.test(source) ? source : value;
 }
 
 function parseJson(text: string, fail: Fail): unknown {
@@ -63,7 +105,12 @@ function parseJson(text: string, fail: Fail): unknown {
     .replace(new RegExp(String.raw`(${JSON_STRING})|(?://|#).*|/\*[^]*?\*/`, 'g'), blank)
     .replace(new RegExp(String.raw`(${JSON_STRING})|,(?=\s*[}\]])`, 'g'), blank);
   try {
-    return JSON.parse(plain);
+    // Only for its errors, which have positions.
+    JSON.parse(plain);
+    return parse(plain, null, {
+      parseNumber: (digits) => new Unquoted(digits, Number(digits)),
+      onDuplicateKey: ({ newValue }) => newValue,
+    });
   } catch (error) {
     if (plain.trim() === '') return fail(0, 'expected a JSON object, but the file is empty');
     // V8 quotes the text instead of giving a position for an unexpected token.
@@ -90,26 +137,30 @@ function parseYaml(text: string, fail: Fail): unknown {
     const [offset] = problem.pos;
     const line = text.split('\n')[text.slice(0, offset).split('\n').length - 1]!;
     const hasPlaceholder = /\{[\w.]+\}/.test(line.replace(/"[^"]*"|'[^']*'/g, '')) && problem.code !== 'DUPLICATE_KEY';
-    fail(
-      offset,
-      hasPlaceholder ? 'a value with a placeholder in braces must be in quotes' : (CAUSES[problem.code] ?? QUOTE_IT),
-    );
+    fail(offset, hasPlaceholder ? 'a value with a placeholder in braces must be in quotes' : causeOf(problem.code));
   }
   visit(document, {
     Map(_, map) {
       const source = text.slice(map.range![0], map.range![1]);
-      return /^\{[\w.]+\}$/.test(source) ? new Scalar(source) : undefined;
+      // A formatter turns `{id}` into `{ id }`.
+      if (/^\{ *[\w.]+ *\}$/.test(source))
+        return Object.assign(new Scalar(source.replaceAll(' ', '')), { anchor: map.anchor });
+      if (map.items.some(({ key, value }) => value === null && isScalar(key) && key.type === 'PLAIN'))
+        fail(
+          map.range![0],
+          'in braces, expected "name: value", with a space after the colon. A value with a comma must be in quotes',
+        );
+      return undefined;
     },
-    Alias(_, alias) {
-      if (alias.resolve(document) === undefined) fail(alias.range![0], QUOTE_IT);
+    Alias(_, alias, path) {
+      const target = alias.resolve(document) ?? fail(alias.range![0], QUOTE_IT);
+      if (path.includes(target)) fail(alias.range![0], 'an alias cannot be inside its own anchor');
     },
-    Scalar(role, scalar, path) {
+    Scalar(role, scalar) {
       if (scalar.type !== 'PLAIN' || scalar.source === undefined) return;
       if (/^[“”„‘’]/.test(scalar.source)) fail(scalar.range![0], 'expected straight quotes, not typographic ones');
-      const isText = path.some((each) => isPair(each) && TEXT_OPTIONS.includes(String(each.key)));
-      // `0123` and a 64-bit integer would lose digits.
-      const losesDigits = typeof scalar.value === 'number' && /^(0\d+|\d{16,})$/.test(scalar.source);
-      if (role !== 'key' && scalar.value !== null && (isText || losesDigits)) scalar.value = scalar.source;
+      if (!['number', 'boolean'].includes(typeof scalar.value)) return;
+      scalar.value = role === 'key' ? scalar.source : new Unquoted(scalar.source, scalar.value);
     },
   });
   if (document.contents === null || (isScalar(document.contents) && document.contents.value === null)) return {};

@@ -1,7 +1,7 @@
 /** Finds the connections of a service that do not go through mqlab. It needs Linux's /proc. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { SocketAddress } from 'node:net';
+import { type Socket, SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
 
 const STATE = { established: '01', connecting: '02', listening: '0A' } as const;
@@ -74,6 +74,22 @@ export class Connections {
       return inodes.has(peer) && DATABASE_SOCKET.test(path) ? path : [];
     });
   }
+}
+
+/** The inode of the client's end of an accepted loopback connection, while the client has it open. */
+export function peerInode({ remotePort = 0, localPort = 0 }: Socket): string | undefined {
+  const [from, to] = [remotePort, localPort].map((port) => port.toString(16).toUpperCase().padStart(4, '0'));
+  const line = new RegExp(String.raw`:${from} \w+:${to}(?: +\S+){6} +([1-9]\d*)`);
+  for (const table of ['tcp', 'tcp6']) {
+    const inode = line.exec(attempt(() => readFileSync(`/proc/self/net/${table}`, 'latin1'), ''))?.[1];
+    if (inode !== undefined) return inode;
+  }
+  return undefined;
+}
+
+/** Whether a process or one of its descendants has the socket open. */
+export function holdsSocket(pid: number, inode: string): boolean {
+  return socketsOf(pid).includes(inode) || familyOf(pid).some((each) => socketsOf(each).includes(inode));
 }
 
 function familyOf(pid: number): number[] {

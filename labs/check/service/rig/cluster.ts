@@ -18,6 +18,7 @@ import type { Address } from '@mqlab/core/ports/network.ts';
 import { type RealPorts, realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { namespaceTranslator } from '../../../kit/targets/namespace.ts';
+import type { TopicOptions } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
 import { CALL_MS_MAX } from '../timing.ts';
 import type { PlainRecord } from './messages.ts';
@@ -81,9 +82,10 @@ export class Cluster {
   }
 
   /** Creates the topics, and the coordinator's topic, so that the service does not back off on its first attempt. */
-  async prepare(topics: ReadonlyMap<string, number>): Promise<void> {
+  async prepare(topics: ReadonlyMap<string, number>, declared: readonly TopicOptions[] = []): Promise<void> {
     try {
-      await this.#create(topics);
+      const counts = declared.map(({ name, partitions = 1 }) => [name, partitions] as const);
+      await this.#create(new Map([...counts, ...topics]), declared);
       await this.admin.calls.atCoordinator('group', this.nameOf('mqlab-check'), async () => {});
     } catch (error) {
       throw new CheckSetupError(`Cannot create topics on ${this.#servers}: ${(error as Error).message}`);
@@ -164,10 +166,11 @@ export class Cluster {
     return new Producer(this.ports, { 'bootstrap.servers': this.#servers, 'linger.ms': 2, 'batch.size': BATCH_BYTES });
   }
 
-  #create(topics: ReadonlyMap<string, number>): Promise<void> {
+  #create(topics: ReadonlyMap<string, number>, declared: readonly TopicOptions[] = []): Promise<void> {
     const specs = [...topics].map(([topic, partitions]) => {
       this.#topics.add(topic);
-      return { name: this.nameOf(topic), partitions, replicationFactor: DEFAULT_REPLICATION };
+      const configs = declared.find(({ name }) => name === topic)?.configs ?? {};
+      return { name: this.nameOf(topic), partitions, configs, replicationFactor: DEFAULT_REPLICATION };
     });
     return specs.length === 0 ? Promise.resolve() : (this.#resources ?? this.admin).createTopics(specs);
   }

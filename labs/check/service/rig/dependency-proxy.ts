@@ -75,6 +75,11 @@ export class DependencyProxy {
     return (this.#server.address() as AddressInfo).port;
   }
 
+  /** Serves a connection that has arrived on another port. */
+  accept(client: Socket): void {
+    this.#server.emit('connection', client);
+  }
+
   /** Closes the connections. New ones are accepted. */
   disconnect(): void {
     const excuses = this.#route.conversation.excusesOf(this.#route.instance);

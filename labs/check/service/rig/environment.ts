@@ -27,6 +27,12 @@ export function addressesOf(dependency: Dependency, ports?: readonly number[]): 
   };
 }
 
+/** The same three for one of mqlab's own servers, from its `HOST:PORT` or its URL. */
+export function placeholdersOf(name: string, address: string): Addresses {
+  const [, host, port] = /([^/]+):(\d+)\/?$/.exec(address)!;
+  return { [name]: address, [`${name}.host`]: host!, [`${name}.port`]: port! };
+}
+
 export function environmentOf(settings: Settings, addresses: Addresses, service?: Service): NodeJS.ProcessEnv {
   const { bootstrap } = addresses;
   const env = service?.env ?? settings.env ?? {};
@@ -47,7 +53,7 @@ export function environmentOf(settings: Settings, addresses: Addresses, service?
 export function uses(placeholder: string, { command, env = {}, templates = {} }: Program): boolean {
   return [command, Object.values(env), Object.values(templates)]
     .flat()
-    .some((text) => text.includes(`{${placeholder}}`));
+    .some((text) => ['', '.host', '.port'].some((part) => text.includes(`{${placeholder}${part}}`)));
 }
 
 /** Whether the service is told a port to listen on. */

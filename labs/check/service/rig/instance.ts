@@ -1,6 +1,7 @@
 /** One process of the service: what is known about it, and what can be done to it. `launch.ts` starts it. */
 
 import type { ChildProcess } from 'node:child_process';
+import type { Socket } from 'node:net';
 import { CLOCK, type Clock } from '../clock.ts';
 import { MEMBER_SILENCE_MS } from '../timing.ts';
 import type { Cluster, Member } from './cluster.ts';
@@ -44,11 +45,13 @@ export class Instance {
   onDeniedFetch: ((partition: string) => void) | undefined;
   /** How it ended, if mqlab did not ask it to. */
   exit: string | null = null;
-  /** These four are set when it is launched. */
+  /** These five are set when it is launched. */
   addresses!: Addresses;
   child!: ChildProcess;
   /** Closes its connections to a dependency, or to Kafka. */
   disconnect!: (channel: string) => void;
+  /** Hands a connection to its proxy for a dependency. */
+  accept!: (dependency: string, socket: Socket) => void;
   /** Resolves when it has left its groups and has no open transaction. */
   ended!: Promise<void>;
   readonly #cluster: Cluster;

@@ -24,7 +24,15 @@ import { DRAIN_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN } from '../timing.ts
 import type { Cluster } from './cluster.ts';
 import { type Conversation, KAFKA } from './conversation.ts';
 import { DependencyProxy } from './dependency-proxy.ts';
-import { addressesOf, environmentOf, QUICK_JVM_START, substitute, uses, usesPort } from './environment.ts';
+import {
+  addressesOf,
+  environmentOf,
+  placeholdersOf,
+  QUICK_JVM_START,
+  substitute,
+  uses,
+  usesPort,
+} from './environment.ts';
 import { Instance } from './instance.ts';
 import type { Processes } from './processes.ts';
 import type { Service, Settings } from './setup.ts';
@@ -101,7 +109,7 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
     return proxies.at(-1)!.port;
   };
   const addresses: Record<string, string> = {
-    bootstrap: addressText(kafka.address),
+    ...placeholdersOf('bootstrap', addressText(kafka.address)),
     port: String((await freePorts(1))[0]),
   };
   for (const dependency of settings.dependencies) {
@@ -120,7 +128,7 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
       return conversation.outageOf(REGISTRY, instance) ? undefined : host;
     });
     proxies.push({ ...relay, name: REGISTRY });
-    addresses.registry = `http://127.0.0.1:${relay.port}`;
+    Object.assign(addresses, placeholdersOf('registry', `http://127.0.0.1:${relay.port}`));
   }
   if (uses('dir', service)) addresses.dir = await mkdtemp(join(tmpdir(), 'mqlab-instance-'));
   for (const [name, text] of Object.entries(service.templates ?? {})) {
@@ -130,6 +138,12 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
   for (const { port } of [kafka.address, ...kafka.brokers().map(({ address }) => address), ...proxies]) {
     instance.ports.add(port);
   }
+  for (const port of Object.values(settings.dependencyPorts ?? {})) instance.ports.add(port);
+  instance.accept = (dependency, socket) =>
+    proxies
+      .filter((each) => each instanceof DependencyProxy)
+      .find(({ name }) => name === dependency)!
+      .accept(socket);
   instance.disconnect = (channel) => {
     if (channel === KAFKA) kafka.links.breakAll();
     for (const proxy of proxies) if (proxy.name === channel) proxy.disconnect();

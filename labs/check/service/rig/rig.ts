@@ -23,7 +23,8 @@ import { DeadLetters } from './dead-letters.ts';
 import { CollectedEffects, type EffectSource, nameOf } from './effect-source.ts';
 import { commandEffects, functionEffects, topicEffects } from './effects.ts';
 import { type Encoding, openEncoding } from './encoding.ts';
-import { type Addresses, addressesOf, environmentOf, uses } from './environment.ts';
+import { type Addresses, addressesOf, environmentOf, placeholdersOf, uses } from './environment.ts';
+import { serveFixedPort } from './fixed-ports.ts';
 import { HttpRoutes } from './http-routes.ts';
 import { type HttpStub, httpEffects } from './http-stub.ts';
 import type { Instance } from './instance.ts';
@@ -69,6 +70,7 @@ export class Rig implements Surroundings {
   latest: Instance | undefined;
   previous: Instance | undefined;
   starts = 0;
+  commandsRunning = 0;
   /** The longest time that an instance took to become ready. */
   startMs = 0;
   /** With `--send` and no `{port}`: how long the first instance took to accept a message. */
@@ -210,7 +212,9 @@ export class Rig implements Surroundings {
     const leftMs = this.startedAtMs + this.settings.timeLimitMs - this.clock.real();
     const filled = fillCommand(command, addresses, id);
     const env = { ...environmentOf(this.settings, addresses), ...filled.env };
-    return this.processes.run(filled.command, env, Math.max(1000, Math.min(timeoutMs, leftMs)));
+    const result = this.processes.run(filled.command, env, Math.max(1000, Math.min(timeoutMs, leftMs)));
+    this.commandsRunning++;
+    return result.finally(() => this.commandsRunning--);
   }
 
   /** @throws CheckSetupError if the command fails. */
@@ -262,11 +266,13 @@ export class Rig implements Surroundings {
 
   async #open(): Promise<void> {
     const { settings, conversation } = this;
-    const { topic, effectsTopic, port, dependencies } = settings;
+    const { topic, effectsTopic, port, dependencies, dependencyPorts = {}, topics: declared = [] } = settings;
     await Promise.all(dependencies.map(checkReachable));
     for (const { name, requiresTls } of dependencies)
       if (requiresTls) conversation.traits.encryptedDependencies.add(name);
     if (port !== undefined) this.#closers.push(await relayPort(port, () => this.running.at(-1)?.addresses.bootstrap));
+    for (const each of dependencies.filter(({ name }) => Object.hasOwn(dependencyPorts, name)))
+      this.#closers.push(await serveFixedPort(each, dependencyPorts[each.name]!, this));
     this.encoding = await openEncoding(settings, conversation);
     this.#closers.push(() => this.encoding.close());
     this.cluster = await Cluster.open(settings);
@@ -275,14 +281,17 @@ export class Rig implements Surroundings {
     this.#cleanup = registerCleanup({ run: () => this.#close(), leftovers: () => null });
     const topics = new Map([...conversation.offsets.inputs].map((each) => [each, settings.partitions]));
     if (topic !== undefined) topics.set(topic, settings.partitions);
-    if (effectsTopic !== undefined) topics.set(effectsTopic, 1);
-    await this.cluster.prepare(topics);
+    if (effectsTopic !== undefined)
+      topics.set(effectsTopic, declared.find(({ name }) => name === effectsTopic)?.partitions ?? 1);
+    await this.cluster.prepare(topics, declared);
+    for (const { name, partitions } of declared)
+      if (partitions) conversation.traits.createdTopics.set(name, partitions);
     this.#closers.push(() => Promise.all([...this.#topics.values()].map((source) => source.close?.())));
     if ([settings.seed, settings.reset, settings.setup, settings.effects].some((each) => typeof each === 'string')) {
       const proxy = await openCommandProxy(this);
       this.#commandAddresses = {
-        bootstrap: addressText(proxy.address),
-        ...(this.registryUrl && { registry: this.registryUrl }),
+        ...placeholdersOf('bootstrap', addressText(proxy.address)),
+        ...(this.registryUrl && placeholdersOf('registry', this.registryUrl)),
       };
       this.#closers.push(() => proxy.close());
     }

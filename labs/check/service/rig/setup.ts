@@ -1,6 +1,6 @@
 /** The validated options of a check. `../settings.ts` builds them. */
 import type { Dependency } from '../dependency-address.ts';
-import type { Guarantee, ServiceCheck } from '../options.ts';
+import type { Guarantee, ServiceCheck, TopicOptions } from '../options.ts';
 
 export interface Service {
   /** Empty if it is the only one. */
@@ -36,6 +36,7 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly services: readonly Service[];
   readonly cwd: string;
   readonly partitions: number;
+  readonly topics?: readonly TopicOptions[];
   readonly steps: readonly Step[];
   readonly dependencies: readonly Dependency[];
   readonly effectsStdout: RegExp | undefined;

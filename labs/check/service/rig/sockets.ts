@@ -51,11 +51,7 @@ export async function openRelay(port: number, target: () => string | undefined):
   const server = createServer({ noDelay: true }, (client) => {
     const address = target();
     if (address === undefined) return void client.on('error', () => {}).resetAndDestroy();
-    const proxy = connect({ ...addressOf(address), noDelay: true });
-    for (const [from, to] of [[client, proxy] as const, [proxy, client] as const]) {
-      sockets.add(from.on('error', () => to.destroy()).on('close', () => sockets.delete(from)));
-      from.pipe(to);
-    }
+    splice(client, connect({ ...addressOf(address), noDelay: true }), sockets);
   });
   await once(server.listen(port, '127.0.0.1'), 'listening');
   const disconnect = (): void => {
@@ -66,4 +62,12 @@ export async function openRelay(port: number, target: () => string | undefined):
     disconnect();
   };
   return { port: (server.address() as AddressInfo).port, disconnect, close };
+}
+
+/** Copies the bytes in both directions. Each socket is in `open` until it closes. */
+export function splice(client: Socket, server: Socket, open: Set<Socket>): void {
+  for (const [from, to] of [[client, server] as const, [server, client] as const]) {
+    open.add(from.on('error', () => to.destroy()).on('close', () => open.delete(from)));
+    from.pipe(to);
+  }
 }

@@ -55,7 +55,7 @@ export interface KafkaTraits {
   readonly requestedTopics: Set<string>;
   readonly fetchedTopics: Set<string>;
   readonly producedTopics: Set<string>;
-  /** The number of partitions that it requested for each topic that it created. */
+  /** The number of partitions of each topic that it created, or that `topics` declares with a number. */
   readonly createdTopics: Map<string, number>;
   readonly apis: Set<string>;
   /** The services that have joined a group, and those that have fetched. */

@@ -1,0 +1,181 @@
+/**
+ * Adds what a Compose project says about the service to the options of `--init`.
+ *
+ * Invariants: no connection is opened, and no engine is needed. Flags and exported variables take precedence.
+ */
+import { relative, resolve } from 'node:path';
+import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { addressText } from '@mqlab/core/ports/address.ts';
+import { parseDependency } from '../../dependency-address.ts';
+import type { ServiceCheck } from '../../options.ts';
+import { CheckSetupError } from '../../result.ts';
+import { isDatabaseName } from '../addresses.ts';
+import { discoverDependencies, requireLoopback } from '../discover.ts';
+import { ENVIRONMENT, wordsOf } from '../variables.ts';
+import { problemOf } from './interpolate.ts';
+import { Network } from './network.ts';
+import { findComposeFiles, readProject } from './project.ts';
+import { serviceNamed, serviceOf } from './roles.ts';
+import type { ComposeService } from './service.ts';
+import { Translation } from './translation.ts';
+
+/** These describe the image, and would break a process on the host. */
+const OF_IMAGE = /^(PATH|HOME|HOSTNAME|PWD|TMPDIR|JAVA_HOME|CLASSPATH|PYTHONPATH|NODE_PATH|GOPATH|LD_\w+)$/;
+const CONTAINER_PATH = /(^|[=:]|:\/\/\/?)\/(app|code|config|data|etc|home|mnt|opt|run|srv|usr|var)(\/|$)/;
+/** `8080`, `:8080`, or ASP.NET's `http://+:80;http://+:81`. */
+const LISTEN_ADDRESS = /^(?:(?:https?:\/\/)?(?:0\.0\.0\.0|[+*])?:)?([1-9]\d*)(?:$|;http)/;
+const OWN_PORT = /^((SERVER|(QUARKUS_)?HTTP|APP)_)?PORT$/;
+
+export interface ComposeChoice {
+  /** Default: the standard files. */
+  readonly files?: readonly string[] | undefined;
+  readonly service?: string | undefined;
+}
+
+export interface Composed {
+  readonly options: ServiceCheck;
+  /** The files, for messages. */
+  readonly title: string;
+  /** Sentences without passwords. */
+  readonly found: readonly string[];
+  readonly dotenv: Readonly<Record<string, string>>;
+}
+
+/**
+ * Undefined if there is no Compose file, or if it adds nothing.
+ * @throws CheckSetupError with everything that is missing.
+ */
+export async function fromCompose(
+  options: ServiceCheck,
+  choice: ComposeChoice,
+  exported: NodeJS.ProcessEnv = process.env,
+): Promise<Composed | undefined> {
+  const { command = [] } = options;
+  const cwd = resolve(options.cwd ?? '.');
+  const paths = choice.files?.map((path) => resolve(cwd, path)) ?? findComposeFiles(cwd, exported);
+  if (paths.length === 0 && choice.service === undefined) return undefined;
+  if (paths.length === 0)
+    throw new CheckSetupError('--compose-service: found no Compose file. Name it with --compose FILE.');
+  const project = readProject(paths, cwd, exported);
+  const { title, dotenv } = project;
+  if (project.services.length === 0) throw new CheckSetupError(`${title}: expected a Compose file with "services".`);
+  const service =
+    choice.service === undefined
+      ? serviceOf(project, wordsOf(command, cwd), cwd)
+      : serviceNamed(project, choice.service);
+  const given = { ...options.env, ...options.dependencies };
+  const { env: own, notes, problems } = variablesOf(service, given, exported);
+  failWith(title, problems);
+
+  // The service's own files can name containers too, as Spring's application-docker.yml does.
+  const discovered = await discoverDependencies({ command, cwd, env: { ...exported, ...own, ...given } });
+  const translation = new Translation(new Network(project, service), own);
+  const { env, dependencies, needed } = translation;
+  for (const each of discovered.dependencies) {
+    const { name, text, origin } = each;
+    const parts = Object.entries(discovered.env).filter(([, value]) => value.startsWith(`{${name}.`));
+    if (Object.hasOwn(given, name) || translation.addDependency(name, text)) {
+      Object.assign(env, Object.fromEntries(parts));
+      const set = parts.filter(([variable]) => Object.hasOwn(own, variable));
+      if (set.length === 1 && !set[0]![0].startsWith('SPRING_')) translation.noteMissingPort(set[0]![0], name);
+    } else if (origin === ENVIRONMENT && Object.hasOwn(own, parts[0]?.[0] ?? name))
+      requireLoopback([{ ...each, origin: title }]);
+  }
+  for (const name of Object.keys(own)) {
+    translation.translate(name);
+    // The broker can be in another project, so the name of the variable counts too.
+    const placeholder = discovered.env[name] ?? '';
+    if (/^\{(bootstrap|registry)\}$/.test(placeholder) && !env[name]?.includes('{')) env[name] = placeholder;
+  }
+  failWith(title, translation.problems);
+  if (service === undefined && Object.keys(dependencies).length === 0) return undefined;
+  if (service !== undefined) notes.push(...freeOwnPort(service, env));
+  for (const [name, text] of Object.entries(dependencies)) {
+    const { product, user } = parseDependency(name, text);
+    if (
+      /^(postgresql|mysql)$/.test(product) &&
+      !user &&
+      !Object.keys(discovered.readerEnv).some((each) => /USER/.test(each))
+    )
+      notes.push(
+        `${name} has no user. mqlab reads that database too, so add --reader ${name}=URL with a user, a password and a database.`,
+      );
+  }
+
+  const files = choice.files === undefined ? [] : paths.flatMap((path) => ['-f', relative(cwd, path)]);
+  const start = ['docker', 'compose', ...files, 'up', '-d', ...needed].map(shellWord).join(' ');
+  const found = [
+    ...(service === undefined ? [] : [`The environment of the service ${service.name} in ${title}.`]),
+    ...Object.entries(dependencies).map(
+      ([name, text]) => `${name} at ${addressText(parseDependency(name, text).address)}, according to ${title}.`,
+    ),
+    ...(needed.size === 0
+      ? []
+      : [`The check needs containers, and writes test data to them. Start them with: ${start}`]),
+    ...notes,
+    ...translation.notes,
+  ];
+  const added = Object.entries({
+    dependencies: { ...dependencies, ...options.dependencies },
+    env: { ...env, ...options.env },
+  });
+  return {
+    options: { ...options, ...Object.fromEntries(added.filter(([, each]) => Object.keys(each).length > 0)) },
+    title,
+    found,
+    dotenv,
+  };
+}
+
+function variablesOf(
+  service: ComposeService | undefined,
+  given: object,
+  exported: NodeJS.ProcessEnv,
+): { env: Record<string, string>; notes: string[]; problems: string[] } {
+  const env: Record<string, string> = {};
+  const notes: string[] = [];
+  const problems: string[] = [];
+  for (const [name, value] of service?.environment() ?? []) {
+    if (Object.hasOwn(given, name) || OF_IMAGE.test(name)) continue;
+    if (value === undefined) notes.push(`Compose passes ${name} on from the environment, where it is not set.`);
+    else if (!/^[A-Za-z_][\w.-]*$/.test(name))
+      notes.push(
+        `The variable that starts with "${/^[\w.-]*./s.exec(name)}" is left out, because its name is invalid.`,
+      );
+    else if ((exported[name] ?? value.text) !== value.text)
+      notes.push(`${name} is exported in this shell, so its value in Compose is not used.`);
+    else {
+      env[name] = value.text;
+      // Compose only warns of an unset variable, and many are optional. A part of an address or a login is not.
+      const isNeeded = value.error || value.text.includes('://') || isDatabaseName(name.replace(/PASSWORD$/i, 'USER'));
+      if (problemOf(value)) (isNeeded ? problems : notes).push(`${name} of ${service!.name} ${problemOf(value)}.`);
+      if (CONTAINER_PATH.test(value.text))
+        notes.push(`${name} may be a path in the container. Replace it with one on this machine.`);
+      if (/SECURITY.?PROTOCOL$/i.test(name) && /SASL|SSL/i.test(value.text))
+        notes.push(`The broker of the check has no TLS or SASL. Set ${name} to PLAINTEXT.`);
+    }
+  }
+  return { env, notes, problems };
+}
+
+/** Two instances run at once, and unlike containers they share their ports. Returns notes on the ports that stay fixed. */
+function freeOwnPort(service: ComposeService, env: Record<string, string>): string[] {
+  const targets = service.ports().ports.map(({ target }) => String(target));
+  const portIn = (name: string): string => LISTEN_ADDRESS.exec(env[name]!)?.[1] ?? '';
+  const isOwn = (name: string): boolean =>
+    env[name]!.includes(':') ||
+    (/PORTS?$/i.test(name) && targets.includes(portIn(name)) && !Object.hasOwn(env, name.replace(/PORTS?$/i, 'HOST')));
+  const numeric = Object.keys(env).filter(portIn);
+  const names = [...new Set([...numeric.filter((name) => OWN_PORT.test(name)), ...numeric.filter(isOwn)])];
+  const ports = names.map(portIn);
+  return names.flatMap((name, at) => {
+    if (ports[at] !== ports[0])
+      return `${name} is a fixed port, so two instances cannot run together. Use port 0 if the service allows it.`;
+    env[name] = env[name]!.replace(/\d+(?=;|$)/, '{port}').replace(/\d+(?=;|$)/g, '0');
+    return [];
+  });
+}
+
+function failWith(title: string, problems: readonly string[]): void {
+  if (problems.length > 0) throw new CheckSetupError(problems.map((each) => `${title}: ${each}`).join('\n'));
+}

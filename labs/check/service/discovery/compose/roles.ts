@@ -1,0 +1,98 @@
+/** Tells a project's infrastructure from its applications, and finds the application that a command starts. */
+import { basename, resolve, sep } from 'node:path';
+import { CheckSetupError } from '../../result.ts';
+import { productOf } from '../addresses.ts';
+import type { Project } from './project.ts';
+import type { ComposeService } from './service.ts';
+
+export type Role = 'broker' | 'registry' | 'database' | 'tool' | 'application';
+
+const ROLES: readonly (readonly [Role, RegExp])[] = [
+  [
+    'tool',
+    /(^|[/_-])(ui|console|exporter|connect|rest|manager|commander|init|setup)$|kafdrop|akhq|kowl|kcat|kafkacat|ksql|debezium\/server|control-center|zookeeper|mongo-express|adminer|pgadmin|phpmyadmin|redisinsight|flyway|liquibase|grafana|prometheus|kibana|jaeger|zipkin|nginx/,
+  ],
+  ['registry', /schema-?registry|karapace/],
+  ['broker', /(^|\/)((cp-(enterprise-)?)?kafka(-native|-kraft)?|cp-server|confluent-local|redpanda|broker)[_-]?\d*$/],
+  [
+    'database',
+    /(^|\/)(postgres(ql)?|postgis|pgvector|timescaledb|mysql|mariadb|redis|valkey|mongo(db)?|db|database)(-stack|-server|-ha)*$|mssql/,
+  ],
+];
+
+export function roleOf(service: ComposeService): Role {
+  const isBroker = service
+    .list('environment')
+    .some((each) => /^KAFKA_(CFG_)?ADVERTISED_(LISTENERS|HOST_NAME)/.test(each));
+  return isBroker ? 'broker' : (ROLES.find(([, pattern]) => pattern.test(imageOf(service)))?.[0] ?? 'application');
+}
+
+/** The scheme and the standard port of a database. */
+export function productIn(service: ComposeService): ReturnType<typeof productOf> {
+  return productOf(imageOf(service).replace(/postgis|pgvector|timescale/, 'postgres'));
+}
+
+function imageOf(service: ComposeService): string {
+  return (service.text('image').replace(/[:@][^/]*$/, '') || service.name).toLowerCase();
+}
+
+export function serviceNamed({ title, services }: Project, name: string): ComposeService {
+  const service = services.find((each) => each.name === name);
+  if (service !== undefined) return service;
+  throw new CheckSetupError(
+    `--compose-service ${name}: ${title} has no such service. It has ${namesOf(services) || 'none'}.`,
+  );
+}
+
+/**
+ * Undefined if the project has only infrastructure.
+ * @throws CheckSetupError if the command and its directory do not single out one service.
+ */
+export function serviceOf(
+  { title, services }: Project,
+  words: readonly string[],
+  cwd: string,
+): ComposeService | undefined {
+  const paths = [cwd, ...words.filter((word) => /^[^-/].*\//.test(word)).map((word) => resolve(cwd, word))];
+  const names = [basename(cwd), ...words.filter((word) => !/^[-/]/.test(word))].map(dashed);
+  const contains = (directory: string): boolean => paths.some((path) => (path + sep).startsWith(directory + sep));
+  // The evidence, from the strongest to the weakest.
+  const depth = (each: ComposeService): number =>
+    Math.max(
+      0,
+      ...each
+        .buildDirectories()
+        .filter(contains)
+        .map(({ length }) => length),
+    );
+  const sharedWords = (each: ComposeService): number => {
+    const own = `${each.text('entrypoint')} ${each.text('command')}`.split(/[\s"']+/).map((word) => basename(word));
+    return words.length > 0 && own.includes(basename(words.at(-1)!)) ? 1 : 0;
+  };
+  const naming = ({ name }: ComposeService): number =>
+    names.some((each) => each.includes(dashed(name))) ? name.length : 0;
+  const usesKafka = (each: ComposeService): boolean =>
+    /kafka|broker|bootstrap|redpanda/i.test(`${each.list('environment')} ${each.list('depends_on')}`);
+  const applications = services.filter(
+    (each) => roleOf(each) === 'application' && (each.buildDirectories().length > 0 || usesKafka(each)),
+  );
+  if (applications.length === 0) return undefined;
+  const scores = [depth, sharedWords, naming];
+  let best = applications.filter((each) => scores.some((score) => score(each) > 0));
+  for (const score of scores) {
+    const highest = Math.max(...best.map(score));
+    best = best.filter((each) => score(each) === highest);
+  }
+  if (best.length === 1) return best[0];
+  throw new CheckSetupError(
+    `${title}: cannot tell which service the command starts. Add --compose-service with one of: ${namesOf(applications)}. If it is none of them, add --ignore-compose.`,
+  );
+}
+
+function dashed(text: string): string {
+  return `-${text.toLowerCase().replace(/[^a-z\d]+/g, '-')}-`;
+}
+
+function namesOf(services: readonly ComposeService[]): string {
+  return services.map(({ name }) => name).join(', ');
+}

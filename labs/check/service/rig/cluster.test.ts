@@ -1,0 +1,34 @@
+import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
+import { expect, test } from 'vitest';
+import { settingsOf } from '../settings.ts';
+import { Rig } from './rig.ts';
+
+test.for(['the embedded broker', '--bootstrap-server'])(
+  'declared topics get their partitions and configs with %s',
+  async (kind, context) => {
+    const broker = kind === '--bootstrap-server' ? await startBroker({}) : undefined;
+    context.onTestFinished(() => broker?.stop());
+    const options = {
+      command: 'app',
+      topic: 'orders',
+      effectsTopic: 'invoices',
+      bootstrapServer: broker?.bootstrapServers,
+    };
+    const topics = ['orders:3', 'audit', { name: 'invoices', configs: { 'cleanup.policy': 'compact' } }, 'invoices:4'];
+    const rig = await Rig.open(settingsOf({ ...options, topics }));
+    try {
+      const { cluster } = rig;
+      expect(await Promise.all(['orders', 'audit', 'invoices'].map((name) => cluster.partitionCount(name)))).toEqual([
+        3, 1, 4,
+      ]);
+      // Only a compacted topic rejects a record without a key.
+      const keyless = [{ key: null as never, value: 'a', headers: undefined as never, partition: 0 }];
+      expect(await cluster.produce('audit', keyless)).toEqual([0]);
+      await expect(cluster.produce('invoices', keyless)).rejects.toThrow(/INVALID_RECORD|key/);
+    } finally {
+      await rig.close();
+    }
+    const invalid = settingsOf({ ...options, topics: [{ name: 'a', configs: { 'cleanup.polcy': 'compact' } }] });
+    await expect(Rig.open(invalid)).rejects.toThrow(/Cannot create topics.*cleanup\.polcy/);
+  },
+);
