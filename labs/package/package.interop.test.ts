@@ -20,6 +20,7 @@ import { createInterface } from 'node:readline';
 import { thisRelease } from '@mqlab/bench/release.ts';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { kafkaClasspath } from '../../core/test/foreign/java.ts';
+import { githubScript } from '../docs/test/ci-recipes.ts';
 import { MANUALS, parse, read } from '../docs/test/markdown.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -168,6 +169,7 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
     const [check, lab] = await Promise.all([first(0), first(1)]);
     expect(check.code, check.output + check.errors).toBe(0);
     expect(check.output).toMatch(/FAIL {2}billing\.js lost [\s\S]*PASS {2}billing-fixed\.js/);
+    expect(check.output.split('PASS  ')[1]).not.toMatch(/^Warning/m);
     expect(existsSync(join(cwd, 'mqlab-reports/check.html'))).toBe(true);
     // 3 means inconclusive, which a measurement can be on a busy machine.
     expect([0, 3], lab.output + lab.errors).toContain(lab.code);
@@ -280,6 +282,22 @@ test('the package type-checks in strict TypeScript, and works with vitest', asyn
       'vitest',
     ]),
   ]);
+});
+
+test("the CI recipes install the command and the tutorial's service without a package.json", async ({ skip }) => {
+  if (problem !== null) skip(problem);
+  const cwd = mkdtempSync(join(tempDir, 'recipe-'));
+  const packed = readdirSync(tempDir).find((name) => name.endsWith('.tgz'))!;
+  cpSync(join(tempDir, packed), join(cwd, 'ci/mqlab.tgz'));
+  const script = [
+    'export npm_config_prefix="$PWD/global" npm_config_prefer_offline=true',
+    githubScript('push')[0],
+    'global/bin/mqlab check --help',
+    /^cp -r .*/m.exec(read('labs/docs/check-tutorial.md'))![0],
+  ];
+  const { code, errors } = await run('bash', ['-ec', script.join('\n')], systemNode, cwd);
+  expect(code, errors).toBe(0);
+  expect(readdirSync(join(cwd, 'ledger')).sort()).toEqual(['ledger.py', 'ledger_fixed.py', 'requirements.txt']);
 });
 
 test('an install from git builds the package', async ({ skip }) => {
