@@ -30,7 +30,7 @@ const [pairs, parallel] = [Number(values.pairs), Number(values.parallel)];
 
 const SHARDS = ['1/4', '2/4', '3/4', '4/4'];
 const VARIANTS: Readonly<Record<string, CheckOptions>> = {
-  release: { launcher },
+  release: { launcher, flags: ['--time-limit', '30m'] },
   default: {},
   quick: { flags: ['--profile', 'quick'] },
   ...Object.fromEntries(SHARDS.map((shard) => [shard, { flags: ['--shard', shard] }])),
