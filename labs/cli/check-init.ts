@@ -120,18 +120,19 @@ async function find(
 ): Promise<Findings> {
   settingsOf(given, false);
   if (ignoreCompose) return findWith(given, undefined);
+  let composed: Composed | undefined;
   try {
-    const composed = await fromCompose(given, { files, service });
+    composed = await fromCompose(given, { files, service });
     if (composed !== undefined) return await findWith(composed.options, composed);
   } catch (error) {
     if (!(error instanceof CheckSetupError) || files !== undefined || service !== undefined) throw error;
-    for (const line of `mqlab: warning: ${error.message}`.split('\n')) note(line);
-    note('check: trying without the Compose file');
     const [problem] = error.message.split('\n');
+    if (composed === undefined) for (const line of error.message.split('\n')) note(`mqlab: warning: ${line}`);
+    note('check: trying without the Compose file');
     const plain = await findWith(given, undefined).catch((other: unknown) => {
-      throw other instanceof CheckSetupError
-        ? new CheckSetupError(`${other.message}\nThe Compose file was not used. ${problem}`)
-        : other;
+      if (!(other instanceof CheckSetupError)) throw other;
+      // Of two failed starts, the one with Compose's environment says more.
+      throw composed ? error : new CheckSetupError(`${other.message}\nThe Compose file was not used. ${problem}`);
     });
     const unused = `A Compose file, which was not used. ${problem} To use it, delete ${DEFAULT_CONFIG} and run --init again.`;
     return { ...plain, found: [...plain.found, unused] };

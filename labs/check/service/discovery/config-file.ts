@@ -20,6 +20,7 @@ const CAUSES: Partial<Record<ErrorCode, string>> = {
   DUPLICATE_KEY: 'this option is set twice',
   MISSING_CHAR: 'a quote, bracket, comma or colon is missing',
   MULTILINE_IMPLICIT_KEY: 'expected "name: value", with a space after the colon',
+  TAB_AS_INDENT: 'expected spaces as indentation, not a tab',
   MULTIPLE_DOCS: 'expected one document, but --- starts another',
 };
 /** The values at these paths are text, even if they look like numbers. A path has one key per line. */
@@ -45,7 +46,11 @@ export function causeOf(code: ErrorCode): string {
 }
 
 /** The text with its indentation repaired, and a function that reports a problem in it. */
-export function readYamlText(name: string, path: string): { readonly text: string; readonly fail: Fail } {
+export function readYamlText(
+  name: string,
+  path: string,
+  allowsTabs = true,
+): { readonly text: string; readonly fail: Fail } {
   let text: string;
   try {
     text = decodeText(readFileSync(path));
@@ -65,7 +70,7 @@ export function readYamlText(name: string, path: string): { readonly text: strin
   if (text.trimStart().startsWith('```')) fail(text.indexOf('`'), 'remove the lines of the Markdown code fence');
   // Text that was copied from a web page often has no-break spaces.
   text = text.replace(/^[ \u00a0]*(?:["\w.-]+:[ \u00a0]+)?/gm, (start) => start.replaceAll('\u00a0', ' '));
-  if (!/^ *\t/m.test(text)) return { text, fail };
+  if (!allowsTabs || !/^ *\t/m.test(text)) return { text, fail };
   // YAML does not allow tabs there. Next to spaces, only a certain width lines them up.
   const original = text;
   const repairs = [2, 4, 8].map((width) =>

@@ -149,6 +149,7 @@ test.for([
   [/is .env, which does not exist. Create it from .env.example/, { ...withApp('env_file: .env'), '.env.example': '' }],
   [/a.env, line 2: expected NAME=VALUE/, { ...withApp('env_file: a.env'), 'a.env': 'A=1\nB="hunter2' }],
   [/environment of app, expected "NAME: value"/, withApp('environment: [A: hunter2]')],
+  [/line 3: expected spaces as indentation/, { 'compose.yaml': 'services:\n  a:\n\tenvironment: { A: hunter2 }' }],
   [/app extends itself/, withApp('extends: app')],
   [/"include" names a.yaml, which does not exist/, { 'compose.yaml': 'include: [a.yaml]' }],
   [/includes itself/, { 'compose.yaml': 'include: [compose.yaml]' }],

@@ -15,7 +15,7 @@ export function isMapping(value: unknown): value is Mapping {
 
 /** @param file Its name in errors. */
 export function readDocuments(file: string, path: string): Mapping[] {
-  const { text, fail } = readYamlText(file, path);
+  const { text, fail } = readYamlText(file, path, false);
   return parseAllDocuments(text, { merge: true, logLevel: 'silent' }).map((document) => {
     for (const { pos, code } of document.errors) fail(pos[0], causeOf(code));
     visit(document, {
