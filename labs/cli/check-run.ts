@@ -35,8 +35,6 @@ export async function runCheck(words: readonly string[], flags: CheckFlags): Pro
   if (flags.example && words.length > 0) throw new UsageError('--example cannot be used with a command');
   if (flags.example) return withCleanup(() => runExample(flags));
   const { out, junit, json, ...options } = optionsOf(words, flags);
-  if (flags.init)
-    return withCleanup(async () => (await import('./check-init.ts')).writeConfig(options, flags.sampleFrom));
   const { verdict } = await withCleanup(() => check(options, { out, junit, json }, 'check'));
   process.exitCode = EXIT_CODES[verdict];
 }

@@ -18,6 +18,7 @@ export type {
   ServiceOptions,
   StepOptions,
   StubOptions,
+  TopicOptions,
 } from '../check/service/options.ts';
 export {
   CheckSetupError,

@@ -1,5 +1,5 @@
 /** The options of `checkService`, which are also the flags of `mqlab check` and the keys of its config file. */
-import type { ViolationKind, Warning } from './result.ts';
+import type { ViolationKind, WarningKind } from './kinds.ts';
 
 /** What the service promises for each message. */
 export type Guarantee = 'exactly-once' | 'at-least-once' | 'at-most-once';
@@ -44,7 +44,7 @@ export interface TopicOptions {
 
 /** A known finding that does not fail the check. */
 export interface AcceptEntry {
-  readonly kind: ViolationKind | Warning['kind'];
+  readonly kind: ViolationKind | WarningKind;
   /** The exact name of one effect. Required for `lost`, `duplicated` and `reordered`, and not allowed otherwise. */
   readonly effect?: string;
   /** Why the team accepts it. */

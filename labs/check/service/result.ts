@@ -1,8 +1,8 @@
 /** The result of `checkService`. `mqlab check --json` prints it as it is, so its fields are public. */
+import type { ViolationKind, WarningKind } from './kinds.ts';
 import type { AcceptEntry, Guarantee } from './options.ts';
 
-/** `slow` occurs only with `minConcurrency`. `aborted` is the effect of a record whose transaction was aborted. */
-export type ViolationKind = 'lost' | 'duplicated' | 'reordered' | 'stuck' | 'slow' | 'aborted';
+export type { ViolationKind };
 
 /** One observed event. A step without `to` is something that happened to `from`. */
 export interface StoryLine {
@@ -58,16 +58,7 @@ export interface TriedFault {
 
 /** A risk that `--expect` promises nothing about. */
 export interface Warning {
-  readonly kind:
-    | 'poison'
-    | 'add-partition'
-    | 'aborted'
-    | 'denied'
-    | 'offset-reset'
-    | 'dead-letter'
-    | 'stall'
-    | 'bypass'
-    | 'old-client';
+  readonly kind: WarningKind;
   readonly text: string;
   readonly fix: string;
   /** For a fault: the token that runs it again. */

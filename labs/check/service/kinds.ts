@@ -1,0 +1,15 @@
+/** The kinds of finding, which both the options and the result name. */
+
+/** `slow` occurs only with `minConcurrency`. `aborted` is the effect of a record whose transaction was aborted. */
+export type ViolationKind = 'lost' | 'duplicated' | 'reordered' | 'stuck' | 'slow' | 'aborted';
+
+export type WarningKind =
+  | 'poison'
+  | 'add-partition'
+  | 'aborted'
+  | 'denied'
+  | 'offset-reset'
+  | 'dead-letter'
+  | 'stall'
+  | 'bypass'
+  | 'old-client';
