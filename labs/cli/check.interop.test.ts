@@ -44,10 +44,10 @@ describe.concurrent('mqlab check', { timeout: 180_000 }, () => {
     const first = await start(cwd, ...flags, '--json').done;
     const result = JSON.parse(first.stdout);
     expect(first.code).toBe(1);
-    expect(result).toMatchObject({ verdict: 'fail', faults: { tried: 1, total: 2 }, seconds: expect.any(Number) });
+    expect(result).toMatchObject({ verdict: 'fail', faults: { tried: 2, total: 2 }, seconds: expect.any(Number) });
     expect(result.violations).toMatchObject([{ kind: 'duplicated', fault: 'kill-after@downstream#1' }]);
     const read = (file: string) => readFileSync(join(cwd, file), 'utf8');
-    expect(read('junit.xml')).toMatch(/tests="2" failures="1" errors="0" skipped="1"[\s\S]*<failure type="duplicated"/);
+    expect(read('junit.xml')).toMatch(/tests="2" failures="1" errors="0" skipped="0"[\s\S]*<failure type="duplicated"/);
     expect(read('junit.xml')).not.toMatch(/<testsuites[^>]* skipped=/);
     expect(read('out/check.md')).toMatch(/^# FAIL: /);
     expect(read('out/check.html')).toContain('<svg');

@@ -126,8 +126,8 @@ export function effectColumns({ sequenceLength }: ServiceResult): string[] {
   return ['Effect', sequenceLength === undefined ? 'Per message' : 'Per sequence', 'Expected', 'Under faults'];
 }
 
-export function effectRows({ effects, verdict, faults }: ServiceResult): string[][] {
-  const isPartial = verdict !== 'pass' && faults.tried < faults.total;
+export function effectRows({ effects, verdict, faults, leftOut = [] }: ServiceResult): string[][] {
+  const isPartial = verdict !== 'pass' && faults.tried < faults.total + leftOut.length;
   return effects.map(({ name, perMessage, expected, observed }) => [
     name,
     perMessage,

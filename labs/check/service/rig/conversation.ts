@@ -205,7 +205,11 @@ export class Conversation {
     // A copy, because a slice would keep the whole chunk of output alive.
     const copy = (): string => Buffer.from(shortLogLine(line, LOG_CHARACTERS_MAX)).toString();
     if (this.#hasFault) {
-      if (++this.#logLines <= LOG_LINES_MAX) this.note(process, { type: 'log', line: copy() });
+      // Half of the lines are reserved for errors, which may follow any amount of other output.
+      const hasRoom = this.#logLines < LOG_LINES_MAX || (this.#logLines < 2 * LOG_LINES_MAX && isErrorLine(line));
+      if (!hasRoom) return;
+      this.#logLines++;
+      this.note(process, { type: 'log', line: copy() });
     } else if (this.firstDeliveryAtMs !== null && this.errorLines.length < LOG_LINES_MAX && isErrorLine(line)) {
       this.errorLines.push(copy());
     }

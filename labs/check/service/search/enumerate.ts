@@ -52,11 +52,14 @@ export function enumerate(search: Search): Enumeration {
   const listed = all.filter(({ fault }) => chosen.selected.includes(fault.kind) && !leftOut.has(fault.kind));
   const picks = picksOf(listed);
   const rest = listed.toSorted((a, b) => a.rank - b.rank).flatMap(({ fault }) => (picks.includes(fault) ? [] : fault));
+  // A client retries the other Produce errors by itself, so only a denial shows whether the service checks its sends.
+  const isAlsoQuick = (kind: string, variant?: string): boolean =>
+    (kind === 'denied' && variant === 'Produce') || (search.profile.isQuick === true && chosen.named.includes(kind));
   const hasPlan = chosen.selected.includes('random') && chosen.named.length === 0;
   const plans = hasPlan ? byService.flatMap(({ service, points }) => quickPlanOf(points, service)) : [];
   return {
     faults: [...picks, ...rest],
-    quick: [...picks, ...plans, ...rest.filter(({ kind }) => search.profile.isQuick && chosen.named.includes(kind))],
+    quick: [...picks, ...plans, ...rest.filter(({ kind, variant }) => isAlsoQuick(kind, variant))],
     outOfReach: [
       ...[...leftOut].map(([kind, reason]) => `${kind}: ${reason}`),
       ...(unselected.length === 0

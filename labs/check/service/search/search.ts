@@ -157,7 +157,7 @@ export class FaultSearch implements Search {
     if (this.rig.settings.part !== undefined) return;
     this.profile.isQuick = true;
     const plans = this.#quick.filter((each) => !this.faults.some(({ fault }) => fault === each));
-    const lastPick = this.faults.findLastIndex(({ fault }) => this.#quick.includes(fault));
+    const lastPick = this.faults.findLastIndex((each) => this.#quick.includes(each.fault) && !isLast(each));
     // Later in the search, the single faults have covered most of the plan.
     if (lastPick + 1 >= at) this.faults.splice(lastPick + 1, 0, ...plans.map(untried));
   }
@@ -168,9 +168,9 @@ export class FaultSearch implements Search {
       this.#narrow(at);
       if (at === this.faults.length && !this.#listMore()) break;
       const attempted = this.faults[at]!;
-      if (!this.#isDue(attempted.fault)) continue;
       // The last faults can leave the service unable to finish what it holds.
       if (isLast(attempted) && !isLast(this.faults[at - 1]) && (await this.#finalRead())) return;
+      if (!this.#isDue(attempted.fault)) continue;
       const isPossible = Object.assign(attempted, this.#obstacleOf(attempted.fault)).reason === undefined;
       for (
         let tries = 0;
@@ -193,6 +193,8 @@ export class FaultSearch implements Search {
 
   /** A shard may have only faults that do not apply to the service. The other shards then decide. */
   #coverageGap(): string | null {
+    if (this.rig.settings.replay !== undefined && this.tried === 0)
+      return 'No fault could be tried. If a fix has changed the requests of the service, check it without --replay.';
     const hasOtherShards = this.rig.settings.part !== undefined && this.leftOut.length > 0;
     return hasOtherShards && this.faults.every(({ isImpossible }) => isImpossible) ? null : coverageOf(this.faults).gap;
   }
