@@ -20,20 +20,22 @@ const RESTARTS_MAX = 4;
 /** How many points of each kind are picked. A negative number counts from the last point. */
 const PICKS: readonly (readonly [FaultKind, number])[] = [
   ['duplicate', 2],
-  ['dependency-error', 5],
-  ['concurrent', 2],
-  ['lost-response', 4],
   ['leader-change', 1],
-  ['slow-call', 1],
-  ['retriable-error', 2],
-  ['evict', 1],
+  ['concurrent', 2],
+  ['dependency-error', 5],
+  ['lost-response', 4],
+  // Most of its yield comes from a rule, which moves it to the front.
   ['hold-then-kill', 1],
-  ['kill-before', -1],
+  ['evict', 1],
   ['sigterm', -1],
+  ['retriable-error', 2],
+  ['slow-call', 1],
+  ['kill-before', -1],
+  ['lasting-error', 2],
   ['zombie', 1],
+  // Earlier kinds find their bugs in the corpus. These remain for handlers that treat each failure differently.
   ['kill-after', 2],
   ['server-error', -2],
-  ['lasting-error', 2],
 ];
 /** Any other point of the phase `waiting` waits for a commit on a timer, and is not picked. */
 const PICKED_WAITS: readonly string[] = ['kill-before', 'lasting-error'];
