@@ -120,7 +120,7 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
   test('with all: true, the check continues after finding a duplicate and also reports a loss', async (context) => {
     const options = optionsFor(context, 'http swallow', { faults: 'duplicate,dependency-error', all: true });
     const { violations, runs } = await checkService(options);
-    context.expect(violations.map(({ causeId }) => causeId)).toEqual(['no-deduplication', 'unawaited-failure']);
+    context.expect(violations.map(({ causeId }) => causeId)).toEqual(['unawaited-failure', 'no-deduplication']);
     context.expect(runs.map(({ outcome }) => outcome)).toEqual(['fail', 'fail', 'fail', 'fail']);
   });
 
