@@ -87,7 +87,9 @@ export async function writeConfig(
     ? ['The addresses contain a password, so they are not in the file. Each check finds them again.']
     : [];
   const values = variables.map(({ value }) => value);
-  const lines = [...found, ...notes, ...leftOut].map((line) => visibleName(maskSecrets(line, values)));
+  const lines = [...found, ...notes, ...leftOut].map((line) =>
+    visibleName(line === composed?.startLine ? line : maskSecrets(line, values)),
+  );
   const originOf = (name: string, value: string): string => {
     if (composed === undefined || JSON.stringify(given).includes(value)) return '';
     return ` (see ${composed.dotenv[name] === value ? '.env' : composed.title})`;
@@ -110,7 +112,9 @@ export async function writeConfig(
   for (const line of needed) say(`Set     ${line}.`);
   if (schema.isNew) say(`Wrote ${schema.path}, with which an editor completes the keys. The check does not need it.`);
   const first = needed.length === 0 ? 'Review it' : 'Review it and export the variables above';
-  say(`Wrote ${DEFAULT_CONFIG}. ${first}, then run: npx mqlab check`);
+  say(
+    `Wrote ${DEFAULT_CONFIG}. ${first}, then run: ${process.env.npm_command === undefined ? '' : 'npx '}mqlab check --profile quick`,
+  );
 }
 
 /** A Compose file that no flag has selected cannot stop a setup that works without it. */

@@ -3,7 +3,7 @@ import { describe, test } from 'vitest';
 import { parse } from 'yaml';
 import { checkAndCollect, checkService } from './check-service.ts';
 import type { EarlyFinding, ServiceCheck } from './options.ts';
-import { entriesToPaste } from './report/acceptance.ts';
+import { acceptanceLines, entriesToPaste, nextStep } from './report/acceptance.ts';
 import { headline, scopeLine } from './report/wording.ts';
 import type { ServiceResult } from './result.ts';
 import { HistoryCollector } from './saved/collector.ts';
@@ -30,10 +30,13 @@ async function check(options: ServiceCheck, { expect }: Parameters<typeof option
 describe.concurrent('checkService', { timeout: 300_000 }, () => {
   test('reports the loss behind a duplicate first, and passes with the entries that it prints', async (context) => {
     const seen: EarlyFinding[] = [];
-    const options = optionsFor(context, 'http swallow');
+    const options = optionsFor(context, 'http swallow log');
     const result = await check({ ...options, onProgress: ({ finding }) => finding && seen.push(finding) }, context);
     context.expect(seen.map(({ kind }) => kind)).toEqual(['duplicated', 'lost']);
     context.expect(kindsOf(result)).toEqual(['lost', 'duplicated']);
+    context.expect(nextStep(result)).toMatch(/^Fix the loss first.*http=at-least-once.*--all/);
+    // The later runs must not replace the output of the duplicate's run.
+    context.expect(result.violations[1]!.log.join()).toContain(result.violations[1]!.ids[0]);
 
     const known = await check(
       { ...options, ...pasted(result), faults: 'duplicate,dependency-error,slow-call' },
@@ -42,6 +45,7 @@ describe.concurrent('checkService', { timeout: 300_000 }, () => {
     context
       .expect(known)
       .toMatchObject({ verdict: 'pass', accepted: [{ status: 'occurred' }, { status: 'occurred' }] });
+    context.expect(acceptanceLines(known).at(-1)!.join()).toMatch(/^Caution.*no other loss in http/);
     context.expect(headline(known)).toMatch(/had no new violation under 5 faults, with 2 accepted findings$/);
     context.expect(known.runs.filter(({ outcome }) => outcome !== 'accepted')).toMatchObject([{ kind: 'slow-call' }]);
   });

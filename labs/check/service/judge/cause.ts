@@ -2,6 +2,7 @@
 
 import { blockerOf } from './blocker.ts';
 import type { Habits } from './context.ts';
+import { isErased } from './erasure.ts';
 import { isAnonymous, isConflict } from './failed-calls.ts';
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
@@ -11,6 +12,7 @@ export type { Habits };
 
 export type Cause =
   | 'weak-acks'
+  | 'erased'
   | 'key-reused'
   | 'dead-lettered'
   | 'failed-fallback'
@@ -115,6 +117,7 @@ export function causeOf(given: Case): Cause {
   const facts = factsOf(narrowed(given));
   switch (given.finding.kind) {
     case 'lost':
+      if (isErased(given.history, given.id, given.finding.effect)) return 'erased';
       return weakAcks(facts) ?? (given.habits.isProducer && !facts.isConsumed ? lostByProducer : lostByConsumer)(facts);
     case 'duplicated':
       return duplicated(facts);

@@ -3,26 +3,47 @@ import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { HAS_EFFECT } from '../accept.ts';
 import type { AcceptEntry } from '../options.ts';
 import type { ServiceResult, Violation } from '../result.ts';
+import { counted } from '../rig/effect-source.ts';
 
 type Subject = Omit<AcceptEntry, 'reason'>;
 
 export function acceptanceLines({ accepted = [] }: Pick<ServiceResult, 'accepted'>): [label: string, text: string][] {
-  return accepted.map(({ kind, effect, reason, status }) => {
+  const lines = accepted.map(({ kind, effect, reason, status }): [string, string] => {
     const name = effect === undefined ? kind : `${kind} in ${effect}`;
     if (status === 'occurred') return ['Accepted', `${name}: ${reason}`];
     if (status === 'gone') return ['Obsolete', `${name} no longer occurs. Remove its entry from "accept".`];
     if (status === 'no-such-effect') return ['Obsolete', `${name} is in "accept", but no effect has that name.`];
     return ['Not seen', `${name} is in "accept". It did not occur, but this check tried only some of the faults.`];
   });
+  const blind = accepted.flatMap(({ kind, effect, status }) =>
+    kind === 'lost' && status !== 'no-such-effect' ? effect! : [],
+  );
+  if (blind.length > 0)
+    lines.push([
+      'Caution',
+      `An entry covers every cause, so no other loss in ${blind.join(', ')} can fail this check.`,
+    ]);
+  if (accepted.some(({ kind }) => kind === 'stuck'))
+    lines.push(['Caution', 'An entry covers every cause, so no other stall after a fault can fail this check.']);
+  return lines;
 }
 
-export function nextStep({ violations }: ServiceResult): string | undefined {
+export function nextStep(result: ServiceResult): string | undefined {
+  const left = result.runs.filter(({ outcome, reason }) => outcome === 'untried' && reason === undefined).length;
+  const isCutShort = left > 0 && result.violations.length > 0;
+  const more =
+    isCutShort &&
+    `The search stopped with ${counted(left, 'fault')} left, so there may be more findings. --all lists them in one check.`;
+  return [duplicateStep(result), more].filter(Boolean).join(' ') || undefined;
+}
+
+function duplicateStep({ violations }: ServiceResult): string | undefined {
   const duplicate = violations.find(({ kind }) => kind === 'duplicated');
   if (duplicate === undefined) return undefined;
   const flags = effectsOf(duplicate).map((name) => `--expect ${shellWord(`${name}=at-least-once`)}`);
   const worst = { lost: 'loss', stuck: 'stall' }[violations[0]!.kind as string];
   const fix = worst === undefined ? 'Fix the duplicate.' : `Fix the ${worst} first, and then the duplicate.`;
-  return `${fix} If duplicates are harmless by design, declare that with ${flags.join(' ')}. Then check again.`;
+  return `${fix} If duplicates are harmless by design, declare that with ${flags.join(' ')}.`;
 }
 
 /** The YAML that accepts every finding of the result, once the reasons are filled in. */

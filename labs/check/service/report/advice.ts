@@ -39,6 +39,11 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
     'The producer does not use acks=all, so a record counts as sent before it is replicated.',
     'Make the producer wait for all in-sync replicas (acks=all).',
   ],
+  erased: [
+    'lost',
+    'The write succeeded, but a new instance then dropped or emptied tables, as a schema script does that runs at every start.',
+    'Create the schema with migrations that keep existing data. If only the test configuration recreates it, turn that off for the check.',
+  ],
   'key-reused': [
     'consume-once',
     'Two different messages have the same idempotency key, so the second was ignored.',
@@ -56,7 +61,7 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
   ],
   'marked-early': [
     'consume-once',
-    'The message was marked as processed before its work was done, so it was skipped when it came again.',
+    'The message was marked as processed before its work was done, so a retry or a redelivery found that mark and skipped the rest.',
     ATOMIC,
   ],
   'resumed-late': [
@@ -474,7 +479,7 @@ const ROWS: readonly Row[] = [
     'spring-listener',
     'Spring Kafka',
     [...EARLY, 'out-of-order-commit', 'unawaited-failure'],
-    'Finish the work before the @KafkaListener method returns, and let its exception escape. Do not hand the work to another thread.',
+    'Finish the work before the @KafkaListener method returns, and let its exception escape. An error handler must not swallow that exception. Do not hand the work to another thread.',
   ],
   [
     'spring-error-handler',

@@ -5,7 +5,7 @@ import { POLL_RECORDS } from '../faults/backlog.ts';
 import { FALLBACK } from '../faults/fallback.ts';
 import { retiresGracefully } from '../faults/instances.ts';
 import { FAULTS, pluginOf } from '../faults/list.ts';
-import { messageMsOf } from '../faults/profile.ts';
+import { messageMsOf, type Profile } from '../faults/profile.ts';
 import { covers, isAccepted, type Subject } from '../judge/accepted.ts';
 import { coverageOf, guaranteesOf } from '../judge/coverage.ts';
 import { bySeverity, type Finding } from '../judge/verdict.ts';
@@ -17,6 +17,7 @@ import { judgedNames } from '../search/accounting.ts';
 import type { Confirmed } from '../search/confirm.ts';
 import { type Fault, faultName } from '../search/fault.ts';
 import type { FaultSearch } from '../search/search.ts';
+import { REACTION_MS } from '../timing.ts';
 import { clientOf } from './clients.ts';
 import { explained, warningOf } from './explain.ts';
 import { cutLogLine } from './story.ts';
@@ -34,7 +35,6 @@ export function resultOf(
   const isNew = (subject: Subject): boolean => !isAccepted(subject, settings.accept);
   const violationOf = ({ run, sighting, reproduced, attempts }: Confirmed): Violation => {
     const isFaultless = !sighting.history.some(({ type }) => type === 'fault');
-    const lastLines = (rig.latest?.output ?? []).filter((line) => line.trim() !== '').slice(-5);
     const findings = [...sighting.findings, ...excused.filter((each) => each.kind === sighting.kind && isNew(each))];
     return {
       ...explained(sighting, client?.name, mask),
@@ -43,7 +43,7 @@ export function resultOf(
       attempts,
       replay: tokenFor({ ...run.fault, ...(retiresGracefully(search) && { isGraceful: true }) }),
       messages: Math.min(run.size, run.batch.length),
-      ...(isFaultless && { log: lastLines.map((line) => cutLogLine(mask(line))) }),
+      ...(isFaultless && { log: (run.output ?? []).map((line) => cutLogLine(mask(line))) }),
     };
   };
   const confirmed = [...search.found.values()].sort(
@@ -123,7 +123,7 @@ export function resultOf(
     commands: settings.services.map(({ command }) =>
       mask(typeof command === 'string' ? command : command.map(shellWord).join(' ')),
     ),
-    discovered: [...discovered, ...rig.deadLetters.guesses].map(mask),
+    discovered: [...discovered, ...rig.deadLetters.guesses, ...timerHintOf(profile)].map(mask),
     expect: settings.expect,
     ordered: settings.ordered ?? false,
     ...(settings.sequence === undefined ? {} : { sequenceLength: settings.sequence.length }),
@@ -160,6 +160,13 @@ function acceptResultsOf({ rig, leftOut, found, interruption }: FaultSearch, see
     return isComplete ? 'gone' : 'not-seen';
   };
   return accept.map((entry) => ({ ...entry, reason: rig.mask(entry.reason), status: statusOf(entry) }));
+}
+
+function timerHintOf({ bufferMs }: Profile): string[] {
+  if (bufferMs <= REACTION_MS) return [];
+  return [
+    `The service waits about ${Math.round(bufferMs / 1000)} s before it handles a message, and every fault waits with it. If that is a flush interval, shorten it for a faster check.`,
+  ];
 }
 
 function maskedLossOf({ kind, effect, isAnonymous }: Finding): string[] {

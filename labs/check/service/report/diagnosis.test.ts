@@ -302,3 +302,13 @@ test('advice that claims ten attempts gives way to the general rule if three wer
   expect(fixOf('gave-up', 'Spring Kafka', 10)).toContain('DefaultErrorHandler');
   expect(fixOf('gave-up', 'Spring Kafka', 3)).toBe(RULES['gave-up'][2]);
 });
+
+test.for([
+  ['DROP TABLE IF EXISTS payments CASCADE; CREATE TABLE payments (id text)', true],
+  ['truncate `payments`', true],
+  ['DROP TABLE IF EXISTS scratch; CREATE TABLE IF NOT EXISTS payments (id text)', false],
+] as const)('a new instance that sends "%s" has erased a stored payment: %s', ([label, isErased]) => {
+  const write = { ...request('m1'), label: "INSERT INTO payments VALUES ('m1')", outcome: 'OK' };
+  const events = [fetch(1), write, commit(2), fault('SIGKILL'), second({ ...write, label, ids: [] })];
+  expect(diagnosed('kill-after', events, 0).cause === 'erased').toBe(isErased);
+});

@@ -38,7 +38,7 @@ export function diagnosisOf(sighting: Sighting, client: string | undefined): Dia
   const [question, cause] = RULES[causeId];
   const { fault, habits, setup } = scenarioOf(sighting.history);
   const { effect } = sighting.finding;
-  const isBookkeeping = effect !== null && setup.bookkeeping.includes(effect);
+  const isBookkeeping = sighting.kind !== 'lost' && effect !== null && setup.bookkeeping.includes(effect);
   const remarks = [
     isBookkeeping && `If ${effect} only records attempts, add --ignore ${shellQuoted(effect!)}.`,
     causeId === 'marked-early' &&

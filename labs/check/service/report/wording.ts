@@ -108,12 +108,13 @@ const DECISIONS = {
   'dead-lettered': 'the message is dead-lettered',
   exits: 'the service exits',
   rejected: 'the caller gets an error',
-  acknowledged: 'the service continues, and the message is already committed',
 } as const;
 
 export function policyText({ attempts, seconds, outcome }: RetryPolicy): string {
   const time = `${seconds < 1 ? seconds : Math.round(seconds)} s`;
   const count = counted(attempts, 'attempt');
+  // The kill for an early acknowledgement ends the observation, so later attempts are unknown.
+  if (outcome === 'acknowledged') return `the message is already committed, with no success after ${count}`;
   if (outcome !== 'retrying') return `${count}${attempts === 1 ? '' : ` in ${time}`}, then ${DECISIONS[outcome]}`;
   return attempts === 1 ? `no second attempt within ${time}` : `still retrying after ${count} in ${time}`;
 }

@@ -21,7 +21,7 @@ import { checkExpectations, learnEffects } from './learn.ts';
 import { awaitRecords, checkMainPath } from './main-path.ts';
 import { idsOf, readOf } from './observe.ts';
 import { pointsIn } from './points.ts';
-import { markBadRecords, type Run } from './run.ts';
+import { lastOutputOf, markBadRecords, type Run } from './run.ts';
 import { type Settled, Settling } from './settle.ts';
 import { giveBatch, start } from './start.ts';
 import { observeIdleStores } from './stillness.ts';
@@ -116,7 +116,7 @@ function runOf(search: Search, batch: readonly Message[], settled: Settled): Run
   // A total also covers the batches since its checkpoint.
   const earlier = rig.totals.effects.length === 0 ? [] : rig.totals.open;
   const result = judged(search, NO_FAULT, [...new Set([...earlier, ...batch])], settled);
-  return { fault: NO_FAULT, size: FULL_SIZE, hasFired: true, batch, settled, ...result };
+  return { fault: NO_FAULT, size: FULL_SIZE, hasFired: true, batch, settled, output: lastOutputOf(rig), ...result };
 }
 
 /** @throws CheckSetupError if no message works, or if the effects list every message several times. */

@@ -200,15 +200,22 @@ export class Examiner {
     const name = faultName(run.fault);
     const findings = excusedIn(run);
     const own = new Set(idsOf(run.batch));
+    this.#overlook(findings);
     for (const finding of findings) {
-      const { kind, effect, ids } = finding;
-      if (!this.excused.has(`${kind} ${effect}`)) this.excused.set(`${kind} ${effect}`, finding);
+      const { kind, ids } = finding;
       if (ids.some((id) => own.has(id)) && this.outcomes.get(name) !== 'fail')
         this.outcomes.set(name, isAccepted(finding, this.#search.rig.settings.accept) ? 'accepted' : 'fail');
       // The recovery skips the backlog and resets the effects.
       if (kind === 'stuck') this.#pending.clear();
     }
     return findings.some(({ kind }) => kind !== 'duplicated');
+  }
+
+  #overlook(findings: readonly Finding[]): void {
+    for (const each of findings) {
+      const key = `${each.kind} ${each.effect}`;
+      if (!this.excused.has(key)) this.excused.set(key, each);
+    }
   }
 
   #keep(history: History): void {
@@ -233,6 +240,7 @@ export class Examiner {
     const earlier = this.found.get(key);
     if (all && earlier !== undefined && earlier.reproduced > 0) {
       this.outcomes.set(faultName(first.run.fault), 'fail');
+      this.#overlook(first.sighting.findings);
       return false;
     }
     const keep = (confirmed: Confirmed): void => {

@@ -213,7 +213,7 @@ async function effectsProblem(search: Search, batch: readonly Message[], settled
     }
   }
   if (feed.source.isLog && rig.latest!.positions.size < partitions)
-    return `${service} does not read every partition. Add --partitions 1.`;
+    return `${service} does not read every partition, so it never processes the messages of the others. That is a bug unless the real topic has one partition, or other instances read the rest. To check the partition that it reads, add --partitions 1.`;
   return `Without any fault, no message had all of its effects. ${formatHint(search, batch)}`;
 }
 

@@ -30,6 +30,7 @@ import { channelTo, Watch } from './watch.ts';
 
 /** `NODE_DEBUG=mqlab-check` prints the history of every run. */
 const debug = debuglog('mqlab-check');
+const OUTPUT_LINES = 5;
 
 export interface Run {
   readonly fault: Fault;
@@ -44,6 +45,8 @@ export interface Run {
   readonly history: History;
   readonly sightings: readonly Sighting[];
   readonly settled: Settled;
+  /** The last lines of the service's output when the run ended. */
+  readonly output?: readonly string[];
 }
 
 export interface RunOptions {
@@ -141,12 +144,17 @@ export async function run(
       proposals,
       batch: feed.sent.slice(first),
       settled,
+      output: lastOutputOf(rig),
       ...result,
     };
   } finally {
     watch.stop();
     injection.end();
   }
+}
+
+export function lastOutputOf({ latest }: Rig): string[] {
+  return (latest?.output ?? []).filter((line) => line.trim() !== '').slice(-OUTPUT_LINES);
 }
 
 /** A client's backoff grows with the length of a fault. */

@@ -340,8 +340,11 @@ export class FaultSearch implements Search {
 
   #report(text = this.#text, finding?: EarlyFinding): void {
     this.#text = text;
-    const left = this.faults.flatMap(({ fault, outcome, reason }) => (outcome === 'untried' && !reason ? fault : []));
-    const isSearching = left.length > 0 && (this.found.size === 0 || this.rig.settings.all === true);
+    const left = this.faults.flatMap(({ fault, outcome, reason }) =>
+      outcome === 'untried' && !reason && this.#isDue(fault) ? fault : [],
+    );
+    const isSearching =
+      left.length > 0 && (this.found.size <= (this.profile.overlooked?.length ?? 0) || this.rig.settings.all === true);
     // How long one fault takes is up to the service. Only over many does it average out.
     const estimate =
       isSearching && this.rig.settings.replay === undefined ? { secondsLeft: secondsLeftOf(left, this) } : {};

@@ -7,6 +7,14 @@ import { CheckSetupError } from '../result.ts';
 import type { Rig } from '../rig/rig.ts';
 
 export function noteOffsetReset({ rig, profile }: Search): void {
+  if (rig.conversation.traits.members.size === 0 && rig.conversation.commitAtMs === null) {
+    profile.warnings.push({
+      kind: 'offset-reset',
+      text: `${rig.settings.service} joins no consumer group and starts at the end of a partition, so it skips the messages that are already there.`,
+      fix: 'Save its position after each message, in a consumer group or in its database. Without a saved position, start at the earliest offset.',
+    });
+    return;
+  }
   profile.warnings.push({
     kind: 'offset-reset',
     text: `${rig.settings.service} starts at the end of a partition for which its group has no offset, so it skips the messages that are already there. The check continued as if the group had committed before.`,

@@ -69,6 +69,7 @@ let isBroken = false;
 const committed: (() => unknown)[] = [];
 
 async function handle(id: string) {
+  if (has('log')) console.log(`handling ${id}`);
   if (has('no-reconnect')) return void (isBroken || (await post(id).catch(() => (isBroken = true))));
   if (has('dead-letter-rest')) {
     if (!isBroken) await post(id).catch(() => (isBroken = true));

@@ -10,7 +10,7 @@ import { SERVICES } from './services.ts';
 import { execute } from './stores.ts';
 import { yieldTable } from './yield.ts';
 
-const USAGE = 'Usage: time-to-verdict.ts --release CHECKOUT [--pairs N] [--parallel N] [bugs] [correct] [flush] [rows]';
+const USAGE = 'Usage: time-to-verdict.ts --release CHECKOUT [--pairs N] [--parallel N] [GROUP...]';
 const CORRECT = ['spring-inbox', 'go-inbox', 'python-store-after-write'];
 const MILLION_ROWS = `
   INSERT INTO inbox SELECT 'old-' || n FROM generate_series(1, 1000000) n;
@@ -43,7 +43,8 @@ const flusher = named('python-batch-flush');
 /** The longest rounds start first. */
 const GROUPS: Readonly<Record<string, readonly (readonly [Service, ...variants: string[]])[]>> = {
   flush: [[{ ...flusher, flags: [...flusher.flags, '--env', 'FLUSH_SECONDS=10'] }, 'quick', 'release', 'default']],
-  correct: CORRECT.map((name) => [named(name), 'quick', 'release', 'default', ...SHARDS]),
+  correct: CORRECT.map((name) => [named(name), 'release', 'default', ...SHARDS]),
+  quick: [[named('spring-inbox'), 'quick', 'release']],
   rows: [[named('node-inbox'), 'empty', 'million rows']],
   bugs: SERVICES.filter(({ expected }) => expected !== 'pass' && expected !== 'error').map((each) =>
     each.expected === 'lost' ? [each, 'quick', 'release', 'default'] : [each, 'quick', 'default'],
@@ -52,7 +53,9 @@ const GROUPS: Readonly<Record<string, readonly (readonly [Service, ...variants: 
 
 const isValid = pairs >= 1 && parallel >= 1 && positionals.every((each) => Object.hasOwn(GROUPS, each));
 if (values.release === '' || !existsSync(launcher) || !isValid) {
-  console.error(`--release must be an installed checkout of b052cdd, and the counts at least 1.\n${USAGE}`);
+  console.error(
+    `--release must be an installed checkout of b052cdd, and the counts at least 1.\n${USAGE}\nGroups: ${Object.keys(GROUPS).join(', ')}`,
+  );
   process.exit(2);
 }
 
@@ -64,9 +67,8 @@ function ratioOf(a: string, b: string, field: 'seconds' | 'printedSeconds' = 'se
   return (round) => (round[a]?.asExpected && round[b]?.asExpected ? round[a][field] / round[b][field] : Number.NaN);
 }
 
-/** Each applies to a group or to a service. */
-const GOALS: readonly [title: string, goal: number, of: string, (round: Round) => number][] = [
-  ['The quick profile, Spring Boot', 0.4, 'spring-inbox', ratioOf('quick', 'release')],
+const GOALS: readonly [title: string, goal: number, group: string, (round: Round) => number][] = [
+  ['The quick profile, Spring Boot', 0.4, 'quick', ratioOf('quick', 'release')],
   ['Until a loss is first printed', 0.5, 'bugs', ratioOf('default', 'release', 'printedSeconds')],
   ['A correct service', 1.3, 'correct', ratioOf('default', 'release')],
   ['A flush every ten seconds', 0.4, 'flush', ratioOf('default', 'release')],
@@ -95,7 +97,7 @@ async function timed(corpus: Corpus, service: Service, variant: string): Promise
 function summarize(rounds: readonly { group: string; service: Service; round: Round }[]): void {
   console.log('\n| Time to a verdict | Median ratio (range) | Pairs | Goal |\n|---|---|---|---|');
   for (const [title, goal, of, ratio] of GOALS) {
-    const own = rounds.filter(({ group, service }) => group === of || service.name === of);
+    const own = rounds.filter(({ group }) => group === of);
     const sorted = own
       .map(({ round }) => ratio(round))
       .filter(Number.isFinite)

@@ -38,6 +38,8 @@ export interface Composed {
   readonly title: string;
   /** Sentences without passwords. */
   readonly found: readonly string[];
+  /** The line of `found` with a command. It has only names, so masking a password that equals one would reveal it. */
+  readonly startLine: string;
   readonly dotenv: Readonly<Record<string, string>>;
 }
 
@@ -104,14 +106,13 @@ export async function fromCompose(
 
   const files = choice.files === undefined ? [] : paths.flatMap((path) => ['-f', relative(cwd, path)]);
   const start = ['docker', 'compose', ...files, 'up', '-d', ...needed].map(shellWord).join(' ');
+  const startLine = `The check needs containers, and writes test data to them. Start them with: ${start}`;
   const found = [
     ...(service === undefined ? [] : [`The environment of the service ${service.name} in ${title}.`]),
     ...Object.entries(dependencies).map(
       ([name, text]) => `${name} at ${addressText(parseDependency(name, text).address)}, according to ${title}.`,
     ),
-    ...(needed.size === 0
-      ? []
-      : [`The check needs containers, and writes test data to them. Start them with: ${start}`]),
+    ...(needed.size === 0 ? [] : [startLine]),
     ...notes,
     ...translation.notes,
   ];
@@ -122,6 +123,7 @@ export async function fromCompose(
   return {
     options: { ...options, ...Object.fromEntries(added.filter(([, each]) => Object.keys(each).length > 0)) },
     title,
+    startLine,
     found,
     dotenv,
   };

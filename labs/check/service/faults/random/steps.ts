@@ -16,7 +16,7 @@ import {
 import { type Condition, together } from '../conditions/condition.ts';
 import { duplicate } from '../duplicate.ts';
 import type { Points, Scene } from '../plugin.ts';
-import { isWork, messageMsOf } from '../profile.ts';
+import { FULL_SIZE, handlerMsOf, isWork, messageMsOf } from '../profile.ts';
 import { canTakeMore } from '../steps.ts';
 import type { Fleet } from './fleet.ts';
 import { STEP_KINDS, type Step, type StepKind } from './plan.ts';
@@ -126,7 +126,10 @@ function copies(scene: Scene): Condition {
 
 function backlog(scene: Scene): Condition {
   const { rig, feed, profile } = scene;
-  const size = Math.min(BACKLOG_MAX, Math.ceil((2 * REACTION_MS) / messageMsOf(profile)));
+  // Before a backlog has measured the handler, a flush interval would count as work.
+  const isUnmeasured = profile.messageMs === null && profile.bufferMs > REACTION_MS;
+  const messageMs = isUnmeasured ? handlerMsOf(profile) / FULL_SIZE : messageMsOf(profile);
+  const size = Math.min(BACKLOG_MAX, Math.ceil((2 * REACTION_MS) / messageMs));
   return (stage) => {
     stage.note(KAFKA, 'backlog', `A backlog of about ${size} messages built up.`);
     profile.limits.backlog = Math.max(profile.limits.backlog, size);

@@ -1,0 +1,18 @@
+/** Recognizes an effect that was stored, and then deleted with its table. */
+import { eventsOf, type History } from './history.ts';
+
+const OF_TABLE = /^\s*(drop table|truncate)\b/i;
+const OF_EVERYTHING = /^\s*(flushdb|flushall)\b/i;
+
+/** Whether a write of the message to the effect's table succeeded, and another instance then emptied that table. */
+export function isErased(history: History, id: string, effect: string | null): boolean {
+  const table = /^\w+/.exec(effect ?? '')?.[0];
+  const namesTable = (text: string): boolean => text.split(/\W+/).some((word) => word === table);
+  const erases = (text: string): boolean => OF_EVERYTHING.test(text) || (OF_TABLE.test(text) && namesTable(text));
+  const done = eventsOf(history, 'request').filter(({ outcome, isError }) => outcome !== undefined && !isError);
+  const at = done.findLastIndex(({ ids, label }) => ids.includes(id) && !/^select/i.test(label) && namesTable(label));
+  return (
+    at >= 0 &&
+    done.slice(at).some(({ process, label }) => process !== done[at]!.process && label.split(';').some(erases))
+  );
+}
