@@ -15,6 +15,7 @@ test('the job summary has the verdict, the scope, the guarantees, accepted findi
     'This is shard 1/4',
     '| Effect',
     '**Accepted:** lost in audit',
+    '**Caution:** An entry covers every cause',
     '**Next step:** Fix',
   ];
   const blocks = summary.split('\n\n');
