@@ -15,6 +15,7 @@ export const HAS_EFFECT: Readonly<Record<AcceptEntry['kind'], boolean>> = {
   denied: false,
   'offset-reset': false,
   'dead-letter': false,
+  'lost-output': false,
   stall: false,
   bypass: false,
   'old-client': false,

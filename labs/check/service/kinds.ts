@@ -10,6 +10,7 @@ export type WarningKind =
   | 'denied'
   | 'offset-reset'
   | 'dead-letter'
+  | 'lost-output'
   | 'stall'
   | 'bypass'
   | 'old-client';

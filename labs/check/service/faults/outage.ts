@@ -8,7 +8,7 @@ import type { Search } from './profile.ts';
 import { note, withTraffic } from './steps.ts';
 
 /** The outage begins before a new instance gets its first message. */
-const COLD = 'cold';
+export const COLD = 'cold';
 
 /** The first request to each dependency. */
 export function firstCalls({ calls }: Points): Spot[] {

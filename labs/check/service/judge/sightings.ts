@@ -105,11 +105,19 @@ export function weigh(sightings: readonly Sighting[]): { failures: Sighting[]; w
   return { failures, warning };
 }
 
+/** While mqlab is slow to read, the pipe fills up. Node.js then keeps further lines in memory, and a signal loses them. */
+export function mayBeUnreadOutput({ kind, findings, history }: Sighting): boolean {
+  const isSignaled = eventsOf(history, 'fault').some(({ label }) => label.startsWith('SIG'));
+  return kind === 'lost' && isSignaled && findings.every(({ effect }) => effect === 'stdout');
+}
+
 /**
  * Whether one run does not prove it. A client's backoff can exceed the timeout once. A message can be dead-lettered
  * because an earlier fault broke a pooled connection, whose failure no proxy sees.
  */
-export function mustRepeat({ kind, findings, history }: Sighting): boolean {
+export function mustRepeat(sighting: Sighting): boolean {
+  const { kind, findings, history } = sighting;
+  if (mayBeUnreadOutput(sighting)) return true;
   const dead = new Set(
     finalReadOf(history).messages.flatMap(({ id, deadLetter }) => (deadLetter === undefined ? [] : id)),
   );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { causeOf, type Habits } from '../judge/cause.ts';
 import type { EventData } from '../judge/history.ts';
-import { sightingsOf } from '../judge/sightings.ts';
+import { mustRepeat, sightingsOf } from '../judge/sightings.ts';
 import { history, keyed, message, stallAt, total } from '../judge/test/histories.ts';
 import { fixOf, RULES } from './advice.ts';
 import { clientOf } from './clients.ts';
@@ -311,4 +311,13 @@ test.for([
   const write = { ...request('m1'), label: "INSERT INTO payments VALUES ('m1')", outcome: 'OK' };
   const events = [fetch(1), write, commit(2), fault('SIGKILL'), second({ ...write, label, ids: [] })];
   expect(diagnosed('kill-after', events, 0).cause === 'erased').toBe(isErased);
+});
+
+test.for([
+  ['stdout', 'SIGTERM', true],
+  ['stdout', 'connection closed', false],
+  ['payments', 'SIGTERM', false],
+] as const)('a loss in %s after %s needs a repeat: %s', ([name, label, expected]) => {
+  const events = history([fetch(1), fault(label)], [message('m1', { progress: 'passed' })], [keyed({}, { name })]);
+  expect(mustRepeat(sightingsOf(events, {})[0]!)).toBe(expected);
 });

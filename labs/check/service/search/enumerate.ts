@@ -7,7 +7,7 @@ import { durationOf } from '../faults/random/plan.ts';
 import { COMMIT_APIS } from '../rig/conversation.ts';
 import { ACKNOWLEDGED } from '../sources/source.ts';
 import type { Fault } from './fault.ts';
-import { type Listed, picksOf } from './order.ts';
+import { isLateAndQuick, type Listed, picksOf } from './order.ts';
 import { DEFAULT_SEED, quickPlanOf, randomFaults } from './plans.ts';
 
 /** The longest plans have outages of over a minute, which outlast a session timeout. */
@@ -52,14 +52,12 @@ export function enumerate(search: Search): Enumeration {
   const listed = all.filter(({ fault }) => chosen.selected.includes(fault.kind) && !leftOut.has(fault.kind));
   const picks = picksOf(listed);
   const rest = listed.toSorted((a, b) => a.rank - b.rank).flatMap(({ fault }) => (picks.includes(fault) ? [] : fault));
-  // A client retries the other Produce errors by itself, so only a denial shows whether the service checks its sends.
-  const isAlsoQuick = (kind: string, variant?: string): boolean =>
-    (kind === 'denied' && variant === 'Produce') || (search.profile.isQuick === true && chosen.named.includes(kind));
+  const isNamed = ({ kind }: Fault): boolean => search.profile.isQuick === true && chosen.named.includes(kind);
   const hasPlan = chosen.selected.includes('random') && chosen.named.length === 0;
   const plans = hasPlan ? byService.flatMap(({ service, points }) => quickPlanOf(points, service)) : [];
   return {
     faults: [...picks, ...rest],
-    quick: [...picks, ...plans, ...rest.filter(({ kind, variant }) => isAlsoQuick(kind, variant))],
+    quick: [...picks, ...plans, ...rest.filter((each) => isLateAndQuick(each) || isNamed(each))],
     outOfReach: [
       ...[...leftOut].map(([kind, reason]) => `${kind}: ${reason}`),
       ...(unselected.length === 0

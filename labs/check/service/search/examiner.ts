@@ -5,7 +5,16 @@ import type { Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
 import type { FinalWait } from '../judge/context.ts';
 import { type Event, eventsOf, finalReadOf, type History, scenarioOf } from '../judge/history.ts';
-import { causeIn, isAbsence, isMinor, mustRepeat, sightingsIn, toleratedAs, weigh } from '../judge/sightings.ts';
+import {
+  causeIn,
+  isAbsence,
+  isMinor,
+  mayBeUnreadOutput,
+  mustRepeat,
+  sightingsIn,
+  toleratedAs,
+  weigh,
+} from '../judge/sightings.ts';
 import { acceptedFindingsOf, deviationsOf, type Finding } from '../judge/verdict.ts';
 import { outcomeOfWait } from '../judge/waiting.ts';
 import type { EarlyFinding } from '../options.ts';
@@ -295,6 +304,12 @@ function excusedIn({ history }: Run): Finding[] {
 
 function unrepeatedWarningOf({ run, sighting }: Confirmed): Warning {
   const after = `after ${faultName(run.fault)}`;
+  if (mayBeUnreadOutput(sighting))
+    return {
+      kind: 'lost-output',
+      text: `The line for ${sighting.id} was missing ${after}. This did not repeat. Either the message was lost, or the line was still in a buffer.`,
+      fix: 'To tell these apart, judge a database, a topic or a file in place of --effects-stdout.',
+    };
   return sighting.kind === 'stuck'
     ? {
         kind: 'stall',

@@ -5,6 +5,7 @@
  * find per second. `npm run corpus -- --only bugs` prints that yield.
  */
 import type { FaultKind } from '../faults/list.ts';
+import { COLD } from '../faults/outage.ts';
 import type { Phase } from '../faults/plugin.ts';
 import { groupBy } from '../group-by.ts';
 import type { Fault } from './fault.ts';
@@ -49,6 +50,14 @@ export function picksOf(listed: readonly Listed[]): Fault[] {
   const picks = [...groupBy(prompt, ({ service }) => service ?? '').values()].flatMap(picksOfService);
   const rankOf = ({ kind }: Fault): number => PICKS.findIndex(([each]) => each === kind);
   return picks.sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+/**
+ * These belong to the quick profile, but keep their place in a default check. A cold outage confirms a rule. A client
+ * retries transient Produce errors by itself, so only a denial shows whether the service checks its sends.
+ */
+export function isLateAndQuick({ kind, point, variant }: Fault): boolean {
+  return point === COLD || (kind === 'denied' && variant === 'Produce');
 }
 
 function picksOfService(faults: readonly Fault[]): Fault[] {
