@@ -10,6 +10,7 @@ import { type Composed, fromCompose } from '../check/service/discovery/compose/c
 import { configText } from '../check/service/discovery/config-file.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { maskSecrets } from '../check/service/protocols/masking.ts';
+import { commandName } from '../check/service/report/wording.ts';
 import { CheckSetupError } from '../check/service/result.ts';
 import { extractSecrets } from '../check/service/secrets/extract.ts';
 import { settingsOf } from '../check/service/settings.ts';
@@ -36,6 +37,7 @@ const FURTHER = `
 # seed: psql "$DATABASE_URL" -f seed.sql   # adds test data after the service's migrations
 # expect: { payments: at-least-once }      # the guarantee of one effect
 # topics: [invoices]                       # topics that the service expects to exist
+# idFormat: uuid                           # if the id must be a UUID, or number
 # ignore: [audit_log]                      # effects that are not judged
 `;
 
@@ -110,11 +112,11 @@ export async function writeConfig(
   );
   for (const line of lines) say(`Found   ${line}`);
   for (const line of needed) say(`Set     ${line}.`);
+  if (!hasMessage && options.message === undefined && sampleServers === undefined)
+    say('Edit    "message" is only a placeholder. Replace it with a message that the service accepts.');
   if (schema.isNew) say(`Wrote ${schema.path}, with which an editor completes the keys. The check does not need it.`);
   const first = needed.length === 0 ? 'Review it' : 'Review it and export the variables above';
-  say(
-    `Wrote ${DEFAULT_CONFIG}. ${first}, then run: ${process.env.npm_command === undefined ? '' : 'npx '}mqlab check --profile quick`,
-  );
+  say(`Wrote ${DEFAULT_CONFIG}. ${first}, then run: ${commandName()} check --profile quick`);
 }
 
 /** A Compose file that no flag has selected cannot stop a setup that works without it. */

@@ -12,6 +12,7 @@ import type { ServiceCheck } from '../check/service/options.ts';
 import { junitOf } from '../check/service/report/junit.ts';
 import { reportFiles, reportPaths } from '../check/service/report/report.ts';
 import { summaryLines } from '../check/service/report/summary.ts';
+import { commandName } from '../check/service/report/wording.ts';
 import type { ServiceResult } from '../check/service/result.ts';
 import { HistoryCollector } from '../check/service/saved/collector.ts';
 import { historyText } from '../check/service/saved/format.ts';
@@ -60,7 +61,7 @@ async function runExample(flags: CheckFlags): Promise<void> {
     'check-fixed',
   );
   tell('\nTo check your own service against a test database:');
-  tell('  npx mqlab check --dependency DATABASE_URL=postgres://app@localhost/shop -- node billing.js');
+  tell(`  ${commandName()} check --dependency DATABASE_URL=postgres://app@localhost/shop -- node billing.js`);
   process.exitCode = buggy.verdict === 'fail' ? EXIT_CODES[fixed.verdict] : EXIT_CODES.fail;
 }
 

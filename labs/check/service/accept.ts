@@ -1,4 +1,5 @@
 /** Validates the entries of `accept`. `judge/accepted.ts` applies them. */
+import { FAULTS } from './faults/list.ts';
 import type { AcceptEntry } from './options.ts';
 import { CheckSetupError } from './result.ts';
 
@@ -29,9 +30,12 @@ export function checkAccept(entries: readonly AcceptEntry[] = []): void {
   }
 }
 
-function problemOf({ kind, effect, reason }: AcceptEntry): string | undefined {
+function problemOf({ kind, effect, faults, reason }: AcceptEntry): string | undefined {
   if (!Object.hasOwn(HAS_EFFECT, kind)) return `"kind" must be one of ${Object.keys(HAS_EFFECT).join(', ')}`;
   if (HAS_EFFECT[kind] && !effect) return `${kind} needs an "effect", which is a name in the result's table`;
   if (!HAS_EFFECT[kind] && effect !== undefined) return `${kind} does not concern one effect, so remove "effect"`;
+  if (faults !== undefined && kind !== 'lost' && kind !== 'stuck') return '"faults" applies only to lost and stuck';
+  if (faults?.length === 0 || faults?.some((each) => each !== 'none' && !Object.hasOwn(FAULTS, each)))
+    return `"faults" must list some of none, ${Object.keys(FAULTS).join(', ')}`;
   return reason?.trim() ? undefined : 'fill in "reason" with why this finding is acceptable for now';
 }

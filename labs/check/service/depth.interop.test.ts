@@ -45,7 +45,9 @@ describe.concurrent('checkService', { timeout: 300_000 }, () => {
     context
       .expect(known)
       .toMatchObject({ verdict: 'pass', accepted: [{ status: 'occurred' }, { status: 'occurred' }] });
-    context.expect(acceptanceLines(known).at(-1)!.join()).toMatch(/^Caution.*no other loss in http/);
+    context
+      .expect(acceptanceLines(known).at(-1)!.join())
+      .toMatch(/^Caution.*no other loss in http.*faults: \[dependency-error\]$/);
     context.expect(headline(known)).toMatch(/had no new violation under 5 faults, with 2 accepted findings$/);
     context.expect(known.runs.filter(({ outcome }) => outcome !== 'accepted')).toMatchObject([{ kind: 'slow-call' }]);
   });
@@ -58,6 +60,16 @@ describe.concurrent('checkService', { timeout: 300_000 }, () => {
       violations: [{ kind: 'lost', effect: 'http' }],
       accepted: [{ status: 'occurred' }, { status: 'no-such-effect' }],
     });
+  });
+
+  test('a loss that is accepted under one kind of fault still fails under another', async (context) => {
+    const accept = [{ kind: 'lost', effect: 'http', faults: ['dependency-error'], reason: 'Known' }] as const;
+    const result = await check(
+      optionsFor(context, 'http swallow', { accept, faults: 'dependency-error,server-error' }),
+      context,
+    );
+    context.expect(result).toMatchObject({ verdict: 'fail', accepted: [{ seenUnder: ['dependency-error'] }] });
+    context.expect(pasted(result)).toEqual([{ ...accept[0], faults: ['server-error'] }]);
   });
 
   test('the search continues after an accepted stall', async (context) => {

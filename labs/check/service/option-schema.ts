@@ -96,6 +96,7 @@ function partsOf(form: Form) {
     accepted: object<AcceptEntry>({
       kind: key(oneOf(Object.keys(HAS_EFFECT)), 'The kind of violation or warning. Required.'),
       effect: key(text, 'The exact name of one effect. Required for `lost`, `duplicated` and `reordered`.'),
+      faults: key(v.array(text), 'For `lost` and `stuck`: accepts it only under these kinds of fault.'),
       reason: key(text, 'Why the team accepts it. Required.'),
     }),
   };

@@ -47,6 +47,8 @@ export interface AcceptEntry {
   readonly kind: ViolationKind | WarningKind;
   /** The exact name of one effect. Required for `lost`, `duplicated` and `reordered`, and not allowed otherwise. */
   readonly effect?: string;
+  /** For `lost` and `stuck`: accepts the finding only under these kinds of fault. Default: under all. */
+  readonly faults?: readonly string[];
   /** Why the team accepts it. */
   readonly reason: string;
 }

@@ -102,6 +102,8 @@ export interface RetryPolicy {
 export interface AcceptResult extends AcceptEntry {
   /** `gone` means that a complete check did not see it. A check that tried only some faults gives `not-seen`. */
   readonly status: 'occurred' | 'gone' | 'not-seen' | 'no-such-effect';
+  /** For `lost` and `stuck`: the kinds of fault under which it occurred. */
+  readonly seenUnder?: readonly string[];
 }
 
 export interface ServiceResult {

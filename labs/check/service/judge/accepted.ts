@@ -4,14 +4,18 @@
 export interface Acceptance {
   readonly kind: string;
   readonly effect?: string | undefined;
+  readonly faults?: readonly string[];
 }
 
 export interface Subject {
   readonly kind: string;
   readonly effect?: string | null;
+  /** The kind of fault. */
+  readonly under?: string;
 }
 
-export function covers(entry: Acceptance, { kind, effect }: Subject): boolean {
+export function covers(entry: Acceptance, { kind, effect, under = '' }: Subject): boolean {
+  if (entry.faults?.includes(under) === false) return false;
   return entry.kind === kind && (entry.effect === undefined || entry.effect === effect);
 }
 

@@ -2,30 +2,29 @@
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { HAS_EFFECT } from '../accept.ts';
 import type { AcceptEntry } from '../options.ts';
-import type { ServiceResult, Violation } from '../result.ts';
+import type { AcceptResult, ServiceResult, Violation } from '../result.ts';
 import { counted } from '../rig/effect-source.ts';
 
 type Subject = Omit<AcceptEntry, 'reason'>;
 
 export function acceptanceLines({ accepted = [] }: Pick<ServiceResult, 'accepted'>): [label: string, text: string][] {
-  const lines = accepted.map(({ kind, effect, reason, status }): [string, string] => {
-    const name = effect === undefined ? kind : `${kind} in ${effect}`;
+  const lines = accepted.map(({ kind, effect, faults, reason, status }): [string, string] => {
+    const name = [kind, effect && `in ${effect}`, faults && `under ${faults.join(', ')}`].filter(Boolean).join(' ');
     if (status === 'occurred') return ['Accepted', `${name}: ${reason}`];
     if (status === 'gone') return ['Obsolete', `${name} no longer occurs. Remove its entry from "accept".`];
     if (status === 'no-such-effect') return ['Obsolete', `${name} is in "accept", but no effect has that name.`];
     return ['Not seen', `${name} is in "accept". It did not occur, but this check tried only some of the faults.`];
   });
-  const blind = accepted.flatMap(({ kind, effect, status }) =>
-    kind === 'lost' && status !== 'no-such-effect' ? effect! : [],
-  );
-  if (blind.length > 0)
-    lines.push([
-      'Caution',
-      `An entry covers every cause, so no other loss in ${blind.join(', ')} can fail this check.`,
-    ]);
-  if (accepted.some(({ kind }) => kind === 'stuck'))
-    lines.push(['Caution', 'An entry covers every cause, so no other stall after a fault can fail this check.']);
-  return lines;
+  return [...lines, ...cautionOf('lost', accepted), ...cautionOf('stuck', accepted)];
+}
+
+function cautionOf(kind: 'lost' | 'stuck', accepted: readonly AcceptResult[]): [string, string][] {
+  const broad = accepted.filter((each) => each.kind === kind && !each.faults && each.status !== 'no-such-effect');
+  if (broad.length === 0) return [];
+  const what = kind === 'stuck' ? 'stall after a fault' : `loss in ${broad.map(({ effect }) => effect).join(', ')}`;
+  const seen = [...new Set(broad.flatMap(({ seenUnder = [] }) => seenUnder))].join(', ');
+  const advice = seen && ` To accept it only where this check saw it, add to the entry: faults: [${seen}]`;
+  return [['Caution', `An entry covers every cause, so no other ${what} can fail this check.${advice}`]];
 }
 
 export function nextStep(result: ServiceResult): string | undefined {
@@ -48,11 +47,18 @@ function duplicateStep({ violations }: ServiceResult): string | undefined {
 
 /** The YAML that accepts every finding of the result, once the reasons are filled in. */
 export function entriesToPaste({ violations, warnings = [], accepted = [] }: ServiceResult): string {
-  const subjects: Subject[] = [...violations.flatMap(subjectsOf), ...warnings.map(({ kind }) => ({ kind }))];
+  // A team that has limited an entry to some faults does not want one for all of them.
+  const narrowed = (violation: Violation): Subject[] =>
+    subjectsOf(violation).map((each) =>
+      accepted.some(({ kind, faults }) => kind === each.kind && faults)
+        ? { ...each, faults: [violation.fault.split('@')[0]!] }
+        : each,
+    );
+  const subjects: Subject[] = [...violations.flatMap(narrowed), ...warnings.map(({ kind }) => ({ kind }))];
   const lines = new Set(
     subjects.map(
-      ({ kind, effect }) =>
-        `  - { kind: ${kind}, ${effect === undefined ? '' : `effect: ${JSON.stringify(effect)}, `}reason: "" }`,
+      ({ kind, effect, faults }) =>
+        `  - { kind: ${kind}, ${effect === undefined ? '' : `effect: ${JSON.stringify(effect)}, `}${faults ? `faults: [${faults}], ` : ''}reason: "" }`,
     ),
   );
   // A second `accept` key would make the file invalid.

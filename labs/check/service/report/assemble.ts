@@ -142,7 +142,7 @@ export function resultOf(
         protocol === 'kafka' || label === '' ? [] : [[service ? `${service}/${point}` : point, mask(label)]],
       ),
     ),
-    outOfReach: [...search.outOfReach, ...smallBacklog, ...excused.flatMap(maskedLossOf)].map(mask),
+    outOfReach: [...search.outOfReach, ...smallBacklog, ...new Set(excused.flatMap(maskedLossOf))].map(mask),
     time: { startup: secondsOf(startup), faults: secondsOf(inFaults), other: secondsOf(totalMs - startup - inFaults) },
     starts: rig.starts,
   };
@@ -159,13 +159,17 @@ function acceptResultsOf({ rig, leftOut, found, interruption }: FaultSearch, see
     if (entry.effect !== undefined && effects.length > 0 && !effects.includes(entry.effect)) return 'no-such-effect';
     return isComplete ? 'gone' : 'not-seen';
   };
-  return accept.map((entry) => ({ ...entry, reason: rig.mask(entry.reason), status: statusOf(entry) }));
+  return accept.map((entry) => {
+    const seenUnder = [...new Set(seen.flatMap((each) => (covers(entry, each) && each.under) || []))];
+    const hasFaults = entry.kind === 'lost' || entry.kind === 'stuck';
+    return { ...entry, reason: rig.mask(entry.reason), status: statusOf(entry), ...(hasFaults && { seenUnder }) };
+  });
 }
 
-function timerHintOf({ bufferMs }: Profile): string[] {
-  if (bufferMs <= REACTION_MS) return [];
+function timerHintOf({ workMs }: Profile): string[] {
+  if (workMs <= 2 * REACTION_MS) return [];
   return [
-    `The service waits about ${Math.round(bufferMs / 1000)} s before it handles a message, and every fault waits with it. If that is a flush interval, shorten it for a faster check.`,
+    `The service takes about ${Math.round(workMs / 1000)} s for a few messages, and every fault waits for that. If it flushes or polls on a timer, shorten the interval for a faster check.`,
   ];
 }
 

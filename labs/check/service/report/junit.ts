@@ -56,7 +56,7 @@ function failureOf(result: ServiceResult, violation: Violation): string {
     ...log.map((line) => `| ${line}`),
     `Likely cause: ${cause}`,
     `Fix: ${fix}`,
-    `Replay: npx mqlab check --replay ${replay}`,
+    `Replay: mqlab check --replay ${replay}`,
   ];
   return `<failure type="${kind}" message="${escapeXml(violationLine(result, violation))}">${escapeXml(lines.join('\n'))}</failure>`;
 }

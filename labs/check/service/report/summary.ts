@@ -6,6 +6,7 @@ import { groupBy } from '../group-by.ts';
 import type { ServiceResult, Violation } from '../result.ts';
 import { acceptanceLines, entriesToPaste, nextStep } from './acceptance.ts';
 import {
+  commandName,
   completed,
   effectColumns,
   effectRows,
@@ -81,8 +82,8 @@ export function violationLines(
     '',
     hanging('Likely cause  ', cause),
     hanging('Fix           ', fix),
-    `Study         ${guideUrl(violation)} (after npx mqlab report serve)`,
-    ...(replay === undefined ? [] : [`Replay        npx mqlab check --replay ${replay}`]),
+    `Study         ${guideUrl(violation)} (after ${commandName()} report serve)`,
+    ...(replay === undefined ? [] : [`Replay        ${commandName()} check --replay ${replay}`]),
   ];
 }
 
@@ -90,7 +91,7 @@ function nextLines(result: ServiceResult): string[] {
   const [step, entries] = [nextStep(result), entriesToPaste(result)];
   const offer =
     result.verdict === 'fail'
-      ? 'To fail only on new findings, add this to mqlab.yaml, with a reason for each entry:'
+      ? 'To accept these findings for now, whatever their cause, add this to mqlab.yaml with your reasons:'
       : 'Warnings change the exit code only with --strict. To accept them, add this to mqlab.yaml, with a reason for each entry:';
   return [
     ...(step === undefined ? [] : [field('Next', step)]),

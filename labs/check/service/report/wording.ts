@@ -76,10 +76,12 @@ function warningsText({ warnings }: ServiceResult): string {
 }
 
 /** What the quick profile or a shard left out. */
-export function scopeLine({ profile, shard, leftOut = [], runs }: ServiceResult): string | undefined {
+export function scopeLine({ profile, shard, leftOut = [], runs, verdict }: ServiceResult): string | undefined {
   if (shard !== undefined)
     return `This is shard ${shard}. The other shards try ${counted(leftOut.length, 'more fault')}, and the service passes only if every shard does.`;
   if (profile !== 'quick') return undefined;
+  if (leftOut.length === 0) return 'The quick profile shortens the lasting faults.';
+  if (verdict === 'fail') return `The quick profile left out ${counted(leftOut.length, 'fault')}.`;
   const tried = new Set(runs.flatMap(({ kind, outcome }) => (outcome === 'untried' ? [] : kind)));
   const kinds = [...new Set(leftOut.map((name) => name.split('@')[0]!))].filter((kind) => !tried.has(kind));
   const whole = kinds.length === 0 ? '' : ` These kinds had no run of their own: ${kinds.join(', ')}.`;
@@ -170,4 +172,9 @@ export function timeLine({ seconds, time, starts }: ServiceResult): string {
 /** Where `mqlab report serve` shows a question by default. */
 export function guideUrl({ question }: Pick<Violation, 'question'>): string {
   return `http://127.0.0.1:8080/#${question}`;
+}
+
+/** The command as the user runs it. Without an installed copy, `npx` would fetch another package of this name. */
+export function commandName(): string {
+  return process.env.npm_command === undefined ? 'mqlab' : 'npx mqlab';
 }

@@ -48,8 +48,8 @@ export class Examiner {
   readonly warned: Confirmed[] = [];
   /** By the name of a fault, if it did not pass. */
   readonly outcomes = new Map<string, 'fail' | 'warning' | 'accepted'>();
-  /** One example of each kind and effect that was accepted, or overlooked after its kind had been found. */
-  readonly excused = new Map<string, Finding>();
+  /** One example of each kind, effect and kind of fault that was accepted, or overlooked after its kind had been found. */
+  readonly excused = new Map<string, Finding & { readonly under: string }>();
   /** One example of each way in which an effect differed from exactly once. */
   readonly deviations = new Map<string, Finding>();
   /** Messages before this position in `feed.sent` have been examined. */
@@ -209,21 +209,24 @@ export class Examiner {
     const name = faultName(run.fault);
     const findings = excusedIn(run);
     const own = new Set(idsOf(run.batch));
-    this.#overlook(findings);
+    this.#overlook(findings, run.fault);
     for (const finding of findings) {
       const { kind, ids } = finding;
       if (ids.some((id) => own.has(id)) && this.outcomes.get(name) !== 'fail')
-        this.outcomes.set(name, isAccepted(finding, this.#search.rig.settings.accept) ? 'accepted' : 'fail');
+        this.outcomes.set(
+          name,
+          isAccepted({ ...finding, under: run.fault.kind }, this.#search.rig.settings.accept) ? 'accepted' : 'fail',
+        );
       // The recovery skips the backlog and resets the effects.
       if (kind === 'stuck') this.#pending.clear();
     }
     return findings.some(({ kind }) => kind !== 'duplicated');
   }
 
-  #overlook(findings: readonly Finding[]): void {
+  #overlook(findings: readonly Finding[], { kind: under }: Fault): void {
     for (const each of findings) {
-      const key = `${each.kind} ${each.effect}`;
-      if (!this.excused.has(key)) this.excused.set(key, each);
+      const key = `${each.kind} ${each.effect} ${under}`;
+      if (!this.excused.has(key)) this.excused.set(key, { ...each, under });
     }
   }
 
@@ -249,7 +252,7 @@ export class Examiner {
     const earlier = this.found.get(key);
     if (all && earlier !== undefined && earlier.reproduced > 0) {
       this.outcomes.set(faultName(first.run.fault), 'fail');
-      this.#overlook(first.sighting.findings);
+      this.#overlook(first.sighting.findings, first.run.fault);
       return false;
     }
     const keep = (confirmed: Confirmed): void => {

@@ -46,6 +46,10 @@ const GROUPS: Readonly<Record<string, readonly (readonly [Service, ...variants: 
   correct: CORRECT.map((name) => [named(name), 'release', 'default', ...SHARDS]),
   quick: [[named('spring-inbox'), 'quick', 'release']],
   rows: [[named('node-inbox'), 'empty', 'million rows']],
+  // Few enough to run one at a time.
+  losses: SERVICES.filter(({ expected }) => expected === 'lost')
+    .filter((_, at) => at % 4 === 0)
+    .map((each) => [each, 'release', 'default']),
   bugs: SERVICES.filter(({ expected }) => expected !== 'pass' && expected !== 'error').map((each) =>
     each.expected === 'lost' ? [each, 'quick', 'release', 'default'] : [each, 'quick', 'default'],
   ),
@@ -70,6 +74,7 @@ function ratioOf(a: string, b: string, field: 'seconds' | 'printedSeconds' = 'se
 const GOALS: readonly [title: string, goal: number, group: string, (round: Round) => number][] = [
   ['The quick profile, Spring Boot', 0.4, 'quick', ratioOf('quick', 'release')],
   ['Until a loss is first printed', 0.5, 'bugs', ratioOf('default', 'release', 'printedSeconds')],
+  ['Until a loss is first printed, every fourth one', 0.5, 'losses', ratioOf('default', 'release', 'printedSeconds')],
   ['A correct service', 1.3, 'correct', ratioOf('default', 'release')],
   ['A flush every ten seconds', 0.4, 'flush', ratioOf('default', 'release')],
   ['A flush every ten seconds, quick profile', 0.4, 'flush', ratioOf('quick', 'release')],
