@@ -30,13 +30,13 @@ export function enumerate(search: Search): Enumeration {
       plugin.points(points).map(({ point, isAtEnd, variant, phase = plugin.phase }: Spot) => ({
         fault: { kind, point, ...(isAtEnd && { isAtEnd }), ...(variant && { variant }), ...(service && { service }) },
         phase,
-        // The second instance of a `join` serves the `leave` after it, and under traffic also the plans between them.
-        rank: 3 * PHASES.indexOf(phase) + (point !== TRAFFIC ? 0 : kind === 'leave' ? 2 : 1),
+        // A `leave` takes over the two instances that the `join` before it leaves behind.
+        rank: 2 * PHASES.indexOf(phase) + Number(point === TRAFFIC),
       })),
     ),
   );
   for (const { service, points } of byService) {
-    const rank = 3 * PHASES.indexOf('waiting') + 1;
+    const rank = 2 * PHASES.indexOf('waiting') + 1;
     all.push(
       ...randomFaults(points, service, DEFAULT_SEED).map((fault) => ({ fault, rank, phase: 'waiting' as const })),
     );

@@ -60,10 +60,6 @@ export interface RunOptions {
 /** The effects could not be read, so nothing can be said about the run. */
 export class UnreadableError extends Error {}
 
-export function usesPair({ kind, plan }: Fault): boolean {
-  return pluginOf(kind).needsPair === true || plan?.instances === 2;
-}
-
 export function fullSizeOf(fault: Fault, search: Search): number {
   const { kind, point } = fault;
   if (point.startsWith(TIMED) || point === BUSY_COMMIT) return search.profile.timed.size;
@@ -84,7 +80,7 @@ export async function run(
   const service = fault.service ?? settings.services[0]!.name;
   if (profile.isBlocked) await recover(search);
   await plugin.prepare?.(search, fault);
-  await arrange(search, usesPair(fault) ? service : null);
+  await arrange(search, plugin.needsPair || fault.plan?.instances === 2 ? service : null);
   const oldest = rig.runningOf(service)[0];
   const first = feed.sent.length;
   const batch = isWorkload(fault.point) ? [] : feed.create(size);

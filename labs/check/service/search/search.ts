@@ -31,7 +31,7 @@ import { enumerate, soakFaults } from './enumerate.ts';
 import { secondsLeftOf } from './estimate.ts';
 import { Examiner } from './examiner.ts';
 import { channelOf, type Fault, faultName } from './fault.ts';
-import { fullSizeOf, type Run, run, UnreadableError, usesPair } from './run.ts';
+import { fullSizeOf, type Run, run, UnreadableError } from './run.ts';
 import { shardOf } from './shards.ts';
 import { noteOldRequests, oldRequestProblem } from './warnings.ts';
 import { confirms } from './watch.ts';
@@ -320,7 +320,7 @@ export class FaultSearch implements Search {
     this.#report(faultName(fault));
     const beganMs = this.rig.clock.real();
     const result = await run(this, fault, fullSizeOf(fault, this), this.examiner.since, {
-      keepsPair: next !== undefined && fault.kind === 'join' && usesPair(next),
+      keepsPair: next !== undefined && fault.kind === 'join' && pluginOf(next.kind).needsPair === true,
       isFollowed: next !== undefined && pluginOf(next.kind).phase !== 'last',
       patience: isWarning ? { stuckMs: this.profile.stuckMs / 2, exitsMax: BRIEF_EXITS_MAX } : {},
     });
