@@ -30,6 +30,7 @@ const PENDING_MAX = 50_000;
 const UNSHARED = ['http', 'postgresql', 'mysql'];
 /** Weakest first. */
 const ROLES: readonly Role[] = ['session', 'begin', 'read', 'rollback', 'unknown', 'write', 'delete', 'commit'];
+const BOUNDARIES: readonly Role[] = ['begin', 'commit', 'rollback'];
 
 export interface Channel {
   readonly name: string;
@@ -59,6 +60,8 @@ export class DependencyCalls {
   /** The requests whose responses the service does not have. */
   readonly #pending = new Set<Request>();
   #own: Anchor | undefined;
+  /** The last request that began or ended a transaction. */
+  #boundary: Request | undefined;
   /** It has learned of messages from a response. */
   #isPoller = false;
   /** The writes of the open transaction. */
@@ -74,6 +77,11 @@ export class DependencyCalls {
     return this.#decoder.protocol === 'tcp' || this.#decoder.protocol === 'tls';
   }
 
+  /** A client can send a statement before its BEGIN has a response, in the same TCP segment or in the next one. */
+  get #inTransaction(): boolean {
+    return this.#decoder.inTransaction || (this.#boundary?.role === 'begin' && this.#pending.has(this.#boundary));
+  }
+
   get #excuses(): Excuses {
     return this.#channel.conversation.excusesOf(this.#channel.instance);
   }
@@ -81,7 +89,8 @@ export class DependencyCalls {
   /** Reports requests that arrived together, and returns what happens to them. */
   onRequests(all: readonly Request[], abort: () => void): Action {
     const { name, instance, conversation } = this.#channel;
-    const { protocol, inTransaction } = this.#decoder;
+    const { protocol } = this.#decoder;
+    const inTransaction = this.#inTransaction;
     const requests = all.filter(({ role }) => role !== 'session');
     const text = all.map((request) => request.text).join(this.#isOpaque ? '' : '\n');
     this.requested = conversation.messages.in(text);
@@ -115,7 +124,9 @@ export class DependencyCalls {
         each.transactionId === undefined ? inTransaction || each.role === 'begin' : each.transactionId !== null,
       );
     this.#excuses.onCall(this.requested, isInTransaction ? this.#transactionOf(all[0]!) : undefined);
-    const shape = requests.map((each) => each.shape).join('; ');
+    this.#boundary = all.findLast((each) => BOUNDARIES.includes(each.role)) ?? this.#boundary;
+    // Whether a BEGIN arrives together with its statement is a matter of timing.
+    const shape = requests.flatMap((each) => (each.role === 'begin' && role !== 'begin' ? [] : each.shape)).join('; ');
     return conversation.call({ instance, channel: name, label, points, protocol, role, shape, isInTransaction, abort });
   }
 

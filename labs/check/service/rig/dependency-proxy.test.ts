@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
 import { settingsOf } from '../settings.ts';
-import { type Action, Conversation } from './conversation.ts';
+import { type Action, type Call, Conversation } from './conversation.ts';
 import { DependencyProxy } from './dependency-proxy.ts';
 import type { Instance } from './instance.ts';
 import { Messages } from './messages.ts';
@@ -29,7 +29,7 @@ async function open(server: Server, action: Action = 'pass') {
     server.close();
   });
   const dial = () => connect({ host: '127.0.0.1', port: proxy.port, noDelay: true }).on('error', () => {});
-  return { message, id: message.id, calls, dial };
+  return { message, id: message.id, calls, dial, conversation };
 }
 
 async function writeApart(stream: Writable, parts: readonly (string | Buffer)[]): Promise<void> {
@@ -90,5 +90,31 @@ test.for(['text/plain', 'application/grpc'])(
     );
     request.end();
     await expect.poll(() => calls, PATIENT).toEqual([expect.stringContaining(id)]);
+  },
+);
+
+test.for(['together with', 'after'])(
+  'a statement that arrives %s an unacknowledged BEGIN is in the transaction, and has the same shape',
+  async (timing) => {
+    const { id, dial, conversation } = await open(createServer((socket) => socket.on('error', () => {}).resume()));
+    const seen: Call[] = [];
+    conversation.interceptors.clear();
+    conversation.interceptors.add((call) => {
+      seen.push(call);
+      return 'pass';
+    });
+    const sized = (body: string) => Buffer.concat([Buffer.from([0, 0, 0, body.length + 4]), Buffer.from(body)]);
+    const [begin, insert] = ['BEGIN', `INSERT INTO inbox VALUES ('${id}')`].map((sql) =>
+      Buffer.concat([Buffer.from('Q'), sized(`${sql}\0`)]),
+    );
+    const client = dial();
+    onTestFinished(() => void client.destroy());
+    const startup = sized('\0\x03\0\0user\0app\0\0');
+    client.write(Buffer.concat(timing === 'after' ? [startup, begin!] : [startup, begin!, insert!]));
+    await expect.poll(() => conversation.traits.protocols.get('API'), PATIENT).toBe('postgresql');
+    if (timing === 'after') client.write(insert!);
+    await expect
+      .poll(() => seen.at(-1), PATIENT)
+      .toMatchObject({ role: 'write', isInTransaction: true, shape: 'INSERT INTO inbox VALUES (?)' });
   },
 );
