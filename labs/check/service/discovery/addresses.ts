@@ -47,7 +47,8 @@ export function meaningOf(name: string, value: string): Meaning | undefined {
   const file =
     /^(?:jdbc:sqlite:|sqlite3?(?:\+\w+)?:(?:\/\/\/?)?)(?:file:)?([^?]*)/i.exec(value) ??
     /^(?:file:|Data Source=)?([^?;:=]+\.(?:db|sqlite3?))(?:[?;].*)?$/i.exec(value);
-  if (file !== null && (/sqlite/i.test(name + value) || isDatabaseName(name))) {
+  // A setting of a database server, such as POSTGRES_DB=shop.db, is not a file.
+  if (file !== null && (/sqlite/i.test(name + value) || (isDatabaseName(name) && productOf(name) === undefined))) {
     return /^(:memory:)?$/.test(file[1]!)
       ? { kind: 'unproxied', reason: 'is in memory' }
       : { kind: 'sqlite', path: file[1]! };

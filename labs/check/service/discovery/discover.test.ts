@@ -65,6 +65,20 @@ test('discoverDependencies() finds databases, HTTP services and Kafka settings i
   expect(found.notes).toEqual([expect.stringMatching(/^MAIL_URL in .env points to mail.example, /)]);
 });
 
+test.for([
+  ['["a:9092", "b:9092"]', '["{bootstrap}"]'],
+  ['[a:9092,b:9092]', '[{bootstrap}]'],
+  ['kafka://a:9092', 'kafka://{bootstrap}'],
+  ['SASL_SSL://a:9092', '{bootstrap}'],
+  ['[::1]:9092', '{bootstrap}'],
+])('the broker list %s in .env becomes %s', async ([value, KAFKA_BROKERS]) => {
+  expect((await discover('app', { '.env': `KAFKA_BROKERS=${value}` })).env).toEqual({ KAFKA_BROKERS });
+});
+
+test('the name of a PostgreSQL database that ends in .db is not an SQLite file', async () => {
+  expect((await discover('app', { '.env': 'POSTGRES_DB=shop.db' })).sqlite).toEqual([]);
+});
+
 const SPRING = {
   'BOOT-INF/classes/application.yml': `spring:
   datasource: { url: 'jdbc:postgresql://\${DB_HOST:localhost}:5432/shop', username: app, password: '\${DB_PASSWORD:0123}' }

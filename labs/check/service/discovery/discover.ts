@@ -109,12 +109,19 @@ function addKafka(found: Discovered, setting: Setting, settings: ReadonlyMap<str
     );
     return true;
   }
-  found.env[name] = isBroker ? '{bootstrap}' : '{registry}';
+  found.env[name] = isBroker ? bootstrapIn(value) : '{registry}';
   // The service may also read such a variable itself.
   for (const each of setting.references ?? [])
     if ((isBroker ? BROKER : REGISTRY).test(each)) found.env[each] = found.env[name];
   noteIfFixed(found, setting, found.env[name]);
   return true;
+}
+
+/** The service parses the value, so the brackets and quotes of a list stay, and so does a scheme without security. */
+function bootstrapIn(value: string): string {
+  const quote = /^\[\s*(["']?).*\]$/s.exec(value.trim())?.[1];
+  const scheme = /^[\s["']*((?![\w+]*(?:ssl|sasl|tls))[\w+]+:\/\/)/i.exec(value)?.[1] ?? '';
+  return quote === undefined ? `${scheme}{bootstrap}` : `[${quote}${scheme}{bootstrap}${quote}]`;
 }
 
 function addAddress(found: Discovered, setting: Setting, cwd: string): boolean {
