@@ -90,6 +90,82 @@ test('hosts and ports become placeholders, and other values that equal a service
   expect(found.join()).toContain('docker compose up -d postgres cache');
 });
 
+test('a database host with any name becomes a dependency, or gets a note if it has no port variable', async (context) => {
+  const given = {
+    DB_HOST_READ: 'mysql',
+    DB_PORT_READ: '3306',
+    ORDERS_HOST: 'db',
+    ORDERS_PORT: '5432',
+    REDIS_URL: 'cache',
+  };
+  const { options, found } = (await compose(context, withEnv(given)))!;
+  expect(options.dependencies).toEqual({
+    DB_HOST_READ_DEPENDENCY: 'mysql://127.0.0.1:13306',
+    ORDERS: 'postgres://127.0.0.1:15432',
+  });
+  expect(options.env).toMatchObject({ DB_PORT_READ: '{DB_HOST_READ_DEPENDENCY.port}', ORDERS_HOST: '{ORDERS.host}' });
+  expect(found.join()).toContain('REDIS_URL may name the container cache');
+});
+
+test('database URLs within other text lead to proxies, with or without a port', async (context) => {
+  const { options } = (await compose(context, withEnv({ A: '--store postgres://app@db/shop --cache cache:6379' })))!;
+  expect(options.dependencies).toEqual({
+    A_DEPENDENCY: 'postgres://127.0.0.1:15432',
+    A_DEPENDENCY_1: 'redis://127.0.0.1:16379',
+  });
+  expect(options.env!.A).toBe(
+    '--store postgres://app@{A_DEPENDENCY.host}:{A_DEPENDENCY.port}/shop --cache {A_DEPENDENCY_1.host}:{A_DEPENDENCY_1.port}',
+  );
+});
+
+test.for(['host.docker.internal', 'localhost'])(
+  "the broker's published port on %s becomes the broker of the check",
+  async (host, context) => {
+    const own = { HOST: 'localhost', ADMIN: 'localhost:19092' };
+    const files = {
+      ...withEnv({ KAFKA_HOST: host, KAFKA_PORT: '19092', Kafka__Servers: `${host}:19092`, ...own }),
+      'compose.override.yaml': "services: { kafka: { ports: ['19092:9092'] } }",
+    };
+    expect((await compose(context, files))!.options.env).toEqual({
+      KAFKA_HOST: '{bootstrap.host}',
+      KAFKA_PORT: '{bootstrap.port}',
+      Kafka__Servers: '{bootstrap}',
+      ...own,
+    });
+  },
+);
+
+test('a JSON list of brokers outside the project stays a JSON list', async (context) => {
+  const { options } = (await compose(context, withEnv({ KAFKA_BROKERS: '["a.invalid:9092"]' })))!;
+  expect(options.env).toEqual({ KAFKA_BROKERS: '["{bootstrap}"]' });
+});
+
+test('a database port in .env can be the published one', async (context) => {
+  const { options } = (await compose(context, { ...withEnv({ PG_HOST: 'db' }), '.env': 'PG_PORT=6543' }))!;
+  expect(options.dependencies).toEqual({ PG: 'postgres://127.0.0.1:6543' });
+});
+
+test("an alias that two containers share names the one in the service's network", async (context) => {
+  const text = `services:
+  one: { image: redis, networks: { a: { aliases: [store] } }, ports: ['1:6379'] }
+  two: { image: redis, networks: { b: { aliases: [store] } }, ports: ['2:6379'] }
+  app: { build: ., networks: [a], environment: { STORE: 'store:6379' } }`;
+  expect((await compose(context, { 'compose.yaml': text }))!.options.dependencies).toEqual({ STORE: '127.0.0.1:1' });
+});
+
+test('notes name a database in depends_on that no setting points to, and the optional containers', async (context) => {
+  const files = {
+    ...withApp("depends_on: [postgres, mysql, cache, kafka], environment: { A: 'cache:6379', B: 'ui:8080' }"),
+    'compose.override.yaml': "services: { ui: { ports: ['8080:8080'] } }",
+    '.env': 'STORE=mysql://app@localhost:13306/shop',
+  };
+  const { found } = (await compose(context, files))!;
+  expect(found.filter((line) => /depends on|also has/.test(line))).toEqual([
+    expect.stringMatching(/^app depends on postgres, .* NAME=postgres:\/\/127.0.0.1:15432\.$/),
+    expect.stringContaining('the address of ui.'),
+  ]);
+});
+
 test('the environment merges include, extends, anchors, env_file, .env and the override file', async (context) => {
   const files = {
     'compose.yaml': `include: [infra/all.yaml]
@@ -177,6 +253,24 @@ test('the directory, the command or a flag selects the service, within the repos
   ]);
   await expect(chosen({}, 'd')).rejects.toThrow('has no such service. It has a, b, c.');
   expect(await compose(context, { ...outside, 'one/.git': '' }, { cwd: 'one' })).toBeUndefined();
+});
+
+test('the command or the source directory selects a service whose name suggests a tool', async (context) => {
+  const files = {
+    '.git': '',
+    'compose.yaml': `services:
+  api: { build: . }
+  db-init: { build: . }
+  order-manager: { build: ., command: node orders.js }
+  stock-exporter: { build: stock }`,
+  };
+  const chosen = async (options: ServiceCheck) =>
+    /service (\S+)/.exec((await compose(context, files, options))!.found[0]!)![1];
+  expect([await chosen({}), await chosen({ command: 'node orders.js' }), await chosen({ cwd: 'stock' })]).toEqual([
+    'api',
+    'order-manager',
+    'stock-exporter',
+  ]);
 });
 
 test('a Compose file with only infrastructure adds nothing', async (context) => {

@@ -15,7 +15,7 @@ import { ENVIRONMENT, wordsOf } from '../variables.ts';
 import { problemOf } from './interpolate.ts';
 import { Network } from './network.ts';
 import { findComposeFiles, readProject } from './project.ts';
-import { serviceNamed, serviceOf } from './roles.ts';
+import { productIn, roleOf, serviceNamed, serviceOf } from './roles.ts';
 import type { ComposeService } from './service.ts';
 import { Translation } from './translation.ts';
 
@@ -71,7 +71,8 @@ export async function fromCompose(
 
   // The service's own files can name containers too, as Spring's application-docker.yml does.
   const discovered = await discoverDependencies({ command, cwd, env: { ...exported, ...own, ...given } });
-  const translation = new Translation(new Network(project, service), own);
+  const network = new Network(project, service);
+  const translation = new Translation(network, own);
   const { env, dependencies, needed } = translation;
   for (const each of discovered.dependencies) {
     const { name, text, origin } = each;
@@ -87,11 +88,19 @@ export async function fromCompose(
     translation.translate(name);
     // The broker can be in another project, so the name of the variable counts too.
     const placeholder = discovered.env[name] ?? '';
-    if (/^\{(bootstrap|registry)\}$/.test(placeholder) && !env[name]?.includes('{')) env[name] = placeholder;
+    if (/\{(bootstrap|registry)\}/.test(placeholder) && !env[name]?.includes('{')) env[name] = placeholder;
   }
   failWith(title, translation.problems);
   if (service === undefined && Object.keys(dependencies).length === 0) return undefined;
   if (service !== undefined) notes.push(...freeOwnPort(service, env));
+  if (service !== undefined && options.dependencies === undefined) {
+    const found = discovered.dependencies.filter(({ isLoopback }) => isLoopback);
+    const reached = found.map(({ name, text }) => network.serviceBehind(parseDependency(name, text).address)?.name);
+    notes.push(...unusedDatabases(service, network, [...needed, ...reached]));
+  }
+  const optional = [...translation.mentioned].filter((name) => !needed.has(name) && name !== service?.name);
+  if (optional.length > 0)
+    notes.push(`The service also has the address of ${optional.join(', ')}. Start the containers that it needs.`);
   for (const [name, text] of Object.entries(dependencies)) {
     const { product, user } = parseDependency(name, text);
     if (
@@ -175,6 +184,20 @@ function freeOwnPort(service: ComposeService, env: Record<string, string>): stri
       return `${name} is a fixed port, so two instances cannot run together. Use port 0 if the service allows it.`;
     env[name] = env[name]!.replace(/\d+(?=;|$)/, '{port}').replace(/\d+(?=;|$)/g, '0');
     return [];
+  });
+}
+
+/** Notes on the databases in `depends_on` that no setting points to. Their addresses may be in the code. */
+function unusedDatabases(service: ComposeService, network: Network, used: readonly (string | undefined)[]): string[] {
+  return [...new Set(service.list('depends_on'))].flatMap((host) => {
+    const database = network.serviceAt(host);
+    if (database === undefined || roleOf(database) !== 'database' || used.includes(database.name)) return [];
+    const port = network.defaultPort(host);
+    const published = port === undefined ? '' : network.published({ host, port });
+    const scheme = productIn(database)?.scheme;
+    const address =
+      typeof published === 'string' ? 'ADDRESS' : `${scheme ? `${scheme}://` : ''}${addressText(published)}`;
+    return `${service.name} depends on ${host}, but mqlab found no setting with its address. If the service uses it, add --dependency NAME=${address}.`;
   });
 }
 

@@ -1,18 +1,24 @@
 /** Says where an address in a project's network is reached from the host. */
 import type { Address } from '@mqlab/core/ports/network.ts';
+import { isLoopbackHost } from '../addresses.ts';
 import type { Project } from './project.ts';
-import { productIn } from './roles.ts';
+import { productIn, roleOf } from './roles.ts';
 import type { ComposeService } from './service.ts';
 
 const ENGINE_HOST = /^host\.(docker|containers)\.internal$/;
 
 export class Network {
+  readonly #all: readonly ComposeService[];
   readonly #services = new Map<string, ComposeService>();
 
-  /** @param client Its `links` add names. */
+  /** @param client Its `links` add names. If several containers have a name, one in its networks is preferred. */
   constructor({ services }: Project, client: ComposeService | undefined) {
-    for (const each of services) for (const name of each.hostNames()) this.#services.set(name.toLowerCase(), each);
-    for (const each of services) this.#services.set(each.name.toLowerCase(), each);
+    this.#all = services;
+    const reachable = services.filter((each) => each.networks().some((name) => client?.networks().includes(name)));
+    for (const group of [services, reachable]) {
+      for (const each of group) for (const name of each.hostNames()) this.#services.set(name.toLowerCase(), each);
+      for (const each of group) this.#services.set(each.name.toLowerCase(), each);
+    }
     for (const link of client?.list('links') ?? []) {
       const [name = '', alias] = link.toLowerCase().split(':');
       if (alias !== undefined && this.#services.has(name)) this.#services.set(alias, this.#services.get(name)!);
@@ -24,11 +30,11 @@ export class Network {
     return this.#services.get(host.toLowerCase());
   }
 
-  /** Also finds the service behind a published port of the engine's host. */
+  /** Also finds the service behind a published port of the engine's host or of loopback. */
   serviceBehind({ host, port }: Address): ComposeService | undefined {
     const publishes = (each: ComposeService): boolean =>
       each.ports().ports.some(({ published }) => published?.port === port);
-    return ENGINE_HOST.test(host) ? [...this.#services.values()].find(publishes) : this.serviceAt(host);
+    return ENGINE_HOST.test(host) || isLoopbackHost(host) ? this.#all.find(publishes) : this.serviceAt(host);
   }
 
   has(host: string): boolean {
@@ -51,6 +57,9 @@ export class Network {
     const matching = ports.filter(({ target }) => target === port);
     const published = matching.findLast((each) => each.published)?.published;
     if (published !== undefined) return published;
+    // With "${DB_PORT}:5432", the variable in .env already has the published port.
+    const same = ports.find((each) => each.published?.port === port)?.published;
+    if (same !== undefined && matching.length === 0 && roleOf(service) === 'database') return same;
     if (problem !== undefined) return `"ports" of ${service.name} ${problem}`;
     const how = matching.length > 0 ? `publishes ${port} on a random port` : `does not publish port ${port}`;
     return `${service.name} ${how}. Add "${port}:${port}" to its "ports"`;

@@ -15,6 +15,8 @@ const OVERRIDES = ['compose', 'docker-compose'].flatMap((stem) => [`${stem}.over
 export interface Project {
   /** Its files, for messages. */
   readonly title: string;
+  /** The directory of its first file. */
+  readonly directory: string;
   readonly services: readonly ComposeService[];
   /** The values of its `.env` file. */
   readonly dotenv: Readonly<Record<string, string>>;
@@ -56,6 +58,7 @@ export function readProject(paths: readonly string[], cwd: string, env: NodeJS.P
   for (const path of paths) addFile(layers, { path, directory, variables, nameOf }, []);
   return {
     title: paths.map(nameOf).join(' and '),
+    directory,
     services: [...layers].map(([name, each]) => new ComposeService(name, each)),
     dotenv: Object.fromEntries([...dotenv].map(([name, { text }]) => [name, text])),
   };

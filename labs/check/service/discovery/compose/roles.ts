@@ -49,7 +49,7 @@ export function serviceNamed({ title, services }: Project, name: string): Compos
  * @throws CheckSetupError if the command and its directory do not single out one service.
  */
 export function serviceOf(
-  { title, services }: Project,
+  { title, directory, services }: Project,
   words: readonly string[],
   cwd: string,
 ): ComposeService | undefined {
@@ -73,9 +73,13 @@ export function serviceOf(
     names.some((each) => each.includes(dashed(name))) ? name.length : 0;
   const usesKafka = (each: ComposeService): boolean =>
     /kafka|broker|bootstrap|redpanda/i.test(`${each.list('environment')} ${each.list('depends_on')}`);
-  const applications = services.filter(
-    (each) => roleOf(each) === 'application' && (each.buildDirectories().length > 0 || usesKafka(each)),
-  );
+  const isApplication = (each: ComposeService): boolean => {
+    const isBuilt = each.buildDirectories().length > 0;
+    // A name such as order-manager suggests a tool, but the command or a separate source directory says more.
+    if (roleOf(each) === 'tool') return isBuilt && (sharedWords(each) > 0 || depth(each) > directory.length);
+    return roleOf(each) === 'application' && (isBuilt || usesKafka(each));
+  };
+  const applications = services.filter(isApplication);
   if (applications.length === 0) return undefined;
   const scores = [depth, sharedWords, naming];
   let best = applications.filter((each) => scores.some((score) => score(each) > 0));
@@ -85,7 +89,7 @@ export function serviceOf(
   }
   if (best.length === 1) return best[0];
   throw new CheckSetupError(
-    `${title}: cannot tell which service the command starts. Add --compose-service with one of: ${namesOf(applications)}. If it is none of them, add --ignore-compose.`,
+    `${title}: cannot tell which service the command starts. Add --compose-service with one of: ${namesOf(applications)}. If it is in another file, add --compose for each file. Otherwise add --ignore-compose.`,
   );
 }
 

@@ -69,6 +69,11 @@ export class ComposeService {
     return [this.name, this.text('container_name'), this.text('hostname'), ...aliases].filter(Boolean);
   }
 
+  networks(): string[] {
+    const names = this.list('networks');
+    return names.length > 0 ? names : ['default'];
+  }
+
   /** The build context and the directory of the Dockerfile. Empty if it only has an image. */
   buildDirectories(): string[] {
     let context: string | undefined;

@@ -7,11 +7,14 @@
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { type Dependency, parseDependency } from '../../dependency-address.ts';
-import { meaningOf } from '../addresses.ts';
+import { isLoopbackHost, meaningOf } from '../addresses.ts';
 import type { Network } from './network.ts';
 import { productIn, type Role, roleOf } from './roles.ts';
 
 const HOST_VARIABLE = /(host(_?name)?|server|addr(ess)?|broker|endpoint)s?$/i;
+/** Within a name, as in `DB_HOST_READ`, these words only suggest an address. */
+const ADDRESS_WORD = /(?<![a-z])(host(_?name)?|addr(ess)?|endpoint|ur[li])s?(?![a-z])/i;
+const URL_WITHOUT_PORT = /(\w+):\/\/(?:[^\s/@]*@)?([\w.-]+)(?![\w.:@-])/g;
 const HOST_AND_PORT = /(?<![\w.-])(https?:\/\/)?([\w.-]+):(\d{2,5})(?![\w@])/g;
 
 export class Translation {
@@ -19,6 +22,8 @@ export class Translation {
   readonly dependencies: Record<string, string> = {};
   /** The services that must be running. */
   readonly needed = new Set<string>();
+  /** The services whose published ports are used. Includes the optional ones. */
+  readonly mentioned = new Set<string>();
   readonly notes: string[] = [];
   readonly problems: string[] = [];
   readonly #network: Network;
@@ -49,12 +54,9 @@ export class Translation {
   translate(name: string): void {
     const value = this.env[name];
     if (value === undefined) return;
-    if (this.#network.has(value)) {
-      if (HOST_VARIABLE.test(name)) this.#translateHost(name, value);
-      return;
-    }
+    if (this.#network.has(value) || isLoopbackHost(value)) return this.#translateHost(name, value);
     const whole = parsed(value);
-    const role = whole && this.#roleAt(whole.address.host);
+    const role = whole && this.#roleAt(name, whole.address);
     if (whole === undefined || !this.#network.has(whole.address.host) || role === 'broker' || role === 'registry') {
       this.env[name] = this.#withAddresses(name, value);
     } else if (role === 'database') this.addDependency(name, value);
@@ -70,11 +72,18 @@ export class Translation {
 
   /** A host whose port is in a variable of its own, such as `Db__Host` and `Db__Port`. */
   #translateHost(name: string, host: string): void {
-    const stem = name.replace(HOST_VARIABLE, '');
+    const word = [HOST_VARIABLE, ADDRESS_WORD].find((each) => each.test(name));
+    if (word === undefined) return;
     const portName = Object.keys(this.env).find((each) =>
-      [`${stem}port`, `${name}_port`].some((form) => form.toLowerCase() === each.toLowerCase()),
+      [name.replace(word, 'port'), `${name}_port`].some((form) => form.toLowerCase() === each.toLowerCase()),
     );
-    const role = this.#roleAt(host);
+    const port = Number(this.env[portName ?? '']) || this.#network.defaultPort(host);
+    const role = this.#roleAt(name, { host, port: port ?? 0 });
+    if (isLoopbackHost(host) && role !== 'broker') return;
+    if (word === ADDRESS_WORD && portName === undefined && role !== 'broker')
+      return void this.notes.push(
+        `${name} may name the container ${host}. If so, replace it with an address on this machine.`,
+      );
     const set = (target: string): void => {
       this.env[name] = `{${target}.host}`;
       if (portName !== undefined) this.env[portName] = `{${target}.port}`;
@@ -86,19 +95,31 @@ export class Translation {
       return;
     }
     if (role === 'broker' || role === 'registry') return set(role === 'broker' ? 'bootstrap' : role);
-    const port = Number(this.env[portName ?? '']) || this.#network.defaultPort(host);
     if (port === undefined)
       return void this.notes.push(`${name} names ${host} without a port. Replace it with an address on this machine.`);
     const address = addressText({ host, port });
-    if (role === 'database' && !this.#names.has(address)) {
-      const scheme = productIn(this.#network.serviceAt(host)!)?.scheme;
-      this.addDependency(`${stem}DEPENDENCY`, scheme ? `${scheme}://${address}` : address);
+    if (role === 'database') {
+      // The reader of the dependency ORDERS finds ORDERS_USER. Beside Db__Host, Db would replace the section.
+      const stem = name.replace(word, '');
+      const prefix = /^(.*[^_])_$/.exec(stem)?.[1];
+      const isFree = prefix !== undefined && !(prefix in this.env || prefix in this.dependencies);
+      this.#addDatabase(word === ADDRESS_WORD ? `${name}_DEPENDENCY` : isFree ? prefix : `${stem}DEPENDENCY`, {
+        host,
+        port,
+      });
     }
     if (this.#names.has(address)) return set(this.#names.get(address)!);
     const published = this.#published(name, { host, port }, this.notes);
     if (published === undefined) return;
     this.env[name] = published.host;
     if (portName !== undefined) this.env[portName] = String(published.port);
+  }
+
+  #addDatabase(name: string, address: Address): void {
+    const text = addressText(address);
+    if (this.#names.has(text)) return;
+    const scheme = productIn(this.#network.serviceBehind(address)!)?.scheme;
+    this.addDependency(name, scheme ? `${scheme}://${text}` : text);
   }
 
   noteMissingPort(variable: string, target: string): void {
@@ -110,16 +131,26 @@ export class Translation {
 
   /** For addresses within other text, such as a JSON list or JVM options. */
   #withAddresses(name: string, text: string): string {
-    const replaced = text.replace(HOST_AND_PORT, (all, scheme: string | undefined, host: string, port: string) => {
-      const role = this.#roleAt(host);
+    const withPorts = text.replace(URL_WITHOUT_PORT, (all, scheme: string, host: string) => {
       if (!this.#network.has(host)) return all;
+      const port = parsed(`${scheme}://${host}`)?.address.port ?? this.#network.defaultPort(host);
+      return port === undefined ? all : `${all}:${port}`;
+    });
+    const replaced = withPorts.replace(HOST_AND_PORT, (all, scheme: string | undefined, host: string, port: string) => {
+      const address = { host, port: Number(port) };
+      const role = this.#roleAt(name, address);
+      if (!this.#network.has(host) && (role !== 'broker' || scheme)) return all;
       // Redpanda's broker also serves a registry.
       if (role === 'registry' || (role === 'broker' && scheme && /registry/i.test(name)))
         return scheme ? '{registry}' : '{registry.host}:{registry.port}';
       if (role === 'broker' && !scheme) return '{bootstrap}';
+      if (role === 'database' && typeof this.#network.published(address) !== 'string') {
+        const unique = `${name}_DEPENDENCY` in this.dependencies ? `_${this.#names.size}` : '';
+        this.#addDatabase(`${name}_DEPENDENCY${unique}`, address);
+      }
       const known = this.#names.get(`${host}:${port}`);
       if (known !== undefined) return `${scheme ?? ''}{${known}.host}:{${known}.port}`;
-      const published = this.#published(name, { host, port: Number(port) }, this.notes);
+      const published = this.#published(name, address, this.notes);
       return published === undefined ? all : (scheme ?? '') + addressText(published);
     });
     return replaced.replace(/(\{bootstrap\})(\s*,\s*\1)+/g, '$1');
@@ -136,13 +167,19 @@ export class Translation {
 
   #published(name: string, address: Address, problems: string[]): Address | undefined {
     const published = this.#network.published(address);
-    if (typeof published !== 'string') return published;
+    if (typeof published !== 'string') {
+      const service = this.#network.serviceBehind(address);
+      if (service !== undefined) this.mentioned.add(service.name);
+      return published;
+    }
     problems.push(`${name} points to ${addressText(address)}, but ${published}.`);
     return undefined;
   }
 
-  #roleAt(host: string): Role | undefined {
-    const service = this.#network.serviceAt(host);
+  #roleAt(name: string, address: Address): Role | undefined {
+    // On loopback, the same port can be one of the service's own.
+    if (isLoopbackHost(address.host) && !/kafka|broker|bootstrap/i.test(name)) return undefined;
+    const service = this.#network.serviceBehind(address);
     return service && roleOf(service);
   }
 }
