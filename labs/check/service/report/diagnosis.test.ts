@@ -3,8 +3,9 @@ import { causeOf, type Habits } from '../judge/cause.ts';
 import type { EventData } from '../judge/history.ts';
 import { mustRepeat, sightingsOf } from '../judge/sightings.ts';
 import { history, keyed, message, stallAt, total } from '../judge/test/histories.ts';
-import { fixOf, RULES } from './advice.ts';
+import { fixOf } from './advice.ts';
 import { clientOf } from './clients.ts';
+import { RULES } from './rules.ts';
 import { storyOf } from './story.ts';
 
 const HABITS: Habits = {

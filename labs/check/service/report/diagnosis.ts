@@ -9,10 +9,11 @@ import { causeIn, type Sighting } from '../judge/sightings.ts';
 import type { Violation } from '../result.ts';
 import { scenarioFor } from '../search/case.ts';
 import type { Run } from '../search/run.ts';
-import { fixOf, type Question, RULES } from './advice.ts';
+import { fixOf } from './advice.ts';
 import type { Client } from './clients.ts';
+import { type Question, RULES } from './rules.ts';
 
-export { QUESTIONS } from './advice.ts';
+export { QUESTIONS } from './rules.ts';
 
 /** The fixes for these causes deduplicate by id. */
 const BY_ID: readonly Cause[] = ['marked-early', 'no-deduplication', 'redelivered', 'repeated-call', 'two-instances'];
