@@ -108,7 +108,7 @@ async function fromConfiguration(
       // A host or port that the user has set is the database itself, and must lead to its proxy.
       if (dependency !== undefined && renamed.has(dependency)) return true;
       return (
-        !/^(SPRING_)?KAFKA_BOOTSTRAP_SERVERS$/.test(name) &&
+        !(/^(SPRING_)?KAFKA_BOOTSTRAP_SERVERS$/.test(name) && value === '{bootstrap}') &&
         !Object.hasOwn(own, name) &&
         !Object.hasOwn(named, name) &&
         (dependency === undefined || Object.hasOwn(named, dependency))

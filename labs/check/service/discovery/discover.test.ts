@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { zipSync } from 'fflate';
 import { expect, onTestFinished, test } from 'vitest';
+import { discover as discoverOptions } from '../discover.ts';
 import { discoverDependencies, requireLoopback } from './discover.ts';
 
 async function discover(command: string, files: Record<string, string | Uint8Array>, env: Record<string, string> = {}) {
@@ -190,4 +191,10 @@ test('a variable overrides a Spring property with or without underscores for its
 test('a web server without Spring does not get SERVER_PORT', async () => {
   const { env } = await discover('java -cp lib/* Main', { 'lib/jetty-server-12.0.1.jar': jar({}) });
   expect(env).toEqual({});
+});
+
+test('a JSON list of brokers in KAFKA_BOOTSTRAP_SERVERS replaces the bare address that mqlab sets', async () => {
+  const { cwd } = await discover('app', { '.env': 'KAFKA_BOOTSTRAP_SERVERS=["a:9092"]' });
+  const { added } = await discoverOptions({ command: 'app', topic: 'orders', cwd, dependencies: {} });
+  expect(added.env).toEqual({ KAFKA_BOOTSTRAP_SERVERS: '["{bootstrap}"]' });
 });
