@@ -10,7 +10,7 @@ import { SERVICES } from './services.ts';
 import { execute } from './stores.ts';
 import { yieldTable } from './yield.ts';
 
-const USAGE = 'Usage: time-to-verdict.ts --release CHECKOUT [--pairs N] [--parallel N] [GROUP...]';
+const USAGE = 'Usage: time-to-verdict.ts --release PACKAGE --current PACKAGE [--pairs N] [--parallel N] [GROUP...]';
 const CORRECT = ['spring-inbox', 'go-inbox', 'python-store-after-write'];
 const MILLION_ROWS = `
   INSERT INTO inbox SELECT 'old-' || n FROM generate_series(1, 1000000) n;
@@ -21,16 +21,18 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     release: { type: 'string', default: '' },
+    current: { type: 'string', default: '' },
     pairs: { type: 'string', default: '1' },
     parallel: { type: 'string', default: '1' },
   },
 });
-const launcher = resolve(values.release, 'core/cli/mqlab.js');
+// A checkout takes seconds longer to load than the package that users run.
+const [release, current] = [values.release, values.current].map((each) => resolve(each, 'core/cli/mqlab.js'));
 const [pairs, parallel] = [Number(values.pairs), Number(values.parallel)];
 
 const SHARDS = ['1/4', '2/4', '3/4', '4/4'];
 const VARIANTS: Readonly<Record<string, CheckOptions>> = {
-  release: { launcher, flags: ['--time-limit', '30m'] },
+  release: { launcher: release!, flags: ['--time-limit', '30m'] },
   default: {},
   quick: { flags: ['--profile', 'quick'] },
   ...Object.fromEntries(SHARDS.map((shard) => [shard, { flags: ['--shard', shard] }])),
@@ -56,9 +58,10 @@ const GROUPS: Readonly<Record<string, readonly (readonly [Service, ...variants: 
 };
 
 const isValid = pairs >= 1 && parallel >= 1 && positionals.every((each) => Object.hasOwn(GROUPS, each));
-if (values.release === '' || !existsSync(launcher) || !isValid) {
+const isInstalled = values.release !== '' && values.current !== '' && existsSync(release!) && existsSync(current!);
+if (!isInstalled || !isValid) {
   console.error(
-    `--release must be an installed checkout of b052cdd, and the counts at least 1.\n${USAGE}\nGroups: ${Object.keys(GROUPS).join(', ')}`,
+    `--release and --current must be the directories of installed packages, and the counts at least 1.\n${USAGE}\nGroups: ${Object.keys(GROUPS).join(', ')}`,
   );
   process.exit(2);
 }
@@ -90,13 +93,24 @@ async function timed(corpus: Corpus, service: Service, variant: string): Promise
     endedAtMs = performance.now();
   };
   let endedAtMs = 0;
-  const result = await corpus.check({ ...service, checks: 1 }, { ...VARIANTS[variant], allowsRaces: true, onOutput });
+  const result = await corpus.check(
+    { ...service, checks: 1 },
+    { launcher: current!, ...VARIANTS[variant], allowsRaces: true, onOutput },
+  );
   if ('missing' in result) throw new Error(`${service.name}: ${result.missing}`);
   const { name, seconds, time, starts, asExpected, log } = result;
   const split = time && `${time.startup} s in ${starts} starts, ${time.faults} s in faults, ${time.other} s other`;
   const columns = [name.padEnd(34), variant.padEnd(13), `${seconds.toFixed(1)} s`.padStart(8), ` ${split}`];
   console.log(`${columns.join(' ')}${asExpected ? '' : `  UNEXPECTED: ${log}`}`);
   return { ...result, printedSeconds: seconds - (endedAtMs - (printedAtMs ?? endedAtMs)) / 1000 };
+}
+
+function shardDifferenceOf(round: Round): string {
+  const triedBy = (variant: string): string[] =>
+    (round[variant]!.runs ?? []).flatMap(({ fault, outcome }) => (outcome === 'untried' ? [] : fault));
+  const [whole, parts] = [triedBy('default'), SHARDS.flatMap(triedBy)];
+  const different = [...new Set(whole).symmetricDifference(new Set(parts))].join(', ') || 'none';
+  return `the check tried ${whole.length} faults, and the shards ${parts.length}. Differences: ${different}`;
 }
 
 function summarize(rounds: readonly { group: string; service: Service; round: Round }[]): void {
@@ -112,6 +126,8 @@ function summarize(rounds: readonly { group: string; service: Service; round: Ro
     const range = `${sorted[0]!.toFixed(2)}–${sorted.at(-1)!.toFixed(2)}`;
     console.log(`| ${title} | ${median.toFixed(2)} (${range}) | ${sorted.length} | ≤ ${goal} |`);
   }
+  for (const { service, round } of rounds.filter(({ group }) => group === 'correct'))
+    console.log(`${service.name}: ${shardDifferenceOf(round)}`);
   const bugs = rounds.filter(({ group }) => group === 'bugs');
   if (bugs.length === 0) return;
   const found = bugs.filter(({ round }) => round.quick!.asExpected);
