@@ -3,7 +3,7 @@
 import { blockerOf } from './blocker.ts';
 import type { Habits } from './context.ts';
 import { isErased } from './erasure.ts';
-import { isAnonymous, isConflict } from './failed-calls.ts';
+import { isAnonymous, isConflict, shapeOf } from './failed-calls.ts';
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
 import type { Finding } from './verdict.ts';
@@ -69,6 +69,7 @@ export type Cause =
   | 'tombstone'
   | 'crash-loop'
   | 'poll-interval'
+  | 'orphaned-lock'
   | 'stopped-after-rebalance'
   | 'left-paused'
   | 'stopped'
@@ -112,6 +113,7 @@ const CLOSED_CONNECTIONS = ['dependency-error', 'lost-response', 'outage', 'new-
 const REBALANCES = ['zombie', 'join', 'leave', 'evict'];
 const SHUTDOWNS = ['sigterm', 'sigint'];
 const CRASH_LOOP_EXITS = 3;
+const POLLS_MIN = 3;
 
 export function causeOf(given: Case): Cause {
   const facts = factsOf(narrowed(given));
@@ -239,7 +241,17 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     exits: eventsOf(history, 'fault').filter(({ label }) => label === 'exit').length,
     isBlocked: blocker !== undefined,
     isRepeating: history.filter((each) => isWork(each, id)).length > 1,
+    isTriedOnce: !isRefused && eventsOf(history, 'failed').filter(({ ids }) => ids.includes(id)).length === 1,
+    isPolling:
+      effects.some((each) => each.kind !== 'total' && !each.byId[id]?.times) && polls(history.slice(since + 1), id),
   };
+}
+
+/** Whether the service ends with a loop in which one request for the message succeeds again and again. */
+function polls(history: History, id: string): boolean {
+  const own = eventsOf(history, 'request').filter(({ ids, outcome }) => ids.includes(id) && outcome !== undefined);
+  const latest = own.slice(own.findLastIndex(({ isError }) => isError) + 1);
+  return latest.filter(({ label }) => shapeOf(label) === shapeOf(latest.at(-1)!.label)).length >= POLLS_MIN;
 }
 
 /** A later fetch of a sequence may bring only its next steps, unless it has all earlier ones or a request repeats. */
@@ -294,7 +306,8 @@ function lostByConsumer(facts: Facts): Cause {
     return 'commit-first';
   if (has(['denied']) && facts.isAtProduce) return 'failed-produce';
   if ((has(FAILURES) || facts.hasGivenUp) && exits === 0 && !facts.isKilled) {
-    return !isStarted ? 'skipped' : has(['outage', 'broker-outage']) ? 'gave-up' : 'unawaited-failure';
+    const mayHaveRetried = has(['broker-outage']) || (has(['outage']) && !facts.isTriedOnce);
+    return !isStarted ? 'skipped' : mayHaveRetried ? 'gave-up' : 'unawaited-failure';
   }
   if (facts.isAtProduce) return 'unawaited-produce';
   if (has(['join', 'leave'])) return 'rebalance-commit';
@@ -357,6 +370,7 @@ function stuck(facts: Facts): Cause {
   if (facts.hasConflict && (isRepeating || isBlocked))
     return facts.outputTopics.length > 0 ? 'retry-conflict' : 'crash-loop';
   if (exits >= CRASH_LOOP_EXITS || isBlocked || (has(['duplicate']) && !isRedelivered)) return 'crash-loop';
+  if (facts.isPolling) return 'orphaned-lock';
   if (has(REBALANCES)) return has(['outage']) ? 'left-paused' : 'stopped-after-rebalance';
   if (has(['backlog', 'concurrent'])) return 'hung';
   return isProducer && !isConsumed ? 'stopped-producer' : 'stopped';

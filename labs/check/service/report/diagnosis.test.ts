@@ -268,6 +268,26 @@ test.for(['ERROR 23505 duplicate key', 'ERROR 1062 Duplicate entry', 'ERROR 1100
   },
 );
 
+test.for([
+  ['orphaned-lock', 'nil', false],
+  ['stopped', 'READONLY', true],
+] as const)(
+  'a stall has the cause %s if the service keeps requesting a lock and gets %s',
+  ([cause, outcome, isError]) => {
+    const attempt = [fetch(1), { ...request('m1'), label: 'SET lock:m1 NX', outcome, isError }];
+    const events = [fetch(1), request('m1'), fault('SIGKILL'), ...[1, 2, 3].flatMap(() => attempt.map(second))];
+    expect(diagnosed('kill-after', [...events, stallAt('m1')], 0).cause).toBe(cause);
+  },
+);
+
+test.for([
+  ['unawaited-failure', 1],
+  ['gave-up', 2],
+] as const)('a loss under a lasting error has the cause %s after %i attempts', ([cause, length]) => {
+  const failed = Array.from({ length }, () => [request('m1'), { type: 'failed', to: 'DB', ids: ['m1'] } as const]);
+  expect(diagnosed('lasting-error', [fetch(1), ...failed.flat(), commit(2)], 0).cause).toBe(cause);
+});
+
 test('the trace of a wrong sum shows the failed request, and names no single message', () => {
   const update = { ...request('m1'), label: 'update wallet', isFollowing: true };
   const events = [fetch(1, 2), commit(2), update, fault('connection closed'), commit(3)];

@@ -3,7 +3,7 @@
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { Search } from '../faults/profile.ts';
 import { type Cause, isTopic } from '../judge/cause.ts';
-import { scenarioOf } from '../judge/history.ts';
+import { finalReadOf, scenarioOf } from '../judge/history.ts';
 import { attemptsOf } from '../judge/policy.ts';
 import { causeIn, type Sighting } from '../judge/sightings.ts';
 import type { Violation } from '../result.ts';
@@ -55,5 +55,14 @@ export function diagnosisOf(sighting: Sighting, client: string | undefined): Dia
   ];
   // With several services, the client that was seen may be that of another one.
   const fix = fixOf(causeId, setup.services === 1 ? client : undefined, attemptsOf(sighting.history, sighting.id));
-  return { cause, causeId, fix: [fix, ...remarks.filter(Boolean)].join(' '), question };
+  return { cause: cause + extentOf(sighting), causeId, fix: [fix, ...remarks.filter(Boolean)].join(' '), question };
+}
+
+/** A service may deduplicate its main work, and not a counter beside it. */
+function extentOf({ kind, findings, history }: Sighting): string {
+  const affected = new Set(findings.flatMap(({ effect }) => effect ?? []));
+  const hasOthers = finalReadOf(history).effects.some(({ name }) => !affected.has(name));
+  return kind === 'duplicated' && affected.size > 0 && hasOthers
+    ? ` In this run, that affected only ${[...affected].join(', ')}.`
+    : '';
 }

@@ -18,7 +18,7 @@ export type Question = (typeof QUESTIONS)[number];
 
 const ATOMIC =
   'Record the id and do the work in one atomic step, such as a transaction with a unique key on the id, or a Redis script.';
-const IDEMPOTENT = `${ATOMIC} For an HTTP call, send the id as an Idempotency-Key. If duplicates are acceptable, use --expect at-least-once.`;
+const IDEMPOTENT = `${ATOMIC} For an HTTP call, send the id as an Idempotency-Key. If duplicates are acceptable, use --expect NAME=at-least-once.`;
 const RETRY =
   'Retry the failed call until it succeeds, seek back to its message, or exit without committing. Skipping one commit is not enough, because the next one covers it. Send a message that cannot succeed to a dead-letter topic.';
 const PREFIX =
@@ -212,7 +212,7 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
   ],
   'no-deduplication': [
     'consume-once',
-    'The service does not recognize a message by its id, so a second copy takes effect again.',
+    "The write is not guarded by the message's id, so a second copy takes effect again.",
     ATOMIC,
   ],
   'producer-retry': [
@@ -238,7 +238,7 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
   'no-transaction': [
     'exactly-once',
     'The output and the offsets are not in one transaction, so a redelivered message produces its output again.',
-    'Write the output and the offsets in one Kafka transaction. If duplicates are acceptable, use --expect at-least-once.',
+    'Write the output and the offsets in one Kafka transaction. If duplicates are acceptable, use --expect NAME=at-least-once.',
   ],
   'kept-buffer': [
     'rebalance',
@@ -321,6 +321,11 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
     'The rebalance came while the service was retrying, and it never resumed the partition.',
     `When partitions are assigned, resume them and clear their retry state. A client may keep a partition paused across a rebalance. ${LONGER}`,
   ],
+  'orphaned-lock': [
+    'keeps-failing',
+    'The service keeps trying the message, and its calls succeed, but it never does the work. It may be waiting for a lock or a claim that the interrupted attempt left behind.',
+    'Give the lock an expiry, because the partition is blocked for as long as it is held. If it has one, set --stuck-timeout above it, or shorten it for the check.',
+  ],
   hung: [
     'keeps-failing',
     'Without any fault, the service kept running but stopped processing. A call or a worker may hang, or an error may have ended its loop.',
@@ -328,12 +333,12 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
   ],
   stopped: [
     'keeps-failing',
-    'The service kept running after the fault, but stopped processing.',
+    'After the fault, the service was running, but processed no more messages.',
     `Reconnect and retry, or exit when the consumer has stopped, so that the service is restarted. Give calls a timeout, and locks an expiry. ${LONGER}`,
   ],
   'stopped-producer': [
     'lost',
-    'The service kept running after the fault, but no longer published messages.',
+    'After the fault, the service was running, but published no more messages.',
     `Replace a producer or a connection that an error has left unusable, such as after a failed transaction, or exit so that the service is restarted. ${LONGER}`,
   ],
   'late-relay': [

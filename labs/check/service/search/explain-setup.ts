@@ -18,6 +18,8 @@ const LINE_CHARACTERS_SHOWN = 200;
 const MESSAGE_CHARACTERS_SHOWN = 2000;
 const ERROR = /error|exception|fatal|panic|traceback|failed/i;
 const STACK_FRAME = /^\s+(at |\.\.\. \d+)/;
+/** The error of Spring Kafka's JSON deserializer. */
+const NO_TYPE_HEADER = /No type information in headers/;
 /** By a line in the output of a service that did not start. */
 const START_HINTS = [
   [
@@ -152,10 +154,14 @@ function rangeOf(batch: readonly Message[]): string {
   return batch.length === 1 ? batch[0]!.id : `${batch[0]!.id} to ${batch.at(-1)!.id}`;
 }
 
-function formatHint({ feed }: Search, [example]: readonly Message[]): string {
+function formatHint({ feed, rig }: Search, [example]: readonly Message[]): string {
   const { value: whole } = example!;
   const value = whole.length > MESSAGE_CHARACTERS_SHOWN ? `${whole.slice(0, MESSAGE_CHARACTERS_SHOWN)}…` : whole;
-  return feed.source.isLog ? `mqlab sent ${value}. Use --message, --input or --schema for another format.` : '';
+  const lacksType = [rig.previous, rig.latest].some((each) => each?.output.some((line) => NO_TYPE_HEADER.test(line)));
+  const advice = lacksType
+    ? 'Its deserializer needs the class in a header. Add --header __TypeId__=CLASS, with the value that its producer sends.'
+    : 'Use --message, --input or --schema for another format, and --header if it needs one.';
+  return feed.source.isLog ? `mqlab sent ${value}. ${advice}` : '';
 }
 
 /** The reasons that do not depend on where the effects are. */

@@ -67,10 +67,14 @@ export function candidatesOf(rig: Rig): EffectSource[] {
   return [...sources, ...rig.httpRoutes.sources.values()];
 }
 
+function isHandled(message: Message, { conversation }: Rig): boolean {
+  return conversation.isCommitted(message) || message.writes.length > 0 || message.outputAtMs !== null;
+}
+
 export class Stillness {
   /** The tables that the service changes while it has no message, such as a heartbeat. */
   readonly noisy = new Set<string>();
-  /** The service keeps exiting. */
+  /** The service keeps exiting, or keeps failing at its first records. */
   isBroken = false;
   readonly #search: Search;
   readonly #unprompted = new Map<string, number>();
@@ -139,11 +143,18 @@ export class Stillness {
             ? laterStillMs
             : Math.max(laterStillMs, PROCESS_SILENCE_MS);
       const idleMs = readAtMs - Math.max(changedAtMs, conversation.activeAtMs);
-      this.isBroken = rig.starts - starts > EXITS_MAX;
       const isOver = now - changedAtMs > Math.max(settings.stuckTimeoutMs, TIMER_MS) + rig.startMs;
+      this.isBroken = rig.starts - starts > EXITS_MAX || (isOver && this.#failsAtFirstRecords);
       const isStill = !feed.isBusy && rig.isUp && isCaughtUp(rig) && idleMs > Math.max(stillMs, quietMsOf(profile));
       if (this.isBroken || isOver || (isStill && !this.#hasWorkLeft(laterStillMs === undefined))) return snapshot;
     }
+  }
+
+  /** Further batches would only wait behind those. */
+  get #failsAtFirstRecords(): boolean {
+    const { rig, feed } = this.#search;
+    const isFailing = feed.source.isLog && rig.conversation.errorLines.length > 0 && !isCaughtUp(rig);
+    return isFailing && this.#sizes === '' && !feed.sent.some((each) => isHandled(each, rig));
   }
 
   /**
@@ -152,11 +163,8 @@ export class Stillness {
    */
   #hasWorkLeft(isFirst: boolean): boolean {
     const { rig, feed } = this.#search;
-    const { conversation } = rig;
-    const isHandled = (each: Message): boolean =>
-      conversation.isCommitted(each) || each.writes.length > 0 || each.outputAtMs !== null;
-    const batch = [...conversation.batch];
-    return feed.source.isLog && !batch.every(isHandled) && (isFirst || batch.some(isHandled));
+    const handled = [...rig.conversation.batch].map((each) => isHandled(each, rig));
+    return feed.source.isLog && handled.includes(false) && (isFirst || handled.includes(true));
   }
 
   /** The output of a Streams aggregation is state: only the latest value of a key counts. */

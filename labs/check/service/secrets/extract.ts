@@ -49,7 +49,11 @@ export function extractSecrets(given: ServiceCheck, env: NodeJS.ProcessEnv = pro
     const existing = [stem, ...Object.keys(env).filter((each) => SECRET_VARIABLE.test(each))];
     let name = existing.find((each) => env[each] === value && isFree(each)) ?? stem;
     for (let count = 2; !isFree(name); count++) name = `${stem}_${count}`;
-    variables.push({ name, value, meaning: `the ${isWhole ? 'value of' : 'secret in'} ${place.path.join('.')}` });
+    variables.push({
+      name,
+      value,
+      meaning: `the ${isWhole ? 'original value of' : 'secret in'} ${place.path.join('.')}`,
+    });
     return name;
   };
   const options = mapTexts(given, (text, place) => {
