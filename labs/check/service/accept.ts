@@ -22,6 +22,11 @@ export const HAS_EFFECT: Readonly<Record<AcceptEntry['kind'], boolean>> = {
   'old-client': false,
 };
 
+/** Whether an entry of this kind can be limited to some kinds of fault. */
+export function hasFaults(kind: string): boolean {
+  return kind === 'lost' || kind === 'stuck';
+}
+
 /** @throws CheckSetupError */
 export function checkAccept(entries: readonly AcceptEntry[] = []): void {
   for (const [at, entry] of entries.entries()) {
@@ -34,7 +39,7 @@ function problemOf({ kind, effect, faults, reason }: AcceptEntry): string | unde
   if (!Object.hasOwn(HAS_EFFECT, kind)) return `"kind" must be one of ${Object.keys(HAS_EFFECT).join(', ')}`;
   if (HAS_EFFECT[kind] && !effect) return `${kind} needs an "effect", which is a name in the result's table`;
   if (!HAS_EFFECT[kind] && effect !== undefined) return `${kind} does not concern one effect, so remove "effect"`;
-  if (faults !== undefined && kind !== 'lost' && kind !== 'stuck') return '"faults" applies only to lost and stuck';
+  if (faults !== undefined && !hasFaults(kind)) return '"faults" applies only to lost and stuck';
   if (faults?.length === 0 || faults?.some((each) => each !== 'none' && !Object.hasOwn(FAULTS, each)))
     return `"faults" must list some of none, ${Object.keys(FAULTS).join(', ')}`;
   return reason?.trim() ? undefined : 'fill in "reason" with why this finding is acceptable for now';

@@ -35,6 +35,7 @@ describe.concurrent('checkService', { timeout: 300_000 }, () => {
     context.expect(seen.map(({ kind }) => kind)).toEqual(['duplicated', 'lost']);
     context.expect(kindsOf(result)).toEqual(['lost', 'duplicated']);
     context.expect(nextStep(result)).toMatch(/^Fix the loss first.*http=at-least-once.*--all/);
+    context.expect(entriesToPaste(result)).toMatch(/# .*faults: \[dependency-error\]\n {2}- \{ kind: lost/);
     // The later runs must not replace the output of the duplicate's run.
     context.expect(result.violations[1]!.log.join()).toContain(result.violations[1]!.ids[0]);
 
@@ -70,6 +71,15 @@ describe.concurrent('checkService', { timeout: 300_000 }, () => {
     );
     context.expect(result).toMatchObject({ verdict: 'fail', accepted: [{ seenUnder: ['dependency-error'] }] });
     context.expect(pasted(result)).toEqual([{ ...accept[0], faults: ['server-error'] }]);
+  });
+
+  test('--all prints every kind of fault that an accepted loss must list', async (context) => {
+    const options = optionsFor(context, 'http swallow', { faults: 'dependency-error,server-error' });
+    const entries = entriesToPaste(await checkService({ ...options, all: true }));
+    const { faults } = parse(/faults: .*/.exec(entries)![0]);
+    context.expect(faults).toEqual(['dependency-error', 'server-error']);
+    const accept = [{ kind: 'lost', effect: 'http', faults, reason: 'Known' }] as const;
+    context.expect((await check({ ...options, accept }, context)).verdict).toBe('pass');
   });
 
   test('the search continues after an accepted stall', async (context) => {

@@ -33,6 +33,8 @@ export interface Violation {
   readonly effect: string | null;
   /** Every effect that has a violation of this kind. Absent only in a saved result of an earlier release. */
   readonly effects?: readonly string[];
+  /** For `lost` and `stuck`: the kinds of fault under which the check saw each effect's violation. */
+  readonly seenUnder?: readonly { readonly effect: string | null; readonly faults: readonly string[] }[];
   /** The warning that it would be without `strict`, or if `faults` did not name its fault. */
   readonly warning?: Warning['kind'];
   /** Inferred from the story. */
@@ -154,6 +156,8 @@ export interface ServiceResult {
   readonly client: string | null;
   /** Why the verdict is `inconclusive`. */
   readonly reason: string | null;
+  /** Set if the time limit ended the search. After a violation, the verdict is still `fail`. */
+  readonly hasTimedOut?: true;
   readonly runs: readonly TriedFault[];
   /** The request behind each point in a dependency, where it is readable. */
   readonly points: Readonly<Record<string, string>>;

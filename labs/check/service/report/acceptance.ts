@@ -1,6 +1,7 @@
 /** What a result says about `accept`, and about the next step after a failure. */
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
-import { HAS_EFFECT } from '../accept.ts';
+import { HAS_EFFECT, hasFaults } from '../accept.ts';
+import { groupBy } from '../group-by.ts';
 import type { AcceptEntry } from '../options.ts';
 import type { AcceptResult, ServiceResult, Violation } from '../result.ts';
 import { counted } from '../rig/effect-source.ts';
@@ -15,24 +16,33 @@ export function acceptanceLines({ accepted = [] }: Pick<ServiceResult, 'accepted
     if (status === 'no-such-effect') return ['Obsolete', `${name} is in "accept", but no effect has that name.`];
     return ['Not seen', `${name} is in "accept". It did not occur, but this check tried only some of the faults.`];
   });
-  return [...lines, ...cautionOf('lost', accepted), ...cautionOf('stuck', accepted)];
+  const broad = accepted.filter(
+    ({ kind, faults, status }) => hasFaults(kind) && !faults && status !== 'no-such-effect',
+  );
+  const cautions = [...groupBy(broad, ({ kind, seenUnder }) => `${kind} ${seenUnder}`).values()].map(cautionOf);
+  return [...lines, ...cautions];
 }
 
-function cautionOf(kind: 'lost' | 'stuck', accepted: readonly AcceptResult[]): [string, string][] {
-  const broad = accepted.filter((each) => each.kind === kind && !each.faults && each.status !== 'no-such-effect');
-  if (broad.length === 0) return [];
-  const what = kind === 'stuck' ? 'stall after a fault' : `loss in ${broad.map(({ effect }) => effect).join(', ')}`;
-  const seen = [...new Set(broad.flatMap(({ seenUnder = [] }) => seenUnder))].join(', ');
-  const advice = seen && ` To accept it only where this check saw it, add to the entry: faults: [${seen}]`;
-  return [['Caution', `An entry covers every cause, so no other ${what} can fail this check.${advice}`]];
+/** @param entries They have the same kind, and were seen under the same faults. */
+function cautionOf(entries: readonly AcceptResult[]): [string, string] {
+  const { kind, seenUnder = [] } = entries[0]!;
+  const what = kind === 'stuck' ? 'stall after a fault' : `loss in ${entries.map(({ effect }) => effect).join(', ')}`;
+  const advice = seenUnder.length === 0 ? '' : ` ${limitAdvice(seenUnder)}`;
+  return ['Caution', `An entry covers every cause, so no other ${what} can fail this check.${advice}`];
+}
+
+function limitAdvice(faults: readonly string[]): string {
+  return `To accept it only where this check saw it, add to the entry: faults: [${faults.join(', ')}]`;
 }
 
 export function nextStep(result: ServiceResult): string | undefined {
   const left = result.runs.filter(({ outcome, reason }) => outcome === 'untried' && reason === undefined).length;
   const isCutShort = left > 0 && result.violations.length > 0;
+  const advice = result.hasTimedOut
+    ? 'The time limit ended it, so raise --time-limit.'
+    : '--all lists them in one check.';
   const more =
-    isCutShort &&
-    `The search stopped with ${counted(left, 'fault')} left, so there may be more findings. --all lists them in one check.`;
+    isCutShort && `The search stopped with ${counted(left, 'fault')} left, so there may be more findings. ${advice}`;
   return [duplicateStep(result), more].filter(Boolean).join(' ') || undefined;
 }
 
@@ -47,29 +57,29 @@ function duplicateStep({ violations }: ServiceResult): string | undefined {
 
 /** The YAML that accepts every finding of the result, once the reasons are filled in. */
 export function entriesToPaste({ violations, warnings = [], accepted = [] }: ServiceResult): string {
-  // A team that has limited an entry to some faults does not want one for all of them.
-  const narrowed = (violation: Violation): Subject[] =>
-    subjectsOf(violation).map((each) =>
-      accepted.some(({ kind, faults }) => kind === each.kind && faults)
-        ? { ...each, faults: [violation.fault.split('@')[0]!] }
-        : each,
-    );
-  const subjects: Subject[] = [...violations.flatMap(narrowed), ...warnings.map(({ kind }) => ({ kind }))];
-  const lines = new Set(
-    subjects.map(
-      ({ kind, effect, faults }) =>
-        `  - { kind: ${kind}, ${effect === undefined ? '' : `effect: ${JSON.stringify(effect)}, `}${faults ? `faults: [${faults}], ` : ''}reason: "" }`,
-    ),
-  );
+  const subjects: Subject[] = [...violations.flatMap(subjectsOf), ...warnings.map(({ kind }) => ({ kind }))];
+  const lines = [...groupBy(subjects, ({ kind, effect }) => `${kind} ${effect}`).values()].flatMap((same) => {
+    const { kind, effect } = same[0]!;
+    const faults = [...new Set(same.flatMap((each) => each.faults ?? []))];
+    const entry = (limit: string): string =>
+      `  - { kind: ${kind}, ${effect === undefined ? '' : `effect: ${JSON.stringify(effect)}, `}${limit}reason: "" }`;
+    if (faults.length === 0) return entry('');
+    // A team that has limited an entry to some faults does not want one for all of them.
+    const isLimited = accepted.some((each) => each.kind === kind && each.faults);
+    return isLimited ? entry(`faults: [${faults.join(', ')}], `) : [`  # ${limitAdvice(faults)}`, entry('')];
+  });
   // A second `accept` key would make the file invalid.
-  return lines.size === 0 ? '' : [accepted.length === 0 ? 'accept:' : '  # Add to "accept":', ...lines].join('\n');
+  return lines.length === 0 ? '' : [accepted.length === 0 ? 'accept:' : '  # Add to "accept":', ...lines].join('\n');
 }
 
 function subjectsOf(violation: Violation): Subject[] {
-  const { kind, warning, fault } = violation;
+  const { kind, warning, fault, seenUnder = [] } = violation;
   if (warning !== undefined) return [{ kind: warning }];
   if (kind === 'stuck' && fault === 'none') return [];
-  return HAS_EFFECT[kind] ? effectsOf(violation).map((effect) => ({ kind, effect })) : [{ kind }];
+  const faultsOf = (effect?: string): string[] =>
+    seenUnder.flatMap((each) => (effect === undefined || each.effect === effect ? each.faults : []));
+  if (!HAS_EFFECT[kind]) return [{ kind, faults: faultsOf() }];
+  return effectsOf(violation).map((effect) => ({ kind, effect, faults: faultsOf(effect) }));
 }
 
 function effectsOf({ effect, effects }: Violation): readonly string[] {

@@ -1,11 +1,13 @@
 /** Builds the result from a finished search. All text that came from the service or from an address is masked here. */
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { hasFaults } from '../accept.ts';
 import { POLL_RECORDS } from '../faults/backlog.ts';
 import { FALLBACK } from '../faults/fallback.ts';
 import { retiresGracefully } from '../faults/instances.ts';
 import { FAULTS, pluginOf } from '../faults/list.ts';
 import { messageMsOf, type Profile } from '../faults/profile.ts';
+import { groupBy } from '../group-by.ts';
 import { covers, isAccepted, type Subject } from '../judge/accepted.ts';
 import { coverageOf, guaranteesOf } from '../judge/coverage.ts';
 import { bySeverity, type Finding } from '../judge/verdict.ts';
@@ -35,10 +37,18 @@ export function resultOf(
   const isNew = (subject: Subject): boolean => !isAccepted(subject, settings.accept);
   const violationOf = ({ run, sighting, reproduced, attempts }: Confirmed): Violation => {
     const isFaultless = !sighting.history.some(({ type }) => type === 'fault');
-    const findings = [...sighting.findings, ...excused.filter((each) => each.kind === sighting.kind && isNew(each))];
+    const findings = [
+      ...sighting.findings.map((each) => ({ ...each, under: run.fault.kind })),
+      ...excused.filter((each) => each.kind === sighting.kind && isNew(each)),
+    ];
+    const seenUnder = [...groupBy(findings, ({ effect }) => effect ?? '')].map(([effect, own]) => ({
+      effect: effect || null,
+      faults: [...new Set(own.map(({ under }) => under))],
+    }));
     return {
       ...explained(sighting, client?.name, mask),
       effects: [...new Set(findings.flatMap(({ effect }) => effect ?? []))],
+      ...(hasFaults(sighting.kind) && { seenUnder }),
       reproduced,
       attempts,
       replay: tokenFor({ ...run.fault, ...(retiresGracefully(search) && { isGraceful: true }) }),
@@ -129,6 +139,7 @@ export function resultOf(
     ...(settings.sequence === undefined ? {} : { sequenceLength: settings.sequence.length }),
     client: client?.title ?? null,
     reason: violations.length > 0 || interruption === null ? null : mask(interruption),
+    ...(search.hasTimedOut && { hasTimedOut: true }),
     runs: faults.map(({ fault, outcome, reason, ms }) => ({
       fault: faultName(fault),
       kind: fault.kind,
@@ -161,8 +172,12 @@ function acceptResultsOf({ rig, leftOut, found, interruption }: FaultSearch, see
   };
   return accept.map((entry) => {
     const seenUnder = [...new Set(seen.flatMap((each) => (covers(entry, each) && each.under) || []))];
-    const hasFaults = entry.kind === 'lost' || entry.kind === 'stuck';
-    return { ...entry, reason: rig.mask(entry.reason), status: statusOf(entry), ...(hasFaults && { seenUnder }) };
+    return {
+      ...entry,
+      reason: rig.mask(entry.reason),
+      status: statusOf(entry),
+      ...(hasFaults(entry.kind) && { seenUnder }),
+    };
   });
 }
 

@@ -279,6 +279,9 @@ export class Examiner {
     }
     if (isRefuted) withdraw(search, first.sighting.findings);
     if (!isFalseAlarm) this.outcomes.set(faultName(confirmed.run.fault), 'fail');
+    // An entry of `accept` must also list the kinds of the runs that do not become the example.
+    if (!isFalseAlarm && isAbsence(first.sighting) && (isKnown || confirmed.run.fault.kind !== first.run.fault.kind))
+      this.#overlook(first.sighting.findings, first.run.fault);
     // After repeats that failed, another fault may give a token that reproduces the violation.
     return !isFalseAlarm && (confirmed.reproduced > 0 || confirmed.attempts === 0) && !all;
   }

@@ -64,6 +64,7 @@ export class FaultSearch implements Search {
   leftOut: readonly Fault[] = [];
   /** Why the search ended early, or covered too little. */
   interruption: string | null = null;
+  hasTimedOut = false;
   /** By dependency. */
   readonly policies = new Map<string, RetryPolicy>();
   #quick: Fault[] = [];
@@ -113,6 +114,7 @@ export class FaultSearch implements Search {
     } catch (error) {
       if (error instanceof UnreadableError) this.interruption = `The effects could not be read: ${error.message}`;
       else if (error instanceof TimeLimitError) {
+        this.hasTimedOut = true;
         const stalls = this.examiner
           .dropUnconfirmed()
           .map((each) => ` A stall after ${faultName(each)} was not confirmed.`);
