@@ -62,6 +62,8 @@ export interface Write {
   readonly shape: string;
   readonly targets: readonly string[];
   readonly isDelete: boolean;
+  /** See `Request`. */
+  readonly isLease?: true;
   readonly atMs: number;
 }
 

@@ -44,7 +44,7 @@ test.for([
 test.for([
   ['update outbox set leaseOwner = ?', true],
   ['update outbox set locked_until = ?', true],
-  ['SET lock:? NX PX', true],
+  ['PEXPIRE lock:?', true],
   ['insert into releases values (?)', false],
   ['RELEASE SAVEPOINT a', false],
 ] as const)('"%s" takes a lease: %s', ([shape, expected]) => {

@@ -64,7 +64,8 @@ export function worksAfterCommit(history: History, id: string): boolean {
 /** Whether the service has taken a lock for the message that expires. The next instance then has to wait for it. */
 export function hasLease(writes: readonly Write[]): boolean {
   return writes.some(
-    ({ shape }) => /\b(PX|EX|P?EXPIRE|P?SETEX)\b/i.test(shape) || /\b(lease[ds]?|until|expires)\b/.test(wordsOf(shape)),
+    ({ shape, isLease }) =>
+      isLease || /\b(P?EXPIRE|P?SETEX)\b/i.test(shape) || /\b(lease[ds]?|until|expires)\b/.test(wordsOf(shape)),
   );
 }
 

@@ -41,6 +41,8 @@ export interface Request {
   /** Tables, collections, Redis keys or the URL path. */
   readonly targets: readonly string[];
   readonly expectsResponse: boolean;
+  /** It takes a lock that expires, although its shape does not show that. */
+  readonly isLease?: true;
   /** For HTTP: the `Idempotency-Key` header. */
   readonly idempotencyKey?: string | undefined;
   /** For a request to a store. */

@@ -142,7 +142,12 @@ function requestOf(bytes: Buffer, command: string, args: readonly string[]): Req
     targets,
     accesses: accessesOf(command, args, role, targets),
     expectsResponse: true,
+    ...(command === 'SET' && isLease(args.slice(2)) && { isLease: true }),
   };
+}
+
+function isLease(options: readonly string[]): boolean {
+  return [/^NX$/i, /^(EX|PX)(AT)?$/i].every((option) => options.some((each) => option.test(each)));
 }
 
 function accessesOf(command: string, args: readonly string[], role: Role, keys: readonly string[]): Access[] {

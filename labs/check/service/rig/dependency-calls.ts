@@ -243,12 +243,13 @@ export class DependencyCalls {
     return found;
   }
 
-  #applied(messages: readonly Message[], { shape, targets, role }: Request): void {
+  #applied(messages: readonly Message[], { shape, targets, role, isLease }: Request): void {
     const { name: channel, instance, conversation } = this.#channel;
     conversation.writeAtMs = conversation.now();
     conversation.traits.tracksOutput ||=
       messages.length === 0 ? instance.isReady : messages.some(({ outputAtMs }) => outputAtMs !== null);
-    const write: Write = { channel, shape, targets, isDelete: role === 'delete', atMs: conversation.writeAtMs };
+    const atMs = conversation.writeAtMs;
+    const write: Write = { channel, shape, targets, isDelete: role === 'delete', atMs, ...(isLease && { isLease }) };
     for (const { writes } of new Set(messages)) if (writes.push(write) > WRITES_MAX) writes.splice(1, 1);
   }
 

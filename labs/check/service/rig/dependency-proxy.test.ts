@@ -5,6 +5,7 @@ import type { Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
+import { hasLease } from '../judge/holding.ts';
 import { settingsOf } from '../settings.ts';
 import { type Action, type Call, Conversation } from './conversation.ts';
 import { DependencyProxy } from './dependency-proxy.ts';
@@ -92,6 +93,20 @@ test.for(['text/plain', 'application/grpc'])(
     await expect.poll(() => calls, PATIENT).toEqual([expect.stringContaining(id)]);
   },
 );
+
+test.for([
+  ['NX EX 60', true],
+  ['px 30000 nx', true],
+  ['NX', false],
+  ['EX 60', false],
+] as const)('a Redis SET with %s takes a lock that expires: %s', async ([options, expected]) => {
+  const { id, message, dial } = await open(responding('+OK\r\n'), 'drop-response');
+  const client = dial().resume();
+  const words = ['SET', `lock:${id}`, 'owner', ...options.split(' ')];
+  client.write(`*${words.length}\r\n${words.map((each) => `$${each.length}\r\n${each}\r\n`).join('')}`);
+  await once(client, 'close');
+  expect([message.writes.length, hasLease(message.writes)]).toEqual([1, expected]);
+});
 
 test.for(['together with', 'after'])(
   'a statement that arrives %s an unacknowledged BEGIN is in the transaction, and has the same shape',
