@@ -53,6 +53,8 @@ export function progressOf(history: History): JudgedMessage[] {
     if (passed.has(message.id) || message.deadLetter !== undefined) return 'passed';
     if (stuck.has(message.id)) return 'open';
     if (!isMissing(message, tally)) return 'done';
+    // The final wait gives every held message its time, although it names only those of one run.
+    if (read.wait?.kind === 'final' && message.isInputCommitted && !lacksEffect(message, tally)) return 'done';
     if (tally.isHeld(message)) return 'held';
     // A sum that is short makes all of its messages look missing. Those that are finished must still count in it.
     if ((message.isCommitted || message.isEarlier) && !lacksEffect(message, tally)) return 'done';

@@ -22,10 +22,14 @@ export function outcomeOf(sighting: Sighting): string {
   }
   if (overtakenBy !== undefined)
     return `${overtakenBy} took effect before ${id}, which was sent first with the same key.`;
+  const reading = effects.find(({ name }) => name === effect);
+  // A sum can include the messages of other runs.
+  const summed = reading?.kind === 'total' ? Object.keys(reading.amounts).length : 0;
+  if (summed > finding.ids.length)
+    return `${effect} changed by ${actual}. Without faults, the last ${summed} messages change it by ${expected}. A sum does not show which of them was ${kind}.`;
   if (isAmbiguous(sighting))
     return `${effect} changed by ${actual}. Without the fault, these ${finding.ids.length} messages change it by ${expected}. A sum does not show which of them was ${kind}.`;
   if (isAnonymous) return `${effect} changed by ${actual}. Without the fault, ${id} changes it by ${expected}.`;
-  const reading = effects.find(({ name }) => name === effect);
   const times = reading?.kind === 'total' ? 0 : (reading?.byId[id]?.times ?? 0);
   if (reading?.kind === 'value' && actual)
     return `For ${id}, ${effect} ended as ${actual}. Without the fault, it is ${expected!.replace(/^= /, '')}.`;

@@ -212,7 +212,7 @@ export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: 
   ],
   'no-deduplication': [
     'consume-once',
-    "The write is not guarded by the message's id, so a second copy takes effect again.",
+    'The service does not recognize the message by its id before this write, so a second copy takes effect again.',
     ATOMIC,
   ],
   'producer-retry': [

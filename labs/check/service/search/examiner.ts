@@ -5,6 +5,7 @@ import type { Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
 import type { FinalWait } from '../judge/context.ts';
 import { type Event, eventsOf, finalReadOf, type History, scenarioOf } from '../judge/history.ts';
+import { firstNewShortfall } from '../judge/shortfall.ts';
 import {
   causeIn,
   isAbsence,
@@ -19,7 +20,6 @@ import { acceptedFindingsOf, deviationsOf, type Finding } from '../judge/verdict
 import { outcomeOfWait } from '../judge/waiting.ts';
 import type { EarlyFinding } from '../options.ts';
 import type { Warning } from '../result.ts';
-import { counted } from '../rig/effect-source.ts';
 import type { Message } from '../rig/messages.ts';
 import { isMissing, type Readings, readEffects } from '../rig/readings.ts';
 import { QUICK_REPEATS_MS, READ_INTERVAL_MS_MAX, REPEATS_MS } from '../timing.ts';
@@ -113,7 +113,8 @@ export class Examiner {
     const { rig, feed } = this.#search;
     if (this.#previous === undefined || this.#search.profile.isBlocked) return false;
     const { readings, wait, missing } = await this.#awaitPending();
-    const run = this.#pending.get(missing[0]!) ?? this.#previous;
+    const runs = [...new Set(missing.map((each) => this.#pending.get(each)!))];
+    const run = runs[firstNewShortfall(runs.map(({ history }) => history))] ?? runs[0] ?? this.#previous;
     const own = missing.filter((each) => this.#pending.get(each) === run);
     const others = missing
       .filter((each) => !own.includes(each))
@@ -127,8 +128,8 @@ export class Examiner {
     const settled = withReads(this.#search, { ...run.settled, readings }, [read]);
     const last = { ...run, history, settled, sightings: sightingsIn(history) };
     if (await this.#pursueAll(last, undefined)) return true;
-    if (others.length === 0 || excusedIn(last).every(({ kind }) => kind === 'duplicated')) return false;
-    // What another run lacks may not be accepted.
+    if (others.length === 0 || this.found.has('lost')) return false;
+    // This run's loss was accepted or refuted, which says nothing about what another run lacks.
     for (const [message, its] of others) this.#pending.set(message, its);
     return this.finalRead();
   }
@@ -159,7 +160,7 @@ export class Examiner {
         throw new UnreadableError(error.message);
       });
       const read = readOf(rig, [...new Set([...pending, ...rig.totals.open])], readings, wait, atMs);
-      const { isOver, open, passed } = outcomeOfWait(read);
+      const { isOver, passed } = outcomeOfWait(read);
       if (isOver) {
         const missing = pending.filter(({ id }) => passed.some((each) => each.id === id));
         const readyAtMs = Math.min(beganMs, read.service.readyAtMs || beganMs);
@@ -167,7 +168,7 @@ export class Examiner {
         this.lateMs = Math.max(this.lateMs, waitedMs);
         return { readings, wait, missing };
       }
-      if (isFirst) this.#report(`waiting up to ${lateTimeoutMs / 1000} s for ${counted(open.length, 'late message')}`);
+      if (isFirst) this.#report(`waiting up to ${lateTimeoutMs / 1000} s for effects that are missing or late`);
       await rig.supervise();
       await rig.wait(READ_INTERVAL_MS_MAX);
     }

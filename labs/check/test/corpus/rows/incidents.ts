@@ -1,5 +1,5 @@
 // Situations from public bug reports, and services that are easy to misjudge.
-import { AT_LEAST_ONCE, CONSUMER, ORDERED, PAYMENTS, PORT, PRODUCER, pair, row, type Service } from './row.ts';
+import { AMOUNT, AT_LEAST_ONCE, CONSUMER, ORDERED, PAYMENTS, PORT, PRODUCER, pair, row, type Service } from './row.ts';
 
 const CHARGES = [...CONSUMER, ...PAYMENTS];
 const ONCE = [...CHARGES, '--expect', 'exactly-once'];
@@ -197,6 +197,13 @@ export const INCIDENTS: readonly Service[] = [
     flags: CONSUMER,
     faults: 'denied',
     cause: 'failed-produce',
+  }),
+  ...pair('python-mark-then-count', 'mark_then_count.py', 'lost', {
+    store: 'redis-url',
+    flags: [...CONSUMER, ...AMOUNT],
+    // The sum must stay short over several runs.
+    quick: 'kill-before,sigint',
+    cause: 'marked-early',
   }),
   ...pair('node-two-groups', 'two-groups.mjs', 'lost', {
     flags: CONSUMER,
