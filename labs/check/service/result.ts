@@ -18,6 +18,8 @@ export interface Violation {
   readonly kind: ViolationKind;
   /** The affected messages of the run that `story` describes. */
   readonly ids: readonly string[];
+  /** The number of affected messages, if `ids` has only the first 100 of them. */
+  readonly idCount?: number;
   /** Only a sum shows the violation. At least one of `ids` is affected, and the sum does not tell which. */
   readonly isAmbiguous?: boolean;
   /** `KIND@POINT`, such as `kill-after@REDIS_ADDR#1`, or `none`. */

@@ -61,6 +61,7 @@ export function guaranteesOf(
 
 function violationText({ kind, ids, actual, expected, isAnonymous, isAccepted }: Shown): string {
   if (isAccepted) return `${kind} (accepted)`;
-  if (isAnonymous && ids.length > 1) return `${kind}: ${actual} in place of ${expected}`;
+  // A sum that is short can also contain messages that are not lost.
+  if (isAnonymous && (ids.length > 1 || kind === 'lost')) return `${kind}: ${actual} in place of ${expected}`;
   return actual ? `${kind}: ${actual} for ${ids[0]}` : `${kind}: ${ids[0]}`;
 }

@@ -40,6 +40,12 @@ test('accepted losses that occurred under different faults get separate cautions
   ]);
 });
 
+test('a loss beyond a limited entry is called new, and an entry that lists random gets a caution', () => {
+  const accepted = [{ kind: 'lost', effect: 'payments', faults: ['random'], reason: 'x', status: 'occurred' }] as const;
+  expect(nextStep({ ...LOST, accepted })).toMatch(/^No entry of "accept" covers/);
+  expect(acceptanceLines({ accepted }).at(-1)!.join()).toMatch(/^Caution.*random hides every cause/);
+});
+
 test('a search that the time limit ended suggests --time-limit, and not --all', () => {
   expect(nextStep(LOST)).toMatch(/--all lists them in one check\.$/);
   expect(nextStep({ ...LOST, hasTimedOut: true })).toMatch(/findings\. The time limit .* raise --time-limit\.$/);

@@ -8,19 +8,23 @@ import { counted } from '../rig/effect-source.ts';
 
 type Subject = Omit<AcceptEntry, 'reason'>;
 
+const RANDOM_CAUTION =
+  'An entry that lists random hides every cause under overlapping faults. Only those include a backlog and an outage in the quick profile. The default profile also tries them singly.';
+
 export function acceptanceLines({ accepted = [] }: Pick<ServiceResult, 'accepted'>): [label: string, text: string][] {
   const lines = accepted.map(({ kind, effect, faults, reason, status }): [string, string] => {
     const name = [kind, effect && `in ${effect}`, faults && `under ${faults.join(', ')}`].filter(Boolean).join(' ');
     if (status === 'occurred') return ['Accepted', `${name}: ${reason}`];
     if (status === 'gone') return ['Obsolete', `${name} no longer occurs. Remove its entry from "accept".`];
     if (status === 'no-such-effect') return ['Obsolete', `${name} is in "accept", but no effect has that name.`];
-    return ['Not seen', `${name} is in "accept". It did not occur, but this check tried only some of the faults.`];
+    return ['Not seen', `${name}: it did not occur, but this check tried only some of the faults.`];
   });
   const broad = accepted.filter(
     ({ kind, faults, status }) => hasFaults(kind) && !faults && status !== 'no-such-effect',
   );
   const cautions = [...groupBy(broad, ({ kind, seenUnder }) => `${kind} ${seenUnder}`).values()].map(cautionOf);
-  return [...lines, ...cautions];
+  const hasRandom = accepted.some(({ faults }) => faults?.includes('random'));
+  return hasRandom ? [...lines, ...cautions, ['Caution', RANDOM_CAUTION]] : [...lines, ...cautions];
 }
 
 /** @param entries They have the same kind, and were seen under the same faults. */
@@ -43,7 +47,12 @@ export function nextStep(result: ServiceResult): string | undefined {
     : '--all lists them in one check.';
   const more =
     isCutShort && `The search stopped with ${counted(left, 'fault')} left, so there may be more findings. ${advice}`;
-  return [duplicateStep(result), more].filter(Boolean).join(' ') || undefined;
+  const isBeyond = result.violations.some(({ kind }) =>
+    result.accepted?.some((each) => each.kind === kind && each.faults),
+  );
+  const beyond =
+    isBeyond && 'No entry of "accept" covers this effect under this kind of fault, so it may be a new bug.';
+  return [beyond, duplicateStep(result), more].filter(Boolean).join(' ') || undefined;
 }
 
 function duplicateStep({ violations }: ServiceResult): string | undefined {

@@ -5,8 +5,10 @@ import { mustRepeat, sightingsOf } from '../judge/sightings.ts';
 import { history, keyed, message, stallAt, total } from '../judge/test/histories.ts';
 import { fixOf } from './advice.ts';
 import { clientOf } from './clients.ts';
+import { explained } from './explain.ts';
 import { RULES } from './rules.ts';
 import { storyOf } from './story.ts';
+import { violationLine } from './wording.ts';
 
 const HABITS: Habits = {
   isProducer: false,
@@ -296,6 +298,19 @@ test('the trace of a wrong sum shows the failed request, and names no single mes
   const texts = storyOf(sighting!).map(({ text }) => text);
   expect(texts).toContain('It sent "update wallet" to DB (no response).');
   expect(texts.at(-1)).toContain('A sum does not show which');
+});
+
+test('the headline counts all lost messages, although the result lists only 100', () => {
+  const messages = Array.from({ length: 111 }, (_, at) => message(`m${at}`, { progress: 'passed' }));
+  const scenario = {
+    type: 'scenario',
+    ...{ isStrict: true, promises: {}, habits: HABITS },
+    fault: { name: 'evict', kinds: ['evict'], isAtProduce: false },
+    setup: { services: 1, hasEffectsCommand: false, bookkeeping: [] },
+  } as const;
+  const [sighting] = sightingsOf(history([scenario], messages, [keyed({})]), {});
+  const violation = { ...explained(sighting!, undefined), reproduced: 0, attempts: 0 };
+  expect(violationLine({ service: 'app' }, violation)).toBe('app lost m0, m1, m2 and 108 more (seen once)');
 });
 
 test('a shortened trace keeps its fault', () => {

@@ -23,6 +23,7 @@ export function explained(
   return {
     kind: sighting.kind,
     ids: [sighting.id, ...sighting.ids.filter((id) => id !== sighting.id)].slice(0, IDS_MAX),
+    ...(sighting.ids.length > IDS_MAX && { idCount: sighting.ids.length }),
     ...(isAmbiguous(sighting) && { isAmbiguous: true }),
     fault,
     story: storyOf(sighting).map((line) => ({ ...line, text: mask(line.text), label: mask(line.label) })),

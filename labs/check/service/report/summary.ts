@@ -91,7 +91,7 @@ function nextLines(result: ServiceResult): string[] {
   const [step, entries] = [nextStep(result), entriesToPaste(result)];
   const offer =
     result.verdict === 'fail'
-      ? 'To accept these findings for now, whatever their cause, add this to mqlab.yaml with your reasons:'
+      ? 'To accept these findings for now, add this to mqlab.yaml with your reasons:'
       : 'Warnings change the exit code only with --strict. To accept them, add this to mqlab.yaml, with a reason for each entry:';
   return [
     ...(step === undefined ? [] : [field('Next', step)]),

@@ -27,9 +27,9 @@ export function completed(result: ServiceResult): ServiceResult {
 
 export function violationLine(
   { service }: Pick<ServiceResult, 'service'>,
-  { kind, ids, reproduced, attempts, fault, isAmbiguous }: Omit<Violation, 'replay' | 'messages'>,
+  { kind, ids, idCount = ids.length, reproduced, attempts, fault, isAmbiguous }: Omit<Violation, 'replay' | 'messages'>,
 ): string {
-  const more = ids.length > IDS_SHOWN_MAX ? ` and ${ids.length - IDS_SHOWN_MAX} more` : '';
+  const more = idCount > IDS_SHOWN_MAX ? ` and ${idCount - IDS_SHOWN_MAX} more` : '';
   const times = reproduced === 0 ? 'seen once' : `reproduced ${reproduced} of ${attempts} times`;
   return `${service} ${VERBS[kind]} ${isAmbiguous ? 'at least one of ' : ''}${ids.slice(0, IDS_SHOWN_MAX).join(', ')}${more}${/^(none|backlog|concurrent)\b/.test(fault) ? ' without any fault' : ''} (${times})`;
 }
