@@ -1,15 +1,20 @@
+import { HEARTBEAT_WAIT_MS } from '../timing.ts';
 import type { FaultPlugin } from './plugin.ts';
-import { requestName } from './steps.ts';
+import { hold, requestName } from './steps.ts';
 
 export const evict: FaultPlugin = {
   description: 'The member is removed from the group while its commit is in flight.',
   phase: 'no restart',
   points: ({ hasGroup, commits }) => (hasGroup ? commits : []),
 
-  inject: (moment) => async () => {
+  inject: (moment) => async (release) => {
     const { instance } = moment.call;
     const text = `${instance.name} was removed from the group just before ${requestName(moment)}.`;
     moment.rig.conversation.noteFault(instance.name, 'evicted', text);
+    const sinceMs = moment.rig.now();
     await instance.evict();
+    release();
+    // A client that ignores the commit's error keeps working until its next heartbeat, and would pass the probe.
+    await hold(moment, () => instance.rebalanceAtMs > sinceMs, HEARTBEAT_WAIT_MS);
   },
 };
