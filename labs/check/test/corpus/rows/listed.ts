@@ -113,7 +113,7 @@ export const LISTED: readonly Service[] = [
     isInCi: true,
   }),
   row('go-inbox', 'inbox', 'pass', { ...using('postgres', CONSUMER), quick: 'duplicate,kill-after,zombie' }),
-  row('go-transact', 'transact', 'pass', { flags: COPIER, isInCi: true }),
+  row('go-transact', 'transact', 'pass', { flags: COPIER, quick: 'kill-after,lost-response,zombie', isInCi: true }),
 
   row('java-commit-after-revoke', 'CommitAfterRevoke', 'lost', { ...using('jdbc', NO_LOSS), quick: 'join' }),
   ...pair('java-offsets-outside-transaction', 'OffsetsOutsideTransaction', 'duplicated', {

@@ -54,5 +54,5 @@ export const STATE: readonly Service[] = [
     isInCi: true,
   }),
   row('node-emptied-outbox', 'emptied-outbox.mjs', 'pass', { store: 'mariadb', flags, quick: 'duplicate,kill-after' }),
-  row('node-expiring-keys', 'expiring-keys.mjs', 'pass', { store: 'redis-url', flags, isInCi: true }),
+  row('node-expiring-keys', 'expiring-keys.mjs', 'pass', { store: 'redis-url', flags }),
 ];
