@@ -1,0 +1,74 @@
+/** What a load generator is given, and what it measures. The steps and the verdict are the same for all generators. */
+import type { ClusterResources } from '../../cleanup/cluster-resources.ts';
+import type { Compression } from '../model/constants.ts';
+
+/** One topic of the plan, at its peak. */
+export interface TestTopic {
+  /** The name in the plan. The topic on the cluster has another. */
+  readonly name: string;
+  readonly partitions: number;
+  readonly replicas: number;
+  readonly recordsPerSecond: number;
+  readonly recordBytes: number;
+  readonly producers: number;
+  readonly batchBytes: number;
+  readonly lingerMs: number;
+  readonly isKeyed: boolean;
+  readonly compression: Compression;
+  /** Log bytes per payload byte that the plan assumes. */
+  readonly diskRatio: number;
+  /** Each group reads every record. */
+  readonly consumerGroups: number;
+  /** Per group. At most `partitions`. */
+  readonly consumers: number;
+}
+
+export interface CreatedTopic extends TestTopic {
+  /** The name on the cluster. The topic exists, and is empty. */
+  readonly topic: string;
+}
+
+export interface Target {
+  readonly bootstrap: string;
+  /** Kafka's client properties for TLS and SASL. They may hold passwords. */
+  readonly security: Readonly<Record<string, string>>;
+  /** Names start with its prefix. Track a consumer group here before it is used. */
+  readonly resources: ClusterResources;
+  readonly topics: readonly CreatedTopic[];
+  /** The latency goal. A generator's own delay matters only next to it. */
+  readonly p99Ms: number;
+}
+
+/** Rates are averages over the step, and for all topics together. */
+export interface Measurement {
+  /** Records per second that the cluster acknowledged. */
+  readonly acknowledgedPerSecond: number;
+  /** Records per second that the consumers of all groups received. */
+  readonly consumedPerSecond: number;
+  /** The produce latency with `acks=all`. Null if no record was sent, or if the generator does not know it. */
+  readonly p50Ms: number | null;
+  readonly p99Ms: number | null;
+  /** Acknowledged records that the groups had not received at the end of the step, summed over the groups. */
+  readonly lagRecords: number;
+  /** The first error of a producer or consumer. */
+  readonly error: string | null;
+  /** Set if the generator was too busy to be sure that it offered the load, such as "its threads were 99 % busy". */
+  readonly overload: string | null;
+}
+
+export interface Generator {
+  /** Such as "Trogdor, 2 agents". */
+  readonly name: string;
+  /** Sentences on how its load or its measurements differ from the plan's. */
+  readonly differences: readonly string[];
+  /**
+   * Offers `factor` times the peak for `seconds`. Returns in bounded time, also if the cluster stalls.
+   *
+   * @throws Error if the generator itself fails.
+   */
+  runStep(factor: number, seconds: number): Promise<Measurement>;
+  /** Stops all clients. It is also registered as a cleanup, so it runs before the topics are deleted after Ctrl-C. */
+  close(): Promise<void>;
+}
+
+export type OpenGenerator = (target: Target) => Promise<Generator>;
