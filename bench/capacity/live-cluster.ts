@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Admin } from '@mqlab/core/client/admin/admin.ts';
 import type { TopicMetadata } from '@mqlab/core/client/metadata.ts';
-import { availableDiskBytes } from './live-disks.ts';
+import { availableDiskBytes, spacesOf } from './live-disks.ts';
 import { sum } from './model/demand.ts';
 import type { TopicLoad } from './model/question.ts';
 
@@ -97,13 +97,7 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
     };
   };
   const loads = topics.map(loadOf);
-  const diskBytes = availableDiskBytes(
-    brokers.flatMap(({ nodeId, host }) =>
-      (byBroker.get(String(nodeId)) ?? []).map(({ totalBytes, usableBytes, replicas }) => {
-        return { broker: nodeId, host, totalBytes, usableBytes, logBytes: sum(replicas, (each) => each.sizeBytes) };
-      }),
-    ),
-  );
+  const diskBytes = availableDiskBytes(spacesOf(brokers, byBroker));
   const named = `${unbounded.slice(0, 3).join(', ')}${unbounded.length > 3 ? ` and ${unbounded.length - 3} more` : ''}`;
   return {
     brokers: brokers.length,

@@ -1,4 +1,5 @@
 /** Finds the disk space that the brokers of a running cluster can use. */
+import type { LogDirDescription } from '@mqlab/core/client/admin/log-dirs.ts';
 import { sum } from './model/demand.ts';
 
 export interface LogDirectorySpace {
@@ -9,6 +10,18 @@ export interface LogDirectorySpace {
   readonly usableBytes: number;
   /** The size of the partitions in this directory. */
   readonly logBytes: number;
+}
+
+/** @param byBroker The result of `Admin.describeLogDirs`. */
+export function spacesOf(
+  brokers: readonly { readonly nodeId: number; readonly host: string }[],
+  byBroker: ReadonlyMap<string, readonly LogDirDescription[]>,
+): LogDirectorySpace[] {
+  return brokers.flatMap(({ nodeId, host }) =>
+    (byBroker.get(String(nodeId)) ?? []).map(({ totalBytes, usableBytes, replicas }) => {
+      return { broker: nodeId, host, totalBytes, usableBytes, logBytes: sum(replicas, (each) => each.sizeBytes) };
+    }),
+  );
 }
 
 /** Brokers report at slightly different times, so the free space of one volume can differ by this share. */

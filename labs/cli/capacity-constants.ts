@@ -1,9 +1,9 @@
 /** Chooses the CPU and disk constants of a plan: the recorded ones, those in a file, or a new measurement. */
 import { existsSync, statSync } from 'node:fs';
-import { zstdCompressSync } from 'node:zlib';
 import type { Figures } from '@mqlab/bench/capacity/figures.ts';
 import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
 import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
+import { compressesZstd } from '@mqlab/bench/capacity/load-test/local/values.ts';
 import { constantsOfLoadTest, disturbancesOf } from '@mqlab/bench/capacity/load-test.ts';
 import { parseFile } from '@mqlab/bench/capacity/model/catalog.ts';
 import { COMPRESSIONS, type Constants, SAMPLE_RECORDS } from '@mqlab/bench/capacity/model/constants.ts';
@@ -159,12 +159,6 @@ async function measureNow(flags: ConstantsFlags, inputs: CapacityInputs, cores: 
     );
   }
   return { ...choice, constants: { ...choice.constants, codecs }, warnings };
-}
-
-/** On older Node versions, the client writes zstd frames without compressing them. */
-function compressesZstd(): boolean {
-  const text = Buffer.alloc(4096, 'abc');
-  return zstdCompressSync(text).length < text.length;
 }
 
 async function recordsOf({ input: file, encoding }: ConstantsFlags): Promise<string[]> {

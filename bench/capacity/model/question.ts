@@ -62,6 +62,11 @@ export interface Hardware {
   readonly throughputDollarsPerMonth?: number | undefined;
   /** Whether the disk is part of the instance and of its price. */
   readonly hasLocalDisk?: boolean | undefined;
+  /** Whether the optimizer leaves this type out, unless it is the only one. */
+  readonly isNamedOnly?: boolean | undefined;
+  /** For a burstable type, the share of its cores that it sustains without CPU credits. */
+  readonly cpuBaseline?: number | undefined;
+  readonly lacksTieredStorage?: boolean | undefined;
   /** The clients' traffic that the provider rates a broker for. It replaces the limits of disk, network and CPU. */
   readonly rated?: { readonly ingress: number; readonly egress: number } | undefined;
 }
@@ -98,7 +103,11 @@ export interface Policy {
   readonly linkEfficiency: number;
   /** The throughput of one partition. The target utilization applies to it too. */
   readonly partitionBytesPerSecond: number;
+  /** The goal for the 99th percentile of the produce latency at peak. Default: `P99_MS_DEFAULT`. */
+  readonly p99Ms?: number | undefined;
 }
+
+export const P99_MS_DEFAULT = 500;
 
 export interface Question extends Policy {
   readonly topics: readonly TopicLoad[];

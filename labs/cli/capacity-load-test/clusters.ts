@@ -1,0 +1,114 @@
+/** The two kinds of cluster that a load test runs on: the user's, and one that it starts on this machine. */
+import { statfsSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { createInterface } from 'node:readline/promises';
+import { availableDiskBytes, spacesOf } from '@mqlab/bench/capacity/live-disks.ts';
+import { LOCAL_BROKERS, localSystem, startLocalCluster } from '@mqlab/bench/capacity/load-test/local-cluster.ts';
+import { cpuBoundBroker, type TestedCluster } from '@mqlab/bench/capacity/load-test/result.ts';
+import type { LoadTestOptions } from '@mqlab/bench/capacity/load-test/run.ts';
+import type { Hardware, Question } from '@mqlab/bench/capacity/model/question.ts';
+import { checkedTopicPrefix, TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
+import { checkedCommandConfig, commandSecurity } from '@mqlab/core/cli/kit/command-ports.ts';
+import { note } from '@mqlab/core/cli/kit/output.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import type { QuestionFlags } from '../capacity-question.ts';
+import { counted } from '../capacity-text.ts';
+import type { LoadTestFlags } from './flags.ts';
+
+export interface OpenCluster {
+  readonly access: LoadTestOptions['access'];
+  readonly tested: TestedCluster;
+  /** One broker, for the prediction. */
+  readonly hardware: Hardware;
+  close(): Promise<void>;
+}
+
+/** What is known before anything is started or written. */
+export interface Cluster {
+  readonly title: string;
+  readonly brokers: number;
+  /** Of all brokers. Null if they do not report it. */
+  readonly freeBytes: number | null;
+  /** How long it needs under load until it runs at its usual speed. */
+  readonly warmUpSteps: number;
+  open(): Promise<OpenCluster>;
+}
+
+type Flags = QuestionFlags & LoadTestFlags;
+
+const DESCRIBE_MS_MAX = 20_000;
+/** A JVM that has just started is several times slower than it will be. */
+const KAFKA_WARM_UP_STEPS = 4;
+
+async function confirm(bootstrap: string): Promise<void> {
+  if (!process.stdin.isTTY) throw new UsageError(`Add --yes to write to ${bootstrap}, as stdin is not a terminal`);
+  const reader = createInterface({ input: process.stdin, output: process.stderr });
+  // Ctrl-C and Ctrl-D close the prompt without an answer.
+  const closed = new Promise<string>((resolve) => reader.once('close', () => resolve('')));
+  const answer = await Promise.race([reader.question('Start the load test? [y/N] ').catch(() => ''), closed]);
+  reader.close();
+  if (!/^y(es)?$/i.test(answer.trim())) throw new UsageError('The load test was not confirmed. Nothing was written');
+}
+
+export async function usersCluster(flags: Flags, { hardware }: Question): Promise<Cluster> {
+  const bootstrap = flags.bootstrapServer!;
+  const commandConfig = flags.commandConfig === undefined ? undefined : checkedCommandConfig(flags.commandConfig);
+  const topicPrefix = checkedTopicPrefix(flags.topicPrefix ?? TOPIC_PREFIX_DEFAULT);
+  const security = commandSecurity(commandConfig);
+  const { brokers, spaces } = await withAdmin(
+    'capacity',
+    flags,
+    async (admin) => {
+      const { brokers } = await admin.describeCluster();
+      // This needs Describe on the cluster, and the test does not.
+      const byBroker = await admin.describeLogDirs(brokers.map(({ nodeId }) => nodeId)).catch(() => new Map());
+      return { brokers: brokers.length, spaces: spacesOf(brokers, byBroker) };
+    },
+    { timeoutMs: DESCRIBE_MS_MAX },
+  );
+  const leastFree = availableDiskBytes(spaces.map((each) => ({ ...each, logBytes: 0 })));
+  const tested: TestedCluster = {
+    ...{ system: null, bootstrap, brokers, cores: hardware.rated === undefined ? hardware.cores : null },
+    coresAre: (flags.instance ?? flags.cores) === undefined ? 'assumed' : 'given',
+    tls: /SSL$/i.test(security['security.protocol'] ?? ''),
+  };
+  return {
+    title: `${bootstrap} (${counted(brokers, 'broker')})`,
+    brokers,
+    freeBytes: leastFree === null ? null : leastFree * brokers,
+    warmUpSteps: 1,
+    async open() {
+      note(`It can slow down other clients of this cluster. Its topics start with ${topicPrefix}, and are deleted.`);
+      if (!flags.yes) await confirm(bootstrap);
+      return { access: { bootstrap, commandConfig, topicPrefix, security }, tested, hardware, close: async () => {} };
+    },
+  };
+}
+
+export async function localCluster({ topics, tls }: Question): Promise<Cluster> {
+  const found = await localSystem();
+  const isKafka = found.peer.name === 'kafka';
+  const system = `${found.peer.title} ${found.version}`;
+  const brokers = Math.max(LOCAL_BROKERS, ...topics.map(({ replicas }) => Math.round(replicas)));
+  const { bavail, bsize } = statfsSync(tmpdir());
+  if (!isKafka)
+    note('Apache Kafka is not installed, so this tests the mqlab broker. See: npx mqlab bench install kafka');
+  return {
+    title: `a local cluster of ${system} (${counted(brokers, 'broker')})`,
+    brokers,
+    freeBytes: bavail * bsize,
+    warmUpSteps: isKafka ? KAFKA_WARM_UP_STEPS : 1,
+    async open() {
+      const cluster = await startLocalCluster(found, brokers, tls);
+      const confined = cluster.confine();
+      const cores = (confined ?? availableParallelism() / 2) / brokers;
+      const tested: TestedCluster = {
+        ...{ system, bootstrap: null, brokers, cores, tls },
+        coresAre: confined === null ? 'shared' : 'confined',
+      };
+      const { bootstrap, security, close } = cluster;
+      return { access: { bootstrap, security }, tested, hardware: cpuBoundBroker(cores), close };
+    },
+  };
+}
