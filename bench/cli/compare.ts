@@ -123,8 +123,8 @@ function ratioText({ system, ratioToKafka, ratioRange }: BenchResult): string {
 
 export function benchInstallCommand(): Command {
   return new Command('install')
-    .description('Download a system to compare with (needs Java 17 and Maven)')
-    .argument('<name>', 'The system: kafka, rocketmq or artemis')
+    .description('Download a system to compare with, or Trogdor (needs Java 17 and Maven)')
+    .argument('<name>', 'The system: kafka, rocketmq, artemis or trogdor')
     .action(async (name: string) => {
       const { INSTALLS: installs } = await import('../peers/peers.ts');
       await installs[oneOf('bench install', name, Object.keys(installs))]!((line) => console.log(line));

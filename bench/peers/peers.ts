@@ -8,6 +8,7 @@ import { nats } from './nats/peer.ts';
 import type { Peer } from './peer.ts';
 import { rabbitmqPeers } from './rabbitmq/peers.ts';
 import { rocketmq } from './rocketmq/peer.ts';
+import { installTrogdor } from './trogdor/install.ts';
 
 export const PEERS: readonly Peer[] = [mqlab, kafka, ...rabbitmqPeers, rocketmq, artemis, nats];
 
@@ -16,4 +17,5 @@ export const INSTALLS: Readonly<Record<string, (print: (line: string) => void) =
   kafka: async (print) => installKafka(print),
   rocketmq: (print) => installJars(new URL('rocketmq/pom.xml', import.meta.url), print),
   artemis: (print) => installJars(new URL('artemis/pom.xml', import.meta.url), print),
+  trogdor: installTrogdor,
 };

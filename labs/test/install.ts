@@ -52,7 +52,7 @@ const exercises = (language: ExerciseLanguage): Step => [
 /** The lists run concurrently. All Maven steps are in one list, because Maven does not lock its local repository. */
 const LISTS: readonly (readonly Step[])[] = [
   [
-    ...['kafka', 'rocketmq', 'artemis'].map(peer),
+    ...['kafka', 'rocketmq', 'artemis', 'trogdor'].map(peer),
     ...['connect', 'questions', 'spring', 'streams'].map((name) => jars(`core/test/frameworks/${name}`)),
     jars('core/testing/examples/spring'),
     corpus('java'),
