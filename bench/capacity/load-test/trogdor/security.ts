@@ -1,0 +1,37 @@
+/** Prepares the security settings for the Java clients on the agents, and keeps their secrets out of messages. */
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+
+type Settings = Readonly<Record<string, string>>;
+
+/** mqlab's client accepts these names of librdkafka. The Java client would silently ignore them. */
+const LIBRDKAFKA =
+  /^(sasl\.(mechanisms|username|password|oauthbearer\.(method|extensions|client\.(id|secret)))$|https\.|enable\.|ssl\.(ca|certificate)\.|ssl\.key\.(location|pem)$)/;
+const SECRET = /password|secret|passphrase|jaas\.config|keystore\.key$/;
+/** The value of a JAAS option, with or without quotes. */
+const JAAS_VALUE = /=\s*(?:"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'|([^\s;]+))/g;
+
+/** @throws UsageError for a setting that the Java client does not have. */
+export function javaSettings(security: Settings): Settings {
+  const foreign = Object.keys(security).filter((name) => LIBRDKAFKA.test(name));
+  if (foreign.length > 0)
+    throw new UsageError(
+      `--trogdor: the agents run Kafka's Java client, which does not have the setting ${foreign.join(', ')}. ` +
+        'Use its names in --command-config, such as sasl.jaas.config and ssl.truststore.location.',
+    );
+  const mechanism = security['sasl.mechanism'];
+  return mechanism === undefined ? security : { ...security, 'sasl.mechanism': mechanism.trim().toUpperCase() };
+}
+
+/** Replaces every secret of the settings in a message from an agent. */
+export function redact(message: string, security: Settings): string {
+  const secrets = Object.entries(security).flatMap(([name, value]) => {
+    if (!SECRET.test(name)) return [];
+    if (name !== 'sasl.jaas.config') return [value];
+    const options = [...value.matchAll(JAAS_VALUE)].map((match) => match[1] ?? match[2] ?? match[3]!);
+    return [value, ...options, ...options.map((option) => option.replace(/\\(.)/g, '$1'))];
+  });
+  return secrets
+    .filter((secret) => secret !== '')
+    .toSorted((a, b) => b.length - a.length)
+    .reduce((text, secret) => text.replaceAll(secret, '[hidden]'), message);
+}

@@ -1,0 +1,72 @@
+/** The load generator that runs the plan's workload on the agents of Apache Kafka's Trogdor. */
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import type { Generator, OpenGenerator, Target } from '../generator.ts';
+import { findAgents } from './agents.ts';
+import { Coordinator, coordinatorUrl } from './coordinator.ts';
+import { type Layout, layOut } from './layout.ts';
+import { Offsets } from './offsets.ts';
+import { javaSettings } from './security.ts';
+import { COMMIT_INTERVAL_MS, WINDOW_MS_MIN } from './specs.ts';
+import { type Run, Step } from './step.ts';
+import { Tasks } from './tasks.ts';
+
+/**
+ * Checks the coordinator and its agents, without using the cluster.
+ *
+ * @param url The coordinator. If its only agent is not named node0, add `?agent=NAME`.
+ * @throws UsageError if the URL is invalid, or if the coordinator or an agent does not respond.
+ */
+export async function trogdorGenerator(url: string): Promise<OpenGenerator> {
+  const parsed = coordinatorUrl(url);
+  const coordinator = new Coordinator(parsed);
+  try {
+    await coordinator.check();
+    const agents = await findAgents(coordinator, parsed.searchParams.get('agent'));
+    return async (target) => open(coordinator, agents, target);
+  } catch (error) {
+    throw new UsageError(`--trogdor: ${(error as Error).message}`);
+  }
+}
+
+function open(coordinator: Coordinator, agents: readonly string[], given: Target): Generator {
+  const target: Target = { ...given, security: javaSettings(given.security) };
+  const layout = layOut(target.topics, agents);
+  const offsets = new Offsets(given);
+  const run: Run = { target, layout, offsets, tasks: new Tasks(coordinator, target.resources.prefix, agents) };
+  let steps = 0;
+  return {
+    name: `Trogdor, ${agents.length} ${agents.length === 1 ? 'agent' : 'agents'}`,
+    differences: differencesOf(layout, target),
+    runStep: (factor, seconds) => new Step(run, `step-${++steps}`, factor).run(seconds),
+    close: () => run.tasks.close().finally(() => offsets.close()),
+  };
+}
+
+function differencesOf(layout: Layout, { topics, security }: Target): string[] {
+  const when = (applies: boolean, sentence: string): string[] => (applies ? [sentence] : []);
+  return [
+    ...layout.merges,
+    'The p50 and the p99 are the highest of any producer. They are measured from the call to send, not from the ' +
+      'intended send time, and include the first records of each new connection.',
+    `A producer sends a burst every ${WINDOW_MS_MIN} ms or more, and skips the bursts that it misses. The bursts of ` +
+      'a fast producer vary in size. A rate within one burst per producer of the target is reported as the target.',
+    "Rates and lag come from the cluster's offsets. Each step also writes for a few seconds before and after it is " +
+      'measured.',
+    "Trogdor does not report the agents' CPU or network use. A saturated link or a slow consumer on an agent looks " +
+      'like a slow cluster.',
+    ...when(
+      layout.consumers.length > 0,
+      `Consumers are assigned their partitions without joining a group, and commit every ${COMMIT_INTERVAL_MS} ms.`,
+    ),
+    ...when(
+      topics.some(({ compression }) => compression !== 'none'),
+      "Values are either random or zeros, mixed to reach the plan's compression ratio. Real data takes more CPU " +
+        'time to compress.',
+    ),
+    ...when(
+      Object.keys(security).some((name) => name !== 'security.protocol'),
+      'Trogdor shows the security settings, with their credentials, to anyone who can reach it, until the agents ' +
+        'are restarted. Files that the settings name must exist on every agent.',
+    ),
+  ];
+}
