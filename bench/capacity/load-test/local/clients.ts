@@ -13,6 +13,7 @@ export interface Connection {
 
 /** Counts since the clients were opened. */
 export interface Counts {
+  acknowledged: number;
   /** Acknowledged records, times the groups that read them. */
   owed: number;
   consumed: number;
@@ -31,7 +32,7 @@ const KEYS = Array.from({ length: 65_536 }, (_, index) => Buffer.from(`key-${ind
 const [REQUEST_BYTES, BUFFER_BYTES] = [2 ** 20, 32 * 2 ** 20];
 
 export class Clients {
-  readonly counts: Counts = { owed: 0, consumed: 0, outstanding: 0 };
+  readonly counts: Counts = { acknowledged: 0, owed: 0, consumed: 0, outstanding: 0 };
   /** The first error since it was last reset. */
   error: string | null = null;
   private readonly bootstrap: string;
@@ -91,8 +92,10 @@ export class Clients {
       counts.outstanding++;
       producer.send({ topic, key, value: nextValue() }, (error) => {
         counts.outstanding--;
-        if (error === null) counts.owed += consumerGroups;
-        else this.error ??= error.message;
+        if (error === null) {
+          counts.acknowledged++;
+          counts.owed += consumerGroups;
+        } else this.error ??= error.message;
         settled(error);
       });
     };

@@ -14,7 +14,6 @@ import { isShrunk } from './values.ts';
 
 const THREADS_MAX = 16;
 const OPEN_MS_MAX = 300_000;
-const SETTLE_MS_MAX = 5000;
 /** Lets every thread receive the command before the step starts. */
 const LEAD_MS = 50;
 /** From this utilization on, a thread's own queue adds latency. */
@@ -104,7 +103,7 @@ export async function openLocalGenerator({
     close: closing.run,
     async runStep(factor, seconds) {
       if (busiest * factor * seconds >= OPEN_LOOP_RECORDS_MAX) return NOT_RUN;
-      await request({ kind: 'settle', msMax: SETTLE_MS_MAX });
+      await request({ kind: 'settle', msMax: seconds * 1000 });
       const times = { startMs: monotonicMs() + LEAD_MS, forMs: seconds * 1000, drainMs: p99Ms + 1000 };
       return measurementOf(await request<ThreadReport>({ kind: 'step', factor, ...times }), seconds, p99Ms);
     },

@@ -75,23 +75,18 @@ async function step({ factor, startMs, forMs, drainMs }: ThreadCommand & { kind:
   const tick = (): number => loop?.tick() ?? TICK_MS;
   await until(() => false, startMs);
   clients.error = null;
-  const [consumedBefore, utilization, pauses] = [
-    counts.consumed,
-    performance.eventLoopUtilization(),
-    monitorEventLoopDelay(),
-  ];
+  const [before, utilization, pauses] = [{ ...counts }, performance.eventLoopUtilization(), monitorEventLoopDelay()];
   pauses.enable();
   await until(() => false, startMs + forMs, tick);
-  const { owed, consumed } = counts;
+  const { acknowledged, owed, consumed } = counts;
   const busy = performance.eventLoopUtilization(utilization).utilization;
   await until(() => loop?.isDone ?? true, startMs + forMs + drainMs, tick);
   pauses.disable();
-  const result = loop?.finish();
   return {
-    acknowledged: result?.acknowledgedInWindow ?? 0,
-    consumed: consumed - consumedBefore,
+    acknowledged: acknowledged - before.acknowledged,
+    consumed: consumed - before.consumed,
     lagRecords: owed - consumed,
-    latencies: result?.latencies.toText() ?? null,
+    latencies: loop?.finish().latencies.toText() ?? null,
     error: clients.error,
     busy,
     pauseMs: pauses.max / 1e6,
