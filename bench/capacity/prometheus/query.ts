@@ -2,22 +2,34 @@
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import * as v from 'valibot';
 
+export type Labels = Readonly<Record<string, string>>;
+
 export interface Sample {
-  readonly labels: Readonly<Record<string, string>>;
+  readonly labels: Labels;
+  /** Seconds since the epoch. */
+  readonly time: number;
   readonly value: number;
 }
 
-export type Query = (expression: string) => Promise<Sample[]>;
+/** A subquery returns one sample per series and step. The samples of a series share one `labels` object. */
+export type Query = (expression: string, time?: number) => Promise<Sample[]>;
 
 const QUERY_MS_MAX = 120_000;
 const RESPONSE_BYTES_MAX = 64e6;
 
+const pointSchema = v.tuple([v.number(), v.string()]);
+const labelsSchema = v.record(v.string(), v.string());
 const responseSchema = v.union([
   v.object({ status: v.literal('error'), error: v.string() }),
   v.object({
     status: v.literal('success'),
     data: v.object({
-      result: v.array(v.object({ metric: v.record(v.string(), v.string()), value: v.tuple([v.number(), v.string()]) })),
+      result: v.array(
+        v.union([
+          v.object({ metric: labelsSchema, value: pointSchema }),
+          v.object({ metric: labelsSchema, values: v.array(pointSchema) }),
+        ]),
+      ),
     }),
   }),
 ]);
@@ -46,7 +58,7 @@ function parsed(text: string): v.InferOutput<typeof responseSchema> | null {
   }
 }
 
-/** All queries of the result are evaluated at the same time. A user and password in the address use Basic auth. */
+/** Queries without a time are all evaluated at the same one. A user and password in the address use Basic auth. */
 export function connect(address: string): Query {
   const name = `--prometheus ${withoutCredentials(address)}`;
   const complete = address.includes('://') ? address : `http://${address}`;
@@ -56,9 +68,9 @@ export function connect(address: string): Query {
   const login = [base.username, base.password].map((part) => unescape(part)).join(':');
   const headers: Record<string, string> = login === ':' ? {} : { authorization: `Basic ${btoa(login)}` };
   const path = base.pathname.replace(/\/(graph|query|api\/v1(\/query)?)?\/?$/, '');
-  const time = String(Date.now() / 1000);
-  return async (query) => {
-    const url = `${base.origin}${path}/api/v1/query?${new URLSearchParams({ query, time })}`;
+  const now = Date.now() / 1000;
+  return async (query, time = now) => {
+    const url = `${base.origin}${path}/api/v1/query?${new URLSearchParams({ query, time: String(time) })}`;
     let status: number;
     let text: string;
     try {
@@ -75,7 +87,11 @@ export function connect(address: string): Query {
       throw new Error(`${name}: the response (HTTP ${status}) is not that of Prometheus's query API`);
     if (result.status === 'error') throw new UsageError(`${name}: Prometheus rejected a query: ${result.error}`);
     return result.data.result
-      .map(({ metric, value }) => ({ labels: metric, value: Number(value[1]) }))
+      .flatMap((series) =>
+        ('value' in series ? [series.value] : series.values).map(
+          (point): Sample => ({ labels: series.metric, time: point[0], value: Number(point[1]) }),
+        ),
+      )
       .filter(({ value }) => Number.isFinite(value));
   };
 }

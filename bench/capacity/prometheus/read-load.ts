@@ -1,17 +1,24 @@
 /**
  * Reads the average and peak load of each topic from the metrics of the JMX exporter or of kafka_exporter.
  *
- * Invariant: a window that was not scraped throughout counts neither as traffic nor as silence. Counter resets are left
- * to Prometheus's `rate`.
+ * Invariant: the topics' averages add up to the cluster's average, and their peaks to the cluster's peak. This also
+ * holds if topics are created or deleted in the period, or if a broker is scraped twice.
  */
 
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import { shellQuoted } from '../../cleanup/shell-word.ts';
 import { sum } from '../model/demand.ts';
-import type { Query } from './query.ts';
+import { type TopicRates, withoutDeleted } from './deleted-topics.ts';
+import { findTargets } from './duplicates.ts';
+import { ALL_TOPICS, findMeter, type Meter, PER_TOPIC, rateOf, TOPIC_METRICS } from './meters.ts';
+import type { Labels, Query } from './query.ts';
+import { type BrokerMetrics, type CpuReading, readCpu, withoutCpu } from './read-cpu.ts';
+import { readLayout } from './read-layout.ts';
+import { named, Reader } from './reader.ts';
+import { type Coverage, coverageOf, findWindow, type Window } from './windows.ts';
 
-/** A value is undefined if no exporter reports it. Rates are averages per second. */
+/** A value is undefined if no exporter reports it. Rates are averages per second over the whole period. */
 export interface ObservedTopic {
   readonly name: string;
   /** Log bytes, after compression. */
@@ -24,7 +31,7 @@ export interface ObservedTopic {
   readonly replicas: number | undefined;
 }
 
-export interface Observed {
+export interface Observed extends CpuReading {
   readonly topics: readonly ObservedTopic[];
   /** The time that the averages cover. */
   readonly seconds: number;
@@ -33,98 +40,167 @@ export interface Observed {
   readonly warnings: readonly string[];
 }
 
-/** Tried in this order. The later ones suit slow scrapes, and servers that have little data yet. */
-const WINDOWS_SECONDS = [300, 1800, 60, 15, 5];
-const WINDOWS_MIN = 3;
-/** The share of the usual samples that a window needs. `rate` is too low for one that is partly empty. */
-const FULL_WINDOW = 0.85;
-const OFFSETS = 'kafka_topic_partition_current_offset';
-const JMX = '(?i)kafka_server_brokertopicmetrics_';
-
-class Reader {
-  readonly query: Query;
-  readonly period: string;
-  readonly #selector: string;
-
-  constructor(query: Query, seconds: number, selector: string) {
-    this.query = query;
-    this.period = `${Math.ceil(seconds)}s`;
-    this.#selector = selector;
-  }
-
-  /** The series without a topic are the totals of a broker. */
-  series(name: string, ...matchers: string[]): string {
-    return `${name}{${['topic!=""', ...matchers, this.#selector].filter(Boolean).join(',')}}`;
-  }
-
-  /** Finds one of Kafka's meters, whose name depends on the exporter's rules. */
-  async meter(meter: string): Promise<string | undefined> {
-    const forms = [
-      [`__name__=~"${JMX}${meter}(_?persec)?(_count|_total|_count_total)"`],
-      [`__name__=~"${JMX}(count|total)"`, `name="${meter}PerSec"`],
-    ];
-    for (const matchers of forms) {
-      const names = await this.query(
-        `count by (__name__) (last_over_time(${this.series('', ...matchers)}[${this.period}]))`,
-      );
-      const name = names.map(({ labels }) => labels.__name__!).sort()[0];
-      if (name !== undefined) return this.series(name, ...matchers.slice(1));
-    }
-    return undefined;
-  }
-
-  async byTopic(expression: string): Promise<Map<string, number>> {
-    return new Map((await this.query(expression)).map(({ labels, value }) => [labels.topic!, value]));
-  }
-
-  async number(expression: string): Promise<number> {
-    return (await this.query(expression))[0]?.value ?? 0;
-  }
-
-  /** Includes series that have ended, so that an exporter that is down now does not hide them. */
-  last(name: string): string {
-    return `last_over_time(${this.series(name)}[${this.period}])`;
-  }
-
-  /** Returns the window, and a condition that selects the full ones. */
-  async window(series: string, seconds: number): Promise<{ window: number; isFull: string } | undefined> {
-    for (const window of WINDOWS_SECONDS.filter((each) => each * WINDOWS_MIN <= seconds)) {
-      const samples = `max(count_over_time(${series}[${window}s]))`;
-      const over = `[${this.period}:${window}s]`;
-      if ((await this.number(`count_over_time((${samples} > 1)${over})`)) < WINDOWS_MIN) continue;
-      const usual = await this.number(`quantile_over_time(0.5, (${samples} > 1)${over})`);
-      return { window, isFull: `and on () (${samples} >= ${Math.max(2, usual * FULL_WINDOW)})` };
-    }
-    return undefined;
-  }
+/** The metrics that give the load. `rates` is PromQL for bytes or records per second, by topic. */
+interface Source {
+  readonly rates: string;
+  readonly window: Window;
+  readonly coverage: Coverage;
+  readonly targets: readonly Labels[];
+  readonly brokers?: BrokerMetrics;
 }
+
+const OFFSETS = 'kafka_topic_partition_current_offset';
+const SOURCE_LABELS = ['cluster', 'job', 'namespace'];
+/** Recent topics are reported if the load with them exceeds the average by this factor. */
+const GROWTH_REPORTED = 1.1;
 
 /** Topics peak at different times, but the model adds their peaks. */
-function peakFactorsOf(averages: Map<string, number>, peaks: Map<string, number>, clusterPeak: number) {
-  const total = (rates: Map<string, number>): number => sum([...rates.values()], Number);
-  const excess = total(peaks) - total(averages);
-  const share = excess > 0 ? Math.min(1, Math.max(0, (clusterPeak - total(averages)) / excess)) : 0;
-  return (topic: string): number => {
-    const average = averages.get(topic)!;
-    return average > 0 ? 1 + Math.max(0, (peaks.get(topic) ?? 0) / average - 1) * share : 1;
+function peakFactorsOf(topics: readonly TopicRates[], clusterPeak: number): (topic: TopicRates) => number {
+  const total = sum(topics, (each) => each.average);
+  const excess = sum(topics, (each) => each.peak) - total;
+  const share = excess > 0 ? Math.min(1, Math.max(0, (clusterPeak - total) / excess)) : 0;
+  return ({ average, peak }) => (average > 0 ? 1 + Math.max(0, peak / average - 1) * share : 1);
+}
+
+/**
+ * An end offset is not a counter. It steps back after an unclean election, which `rate` would take for a restart from
+ * zero. Around a step back, only growth beyond the highest offset of the previous window counts.
+ */
+function offsetRates(reader: Reader, { seconds }: Window): string {
+  const offsets = reader.series(named(OFFSETS), PER_TOPIC);
+  const range = `${offsets}[${seconds}s]`;
+  const steady = `delta(${range}) unless resets(${offsets}[${2 * seconds}s]) > 0`;
+  const growth = `max_over_time(${range}) - max_over_time(${range} offset ${seconds}s)`;
+  // Several exporters may report the same partition.
+  return `sum by (topic) (max by (topic, partition) (clamp_min((${steady}) or (${growth}), 0))) / ${seconds}`;
+}
+
+function meterRates({ reader, window, targets }: BrokerMetrics, meter: Meter): string {
+  const rates = rateOf(reader, meter, PER_TOPIC, window.seconds);
+  return `sum by (topic) (max without (${targets.replicaLabels.join(', ')}) (${rates}))`;
+}
+
+async function offsetSource(reader: Reader, window: Window, targets: readonly Labels[]): Promise<Source> {
+  const samples = `max(count_over_time(${reader.series(named(OFFSETS), PER_TOPIC)}[${window.seconds}s]))`;
+  return { rates: offsetRates(reader, window), window, coverage: await coverageOf(reader, window, samples), targets };
+}
+
+async function brokerSource(all: Reader, initial: Window, bytesIn: Meter): Promise<Source> {
+  const targets = await findTargets(all, bytesIn, initial.seconds);
+  const reader = all.where(targets.matcher);
+  // The duplicates that are left out may have had the shortest scrape interval.
+  const window =
+    (targets.matcher && (await findWindow(reader, reader.series(...bytesIn.matchers, PER_TOPIC)))) || initial;
+  const samplesOf = (scope: string): string =>
+    `count_over_time(${reader.series(...bytesIn.matchers, scope)}[${window.seconds}s])`;
+  // A broker without topics still reports its total.
+  const idle = `${samplesOf(ALL_TOPICS)} and ${rateOf(reader, bytesIn, ALL_TOPICS, window.seconds)} == 0`;
+  const samples = `max without (${['topic', ...targets.replicaLabels].join(', ')}) (${samplesOf(PER_TOPIC)} or (${idle}))`;
+  const brokers: BrokerMetrics = {
+    reader,
+    window,
+    targets,
+    coverage: await coverageOf(reader, window, samples),
+    bytesIn,
+    bytesOut: await findMeter(reader, TOPIC_METRICS, 'BytesOut', PER_TOPIC, bytesIn),
+    messagesIn: await findMeter(reader, TOPIC_METRICS, 'MessagesIn', PER_TOPIC, bytesIn),
+  };
+  return {
+    rates: meterRates(brokers, bytesIn),
+    window,
+    coverage: brokers.coverage,
+    targets: targets.distinct,
+    brokers,
   };
 }
 
-/** Reads partitions and replicas from kafka_exporter, or else from the JMX exporter's metrics per partition. */
-async function layoutOf(reader: Reader) {
-  const perPartition = [
-    `max by (topic, partition) (${reader.last('kafka_topic_partition_replicas')})`,
-    `max by (topic, partition) (${reader.last('kafka_cluster_partition_replicascount')})`,
-  ].join(' or ');
-  return {
-    partitions: await reader.byTopic(
-      `max by (topic) (${reader.last('kafka_topic_partitions')}) or count by (topic) (${perPartition})`,
-    ),
-    replicas: await reader.byTopic(`max by (topic) (${perPartition})`),
-    groups: await reader.byTopic(
-      `count by (topic) (count by (topic, consumergroup) (${reader.last('kafka_consumergroup_current_offset')}))`,
-    ),
-  };
+/** A topic that lacks samples in a complete window had no traffic in it. */
+async function averagesOf(
+  reader: Reader,
+  { rates, window, coverage }: Pick<Source, 'rates' | 'window' | 'coverage'>,
+): Promise<Map<string, number>> {
+  const windows = coverage.completeTimes.length;
+  if (windows === 0) return new Map();
+  return reader.byTopic(
+    `sum_over_time(${reader.steps(`${rates} ${coverage.isComplete}`, window.seconds)}) / ${windows}`,
+  );
+}
+
+/** Falls back to kafka_exporter, which has its own scrape interval and gaps. */
+async function messagesOf(reader: Reader, brokers: BrokerMetrics): Promise<Map<string, number>> {
+  const { messagesIn } = brokers;
+  if (messagesIn) return averagesOf(reader, { ...brokers, rates: meterRates(brokers, messagesIn) });
+  const window = await findWindow(reader, reader.series(named(OFFSETS), PER_TOPIC));
+  return window === undefined ? new Map() : averagesOf(reader, await offsetSource(reader, window, []));
+}
+
+/** @param existing Topics that are known to exist, even if they have been idle since a broker restarted. */
+async function readRates(
+  reader: Reader,
+  source: Source,
+  existing: ReadonlySet<string>,
+): Promise<{ all: TopicRates[]; clusterPeak: number }> {
+  const { rates, window, coverage, brokers } = source;
+  const over = (aggregate: string, expression: string, condition: string): string =>
+    `${aggregate}_over_time(${reader.steps(`${expression} ${condition}`, window.seconds)})`;
+  const averages = await averagesOf(reader, source);
+  const lifetimeAverages = await reader.byTopic(over('avg', rates, coverage.isComplete));
+  const peaks = await reader.byTopic(over('max', rates, coverage.isScraped));
+  const latest = await reader.byTopic(rates, coverage.completeTimes.at(-1));
+  const bytesOut =
+    brokers?.bytesOut && (await averagesOf(reader, { ...brokers, rates: meterRates(brokers, brokers.bytesOut) }));
+  const messages = brokers === undefined ? averages : await messagesOf(reader, brokers);
+  const all = [...averages].map(
+    ([name, average]): TopicRates => ({
+      name,
+      isDeleted: !latest.has(name) && !existing.has(name),
+      average,
+      lifetimeAverage: lifetimeAverages.get(name) ?? average,
+      peak: peaks.get(name) ?? average,
+      bytesOut: bytesOut && (bytesOut.get(name) ?? 0),
+      messages: messages.get(name),
+    }),
+  );
+  return { all, clusterPeak: (await reader.number(over('max', `sum(${rates})`, coverage.isScraped))) ?? 0 };
+}
+
+/** @param growth The load of today's topics, each averaged over its own lifetime, relative to the period's average. */
+function warningsOf({ window, coverage, targets, brokers }: Source, seconds: number, growth: number): string[] {
+  const { scrapedSeconds, targetShare } = coverage;
+  const selectorOf = (labels: Labels): string =>
+    SOURCE_LABELS.filter((name) => name in labels)
+      .map((name) => `${name}="${labels[name]}"`)
+      .join(',');
+  const sources = [...new Set(targets.map(selectorOf))].sort();
+  return [
+    scrapedSeconds < (seconds - 2 * window.seconds) * 0.95 &&
+      `The metrics cover ${Math.round((100 * scrapedSeconds) / seconds)} % of the period. The gaps are left out, and may hide a peak.`,
+    targetShare < 0.98 &&
+      `On average, ${Math.round(targetShare * 100)} % of the brokers were scraped. If the others had traffic, the load may be too low.`,
+    growth > GROWTH_REPORTED &&
+      `With the topics that were created in the period, the load is ${Math.round(100 * (growth - 1))} % above the average. ` +
+        'If they stay, use a shorter --period.',
+    brokers?.bytesIn.isGauge === true &&
+      `${brokers.bytesIn.name} is not a counter, so it is read as bytes per second. Its smoothing may hide a peak.`,
+    sources.length > 1 &&
+      `The metrics mix ${sources.length} sources. If they are different clusters, choose one: ` +
+        `--selector ${shellQuoted(sources[0]!)}.`,
+  ].filter((each) => each !== false);
+}
+
+async function findSource(reader: Reader, within: string): Promise<Source> {
+  const bytesIn = await findMeter(reader, TOPIC_METRICS, 'BytesIn', PER_TOPIC);
+  const main = [...(bytesIn?.matchers ?? [named(OFFSETS)]), PER_TOPIC];
+  const found = await reader.query(`count by (${SOURCE_LABELS.join(', ')}) (${reader.last(...main)})`);
+  if (found.length === 0)
+    throw new UsageError(
+      `--prometheus: no metrics of Kafka ${within}. Expected kafka_server_brokertopicmetrics_bytesin_total ` +
+        `(JMX exporter) or ${OFFSETS} (kafka_exporter), with a topic label`,
+    );
+  const window = await findWindow(reader, reader.series(...main));
+  if (window === undefined) throw new UsageError(`--prometheus: too few samples ${within}. Use a longer --period`);
+  const exporters = found.map(({ labels }) => labels);
+  return bytesIn ? brokerSource(reader, window, bytesIn) : offsetSource(reader, window, exporters);
 }
 
 /**
@@ -132,66 +208,38 @@ async function layoutOf(reader: Reader) {
  * @throws UsageError if the period has no metrics of Kafka, or too few samples for a rate.
  */
 export async function readLoad(query: Query, seconds: number, selector = ''): Promise<Observed> {
-  const reader = new Reader(query, seconds, selector.trim().replace(/^\{|\}$/g, ''));
+  const reader = new Reader(query, seconds, [selector.trim().replace(/^\{|\}$/g, '')]);
   const within = `in the last ${formatQuantity(seconds, 's')}${selector === '' ? '' : ` with ${selector}`}`;
-  const bytesIn = await reader.meter('BytesIn');
-  const main = bytesIn ?? reader.series(OFFSETS);
-  const clusters = await query(`count by (job, cluster, namespace) (last_over_time(${main}[${reader.period}]))`);
-  if (clusters.length === 0)
-    throw new UsageError(
-      `--prometheus: no metrics of Kafka ${within}. Expected kafka_server_brokertopicmetrics_bytesin_total ` +
-        `(JMX exporter) or ${OFFSETS} (kafka_exporter), with a topic label`,
-    );
-  const found = await reader.window(main, seconds);
-  if (found === undefined) throw new UsageError(`--prometheus: too few samples ${within}. Use a longer --period`);
-  const { window, isFull } = found;
-  const over = (aggregate: string, rates: string): string =>
-    `${aggregate}_over_time((${rates} ${isFull})[${reader.period}:${window}s])`;
-  const meterRate = (series: string): string => `sum by (topic) (rate(${series}[${window}s]))`;
-  // Several exporters may report the same partition.
-  const offsetRate = `sum by (topic) (max by (topic, partition) (rate(${reader.series(OFFSETS)}[${window}s])))`;
-  const rates = bytesIn === undefined ? offsetRate : meterRate(bytesIn);
-  const averages = await reader.byTopic(over('avg', rates));
-  const peaks = await reader.byTopic(over('max', rates));
-  const peakFactorOf = peakFactorsOf(averages, peaks, await reader.number(over('max', `sum(${rates})`)));
-  const averageOf = async (meter: string): Promise<Map<string, number> | undefined> => {
-    const series = await reader.meter(meter);
-    return series === undefined ? undefined : reader.byTopic(over('avg', meterRate(series)));
+  const source = await findSource(reader, within);
+  const { window, coverage, brokers } = source;
+  const { partitions, replicas, groups, existing } = await readLayout(reader);
+  const { all, clusterPeak } = await readRates(reader, source, existing);
+  const growth = sum(all, (each) => (each.isDeleted ? 0 : each.lifetimeAverage)) / sum(all, (each) => each.average);
+  const planned = withoutDeleted(all, clusterPeak).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const peakFactorOf = peakFactorsOf(planned, clusterPeak);
+  const topics = planned.map((each): ObservedTopic => {
+    const { name, average, bytesOut } = each;
+    const names = each.isDeleted ? all.filter(({ isDeleted }) => isDeleted).map((topic) => topic.name) : [name];
+    const most = (counts: ReadonlyMap<string, number>): number =>
+      names.reduce((highest, topic) => Math.max(highest, counts.get(topic) ?? 0), 0);
+    const readers = groups.size === 0 ? undefined : most(groups);
+    return {
+      name,
+      bytesIn: brokers === undefined ? undefined : average,
+      messagesIn: each.messages,
+      peakFactor: peakFactorOf(each),
+      consumerGroups: bytesOut === undefined || average === 0 ? readers : bytesOut / average,
+      partitions: most(partitions) || undefined,
+      replicas: most(replicas) || undefined,
+    };
+  });
+  return {
+    topics,
+    seconds: Math.min(seconds, coverage.scrapedSeconds),
+    windowSeconds: window.seconds,
+    warnings: warningsOf(source, seconds, growth),
+    ...(brokers === undefined
+      ? withoutCpu('Prometheus has no BytesInPerSec from the JMX exporter')
+      : await readCpu(brokers)),
   };
-  const bytesOut = bytesIn === undefined ? undefined : await averageOf('BytesOut');
-  const messages =
-    bytesIn === undefined
-      ? averages
-      : ((await averageOf('MessagesIn')) ?? (await reader.byTopic(over('avg', offsetRate))));
-  const { partitions, replicas, groups } = await layoutOf(reader);
-
-  const covered = window * (await reader.number(over('count', `sum(${rates})`)));
-  const targets = `count(count by (instance) (rate(${main}[${window}s])))`;
-  const scraped = (await reader.number(over('avg', targets))) / (await reader.number(over('max', targets)));
-  const sources = clusters.map(({ labels }) => Object.entries(labels).map(([name, value]) => `${name}="${value}"`));
-  const warnings = [
-    covered < (seconds - 2 * window) * 0.95 &&
-      `The metrics cover ${Math.round((100 * covered) / seconds)} % of the period. The gaps are left out, and may hide a peak.`,
-    bytesIn !== undefined &&
-      scraped < 0.98 &&
-      `On average, ${Math.round(scraped * 100)} % of the brokers were scraped. If the others had traffic, the load is too low.`,
-    sources.length > 1 &&
-      `The metrics mix ${sources.length} sources. If they are different clusters or duplicates, choose one: ` +
-        `--selector ${shellQuoted(sources[0]!.join(','))}.`,
-  ].filter((each) => each !== false);
-  const topics = [...averages]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([name, average]): ObservedTopic => {
-      const readers = groups.size === 0 ? undefined : (groups.get(name) ?? 0);
-      return {
-        name,
-        bytesIn: bytesIn === undefined ? undefined : average,
-        messagesIn: messages.get(name),
-        peakFactor: peakFactorOf(name),
-        consumerGroups: bytesOut === undefined || average === 0 ? readers : (bytesOut.get(name) ?? 0) / average,
-        partitions: partitions.get(name),
-        replicas: replicas.get(name) || undefined,
-      };
-    });
-  return { topics, seconds: Math.min(seconds, covered), windowSeconds: window, warnings };
 }
