@@ -134,6 +134,34 @@ function loadOf(
   return [average, Math.max(1, peakRate / average)];
 }
 
+/** Cells are rounded, and a sheet's MB may be a MiB. */
+const RATES_DIFFER = 1.15;
+
+/**
+ * Adds the message size if a rate in bytes and one in messages give it.
+ *
+ * @throws UsageError if the rates and the size contradict each other.
+ */
+export function withMessageSize(texts: TopicTexts): TopicTexts {
+  const given = RATE_FIELDS.filter((field) => texts[field] !== undefined);
+  if (given.length < 2) return texts;
+  const rateWith = (field: TopicField, bytes: number): number => loadOf({ [field]: texts[field] }, bytes, true)[0];
+  const quoted = given.map((field) => `${flagOf(field)} ${texts[field]}`).join(' and ');
+  let bytes = numberOf(texts, 'bytes');
+  if (bytes === undefined && texts.ingress !== undefined && !namesMessages(texts.ingress) && !isZero(texts.ingress)) {
+    bytes = rateWith('ingress', 1) / rateWith(given[1]!, 1);
+    const { min, max } = NUMBER_LIMITS.bytes;
+    if (bytes < min || bytes > max)
+      throw new UsageError(`${quoted} give a message size outside 1 byte to ${max / 1e6} MB. Check their units`);
+  }
+  const rates = given.map((field) => rateWith(field, bytes ?? 1));
+  if (Math.max(...rates) > Math.min(...rates) * RATES_DIFFER) {
+    const size = texts.bytes === undefined ? '' : ` with --bytes ${texts.bytes}`;
+    throw new UsageError(`${quoted} are different loads${size}. Leave one of them out`);
+  }
+  return bytes === undefined ? texts : { ...texts, bytes: texts.bytes ?? String(Math.round(bytes)) };
+}
+
 function groupsOf(texts: TopicTexts, average: number, recordBytes: number): number {
   const { egress } = texts;
   if (egress === undefined || average === 0) return numberOf(texts, 'consumerGroups') ?? PLAN_INPUTS.consumerGroups;
@@ -210,7 +238,8 @@ export function batchingOf(texts: TopicTexts): Pick<TopicLoad, 'producers' | 'ba
  * @param mayBeIdle Whether a rate of zero is allowed, as for one row of many.
  * @throws UsageError that starts with the flag of the invalid field.
  */
-export function topicOf(name: string, texts: TopicTexts, mayBeIdle = false): TopicLoad {
+export function topicOf(name: string, given: TopicTexts, mayBeIdle = false): TopicLoad {
+  const texts = withMessageSize(given);
   const recordBytes = numberOf(texts, 'bytes') ?? PLAN_INPUTS.recordBytes;
   const [bytesPerSecond, peakFactor] = loadOf(texts, recordBytes, mayBeIdle);
   const retention = retentionOf(texts, recordBytes);

@@ -26,7 +26,7 @@ test.each([
   [SIX.replace('2d', '5d'), '--disk-size 2TB', 15],
   ['--instance m7g.4xlarge --brokers 3 --ingress 130MB/s --batch-size 1MB --retention 1h', '--disk-size 2TB', 3],
 ])('%s %s is too small, and leads with the disks that carry the load', async (load, disks, brokers) => {
-  const found = /^[^.]*with these disks\..*? With (.*?), you need (\d+) brokers, for (\S+) .* present disks/.exec(
+  const found = /^[^.]*with these disks[.,].*? With (.*?), you need (\d+) brokers, for (\S+) .* present disks/.exec(
     await topOf(`${load} ${disks}`),
   )!;
   const fixed = await planOf(`${load.replace(/--brokers \d+/, `--brokers ${brokers}`)} ${found[1]}`);

@@ -8,6 +8,7 @@ import {
   withOtherDisks,
   withoutCpuLimit,
 } from '@mqlab/bench/capacity/model/advice.ts';
+import type { Alternative } from '@mqlab/bench/capacity/model/alternatives.ts';
 import { costOf } from '@mqlab/bench/capacity/model/cost.ts';
 import { demandOf } from '@mqlab/bench/capacity/model/demand.ts';
 import { questionAt } from '@mqlab/bench/capacity/model/growth.ts';
@@ -19,7 +20,7 @@ import { machinesText } from '@mqlab/bench/capacity/providers/order.ts';
 import type { Advice, Answer } from './capacity-result.ts';
 import { counted, dollars } from './capacity-text.ts';
 
-type Result = Pick<Answer, 'mode' | 'question' | 'plan' | 'sizedBy' | 'alternatives' | 'outlook'>;
+type Result = Pick<Answer, 'mode' | 'question' | 'plan' | 'sizedBy' | 'isOptimized' | 'outlook'>;
 
 export function dependsOnCpu({ plan, sizedBy }: Result): boolean {
   return sizedBy === 'cpu' || plan.bottleneck === 'cpu' || fails(plan, 'cpu');
@@ -44,10 +45,18 @@ export function isSoonOutgrown({ outlook }: Result): boolean {
   return outlook?.horizonSeconds === 0 && seconds !== undefined && seconds < YEAR_SECONDS / 2;
 }
 
-/** @param today The question before any growth. */
-export function adviceOf(result: Result, today: Question, given: SearchSpace): Advice {
-  const { mode, question, plan, sizedBy, alternatives, outlook } = result;
-  const space = alternatives === null ? null : given;
+/**
+ * @param today The question before any growth.
+ * @param alternatives The other plans that the optimizer found.
+ */
+export function adviceOf(
+  result: Result,
+  today: Question,
+  given: SearchSpace,
+  alternatives: readonly Alternative[],
+): Advice {
+  const { mode, question, plan, sizedBy, isOptimized, outlook } = result;
+  const space = isOptimized ? given : null;
   const isSized = mode === 'size' || space !== null;
   const isTooSmall = !isSized && plan.constraints.some(({ holds }) => !holds);
   const moreBrokers = isTooSmall ? proposalFor(question, null) : null;
@@ -72,7 +81,7 @@ export function adviceOf(result: Result, today: Question, given: SearchSpace): A
     largeBatches: baseline && dependsOnCpu(result) ? withLargeBatches(question, space, baseline) : null,
     enoughReplicas: isSized ? withEnoughReplicas(question, space) : null,
     nextYear: isSized && isSoonOutgrown(result) ? proposalFor(at(YEAR_SECONDS), space) : null,
-    safer: saferThan(plan, alternatives ?? []),
+    safer: saferThan(plan, alternatives),
     dollarsToday: now && costOf(now, demandOf(now), plan.brokers).total,
   };
 }

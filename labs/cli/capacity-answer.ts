@@ -2,7 +2,7 @@
 
 import { type CapacityInputs, DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
 import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
-import { bottleneckOf } from '@mqlab/bench/capacity/model/alternatives.ts';
+import { bottleneckOf, closestOffer } from '@mqlab/bench/capacity/model/alternatives.ts';
 import { sum } from '@mqlab/bench/capacity/model/demand.ts';
 import { explainPlan } from '@mqlab/bench/capacity/model/explain.ts';
 import { exhaustionOf, growsForever, questionAt } from '@mqlab/bench/capacity/model/growth.ts';
@@ -22,12 +22,13 @@ import { providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts
 import { namesFactor } from '@mqlab/bench/capacity/topic-fields.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { adviceOf } from './capacity-advice.ts';
+import { assumedOf } from './capacity-assumed.ts';
 import { assumedBatching, assumedHardware, assumedPrices, cpuNotes } from './capacity-assumptions.ts';
 import { chooseConstants } from './capacity-constants.ts';
 import { type ChosenHardware, hardwareOf } from './capacity-hardware.ts';
 import { countOf, defined, durationSeconds, parseCapacityFlags, parsed } from './capacity-inputs.ts';
 import { hasTopics, isLive, type Load, loadOf } from './capacity-load.ts';
-import { optimizedOf } from './capacity-optimize.ts';
+import { optimizedOf, tieringNotes } from './capacity-optimize.ts';
 import { hasRate, inputsOf, policyOf, type QuestionFlags } from './capacity-question.ts';
 import type { Answer } from './capacity-result.ts';
 
@@ -59,8 +60,10 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
 
   const today: Question = { ...settings, topics: load.topics, hardware, prices: chosen.prices, constants };
   let question = questionAt(today, growth ?? 1, horizonSeconds);
-  const space = { ...chosen.space, brokers };
-  const optimized = flags.optimize ? optimizedOf(flags, question, space) : null;
+  const asked = { ...chosen.space, brokers };
+  const offer = !flags.optimize && brokers === undefined && chosen.isOpen ? closestOffer(question, asked) : null;
+  const space = offer?.space ?? asked;
+  const optimized = flags.optimize ? optimizedOf(flags, question, space) : offer;
   if (optimized !== null) question = { ...question, hardware: optimized.cheapest.hardware };
   let plan = planOf(question, brokers ?? optimized?.cheapest.brokers);
   if (isMaximum) {
@@ -71,11 +74,17 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
   const violations = cluster === undefined ? violationsOf(question, plan.brokers) : [];
   const [best] = brokers === undefined && optimized === null ? optimize(question, space) : [];
   const isBetter = best !== undefined && (violations.length > 0 || best.dollarsPerMonth < plan.cost.total! * 0.99);
+  const isCheapest = offer !== null && space === asked && violations.length === 0;
   const grows = !isMaximum && (growth !== undefined || horizonSeconds > 0);
   const exhaustion = grows ? exhaustionOf({ ...today, hardware: question.hardware }, plan.brokers, growth ?? 1) : null;
 
   const inputs = { ...equivalentInputs(flags, question.topics), targetUtilization: question.targetUtilization };
-  const implied = defined({ peakFactor: flags.peak, consumerGroups: flags.egress, retentionSeconds: flags.retention });
+  const implied = defined({
+    peakFactor: flags.peak,
+    consumerGroups: flags.egress,
+    retentionSeconds: flags.retention,
+    recordBytes: flags.ingress && (flags.messagesPerSecond ?? flags.messagesPerDay),
+  });
   const specified = { ...implied, ...parseCapacityFlags(flags).inputs, ...policy, ...chosen.overrides };
   const known = [...Object.keys(chosen.overrides), ...(liveDisk === null ? [] : ['diskBytes'])];
   const listed = chosen.catalog.instances.get(question.hardware.name);
@@ -100,11 +109,17 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
     ...(sizedBy === 'cpu' ? batching : []),
     ...warningsOf(question, plan),
     ...quotaNotes(question, plan.brokers),
+    ...(space.ignoresQuota && sizedBy === 'disk-size' ? tieringNotes(question, asked) : []),
+    ...(load.doubts ?? []),
     ...load.notes,
+    ...chosen.notes,
     ...(choice.warnings ?? []),
     ...(liveDisk === null ? [] : ['The disk size is the logs plus the free space of the broker that has the least.']),
     (isAssumed ? assumedHardware(hardware, known, source) : `Values and prices: ${listed?.source ?? source}.`) +
       unpriced,
+    ...(isCheapest
+      ? ['The hardware that you left open is the cheapest that fits. --optimize lists the alternatives.']
+      : []),
     ...(hardware.provider === undefined && !chosen.hasOwnPrices ? assumedPrices(question, plan, chosen.catalog) : []),
     ...(sizedBy === 'cpu' ? [] : batching),
     ...cpu.notes,
@@ -116,18 +131,22 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
     plan,
     sizedBy,
     violations,
-    alternatives: optimized?.alternatives ?? null,
-    cheapest: isBetter ? best : null,
+    isOptimized: optimized !== null,
+    isVolumeFitted: optimized !== null && space.diskBytes === undefined && volumeFields(question.hardware).length > 0,
+    assumed: assumedOf(flags, chosen, known, optimized !== null),
+    alternatives: flags.optimize ? optimized!.alternatives : null,
+    cheapest: isCheapest ? offer.cheapest : isBetter ? best : null,
     outlook: grows ? { given: flags.growth ?? null, factorPerYear: growth ?? 1, horizonSeconds, exhaustion } : null,
   } as const;
   return {
     ...result,
-    advice: adviceOf(result, today, space),
+    advice: adviceOf(result, today, space, optimized?.alternatives ?? []),
     inputs,
     catalog: chosen.catalog,
     sections,
     loadTest,
     notes,
+    doubts: load.doubts ?? [],
     reported: load.reported ?? [],
     limits: [...violations.map(({ message }) => message), ...notes, ...MODEL_LIMITS, ...cpu.method],
   };
@@ -164,6 +183,7 @@ function settingsOf(flags: QuestionFlags, { topics, cluster }: Load, { hardware 
     // Without replication, no other broker can take over the load.
     tolerate: replicas === 1 ? 0 : 1,
     targetUtilization: provider?.targetUtilization ?? DEFAULT_POLICY.targetUtilization,
+    tls: provider?.usesTls ?? false,
     ...policyOf(flags),
   };
   if (settings.tolerate === 'zone' && settings.zones < 2)

@@ -17,8 +17,7 @@ export function assumedHardware(hardware: Hardware, known: readonly string[], so
     diskBytesPerSecond: ['--disk-throughput', formatQuantity(hardware.diskBytesPerSecond, 'bytes/s')],
     networkBytesPerSecond: ['--network', `${formatNumber((hardware.networkBytesPerSecond * 8) / 1e9)} Gbit/s`],
   }).flatMap(([name, flagAndValue]) => (known.includes(name) ? [] : [flagAndValue]));
-  if (hardware.name !== 'custom')
-    return `Assumed machine: ${source}. Change it with --provider, --instance or --optimize.`;
+  if (hardware.name !== 'custom') return `Assumed machine: ${source}. Change it with --provider or --instance.`;
   const partitions = `at most ${formatNumber(hardware.partitionsMax)} partition replicas per broker`;
   return `Assumed from ${source.split(' (')[0]}: ${[...missing.map((each) => each.join(' ')), partitions].join(', ')}.`;
 }

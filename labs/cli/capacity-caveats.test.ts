@@ -31,16 +31,17 @@ test('if no cluster fits the given flags, --optimize names those flags and the c
     /no cluster with --brokers 6 and .*--disk-size 2TB carries this load.*Without --brokers: 24 ×/,
   );
   expect(message).toContain(`Without --disk-size: 6 × kafka.m5.xlarge, ${gib} GiB, for $${price} per month`);
-  await expect(capacity('--ingress 100MB/s --retention 7d --brokers 3 --disk-size 1TB --optimize')).rejects.toThrow(
-    'Without --brokers and --disk-size: 15 ×',
-  );
+  await expect(
+    capacity('--ingress 100MB/s --retention 7d --brokers 3 --disk-size 1TB --no-tls --optimize'),
+  ).rejects.toThrow('Without --brokers and --disk-size: 15 ×');
   await expect(capacity('--ingress 100MB/s --partitions 1 --optimize')).rejects.toThrow('Without --partitions: ');
 });
 
-test('the summary warns that the default sizing covers neither a zone outage nor TLS, unless both are requested', async () => {
+test('the summary names the tolerated failure and the default for TLS, unless both are given', async () => {
   expect(await capacity('--ingress 5MB/s')).toMatch(
-    /^Assumes .*1 broker down.*add --tolerate zone.*MSK.*add --tls\)$/m,
+    /^Assumes .*1 broker down.*add --tolerate zone.*MSK.*add --no-tls\)$/m,
   );
+  expect(await capacity('--ingress 5MB/s --provider ec2')).toMatch(/^Assumes .*no TLS .*--tls/m);
   expect(await capacity('--ingress 5MB/s --tls --tolerate zone')).not.toContain('Assumes');
   expect(await capacity('--ingress 5MB/s --provider express')).not.toMatch(/Assumes|rule of thumb/);
 });
@@ -61,9 +62,9 @@ test('if CPU is the bottleneck, the summary warns that the estimate is uncertain
   for (const flags of [busy, `${busy} --optimize --provider ec2`, '--brokers 3 --cores 1 --retention 1h'])
     expect(await textOf(flags)).toMatch(/CPU is the least certain estimate.*--measure.*--batch-size/);
   expect((await planOf(busy)).limits.join()).toMatch(/extrapolates [\d,]+-fold, from 170 .* far fewer cores/);
-  const [, batching, brokers] = /With (--batch-size .*?), you need (\d+) brokers/.exec(await textOf(busy))!;
+  const [, batching, brokers] = /With (--batch-size .*?), you need (\d+) /.exec(await textOf(busy))!;
   expect((await planOf(`${busy} ${batching}`)).brokers).toBe(Number(brokers));
-  expect(await textOf('--ingress 100MB/s --retention 7d')).not.toContain('least certain');
+  expect(await textOf('--ingress 100MB/s --retention 7d --no-tls')).not.toContain('least certain');
 });
 
 test.each([

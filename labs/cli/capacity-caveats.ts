@@ -2,7 +2,6 @@
 import { cpuOverloadWith, extrapolationOf, LARGE_BATCHES } from '@mqlab/bench/capacity/model/advice.ts';
 import type { Question } from '@mqlab/bench/capacity/model/question.ts';
 import { compressionWarnings, writeStopWarning } from '@mqlab/bench/capacity/model/warnings.ts';
-import { providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { dependsOnCpu, isCpuMinor, proposalText } from './capacity-advice.ts';
 import type { Answer } from './capacity-result.ts';
@@ -16,18 +15,19 @@ export function failureText({ tolerate }: Question): string {
 }
 
 /** Returns null if a reader of the plan would assume nothing else. A provider's rating covers a zone and TLS. */
-export function sizedForText({ question, plan }: Answer): string | null {
+export function sizedForText({ question, plan, assumed }: Answer): string | null {
   const { hardware, zones, tolerate, tls } = question;
   if (hardware.rated !== undefined) return null;
-  const isManaged = providerOfHardware(hardware)?.isManaged === true;
+  const isTlsAssumed = assumed.includes('tls');
   const overload = tls ? null : cpuOverloadWith({ ...question, tls: true }, plan);
   const withTls =
     overload === null
-      ? `${isManaged ? "for MSK's default," : 'else'} add --tls`
-      : `fails with ${isManaged ? "MSK's default, " : ''}--tls: cpu at ${percent(overload.utilization)}`;
+      ? 'else add --tls'
+      : `fails with ${isTlsAssumed ? '--tls' : 'TLS'}: cpu at ${percent(overload.utilization)}`;
   const parts = [
     zones > 1 && tolerate !== 'zone' && `${failureText(question)} (for a zone, add --tolerate zone)`,
-    !tls && (isManaged || zones > 1 || overload !== null) && `no TLS (${withTls})`,
+    tls && isTlsAssumed && 'TLS as on MSK (else add --no-tls)',
+    !tls && ((isTlsAssumed && zones > 1) || overload !== null) && `no TLS (${withTls})`,
   ];
   return parts.filter(Boolean).join(', ') || null;
 }
@@ -50,8 +50,8 @@ export function zoneLossText({ question, plan }: Answer): string | null {
 }
 
 /** Whether the optimized disks reach their limit before the constraint that sets the number of brokers. */
-export function hasFittedDisks({ plan: { headroom }, sizedBy, alternatives }: Answer): boolean {
-  if (alternatives === null || headroom === null || headroom.limitedBy === sizedBy) return false;
+export function hasFittedDisks({ plan: { headroom }, sizedBy, isVolumeFitted }: Answer): boolean {
+  if (!isVolumeFitted || headroom === null || headroom.limitedBy === sizedBy) return false;
   return headroom.limitedBy.startsWith('disk') && headroom.factor < FITTED_HEADROOM;
 }
 

@@ -13,12 +13,16 @@ import { summaryText } from './capacity-summary.ts';
 import { inputTablesText, shownSections } from './capacity-topics.ts';
 import { capacity, directory, file, flat } from './test/capacity.ts';
 
+const MACHINE = { instance: 'kafka.m7g.2xlarge', diskSize: '4TB' };
+
 test('1 million users with 100 messages each need three brokers, and the summary also shows the rule-of-thumb result', async () => {
-  const text = await capacity('--users 1e6 --messages-per-user 100');
+  const text = await capacity('--users 1e6 --messages-per-user 100 --no-tls --instance m7g.2xlarge --disk-size 4TB');
   expect(text.split('\n')[0]).toBe('You need 3 brokers in 3 zones. Bottleneck: availability.');
   expect(text).toMatch(/rule of thumb .* gives 3 brokers/);
-  expect(text).toContain('Assumed machine: kafka.m7g.2xlarge');
-  expect(await capacity('--replicas 2 --bytes 1KB')).toMatch(/^You need 3 brokers.*rule of thumb .* gives 3 brokers/s);
+  expect(await capacity('--brokers 3')).toContain('Assumed machine: kafka.m7g.2xlarge');
+  expect(await capacity('--replicas 2 --bytes 1KB --no-tls --explain')).toMatch(
+    /^You need 3 brokers.*rule of thumb .* gives 3 brokers/s,
+  );
 });
 
 test('100 MB/s with 7 days of retention needs 17 brokers of 16 TB, and the bottleneck is disk size', async () => {
@@ -34,7 +38,7 @@ test('100 million users with 7 days of retention get disks of at most 16 TiB, in
   // 10.24 TB per day × 7 days × 3 replicas × 1.01 / 0.7, and the segments that await deletion.
   expect(brokers).toBe(Math.ceil(310.4e12 / hardware.diskBytes));
   expect(hardware.diskBytes).toBeLessThanOrEqual(16 * 2 ** 40);
-  expect(lines[0]).toBe(`You need ${brokers} brokers. Bottleneck: disk-size.`);
+  expect(lines[0]).toBe(`You need ${brokers} brokers, assuming a disk size of 4 TB. Bottleneck: disk-size.`);
   expect(lines.length).toBeLessThanOrEqual(40);
   expect(lines).toContain(
     'Smaller     20 brokers with --disk-size 16TB, or 12 with tiered storage (--local-retention 1d)',
@@ -43,7 +47,7 @@ test('100 million users with 7 days of retention get disks of at most 16 TiB, in
 
 test.each([
   ['--ingress 100KB/s --network 16Mbit/s', /is within the validated range/],
-  ['--ingress 1MB/s', /is outside the validated range .*\): faster links, zones\./],
+  ['--ingress 1MB/s --no-tls --instance m7g.2xlarge', /is outside the validated range .*\): faster links, zones\./],
   [
     '--ingress 1GB/s --retention 1h --cores 1 --tls',
     /outside .*more brokers, faster links, cpu as the bottleneck, TLS/,
@@ -130,8 +134,9 @@ test('--workload sums storage, reads and partitions over the topics in the file,
     { name: 'orders', ingress: '10MB/s', retention: '1d', 'consumer-groups': 4, partitions: 12 },
     { name: 'logs', 'messages-per-second': 20_000, bytes: 1000, replicas: 2 },
   ];
-  const { demand, partitions, brokers } = (await answerOf({ workload: file('w.json', { topics }), retention: '2d' }))
-    .plan;
+  const { demand, partitions, brokers } = (
+    await answerOf({ workload: file('w.json', { topics }), retention: '2d', ...MACHINE })
+  ).plan;
   expect(demand.retainedBytes / ((10e6 * 3 + 20e6 * 2 * 2) * 86_400)).toBeCloseTo(1.01);
   expect(demand.peak.reads / 60e6).toBeCloseTo(1.01);
   expect(partitions).toBe(12 + Math.ceil(9 / brokers) * brokers);
@@ -142,7 +147,7 @@ const SHOP = [
   { name: 'orders', 'messages-per-second': 2000, bytes: '1.5KB', retention: '30d', 'consumer-groups': 2 },
   { name: 'logs', ingress: '60MB/s', retention: '24h', 'consumer-groups': 1 },
 ];
-const shop = { workload: file('shop.json', { topics: SHOP }), zones: '3', tolerate: 'zone', tls: true };
+const shop = { workload: file('shop.json', { topics: SHOP }), zones: '3', tolerate: 'zone', tls: true, ...MACHINE };
 
 test('the summary of a three-topic workload lists partitions per topic and lag drain times, and does not bill MSK replication traffic', async () => {
   const sizing = await answerOf(shop);
@@ -256,8 +261,8 @@ test('--compression-ratio, or a topic’s own ratio, overrides the measured comp
 
 test.each([
   [rack, 4],
-  [{ ingress: '50MB/s', zones: '2', tolerate: 'zone' }, 4],
-  [{ ingress: '50MB/s', replicas: '2' }, 3],
+  [{ ingress: '50MB/s', zones: '2', tolerate: 'zone', ...MACHINE }, 4],
+  [{ ingress: '50MB/s', replicas: '2', ...MACHINE }, 3],
 ])(
   'if the tolerated failure would drop the ISR below min.insync.replicas, the summary names a replication factor that avoids it (%#)',
   async (flags, replicas) => {

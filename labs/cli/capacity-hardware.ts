@@ -8,16 +8,19 @@ import {
 } from '@mqlab/bench/capacity/model/catalog.ts';
 import type { SearchSpace } from '@mqlab/bench/capacity/model/optimize.ts';
 import type { Hardware, Prices } from '@mqlab/bench/capacity/model/question.ts';
-import { numberWithin, parseRate, parseSize } from '@mqlab/bench/capacity/model/units.ts';
+import { numberWithin, parseLinkSpeed, parseMemory, parseRate, parseSize } from '@mqlab/bench/capacity/model/units.ts';
 import { PROVIDERS, type Provider } from '@mqlab/bench/capacity/providers/providers.ts';
 import { withVolume } from '@mqlab/bench/capacity/providers/volume.ts';
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { countOf, defined, parsed } from './capacity-inputs.ts';
+import { regionNotes } from './capacity-region.ts';
 import { parseJson } from './capacity-workload/document.ts';
 
 type HardwareFlag = 'provider' | 'instance' | 'instances' | 'cores' | 'memory' | 'diskSize' | 'diskThroughput';
-export type HardwareFlags = { readonly [Flag in HardwareFlag | 'network' | 'brokerPrice']?: string } & {
+export type HardwareFlags = {
+  readonly [Flag in HardwareFlag | 'network' | 'brokerPrice' | 'region' | 'brokers']?: string;
+} & {
   readonly optimize?: boolean;
 };
 
@@ -30,8 +33,13 @@ export interface ChosenHardware {
   /** The values that flags replace in the instance type. */
   readonly overrides: Partial<Hardware>;
   readonly source: string;
-  /** What `--optimize` may choose from. */
+  /** What the optimizer may choose from. */
   readonly space: SearchSpace;
+  /** Whether the flags leave the instance type or the size of its volume open. */
+  readonly isOpen: boolean;
+  /** The instance type that the flags name, or the one that stands in for it. */
+  readonly type: Hardware;
+  readonly notes: readonly string[];
 }
 
 const PROVIDER_ALIASES: Readonly<Record<string, string>> = {
@@ -81,10 +89,10 @@ function readCatalog(file: string, base: Catalog): Catalog {
 function overridesOf(flags: HardwareFlags): Partial<Hardware> {
   return defined<Hardware>({
     cores: countOf('--cores', flags.cores, 1024),
-    memoryBytes: parsed('--memory', flags.memory, parseSize),
+    memoryBytes: parsed('--memory', flags.memory, parseMemory),
     diskBytes: parsed('--disk-size', flags.diskSize, parseSize),
     diskBytesPerSecond: parsed('--disk-throughput', flags.diskThroughput, parseRate),
-    networkBytesPerSecond: parsed('--network', flags.network, parseRate),
+    networkBytesPerSecond: parsed('--network', flags.network, parseLinkSpeed),
     dollarsPerHour: parsed('--broker-price', flags.brokerPrice, (...args) =>
       numberWithin(...args, { min: 0, max: 1e4, unit: 'dollars' }),
     ),
@@ -104,8 +112,11 @@ export function hardwareOf(flags: HardwareFlags, isLive = false): ChosenHardware
   const base = catalogOf(provider);
   const catalog = flags.instances === undefined ? base : readCatalog(flags.instances, base);
   const own = [...catalog.instances.values()].filter((each) => each.provider === undefined);
-  const searchesOwn = flags.optimize && flags.provider === undefined && own.length > 0;
-  const name = flags.instance ?? (searchesOwn ? own[0]!.name : provider.defaultInstance);
+  const describesMachine = (flags.cores ?? flags.memory ?? flags.network) !== undefined;
+  const searches = flags.optimize || !(isLive || describesMachine || flags.brokers !== undefined);
+  const searchesOwn = searches && flags.provider === undefined && own.length > 0;
+  const usual = catalog.instances.get(provider.defaultInstance) ?? [...catalog.instances.values()][0]!;
+  const name = flags.instance ?? (searchesOwn ? own[0]! : usual).name;
   const instance = findInstance(catalog, name, [...PREFIXES, 'express.']);
   if (instance === undefined)
     throw new UsageError(
@@ -117,7 +128,7 @@ export function hardwareOf(flags: HardwareFlags, isLive = false): ChosenHardware
     throw new UsageError(`--instance ${name}: ${provider.title} manages the hardware. Leave out the hardware flags`);
   // A provider sells the disk and its throughput separately. Any other change describes a machine of unknown price.
   const isCustom =
-    (flags.cores ?? flags.memory ?? flags.network) !== undefined ||
+    describesMachine ||
     (flags.diskThroughput !== undefined && type.provider === undefined) ||
     (isLive && (flags.instance ?? flags.provider) === undefined);
   const { diskBytes, diskBytesPerSecond } = overrides;
@@ -135,5 +146,21 @@ export function hardwareOf(flags: HardwareFlags, isLive = false): ChosenHardware
   const family = [...catalog.instances.values()].filter((each) => each.provider === type.provider);
   const types = isFixed ? [hardware] : family.map(({ source: _, ...each }) => each);
   const space = { types, diskBytes, diskBytesPerSecond };
-  return { catalog, hardware, prices, hasOwnPrices, overrides, source: `${instance.name} (${source})`, space };
+  const hasVolume = hardware.diskBytesPerSecondMax !== undefined;
+  const isOpen = !isFixed || (hasVolume && diskBytes === undefined);
+  const hasOwnBrokerPrice =
+    hardware.provider === undefined || catalog.isRepriced === true || flags.brokerPrice !== undefined;
+  const notes = regionNotes(flags.region, provider, hasOwnPrices && hasOwnBrokerPrice);
+  return {
+    catalog,
+    hardware,
+    prices,
+    hasOwnPrices,
+    overrides,
+    source: `${instance.name} (${source})`,
+    space,
+    isOpen,
+    type,
+    notes,
+  };
 }

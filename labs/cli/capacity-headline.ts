@@ -6,6 +6,7 @@ import { needsStoragePlugin } from '@mqlab/bench/capacity/providers/limits.ts';
 import { hardwareFlags } from '@mqlab/bench/capacity/providers/order.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { proposalText } from './capacity-advice.ts';
+import { assumptionsOf } from './capacity-assumed.ts';
 import { bottleneckText, cpuWarning, hasFittedDisks, storageWarning } from './capacity-caveats.ts';
 import { carriesLoad, isSold, outgrownText, remedyText, violationsText } from './capacity-order.ts';
 import type { Answer } from './capacity-result.ts';
@@ -34,20 +35,24 @@ function resultText(answer: Answer): string {
   const failed = constraints.filter(({ holds }) => !holds);
   const names = new Set([shownBottleneck(answer), ...failed.map(({ name }) => name)]);
   const bottleneck = `Bottleneck: ${[...names].join(', then ')}.`;
+  const assumptions = assumptionsOf(shownBottleneck(answer), answer).map(({ text }) => text);
+  const assuming = assumptions.length === 0 ? '' : `, assuming ${assumptions.join(' and ')}`;
   if (mode === 'size')
-    return `You need ${cluster}. ${bottleneck}${hasFittedDisks(answer) ? ' The disks are sized to fit.' : ''}`;
+    return `You need ${cluster}${assuming}. ${bottleneck}${hasFittedDisks(answer) ? ' The disks are sized to fit.' : ''}`;
   if (advice.otherDisks !== null && failed.every(({ name }) => name.startsWith('disk')))
-    return `${cluster} ${are} not enough with these disks. ${bottleneck}`;
-  if ((advice.otherDisks ?? advice.otherInstance) !== null) return `${cluster} ${are} not enough. ${bottleneck}`;
+    return `${cluster} ${are} not enough with these disks${assuming}. ${bottleneck}`;
+  if ((advice.otherDisks ?? advice.otherInstance) !== null)
+    return `${cluster} ${are} not enough${assuming}. ${bottleneck}`;
   if (failed.length > 0) {
     const needed = Math.ceil(Math.max(...failed.map((each) => each.brokers)) / question.zones) * question.zones;
-    return `${cluster} ${are} not enough. You need ${formatNumber(needed)}. ${bottleneck}`;
+    return `${cluster} ${are} not enough${assuming}. You need ${formatNumber(needed)}. ${bottleneck}`;
   }
-  if (mode === 'maximum') return `${cluster} ${sustain} ${rate(average)} on average. ${bottleneck}`;
+  if (mode === 'maximum') return `${cluster} ${sustain} ${rate(average)} on average${assuming}. ${bottleneck}`;
   if (headroom === null || isIdle(question)) return `${cluster} had no traffic, so the headroom is unknown.`;
-  if (isNoHeadroom(headroom.factor)) return `${cluster} ${sustain} this load, with no headroom. ${bottleneck}`;
+  if (isNoHeadroom(headroom.factor))
+    return `${cluster} ${sustain} this load, with no headroom${assuming}. ${bottleneck}`;
   const most = `${formatNumber(headroom.factor)} times this load (${rate(average * headroom.factor)} on average)`;
-  return `${cluster} ${sustain} ${most}. ${bottleneck}`;
+  return `${cluster} ${sustain} ${most}${assuming}. ${bottleneck}`;
 }
 
 export function headline(answer: Answer): string {
@@ -55,7 +60,9 @@ export function headline(answer: Answer): string {
 }
 
 /** Says which machines would save brokers. Returns null if none do. */
-function machinesRemedy({ question, plan, advice: { otherDisks, otherInstance, moreBrokers } }: Answer): string | null {
+function machinesRemedy(answer: Answer): string | null {
+  const { question, plan, isOptimized } = answer;
+  const { otherDisks, otherInstance, moreBrokers } = answer.advice;
   const proposal = otherInstance ?? otherDisks;
   if (proposal === null) {
     const [failed, ...others] = plan.constraints.filter(({ holds }) => !holds);
@@ -63,7 +70,9 @@ function machinesRemedy({ question, plan, advice: { otherDisks, otherInstance, m
     return `Or keep ${counted(plan.brokers, 'broker')}, with at least ${size(failed.demand / failed.limit)} of disk each.`;
   }
   const all = hardwareFlags(proposal.question);
-  const [first, present] = otherInstance === null ? ['--disk-size', 'disks'] : ['--instance', 'machines'];
+  // Without the instance type, the optimizer might choose another one for the new disks.
+  const first = otherInstance === null && !isOptimized ? '--disk-size' : '--instance';
+  const present = otherInstance === null ? 'disks' : 'machines';
   const unchanged =
     moreBrokers === null ? '' : ` With the present ${present}, you need ${proposalText(moreBrokers, question)}.`;
   return `With ${all.slice(all.indexOf(first)).join(' ')}, you need ${proposalText(proposal, proposal.question)}.${unchanged}`;
@@ -97,8 +106,23 @@ export function writeStopText({ question, advice: { enoughReplicas } }: Answer):
   return enoughReplicas === null ? warning : `${warning} It needs ${proposalText(enoughReplicas, question)}.`;
 }
 
+/** Says how to replace an assumed bottleneck, and how many brokers the other constraints need. */
+function assumedText(answer: Answer): string | null {
+  const { mode, question, plan } = answer;
+  const bottleneck = shownBottleneck(answer);
+  const flags = assumptionsOf(bottleneck, answer).map(({ flag }) => flag);
+  if (flags.length === 0 || isIdle(question)) return null;
+  const others = plan.constraints.filter(({ name }) => name !== bottleneck).map(({ brokers }) => brokers);
+  const fewest = Math.ceil(Math.max(...others) / question.zones) * question.zones;
+  const bound =
+    mode === 'size' && fewest < plan.brokers ? ` The other constraints need ${counted(fewest, 'broker')}.` : '';
+  return `Give your own ${flags.length > 1 ? 'values' : 'value'} with ${flags.join(' and ')}.${bound}`;
+}
+
 export function caveats(answer: Answer): string[] {
   const all = [
+    ...answer.doubts,
+    assumedText(answer),
     outgrownText(answer),
     bottleneckText(answer),
     writeStopText(answer),

@@ -3,6 +3,8 @@ import { withLoadTestLines } from '@mqlab/bench/capacity/load-test.ts';
 import type { Alternative } from '@mqlab/bench/capacity/model/alternatives.ts';
 import { partitionsOf } from '@mqlab/bench/capacity/model/demand.ts';
 import { brokersForLoad } from '@mqlab/bench/capacity/model/explain-brokers.ts';
+import type { Question } from '@mqlab/bench/capacity/model/question.ts';
+import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { alternativeFlags, hardwareFlags, orderOf } from '@mqlab/bench/capacity/providers/order.ts';
 import { RECORDED_LOAD_TEST } from '../catalog/capacity/recorded.ts';
 import { cpuWarning } from './capacity-caveats.ts';
@@ -22,6 +24,12 @@ function alternativeJson(each: Alternative): object {
   };
 }
 
+/** Disks with room for uneven partitions would also hold the data on fewer brokers, so the count is given then. */
+function flagsOf(question: Question, brokers: number): string[] {
+  const isImplied = sizeCluster(question, 1).brokers === brokers;
+  return [...hardwareFlags(question), ...(isImplied ? [] : ['--brokers', String(brokers)])];
+}
+
 export function jsonOf(answer: Answer): object {
   const { mode, question, plan, inputs, sections, loadTest, limits, violations, alternatives, cheapest } = answer;
   const { topics, hardware, prices, constants, ...policy } = question;
@@ -32,13 +40,14 @@ export function jsonOf(answer: Answer): object {
     brokersByThroughput: brokersForLoad(plan),
     mode,
     sizedBy: answer.sizedBy,
+    assumed: answer.assumed,
     order: isSold(answer) && carriesLoad(answer) ? orderOf(question, plan.brokers) : null,
     violations,
     ...(alternatives !== null && { alternatives: alternatives.map(alternativeJson) }),
     cheapest: cheapest && {
       brokers: cheapest.brokers,
       dollarsPerMonth: cheapest.dollarsPerMonth,
-      flags: hardwareFlags({ ...question, hardware: cheapest.hardware }),
+      flags: flagsOf({ ...question, hardware: cheapest.hardware }, cheapest.brokers),
     },
     safer: answer.advice.safer && alternativeFlags(answer.advice.safer),
     growth: answer.outlook,

@@ -2,6 +2,7 @@
 import { type LiveCluster, readLiveCluster } from '@mqlab/bench/capacity/live-cluster.ts';
 import type { Hardware, TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
 import { connect, withoutCredentials } from '@mqlab/bench/capacity/prometheus/query.ts';
+import type { ObservedCpu } from '@mqlab/bench/capacity/prometheus/read-cpu.ts';
 import { type ObservedTopic, readLoad } from '@mqlab/bench/capacity/prometheus/read-load.ts';
 import { withTieredStorage } from '@mqlab/bench/capacity/providers/limits.ts';
 import { batchingOf, topicOf } from '@mqlab/bench/capacity/topic-fields.ts';
@@ -17,9 +18,13 @@ export interface Load {
   readonly topics: readonly TopicLoad[];
   /** What was left out or assumed. */
   readonly notes: readonly string[];
+  /** What may make the load wrong by a large factor. */
+  readonly doubts?: readonly string[];
   /** The warnings that were already written to stderr. */
   readonly reported?: readonly string[];
   readonly cluster?: LiveCluster | undefined;
+  /** The cluster's own CPU usage and request rates, from Prometheus. */
+  readonly cpu?: ObservedCpu | null;
 }
 
 const SAMPLE_SECONDS_MAX = 3600;
@@ -59,8 +64,9 @@ async function topicsOf(flags: QuestionFlags): Promise<Load> {
   if (flags.workload === undefined) return fromCluster(flags);
   const workload = readWorkload(flags.workload, flags, flags.encoding);
   // The summary may have no room for them, and they must not be missed.
-  for (const each of workload.notes) note(each);
-  return { ...workload, reported: workload.notes };
+  const { topics, notes, assumptions, doubts } = workload;
+  for (const each of [...doubts, ...notes]) note(each);
+  return { topics, notes: [...notes, ...assumptions], doubts, reported: notes };
 }
 
 async function fromCluster(flags: QuestionFlags): Promise<Load> {
@@ -114,5 +120,6 @@ async function fromPrometheus(flags: QuestionFlags, address: string): Promise<Lo
   ];
   for (const each of notes) note(each);
   const source = `The load is that of ${time(observed.seconds)} in Prometheus. The peak is the busiest ${time(observed.windowSeconds)}.`;
-  return { topics, notes: [...notes, source] };
+  const { cpu, cpuNote } = observed;
+  return { topics, notes: [...notes, source, ...(cpuNote === null ? [] : [cpuNote])], cpu };
 }

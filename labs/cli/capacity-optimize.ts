@@ -1,5 +1,5 @@
 /** Runs `--optimize`, and explains why it finds nothing. */
-import { SAME_COST } from '@mqlab/bench/capacity/model/advice.ts';
+import { proposalFor, SAME_COST } from '@mqlab/bench/capacity/model/advice.ts';
 import { type Optimized, optimizeDesigns } from '@mqlab/bench/capacity/model/alternatives.ts';
 import { tieredQuestions } from '@mqlab/bench/capacity/model/in-place.ts';
 import { type Configuration, optimize, type SearchSpace } from '@mqlab/bench/capacity/model/optimize.ts';
@@ -9,6 +9,7 @@ import { machinesText } from '@mqlab/bench/capacity/providers/order.ts';
 import { providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts';
 import { flagOf } from '@mqlab/bench/capacity/topic-fields.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { proposalText } from './capacity-advice.ts';
 import { hardwareOf } from './capacity-hardware.ts';
 import { remedyText } from './capacity-order.ts';
 import type { QuestionFlags } from './capacity-question.ts';
@@ -29,6 +30,15 @@ export function optimizedOf(flags: QuestionFlags, question: Question, space: Sea
   const broken = [...designViolations(question), ...violationsOf(question, space.brokers ?? question.zones)];
   if (broken[0] === undefined) throw new UsageError(`--optimize: ${blockedText(flags, question, space)}`);
   throw new UsageError(`--optimize: ${broken[0].message} ${remedyText(question, [broken[0]])}`);
+}
+
+/** For a load that no cluster within the provider's limits carries, names the local retention with which one does. */
+export function tieringNotes(question: Question, space: SearchSpace): string[] {
+  for (const { hours, question: tiered } of tieredQuestions(question)) {
+    const proposal = proposalFor(tiered, space);
+    if (proposal !== null) return [`With --local-retention ${hours}h, you need ${proposalText(proposal, question)}.`];
+  }
+  return [];
 }
 
 /** Returns the cheapest cluster without these flags, if there is one. */

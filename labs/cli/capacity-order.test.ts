@@ -3,7 +3,7 @@ import { answerOf } from './capacity-answer.ts';
 import { capacityReport } from './capacity-report.ts';
 import { capacity, file, flat, planOf } from './test/capacity.ts';
 
-const WEEK = '--ingress 100MB/s --retention 7d';
+const WEEK = '--ingress 100MB/s --retention 7d --no-tls';
 
 test('an MSK volume gives 250 MiB/s unless more is provisioned and paid for', async () => {
   const cluster = '--brokers 3 --zones 3 --retention 1h --instance kafka.m7g.8xlarge';
@@ -13,7 +13,9 @@ test('an MSK volume gives 250 MiB/s unless more is provisioned and paid for', as
   }
   const faster = await planOf(`${cluster} --disk-throughput 500MiB/s`);
   expect([faster.order.volume.provisionedThroughput, faster.cost.provisionedThroughput]).toEqual([500, 3 * 500 * 0.08]);
-  expect((await planOf('--provider ec2 --disk-throughput 225MiB/s')).cost.provisionedThroughput).toBe(3 * 100 * 0.04);
+  expect(
+    (await planOf('--provider ec2 --instance m7g.2xlarge --disk-throughput 225MiB/s')).cost.provisionedThroughput,
+  ).toBe(3 * 100 * 0.04);
 });
 
 test.each([
@@ -35,10 +37,14 @@ test.each([
   },
 );
 
-test('the default sizing uses three zones, warns about the MSK quota of 60 brokers, and shows how much --optimize would save', async () => {
-  const text = flat(await capacity(WEEK));
+test('a plan for a given machine uses three zones, warns about the MSK quota of 60 brokers, and shows how much --optimize would save', async () => {
+  const text = flat(await capacity(`${WEEK} --instance m7g.2xlarge --disk-size 4TB`));
   expect(text).toMatch(/default quota of 60 brokers.*cross-zone traffic \$6,589/);
-  expect(text).toContain('Cheaper $33,215 per month with --optimize: 15 × kafka.m7g.large, which saves $37,276');
+  expect(
+    await capacity(
+      '--ingress 150MB/s --retention 1h --batch-size 1MB --instance m7g.8xlarge --disk-size 1TB --tolerate zone',
+    ),
+  ).toMatch(/Cheaper .* with --optimize: 3 × kafka.m7g.8xlarge, which saves/);
   expect((await planOf('--brokers 4')).policy.zones).toBe(2);
 });
 

@@ -41,7 +41,9 @@ export function remedyText({ hardware }: Question, violations: readonly Violatio
     'tiered-storage':
       volume === null
         ? 'Leave out --local-retention.'
-        : `Raise the retention to ${time(tieredRetentionSecondsMin)}, or leave out --local-retention.`,
+        : hardware.lacksTieredStorage
+          ? 'Use a larger --instance, or leave out --local-retention.'
+          : `Raise the retention to ${time(tieredRetentionSecondsMin)}, or leave out --local-retention.`,
     'disk-size': 'Use a smaller --disk-size, or describe your own machines with --cores.',
     'disk-throughput': 'Use a lower --disk-throughput, or a larger --instance.',
     'broker-quota': 'Request a quota increase.',
@@ -126,8 +128,8 @@ export function costText(answer: Answer): string {
   return `unknown without --broker-price${parts.length === 0 ? '' : `. Known parts per month: ${parts.join(', ')}`}`;
 }
 
-export function cheaperText({ cheapest, plan }: Answer): string | null {
-  if (cheapest === null) return null;
+export function cheaperText({ cheapest, plan, isOptimized }: Answer): string | null {
+  if (cheapest === null || isOptimized) return null;
   const saving = plan.cost.total! - cheapest.dollarsPerMonth;
   const machines = `${formatNumber(cheapest.brokers)} × ${cheapest.hardware.name}`;
   return `${dollars(cheapest.dollarsPerMonth)} per month with --optimize: ${machines}${saving >= 1 ? `, which saves ${dollars(saving)}` : ''}`;

@@ -29,10 +29,11 @@ export type QuestionFlags = CapacityFlags &
   HardwareFlags &
   ConstantsFlags &
   ClientFlags &
-  Texts<'workload' | 'brokers' | 'sample' | 'outage' | 'zones' | 'tolerate' | 'diskFill'> &
+  Texts<'workload' | 'brokers' | 'sample' | 'outage' | 'zones' | 'tolerate' | 'diskFill' | 'p99'> &
   Texts<'growth' | 'horizon' | 'prometheus' | 'period' | 'selector'> & {
     readonly fetchFromFollower?: boolean;
     readonly tls?: boolean;
+    readonly noTls?: boolean;
   };
 
 export function inputsOf(flags: CapacityFlags): CapacityInputs {
@@ -42,6 +43,13 @@ export function inputsOf(flags: CapacityFlags): CapacityInputs {
 /** @deprecated Use `readWorkload`, which also says what it left out. */
 export function workloadOf(file: string, flags: TopicTexts): TopicLoad[] {
   return readWorkload(file, flags).topics;
+}
+
+/** A number without a unit is in milliseconds, as in Kafka's settings. */
+function latencyMs(flag: string, text: string): number {
+  const ms = /^[\d.]+$/.test(text) ? Number(text) : durationSeconds(flag, text) * 1000;
+  if (ms >= 1 && ms <= 60_000) return ms;
+  throw new UsageError(`${flag} ${text}: expected 1ms to 60s, such as 200ms`);
 }
 
 /** Returns only the parts of the policy that the flags specify. */
@@ -58,7 +66,8 @@ export function policyOf(flags: QuestionFlags): Partial<Policy> {
     diskFill: parsed('--disk-fill', flags.diskFill, share),
     lagSeconds: parsed('--lag', flags.lag, (flag, text) => (isZero(text) ? 0 : durationSeconds(flag, text))),
     outageSeconds: parsed('--outage', flags.outage, durationSeconds),
+    p99Ms: parsed('--p99', flags.p99, latencyMs),
     fetchFromFollower: flags.fetchFromFollower,
-    tls: flags.tls,
+    tls: flags.noTls ? false : flags.tls,
   });
 }

@@ -7,6 +7,7 @@ const usageOf = async (name: string, flags: string): Promise<{ utilization: numb
   (await planOf(flags)).constraints.find((each: { name: string }) => each.name === name);
 
 const SMALL = '--instance kafka.m7g.large --brokers 3 --disk-size 1000GiB --ingress 15MB/s --retention 3d';
+const PLAIN = `${SMALL} --no-tls`;
 const STORED = '--provider azure --ingress 48MB/s --compression lz4 --peak 2x --consumer-groups 2 --retention 5d';
 const TOPICS = `--workload ${file(
   'topics.csv',
@@ -32,7 +33,7 @@ test('a partly keyed workload keeps the assumption of no keys, and a long summar
 
 test('the assumption of no TLS says so if the plan would fail with TLS', async () => {
   const { utilization } = await usageOf('cpu', `${SMALL} --tls`);
-  expect(await textOf(SMALL)).toContain(`fails with MSK's default, --tls: cpu at ${Math.round(utilization * 100)} %`);
+  expect(await textOf(PLAIN)).toContain(`fails with TLS: cpu at ${Math.round(utilization * 100)} %`);
   expect(await textOf('--ingress 1MB/s')).not.toContain('fails with');
 });
 
@@ -48,8 +49,8 @@ test('a cluster that lacks disk and CPU names both, and the instance type that k
 });
 
 test('full disks get the local retention and the longest retention that fit, and only one disk size', async () => {
-  const text = await textOf(SMALL);
-  const { order, cost } = await planOf(`${SMALL} --local-retention 12h`);
+  const text = await textOf(PLAIN);
+  const { order, cost } = await planOf(`${PLAIN} --local-retention 12h`);
   expect(order).not.toBeNull();
   expect(text).toContain(`--local-retention 12h (tiered storage, ${dollars(cost.total)} per month)`);
   const hours = Number(/retention of at most (\d+) h/.exec(text)![1]);
@@ -57,7 +58,7 @@ test('full disks get the local retention and the longest retention that fit, and
   expect([await fits(hours), await fits(hours + 1)]).toEqual([true, false]);
   expect(text).not.toContain('of disk each');
   expect(await textOf(SMALL.replace('3d', '2d'))).not.toContain('--local-retention');
-  await expect(capacity(`${SMALL} --optimize`)).rejects.toThrow('load. With --local-retention 12h: 3 ×');
+  await expect(capacity(`${PLAIN} --optimize`)).rejects.toThrow('load. With --local-retention 12h: 3 ×');
 });
 
 test('if storage is most of the cost, the summary leads with the compression ratio at which the disks fill up', async () => {

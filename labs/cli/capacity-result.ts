@@ -40,6 +40,16 @@ export interface Advice {
   readonly dollarsToday: number | null;
 }
 
+export type Assumed =
+  | 'tls'
+  | 'retention'
+  | 'instance'
+  | 'cores'
+  | 'diskBytes'
+  | 'diskBytesPerSecond'
+  | 'networkBytesPerSecond'
+  | 'partitionsMax';
+
 export interface Answer {
   /** `size` finds the brokers for a load, `maximum` the load for the brokers, and `headroom` is given both. */
   readonly mode: 'size' | 'maximum' | 'headroom';
@@ -49,9 +59,15 @@ export interface Answer {
   readonly sizedBy: ConstraintName;
   /** The limits of the provider that the plan breaks. */
   readonly violations: readonly Violation[];
+  /** Whether the optimizer chose the machines, with or without `--optimize`. */
+  readonly isOptimized: boolean;
+  /** Whether it also chose the size of the disks. */
+  readonly isVolumeFitted: boolean;
+  /** The values that neither the user nor the optimizer chose. */
+  readonly assumed: readonly Assumed[];
   /** Null without `--optimize`. */
   readonly alternatives: readonly Alternative[] | null;
-  /** What `--optimize` would choose, if that costs less or this plan cannot be ordered. */
+  /** What `--optimize` would choose, if that is this plan, costs less, or replaces one that cannot be ordered. */
   readonly cheapest: Configuration | null;
   /** Null if neither the load nor the data grows. */
   readonly outlook: Outlook | null;
@@ -63,6 +79,8 @@ export interface Answer {
   readonly loadTest: Readonly<Figures>;
   /** Assumptions and warnings that the summary shows. */
   readonly notes: readonly string[];
+  /** Doubts about the load, which are shown below the headline. They are also in `notes`. */
+  readonly doubts: readonly string[];
   /** The warnings that were already written to stderr. */
   readonly reported: readonly string[];
   /** Everything in `notes`, plus the limits of the model and its constants. */

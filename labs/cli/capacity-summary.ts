@@ -131,10 +131,10 @@ function ruleText({ inputs, plan }: Answer): string {
 }
 
 function headroomText(answer: Answer): string | null {
-  const { mode, plan, alternatives, outlook } = answer;
+  const { mode, plan, isOptimized, outlook } = answer;
   const { headroom } = plan;
   if (mode !== 'size' || headroom === null) return null;
-  const advice = alternatives !== null && outlook === null ? '. For more, use --growth and --horizon' : '';
+  const advice = isOptimized && outlook === null ? '. For more, use --growth and --horizon' : '';
   if (hasFittedDisks(answer)) {
     const factor = isNoHeadroom(headroom.factor) ? 'none' : `${formatNumber(headroom.factor)} × this load`;
     return `${factor} on the disks, which are sized to fit${advice}`;
@@ -299,12 +299,12 @@ export function summaryText(answer: Answer, linesMax: number = LINES_MAX): strin
   ];
   // A warning matters more than these, which `--explain` has too.
   const optional =
-    answer.alternatives === null && cpuWarning(answer) === null
+    !answer.isOptimized && cpuWarning(answer) === null
       ? []
       : ['Rebuild', 'Drain', ...(answer.outlook ? ['Headroom'] : [])];
   const details = ['Compare', 'Memory', 'Cross-zone', 'Storage', ...reported, ...optional];
   // The order and the table of constraints also describe the broker.
-  if (answer.alternatives !== null && orderText(answer) !== null) details.push('Broker');
+  if (answer.isOptimized && orderText(answer) !== null) details.push('Broker');
   for (const each of details) if (all().length > linesMax) omitted.add(each);
   return all()
     .map((line) => line.trimEnd())

@@ -1,9 +1,10 @@
 import { command, type Flag, flag } from '@mqlab/core/cli/kit/flags.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Command } from 'commander';
+import { type LoadTestFlags, loadTestFlags } from './capacity-load-test/flags.ts';
 import type { QuestionFlags } from './capacity-question.ts';
 
-interface Flags extends QuestionFlags {
+interface Flags extends QuestionFlags, LoadTestFlags {
   readonly explain?: boolean;
   readonly json?: boolean;
   readonly out?: string;
@@ -19,17 +20,17 @@ const OF_TOPICS = [
 ];
 
 const loadFlags = (): Flag[] => [
-  flag('--ingress <rate>', 'Average load before compression, such as 100MB/s or 2TB/day').not(
-    ...BY_USERS,
-    ...BY_MESSAGES,
-  ),
-  flag('--messages-per-second <n>', 'Average load in messages per second').not(...BY_USERS),
+  flag('--ingress <rate>', 'Average load before compression, such as 100MB/s or 2TB/day').not(...BY_USERS),
+  flag(
+    '--messages-per-second <n>',
+    'Average load in messages per second. With --ingress, it gives the message size',
+  ).not(...BY_USERS),
   flag('--messages-per-day <n>', 'Average load in messages per day').not(...BY_USERS, '--messages-per-second'),
   flag('--users <n>', 'Daily active users (default: 1e6)'),
   flag('--messages-per-user <n>', 'Messages per user per day (default: 100)'),
   flag('--workload <file>', 'CSV, YAML or JSON file with several topics').not(...RATES, '--egress'),
   flag('--prometheus <url>', 'Read the rates and peaks of all topics from this Prometheus server').not(
-    ...[...RATES, '--egress', '--workload', '--bootstrap-server'],
+    ...[...RATES, '--egress', '--workload'],
   ),
   flag('--period <time>', 'Time to read from Prometheus (default: 7d)').with('--prometheus'),
   flag('--selector <labels>', 'Label matchers of one cluster, such as job="kafka"').with('--prometheus'),
@@ -68,30 +69,39 @@ const topicFlags = (): Flag[] => [
 ];
 
 const clusterFlags = (): Flag[] => [
-  flag('--optimize', 'Find the cheapest cluster that the provider sells, and its alternatives'),
+  flag('--optimize', 'Also list the alternatives to the cheapest cluster, and fail if the provider sells none'),
   flag('--provider <name>', 'msk, msk-express, ec2, gcp or azure (default: msk)'),
+  flag('--region <name>', "Region of the prices. Any but the provider's default needs --instances"),
   flag('--brokers <n>', 'Report the load that this many brokers sustain'),
-  flag('--bootstrap-server <servers>', 'Report the headroom of this cluster (read-only), or measure it with --measure'),
+  flag(
+    '--bootstrap-server <servers>',
+    'Report the headroom of this cluster (read-only), or write to it with --load-test or --measure',
+  ),
   flag('--command-config <file>', 'Properties file with client settings, such as those for TLS and SASL').with(
     '--bootstrap-server',
   ),
   flag('--sample <time>', 'How long to watch the running cluster (default: 10s)')
     .with('--bootstrap-server')
     .not('--measure'),
-  flag('--instance <name>', 'Instance type of a broker (default on MSK: kafka.m7g.2xlarge)').also('--instance-type'),
+  flag('--instance <name>', 'Instance type of a broker (default: the cheapest, or eight cores with --brokers)').also(
+    '--instance-type',
+  ),
   flag('--instances <file>', 'JSON file with more instance types and other prices'),
   flag('--cores <n>', 'Cores per broker (default: those of the instance type)'),
   flag('--memory <size>', 'Memory per broker, such as 64GiB'),
-  flag('--disk-size <size>', 'Disk size per broker, such as 16TB'),
+  flag('--disk-size <size>', 'Disk size per broker, such as 16TB or 12x4TB (default: sized to fit)'),
   flag('--disk-throughput <rate>', 'Disk throughput per broker, such as 500MB/s'),
   flag('--network <rate>', 'Link speed per broker in each direction, such as 10Gbit/s'),
   flag('--broker-price <dollars>', 'Price of one broker per hour, without its disk'),
   flag('--zones <n>', 'Number of availability zones (default: 3, or 1 for a custom machine)'),
   flag('--tolerate <failure>', 'Failure to survive at peak: 0, 1 or 2 brokers, or zone (default: 1)'),
   flag('--target-utilization <share>', 'Maximum utilization of CPU, network and disk throughput (default: 60%)'),
+  flag('--p99 <time>', 'Goal for the 99th percentile of the produce latency at peak (default: 500ms)'),
   flag('--disk-fill <share>', 'Maximum share of a disk that holds data (default: 70%)'),
   flag('--fetch-from-follower', 'Consumers fetch from a replica in their own zone'),
-  flag('--tls', 'Clients and replication use TLS'),
+  flag('--tls', 'Clients and replication use TLS (default on MSK)'),
+  // Commander would store both flags as `tls`, and so could not tell that they conflict.
+  Object.assign(flag('--no-tls', 'Clients and replication use plaintext').not('--tls'), { negate: false }),
 ];
 
 const otherFlags = (): Flag[] => [
@@ -99,7 +109,10 @@ const otherFlags = (): Flag[] => [
     '--measure',
     'Measure CPU and disk costs on this machine (about 7 minutes), or disk costs on --bootstrap-server',
   ),
-  flag('--topic-prefix <prefix>', 'Prefix of the temporary topics on a cluster (default: mqlab-)').with('--measure'),
+  flag('--topic-prefix <prefix>', 'Prefix of the temporary topics on a cluster (default: mqlab-)').with(
+    '--measure',
+    '--load-test',
+  ),
   flag('--input <file>', 'Send records from this NDJSON, JSON or CSV file').with('--measure'),
   flag('--encoding <name>', 'Encoding of the file, such as gb18030 (default: UTF-8 or UTF-16)').with(
     '--input',
@@ -107,7 +120,7 @@ const otherFlags = (): Flag[] => [
   ),
   flag(
     '--measured <file>',
-    'Use the costs in this JSON file, from --measure --json, bench goals or the capacity lab',
+    'Use the costs in this JSON file, from --load-test, --measure, bench goals or the capacity lab',
   ).not('--measure'),
   flag('--explain', 'Also print every value with its formula or origin').not('--json'),
   flag('--out <dir>', 'Also write a Markdown report with charts to this directory'),
@@ -118,7 +131,7 @@ export function capacityCommand(): Command {
   return command({
     name: 'capacity',
     about: 'Size an Apache Kafka cluster for a workload, or find the load that a cluster sustains',
-    flags: [...loadFlags(), ...topicFlags(), ...clusterFlags(), ...otherFlags()],
+    flags: [...loadFlags(), ...topicFlags(), ...clusterFlags(), ...loadTestFlags(), ...otherFlags()],
   })
     .allowExcessArguments()
     .action(async (flags: Flags, command: Command) => {
@@ -148,12 +161,12 @@ function rejectArguments({ args: [first], parent }: Command): void {
   throw new UsageError(`Unexpected argument ${first}: ${hint}`);
 }
 
-/** With `--measure`, the cluster is only measured, and the flags describe the load. */
-function rejectLoadOfLiveCluster({ bootstrapServer, measure, topicPrefix }: Flags, command: Command): void {
+/** With `--measure` and `--load-test`, the cluster is only measured, and the flags describe the load. */
+function rejectLoadOfLiveCluster({ bootstrapServer, measure, loadTest, topicPrefix }: Flags, command: Command): void {
   if (bootstrapServer === undefined && topicPrefix !== undefined)
     throw new UsageError('--topic-prefix requires --bootstrap-server');
-  if (bootstrapServer === undefined || measure) return;
-  const ofLoad = [...RATES, ...OF_TOPICS, '--workload'];
+  if (bootstrapServer === undefined || measure || loadTest) return;
+  const ofLoad = [...RATES, ...OF_TOPICS, '--workload', '--prometheus'];
   const given = command.options.find(
     (option) => ofLoad.includes(option.long!) && command.getOptionValue(option.attributeName()) !== undefined,
   );
@@ -171,6 +184,7 @@ function argumentsOf(command: Command): string[] {
 }
 
 async function run(flags: Flags, args: readonly string[]): Promise<void> {
+  if (flags.loadTest) return (await import('./capacity-load-test/command.ts')).loadTest(flags, args);
   const { answerOf, jsonOf } = await import('./capacity-answer.ts');
   const answer = await answerOf(flags);
   if (flags.json) console.log(JSON.stringify(jsonOf(answer)));

@@ -78,6 +78,8 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', { tim
     await page.fill('.on [name=retention]', '7');
     expect(await page.innerText('.on [role=alert]')).toBe('Retention: expected a value such as 3d.');
     await page.fill('.on [name=retention]', '7d');
+    expect(await page.inputValue('.on [name=optimize]')).toBe('on');
+    await page.selectOption('.on [name=optimize]', 'off');
     await page.fill('.on [name=disk-size]', '16TB');
     expect(await page.innerText('.on [role=status]')).toBe('Brokers: 18. Bottleneck: disk size.');
     const shared = await open(new URL(page.url()).hash.replace('#', '#zh.'));

@@ -7,7 +7,7 @@ import { PLANNER_WORDS } from './page/planner-words.ts';
 test.each([
   ['largeBatches', { ingress: '100MB/s', retention: '1h', producers: '500', optimize: true }],
   ['enoughReplicas', { ingress: '100MB/s', replicas: '2', optimize: true }],
-  ['otherDisks', { ingress: '100MB/s', diskSize: '2TB' }],
+  ['otherDisks', { ingress: '100MB/s', instance: 'm7g.2xlarge', diskSize: '2TB' }],
 ] as const)('the form gives the same advice as the command: %s', async (name, flags) => {
   const answer = await answerOf(flags);
   const space = 'optimize' in flags ? hardwareOf(flags).space : null;

@@ -55,6 +55,15 @@ function designsOf(question: Question, space: SearchSpace, isProviderOpen: boole
   return designs;
 }
 
+function assessed(changes: readonly DesignChange[], design: Question, each: Configuration): Alternative {
+  const asked = { ...design, hardware: each.hardware };
+  return { changes, question: asked, plan: assessCluster(asked, each.brokers, HEADROOM_PRECISION) };
+}
+
+function runnersUp(question: Question, others: readonly Configuration[]): Alternative[] {
+  return others.slice(0, RUNNERS_UP).map((each) => assessed([], question, each));
+}
+
 /**
  * Returns null if the provider sells no cluster for this load.
  *
@@ -63,10 +72,6 @@ function designsOf(question: Question, space: SearchSpace, isProviderOpen: boole
 export function optimizeDesigns(question: Question, space: SearchSpace, isProviderOpen: boolean): Optimized | null {
   const [cheapest, ...others] = optimize(question, space);
   if (cheapest === undefined) return null;
-  const assessed = (changes: readonly DesignChange[], design: Question, each: Configuration): Alternative => {
-    const asked = { ...design, hardware: each.hardware };
-    return { changes, question: asked, plan: assessCluster(asked, each.brokers, HEADROOM_PRECISION) };
-  };
   const ifCheaper = ([changes, design, within]: Design, than: number) => {
     const [best] = optimize(design, within);
     const saves = best !== undefined && best.dollarsPerMonth < than * (1 - SAVING_MIN);
@@ -82,8 +87,23 @@ export function optimizeDesigns(question: Question, space: SearchSpace, isProvid
     const both: Design = [changes, { ...storage.design, fetchFromFollower: true }, storage.within];
     designs.push(...ifCheaper(both, designs[0]!.alternative.plan.cost.total!));
   }
-  const runnersUp = others.slice(0, RUNNERS_UP).map((each) => assessed([], question, each));
-  return { cheapest, alternatives: [...runnersUp, ...designs.map(({ alternative }) => alternative)] };
+  return { cheapest, alternatives: [...runnersUp(question, others), ...designs.map(({ alternative }) => alternative)] };
+}
+
+/**
+ * Returns the cheapest configuration and the next instance types. If the provider sells none, it returns the cheapest
+ * that exceeds the provider's limits, so that the plan can name them. Returns null if the given values rule out all.
+ */
+export function closestOffer(
+  question: Question,
+  given: SearchSpace,
+): (Optimized & { readonly space: SearchSpace }) | null {
+  const beyondQuota = { ...given, ignoresQuota: true };
+  for (const space of [given, beyondQuota, { ...beyondQuota, ignoresSkew: true }]) {
+    const [cheapest, ...others] = optimize(question, space, false);
+    if (cheapest !== undefined) return { cheapest, alternatives: runnersUp(question, others), space };
+  }
+  return null;
 }
 
 /** An optimized disk is always as full as it may be. It sets the number of brokers only if it cannot be larger. */

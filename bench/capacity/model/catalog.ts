@@ -3,7 +3,7 @@ import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import * as v from 'valibot';
 import { type Instance, PROVIDERS, type Provider } from '../providers/providers.ts';
 import type { Prices } from './question.ts';
-import { parseRate, parseSize } from './units.ts';
+import { parseLinkSpeed, parseMemory, parseRate, parseSize } from './units.ts';
 
 export type { Instance };
 
@@ -11,6 +11,8 @@ export interface Catalog {
   readonly instances: ReadonlyMap<string, Instance>;
   readonly prices: Prices;
   readonly pricesSource: string;
+  /** Whether the user's file prices the provider's instance types. The catalog then has no others of the provider. */
+  readonly isRepriced?: boolean;
 }
 
 export const DEFAULT_PROVIDER: Provider = PROVIDERS.get('msk')!;
@@ -24,18 +26,22 @@ const fileSchema = v.strictObject({
   url: v.optional(v.string()),
   notes: v.optional(v.array(v.string())),
   prices: v.optional(v.strictObject({ diskPerGibMonth: price, tieredPerGibMonth: price, crossZonePerGib: price })),
-  instances: v.record(
-    v.string(),
-    v.strictObject({
-      cores: count,
-      memory: v.string(),
-      diskSize: v.string(),
-      diskThroughput: v.string(),
-      network: v.string(),
-      partitions: v.optional(count, 4000),
-      dollarsPerHour: v.optional(price),
-      freeReplication: v.optional(v.boolean(), false),
-    }),
+  brokerPrices: v.optional(v.record(v.string(), price), {}),
+  instances: v.optional(
+    v.record(
+      v.string(),
+      v.strictObject({
+        cores: count,
+        memory: v.string(),
+        diskSize: v.string(),
+        diskThroughput: v.string(),
+        network: v.string(),
+        partitions: v.optional(count, 4000),
+        dollarsPerHour: v.optional(price),
+        freeReplication: v.optional(v.boolean(), false),
+      }),
+    ),
+    {},
   ),
 });
 
@@ -57,25 +63,33 @@ export function parseFile<Schema extends v.GenericSchema>(
 export function parseCatalog(name: string, json: unknown, base?: Catalog): Catalog {
   const file = parseFile(name, fileSchema, json);
   const source = [file.source ?? name, file.date].filter((part) => part !== undefined).join(', ');
-  const instances = new Map(base?.instances);
+  const repriced = Object.entries(file.brokerPrices).map(([type, dollarsPerHour]): [string, Instance] => {
+    const listed = base?.instances.get(type);
+    if (listed === undefined)
+      throw new UsageError(`${name}: brokerPrices: unknown instance type ${type}. Check the name and --provider`);
+    const { isNamedOnly: _, ...hardware } = listed;
+    return [type, { ...hardware, dollarsPerHour, source }];
+  });
+  const isRepriced = repriced.length > 0;
+  const instances = new Map(isRepriced ? repriced : base?.instances);
   for (const [instance, each] of Object.entries(file.instances)) {
     const at = `${name}: ${instance}:`;
     instances.set(instance, {
       name: instance,
       cores: each.cores,
-      memoryBytes: parseSize(`${at} memory`, each.memory),
+      memoryBytes: parseMemory(`${at} memory`, each.memory),
       diskBytes: parseSize(`${at} diskSize`, each.diskSize),
       diskBytesPerSecond: parseRate(`${at} diskThroughput`, each.diskThroughput),
-      networkBytesPerSecond: parseRate(`${at} network`, each.network),
+      networkBytesPerSecond: parseLinkSpeed(`${at} network`, each.network),
       partitionsMax: each.partitions,
       dollarsPerHour: each.dollarsPerHour ?? null,
       freeReplication: each.freeReplication,
       source,
     });
   }
-  if (file.prices !== undefined) return { instances, prices: file.prices, pricesSource: source };
+  if (file.prices !== undefined) return { instances, prices: file.prices, pricesSource: source, isRepriced };
   if (base === undefined) throw new UsageError(`${name}: prices: this field is required`);
-  return { ...base, instances };
+  return { ...base, instances, isRepriced };
 }
 
 export function catalogOf({ instances, prices, source }: Provider): Catalog {

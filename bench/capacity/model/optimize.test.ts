@@ -32,7 +32,7 @@ function expectSold({ hardware, zones, topics }: Question, brokers: number): voi
   if (provider === 'msk-express' || hasLocalDisk) return;
   const limits = {
     msk: [16_384, 1000 * 2 ** 20],
-    ec2: [16_384, 750 * 2 ** 20],
+    ec2: [65_536, 750 * 2 ** 20],
     gcp: [65_536, 0],
     azure: [65_536, 750e6],
   };
@@ -67,7 +67,7 @@ test('no valid cluster with a nearby broker count, disk size or disk throughput 
     const space = spaceOf(asked);
     const found = optimize(asked, space);
     const { retainedBytes } = demandOf(asked);
-    for (const type of space.types) {
+    for (const type of space.types.filter(({ isNamedOnly }) => !isNamedOnly)) {
       const best = found.find(({ hardware }) => hardware.name === type.name);
       const steps = Array.from({ length: 7 }, (_, i) => (best?.brokers ?? 48) + (i - 2) * asked.zones);
       for (const brokers of new Set([asked.zones, ...steps].filter((each) => each > 0))) {

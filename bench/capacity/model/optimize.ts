@@ -20,6 +20,10 @@ export interface SearchSpace {
   readonly brokers?: number | undefined;
   readonly diskBytes?: number | undefined;
   readonly diskBytesPerSecond?: number | undefined;
+  /** Allows more brokers than the provider's default quota. */
+  readonly ignoresQuota?: boolean | undefined;
+  /** Sizes the disks for the average broker, even if given partition counts put more data on some. */
+  readonly ignoresSkew?: boolean | undefined;
 }
 
 export interface Configuration {
@@ -43,7 +47,9 @@ class Search {
     this.#question = question;
     this.#space = space;
     this.#anyDisk = demandOf({ ...question, hardware: { ...question.hardware, diskBytes: Infinity } });
-    this.#coarse = this.#anyDisk.topics.filter(({ topic, isMajor }) => isMajor && topic.partitions !== undefined);
+    this.#coarse = space.ignoresSkew
+      ? []
+      : this.#anyDisk.topics.filter(({ topic, isMajor }) => isMajor && topic.partitions !== undefined);
   }
 
   /** Returns null if no cluster of this type satisfies the constraints and the provider's limits. */
@@ -55,7 +61,8 @@ class Search {
     if (largest === null || type.dollarsPerHour === null) return null;
     const { brokers: fixed } = this.#space;
     if (fixed !== undefined && provider?.isManaged && fixed % zones !== 0) return null;
-    const most = Math.min(fixed ?? BROKERS_MAX, provider?.brokerQuota ?? Infinity);
+    const quota = this.#space.ignoresQuota ? undefined : provider?.brokerQuota;
+    const most = Math.min(fixed ?? BROKERS_MAX, quota ?? Infinity);
     const fewest = fixed ?? smallestWhere((n) => this.#holds(largest, n * zones), 1, Math.floor(most / zones)) * zones;
     if (!(fewest <= most) || !this.#holds(largest, fewest)) return null;
     if (volume === null) return this.#priced(largest, fewest);
@@ -156,6 +163,7 @@ export function optimize(question: Question, space: SearchSpace, checksDesign = 
   if (first === undefined || (checksDesign && designViolations({ ...question, hardware: first }).length > 0)) return [];
   const search = new Search(question, space);
   return space.types
+    .filter(({ isNamedOnly }) => !isNamedOnly || space.types.length === 1)
     .flatMap((type) => search.cheapest(type) ?? [])
     .sort((a, b) => a.dollarsPerMonth - b.dollarsPerMonth || a.brokers - b.brokers);
 }

@@ -131,6 +131,6 @@ describe('the instance type catalog', () => {
     const { instances } = parseCatalog('f', { instances: { rack } }, CATALOG);
     expect([instances.get('rack')!.diskBytes, instances.has(DEFAULT_INSTANCE)]).toEqual([24e12, true]);
     expect(() => parseCatalog('f', { instances: { rack: { ...rack, ram: 1 } } })).toThrow('field instances.rack.ram');
-    expect(() => parseCatalog('f', { instances: { rack: { ...rack, network: '25G' } } })).toThrow('rack: network 25G');
+    expect(() => parseCatalog('f', { instances: { rack: { ...rack, network: '25' } } })).toThrow('rack: network 25:');
   });
 });

@@ -4,6 +4,8 @@ import {
   isUnlimited,
   numberWithin,
   parseGrowth,
+  parseLinkSpeed,
+  parseMemory,
   parseMessageRate,
   parseRate,
   parseSize,
@@ -97,3 +99,32 @@ test('parseMessageRate() converts to messages per second, and parseGrowth() to a
   expect(parseGrowth('-', '10%/month')).toBeCloseTo(1.1 ** 12);
   expect(() => parseGrowth('--growth', '10%')).toThrow('10%/month or 10%/year');
 });
+
+test.each(['12x4TB', '12 × 4 TB', '12*4T', '12X4000GB', '4TB x 12', '12块4TB'])(
+  'parseSize() reads %s as 48 TB',
+  (text) => expect(parseSize('--disk-size', text)).toBe(48e12),
+);
+
+test.each(['0x4TB', '12x4', 'x4TB', '2x3x4TB'])('parseSize() rejects %s', (text) =>
+  expect(() => parseSize('--disk-size', text)).toThrow(`--disk-size ${text}: expected`),
+);
+
+test.each(['64G', '64GB', '64 gb', '64Gi', '64GiB', '65536MB', '4x16GB'])('parseMemory() reads %s as 64 GiB', (text) =>
+  expect(parseMemory('--memory', text)).toBe(64 * 2 ** 30),
+);
+
+test.each([
+  ['百兆', 0.1],
+  ['千兆', 1],
+  ['1000兆', 1],
+  ['万兆', 10],
+  ['万兆网卡', 10],
+  ['双万兆', 20],
+  ['2×万兆', 20],
+  ['25G', 25],
+  ['10Gb/s', 10],
+  ['2x25GbE', 50],
+  ['1GB/s', 8],
+])('parseLinkSpeed() reads %s as %d Gbit/s', (text, gbit) =>
+  expect(parseLinkSpeed('--network', text)).toBe((gbit * 1e9) / 8),
+);

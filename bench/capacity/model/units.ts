@@ -39,14 +39,33 @@ function bytesPer(unit: string): number {
   return /^bit/i.test(rest) ? Number.NaN : multiple;
 }
 
+/** Splits `12 × 4 TB` or `4TB x 12` into the number of devices and the text of one. */
+function devicesOf(text: string): readonly [count: number, each: string] {
+  const written = normalized(text);
+  const before = /^(\d+) ?[x×*块] ?(\D?\d.*|[百千万]兆.*)$/i.exec(written);
+  if (before !== null) return [Number(before[1]), before[2]!];
+  const after = /^(.*[^\d ]) ?[x×*] ?(\d+)$/i.exec(written);
+  return after === null ? [1, written] : [Number(after[2]), after[1]!];
+}
+
 /**
- * Parses `16TB`, `2T`, `64 GiB` or `32Gi` into bytes.
+ * Parses `16TB`, `2T`, `64 GiB`, `32Gi` or `12x4TB` into bytes.
  *
  * @param name The flag or field, for the error message.
  */
 export function parseSize(name: string, text: string): number {
-  const [value, unit] = split(text);
-  const bytes = unit === '' ? Number.NaN : value * bytesPer(unit);
+  return sizeOf(name, text, bytesPer);
+}
+
+/** Like `parseSize`, but `64G` and `64GB` are 64 GiB, because memory is sold in binary units. */
+export function parseMemory(name: string, text: string): number {
+  return sizeOf(name, text, (unit) => 1024 ** Math.round(Math.log(bytesPer(unit)) / Math.log(1024)));
+}
+
+function sizeOf(name: string, text: string, bytesPerUnit: (unit: string) => number): number {
+  const [count, each] = devicesOf(text);
+  const [value, unit] = split(each);
+  const bytes = unit === '' ? Number.NaN : count * value * bytesPerUnit(unit);
   if (bytes >= 1 && bytes <= QUANTITY_MAX) return bytes;
   throw new UsageError(`${name} ${text}: expected a positive size with a unit, such as 16TB, 500GB or 64GiB`);
 }
@@ -81,9 +100,10 @@ function periodOf(name: string, text: string, unit: string): readonly [amount: s
   return [match[1]!, secondsPer(word)];
 }
 
-/** Parses `100MB/s`, `100 MBps`, `10Gbps`, `10GbE` or `500 GB per day` into bytes per second. */
+/** Parses `100MB/s`, `100 MBps`, `10Gbps`, `10GbE`, `12x200MB/s` or `500 GB per day` into bytes per second. */
 export function parseRate(name: string, text: string): number {
-  const [value, written] = split(text);
+  const [count, each] = devicesOf(text);
+  const [value, written] = split(each);
   const isEthernet = /^g(b|ig)?e$/i.test(written);
   const unit = isEthernet ? 'Gbit/s' : written.replace(/bps$/, 'bit/s').replace(/ps$/i, '/s');
   const [amount, seconds] = periodOf(name, text, unit) ?? [unit, 1];
@@ -95,9 +115,25 @@ export function parseRate(name: string, text: string): number {
     const start = `${value}${amount[0]!.toUpperCase()}${/^.i/i.test(amount) ? 'i' : ''}`;
     throw new UsageError(`${expected}. This could mean ${start}B/s (bytes) or ${start}bit/s (bits)`);
   }
-  const rate = (value * multiple) / (/^bit/i.test(kind) ? 8 : 1) / seconds;
+  const rate = (count * value * multiple) / (/^bit/i.test(kind) ? 8 : 1) / seconds;
   if (amount !== unit && amount !== '' && !isUnclear && rate > 0 && rate <= QUANTITY_MAX) return rate;
   throw new UsageError(expected);
+}
+
+const CHINESE_LINK = /^(双|[\d.]+)? ?([百千万]?)兆(?:以太)?(?:网[卡络口]?|[光电]?口|带宽)?$/;
+const MEGABITS: Readonly<Record<string, number>> = { '': 1, 百: 100, 千: 1000, 万: 10_000 };
+
+/** Like `parseRate`, but links are rated in bits, so `25G`, `10Gb/s`, `千兆` and `2x万兆` have one reading. */
+export function parseLinkSpeed(name: string, text: string): number {
+  const [count, each] = devicesOf(text);
+  const chinese = CHINESE_LINK.exec(each);
+  const short = /^([\d.]+) ?([GgMm])(?:b(?:\/s)?|bit|bE)?$/.exec(each);
+  let megabits = Number.NaN;
+  if (short !== null) megabits = Number(short[1]) * (/g/i.test(short[2]!) ? 1000 : 1);
+  else if (chinese !== null && each !== '兆')
+    megabits = (chinese[1] === '双' ? 2 : Number(chinese[1] ?? 1)) * MEGABITS[chinese[2]!]!;
+  const rate = (count * megabits * 1e6) / 8;
+  return rate > 0 && rate <= QUANTITY_MAX ? rate : parseRate(name, text);
 }
 
 const ISO_DURATION = /^P(?:([\d.]+)Y)?(?:([\d.]+)M)?(?:([\d.]+)W)?(?:([\d.]+)D)?(?:T(\d[\d.HMS]*))?$/;

@@ -177,6 +177,9 @@ export function warningsOf(question: Question, plan: ClusterPlan): string[] {
   if (stop !== null) warnings.push(stop);
   if (needsStoragePlugin(question))
     warnings.push('Tiered storage needs a RemoteStorageManager plugin, which Apache Kafka does not include.');
+  const { name, cpuBaseline } = question.hardware;
+  if (cpuBaseline !== undefined)
+    warnings.push(`${name} is burstable. Above ${cpuBaseline * 100} % CPU it spends credits, and can be throttled.`);
   const share = volumeNearLimit(question.hardware);
   if (share !== null)
     warnings.push(

@@ -78,6 +78,10 @@ export function designViolations({ hardware, zones, topics }: Question): Violati
         untierable !== undefined &&
           (volume === null ? 'has no local retention' : `tiers only topics with a retention of at least ${days} days`),
       ],
+      [
+        'tiered-storage',
+        hardware.lacksTieredStorage === true && topics.some(isTiered) && `has no tiered storage on ${hardware.name}`,
+      ],
     ],
     provider,
   );

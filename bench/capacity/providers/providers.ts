@@ -18,12 +18,16 @@ export interface Provider {
   readonly name: string;
   readonly title: string;
   readonly source: string;
+  /** The region whose prices these are. */
+  readonly region: string;
   readonly instances: ReadonlyMap<string, Instance>;
   readonly defaultInstance: string;
   /** Another product of the same vendor that the optimizer compares with. */
   readonly alternative: string | undefined;
   /** A managed service includes the controllers, and does not bill replication between zones. */
   readonly isManaged: boolean;
+  /** Whether a new cluster uses TLS unless it is turned off. */
+  readonly usesTls: boolean;
   /** The instance type of a dedicated controller. */
   readonly controller: string | undefined;
   /** The provider's advice, if it differs from the model's default. */
@@ -41,7 +45,7 @@ export interface Provider {
   readonly prices: Prices;
 }
 
-interface InstanceData {
+interface InstanceData extends Pick<Hardware, 'isNamedOnly' | 'cpuBaseline' | 'lacksTieredStorage'> {
   readonly cores: number;
   readonly memory: string;
   readonly partitions: number;
@@ -58,10 +62,11 @@ interface InstanceData {
 }
 
 interface ProviderData
-  extends Partial<Pick<Provider, 'alternative' | 'isManaged' | 'controller' | 'targetUtilization'>> {
+  extends Partial<Pick<Provider, 'alternative' | 'isManaged' | 'usesTls' | 'controller' | 'targetUtilization'>> {
   readonly title: string;
   readonly source: string;
   readonly date: string;
+  readonly region: string;
   readonly defaultInstance: string;
   readonly limits: Partial<Pick<Provider, 'zones' | 'replicas' | 'brokerQuota'>> & {
     readonly diskQuota?: string;
@@ -111,6 +116,9 @@ function providerOf(provider: string, data: ProviderData): Provider {
       freeReplication: isManaged,
       provider,
       source,
+      ...(each.isNamedOnly && { isNamedOnly: true }),
+      ...(each.lacksTieredStorage && { lacksTieredStorage: true }),
+      ...(each.cpuBaseline !== undefined && { cpuBaseline: each.cpuBaseline }),
     };
     if (volume === null) return { ...type, rated: { ingress: rate(each.ingress), egress: rate(each.egress) } };
     if (each.hasLocalDisk) return { ...type, hasLocalDisk: true };
@@ -121,6 +129,8 @@ function providerOf(provider: string, data: ProviderData): Provider {
   return {
     ...{ name: provider, title, source, instances, defaultInstance, alternative, isManaged, controller },
     ...{ targetUtilization, zones: limits.zones, replicas: limits.replicas, volume },
+    region: data.region,
+    usesTls: data.usesTls ?? false,
     brokerQuota: limits.brokerQuota ?? Infinity,
     diskQuotaBytes: limits.diskQuota === undefined ? Infinity : parseSize(provider, limits.diskQuota),
     tieredRetentionSecondsMin:

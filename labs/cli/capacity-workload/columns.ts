@@ -48,7 +48,7 @@ const SYNONYMS: Readonly<Partial<Record<Field, string>>> = {
   ingress: `${AVERAGE}(ingress|ingest|throughput|write|produce|bytesin|datain|in)(rate|throughput)?|(平均)?(写入(流量|速率|吞吐量?)?|吞吐量?|流量)`,
   messagesPerSecond: `${AVERAGE}(${MESSAGES}(in)?(per)?s(ec(ond)?)?|(message|msg|record|event)rate|[qtre]ps)|每秒消息数`,
   messagesPerDay: `${AVERAGE}${MESSAGES}(per|a)?day|daily${MESSAGES}|每?[日天]消息[数量]`,
-  bytes: `${AVERAGE}((${MESSAGES}|payload)(size|bytes)|bytesper${MESSAGES})|(平均)?消息大小`,
+  bytes: `${AVERAGE}((${MESSAGES}|payload)(size|bytes|length|len)|(bytes|size)per${MESSAGES})|(avg|average|mean|typical)(size|bytes|length|payload)|size(avg|average|mean)|(平均)?(单条)?消息(平均)?(大小|长度)|(平均|单条)(大小|长度)`,
   peak: 'peak(ingress|throughput|rate|write|in)|max(ingress|throughput)|峰值(流量|写入)?',
   peakFactor: 'peak(ratio|multiplier|(to)?(avg|average)(ratio)?)|burstfactor|峰均比|峰值(系数|倍数)',
   replicas: `replica(tion)?factor|replication|rf|${counted('replicas?|copies')}|副本(数|因子)?`,
@@ -146,6 +146,19 @@ export function cellOf({ unit }: Column, text: string): string {
 /** Whether a column only describes a topic, so that the plan does not need it. */
 export function isRemark(name: string): boolean {
   return /^(notes?|comments?|remarks?|description|owner|team|service|备注|说明|负责人)$/.test(squeezed(name));
+}
+
+const OTHER_TOPIC_CONFIG = new RegExp(
+  `^(${[
+    'min.(insync|cleanable|compaction)..+|max.(message.bytes|compaction..+)|message.(timestamp|format|downconversion)..+',
+    '(segment|flush|index|unclean|remote|confluent)..+|(leader|follower).replication..+|preallocate',
+    'delete.retention.ms|file.delete.delay.ms|compression..+.level|local.retention.bytes',
+  ].join('|')})$`,
+);
+
+/** Whether a name is a topic property of Kafka that the model does not use, such as `segment.bytes`. */
+export function isOtherTopicConfig(name: string): boolean {
+  return /^[a-z\d._-]+$/.test(name) && OTHER_TOPIC_CONFIG.test(name);
 }
 
 export function readingNotes(name: string, column: Column | undefined): string[] {

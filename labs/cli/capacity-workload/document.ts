@@ -2,13 +2,14 @@
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import JSON5 from 'json5';
 import { parseAllDocuments } from 'yaml';
-import { type Column, cellOf, columnOf, isRemark, readingNotes } from './columns.ts';
+import { type Column, cellOf, columnOf, type Field, isOtherTopicConfig, isRemark, readingNotes } from './columns.ts';
 import type { Row, Rows } from './table.ts';
 import { suggestionText, VALID_NAMES } from './unknown-columns.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
 const PROBLEMS_MAX = 20;
+const NO_VALUE = /^(|~|null)$/;
 
 const isMap = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value);
 
@@ -43,13 +44,35 @@ export function parseYaml(text: string): unknown {
 }
 
 /** Each key of the document, with the place where it first occurs. */
-type Keys = Map<string, { readonly path: string; readonly column: Column | undefined }>;
+type Keys = Map<string, { readonly path: string; readonly column: Column | undefined; readonly isIgnorable: boolean }>;
 
-function fieldsOf(path: string, value: unknown, keys: Keys): Row['fields'] {
-  if (!isMap(value)) throw new UsageError(`${path}: expected the fields of a topic, such as name and ingress`);
+const CONFIG = /^(topic[_-]?)?(configs?|configuration|properties|settings)$/i;
+
+/** Lists the entries of a `config` map beside the topic's other fields. */
+function entriesOf(path: string, topic: Fields): (readonly [path: string, key: string, cell: unknown])[] {
+  return Object.entries(topic).flatMap(([key, cell]) => {
+    if (!CONFIG.test(key)) return [[path, key, cell] as const];
+    if (isMap(cell)) return Object.entries(cell).map((entry) => [`${path}.${key}`, ...entry] as const);
+    if (NO_VALUE.test(String(cell ?? ''))) return [];
+    throw new UsageError(`${path}.${key}: expected a map of topic properties, such as retention.ms`);
+  });
+}
+
+function fieldsOf(place: string, value: unknown, keys: Keys): Pick<Row, 'fields' | 'empty'> {
+  if (!isMap(value)) throw new UsageError(`${place}: expected the fields of a topic, such as name and ingress`);
   const fields: Record<string, string> = {};
-  for (const [key, cell] of Object.entries(value)) {
-    if (!keys.has(key)) keys.set(key, { path, column: columnOf(key) });
+  const empty: Field[] = [];
+  const entries = entriesOf(place, value);
+  for (const [path, key, cell] of entries) {
+    if (!keys.has(key)) {
+      // A vendor's property is left out too, unless it looks like a misspelled field.
+      const isVendors = path !== place && key.includes('.') && suggestionText(key) === '';
+      keys.set(key, {
+        path,
+        column: columnOf(key),
+        isIgnorable: isRemark(key) || isOtherTopicConfig(key) || isVendors,
+      });
+    }
     const { column } = keys.get(key)!;
     if (column === undefined) continue;
     if (column.field in fields) throw new UsageError(`${path}.${key}: another field of this topic means the same`);
@@ -58,9 +81,13 @@ function fieldsOf(path: string, value: unknown, keys: Keys): Row['fields'] {
     const text = String(cell ?? '')
       .normalize('NFKC')
       .trim();
-    if (!/^(|~|null)$/.test(text)) fields[column.field] = cellOf(column, text);
+    if (NO_VALUE.test(text)) empty.push(column.field);
+    else fields[column.field] = cellOf(column, text);
   }
-  return fields;
+  // Kafka ignores the local retention of a topic that is not tiered.
+  if (entries.some(([, key, cell]) => key === 'remote.storage.enable' && /^false$/i.test(String(cell))))
+    delete fields.localRetention;
+  return { fields, empty };
 }
 
 export function documentRows(document: unknown): Rows {
@@ -71,11 +98,12 @@ export function documentRows(document: unknown): Rows {
   const keys: Keys = new Map();
   const rows = Object.entries(topics).map(([key, topic]): Row => {
     const place = `topics.${key}`;
-    return { place, fields: { ...(Array.isArray(topics) ? {} : { name: key }), ...fieldsOf(place, topic, keys) } };
+    const { fields, empty } = fieldsOf(place, topic, keys);
+    return { place, fields: { ...(Array.isArray(topics) ? {} : { name: key }), ...fields }, empty };
   });
-  const shared = fieldsOf('defaults', defaults, keys);
+  const shared = fieldsOf('defaults', defaults, keys).fields;
   const problems = [...keys]
-    .filter(([key, { column }]) => column === undefined && !isRemark(key))
+    .filter(([, { column, isIgnorable }]) => column === undefined && !isIgnorable)
     .map(([key, { path }]) => `unknown field ${path}.${key}${suggestionText(key)}`);
   if (problems.length > 0) throw new UsageError(`${problems.slice(0, PROBLEMS_MAX).join('; ')}. ${VALID_NAMES}`);
   const notes = [...keys].flatMap(([key, { column }]) => readingNotes(key, column));

@@ -2,7 +2,7 @@
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { CsvError, parse } from 'csv-parse/sync';
 import { STATED_DELIMITER } from '../../kit/records-file/dialect.ts';
-import { type Column, cellOf, columnOf, type Field, isRemark, readingNotes } from './columns.ts';
+import { type Column, cellOf, columnOf, type Field, isOtherTopicConfig, isRemark, readingNotes } from './columns.ts';
 import { PLACEHOLDER } from './placeholders.ts';
 import { resemblesField, suggestionText, VALID_NAMES } from './unknown-columns.ts';
 
@@ -10,6 +10,8 @@ export interface Row {
   /** Names the row in an error message. */
   readonly place: string;
   readonly fields: Readonly<Partial<Record<Field, string>>>;
+  /** The fields that have a cell or a key, but no value. */
+  readonly empty: readonly Field[];
 }
 
 export interface Rows {
@@ -84,7 +86,7 @@ function columnsOf({ record: names, info }: Line, body: readonly Line[], notes: 
       problems.push(`the columns "${names[first]}" and "${name}" mean the same`);
     notes.push(...readingNotes(name, columns[i]));
     if (columns[i] !== undefined || cells.every((cell) => cell === '')) continue;
-    if (found[i] === undefined && !isRemark(name) && resemblesField(name, cells))
+    if (found[i] === undefined && !isRemark(name) && !isOtherTopicConfig(name) && resemblesField(name, cells))
       problems.push(`unknown column "${name}"${suggestionText(name)}`);
     else ignored.push(name === '' ? `column ${i + 1}` : `"${name}"`);
   }
@@ -146,7 +148,10 @@ export function tableRows(content: string): Rows | null {
       if (column === undefined || (column.field === 'name' ? cell === '' : EMPTY.test(cell))) return [];
       return [[column.field, isNumeric(i) ? cellOf(column, withPoint(cell, place)) : cell]];
     });
-    return [{ place, fields: Object.fromEntries(fields) }];
+    const empty = columns.flatMap((column, i) =>
+      column !== undefined && EMPTY.test(record[i] ?? '') ? column.field : [],
+    );
+    return [{ place, fields: Object.fromEntries(fields), empty }];
   });
   const more = skipped.length > 5 ? ` and ${skipped.length - 5} more` : '';
   if (skipped.length > 0) notes.push(`Skipped rows of the workload: ${skipped.slice(0, 5).join(', ')}${more}.`);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { file } from '../test/capacity.ts';
+import { capacity, file, flat } from '../test/capacity.ts';
 import { columnOf } from './columns.ts';
 import { readWorkload } from './workload.ts';
 
@@ -84,6 +84,10 @@ test.each([
   ['Ret. (hrs)', '2', { retentionSeconds: 7200 }],
   ['# Parts', '12', { partitions: 12 }],
   ['Msg Sz (KB)', '2', { recordBytes: 2000 }],
+  ['Avg size (KB)', '2', { recordBytes: 2000 }],
+  ['Mean Length (bytes)', '200', { recordBytes: 200 }],
+  ['平均大小（KB）', '2', { recordBytes: 2000 }],
+  ['min.insync.replicas,segment.bytes', '2,1000000', { replicas: 3, recordBytes: 1024 }],
   ['Compr.', 'zstd', { compression: 'zstd' }],
   ['Cons. Grps', '4', { consumerGroups: 4 }],
   ['# Consumers', '4', { consumerGroups: 4 }],
@@ -141,3 +145,60 @@ test('a peak of "n/a" produces a note with the assumed value, unless another col
   const { notes } = read('a.csv', 'topic,ingress,peak factor,peak\na,1MB/s,n/a,\nb,1MB/s,n/a,3MB/s\nc,1MB/s,,-');
   expect(notes).toEqual(['Topic a: peak-factor "n/a" was read as 1x.', 'Topic c: peak "-" was read as the average.']);
 });
+
+test.each([
+  ['bytes', 'message size is empty, so the default is assumed: 1024 bytes'],
+  ['retention', 'retention is empty, so the default is assumed: 3d'],
+  ['replicas', 'replicas is empty, so the default is assumed: 3'],
+  ['consumer groups', 'consumer-groups is empty, so the default is assumed: 1'],
+  ['peak factor', 'peak-factor is empty, so the default is assumed: 1x'],
+  ['compression', 'compression is empty, so the default is assumed: none'],
+  ['producers', 'producers is empty, so the default is assumed: 10'],
+])('the plan names the default that fills an empty %s', async (column, note) => {
+  expect(flat(await capacity(`--workload ${file('a.csv', `topic,msgs/s,${column}\na,100,`)}`))).toContain(
+    `Topic a: ${note}.`,
+  );
+  expect(read('a.yaml', `- {name: a, msgs/s: 100, ${column}: ~}`).assumptions).toContain(`Topic a: ${note}.`);
+});
+
+test('a missing retention or message size is named, unless a flag or the two rates give it', () => {
+  const path = file('a.yaml', '- {name: a, msgs/s: 100}\n- {name: b, msgs/s: 100, ingress: 1MB/s, bytes: ~}');
+  expect(readWorkload(path, {}).assumptions).toEqual([
+    'Topic a: message size is not given, so the default is assumed: 1024 bytes.',
+    'Topic a (and 1 more): retention is not given, so the default is assumed: 3d.',
+  ]);
+  expect(readWorkload(path, { bytes: '1KB', retention: '1d' })).toMatchObject({
+    topics: [{ recordBytes: 1000 }, { recordBytes: 10_000 }],
+    assumptions: [],
+  });
+});
+
+test.each(['config', 'configs', 'topicConfig'])(
+  'the topic properties under %s are read, or ignored with a note',
+  (key) => {
+    const used =
+      'retention.ms: 86400000, retention.bytes: 5000000000, local.retention.ms: 3600000, compression.type: zstd';
+    const unused = 'min.insync.replicas: 2, segment.bytes: 1073741824, delete.retention.ms: 1, max.message.bytes: 9';
+    const unset = 'compression.type: producer, local.retention.ms: -2, retention.bytes: -1, retention.ms: -1';
+    const untiered = 'remote.storage.enable: false, local.retention.ms: 3600000, cleanup.policy: "compact,delete"';
+    const rows = [`${used}, ${unused}`, unset, untiered].map(
+      (each, i) => `- {name: t${i}, ingress: 1MB/s, partitions: 6, ${key}: {${each}}}`,
+    );
+    const { topics, notes } = read('a.yaml', rows.join('\n'));
+    expect(topics).toMatchObject([
+      {
+        retentionSeconds: 86_400,
+        retentionBytes: 5e9,
+        localRetentionSeconds: 3600,
+        compression: 'zstd',
+        recordBytes: 1024,
+      },
+      { isUnlimited: true, retentionBytes: undefined, localRetentionSeconds: undefined, compression: 'none' },
+      { localRetentionSeconds: undefined, isKeyed: true },
+    ]);
+    expect(notes.join()).toMatch(/Ignored .*"min.insync.replicas", "segment.bytes", "delete.retention.ms"/);
+    expect(() => read('a.yaml', `- {name: a, ingress: 1MB/s, ${key}: {retension.ms: 1}}`)).toThrow(
+      `topics.0.${key}.retension.ms`,
+    );
+  },
+);

@@ -8,16 +8,23 @@ import {
   TOPIC_FIELDS,
   type TopicTexts,
   topicOf,
+  withMessageSize,
 } from '@mqlab/bench/capacity/topic-fields.ts';
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { documentRows, parseJson, parseYaml } from './document.ts';
-import { readingsOf, withoutPlaceholders } from './placeholders.ts';
+import { defaultsOf, readingsOf, withoutPlaceholders } from './placeholders.ts';
 import { type Row, type Rows, tableRows } from './table.ts';
+import { withoutTotals } from './totals.ts';
 
 export interface Workload {
   readonly topics: TopicLoad[];
+  /** What was left out, and how unclear cells were read. */
   readonly notes: readonly string[];
+  /** The defaults that fill empty cells. */
+  readonly assumptions: readonly string[];
+  /** The rows that are or may be totals. */
+  readonly doubts: readonly string[];
 }
 
 const TOPICS_MAX = 100_000;
@@ -64,21 +71,6 @@ export function withDefaults(defaults: TopicTexts, own: TopicTexts): TopicTexts 
   return { ...Object.fromEntries(inherited), ...own };
 }
 
-/** A sheet often has a rate in bytes and one in messages. Together, they give the message size. */
-function withOneRate(own: TopicTexts): TopicTexts {
-  const { ingress, ...rest } = own;
-  const given = RATE_FIELDS.filter((field) => field in own);
-  if (given.length < 2) return own;
-  const rateOf = (field: (typeof given)[number], bytes = own.bytes ?? '1'): number =>
-    topicOf('', { [field]: own[field], bytes }, true).bytesPerSecond;
-  if (ingress !== undefined && own.bytes === undefined && rateOf(given[1]!) > 0)
-    return { ...rest, ingress, bytes: String(Math.max(1, Math.round(rateOf('ingress') / rateOf(given[1]!)))) };
-  const rates = given.map((field) => rateOf(field));
-  // Cells are rounded, and a sheet's MB may be a MiB.
-  if (Math.max(...rates) <= Math.min(...rates) * 1.15) return own;
-  throw new UsageError(`${given.map((field) => own[field]).join(' and ')} are different loads. Keep one of them`);
-}
-
 /** @param given The topic fields that have a flag. */
 function overridesOf(given: readonly (keyof TopicTexts)[], flags: TopicTexts, texts: TopicTexts): string[] {
   return given
@@ -88,18 +80,43 @@ function overridesOf(given: readonly (keyof TopicTexts)[], flags: TopicTexts, te
     );
 }
 
-/** @param readings Collects the topics to which each reading of a placeholder, and each overridden flag, applies. */
+/** Collects the topics to which each remark applies. */
+class Remarks {
+  readonly #topics = new Map<string, string[]>();
+
+  add(topic: string, remarks: readonly string[]): void {
+    for (const each of remarks) (this.#topics.get(each) ?? this.#topics.set(each, []).get(each)!).push(topic);
+  }
+
+  notes(): string[] {
+    return [...this.#topics]
+      .slice(0, READINGS_MAX)
+      .map(
+        ([remark, names]) =>
+          `Topic ${names[0]}${names.length > 1 ? ` (and ${names.length - 1} more)` : ''}: ${remark}.`,
+      );
+  }
+}
+
 function topicOfRow(
-  { place, fields: { name, ...own } }: Row,
+  { place, fields: { name, ...own }, empty }: Row,
   defaults: TopicTexts,
-  readings: Map<string, string[]>,
+  { readings, assumptions }: Readonly<Record<'readings' | 'assumptions', Remarks>>,
   overrides: (texts: TopicTexts) => string[],
 ): TopicLoad {
   if (name === undefined) throw new UsageError(`${place}: name: this field is required`);
   try {
-    const texts = withDefaults(defaults, withOneRate(withoutPlaceholders(own, defaults)));
-    for (const reading of [...overrides(texts), ...readingsOf(own, texts)])
-      (readings.get(reading) ?? readings.set(reading, []).get(reading)!).push(name);
+    const given = withMessageSize(withoutPlaceholders(own, defaults));
+    const texts = withDefaults(defaults, given);
+    readings.add(name, [...overrides(texts), ...readingsOf(own, texts)]);
+    assumptions.add(
+      name,
+      defaultsOf(
+        empty.filter((field) => field !== 'name'),
+        { ...own, ...given },
+        texts,
+      ),
+    );
     if (![...RATE_FIELDS, 'peak'].some((field) => field in texts))
       throw new UsageError('expected "ingress", "messages-per-second" or "messages-per-day", such as 10MB/s');
     return topicOf(name, texts, true);
@@ -117,20 +134,20 @@ export function readWorkload(file: string, flags: TopicTexts, encoding?: string)
     if (rows.length === 0) throw new UsageError('topics: expected at least one topic');
     if (rows.length > TOPICS_MAX) throw new UsageError(`expected at most ${TOPICS_MAX.toLocaleString('en-US')} topics`);
     const defaults = withDefaults(withoutPlaceholders(shared, flags), flags);
-    const readings = new Map<string, string[]>();
+    const remarks = { readings: new Remarks(), assumptions: new Remarks() };
     const given = TOPIC_FIELDS.filter((field) => flags[field] !== undefined);
-    const topics = rows.map((row) => topicOfRow(row, defaults, readings, (texts) => overridesOf(given, flags, texts)));
-    const assumed = [...readings]
-      .slice(0, READINGS_MAX)
-      .map(
-        ([reading, names]) =>
-          `Topic ${names[0]}${names.length > 1 ? ` (and ${names.length - 1} more)` : ''}: ${reading}.`,
-      );
+    const { topics: kept, doubts } = withoutTotals(rows);
+    const topics = kept.map((row) => topicOfRow(row, defaults, remarks, (texts) => overridesOf(given, flags, texts)));
     const seen = new Set<string>();
     const repeated = topics.find(({ name }) => seen.size === seen.add(name).size);
     const twice =
       repeated === undefined ? [] : [`The workload lists ${repeated.name} more than once. Every row counts.`];
-    return { topics, notes: [...notes, ...assumed, ...twice] };
+    return {
+      topics,
+      notes: [...notes, ...remarks.readings.notes(), ...twice],
+      assumptions: remarks.assumptions.notes(),
+      doubts,
+    };
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`--workload ${file}: ${error.message}`) : error;
   }

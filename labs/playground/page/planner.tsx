@@ -39,11 +39,12 @@ const DEFAULTS = {
   retention: '3d',
   'consumer-groups': '1',
   provider: DEFAULT_PROVIDER.name,
-  optimize: 'off',
+  optimize: 'on',
   instance: DEFAULT_INSTANCE,
   'disk-size': '8TB',
   zones: '3',
   tolerate: '1',
+  tls: 'default',
 };
 type Field = keyof typeof DEFAULTS;
 type Values = Readonly<Record<Field, string>>;
@@ -54,7 +55,8 @@ function choicesOf(field: Field, provider: string): readonly string[] | undefine
   const choices: Partial<Record<Field, readonly string[]>> = {
     compression: COMPRESSIONS,
     provider: [...PROVIDERS.keys()],
-    optimize: ['off', 'on'],
+    optimize: ['on', 'off'],
+    tls: ['default', 'on', 'off'],
     instance: [...(PROVIDERS.get(provider) ?? DEFAULT_PROVIDER).instances.keys()],
     tolerate: ['0', '1', '2', 'zone'],
   };
@@ -79,13 +81,14 @@ function questionOf(values: Values): Question {
       consumerGroups: values['consumer-groups'],
     },
   });
-  const { instances, volume, prices, targetUtilization } = PROVIDERS.get(values.provider)!;
+  const { instances, volume, prices, targetUtilization, usesTls } = PROVIDERS.get(values.provider)!;
   const type = instances.get(values.instance)!;
   return {
     ...DEFAULT_POLICY,
     zones: numberWithin('--zones', values.zones, { min: values.tolerate === 'zone' ? 2 : 1, max: 100, whole: true }),
     tolerate: values.tolerate === 'zone' ? 'zone' : Number(values.tolerate),
     targetUtilization: targetUtilization ?? DEFAULT_POLICY.targetUtilization,
+    tls: values.tls === 'default' ? usesTls : values.tls === 'on',
     topics: [topic],
     hardware: applies('disk-size', values)
       ? withVolume(type, volume!, parseSize('--disk-size', values['disk-size']))
@@ -154,6 +157,7 @@ function Table({ head, rows }: { head: readonly string[]; rows: readonly (readon
 function commandOf(values: Values): string {
   const flags = FIELDS.filter((field) => applies(field, values)).flatMap((field) => {
     if (field === 'optimize') return values.optimize === 'on' ? ['--optimize'] : [];
+    if (field === 'tls') return values.tls === 'default' ? [] : [values.tls === 'on' ? '--tls' : '--no-tls'];
     return field === 'provider' && values.provider === DEFAULTS.provider
       ? []
       : [`--${field}`, shellWord(values[field].trim())];
@@ -208,7 +212,7 @@ function Result({ values, words }: { values: Values; words: PlannerWords }): JSX
       {question.hardware.rated === undefined && (
         <p>
           {question.zones > 1 && question.tolerate !== 'zone' && words.notZone}
-          {words.noTls}
+          {question.tls ? words.withTls : words.noTls}
         </p>
       )}
       <p>{words.prices(PROVIDERS.get(values.provider)!.source)}</p>
@@ -229,7 +233,9 @@ function withKnownInstance(values: Values): Values {
 function valuesInUrl(): Values {
   const given = new URLSearchParams(location.hash.split('=').slice(1).join('='));
   const valueOfField = (field: Field): string => {
-    const value = given.get(field);
+    // A link that names a machine means that machine.
+    const namesMachine = field === 'optimize' && (given.has('instance') || given.has('disk-size'));
+    const value = given.get(field) ?? (namesMachine ? 'off' : null);
     return value === null || choicesOf(field, given.get('provider') ?? '')?.includes(value) === false
       ? DEFAULTS[field]
       : value;
@@ -242,7 +248,10 @@ export function showPlanner(section: HTMLElement, values: Values = valuesInUrl()
   const onInput = ({ currentTarget }: Event): void => {
     const { name, value } = currentTarget as HTMLInputElement;
     const next = withKnownInstance({ ...values, [name]: value });
-    const changed = FIELDS.filter((field) => next[field] !== DEFAULTS[field]).map((field) => [field, next[field]]);
+    const changed = FIELDS.filter((field) => applies(field, next) && next[field] !== DEFAULTS[field]).map((field) => [
+      field,
+      next[field],
+    ]);
     showPlanner(section, next);
     history.replaceState(null, '', `#${section.id}${changed.length === 0 ? '' : `=${new URLSearchParams(changed)}`}`);
   };
@@ -260,7 +269,9 @@ export function showPlanner(section: HTMLElement, values: Values = valuesInUrl()
           ? PROVIDERS.get(choice)!.title
           : field === 'optimize'
             ? words.optimize[choice as 'on' | 'off']
-            : choice}
+            : field === 'tls'
+              ? words.tls[choice as keyof PlannerWords['tls']]
+              : choice}
       </option>
     ));
     return options === undefined ? <input {...props} autocomplete="off" /> : <select {...props}>{options}</select>;
