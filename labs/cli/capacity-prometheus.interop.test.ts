@@ -286,10 +286,11 @@ describe.skipIf(isMissing)('--prometheus', () => {
   });
 
   test('reads the message rate, partitions, replicas and groups from kafka_exporter, without double-counting two instances', async () => {
-    const { topics } = await planOf(`${flagsOf('exporter')} --bytes 2000`);
+    const { topics, limits } = await planOf(`${flagsOf('exporter')} --bytes 2000`);
     expect(topics).toMatchObject([
       { bytesPerSecond: expect.closeTo(600e3), partitions: 3, replicas: 2, consumerGroups: 2 },
     ]);
+    expect(limits.join()).toContain('CPU usage is unknown');
     expect(await capacity(flagsOf('exporter'))).toContain('--bytes 1024');
   });
 
