@@ -47,6 +47,7 @@ const P99_PER_DELAY_MIN = 0.7;
 const BUFFER_FULL = 0.3;
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+const count = (value: number): string => Math.round(value).toLocaleString('en-US');
 
 function statusOf({ state }: FinishedProducer): ProducerStatus | null {
   const status = state?.status as Partial<ProducerStatus> | null | undefined;
@@ -62,11 +63,10 @@ export function measure({ first, last, producers, writtenInAll, error: taskError
     statuses.length === 0 ? null : Math.max(...statuses.map((status) => status[name]));
   const p99Ms = highest('p99LatencyMs');
   const failed = sum(statuses.map(({ totalSent }) => totalSent)) - writtenInAll;
-  const error =
-    taskError ??
-    (failed > 0
-      ? `${failed.toLocaleString('en-US')} records were not written. The agents' logs have the cause.`
-      : null);
+  const failure =
+    `${count(failed)} records failed, or were not acknowledged within ${CLIENT_TIMEOUT_MS / 1000} s. ` +
+    "The agents' logs have the errors.";
+  const error = taskError ?? (failed > 0 ? failure : null);
 
   const offered = sum(producers.map(({ task }) => task.recordsPerSecond)) * seconds;
   const written = last.written - first.written;
@@ -86,7 +86,7 @@ export function measure({ first, last, producers, writtenInAll, error: taskError
     lagRecords: last.lag,
     error,
     overload: isOverloaded
-      ? `its agents sent only ${Math.floor(100 * (1 - shortfall))} % of the records, and the cluster did not hold them back`
+      ? `its agents sent only ${count(written / seconds)} records per second, and the cluster did not hold them back`
       : null,
   };
 }

@@ -4,18 +4,21 @@ import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 type Settings = Readonly<Record<string, string>>;
 
 /** mqlab's client accepts these names of librdkafka. The Java client would silently ignore them. */
-const LIBRDKAFKA =
-  /^(sasl\.(mechanisms|username|password|oauthbearer\.(method|extensions|client\.(id|secret)))$|https\.|enable\.|ssl\.(ca|certificate)\.|ssl\.key\.(location|pem)$)/;
+const LIBRDKAFKA: readonly RegExp[] = [
+  /^sasl\.(mechanisms|username|password|oauthbearer\.(method|extensions|client\.(id|secret)))$/,
+  /^ssl\.(ca|certificate|key)\.(location|pem)$/,
+  /^(https|enable)\./,
+];
 const SECRET = /password|secret|passphrase|jaas\.config|keystore\.key$/;
 /** The value of a JAAS option, with or without quotes. */
 const JAAS_VALUE = /=\s*(?:"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'|([^\s;]+))/g;
 
 /** @throws UsageError for a setting that the Java client does not have. */
 export function javaSettings(security: Settings): Settings {
-  const foreign = Object.keys(security).filter((name) => LIBRDKAFKA.test(name));
-  if (foreign.length > 0)
+  const unknown = Object.keys(security).filter((name) => LIBRDKAFKA.some((pattern) => pattern.test(name)));
+  if (unknown.length > 0)
     throw new UsageError(
-      `--trogdor: the agents run Kafka's Java client, which does not have the setting ${foreign.join(', ')}. ` +
+      `--trogdor: the agents run Kafka's Java client, which does not have the setting ${unknown.join(', ')}. ` +
         'Use its names in --command-config, such as sasl.jaas.config and ssl.truststore.location.',
     );
   const mechanism = security['sasl.mechanism'];

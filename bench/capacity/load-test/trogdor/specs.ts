@@ -126,7 +126,7 @@ function commonFields({ bootstrap, security, durationMs }: Common): CommonFields
   return { durationMs, bootstrapServers: bootstrap, commonClientConf };
 }
 
-export function isRateRandom({ recordsPerSecond, topic }: ProducerSlot): boolean {
+function isRateRandom({ recordsPerSecond, topic }: ProducerSlot): boolean {
   const isEasy =
     recordsPerSecond <= EASY.recordsPerSecond && recordsPerSecond * topic.recordBytes <= EASY.bytesPerSecond;
   return !isEasy && throttleFor(recordsPerSecond).records > 1;

@@ -14,7 +14,7 @@ import type { Coordinator, TaskSpec, TaskState } from './coordinator.ts';
 export type TaskStates = ReadonlyMap<string, TaskState>;
 
 export const POLL_MS = 200;
-export const SILENCE_MS_MAX = 8_000;
+export const SILENCE_MS_MAX = 10_000;
 export const PROBE: TaskSpec = { class: 'org.apache.kafka.trogdor.task.NoOpTaskSpec', durationMs: 30_000 };
 const PROBE_INTERVAL_MS = 2_000;
 /** A client that stops waits for its pending requests, for up to three of its timeouts. */
@@ -44,7 +44,9 @@ export class Tasks {
   /** The agent of each task, or null if it has no clients to wait for. */
   readonly #agentOf = new Map<string, string | null>();
   readonly #creating = new Set<Promise<void>>();
-  readonly #silent = new Set<string>();
+  #silent = new Set<string>();
+  /** Set once an agent was silent, also if it has recovered. */
+  #failure: string | null = null;
   readonly #cleanup: RegisteredCleanup;
   #probe: { readonly id: string; readonly sentAtMs: number } | null = null;
   #probeCount = 0;
@@ -80,7 +82,7 @@ export class Tasks {
   }
 
   checkAgents(): void {
-    if (this.#silent.size > 0) throw new Error(silenceMessage([...this.#silent]));
+    if (this.#failure !== null) throw new Error(this.#failure);
   }
 
   /** Stops the tasks, waits for their clients, and destroys them. Returns their final states. */
@@ -156,22 +158,30 @@ export class Tasks {
     }
     const { id, sentAtMs } = this.#probe;
     const state = (await this.#coordinator.states([id])).get(id);
-    const awaited = agentsAwaited(state, this.#agents).filter((agent) => !this.#silent.has(agent));
+    const awaited = agentsAwaited(state, this.#agents);
     // A coordinator that was restarted has lost the probe, which says nothing about the agents.
     if (state !== undefined) {
-      if (awaited.length > 0 && nowMs - sentAtMs < SILENCE_MS_MAX) return;
-      for (const agent of awaited) this.#silent.add(agent);
+      if (awaited.some((agent) => !this.#silent.has(agent)) && nowMs - sentAtMs < SILENCE_MS_MAX) return;
+      this.#silent = new Set(awaited);
+      if (awaited.length > 0)
+        this.#failure ??=
+          `${silenceMessage(awaited)}\nThe tasks of an agent that still runs expire within ${this.#secondsLeft()} s. ` +
+          `Until then they can create topics whose names start with ${this.#prefix} again.`;
       this.#reportedSinceMs = sentAtMs;
     }
     this.#probe = null;
     await this.#destroy(id);
   }
 
+  #secondsLeft(): number {
+    return Math.max(0, Math.ceil((this.#endsAtMs - performance.now()) / 1000));
+  }
+
   #leftovers(): string | null {
     const [first] = this.#agentOf.keys();
     if (first === undefined) return null;
     const { url } = this.#coordinator;
-    const seconds = Math.max(0, Math.ceil((this.#endsAtMs - performance.now()) / 1000));
+    const seconds = this.#secondsLeft();
     return [
       `Trogdor tasks whose ids start with ${this.#prefix} may be left on ${url}. They expire within ${seconds} s.`,
       'Until they stop, they can create their topics again. List them, and remove each one:',

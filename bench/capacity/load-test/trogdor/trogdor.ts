@@ -1,5 +1,6 @@
 /** The load generator that runs the plan's workload on the agents of Apache Kafka's Trogdor. */
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { registerCleanup } from '../../../cleanup/cleanups.ts';
 import type { Generator, OpenGenerator, Target } from '../generator.ts';
 import { findAgents } from './agents.ts';
 import { Coordinator, coordinatorUrl } from './coordinator.ts';
@@ -32,13 +33,15 @@ function open(coordinator: Coordinator, agents: readonly string[], given: Target
   const target: Target = { ...given, security: javaSettings(given.security) };
   const layout = layOut(target.topics, agents);
   const offsets = new Offsets(given);
+  // After a step has failed, only the cleanups run. An open connection would keep the process alive.
+  const connections = registerCleanup({ run: async () => offsets.close(), leftovers: () => null });
   const run: Run = { target, layout, offsets, tasks: new Tasks(coordinator, target.resources.prefix, agents) };
   let steps = 0;
   return {
     name: `Trogdor, ${agents.length} ${agents.length === 1 ? 'agent' : 'agents'}`,
     differences: differencesOf(layout, target),
     runStep: (factor, seconds) => new Step(run, `step-${++steps}`, factor).run(seconds),
-    close: () => run.tasks.close().finally(() => offsets.close()),
+    close: () => run.tasks.close().finally(connections.run),
   };
 }
 

@@ -19,7 +19,7 @@ export interface RunningTrogdor {
 
 /** The namespace is empty, so every port is free. */
 const COORDINATOR_PORT = 8889;
-export const FIRST_AGENT_PORT = 8890;
+const FIRST_AGENT_PORT = 8890;
 
 export async function startTrogdor(directory: string, names: readonly string[]): Promise<RunningTrogdor> {
   if (Object.keys(networkInterfaces()).join() !== 'lo') throw new Error('Start Trogdor only under `unshare -rn`');
