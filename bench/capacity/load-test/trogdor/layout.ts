@@ -158,18 +158,18 @@ function share(entries: readonly { readonly wanted: number; readonly load: numbe
   return shares.map(({ given }) => given);
 }
 
-/** Places the largest client first, each on the agent with the least load that has room. */
+/** Places the largest client first, each on the agent with the least load that is below the limit. */
 function spread<Client extends { readonly bytesPerSecond: number }>(
   clients: readonly Client[],
   agents: readonly string[],
   perAgentMax: number,
 ): (Client & { readonly agent: string })[] {
-  const room = Math.max(perAgentMax, Math.ceil(clients.length / agents.length));
+  const limit = Math.max(perAgentMax, Math.ceil(clients.length / agents.length));
   const loads = agents.map((agent) => ({ agent, bytesPerSecond: 0, clients: 0 }));
   return clients
     .toSorted((a, b) => b.bytesPerSecond - a.bytesPerSecond)
     .map((client) => {
-      const open = loads.filter(({ clients }) => clients < room);
+      const open = loads.filter(({ clients }) => clients < limit);
       const load = least(open, ({ bytesPerSecond }) => bytesPerSecond);
       load.bytesPerSecond += client.bytesPerSecond;
       load.clients++;

@@ -55,8 +55,8 @@ function differencesOf(layout: Layout, { topics, security }: Target): string[] {
       'a fast producer vary in size. A rate within one burst per producer of the target is reported as the target.',
     "Rates and lag come from the cluster's offsets. Each step also writes for a few seconds before and after it is " +
       'measured.',
-    "Trogdor does not report the agents' CPU or network use. A saturated link or a slow consumer on an agent looks " +
-      'like a slow cluster.',
+    "Trogdor does not report the agents' CPU or network use. Latency or lag that a busy agent causes looks like " +
+      'a slow cluster.',
     ...when(
       layout.consumers.length > 0,
       `Consumers are assigned their partitions without joining a group, and commit every ${COMMIT_INTERVAL_MS} ms.`,
