@@ -24,6 +24,7 @@ import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { adviceOf } from './capacity-advice.ts';
 import { assumedOf } from './capacity-assumed.ts';
 import { assumedBatching, assumedHardware, assumedPrices, cpuNotes } from './capacity-assumptions.ts';
+import { calibratedByMetrics, calibratedByTest } from './capacity-calibration.ts';
 import { chooseConstants } from './capacity-constants.ts';
 import { type ChosenHardware, hardwareOf } from './capacity-hardware.ts';
 import { countOf, defined, durationSeconds, parseCapacityFlags, parsed } from './capacity-inputs.ts';
@@ -56,9 +57,12 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
   const settings = settingsOf(flags, { ...load, cluster }, chosen, askedBrokers);
   const horizonSeconds = horizonOf(flags, load.topics);
   const choice = await chooseConstants(flags, equivalentInputs(flags, load.topics), hardware.cores);
-  const { constants, loadTest = {} } = choice;
+  const { constants, loadTest = {}, test } = choice;
 
-  const today: Question = { ...settings, topics: load.topics, hardware, prices: chosen.prices, constants };
+  const fitted: Question = { ...settings, topics: load.topics, hardware, prices: chosen.prices, constants };
+  const tested = test === undefined ? { question: fitted, notes: [] } : calibratedByTest(fitted, test);
+  const observed = load.cpu ? calibratedByMetrics(tested.question, load.cpu) : null;
+  const today = (observed ?? tested).question;
   let question = questionAt(today, growth ?? 1, horizonSeconds);
   const asked = { ...chosen.space, brokers };
   const offer = !flags.optimize && brokers === undefined && chosen.isOpen ? closestOffer(question, asked) : null;
@@ -123,6 +127,8 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
     ...(hardware.provider === undefined && !chosen.hasOwnPrices ? assumedPrices(question, plan, chosen.catalog) : []),
     ...(sizedBy === 'cpu' ? [] : batching),
     ...cpu.notes,
+    ...tested.notes,
+    ...(observed?.notes ?? []),
     validationNote(question, { ...plan, bottleneck: sizedBy }),
   ];
   const result = {

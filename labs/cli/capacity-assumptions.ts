@@ -1,6 +1,7 @@
 /** Notes that say which values of a plan did not come from the user. */
-import { cpuScaleOf } from '@mqlab/bench/capacity/cpu/cpu-model.ts';
-import { DEFAULT_BATCHING } from '@mqlab/bench/capacity/cpu/work.ts';
+
+import { DEFAULT_BATCHING } from '@mqlab/bench/capacity/cpu/batching.ts';
+import { cpuScaleOf } from '@mqlab/bench/capacity/cpu/limit/limit-model.ts';
 import { cpuOverloadWith } from '@mqlab/bench/capacity/model/advice.ts';
 import { CATALOG, type Catalog } from '@mqlab/bench/capacity/model/catalog.ts';
 import type { Hardware, Question } from '@mqlab/bench/capacity/model/question.ts';
@@ -54,12 +55,17 @@ export function assumedBatching(question: Question, plan: ClusterPlan): string[]
 
 /** Says where the CPU costs are from. The summary shows `notes`, and `--explain` also `method`. */
 export function cpuNotes(question: Question): { readonly notes: string[]; readonly method: string[] } {
-  const { system, machine, backgroundLoad, method, cluster } = question.constants;
-  const fitted = 'CPU costs were fitted on Apache Kafka on a 2-core machine.';
+  const { system, machine, backgroundLoad, method, cluster, calibration } = question.constants;
+  const fitted = 'CPU costs were fitted on three Apache Kafka brokers that shared one core.';
+  if (calibration !== undefined)
+    return {
+      notes: [`CPU costs are scaled by ${formatNumber(calibration.scale)}, from ${calibration.source}.`],
+      method: [fitted],
+    };
   if (cluster !== undefined)
     return { notes: [`A client cannot measure the CPU time of your brokers. ${fitted}`], method: [] };
   const scale = cpuScaleOf(question);
-  if (scale === 1) return { notes: [], method: [`${fitted} Use --measure to scale them to yours.`] };
+  if (scale === 1) return { notes: [], method: [`${fitted} Use --load-test and --measured to scale them to yours.`] };
   const shared = backgroundLoad > BACKGROUND_LOAD_MAX ? ' that was shared with other programs' : '';
   return {
     notes: [

@@ -1,9 +1,7 @@
 /** What a plan's first line does not say: the failure that it survives, and how certain its bottleneck is. */
-import { cpuOverloadWith, extrapolationOf, LARGE_BATCHES } from '@mqlab/bench/capacity/model/advice.ts';
+import { cpuOverloadWith } from '@mqlab/bench/capacity/model/advice.ts';
 import type { Question } from '@mqlab/bench/capacity/model/question.ts';
 import { compressionWarnings, writeStopWarning } from '@mqlab/bench/capacity/model/warnings.ts';
-import { formatNumber } from '@mqlab/reports/format.ts';
-import { dependsOnCpu, isCpuMinor, proposalText } from './capacity-advice.ts';
 import type { Answer } from './capacity-result.ts';
 import { counted, percent } from './capacity-text.ts';
 
@@ -68,29 +66,4 @@ export function storageWarning({ question, plan }: Answer): string | null {
   const share = (plan.cost.disks ?? 0) / (plan.cost.total ?? Infinity);
   const [warning] = share > 0.5 ? compressionWarnings(question, plan) : [];
   return warning === undefined ? null : `Storage is ${percent(share)} of the cost. ${warning}`;
-}
-
-/** Returns null unless CPU decides the result. */
-export function cpuWarning(answer: Answer): string | null {
-  if (!dependsOnCpu(answer)) return null;
-  const { question, plan, advice } = answer;
-  if (isCpuMinor(answer))
-    return `CPU is the least certain estimate, but brokers are only ${percent(plan.cost.brokers! / plan.cost.total!)} of the cost.`;
-  const { requests, measured, factor } = extrapolationOf(question, plan);
-  const flags = `--batch-size ${LARGE_BATCHES.batchBytes / 1024}KiB --linger ${LARGE_BATCHES.lingerMs}`;
-  const bound = factor > 1 ? advice.withoutCpu : null;
-  const sentences = [
-    'CPU is the least certain estimate.',
-    factor > 1
-      ? `It extrapolates ${formatNumber(factor)}-fold, from ${measured} requests per second on 2 cores to ` +
-        `${formatNumber(requests)}, so you may need far fewer cores.`
-      : 'It was measured on 2 cores.',
-    bound === null
-      ? 'Use --measure or a load test first.'
-      : `If CPU is not the limit, you need ${proposalText(bound, question)}. A load test or --measure decides between the two.`,
-    advice.largeBatches === null
-      ? 'CPU time depends on --producers, --batch-size, --linger and --keyed.'
-      : `With ${flags}, you need ${proposalText(advice.largeBatches, question)}.`,
-  ];
-  return sentences.join(' ');
 }

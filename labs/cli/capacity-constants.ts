@@ -16,6 +16,7 @@ import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import * as v from 'valibot';
 import type { MeasuredBy } from '../catalog/capacity/measured-figures.ts';
 import { figuresToPlanWith } from '../catalog/capacity/recorded.ts';
+import { type SavedTest, savedTestOf } from './capacity-calibration.ts';
 
 export interface ConstantsFlags extends ClientFlags {
   readonly topicPrefix?: string;
@@ -30,12 +31,15 @@ export interface Choice {
   /** The load test that the constants were derived from, if any. */
   readonly loadTest?: Readonly<Figures>;
   readonly warnings?: readonly string[];
+  /** The result of `--load-test`. It scales the CPU costs, which needs the whole question. */
+  readonly test?: SavedTest;
 }
 
 /** A larger record does not fit in a request with the default client settings. */
 const RECORD_BYTES_MAX = 900_000;
 
 const amount = v.pipe(v.number(), v.finite(), v.minValue(0));
+const positive = v.pipe(amount, v.gtValue(0));
 const constant = v.object({ median: amount, min: amount, max: amount });
 const costs = v.object({ produce: constant, replication: constant, fetch: constant });
 const codec = v.object({ produce: constant, diskRatio: constant });
@@ -49,6 +53,7 @@ const savedPlan = v.object({
     plaintext: costs,
     tls: costs,
     codecs: v.object(v.entriesFromList(COMPRESSIONS, codec)),
+    calibration: v.optional(v.object({ scale: positive, cores: positive, source: text })),
     cluster: v.optional(
       v.object({
         at: text,
@@ -67,6 +72,8 @@ export async function chooseConstants(flags: ConstantsFlags, inputs: CapacityInp
   if (statSync(flags.measured).isDirectory() || flags.measured.endsWith('.md'))
     throw new UsageError(`${name}: expected a JSON file. A report directory has them in data/`);
   const json = readJson('--measured', flags.measured);
+  const test = savedTestOf(name, json);
+  if (test !== null) return { constants: RECORDED_CONSTANTS, test };
   if (typeof json === 'object' && json !== null && 'constants' in json) return parseFile(name, savedPlan, json);
   const { measuredByRun } = await import('../catalog/capacity/measured-figures.ts');
   const { readRunData } = await import('@mqlab/reports/load-run-data.ts');
@@ -86,7 +93,7 @@ export async function chooseConstants(flags: ConstantsFlags, inputs: CapacityInp
   }
   if (by === null)
     throw new UsageError(
-      `${name}: expected the output of mqlab capacity --measure --json, or results of the capacity lab or of mqlab bench goals`,
+      `${name}: expected the --json output of mqlab capacity --load-test or --measure, or results of the capacity lab or of mqlab bench goals`,
     );
   return choiceOfLoadTest(by, inputs, cores);
 }

@@ -7,7 +7,8 @@ import { hardwareFlags } from '@mqlab/bench/capacity/providers/order.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { proposalText } from './capacity-advice.ts';
 import { assumptionsOf } from './capacity-assumed.ts';
-import { bottleneckText, cpuWarning, hasFittedDisks, storageWarning } from './capacity-caveats.ts';
+import { bottleneckText, hasFittedDisks, storageWarning } from './capacity-caveats.ts';
+import { cpuWarning, rangeText } from './capacity-cpu.ts';
 import { carriesLoad, isSold, outgrownText, remedyText, violationsText } from './capacity-order.ts';
 import type { Answer } from './capacity-result.ts';
 import { counted, dollars, rate, size } from './capacity-text.ts';
@@ -38,7 +39,7 @@ function resultText(answer: Answer): string {
   const assumptions = assumptionsOf(shownBottleneck(answer), answer).map(({ text }) => text);
   const assuming = assumptions.length === 0 ? '' : `, assuming ${assumptions.join(' and ')}`;
   if (mode === 'size')
-    return `You need ${cluster}${assuming}. ${bottleneck}${hasFittedDisks(answer) ? ' The disks are sized to fit.' : ''}`;
+    return `You need ${cluster}${assuming}${rangeText(answer)}. ${bottleneck}${hasFittedDisks(answer) ? ' The disks are sized to fit.' : ''}`;
   if (advice.otherDisks !== null && failed.every(({ name }) => name.startsWith('disk')))
     return `${cluster} ${are} not enough with these disks${assuming}. ${bottleneck}`;
   if ((advice.otherDisks ?? advice.otherInstance) !== null)

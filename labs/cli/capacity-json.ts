@@ -7,7 +7,7 @@ import type { Question } from '@mqlab/bench/capacity/model/question.ts';
 import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { alternativeFlags, hardwareFlags, orderOf } from '@mqlab/bench/capacity/providers/order.ts';
 import { RECORDED_LOAD_TEST } from '../catalog/capacity/recorded.ts';
-import { cpuWarning } from './capacity-caveats.ts';
+import { cpuJson, cpuWarning } from './capacity-cpu.ts';
 import { carriesLoad, isSold, tradeOffText } from './capacity-order.ts';
 import type { Answer } from './capacity-result.ts';
 
@@ -43,6 +43,7 @@ export function jsonOf(answer: Answer): object {
     assumed: answer.assumed,
     order: isSold(answer) && carriesLoad(answer) ? orderOf(question, plan.brokers) : null,
     violations,
+    cpu: cpuJson(answer),
     ...(alternatives !== null && { alternatives: alternatives.map(alternativeJson) }),
     cheapest: cheapest && {
       brokers: cheapest.brokers,

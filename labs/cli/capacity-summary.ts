@@ -14,7 +14,8 @@ import { table } from '@mqlab/core/cli/kit/table.ts';
 import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { cpuWarning, failureText, hasFittedDisks, sizedForText, zoneLossText } from './capacity-caveats.ts';
+import { failureText, hasFittedDisks, sizedForText, zoneLossText } from './capacity-caveats.ts';
+import { cpuUseText, cpuWarning } from './capacity-cpu.ts';
 import { headline, headlineNotes, isIdle, isNoHeadroom, shownBottleneck } from './capacity-headline.ts';
 import {
   carriesLoad,
@@ -228,6 +229,7 @@ export function resultFacts(answer: Answer): Fact[] {
     ['Smaller', isDiskBound && smallerClusters(question, plan.brokers)],
     ['Headroom', headroomText(answer)],
     ['Growth', growthText(answer)],
+    ['CPU use', cpuUseText(answer)],
     ['Storage', storage],
     ['Partitions', partitionsText(plan)],
     [
@@ -302,7 +304,7 @@ export function summaryText(answer: Answer, linesMax: number = LINES_MAX): strin
     !answer.isOptimized && cpuWarning(answer) === null
       ? []
       : ['Rebuild', 'Drain', ...(answer.outlook ? ['Headroom'] : [])];
-  const details = ['Compare', 'Memory', 'Cross-zone', 'Storage', ...reported, ...optional];
+  const details = ['Compare', 'Memory', 'Cross-zone', 'Storage', ...reported, ...optional, 'CPU use'];
   // The order and the table of constraints also describe the broker.
   if (answer.isOptimized && orderText(answer) !== null) details.push('Broker');
   for (const each of details) if (all().length > linesMax) omitted.add(each);

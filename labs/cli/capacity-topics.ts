@@ -1,6 +1,7 @@
 /** The topics and the cluster-wide settings of a plan, for `--explain` and the report. */
-import { cpuScaleOf } from '@mqlab/bench/capacity/cpu/cpu-model.ts';
-import { DEFAULT_BATCHING } from '@mqlab/bench/capacity/cpu/work.ts';
+
+import { DEFAULT_BATCHING } from '@mqlab/bench/capacity/cpu/batching.ts';
+import { cpuScaleOf } from '@mqlab/bench/capacity/cpu/limit/limit-model.ts';
 import { partitionsOf } from '@mqlab/bench/capacity/model/constraints.ts';
 import { isTiered } from '@mqlab/bench/capacity/model/demand.ts';
 import { groupOf } from '@mqlab/bench/capacity/model/recovery.ts';
@@ -38,9 +39,10 @@ const MEASURED_LINES = /^(knee|machine|(broker|machine)-(write|planned|fetch)|cp
 export function shownSections({ sections, question }: Answer): PlanSection[] {
   const hidden = ['per-consumer', ...(question.zones > 1 ? [] : CROSS_ZONE_LINES)];
   if (question.hardware.rated !== undefined) hidden.push(...UNRATED_LINES);
-  const isUnused = (name: string): boolean => MEASURED_LINES.test(name) && cpuScaleOf(question) === 1;
+  const usesMeasured = question.constants.calibration === undefined && cpuScaleOf(question) !== 1;
+  const isUnused = (name: string): boolean => MEASURED_LINES.test(name) && !usesMeasured;
   const unmanaged = providerOfHardware(question.hardware)?.isManaged ? ['Dedicated controllers'] : [];
-  if (question.hardware.rated !== undefined) unmanaged.push('Disk', 'Memory per machine', 'CPU');
+  if (question.hardware.rated !== undefined) unmanaged.push('Disk', 'Memory per machine', 'CPU', 'CPU use');
   return sections
     .filter(({ title }) => !unmanaged.includes(title))
     .map((each) => ({

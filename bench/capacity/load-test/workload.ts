@@ -1,5 +1,5 @@
 /** Converts a plan into the topics of its load test. */
-import { DEFAULT_BATCHING } from '../cpu/work.ts';
+import { DEFAULT_BATCHING } from '../cpu/batching.ts';
 import { type Demand, partitionsOf, sum } from '../model/demand.ts';
 import type { TestTopic } from './generator.ts';
 

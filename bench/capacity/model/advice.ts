@@ -1,5 +1,5 @@
 /** The plans to which a warning points: with other disks, larger batches or more replicas. */
-import { MEASURED_REQUESTS_MAX } from '../cpu/cpu-model.ts';
+import { MEASURED_CORES } from '../cpu/limit/limit-model.ts';
 import { violationsOf } from '../providers/limits.ts';
 import { providerOfHardware } from '../providers/providers.ts';
 import type { Alternative } from './alternatives.ts';
@@ -126,16 +126,21 @@ export function saferThan(plan: ClusterPlan, alternatives: readonly Alternative[
   return safest ?? null;
 }
 
+/** How far beyond the measured cores the CPU estimate may decide an order alone. */
+const EXTRAPOLATION_MAX = { fitted: 1, calibrated: 4 } as const;
+
 export interface Extrapolation {
-  /** Produce requests per second at peak, to two digits. */
-  readonly requests: number;
-  /** The highest rate at which CPU time was measured. */
+  /** The cores that the peak needs, to two digits. */
+  readonly cores: number;
+  /** The cores that the measured load needed. */
   readonly measured: number;
   readonly factor: number;
+  readonly isValidated: boolean;
 }
 
-export function extrapolationOf({ tls }: Question, { demand }: ClusterPlan): Extrapolation {
-  const requests = Number(demand.peak.requests.toPrecision(2));
-  const measured = MEASURED_REQUESTS_MAX[tls ? 'tls' : 'plaintext'];
-  return { requests, measured, factor: Number((requests / measured).toPrecision(2)) };
+export function extrapolationOf({ constants: { calibration } }: Question, { demand }: ClusterPlan): Extrapolation {
+  const [cores, measured] = [demand.peak.cores, calibration?.cores ?? MEASURED_CORES];
+  const isValidated = cores <= measured * EXTRAPOLATION_MAX[calibration === undefined ? 'fitted' : 'calibrated'];
+  const rounded = (value: number): number => Number(value.toPrecision(2));
+  return { cores: rounded(cores), measured: rounded(measured), factor: rounded(cores / measured), isValidated };
 }

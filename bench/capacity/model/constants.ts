@@ -40,6 +40,15 @@ export interface ClusterMeasurement {
   readonly fetchBytesPerSecond: number;
 }
 
+export interface Calibration {
+  /** The factor on the fitted CPU costs. */
+  readonly scale: number;
+  /** The cores that the measured load needed. */
+  readonly cores: number;
+  /** Such as "the load test of test-cluster:9092". */
+  readonly source: string;
+}
+
 /** The name of the payload if the user gave no records. */
 export const SAMPLE_RECORDS = 'flight records from vega-datasets';
 
@@ -60,4 +69,6 @@ export interface Constants {
   readonly codecs: Readonly<Record<Compression, CodecCosts>>;
   /** Set if the disk ratios were measured on a user's cluster. The CPU costs are then the recorded ones. */
   readonly cluster?: ClusterMeasurement | undefined;
+  /** Set if the CPU costs were scaled to the user's cluster. It then replaces `plaintext` and `tls`. */
+  readonly calibration?: Calibration | undefined;
 }

@@ -3,7 +3,6 @@
  *
  * Invariant: a constraint that holds also holds with more brokers or less load. The searches depend on this.
  */
-import { idleCoresOf } from '../cpu/cpu-model.ts';
 import { type Demand, demandOf, demandOn, type Spread } from './demand.ts';
 import type { Hardware, Question } from './question.ts';
 
@@ -42,6 +41,11 @@ export function heapBytes({ memoryBytes }: Hardware): number {
 
 export function cacheBytes(hardware: Hardware): number {
   return hardware.memoryBytes - heapBytes(hardware);
+}
+
+/** A burstable type has more only until its CPU credits run out. */
+export function sustainedCores({ cores, cpuBaseline = 1 }: Hardware): number {
+  return cores * cpuBaseline;
 }
 
 export function usableLink({ hardware, linkEfficiency }: Question): number {
@@ -105,7 +109,7 @@ export function usageOf(name: ConstraintName, question: Question, given: Demand,
     case 'network':
       return usage(Math.max(peak.writes, peak.outbound) / survivors, usableLink(question), 'bytes/s', target);
     case 'cpu':
-      return usage(peak.cores / survivors + idleCoresOf(question), hardware.cores, 'cores', target);
+      return usage(peak.cores / survivors, sustainedCores(hardware), 'cores', target);
     case 'partitions':
       return usage(Math.ceil(all.partitionReplicas / brokers), hardware.partitionsMax, 'count', 1);
     case 'availability':

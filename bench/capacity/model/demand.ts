@@ -1,5 +1,6 @@
 /** Converts topics into the demand on the whole cluster. Only `demandOn` depends on the number of brokers. */
-import { coresSavedByCombining, cpuOfTopic, cpuScaleOf } from '../cpu/cpu-model.ts';
+import { cpuScaleOf, limitCoresOf } from '../cpu/limit/limit-model.ts';
+import { coresSavedByCombining, cpuOfTopic } from '../cpu/usage/usage-model.ts';
 import type { Constants } from './constants.ts';
 import type { Question, TopicLoad } from './question.ts';
 
@@ -20,12 +21,14 @@ export interface Traffic {
   readonly crossZoneReplication: number;
   /** Read and written by the log cleaner. */
   readonly compaction: number;
-  /** Produce requests per second. */
+  /** Produce requests per second, while the brokers have spare CPU. */
   readonly requests: number;
   /** Per second, if each append completed one fetch of every follower. */
   readonly followerFetches: number;
-  /** Without what idle brokers use. */
+  /** What the brokers need to keep up within the latency goal. */
   readonly cores: number;
+  /** What they use if they have more, without what idle brokers use. */
+  readonly usedCores: number;
 }
 
 export interface TopicDemand {
@@ -44,8 +47,8 @@ export interface TopicDemand {
 }
 
 /**
- * `demandOf` leaves keyed topics and combined fetches out of the requests, fetches and cores, and counts `expiredBytes`
- * before the partitions are rounded up. These depend on the brokers. The demand from `demandOn` is complete.
+ * `demandOf` leaves out what depends on the brokers: `cores`, the requests of keyed topics, combined fetches, and the
+ * `expiredBytes` of partitions that are added by rounding up. The demand from `demandOn` is complete.
  */
 export interface Demand {
   readonly topics: readonly TopicDemand[];
@@ -160,7 +163,8 @@ function trafficOf(topics: readonly TopicDemand[], question: Question, isPeak: b
   const { zones, fetchFromFollower } = question;
   const total: Mutable<Traffic> = {
     ...{ ingress: 0, writes: 0, reads: 0, oneGroupReads: 0, outbound: 0 },
-    ...{ crossZone: 0, crossZoneReplication: 0, compaction: 0, requests: 0, followerFetches: 0, cores: 0 },
+    ...{ crossZone: 0, crossZoneReplication: 0, compaction: 0 },
+    ...{ requests: 0, followerFetches: 0, cores: 0, usedCores: 0 },
   };
   const elsewhere = (zones - 1) / zones;
   const scale = cpuScaleOf(question);
@@ -185,7 +189,7 @@ function trafficOf(topics: readonly TopicDemand[], question: Question, isPeak: b
     const { requests, followerFetches, cores } = cpuOfTopic(each, question.tls, isPeak, 1);
     total.followerFetches += followerFetches;
     total.requests += requests;
-    total.cores += cores * scale;
+    total.usedCores += cores * scale;
   }
   return total;
 }
@@ -241,15 +245,16 @@ export function demandOn(question: Question, given: Demand, brokers: number, sur
   const keyed = demand.topics.filter(({ topic }) => topic.isKeyed);
   const scale = cpuScaleOf(question);
   const onLeaders = (traffic: Traffic, isPeak: boolean, leaders: number): Traffic => {
-    let { requests, followerFetches, cores } = traffic;
+    let { requests, followerFetches, usedCores } = traffic;
     for (const each of keyed) {
       const cpu = cpuOfTopic(each, question.tls, isPeak, leaders);
       requests += cpu.requests;
       followerFetches += cpu.followerFetches;
-      cores += cpu.cores * scale;
+      usedCores += cpu.cores * scale;
     }
-    cores -= coresSavedByCombining(question, followerFetches, leaders);
-    return { ...traffic, requests, followerFetches, cores };
+    usedCores -= coresSavedByCombining(question, followerFetches, leaders);
+    const cores = sum(demand.topics, (each) => limitCoresOf(each, question, isPeak, leaders)) * scale;
+    return { ...traffic, requests, followerFetches, cores, usedCores };
   };
   const spread = {
     ...demand,

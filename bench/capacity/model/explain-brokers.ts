@@ -1,8 +1,9 @@
 /** The lines of a plan on the number of brokers and on CPU. */
-import { CPU_COSTS, cpuScaleOf, idleCoresOf } from '../cpu/cpu-model.ts';
+import { cpuScaleOf, LIMIT_COSTS } from '../cpu/limit/limit-model.ts';
+import { CPU_COSTS, idleCoresOf } from '../cpu/usage/usage-model.ts';
 import { calc, line, type PlanLine, thumb } from '../plan-line.ts';
 import { RULE_BROKER_BYTES_PER_SECOND, ruleOfThumb } from '../rule-of-thumb.ts';
-import type { Constant } from './constants.ts';
+import type { Compression, Constant } from './constants.ts';
 import { type ConstraintName, diskReadsOf } from './constraints.ts';
 import type { Origins } from './explain-inputs.ts';
 import type { Question } from './question.ts';
@@ -12,7 +13,7 @@ const FORMULAS: Readonly<Record<ConstraintName, string>> = {
   'disk-size': '(retained + awaiting deletion) / brokers ≤ disk size × maximum fill',
   'disk-throughput': '(peak writes + reads from disk + compaction) / surviving brokers ≤ target × disk throughput',
   network: 'max(network in, network out) ≤ target × link speed × link efficiency',
-  cpu: 'busy cores / surviving brokers + idle cores ≤ target × cores',
+  cpu: 'needed cores / surviving brokers ≤ target × cores',
   partitions: 'partitions × replicas / brokers ≤ the limit per broker',
   availability: 'brokers ≥ replicas, and surviving brokers ≥ min(2, replicas)',
 };
@@ -117,42 +118,69 @@ export function cpuLimitLines({ constants, tls, hardware, targetUtilization }: Q
 }
 
 export function cpuLines(question: Question, { demand }: ClusterPlan, origins: Origins): PlanLine[] {
-  const { constants, tls, topics } = question;
+  const { constants, tls } = question;
   const costs = tls ? constants.tls : constants.plaintext;
   const cost = (name: string, words: string, { median, min, max }: Constant, withTls = tls): PlanLine => {
     const source = `${constants.system}, ${withTls ? 'with' : 'without'} TLS, in full 64 KiB batches; range ${min} to ${max}`;
     return line(name, words, { value: median, unit: 'CPU s/GB', label: origins.constantsLabel, source, min, max });
   };
-  const codecs = [...new Set(topics.map(({ compression }) => compression))].filter((codec) => codec !== 'none');
-  const scale = cpuScaleOf(question);
-  const fitted = (name: keyof typeof CPU_COSTS, words: string): PlanLine => {
-    const [factor, unit] = /Requests|Fetches|Batches|records|Seconds/.test(name) ? [1e6, 'us'] : [1e9, 'CPU s/GB'];
-    const source = 'fitted on Apache Kafka';
-    return line(`cpu-cost-${name}`, words, { value: CPU_COSTS[name] * factor, unit, label: 'recorded', source });
-  };
-  const requests = 'messages / those that a producer collects within linger.ms, up to batch.size';
-  const formula = '(requests and bytes at peak × their costs − the fetches that followers combine) × the scale';
+  const limit = (name: keyof typeof LIMIT_COSTS, words: string): PlanLine =>
+    fittedLine(`cpu-limit-${name}`, words, LIMIT_COSTS[name]);
+  const scale = 'your measurement / the model for its workload, or 1';
+  const formula = '(requests at peak, merged up to the latency goal, and bytes) × their costs × the scale';
   return [
     cost('cpu-produce', 'produce', costs.produce),
-    ...codecs.map((codec) =>
+    ...codecsOf(question).map((codec) =>
       cost(`cpu-produce-${codec}`, `produce with ${codec}, per GB of payload`, constants.codecs[codec].produce, false),
     ),
     cost('cpu-replication', 'replication, per follower', costs.replication),
     cost('cpu-fetch', 'fetch, per consumer group', costs.fetch),
+    limit('produceRequests', 'per produce request'),
+    limit('consumerFetches', "per consumer's fetch"),
+    limit('partitionReads', 'per partition with data in a fetch'),
+    limit('writtenBytes', 'written bytes, where a follower counts 0.69'),
+    limit('consumedBytes', 'bytes per consumer group'),
+    ...(tls ? [limit('tlsRequests', "TLS, per client's request"), limit('tlsBytes', 'TLS, per broker')] : []),
+    usageLine('records', 'per record'),
+    ...codecsOf(question).map((codec) => usageLine(codec, `${codec}, per GB of payload`)),
+    calc('cpu-scale', 'scale of these costs', cpuScaleOf(question), 'ratio', scale),
+    calc('cpu-cores', 'cores that the peak needs, all brokers', demand.peak.cores, 'count', formula),
+  ];
+}
+
+function codecsOf({ topics }: Question): Exclude<Compression, 'none'>[] {
+  return [...new Set(topics.map(({ compression }) => compression))].filter((codec) => codec !== 'none');
+}
+
+function fittedLine(name: string, words: string, seconds: number): PlanLine {
+  const isPerEvent = /Requests|Fetches|Batches|Reads|records|Seconds/.test(name);
+  const [factor, unit] = isPerEvent ? [1e6, 'us'] : [1e9, 'CPU s/GB'];
+  return line(name, words, { value: seconds * factor, unit, label: 'recorded', source: 'fitted on Apache Kafka' });
+}
+
+function usageLine(name: keyof typeof CPU_COSTS, words: string): PlanLine {
+  return fittedLine(`cpu-cost-${name}`, words, CPU_COSTS[name]);
+}
+
+/** The CPU time of brokers that have enough. */
+export function cpuUseLines(question: Question, { demand }: ClusterPlan): PlanLine[] {
+  const requests = 'messages / those that a producer collects within linger.ms, up to batch.size';
+  const formula = '(requests and bytes at peak × their costs − the fetches that followers combine) × the scale';
+  const hasKeys = question.topics.some(({ isKeyed }) => isKeyed);
+  return [
     calc('produce-requests', 'produce requests per second at peak', demand.peak.requests, 'count', requests),
-    fitted('produceRequests', 'per produce request'),
-    fitted('followerFetches', 'per request and follower'),
-    ...(scale === 1 ? [fitted('fetchSeconds', 'time in which a follower combines fetches')] : []),
-    fitted('consumerFetches', 'per request and consumer group'),
-    ...(topics.some(({ isKeyed }) => isKeyed) ? [fitted('moreBatches', 'per further batch and replica')] : []),
-    fitted('records', 'per record'),
-    fitted('producedBytes', 'produced bytes'),
-    fitted('replicatedBytes', 'bytes per follower'),
-    fitted('consumedBytes', 'bytes per consumer group'),
-    ...(tls ? [fitted('tlsRequests', 'TLS, per request and broker'), fitted('tlsBytes', 'TLS, per broker')] : []),
-    ...codecs.map((codec) => fitted(codec, `${codec}, per GB of payload`)),
-    calc('cpu-scale', 'scale of these costs', scale, 'ratio', 'your measurement / the model for its workload, or 1'),
+    usageLine('produceRequests', 'per produce request'),
+    usageLine('followerFetches', 'per request and follower'),
+    usageLine('fetchSeconds', 'time in which a follower combines fetches'),
+    usageLine('consumerFetches', 'per request and consumer group'),
+    ...(hasKeys ? [usageLine('moreBatches', 'per further batch and replica')] : []),
+    usageLine('producedBytes', 'produced bytes'),
+    usageLine('replicatedBytes', 'bytes per follower'),
+    usageLine('consumedBytes', 'bytes per consumer group'),
+    ...(question.tls
+      ? [usageLine('tlsRequests', 'TLS, per request and broker'), usageLine('tlsBytes', 'TLS, per broker')]
+      : []),
     calc('cpu-idle', 'cores of an idle broker', idleCoresOf(question), 'count', 'fitted on Apache Kafka'),
-    calc('cpu-cores', 'busy cores at peak, all brokers', demand.peak.cores, 'count', formula),
+    calc('cpu-used', 'cores used at peak if available, all brokers', demand.peak.usedCores, 'count', formula),
   ];
 }

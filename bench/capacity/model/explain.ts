@@ -11,7 +11,7 @@ import { calc, line, type PlanLine, type PlanSection, thumb } from '../plan-line
 import { RULE_CACHED_SHARE, RULE_HEAP_BYTES, RULE_SEGMENT_BYTES, ruleOfThumb } from '../rule-of-thumb.ts';
 import { cacheBytes, heapBytes } from './constraints.ts';
 import { PARTITION_DISK_SHARE, sum } from './demand.ts';
-import { brokerLines, cpuLimitLines, cpuLines } from './explain-brokers.ts';
+import { brokerLines, cpuLimitLines, cpuLines, cpuUseLines } from './explain-brokers.ts';
 import { controllerSection, inputLines, type Origins } from './explain-inputs.ts';
 import type { Question } from './question.ts';
 import type { Recovery } from './recovery.ts';
@@ -27,6 +27,7 @@ export function explainPlan(question: Question, plan: ClusterPlan, origins: Orig
     { title: 'Memory per machine', claim: 'C83', lines: memoryLines(question, plan) },
     { title: 'Partitions and consumers', claim: 'C84', lines: partitionLines(question, plan) },
     { title: 'CPU', claim: 'C81', lines: cpuLines(question, plan, origins) },
+    { title: 'CPU use', claim: 'C81', lines: cpuUseLines(question, plan) },
     { title: 'Recovery', claim: '', lines: recoveryLines(plan) },
     { title: 'Cost per month', claim: '', lines: costLines(question, plan, origins) },
   ];

@@ -1,6 +1,6 @@
 /** The time to rebuild a broker and to drain a backlog. Both use all the bandwidth that the average load leaves. */
-import { backlogSecondsPerByte, idleCoresOf } from '../cpu/cpu-model.ts';
-import { cacheBytes, partitionsOf, usableLink } from './constraints.ts';
+import { backlogSecondsPerByte } from '../cpu/limit/limit-model.ts';
+import { cacheBytes, partitionsOf, sustainedCores, usableLink } from './constraints.ts';
 import type { Demand, TopicDemand } from './demand.ts';
 import type { Question } from './question.ts';
 
@@ -48,7 +48,7 @@ export function drainByBrokersOf(question: Question, demand: Demand, brokers: nu
   if (hardware.rated !== undefined) return slowest(bytes, [['network', bytes, brokers * hardware.rated.egress, reads]]);
   const bounds: Bound[] = [
     ['network', bytes, brokers * usableLink(question), outbound],
-    ['cpu', bytes * backlogSecondsPerByte(question), brokers * hardware.cores, cores + brokers * idleCoresOf(question)],
+    ['cpu', bytes * backlogSecondsPerByte(question), brokers * sustainedCores(hardware), cores],
   ];
   if (writes * outageSeconds > brokers * cacheBytes(hardware))
     bounds.push(['disk-throughput', bytes, brokers * hardware.diskBytesPerSecond, writes + compaction + reads]);

@@ -20,7 +20,8 @@ const BROKERS_USUAL_MAX = 200;
 export const VALIDATED = { brokers: 3, linkBytesPerSecond: 2e6 } as const;
 
 export const MODEL_LIMITS = [
-  'CPU time depends on the number of requests, and so on the producers, batch.size, linger.ms and keys.',
+  'CPU time depends on the number of requests, and so on the producers, batch.size, keys and the latency goal.',
+  'The latency goal sets only how far requests can merge. The latency of disks and networks is not modeled.',
   'Load is assumed to be spread evenly over partitions and brokers, and all topics to peak at the same time.',
   'Rebuild and drain times assume the average load, no throttling and enough fetcher threads.',
   'Transactions, connection counts, IOPS and fsync before the acknowledgement are not modeled.',
@@ -41,7 +42,7 @@ export function validationNote(
     topics.some(isTiered) && 'tiered storage',
   ].filter((each) => each !== false);
   const where = differences.length === 0 ? `within ${range}` : `outside ${range}: ${differences.join(', ')}`;
-  return `This plan is ${where}. Load-test it before you buy.`;
+  return `This plan is ${where}. Run --load-test before you buy.`;
 }
 
 /** The most that the busiest broker may lead of a major topic, relative to the average broker. */
@@ -179,7 +180,7 @@ export function warningsOf(question: Question, plan: ClusterPlan): string[] {
     warnings.push('Tiered storage needs a RemoteStorageManager plugin, which Apache Kafka does not include.');
   const { name, cpuBaseline } = question.hardware;
   if (cpuBaseline !== undefined)
-    warnings.push(`${name} is burstable. Above ${cpuBaseline * 100} % CPU it spends credits, and can be throttled.`);
+    warnings.push(`${name} is burstable. The plan counts only its baseline of ${cpuBaseline * 100} % of the cores.`);
   const share = volumeNearLimit(question.hardware);
   if (share !== null)
     warnings.push(

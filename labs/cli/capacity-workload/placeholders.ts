@@ -1,5 +1,5 @@
 /** Reads cells that are empty or say `n/a` or `-`, and says what they were taken to mean. */
-import { DEFAULT_BATCHING } from '@mqlab/bench/capacity/cpu/work.ts';
+import { DEFAULT_BATCHING } from '@mqlab/bench/capacity/cpu/batching.ts';
 import { PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
 import { isUnlimited, namesMessages } from '@mqlab/bench/capacity/model/units.ts';
 import { flagOf, type TopicField, type TopicTexts } from '@mqlab/bench/capacity/topic-fields.ts';

@@ -49,7 +49,7 @@ const en = {
   needs: (plan: string) => ` It needs ${plan}.`,
   uncertainCpu: 'CPU is the least certain estimate. It depends on the producers, batch.size and linger.ms.',
   extrapolates: (factor: string) =>
-    ` It extrapolates the measured request rate ${factor}-fold, so you may need far fewer cores.`,
+    ` It extrapolates the measured load ${factor}-fold, so run mqlab capacity --load-test before you order.`,
   largeBatches: (plan: string) => ` With batches of 128 KiB and linger.ms=25, you need ${plan}.`,
   largeVolume: (percent: number) =>
     `The volume is at ${percent} % of the provider's largest size, so it can hardly grow.`,
@@ -138,7 +138,7 @@ const zh: PlannerWords = {
   writesStop: (replicas) => `min.insync.replicas=2 时，这种故障会导致无法写入。副本数为 ${replicas} 才能继续写入。`,
   needs: (plan) => `届时需要 ${plan}。`,
   uncertainCpu: 'CPU 是最不确定的一项估算，它取决于生产者数、batch.size 和 linger.ms。',
-  extrapolates: (factor) => `该方案的请求速率是实测上限的 ${factor} 倍，实际所需的核数可能少得多。`,
+  extrapolates: (factor) => `该方案所需的核数是实测环境的 ${factor} 倍，下单前请先用 mqlab capacity --load-test 压测。`,
   largeBatches: (plan) => `如果 batch.size 为 128 KiB、linger.ms 为 25，则只需 ${plan}。`,
   largeVolume: (percent) => `磁盘容量已达该厂商上限的 ${percent}%，几乎无法再扩容。`,
   prices: (source) => `价格来源：${source}。`,

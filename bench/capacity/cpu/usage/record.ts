@@ -1,9 +1,9 @@
-/** Measures Apache Kafka and replaces `recorded.json` and `costs.json`: `node bench/capacity/cpu/record.ts`. */
+/** Measures Apache Kafka and replaces `recorded.json` and `costs.json`: `node bench/capacity/cpu/usage/record.ts`. */
 import { writeFileSync } from 'node:fs';
-import { withCleanup } from '../../cleanup/with-cleanup.ts';
-import { withMemoryReserve } from '../../load/memory-reserve.ts';
-import { backgroundLoadMeter } from '../../load/process-usage.ts';
-import { thisMachine } from '../../machine.ts';
+import { withCleanup } from '../../../cleanup/with-cleanup.ts';
+import { withMemoryReserve } from '../../../load/memory-reserve.ts';
+import { backgroundLoadMeter } from '../../../load/process-usage.ts';
+import { thisMachine } from '../../../machine.ts';
 import { fitCosts } from './fit.ts';
 import { BROKERS, measureCpu } from './measure.ts';
 

@@ -1,10 +1,10 @@
 /** Fits the CPU time per unit of work to measurements of Apache Kafka, and predicts others with it. */
-import { RECORDED_CONSTANTS } from '../kafka/recorded.ts';
-import type { TopicLoad } from '../model/question.ts';
+import { RECORDED_CONSTANTS } from '../../kafka/recorded.ts';
+import type { TopicLoad } from '../../model/question.ts';
+import { leastSquares } from '../least-squares.ts';
 import type { Measurement } from './measure.ts';
 import { type CpuCosts, combinedShare, WORK_NAMES, type Work, workOf } from './work.ts';
 
-const SWEEPS = 2000;
 const FETCH_SECONDS = [0.0005, 0.001, 0.002, 0.004, 0.008, 0.016, 0.032];
 /** A longer fetch time lowers the estimate for busy clusters, so the shortest that fits nearly as well is taken. */
 const ERROR_TOLERANCE = 1.1;
@@ -45,22 +45,14 @@ export function predictedCores(costs: CpuCosts, each: Measurement, brokers: numb
   return WORK_NAMES.reduce((total, name) => total + costs[name] * work[name], costs.idleBrokers * brokers);
 }
 
-const dot = (a: readonly number[], b: readonly number[]): number => a.reduce((all, x, i) => all + x * b[i]!, 0);
-
-/** Minimizes the squared relative error with costs that are not negative, by coordinate descent. */
+/** Minimizes the squared relative error with costs that are not negative. */
 function fitWork(fitted: readonly Measurement[], brokers: number, idleCores: number, fetchSeconds: number) {
   // Producers that compete for a core send fewer requests than their settings imply, so the fit uses their count.
   const work = fitted.map((each) => workOfMeasurement(each, brokers, fetchSeconds, meanOf(each, 'requests')));
   const columns = WORK_NAMES.map((name) => fitted.map((each, row) => work[row]![name] / measuredCores(each)));
-  const costs = WORK_NAMES.map(() => 0);
-  const residuals = fitted.map((each) => 1 - idleCores / measuredCores(each));
-  for (let sweep = 0; sweep < SWEEPS; sweep++)
-    for (const [at, column] of columns.entries()) {
-      const step = Math.max(-costs[at]!, dot(column, residuals) / dot(column, column));
-      costs[at]! += step;
-      for (const [row, value] of column.entries()) residuals[row]! -= step * value;
-    }
-  return { costs, fetchSeconds, error: Math.sqrt(dot(residuals, residuals)) };
+  const targets = fitted.map((each) => 1 - idleCores / measuredCores(each));
+  const { weights, error } = leastSquares(columns, targets);
+  return { costs: weights, fetchSeconds, error };
 }
 
 /** The idle cost is measured, not fitted. As a free term, it would absorb the small costs of the codecs. */

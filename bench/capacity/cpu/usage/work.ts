@@ -1,12 +1,10 @@
 /**
- * Counts the work that a topic causes per second: requests, batches, records and bytes. CPU time is linear in these.
+ * Counts the work that a topic causes per second on brokers with spare CPU: requests, batches, records and bytes.
  *
  * Invariant: no count falls as the load grows, and none grows faster than the number of leaders.
  */
-import type { TopicLoad } from '../model/question.ts';
-
-/** The Java producer's `batch.size` and `linger.ms` since Kafka 4.0. The number of producers is an assumption. */
-export const DEFAULT_BATCHING = { producers: 10, batchBytes: 16_384, lingerMs: 5 } as const;
+import type { TopicLoad } from '../../model/question.ts';
+import { DEFAULT_BATCHING } from '../batching.ts';
 
 /** A batch also stays open until the sender thread takes it. Derived from the request counts of the fit workloads. */
 const SENDER_MS = 0.5;

@@ -6,14 +6,14 @@
  */
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { findSystems, Session } from '../../compare/session.ts';
-import { LIVE_CPU, PRODUCE_CPU, runToolWorkload, WITHOUT_JIT } from '../../compare/tools/tool-run.ts';
-import { productionWorkloads } from '../../compare/workload.ts';
-import { withPrefaultedMemory } from '../../load/memory-reserve.ts';
-import { orderPayload } from '../../orders.ts';
-import { type Payload, recordPayload, valuesOf } from '../../payload.ts';
-import { kafka } from '../../peers/kafka/kafka.ts';
-import { type KafkaTools, withKafkaTools } from '../../peers/kafka/tools.ts';
+import { findSystems, Session } from '../../../compare/session.ts';
+import { LIVE_CPU, PRODUCE_CPU, runToolWorkload, WITHOUT_JIT } from '../../../compare/tools/tool-run.ts';
+import { productionWorkloads } from '../../../compare/workload.ts';
+import { withPrefaultedMemory } from '../../../load/memory-reserve.ts';
+import { orderPayload } from '../../../orders.ts';
+import { type Payload, recordPayload, valuesOf } from '../../../payload.ts';
+import { kafka } from '../../../peers/kafka/kafka.ts';
+import { type KafkaTools, withKafkaTools } from '../../../peers/kafka/tools.ts';
 import { type PacedLoad, type Round, startPacedLoad } from './paced-load.ts';
 import { CPU_WORKLOADS, type CpuWorkload } from './workloads.ts';
 

@@ -1,5 +1,5 @@
 /** The workloads that the CPU costs are fitted on, and those that they are validated on. */
-import type { Compression } from '../model/constants.ts';
+import type { Compression } from '../../model/constants.ts';
 
 export interface CpuWorkload {
   readonly name: string;
