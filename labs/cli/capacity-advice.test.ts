@@ -45,8 +45,8 @@ test.each(['', ' --optimize'])(
   async (how) => {
     const flags = `${BUSY} --producers 200 --keyed${how}`;
     const [text, { traffic }] = [await textOf(flags), await planOf(flags)];
-    const factor = Number(/extrapolates ([\d,]+)-fold/.exec(text)![1]!.replace(',', ''));
-    expect(factor / (traffic.peak.requests / 170)).toBeCloseTo(1, 0.7);
+    const cores = Number(/extrapolates from 1 core to ([\d.]+)\./.exec(text)![1]);
+    expect(cores / traffic.peak.cores).toBeCloseTo(1, 1);
     expect(text).toContain(`for ${await priceOf(`${flags} --batch-size 128KiB --linger 25`)} per month.`);
     expect(text).toContain('if the CPU estimate holds');
   },

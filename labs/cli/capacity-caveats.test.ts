@@ -57,14 +57,38 @@ test.each(['--ingress 1MB/s', '--ingress 100MB/s --retention 7d', '--ingress 60M
   },
 );
 
-test('if CPU is the bottleneck, the summary warns that the estimate is uncertain and suggests --batch-size and --measure', async () => {
-  const busy = '--ingress 60MB/s --retention 1h --tls --keyed --producers 500';
-  for (const flags of [busy, `${busy} --optimize --provider ec2`, '--brokers 3 --cores 1 --retention 1h'])
-    expect(await textOf(flags)).toMatch(/CPU is the least certain estimate.*--measure.*--batch-size/);
-  expect((await planOf(busy)).limits.join()).toMatch(/extrapolates [\d,]+-fold, from 170 .* far fewer cores/);
+test('if CPU is the bottleneck, the summary warns that the estimate is uncertain and suggests --load-test and --batch-size', async () => {
+  const busy = '--ingress 60MB/s --retention 1h --tls --provider azure';
+  for (const flags of [busy, `${busy} --optimize`, '--brokers 3 --cores 2 --retention 1h'])
+    expect(await textOf(flags)).toMatch(/CPU is the least certain estimate.*--load-test.*--batch-size/);
   const [, batching, brokers] = /With (--batch-size .*?), you need (\d+) /.exec(await textOf(busy))!;
   expect((await planOf(`${busy} ${batching}`)).brokers).toBe(Number(brokers));
-  expect(await textOf('--ingress 100MB/s --retention 7d --no-tls')).not.toContain('least certain');
+  expect(await textOf('--ingress 100MB/s --retention 7d')).not.toContain('least certain');
+});
+
+test('a CPU estimate outside its validated range gives a range in the first line, also in the JSON', async () => {
+  const busy = '--ingress 60MB/s --retention 1h --keyed --producers 500';
+  const { brokers, cpu } = await planOf(busy);
+  expect(cpu).toMatchObject({ p99Ms: 500, isValidated: false });
+  expect(cpu.lowerBound.brokers).toBeLessThan(brokers);
+  expect(await textOf(busy)).toMatch(
+    `You need ${brokers} brokers in 3 zones, or as few as ${cpu.lowerBound.brokers} if a load test`,
+  );
+});
+
+test('the expected CPU use is a range above the constraint, and a stricter --p99 needs more CPU', async () => {
+  const small = '--brokers 3 --instance m7g.large --ingress 1.5MB/s --retention 1h';
+  const [{ cpu, constraints }, strict] = [await planOf(small), await planOf(`${small} --p99 20ms`)];
+  expect(constraints[3]).toMatchObject({ name: 'cpu', holds: true, utilization: cpu.utilization.min });
+  expect(cpu.utilization.max).toBeGreaterThan(2 * cpu.utilization.min);
+  expect(strict.cpu.utilization.min).toBeGreaterThan(cpu.utilization.min);
+  expect(await textOf(small)).toMatch(/CPU use \d+ to \d+ % at peak/);
+});
+
+test('many consumers of small topics get a warning that their empty fetches are not in the estimate', async () => {
+  const flags = '--brokers 3 --instance m7g.large --ingress 10KB/s --partitions 3 --consumer-groups';
+  expect(await textOf(`${flags} 200`)).toContain('the consumers send 800 fetches per second');
+  expect(await textOf(`${flags} 2`)).not.toContain('Even without traffic');
 });
 
 test.each([

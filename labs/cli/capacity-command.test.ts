@@ -86,7 +86,7 @@ test('the flags, JSON fields and line names of release 3dd8182 still work', asyn
     },
     measured: { machine: { cores: expect.any(Number) }, at: expect.any(String), command: expect.any(String) },
     brokers: 3,
-    brokersByThroughput: 2,
+    brokersByThroughput: 1,
     limits: expect.arrayContaining([expect.any(String)]),
   });
   const names = `users messagesPerUser recordBytes peakFactor replicas cores retentionSeconds targetUtilization

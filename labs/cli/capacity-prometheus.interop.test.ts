@@ -371,6 +371,12 @@ describe.skipIf(isMissing)('--prometheus', () => {
     },
   );
 
+  test('the observed CPU time calibrates the plan', async () => {
+    const { constants, limits } = await planOf(`--prometheus ${url} --selector job="strimzi" --period 2h`);
+    expect(constants.calibration).toMatchObject({ cores: near(3), scale: expect.any(Number) });
+    expect(limits.join()).toMatch(/CPU costs are scaled by [\d.]+, from Prometheus, where the brokers used 3 cores/);
+  });
+
   test('follower fetches are derived from Fetch and FetchConsumer, and the record rate is optional', async () => {
     expect((await read('no-follower')).cpu).toMatchObject({ followerFetches: near(1200), records: null });
   });

@@ -7,6 +7,8 @@ const usageOf = async (name: string, flags: string): Promise<{ utilization: numb
   (await planOf(flags)).constraints.find((each: { name: string }) => each.name === name);
 
 const SMALL = '--instance kafka.m7g.large --brokers 3 --disk-size 1000GiB --ingress 15MB/s --retention 3d';
+/** So many producers that few of their requests merge. */
+const BUSY = '--producers 40 --bytes 500';
 const PLAIN = `${SMALL} --no-tls`;
 const STORED = '--provider azure --ingress 48MB/s --compression lz4 --peak 2x --consumer-groups 2 --retention 5d';
 const TOPICS = `--workload ${file(
@@ -16,7 +18,7 @@ const TOPICS = `--workload ${file(
 
 test('if an extrapolated CPU estimate sets the price, the summary also gives the cheapest plan without a CPU limit', async () => {
   const [, brokers, type, gib, price] =
-    /If CPU is not the limit, you need (\d+) × (\S+), (\S+) GiB, for (\S+) per month\. A load test or --measure/.exec(
+    /Without a CPU limit, you need (\d+) × (\S+), (\S+) GiB, for (\S+) per month/.exec(
       await textOf(`${TOPICS} --keyed --optimize`),
     )!;
   const bound = await planOf(`${TOPICS} --keyed --brokers ${brokers} --instance ${type} --disk-size ${gib}GiB`);

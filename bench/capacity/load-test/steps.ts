@@ -14,6 +14,8 @@ export interface Schedule {
   readonly p99Ms: number;
   /** The first step runs this many times before it is judged. */
   readonly warmUps: number;
+  /** How long a generator that starts its clients for each step also writes before and after it. */
+  readonly overheadSeconds?: number;
 }
 
 export type Shortfall = 'error' | 'throughput' | 'lag' | 'latency';
@@ -78,12 +80,12 @@ export function outcomeOf(steps: readonly Step[]): Outcome {
   return { verdict: isRefuted ? 'not-held' : 'inconclusive', sustained, failed, limitedBy };
 }
 
-/** The most that the schedule can take, if every step is sustained and the last one is repeated. */
+/** The most that the schedule can take, if every step is sustained and the highest ones are repeated. */
 export function costOf(topics: readonly TestTopic[], schedule: Schedule): { seconds: number; bytes: number } {
-  const { factors, stepSeconds, warmUps } = schedule;
+  const { factors, stepSeconds, warmUps, overheadSeconds = 0 } = schedule;
   const runs = [...Array(warmUps).fill(factors[0]), ...factors, ...factors.slice(-REPEATS_MAX)] as number[];
-  const peaks = runs.reduce((total, factor) => total + factor, 0);
-  return { seconds: runs.length * stepSeconds, bytes: peaks * stepSeconds * writesPerSecondOf(topics) };
+  const [peaks, seconds] = [runs.reduce((total, factor) => total + factor, 0), stepSeconds + overheadSeconds];
+  return { seconds: runs.length * seconds, bytes: peaks * seconds * writesPerSecondOf(topics) };
 }
 
 export interface StepObserver {

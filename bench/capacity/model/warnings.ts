@@ -1,11 +1,12 @@
 /** What a reader of a plan must know before relying on it. */
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import { ORDERS } from '../../orders.ts';
+import { cpuScaleOf, LIMIT_COSTS } from '../cpu/limit/limit-model.ts';
 import { DAY_SECONDS } from '../inputs.ts';
 import { needsStoragePlugin, volumeNearLimit } from '../providers/limits.ts';
 import { SAMPLE_RECORDS } from './constants.ts';
-import { cacheBytes, diskReadsOf, usageOf } from './constraints.ts';
-import { demandOf, isTiered, PARTITION_DISK_SHARE, type TopicDemand } from './demand.ts';
+import { cacheBytes, diskReadsOf, sustainedCores, usageOf } from './constraints.ts';
+import { demandOf, isTiered, PARTITION_DISK_SHARE, partitionsOf, sum, type TopicDemand } from './demand.ts';
 import { namesText } from './names.ts';
 import type { Question, TopicLoad } from './question.ts';
 import { boundaryOf } from './search.ts';
@@ -169,6 +170,26 @@ function memoryWarnings(question: Question, { demand, survivors }: ClusterPlan):
   ];
 }
 
+/** The Java consumer's `fetch.max.wait.ms`. */
+const FETCH_WAIT_SECONDS = 0.5;
+const IDLE_FETCH_SHARE_MAX = 0.1;
+
+/** The CPU estimate counts only fetches that return data. */
+function idleFetchWarnings(question: Question, { demand, brokers, survivors }: ClusterPlan): string[] {
+  const connections = sum(demand.topics, (each) => {
+    const partitions = partitionsOf(each, brokers);
+    return each.topic.consumerGroups * Math.min(partitions, Math.max(survivors, each.consumers));
+  });
+  const fetches = connections / FETCH_WAIT_SECONDS;
+  const cores = fetches * LIMIT_COSTS.consumerFetches * cpuScaleOf(question);
+  const share = cores / survivors / sustainedCores(question.hardware);
+  if (question.hardware.rated !== undefined || share < IDLE_FETCH_SHARE_MAX) return [];
+  return [
+    `Even without traffic, the consumers send ${formatNumber(Math.round(fetches))} fetches per second. That can take ` +
+      `another ${formatNumber(Math.round(share * 100))} % of the CPU, which the estimate omits. Run --load-test.`,
+  ];
+}
+
 export function warningsOf(question: Question, plan: ClusterPlan): string[] {
   const { topics, constants } = question;
   const warnings = partitionWarnings(question, plan);
@@ -186,7 +207,8 @@ export function warningsOf(question: Question, plan: ClusterPlan): string[] {
     warnings.push(
       `The volume is at ${Math.floor(share * 100)} % of the provider's largest size, so it can hardly grow.`,
     );
-  warnings.push(...memoryWarnings(question, plan), ...compressionWarnings(question, plan));
+  warnings.push(...idleFetchWarnings(question, plan), ...memoryWarnings(question, plan));
+  warnings.push(...compressionWarnings(question, plan));
   if (topics.some((each) => each.compression === 'none' && (each.compressionRatio ?? 1) > 1))
     warnings.push('The CPU time for compressed batches is not included. Name the codec with --compression.');
   warnings.push(...retentionWarnings(question, plan));

@@ -30,7 +30,7 @@ export interface Cluster {
   readonly brokers: number;
   /** Of all brokers. Null if they do not report it. */
   readonly freeBytes: number | null;
-  /** How long it needs under load until it runs at its usual speed. */
+  /** How often the first step runs before it is judged. */
   readonly warmUpSteps: number;
   open(): Promise<OpenCluster>;
 }

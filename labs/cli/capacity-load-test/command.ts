@@ -17,6 +17,7 @@ import { messageOf, withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { visible } from '@mqlab/core/cli/kit/visible.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { type Answer, answerOf } from '../capacity-answer.ts';
 import { hasRate, type QuestionFlags } from '../capacity-question.ts';
@@ -62,9 +63,11 @@ function observerOf(display: Progress, { factors }: Schedule, peakBytes: number)
   };
 }
 
-function differencesFromPlan({ question, plan }: Answer, { brokers, tls, bootstrap }: TestedCluster): string[] {
+function differencesFromPlan({ question, plan }: Answer, { brokers, tls, bootstrap, system }: TestedCluster): string[] {
   const differences = [
     bootstrap === null && "This machine is not the plan's hardware, so the verdict does not apply to the plan.",
+    system?.startsWith('Apache Kafka') === true &&
+      'A JVM that has just started is slower than predicted. A longer --step-time also lengthens the warm-up.',
     bootstrap !== null &&
       brokers !== plan.brokers &&
       `The plan has ${counted(plan.brokers, 'broker')}, and this cluster has ${brokers}.`,
@@ -94,7 +97,7 @@ async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResu
   const highest = schedule.factors.at(-1)!;
   note(
     `This writes up to ${size(bytes)} with all replicas to ${cluster.title}, in ${counted(topics.length, 'topic')}.\n` +
-      `It takes up to ${time(seconds)}, at up to ${rate(peak.bytesPerSecond * highest)} (${percent(highest)} of the peak).`,
+      `The steps take up to ${time(seconds)}, at up to ${rate(peak.bytesPerSecond * highest)} (${percent(highest)} of the peak).`,
   );
   if (highest < wanted.factors.at(-1)!) note(`Higher steps would exceed ${size(limit.bytes)} (${limit.source}).`);
 
@@ -132,7 +135,6 @@ export async function loadTest(flags: Flags, args: readonly string[]): Promise<v
   const answer = await planOf(flags);
   const out = flags.out ?? REPORTS_OUT;
   checkLoadTestReport(out, answer);
-  process.exitCode = EXIT_CODES.inconclusive;
   const publish = (result: LoadTestResult): void => {
     process.exitCode = EXIT_CODES[result.verdict];
     console.log(flags.json ? JSON.stringify(result) : summaryText(result));
@@ -142,7 +144,8 @@ export async function loadTest(flags: Flags, args: readonly string[]): Promise<v
     await withCleanup(() => test(flags, answer, publish));
   } catch (error) {
     if (error instanceof UsageError) throw error;
-    // Exit code 1 would say that the peak did not hold.
-    note(`mqlab: ${messageOf(error)}`);
+    note(`mqlab: ${visible(messageOf(error))}`);
+    // Exit code 1 would say that the peak did not hold. A failed cleanup does not change a verdict.
+    process.exitCode ??= EXIT_CODES.inconclusive;
   }
 }

@@ -9,6 +9,8 @@ import { type LoadTestFlags, STEP_TIME_DEFAULT, STEPS_DEFAULT } from './flags.ts
 const STEPS_MAX = 50;
 const FACTOR = { min: 0.01, max: 100 } as const;
 const STEP_SECONDS = { min: 1, max: 3600 } as const;
+/** The time in which the tasks of a step start and stop, measured with 100 producers per agent. */
+const TROGDOR_SECONDS = 15;
 const FREE_DISK_SHARE = 0.5;
 /** For a cluster that does not report its free space. */
 const BYTES_MAX_UNKNOWN = 100e9;
@@ -28,7 +30,13 @@ export function scheduleOf(flags: LoadTestFlags, p99Ms: number): Schedule {
   const stepSeconds = durationSeconds('--step-time', flags.stepTime ?? STEP_TIME_DEFAULT);
   if (stepSeconds < STEP_SECONDS.min || stepSeconds > STEP_SECONDS.max)
     throw new UsageError(`--step-time ${flags.stepTime}: expected 1s to 1h`);
-  return { factors, stepSeconds, p99Ms, warmUps: 1 };
+  return {
+    factors,
+    stepSeconds,
+    p99Ms,
+    warmUps: 1,
+    overheadSeconds: flags.trogdor === undefined ? 0 : TROGDOR_SECONDS,
+  };
 }
 
 export interface ByteLimit {

@@ -1,7 +1,7 @@
 /**
  * Measures where Apache Kafka stops keeping up. On an idle machine with two cores, run these in order:
  *
- *   node bench/capacity/cpu/limit/record.ts fit        replaces `fitted.json` and `costs.json` (30 minutes)
+ *   node bench/capacity/cpu/limit/record.ts fit        replaces `fitted.json` and `costs.json` (35 minutes)
  *   node bench/capacity/cpu/limit/record.ts predict    replaces `predictions.json`. Commit it before the next step
  *   node bench/capacity/cpu/limit/record.ts validate   replaces `validated.json` (20 minutes)
  *
