@@ -43,7 +43,7 @@ test('larger disks are also proposed for a custom machine, and without --brokers
 test.each(['', ' --optimize'])(
   'a CPU-bound plan%s gives its extrapolation and the cost with larger batches',
   async (how) => {
-    const flags = `${BUSY} --producers 200 --keyed${how}`;
+    const flags = `--ingress 200MB/s --consumer-groups 3 --retention 1h --provider azure --tls${how}`;
     const [text, { traffic }] = [await textOf(flags), await planOf(flags)];
     const cores = Number(/extrapolates from 1 core to ([\d.]+)\./.exec(text)![1]);
     expect(cores / traffic.peak.cores).toBeCloseTo(1, 1);
@@ -107,7 +107,7 @@ test('growth without a horizon warns above the order, and a horizon says which t
 });
 
 test('a safer plan of the same cost is recommended beside the order', async () => {
-  const flags = `--workload ${sheet(3)} ${GCP} --batch-size 128KiB --linger 25`;
+  const flags = `--ingress 40MB/s --retention 7d ${GCP}`;
   const { brokers, cost, safer } = await planOf(flags);
   const other = await planOf(`${flags} ${safer.join(' ')}`);
   expect([brokers, other.brokers > 3, other.cost.total / cost.total < 1.01]).toEqual([3, true, true]);

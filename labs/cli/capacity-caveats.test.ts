@@ -58,7 +58,7 @@ test.each(['--ingress 1MB/s', '--ingress 100MB/s --retention 7d', '--ingress 60M
 );
 
 test('if CPU is the bottleneck, the summary warns that the estimate is uncertain and suggests --load-test and --batch-size', async () => {
-  const busy = '--ingress 60MB/s --retention 1h --tls --provider azure';
+  const busy = '--ingress 200MB/s --consumer-groups 3 --retention 1h --tls --provider azure';
   for (const flags of [busy, `${busy} --optimize`, '--brokers 3 --cores 2 --retention 1h'])
     expect(await textOf(flags)).toMatch(/CPU is the least certain estimate.*--load-test.*--batch-size/);
   const [, batching, brokers] = /With (--batch-size .*?), you need (\d+) /.exec(await textOf(busy))!;
@@ -67,7 +67,7 @@ test('if CPU is the bottleneck, the summary warns that the estimate is uncertain
 });
 
 test('a CPU estimate outside its validated range gives a range in the first line, also in the JSON', async () => {
-  const busy = '--ingress 60MB/s --retention 1h --keyed --producers 500';
+  const busy = '--ingress 60MB/s --retention 1h --keyed --producers 500 --instance m7g.large';
   const { brokers, cpu } = await planOf(busy);
   expect(cpu).toMatchObject({ p99Ms: 500, isValidated: false });
   expect(cpu.lowerBound.brokers).toBeLessThan(brokers);

@@ -7,10 +7,9 @@ const usageOf = async (name: string, flags: string): Promise<{ utilization: numb
   (await planOf(flags)).constraints.find((each: { name: string }) => each.name === name);
 
 const SMALL = '--instance kafka.m7g.large --brokers 3 --disk-size 1000GiB --ingress 15MB/s --retention 3d';
-/** So many producers that few of their requests merge. */
-const BUSY = '--producers 40 --bytes 500';
+const BUSY = `${SMALL} --consumer-groups 3`;
 const PLAIN = `${SMALL} --no-tls`;
-const STORED = '--provider azure --ingress 48MB/s --compression lz4 --peak 2x --consumer-groups 2 --retention 5d';
+const STORED = '--provider azure --ingress 48MB/s --compression lz4 --peak 4x --consumer-groups 2 --retention 5d --tls';
 const TOPICS = `--workload ${file(
   'topics.csv',
   'topic,ingress,partitions,retention,keys\npayments,3MB/s,12,7d,\nclicks,25MB/s,48,3d,\nlogs,12MB/s,32,1d,\nusers,0.3MB/s,6,,20M',
@@ -34,18 +33,18 @@ test('a partly keyed workload keeps the assumption of no keys, and a long summar
 });
 
 test('the assumption of no TLS says so if the plan would fail with TLS', async () => {
-  const { utilization } = await usageOf('cpu', `${SMALL} --tls`);
-  expect(await textOf(PLAIN)).toContain(`fails with TLS: cpu at ${Math.round(utilization * 100)} %`);
+  const { utilization } = await usageOf('cpu', `${BUSY} --tls`);
+  expect(await textOf(`${BUSY} --no-tls`)).toContain(`fails with TLS: cpu at ${Math.round(utilization * 100)} %`);
   expect(await textOf('--ingress 1MB/s')).not.toContain('fails with');
 });
 
 test('a cluster that lacks disk and CPU names both, and the instance type that keeps the number of brokers', async () => {
-  const text = await textOf(`${SMALL} --tls`);
+  const text = await textOf(`${SMALL} --consumer-groups 5`);
   const [, flags, price] =
     /not enough\. Bottleneck: disk-size, then cpu\. With (.*?), you need 3 brokers, for (\S+)/.exec(text)!;
-  const { order, cost } = await planOf(`--brokers 3 --ingress 15MB/s --retention 3d --tls ${flags}`);
+  const { order, cost } = await planOf(`--brokers 3 --ingress 15MB/s --retention 3d --consumer-groups 5 ${flags}`);
   expect([order.instanceType, dollars(cost.total)]).toEqual(['kafka.m7g.xlarge', price]);
-  await expect(capacity(`${SMALL} --tls --optimize`)).rejects.toThrow(
+  await expect(capacity(`${SMALL} --consumer-groups 5 --optimize`)).rejects.toThrow(
     /load\. Without --instance and --disk-size: 3 × kafka\.m7g\.xlarge.*Without --brokers: 18/,
   );
 });

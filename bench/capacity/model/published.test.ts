@@ -62,10 +62,10 @@ describe("CPU in vendors' sizing advice", () => {
 
   // https://cloud.google.com/managed-service-for-apache-kafka/docs/plan-cluster-size, for batches of 10 KB or more.
   test.each([
-    [50e6, 3, -15],
-    [1000e6, 15, -29],
+    [50e6, 3, -55],
+    [1000e6, 15, -56],
   ])(
-    'at %d B/s, the model needs 15 to 29 percent fewer cores than Google’s rule of 20 MB/s of writes per vCPU',
+    'at %d B/s, the model needs about half the cores of Google’s rule of 20 MB/s of writes per vCPU',
     (bytesPerSecond, brokers, error) => {
       const asked = question({ bytesPerSecond, diskRatio: undefined }, {}, { ...TLS, tolerate: 0 });
       const { demand } = assessCluster(asked, brokers).constraints.find(({ name }) => name === 'cpu')!;
@@ -74,10 +74,10 @@ describe("CPU in vendors' sizing advice", () => {
   );
 
   test.each([
-    ['express.m7g.large', {}, -93],
-    ['express.m7g.large', { batchBytes: 131_072, lingerMs: 25 }, 58],
-    ['express.m7g.2xlarge', {}, -54],
-    ['express.m7g.2xlarge', { batchBytes: 131_072, lingerMs: 25 }, 92],
+    ['express.m7g.large', {}, -15],
+    ['express.m7g.large', { batchBytes: 131_072, lingerMs: 25 }, 27],
+    ['express.m7g.2xlarge', {}, -14],
+    ['express.m7g.2xlarge', { batchBytes: 131_072, lingerMs: 25 }, 27],
   ])(
     'the CPU-bound ingress of 3 × %s with the batching %j differs from AWS’s rating by %d percent',
     (name, batching, error) => {

@@ -80,9 +80,9 @@ test('per-broker produce capacity is derived from the sustained rate of a load t
   expect(machine({ recordBytes: 100 }, figures)).toBeCloseTo((100 * 180) / 204.8, 0);
   const { 'knee-1k': _knee, ...without } = figures;
   expect(machine({}, without)).toBeCloseTo(51.2, 0);
-  // Peak 23.7 MB/s × (3 writes / 20 + 3 reads / 500) = 3.7 busy brokers. At 60 % that is 7, plus one spare,
-  // rounded up to three zones.
-  expect(plannedValue('brokers', PLAN_INPUTS, { ...figures, 'knee-1k': measured(20e6, 'bytes/s') })).toBe(9);
+  // Peak 23.7 MB/s × (3 writes / 20 + 3 reads / 500) = 3.7 busy brokers with 64 KiB batches, which would need 9.
+  // The default batches of 16 KiB cost more.
+  expect(plannedValue('brokers', PLAN_INPUTS, { ...figures, 'knee-1k': measured(20e6, 'bytes/s') })).toBe(12);
   expect(plannedValue('kept', { ...EXAMPLE_INPUTS, compression: 'zstd' })).toBeCloseTo(102.4e9 * 0.2 * 2 * 3, -3);
 });
 

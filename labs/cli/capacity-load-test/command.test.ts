@@ -80,7 +80,7 @@ test('SIGINT during a step deletes the topics and groups of the test', async () 
 });
 
 test('a cluster under a quota exits with 1, and the backlog of 2 GB does not fill the memory', async () => {
-  await admin.alterClientQuotas({ 'client-id': 'mqlab-load-test' }, { producer_byte_rate: 100_000 });
+  await admin.alterClientQuotas([{ type: 'client-id', name: 'mqlab-load-test' }], { producer_byte_rate: 100_000 });
   const load = '--ingress 500MB/s --bytes 50KB --producers 1 --consumer-groups 0 --partitions 1';
   const { code, stdout, rssBytes } = await start(`${load} --steps 100% --step-time 2s --p99 3s --yes`).ended;
   expect(code, stdout).toBe(1);
