@@ -21,6 +21,7 @@ const withProcesses = [
   'core/test/bad-input/',
   'core/test/platform/',
   'core/test/upgrade/',
+  'bench/capacity/load-test/local-cluster.test.ts',
   'bench/load/peer-load.test.ts',
   'bench/load/run-load.test.ts',
   'bench/start-server.test.ts',

@@ -59,7 +59,10 @@ export function cpuNotes(question: Question): { readonly notes: string[]; readon
   const fitted = 'CPU costs were fitted on three Apache Kafka brokers that shared one core.';
   if (calibration !== undefined)
     return {
-      notes: [`CPU costs are scaled by ${formatNumber(calibration.scale)}, from ${calibration.source}.`],
+      notes:
+        calibration.scale === 1
+          ? []
+          : [`CPU costs are scaled by ${formatNumber(calibration.scale)}, from ${calibration.source}.`],
       method: [fitted],
     };
   if (cluster !== undefined)

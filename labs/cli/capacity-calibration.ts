@@ -62,14 +62,15 @@ function withCalibration(question: Question, calibration: Calibration): Question
 export function calibratedByTest(question: Question, test: SavedTest): Calibrated {
   const { name, sustained, cluster } = test;
   const unused = (why: string): Calibrated => ({ question, notes: [`${name} is not used: ${why}.`] });
-  if (sustained === null) throw new UsageError(`${name}: no step was sustained. Test again with lower --steps`);
+  if (sustained === null)
+    throw new UsageError(`${name}: no step was sustained. Test again with lower --steps or a longer --step-time`);
   if (cluster.cores === null) return unused('the provider manages the cores of the tested brokers');
   if (cluster.system?.startsWith('Apache Kafka') === false)
     return unused(`it tested ${cluster.system}, whose CPU time says nothing about Apache Kafka`);
   const { isBound, ...found } = calibrationOfLoadTest(question, { ...test, sustained }, cluster.cores);
   const notes = [
     isBound
-      ? 'The load test did not reach a CPU limit, so it can only lower the CPU costs.'
+      ? `The load test reached no CPU limit, so it ${found.scale < 1 ? 'only bounds the CPU costs' : 'does not change this plan'}. Add higher --steps.`
       : 'The limit that the load test found counts as one of CPU. A quota, a disk or a link may have set it.',
     cluster.coresAre === 'assumed' &&
       `The tested brokers are assumed to have ${counted(cluster.cores, 'core')}. If not, test again with --instance or --cores.`,

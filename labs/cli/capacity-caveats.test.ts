@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { capacity, flat, planOf } from './test/capacity.ts';
+import { capacity, file, flat, planOf } from './test/capacity.ts';
 
 const textOf = async (flags: string): Promise<string> => flat(await capacity(flags));
 const SIX = '--brokers 6 --instance kafka.m5.xlarge --disk-size 2TB --retention 3d --tolerate zone';
@@ -118,4 +118,11 @@ test('with tiered storage, the summary names the local retention, and mentions t
     '--provider gcp --optimize',
   ])
     expect(await textOf(`${week} ${flags}`)).toContain('plugin');
+});
+
+test('a workload that gives only peaks says that they count as the average', async () => {
+  const only = file('peaks.csv', 'topic,Peak msgs/sec\na,100');
+  expect(await textOf(`--workload ${only}`)).toContain('the average rate is not given');
+  const both = file('both.csv', 'topic,msgs/sec,Peak msgs/sec\na,50,100');
+  expect(await textOf(`--workload ${both}`)).not.toContain('the average rate is not given');
 });

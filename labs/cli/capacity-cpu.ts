@@ -24,7 +24,7 @@ export function cpuUseText(answer: Answer): string | null {
   const goal = `p99 ≤ ${formatNumber(answer.question.p99Ms ?? P99_MS_DEFAULT)} ms`;
   const [min, max] = [percent(range.min), percent(range.max)];
   if (min === max) return `about ${min} at peak, for ${goal}`;
-  return `${min.replace(' %', '')} to ${max} at peak. ${goal} needs the lower end, and spare CPU goes to smaller requests`;
+  return `${min.replace(' %', '')} to ${max} at peak. Only the lower end is needed for ${goal}, so high use is normal`;
 }
 
 /** Returns the plan without a CPU limit, if an estimate outside its validated range would otherwise decide alone. */

@@ -18,6 +18,8 @@ export interface LocalCluster {
   readonly pids: readonly number[];
   /** Separates the brokers' cores from those of this process. Returns the former's number, or null if they share all. */
   confine(): number | null;
+  /** Gives the brokers all cores again, so that their JIT compilers finish sooner. */
+  release(): void;
   close(): Promise<void>;
 }
 
@@ -48,15 +50,19 @@ export async function startLocalCluster(system: System, brokers: number, tls: bo
   const session = await Session.openCluster(system, { brokers, tls });
   const { address, clientSettings = {}, pids } = session.running;
   const cores = allowedCores();
+  // A container's CPU quota can be lower than the number of cores that it sees.
+  const canConfine = cores.length >= 2 && availableParallelism() >= cores.length;
   const half = Math.ceil(cores.length / 2);
   return {
     bootstrap: address,
     security: clientSettings,
     pids,
     confine() {
-      // A container's CPU quota can be lower than the number of cores that it sees.
-      if (cores.length < 2 || availableParallelism() < cores.length) return null;
+      if (!canConfine) return null;
       return pids.every((pid) => pin(pid, cores.slice(0, half))) && pin(process.pid, cores.slice(half)) ? half : null;
+    },
+    release() {
+      if (cores.length > 0) for (const pid of pids) pin(pid, cores);
     },
     async close() {
       if (cores.length > 0) pin(process.pid, cores);

@@ -126,8 +126,8 @@ export function saferThan(plan: ClusterPlan, alternatives: readonly Alternative[
   return safest ?? null;
 }
 
-/** How far beyond the measured cores the CPU estimate may decide an order alone. */
-const EXTRAPOLATION_MAX = { fitted: 1, calibrated: 4 } as const;
+/** How far beyond the cores of the user's measurement the CPU estimate may decide an order alone. */
+const CALIBRATED_FACTOR_MAX = 4;
 
 export interface Extrapolation {
   /** The cores that the peak needs, to two digits. */
@@ -139,8 +139,8 @@ export interface Extrapolation {
 }
 
 export function extrapolationOf({ constants: { calibration } }: Question, { demand }: ClusterPlan): Extrapolation {
-  const [cores, measured] = [demand.peak.cores, calibration?.cores ?? MEASURED_CORES];
-  const isValidated = cores <= measured * EXTRAPOLATION_MAX[calibration === undefined ? 'fitted' : 'calibrated'];
+  const [cores, measured] = [demand.peak.cores, Math.max(calibration?.cores ?? 0, MEASURED_CORES)];
+  const isValidated = cores <= Math.max(MEASURED_CORES, (calibration?.cores ?? 0) * CALIBRATED_FACTOR_MAX);
   const rounded = (value: number): number => Number(value.toPrecision(2));
   return { cores: rounded(cores), measured: rounded(measured), factor: rounded(cores / measured), isValidated };
 }

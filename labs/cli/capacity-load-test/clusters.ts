@@ -21,6 +21,8 @@ export interface OpenCluster {
   readonly tested: TestedCluster;
   /** One broker, for the prediction. */
   readonly hardware: Hardware;
+  /** Called when the warm-up is over. */
+  readonly onWarm?: () => void;
   close(): Promise<void>;
 }
 
@@ -30,8 +32,8 @@ export interface Cluster {
   readonly brokers: number;
   /** Of all brokers. Null if they do not report it. */
   readonly freeBytes: number | null;
-  /** How often the first step runs before it is judged. */
-  readonly warmUpSteps: number;
+  /** How long the first step runs at least before it is judged. */
+  readonly warmUpSeconds: number;
   open(): Promise<OpenCluster>;
 }
 
@@ -39,7 +41,7 @@ type Flags = QuestionFlags & LoadTestFlags;
 
 const DESCRIBE_MS_MAX = 20_000;
 /** A JVM that has just started is several times slower than it will be. */
-const KAFKA_WARM_UP_STEPS = 4;
+const KAFKA_WARM_UP_SECONDS = 90;
 
 async function confirm(bootstrap: string): Promise<void> {
   if (!process.stdin.isTTY) throw new UsageError(`Add --yes to write to ${bootstrap}, as stdin is not a terminal`);
@@ -77,7 +79,7 @@ export async function usersCluster(flags: Flags, { hardware }: Question): Promis
     title: `${bootstrap} (${counted(brokers, 'broker')})`,
     brokers,
     freeBytes: leastFree === null ? null : leastFree * brokers,
-    warmUpSteps: 1,
+    warmUpSeconds: 0,
     async open() {
       note(`It can slow down other clients of this cluster. Its topics start with ${topicPrefix}, and are deleted.`);
       if (!flags.yes) await confirm(bootstrap);
@@ -98,17 +100,25 @@ export async function localCluster({ topics, tls }: Question): Promise<Cluster> 
     title: `a local cluster of ${system} (${counted(brokers, 'broker')})`,
     brokers,
     freeBytes: bavail * bsize,
-    warmUpSteps: isKafka ? KAFKA_WARM_UP_STEPS : 1,
+    warmUpSeconds: isKafka ? KAFKA_WARM_UP_SECONDS : 0,
     async open() {
+      note('Starting the brokers.');
       const cluster = await startLocalCluster(found, brokers, tls);
       const confined = cluster.confine();
+      cluster.release();
       const cores = (confined ?? availableParallelism() / 2) / brokers;
       const tested: TestedCluster = {
         ...{ system, bootstrap: null, brokers, cores, tls },
         coresAre: confined === null ? 'shared' : 'confined',
       };
       const { bootstrap, security, close } = cluster;
-      return { access: { bootstrap, security }, tested, hardware: cpuBoundBroker(cores), close };
+      return {
+        access: { bootstrap, security },
+        tested,
+        hardware: cpuBoundBroker(cores),
+        onWarm: cluster.confine,
+        close,
+      };
     },
   };
 }

@@ -33,6 +33,8 @@ type Flags = QuestionFlags & LoadTestFlags & { readonly json?: boolean; readonly
 const EXIT_CODES = { held: 0, 'not-held': 1, inconclusive: 3 } as const;
 /** With fewer records in the peak's step, its 99th percentile is that of a single record or of none. */
 const RECORDS_MIN = 10;
+/** Kafka enforces quotas over a window of 11 s, and lets a shorter burst through. */
+const STEP_SECONDS_TRUSTED = 30;
 
 function planOf({ bootstrapServer, commandConfig: _config, topicPrefix: _prefix, ...flags }: Flags): Promise<Answer> {
   const { workload, prometheus, brokers, users, messagesPerUser } = flags;
@@ -48,11 +50,18 @@ async function generatorOf({ trogdor }: Flags): Promise<OpenGenerator> {
 }
 
 /** A terminal shows a progress bar. Every finished step gets a line, also in a pipe. */
-function observerOf(display: Progress, { factors }: Schedule, peakBytes: number): StepObserver {
+function observerOf(
+  display: Progress,
+  { factors, warmUps }: Schedule,
+  peakBytes: number,
+  onWarm?: () => void,
+): StepObserver {
+  let warmUp = 0;
   return {
     onStart(index, factor) {
       const load = `${percent(factor)} of the peak, ${rate(peakBytes * factor)}`;
-      if (index < 0) display.show('warming up', 0, 0, load);
+      if (index === 0) onWarm?.();
+      if (index < 0) display.show('warming up', warmUp++, warmUps, load);
       else if (process.stderr.isTTY)
         display.show(`step ${index + 1} of ${factors.length}`, index, factors.length, load);
     },
@@ -63,14 +72,19 @@ function observerOf(display: Progress, { factors }: Schedule, peakBytes: number)
   };
 }
 
-function differencesFromPlan({ question, plan }: Answer, { brokers, tls, bootstrap, system }: TestedCluster): string[] {
+function differencesFromPlan(
+  { question, plan }: Answer,
+  { brokers, tls, bootstrap, system }: TestedCluster,
+  { stepSeconds }: Schedule,
+): string[] {
   const differences = [
     bootstrap === null && "This machine is not the plan's hardware, so the verdict does not apply to the plan.",
     system?.startsWith('Apache Kafka') === true &&
-      'A JVM that has just started is slower than predicted. A longer --step-time also lengthens the warm-up.',
+      'Apache Kafka is slower than predicted in the first minutes after its start.',
     bootstrap !== null &&
       brokers !== plan.brokers &&
       `The plan has ${counted(plan.brokers, 'broker')}, and this cluster has ${brokers}.`,
+    stepSeconds < STEP_SECONDS_TRUSTED && `Steps of ${time(stepSeconds)} are too short to order hardware by.`,
     tls !== question.tls &&
       `The plan is for clients ${tls ? 'without' : 'with'} TLS, and the test ran ${tls ? 'with' : 'without'}.`,
   ];
@@ -92,20 +106,21 @@ async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResu
       `${tooWide.replicas} replicas do not fit on ${cluster.title}. Use a larger cluster, or --replicas ${cluster.brokers}`,
     );
   const limit = byteLimitOf(flags, cluster.freeBytes);
-  const schedule = withinLimit(topics, { ...wanted, warmUps: cluster.warmUpSteps }, limit);
+  const warmUps = Math.max(1, Math.ceil(cluster.warmUpSeconds / wanted.stepSeconds));
+  const schedule = withinLimit(topics, { ...wanted, warmUps }, limit);
   const { seconds, bytes } = costOf(topics, schedule);
   const highest = schedule.factors.at(-1)!;
   note(
     `This writes up to ${size(bytes)} with all replicas to ${cluster.title}, in ${counted(topics.length, 'topic')}.\n` +
-      `The steps take up to ${time(seconds)}, at up to ${rate(peak.bytesPerSecond * highest)} (${percent(highest)} of the peak).`,
+      `The warm-up and the steps run for up to ${time(seconds)}, at up to ${rate(peak.bytesPerSecond * highest)} (${percent(highest)} of the peak).`,
   );
   if (highest < wanted.factors.at(-1)!) note(`Higher steps would exceed ${size(limit.bytes)} (${limit.source}).`);
 
-  const { access, tested, hardware, close } = await cluster.open();
+  const { access, tested, hardware, onWarm, close } = await cluster.open();
   const display = new Progress();
   try {
     const at = new Date().toISOString();
-    const observer = observerOf(display, schedule, peak.bytesPerSecond);
+    const observer = observerOf(display, schedule, peak.bytesPerSecond, onWarm);
     display.show('starting', 0, 0, 'creating topics and clients');
     const run = await runLoadTest({
       access,
@@ -121,7 +136,7 @@ async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResu
       ...{ at, cluster: tested, generator: run.generator, schedule, peak, steps: run.steps, topics },
       prediction: predictionOf(questionOfTest(question, topics, hardware, tested.tls), tested.brokers),
       reserveFactor: tested.brokers / survivorsOf(question, tested.brokers) / question.targetUtilization,
-      differences: [...differencesFromPlan(answer, tested), ...differences, ...run.differences],
+      differences: [...differencesFromPlan(answer, tested, schedule), ...differences, ...run.differences],
     });
     await run.cleanUp();
   } finally {

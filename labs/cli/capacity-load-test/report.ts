@@ -61,7 +61,11 @@ function chartsOf(result: LoadTestResult): Record<(typeof CHARTS)[number], Chart
       series: [
         series('p99', ({ p99Ms }) => p99Ms && Math.max(0.1, p99Ms)),
         series('p50', ({ p50Ms }) => p50Ms && Math.max(0.1, p50Ms)),
-        { name: 'goal for p99', line: 'dashed', points: [0, end].map((x) => [x, schedule.p99Ms]) },
+        {
+          name: `goal for p99 (${formatNumber(schedule.p99Ms)} ms)`,
+          line: 'dashed',
+          points: [0, end].map((x) => [x, schedule.p99Ms]),
+        },
       ],
     },
     throughput: {
@@ -102,7 +106,8 @@ export function loadTestReport(result: LoadTestResult, answer: Answer, args: rea
       .join('\n'),
     ...commandBlocks(args),
     '## Steps',
-    'Latency is the time from a record’s send to its acknowledgement with `acks=all`. Lag is in seconds of the step’s load.',
+    'Latency runs from the time when a record was due until its acknowledgement with `acks=all`. Lag is in seconds ' +
+      'of the step’s load. Records that are in flight at the end of a step do not count as acknowledged.',
     ...CHARTS.map((name) => chartBlock(REPORT, name, charts[name])),
     tableOf(STEP_COLUMNS, result.steps.map(stepRow)),
     '## Workload',

@@ -20,7 +20,9 @@ const acknowledgedOf = (step: Step): number =>
 function resultText({ shortfall, overload }: Step): string {
   if (shortfall === null) return 'sustained';
   if (overload !== null) return 'limited by the generator';
-  return { error: 'errors', throughput: 'fell behind', lag: 'consumers fell behind', latency: 'too slow' }[shortfall];
+  return { error: 'errors', throughput: 'producers fell behind', lag: 'consumers fell behind', latency: 'too slow' }[
+    shortfall
+  ];
 }
 
 export const STEP_COLUMNS = ['Step', 'Offered', 'Acknowledged', 'p50', 'p99', 'Lag', 'Result'];
@@ -48,7 +50,7 @@ function shortfallText(step: Step, p99Ms: number): string {
 }
 
 export function headlineOf({ verdict, peak, cluster, steps }: LoadTestResult): string {
-  const where = cluster.bootstrap ?? `a local cluster of ${cluster.system}`;
+  const where = cluster.bootstrap ?? `this machine, with ${cluster.system}`;
   const load = `peak of ${rate(peak.bytesPerSecond)}`;
   if (verdict === 'not-held') return `The ${load} did not hold on ${where}.`;
   if (verdict === 'inconclusive') return `Inconclusive: the load generator could not offer the ${load} to ${where}.`;
@@ -58,13 +60,15 @@ export function headlineOf({ verdict, peak, cluster, steps }: LoadTestResult): s
   return `The ${load} held on ${where}.${repeat}`;
 }
 
-function limitText({ failed, limitedBy, schedule }: LoadTestResult): string {
+function limitText({ failed, limitedBy, schedule, cluster }: LoadTestResult): string {
   if (failed === null) return 'not reached: every step was sustained. To find it, add higher --steps';
   const what = `at ${loadText(failed)}, ${shortfallText(failed, schedule.p99Ms)}`;
   if (limitedBy === 'generator')
     return `the load generator, so the cluster may sustain more: ${what}, while ${failed.overload}. Use more cores, or more machines with --trogdor`;
   const hint =
-    failed.shortfall === 'throughput' ? ". Check the brokers, their quotas, and the generator's network link" : '';
+    failed.shortfall === 'throughput' && cluster.bootstrap !== null
+      ? ". Check the brokers, their quotas, and the generator's network link"
+      : '';
   return what + hint;
 }
 
@@ -75,11 +79,11 @@ function predictionText({ prediction, peak, cluster, sustained, failed, limitedB
   const isBelow = sustained !== null && prediction.factor < sustained.factor;
   const times = (a: number, b: number): string => formatNumber(Number((a / b).toPrecision(2)));
   const error = isAbove
-    ? `. That is at least ${times(prediction.factor, failed!.factor)} times the measured limit`
+    ? `. That is at least ${times(prediction.factor, failed!.factor)} times what the cluster sustains`
     : isBelow && prediction.factor > 0
       ? `. The cluster sustained ${times(sustained.factor, prediction.factor)} times that`
       : '';
-  const whose = cluster.system === null || cluster.system.startsWith('Apache Kafka') ? '' : ', for Apache Kafka';
+  const whose = cluster.system?.startsWith('Apache Kafka') ? '' : ', for Apache Kafka on the hardware below';
   return predicted + whose + error;
 }
 
@@ -92,10 +96,10 @@ function reserveText({ verdict, reserveFactor, sustained, failed, limitedBy }: L
 
 function clusterText({ cluster: { brokers, cores, coresAre, tls } }: LoadTestResult): string {
   const all = counted(Math.round((cores ?? 0) * brokers), 'core');
-  const each = `with ${counted(cores ?? 0, 'core')} each`;
+  const each = `assumed to have ${counted(cores ?? 0, 'core')} each`;
   const hardware = {
-    given: each,
-    assumed: `${each} (assumed from the plan, else give --instance or --cores)`,
+    given: `${each} (from your flags)`,
+    assumed: `${each} (from the plan, else give --instance or --cores)`,
     confined: `on ${all}, apart from the load generator`,
     shared: 'on the same cores as the load generator',
   }[coresAre];

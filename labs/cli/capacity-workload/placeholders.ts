@@ -63,13 +63,17 @@ export function defaultsOf(empty: readonly TopicField[], own: TopicTexts, texts:
       : namesMessages(texts.ingress);
   const decisive: TopicField[] = isByCount || texts.keys !== undefined ? ['bytes', 'retention'] : ['retention'];
   const missing = decisive.filter((field) => texts[field] === undefined);
-  return [...new Set([...empty, ...missing])]
+  const isPeakOnly =
+    (texts.ingress ?? texts.messagesPerSecond ?? texts.messagesPerDay ?? texts.peakFactor) === undefined;
+  const defaults = [...new Set([...empty, ...missing])]
     .filter((field) => own[field] === undefined && used[field] !== undefined && !isUnused(field, texts))
     .map((field) => {
       const name = field === 'bytes' ? 'message size' : flagOf(field).slice(2);
       const value = field === 'bytes' && /^\d+$/.test(used.bytes!) ? `${used.bytes} bytes` : used[field];
       return `${name} is ${empty.includes(field) ? 'empty' : 'not given'}, so the default is assumed: ${value}`;
     });
+  const average = 'the average rate is not given, so the peak is assumed. A lower one needs less storage';
+  return isPeakOnly && texts.peak !== undefined ? [...defaults, average] : defaults;
 }
 
 /**
