@@ -32,8 +32,8 @@ export interface Cluster {
   readonly brokers: number;
   /** Of all brokers. Null if they do not report it. */
   readonly freeBytes: number | null;
-  /** How long the first step runs at least before it is judged. */
-  readonly warmUpSeconds: number;
+  /** How often the first step runs before it is judged. */
+  warmUpsOf(stepSeconds: number): number;
   open(): Promise<OpenCluster>;
 }
 
@@ -41,7 +41,7 @@ type Flags = QuestionFlags & LoadTestFlags;
 
 const DESCRIBE_MS_MAX = 20_000;
 /** A JVM that has just started is several times slower than it will be. */
-const KAFKA_WARM_UP_SECONDS = 90;
+const KAFKA_WARM_UP = { steps: 6, secondsMin: 90, secondsMax: 180 } as const;
 
 async function confirm(bootstrap: string): Promise<void> {
   if (!process.stdin.isTTY) throw new UsageError(`Add --yes to write to ${bootstrap}, as stdin is not a terminal`);
@@ -79,7 +79,7 @@ export async function usersCluster(flags: Flags, { hardware }: Question): Promis
     title: `${bootstrap} (${counted(brokers, 'broker')})`,
     brokers,
     freeBytes: leastFree === null ? null : leastFree * brokers,
-    warmUpSeconds: 0,
+    warmUpsOf: () => 1,
     async open() {
       note(`It can slow down other clients of this cluster. Its topics start with ${topicPrefix}, and are deleted.`);
       if (!flags.yes) await confirm(bootstrap);
@@ -100,7 +100,10 @@ export async function localCluster({ topics, tls }: Question): Promise<Cluster> 
     title: `a local cluster of ${system} (${counted(brokers, 'broker')})`,
     brokers,
     freeBytes: bavail * bsize,
-    warmUpSeconds: isKafka ? KAFKA_WARM_UP_SECONDS : 0,
+    warmUpsOf(stepSeconds) {
+      const { steps, secondsMin, secondsMax } = KAFKA_WARM_UP;
+      return isKafka ? Math.ceil(Math.min(secondsMax, Math.max(secondsMin, steps * stepSeconds)) / stepSeconds) : 1;
+    },
     async open() {
       note('Starting the brokers.');
       const cluster = await startLocalCluster(found, brokers, tls);

@@ -61,9 +61,9 @@ function observerOf(
     onStart(index, factor) {
       const load = `${percent(factor)} of the peak, ${rate(peakBytes * factor)}`;
       if (index === 0) onWarm?.();
-      if (index < 0) display.show('warming up', warmUp++, warmUps, load);
-      else if (process.stderr.isTTY)
-        display.show(`step ${index + 1} of ${factors.length}`, index, factors.length, load);
+      const { isTTY } = process.stderr;
+      if (index >= 0 && isTTY) display.show(`step ${index + 1} of ${factors.length}`, index, factors.length, load);
+      if (index < 0 && (isTTY || warmUp === 0)) display.show('warming up', warmUp++, isTTY ? warmUps : 0, load);
     },
     onEnd(step) {
       display.clear();
@@ -106,7 +106,7 @@ async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResu
       `${tooWide.replicas} replicas do not fit on ${cluster.title}. Use a larger cluster, or --replicas ${cluster.brokers}`,
     );
   const limit = byteLimitOf(flags, cluster.freeBytes);
-  const warmUps = Math.max(1, Math.ceil(cluster.warmUpSeconds / wanted.stepSeconds));
+  const warmUps = cluster.warmUpsOf(wanted.stepSeconds);
   const schedule = withinLimit(topics, { ...wanted, warmUps }, limit);
   const { seconds, bytes } = costOf(topics, schedule);
   const highest = schedule.factors.at(-1)!;

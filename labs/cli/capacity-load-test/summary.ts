@@ -52,7 +52,8 @@ function shortfallText(step: Step, p99Ms: number): string {
 export function headlineOf({ verdict, peak, cluster, steps }: LoadTestResult): string {
   const where = cluster.bootstrap ?? `this machine, with ${cluster.system}`;
   const load = `peak of ${rate(peak.bytesPerSecond)}`;
-  if (verdict === 'not-held') return `The ${load} did not hold on ${where}.`;
+  const cold = cluster.system?.startsWith('Apache Kafka') ? ' Its JVMs may still have been warming up.' : '';
+  if (verdict === 'not-held') return `The ${load} did not hold on ${where}.${cold}`;
   if (verdict === 'inconclusive') return `Inconclusive: the load generator could not offer the ${load} to ${where}.`;
   const missed = steps.filter(({ factor, shortfall }) => factor <= 1 && shortfall !== null).at(-1);
   const repeat =
