@@ -50,7 +50,7 @@ test('a load that fits exits with 0, and its report has the curve and a result t
     'topic,messages per second,keyed,compression,groups\n<b>a|b,30,yes,lz4,2\n日志,10,,,0',
   );
   const { code, stdout, stderr } = await start(
-    `--workload ${topics} --cores 2 --steps 100% --step-time 4s --p99 20s --yes`,
+    `--workload ${topics} --cores 2 --steps 100% --step-time 6s --p99 20s --yes`,
   ).ended;
   expect(code, stdout + stderr).toBe(0);
   expect(stderr).toMatch(/^This writes up to [\d.]+ KB .* in 2 topics/m);

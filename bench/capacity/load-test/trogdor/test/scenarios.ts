@@ -85,7 +85,7 @@ async function disturbed(name: string, disturb: (child: ChildProcess) => unknown
 try {
   await new Coordinator(new URL(trogdor.url)).create('users-task', { ...PROBE, durationMs: 600_000 });
   await mqlab(['topics', '--create', '--topic', 'users-topic']).exit;
-  const [local, remote] = await Promise.all([loadTest('local', '2s').exit, loadTest('trogdor', '2s').exit]);
+  const [local, remote] = await Promise.all([loadTest('local', '8s').exit, loadTest('trogdor', '8s').exit]);
   const observations: Observations = {
     local,
     trogdor: { ...remote, ...(await remains()) },
