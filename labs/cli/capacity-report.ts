@@ -36,6 +36,11 @@ import {
 import { inputTables, shownSections } from './capacity-topics.ts';
 
 const REPORT = 'capacity-plan';
+/** Every file that the report can have. */
+export const REPORT_PATHS = [
+  `${REPORT}.md`,
+  ...['utilization', 'brokers', 'cost', 'instances'].map((name) => chartPath(REPORT, name)),
+];
 const SOURCE = 'calculated by the capacity model';
 const REPLICAS_STAY =
   'Kafka does not move the replicas of a failed broker. The plan reserves no disk space to reassign them to the survivors.';

@@ -5,7 +5,10 @@ import { adviceTexts, dollars } from './page/planner-advice.ts';
 import { PLANNER_WORDS } from './page/planner-words.ts';
 
 test.each([
-  ['largeBatches', { ingress: '100MB/s', retention: '1h', producers: '500', optimize: true }],
+  [
+    'largeBatches',
+    { ingress: '200MB/s', retention: '1h', consumerGroups: '3', provider: 'azure', tls: true, optimize: true },
+  ],
   ['enoughReplicas', { ingress: '100MB/s', replicas: '2', optimize: true }],
   ['otherDisks', { ingress: '100MB/s', instance: 'm7g.2xlarge', diskSize: '2TB' }],
 ] as const)('the form gives the same advice as the command: %s', async (name, flags) => {

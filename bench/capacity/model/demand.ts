@@ -256,9 +256,14 @@ export function demandOn(question: Question, given: Demand, brokers: number, sur
     const cores = sum(demand.topics, (each) => limitCoresOf(each, question, isPeak, leaders)) * scale;
     return { ...traffic, requests, followerFetches, cores, usedCores };
   };
+  let average: Traffic | undefined;
+  // The constraints need only the peak, so a search saves half of its time.
   const spread = {
     ...demand,
-    average: onLeaders(demand.average, false, brokers),
+    get average(): Traffic {
+      average ??= onLeaders(demand.average, false, brokers);
+      return average;
+    },
     peak: onLeaders(demand.peak, true, survivors),
     expiredBytes: expiredBytesOf(demand.topics, question, brokers),
     partitionReplicas: sum(demand.topics, (each) => partitionsOf(each, brokers) * each.topic.replicas),

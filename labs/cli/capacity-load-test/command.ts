@@ -149,7 +149,7 @@ async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResu
 export async function loadTest(flags: Flags, args: readonly string[]): Promise<void> {
   const answer = await planOf(flags);
   const out = flags.out ?? REPORTS_OUT;
-  checkLoadTestReport(out, answer);
+  checkLoadTestReport(out);
   const publish = (result: LoadTestResult): void => {
     process.exitCode = EXIT_CODES[result.verdict];
     console.log(flags.json ? JSON.stringify(result) : summaryText(result));

@@ -10,7 +10,7 @@ import { formatNumber } from '@mqlab/reports/format.ts';
 import { checkReportPaths, withMark, writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import { chartBlock, chartPath } from '@mqlab/reports/markdown-blocks.ts';
 import { headline } from '../capacity-headline.ts';
-import { capacityReport, commandBlocks, tableOf } from '../capacity-report.ts';
+import { capacityReport, commandBlocks, REPORT_PATHS, tableOf } from '../capacity-report.ts';
 import type { Answer } from '../capacity-result.ts';
 import { rate, size } from '../capacity-text.ts';
 import { factsOf, headlineOf, STEP_COLUMNS, stepRow } from './summary.ts';
@@ -125,9 +125,9 @@ export function loadTestReport(result: LoadTestResult, answer: Answer, args: rea
 }
 
 /** @throws ExistingFileError if a file of the user's is in the way. That must be known before the test runs. */
-export function checkLoadTestReport(directory: string, answer: Answer): void {
+export function checkLoadTestReport(directory: string): void {
   const own = [`${REPORT}.md`, DATA, ...CHARTS.map((name) => chartPath(REPORT, name))];
-  checkReportPaths(directory, [...own, ...capacityReport(answer).keys()]);
+  checkReportPaths(directory, [...own, ...REPORT_PATHS]);
 }
 
 export function writeLoadTestReport(
