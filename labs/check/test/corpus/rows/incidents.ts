@@ -82,7 +82,6 @@ export const INCIDENTS: readonly Service[] = [
     flags: CHARGES,
     quick: 'kill-before',
     cause: 'commit-first',
-    isInCi: true,
   }),
   ...pair('python-read-uncommitted', 'read_uncommitted.py', 'aborted', {
     flags: CHARGES,
@@ -120,7 +119,6 @@ export const INCIDENTS: readonly Service[] = [
     flags: CHARGES,
     quick: 'outage',
     cause: 'gave-up',
-    isInCi: true,
   }),
   row('node-unawaited-dead-letter', 'unchecked-dead-letter.mjs unawaited', 'lost', {
     flags: CHARGES,

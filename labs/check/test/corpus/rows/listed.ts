@@ -41,7 +41,6 @@ export const LISTED: readonly Service[] = [
   row('python-select-then-insert', 'select_then_insert.py', 'duplicated', {
     ...using('postgres', CONSUMER),
     quick: 'zombie',
-    isInCi: true,
   }),
   row('python-dedup-by-offset', 'dedup_by_offset.py', 'duplicated', {
     ...using('sqlite', CONSUMER),
@@ -54,11 +53,9 @@ export const LISTED: readonly Service[] = [
   row('python-dual-write', 'dual_write.py {port}', 'lost', {
     ...using('postgres', PRODUCER, AT_LEAST_ONCE),
     quick: 'kill-before',
-    isInCi: true,
   }),
   row('python-store-after-write', 'store_after_write.py', 'pass', {
     ...using('redis-url', CONSUMER, ORDERED),
-    isInCi: true,
   }),
   row('python-outbox', 'outbox.py {port}', 'pass', {
     ...using('postgres', PRODUCER, AT_LEAST_ONCE),
@@ -68,7 +65,6 @@ export const LISTED: readonly Service[] = [
   row('node-memory-dedup', 'memory-dedup.mjs', 'duplicated', {
     flags: [...CONSUMER, '--effects-stdout', '^sent confirmation'],
     quick: 'kill-before',
-    isInCi: true,
   }),
   row('node-swallowed-error', 'swallowed-error.mjs', 'lost', {
     ...using('ledger', CONSUMER),
