@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { buildReports, loadQuestions } from '@mqlab/reports/index.ts';
 import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 import { orderingRun } from '@mqlab/reports/test/fixture.ts';
+import { withoutShadowSearch } from '@mqlab/reports/test/light-dom.ts';
 import { lowContrast } from '@mqlab/reports/test/low-contrast.ts';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -45,7 +46,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', { tim
       reducedMotion: 'reduce',
       ...options,
     });
-    const page = await context.newPage();
+    const page = withoutShadowSearch(await context.newPage());
     const messages: string[] = [];
     page.on('console', (message) => messages.push(message.text()));
     page.on('pageerror', (error) => messages.push(String(error)));

@@ -4,6 +4,8 @@ import { type Browser, type BrowserServer, chromium } from 'playwright-core';
 
 const candidates = [
   process.env.CHROMIUM,
+  // The same engine without the browser's user interface, which takes a third of the CPU time of a page test.
+  '/usr/bin/chromium-headless-shell',
   '/usr/bin/chromium',
   '/usr/bin/chromium-browser',
   '/usr/bin/google-chrome',

@@ -14,6 +14,7 @@ import { countWords } from '../study/count-words.ts';
 import { exercisesOf } from '../study/exercise.ts';
 import { listIn, loadQuestions } from '../study/load-questions.ts';
 import { hostileRun, microRun, orderingRun } from '../test/fixture.ts';
+import { withoutShadowSearch } from '../test/light-dom.ts';
 import { lowContrast } from '../test/low-contrast.ts';
 import { searches } from '../test/searches.ts';
 import { chromiumPath, launchChromium } from './chromium.ts';
@@ -52,7 +53,7 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
   }: Wishes = {}): Promise<Opened> {
     const viewport = { width, height: 900 };
     const context = await browser.newContext({ viewport, colorScheme, locale, javaScriptEnabled: script });
-    const page = await context.newPage();
+    const page = withoutShadowSearch(await context.newPage());
     const requests: string[] = [];
     const messages: string[] = [];
     page.on('request', (request) => requests.push(request.url()));

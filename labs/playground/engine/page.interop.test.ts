@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 import { microRun } from '@mqlab/reports/test/fixture.ts';
+import { withoutShadowSearch } from '@mqlab/reports/test/light-dom.ts';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { writeReports } from '../../cli/write-reports.ts';
@@ -25,7 +26,7 @@ describe.skipIf(chromiumPath === undefined)('the failure walkthrough in the stud
   });
 
   async function open(part: string): Promise<{ readonly page: Page; readonly story: Locator }> {
-    const page = await browser.newPage({ locale: 'en-US' });
+    const page = withoutShadowSearch(await browser.newPage({ locale: 'en-US' }));
     page.setDefaultTimeout(60_000);
     page.on('console', (message) => problems.push(message.text()));
     page.on('pageerror', (error) => problems.push(String(error)));

@@ -8,6 +8,7 @@ import { plain } from '@mqlab/reports/page/inline-markdown.ts';
 import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { loadPaths } from '@mqlab/reports/study/paths.ts';
 import { microRun } from '@mqlab/reports/test/fixture.ts';
+import { withoutShadowSearch } from '@mqlab/reports/test/light-dom.ts';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { writeReports } from '../../cli/write-reports.ts';
@@ -39,7 +40,9 @@ describe.skipIf(chromiumPath === undefined)('the quiz in a browser', { timeout: 
   });
 
   async function open(address: string, viewport = DESKTOP): Promise<void> {
-    page = await browser.newPage({ viewport, locale: 'en-US', hasTouch: viewport === PHONE, reducedMotion: 'reduce' });
+    page = withoutShadowSearch(
+      await browser.newPage({ viewport, locale: 'en-US', hasTouch: viewport === PHONE, reducedMotion: 'reduce' }),
+    );
     page.setDefaultTimeout(60_000);
     page.on('console', (message) => problems.push(message.text()));
     page.on('pageerror', (error) => problems.push(String(error)));
