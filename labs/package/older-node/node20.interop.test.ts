@@ -29,9 +29,11 @@ async function compile(name: string, sources: object, canary: string): Promise<s
   writeFileSync(join(directory, `${name}.mts`), canary);
   const compilerOptions = { target: 'es2023', lib: ['es2023'], typeRoots: [directory] };
   writeFileSync(config, JSON.stringify({ extends: join(ROOT, 'tsconfig.json'), compilerOptions, ...sources }));
-  const args = [join(ROOT, 'node_modules/typescript/bin/tsc'), '--pretty', 'false', '-p', config];
+  // Parallel checkers repeat each other's work. That and frequent garbage collection cost a third of the CPU time.
+  const args = [join(ROOT, 'node_modules/typescript/bin/tsc'), '--checkers', '1', '--pretty', 'false', '-p', config];
+  const env = { ...process.env, GOGC: '300' };
   const output = await new Promise<string>((done) => {
-    execFile(process.execPath, args, { cwd: ROOT }, (_error, stdout, stderr) => done(stdout + stderr));
+    execFile(process.execPath, args, { cwd: ROOT, env }, (_error, stdout, stderr) => done(stdout + stderr));
   });
   return output.split('\n').filter((line) => /^\S/.test(line) && !NOT_SHIPPED.test(line) && !PROVIDED.test(line));
 }
