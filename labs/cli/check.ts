@@ -9,6 +9,10 @@ import type { CheckFlags } from './check-options.ts';
 export function checkCommand(): Command {
   const ofService = [
     flag(
+      '--broker <name|url>',
+      'kafka (default), rabbitmq to start an installed RabbitMQ, or the amqp:// URL of a test virtual host',
+    ),
+    flag(
       '--topic <name>',
       'The topic that the service consumes (default: its subscription), or with --send the one that it writes to',
     ),
@@ -24,7 +28,7 @@ export function checkCommand(): Command {
     flag('--sqlite <file>', 'An SQLite database that the service writes to. Repeatable').many(),
     flag(
       '--env <name=value>',
-      'A variable for the service. {bootstrap}, {port}, {dir}, {http} and {registry} are replaced. Repeatable',
+      'A variable for the service. {bootstrap}, {amqp}, {port}, {dir}, {http} and {registry} are replaced. Repeatable',
     ).many(),
     flag(
       '--template <file>',
@@ -70,7 +74,7 @@ export function checkCommand(): Command {
     flag('--effects-http', 'Each request to the URL {http} is an effect'),
     flag('--effects-stdout <regex>', 'Each matching line of the output is an effect'),
     flag('--reset <command>', 'A shell command that clears the effects and the state of the service'),
-    flag('--port <n>', 'Also serve Kafka on this port of localhost, for a hard-coded address'),
+    flag('--port <n>', 'Also serve the broker on this port of localhost, for a hard-coded address'),
     flag('--partitions <n>', 'The number of partitions of --topic (default: 2)'),
     flag(
       '--existing-group',
@@ -120,6 +124,17 @@ export function checkCommand(): Command {
     flag('--bootstrap-server <servers>', 'Use this test cluster through a proxy, in place of the embedded broker'),
     flag('--command-config <file>', 'The TLS and SASL settings for --bootstrap-server or --sample-from'),
     flag('--topic-prefix <prefix>', TOPIC_PREFIX_HELP).with('--bootstrap-server'),
+    flag(
+      '--queue <name>',
+      'On RabbitMQ: the queue that gets the messages (default: the one that the service consumes)',
+    ),
+    flag('--exchange <name>', "On RabbitMQ: the exchange of the messages (default: that of the queue's binding)"),
+    flag('--routing-key <key>', "On RabbitMQ: the routing key of the messages (default: that of the queue's binding)"),
+    flag('--effects-queue <name>', 'On RabbitMQ: each message that the service publishes to this queue is an effect'),
+    flag(
+      '--dead-letter-queue <name>',
+      'On RabbitMQ: a dead-letter queue that the service does not declare, or mqlab does not recognize. Repeatable',
+    ).many(),
     flag('--junit <file>', 'Also write the result as JUnit XML'),
   ];
   return command({
@@ -128,6 +143,7 @@ export function checkCommand(): Command {
     examples: [
       'mqlab check --example',
       'mqlab check --dependency DATABASE_URL=postgres://app@localhost/shop -- python ledger.py',
+      'mqlab check --broker rabbitmq --dependency DATABASE_URL=postgres://app@localhost/shop -- python ledger.py',
     ],
     flags: [
       flag('--example', 'Check a bundled service that has a bug, and then its fix').not(
@@ -152,7 +168,10 @@ export function checkCommand(): Command {
     ],
   })
     .usage('[options] -- COMMAND…')
-    .argument('[command...]', 'The service. It gets KAFKA_BOOTSTRAP_SERVERS and SPRING_KAFKA_BOOTSTRAP_SERVERS')
+    .argument(
+      '[command...]',
+      'The service. It gets KAFKA_BOOTSTRAP_SERVERS and SPRING_KAFKA_BOOTSTRAP_SERVERS, or AMQP_URL, RABBITMQ_URL and SPRING_RABBITMQ_ADDRESSES',
+    )
     .action(async (words: string[], flags: CheckFlags) => {
       if (flags.init) return (await import('./check-init.ts')).runInit(words, flags);
       if (!flags.printSchema) return (await import('./check-run.ts')).runCheck(words, flags);

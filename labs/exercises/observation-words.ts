@@ -128,6 +128,15 @@ const FAULTS_ZH: Readonly<Record<FaultKind | TicketFault, string>> = {
   spread: '输出到多个分区',
   tombstone: '墓碑消息',
   zombie: '实例假死后恢复',
+  blocked: '连接被阻塞',
+  'broker-restart': 'RabbitMQ 重启',
+  cancel: '消费者被取消',
+  'channel-close': '信道被关闭',
+  'connection-close': '连接被关闭',
+  'lost-ack': '消费确认丢失',
+  'lost-confirm': '发布确认丢失',
+  nack: 'RabbitMQ 未能保存消息',
+  unroutable: '消息无法路由',
 };
 
 /** The kind in Chinese, without its point. */
@@ -150,6 +159,7 @@ const zh: ObservationWords = {
     unreached: '服务没有再执行到这一步。',
     'not-running': '服务当时没有在运行。',
     'no-acks': 'acks=0 的 Produce 请求没有响应，无法让它报错。',
+    'no-confirms': '没有开启发布确认，发布消息不会收到响应，无法让它报错。',
     'exits-on-error': '调用一失败服务就退出，无法让调用持续失败。',
     'no-fallback': '服务没有再把这条消息写入死信或重试 topic。',
   },

@@ -7,8 +7,8 @@ import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { type ServerCommand, startServers } from '../../start-server.ts';
 import type { Found, RunningPeer } from '../peer.ts';
 
-/** Prefer Debian's real script to its wrapper, which switches the user. Then search PATH. */
-const scriptDirs = ['/usr/lib/rabbitmq/bin', ...(process.env.PATH ?? '').split(delimiter)];
+/** Debian's script on the PATH is a wrapper that switches the user, and a user may not have it on the PATH. */
+const [debianWrapper, debianScript] = ['/usr/sbin/rabbitmq-server', '/usr/lib/rabbitmq/bin/rabbitmq-server'];
 const nodeName = 'mqlab@localhost';
 const startMsMax = 120_000;
 const stopMsMax = 20_000;
@@ -92,6 +92,10 @@ export function nodeCommand(node: RabbitmqNode): ServerCommand {
 }
 
 function serverScript(): string | null {
-  const found = scriptDirs.map((dir) => join(dir, 'rabbitmq-server')).find((path) => existsSync(path));
+  const onPath = (process.env.PATH ?? '').split(delimiter).map((dir) => join(dir, 'rabbitmq-server'));
+  const isWrapper = (path: string): boolean =>
+    existsSync(debianScript) && realpathSync(path) === realpathSync(debianWrapper);
+  const first = [...onPath, debianScript].find((path) => existsSync(path));
+  const found = first !== undefined && existsSync(debianWrapper) && isWrapper(first) ? debianScript : first;
   return found === undefined ? null : realpathSync(found);
 }

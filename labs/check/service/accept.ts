@@ -14,6 +14,7 @@ export const HAS_EFFECT: Readonly<Record<AcceptEntry['kind'], boolean>> = {
   poison: false,
   'add-partition': false,
   denied: false,
+  unroutable: false,
   'offset-reset': false,
   'dead-letter': false,
   'lost-output': false,

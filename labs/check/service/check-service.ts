@@ -49,7 +49,11 @@ export async function checkAndCollect(
     } catch (error) {
       if (!(error instanceof CheckSetupError)) throw error;
       throw new CheckSetupError(
-        search.rig.mask([error.message, ...found.map((text) => `Found: ${text}`)].join('\n')),
+        search.rig.mask(
+          [error.message, ...[...found, ...(search.rig.rabbitmq?.notes ?? [])].map((text) => `Found: ${text}`)].join(
+            '\n',
+          ),
+        ),
         error,
       );
     } finally {

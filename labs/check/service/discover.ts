@@ -37,7 +37,8 @@ export async function discover(options: ServiceCheck, isComplete = false): Promi
   const { readerEnv, ...configured } =
     given.isAutomatic || isComplete ? await fromConfiguration(options, given, isComplete, found) : { readerEnv: {} };
   const known = merged(options, configured);
-  const isTopicKnown = given.topic !== undefined || given.send !== undefined;
+  // A check finds its queue when it starts the service.
+  const isTopicKnown = (given.topic ?? given.send ?? given.rabbitmq) !== undefined;
   const { startsAtEnd, ...subscribed } = isTopicKnown ? { startsAtEnd: false } : await fromSubscription(known, found);
   const settings = { ...settingsOf({ ...subscribed, ...known }), readerEnv };
   return { settings, added: { ...subscribed, ...configured }, found, startsAtEnd };
@@ -79,7 +80,12 @@ async function fromConfiguration(
     envs: new Map<string, Record<string, string>>(),
   };
   for (const { name: service, title, command, cwd, env: own } of settings.services) {
-    const all = await discoverDependencies({ command, cwd, env: { ...process.env, ...own, ...named } });
+    const all = await discoverDependencies({
+      command,
+      cwd,
+      env: { ...process.env, ...own, ...named },
+      hasQueues: settings.rabbitmq !== undefined,
+    });
     const fresh = all.dependencies.filter(({ name }) => !Object.hasOwn(named, name));
     requireLoopback({ ...all, dependencies: fresh });
     Object.assign(result.readerEnv, all.readerEnv);

@@ -8,6 +8,7 @@ export type WarningKind =
   | 'add-partition'
   | 'aborted'
   | 'denied'
+  | 'unroutable'
   | 'offset-reset'
   | 'dead-letter'
   | 'lost-output'

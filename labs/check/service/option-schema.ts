@@ -80,6 +80,7 @@ function partsOf(form: Form) {
       message: key(message, 'The message of this step. Required.'),
       topic: key(text, 'Default: the `topic` of the check.'),
       key: key(text, 'Default: the `key` of the check.'),
+      routingKey: key(text, 'On RabbitMQ. Default: the `routingKey` of the check.'),
       headers: key(pairs(), 'Headers that are added to those of the check.'),
       schema: key(text, 'Default: the `schema` of the check.'),
     }),
@@ -125,7 +126,10 @@ export function keyGroups(form: Form) {
         `The environment variables that other keys refer to as \`\${NAME}\`. Results mask their values.`,
       ),
       template: key(texts, 'Config files with placeholders. Each instance finds a filled-in copy in `{dir}`.'),
-      port: key(integer(INTEGERS_MAX.port), 'Also serves Kafka on this port of localhost, for a hard-coded address.'),
+      port: key(
+        integer(INTEGERS_MAX.port),
+        'Also serves the broker on this port of localhost, for a hard-coded address.',
+      ),
     },
     Messages: {
       topic: key(text, 'The topic that the service consumes, or with `send` writes to. Default: its subscription.'),
@@ -210,6 +214,20 @@ export function keyGroups(form: Form) {
         'The prefix of the topics and groups that are created on that cluster. Default: `mqlab-`.',
       ),
     },
+    RabbitMQ: {
+      broker: key(
+        text,
+        '`kafka` (default), `rabbitmq` to start an installed server, or the URL of a test virtual host.',
+      ),
+      queue: key(text, 'The queue that gets the messages. Default: the one that the service consumes.'),
+      exchange: key(text, "The exchange with which the messages arrive. Default: that of the queue's binding."),
+      routingKey: key(text, "Their routing key. Default: that of the queue's binding."),
+      effectsQueue: key(text, 'Each message that the service publishes to this queue is an effect.'),
+      deadLetterQueue: key(
+        texts,
+        'Dead-letter queues. The first also gets the dead letters that have no declared route.',
+      ),
+    },
     Stories: {
       lang: key(oneOf(languages), "The language of each violation's headline and story. Default: `en`."),
       storyNames: key(map(text), 'What stories call effects and dependencies, such as `DATABASE_URL: the database`.'),
@@ -224,8 +242,17 @@ export function keyGroups(form: Form) {
 
 /** @param hasOutput For the command line, which also says where the result goes. */
 export function optionsSchema(hasOutput = false): Schema {
-  const { Service, Messages, Dependencies, Verdict, Search, Cluster, Stories, Output } = keyGroups('api');
-  const shared = { ...Service, ...Messages, ...Dependencies, ...Verdict, ...Search, ...Cluster, ...Stories };
+  const { Service, Messages, Dependencies, Verdict, Search, Cluster, RabbitMQ, Stories, Output } = keyGroups('api');
+  const shared = {
+    ...Service,
+    ...Messages,
+    ...Dependencies,
+    ...Verdict,
+    ...Search,
+    ...Cluster,
+    ...RabbitMQ,
+    ...Stories,
+  };
   const { object } = blocksOf('api');
   return hasOutput
     ? object({ ...shared, ...Output })

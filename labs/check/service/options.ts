@@ -20,6 +20,7 @@ export interface StepOptions {
   readonly message: string;
   readonly topic?: string;
   readonly key?: string;
+  readonly routingKey?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly schema?: string;
 }
@@ -68,7 +69,7 @@ export interface ServiceCheck {
   readonly secrets?: readonly string[];
   /** Config files with placeholders. Each instance finds a filled-in copy under the same name in its `{dir}`. */
   readonly template?: string | readonly string[];
-  /** Also serves Kafka on this port of localhost, for a service with a hard-coded address. */
+  /** Also serves the broker on this port of localhost, for a service with a hard-coded address. */
   readonly port?: number;
 
   /** The topic that the service consumes. With `send`, the topic that it writes to. Default: its subscription. */
@@ -168,6 +169,19 @@ export interface ServiceCheck {
   readonly soak?: number | string;
   /** Runs only the fault of this replay token. */
   readonly replay?: string;
+
+  /** `kafka` (default), `rabbitmq` to start an installed RabbitMQ, or the `amqp://` URL of a test virtual host. */
+  readonly broker?: string;
+  /** On RabbitMQ: the queue that gets the messages. Default: the one that the service consumes. */
+  readonly queue?: string;
+  /** On RabbitMQ: the exchange with which the messages arrive. Default: that of the queue's binding. */
+  readonly exchange?: string;
+  /** On RabbitMQ: their routing key. Default: that of the queue's binding. */
+  readonly routingKey?: string;
+  /** On RabbitMQ: each message that the service publishes to this queue is an effect. */
+  readonly effectsQueue?: string;
+  /** On RabbitMQ: dead-letter queues. The first also gets the dead letters for which the service declares no route. */
+  readonly deadLetterQueue?: string | readonly string[];
 
   /** A test cluster to use in place of the embedded broker. */
   readonly bootstrapServer?: string;

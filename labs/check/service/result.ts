@@ -99,7 +99,7 @@ export interface UnjudgedWrite {
 
 /** What the service did when one message's call kept failing. */
 export interface RetryPolicy {
-  /** The dependency, or `Produce`. Among several services, it starts with `SERVICE/`. */
+  /** The dependency, `Produce` or `basic.publish`. Among several services, it starts with `SERVICE/`. */
   readonly target: string;
   readonly attempts: number;
   readonly seconds: number;
@@ -164,7 +164,9 @@ export interface ServiceResult {
   readonly ordered: boolean;
   /** With a sequence: its number of messages. `perMessage` is then the effect of all of them. */
   readonly sequenceLength?: number;
-  /** The Kafka client that was seen, with its version if it sent one. */
+  /** On RabbitMQ: the server's name and version. */
+  readonly broker?: string;
+  /** The client that was seen, with its version if it sent one. */
   readonly client: string | null;
   /** Why the verdict is `inconclusive`. */
   readonly reason: string | null;
@@ -178,7 +180,13 @@ export interface ServiceResult {
   /** What the check could not try, and why. */
   readonly outOfReach: readonly string[];
   /** Seconds spent waiting for instances to start, with a fault in progress, and on everything else. */
-  readonly time: { readonly startup: number; readonly faults: number; readonly other: number };
+  readonly time: {
+    readonly startup: number;
+    readonly faults: number;
+    readonly other: number;
+    /** Of these, the seconds in which mqlab's own RabbitMQ started or restarted. */
+    readonly server?: number;
+  };
   readonly starts: number;
 }
 

@@ -6,6 +6,8 @@ import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
 import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { isLanguage, languages } from '@mqlab/reports/language/languages.ts';
 import { checkAccept } from './accept.ts';
+import { rabbitmqSettingsOf } from './broker-options.ts';
+import { KAFKA, RABBITMQ } from './broker-terms.ts';
 import { withTemplates } from './config-templates.ts';
 import { parseDependency } from './dependency-address.ts';
 import { depthOf } from './depth.ts';
@@ -32,6 +34,7 @@ const CONTAINER =
 /** @param needsTopic False while the topic is still to be discovered. */
 export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
   checkTypes(options);
+  const ofRabbitmq = rabbitmqSettingsOf(options);
   const { send, port, effectsTopic, effectsStdout } = options;
   const topic = options.topic ?? options.sequence?.[0]?.topic;
   const topics = declaredTopics(options.topics);
@@ -39,7 +42,7 @@ export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
   const cwd = directoryOf(options.cwd ?? '.');
   checkVariables('--env', options.env);
   const services = withTemplates(servicesOf(options, cwd), [options.template ?? []].flat(), cwd);
-  if (needsTopic && topic === undefined && send === undefined) {
+  if (needsTopic && (topic ?? send ?? ofRabbitmq) === undefined) {
     fail('--topic is required: the topic that the service consumes. For a producer, use --send.');
   }
   const steps = stepsOf(options, topic ?? '');
@@ -81,17 +84,18 @@ export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
     ignore: listOf(options.ignore),
     dependencies: Object.entries(options.dependencies ?? {}).map(([name, text]) => parseDependency(name, text)),
     effectsStdout: effectsStdout === undefined ? undefined : patternOf(effectsStdout),
-    faults: selectionOf(options.faults ?? []),
+    faults: selectionOf(options.faults ?? [], ofRabbitmq === undefined ? KAFKA : RABBITMQ),
     timeLimitMs: millisecondsOf('--time-limit', options.timeLimit ?? '30m'),
     stuckTimeoutMs: millisecondsOf('--stuck-timeout', options.stuckTimeout ?? 20),
     outageMs: millisecondsOf('--outage', options.outage ?? DEFAULT_OUTAGE_MS / 1000),
     soakMs: options.soak === undefined ? 0 : millisecondsOf('--soak', options.soak),
     lateTimeoutMs: millisecondsOf('--late-timeout', options.lateTimeout ?? 90),
+    ...ofRabbitmq,
   };
 }
 
-export function hasEffects({ effects, effectsTopic, effectsHttp, effectsStdout }: ServiceCheck): boolean {
-  return Boolean(effects || effectsTopic || effectsHttp || effectsStdout);
+export function hasEffects({ effects, effectsTopic, effectsQueue, effectsHttp, effectsStdout }: ServiceCheck): boolean {
+  return Boolean(effects || effectsTopic || effectsQueue || effectsHttp || effectsStdout);
 }
 
 function listOf(given: string | readonly string[] = []): string[] {

@@ -71,6 +71,7 @@ function merged(a: ServiceResult, b: ServiceResult): ServiceResult {
       startup: sum(({ time }) => time.startup),
       faults: sum(({ time }) => time.faults),
       other: sum(({ time }) => time.other),
+      ...(a.time.server !== undefined && { server: sum(({ time }) => time.server ?? 0) }),
     },
   };
 }

@@ -42,6 +42,7 @@ export const OBSTACLES = {
   unreached: 'The service did not reach this point again.',
   'not-running': 'The service was not running.',
   'no-acks': 'A Produce request with acks=0 gets no response.',
+  'no-confirms': 'A publisher without confirms gets no response.',
   'exits-on-error': 'The service exits when a call fails, so no call keeps failing.',
   'no-fallback': 'The service did not put the message aside again.',
 };

@@ -3,9 +3,11 @@
  *
  * Invariants: no connection is opened, no name is resolved, and no note or error contains a password.
  */
+
 import { resolve } from 'node:path';
 import { CheckSetupError } from '../result.ts';
 import { isDatabaseName, isLoopbackHost, meaningOf, productOf } from './addresses.ts';
+import { amqpVariablesOf } from './amqp.ts';
 import { type Application, readApplication, type Setting } from './application.ts';
 import { ENVIRONMENT, variablesOf, variablesReadBy, wordsOf } from './variables.ts';
 
@@ -35,6 +37,8 @@ export interface Launch {
   readonly command: string | readonly string[];
   readonly cwd: string;
   readonly env: Readonly<Record<string, string | undefined>>;
+  /** The broker of the check is RabbitMQ. */
+  readonly hasQueues?: boolean;
 }
 
 const BROKER =
@@ -44,13 +48,14 @@ const CREDENTIAL = /(USER|USERNAME|PASSWORD|PASS|PWD|DATABASE|DB|NAME)$/;
 const SPRING_REDIS = ['SPRING_DATA_REDIS', 'SPRING_REDIS'];
 const SPRING_MONGODB = ['SPRING_DATA_MONGODB', 'SPRING_MONGODB'];
 
-export async function discoverDependencies({ command, cwd, env }: Launch): Promise<Discovered> {
+export async function discoverDependencies({ command, cwd, env, hasQueues }: Launch): Promise<Discovered> {
   const words = wordsOf(command, cwd);
   const variables = variablesOf(words, cwd, env);
   const application = readApplication(words, cwd, variables);
   const applied = new Set([...application.settings].flatMap(([key, { name }]) => [key, name]));
   const settings = new Map([...application.settings, ...[...variables].filter(([name]) => !applied.has(name))]);
   const found: Discovered = { dependencies: [], env: {}, readerEnv: {}, sqlite: [], notes: [...application.notes] };
+  const addBroker = hasQueues ? addRabbitmq : addKafka;
   addSpringDefaults(settings, application);
   // A variable that only fills a placeholder of another address is not a dependency of its own.
   const covered = new Set<string>();
@@ -58,13 +63,15 @@ export async function discoverDependencies({ command, cwd, env }: Launch): Promi
     const { name, value, references = [] } = setting;
     const isCredential = CREDENTIAL.test(name) && isDatabaseName(name.replace(/PASSWORD$/, 'USER'));
     if (isCredential && !value.includes('${')) found.readerEnv[name] = value;
-    if (covered.has(name) || /\{(bootstrap|registry|http|port)\}|(?<!\$)\{[\w.]+\}$/.test(value)) continue;
+    if (covered.has(name) || /\{(bootstrap|amqp|registry|http|port)\}|(?<!\$)\{[\w.]+\}$/.test(value)) continue;
     const isAddress =
-      addKafka(found, setting, settings) || addAddress(found, setting, cwd) || addHostAndPort(found, setting, settings);
+      addBroker(found, setting, settings) ||
+      addAddress(found, setting, cwd) ||
+      addHostAndPort(found, setting, settings);
     if (isAddress) for (const each of references) covered.add(each);
   }
   for (const name of variablesReadBy(words, cwd).filter((each) => !settings.has(each))) {
-    addKafka(found, { name, value: '', origin: 'the script' }, settings);
+    addBroker(found, { name, value: '', origin: 'the script' }, settings);
   }
   addListeningPorts(found, settings, application);
   return found;
@@ -97,6 +104,13 @@ function addSpringDefaults(settings: Map<string, Setting>, { libraries }: Applic
     add('SPRING_DATA_REDIS_HOST', 'localhost');
   const hasMongo = /spring-(boot-(starter-)?)?data-mongodb/.test(libraries) || has(SPRING_MONGODB, ['PORT']);
   if (hasMongo && !has(SPRING_MONGODB, ['HOST', 'URI'])) add(`${SPRING_MONGODB[major >= 4 ? 1 : 0]}_HOST`, 'localhost');
+}
+
+function addRabbitmq(found: Discovered, setting: Setting): boolean {
+  const variables = amqpVariablesOf(setting);
+  Object.assign(found.env, variables);
+  if (variables !== undefined) noteIfFixed(found, setting, variables[setting.name] ?? '{amqp}');
+  return variables !== undefined;
 }
 
 function addKafka(found: Discovered, setting: Setting, settings: ReadonlyMap<string, Setting>): boolean {

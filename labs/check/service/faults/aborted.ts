@@ -1,8 +1,10 @@
+import { KAFKA } from '../broker-terms.ts';
 import { STEP_MS } from '../timing.ts';
 import type { FaultPlugin } from './plugin.ts';
 
 export const aborted: FaultPlugin = {
   description: 'A record of a transaction that its producer aborts.',
+  broker: KAFKA,
   phase: 'last',
   smallerSizes: () => [],
 
@@ -25,7 +27,7 @@ export const aborted: FaultPlugin = {
     await rig.wait(STEP_MS);
     const [message, after] = [feed.createIn(0), feed.createIn(0)];
     Object.assign(message, { isPoison: true, isAborted: true });
-    rig.conversation.noteFault('Kafka', 'aborted', { type: 'aborted', id: message.id });
+    rig.conversation.noteFault(KAFKA, 'aborted', { type: 'aborted', id: message.id });
     scene.give([message]);
     // A commit can reach the end of the partition only if a record follows the abort marker.
     scene.give([after]);

@@ -1,3 +1,4 @@
+import { KAFKA } from '../broker-terms.ts';
 import { isChangelog } from '../brokers/kafka/bodies.ts';
 import type { Interceptor } from '../rig/conversation.ts';
 import { awaitEffects } from '../rig/readings.ts';
@@ -9,6 +10,7 @@ const MESSAGES = 3;
 
 export const addPartition: FaultPlugin = {
   description: 'The topic gets another partition, and records arrive there before the group notices.',
+  broker: KAFKA,
   phase: 'last',
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'topic' }] : []),
   smallerSizes: () => [],
@@ -26,7 +28,7 @@ export const addPartition: FaultPlugin = {
     const { conversation, cluster } = rig;
     const topic = rig.settings.topic!;
     const partition = await cluster.addPartition(topic);
-    conversation.noteFault('Kafka', 'new partition', {
+    conversation.noteFault(KAFKA, 'new partition', {
       type: 'new-partition',
       partition: `${topic}-${partition}`,
       count: MESSAGES,

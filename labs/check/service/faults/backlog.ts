@@ -67,6 +67,7 @@ export function giveBacklog(scene: Scene, size: number): void {
 
 export const backlog: FaultPlugin = {
   description: 'No fault, but more messages than one poll returns.',
+  queueDescription: 'No fault, but a large backlog in the queue.',
   phase: 'waiting',
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'start' }] : []),
   size: sizeOf,

@@ -1,4 +1,4 @@
-import { KAFKA, type Outage } from '../rig/conversation.ts';
+import type { Outage } from '../rig/conversation.ts';
 import { DEFAULT_OUTAGE_MS } from '../timing.ts';
 import { unavailable } from './conditions/calls.ts';
 import { under } from './conditions/condition.ts';
@@ -16,6 +16,7 @@ const NEXT_GAP_MAX = 3;
 export const brokerOutage: FaultPlugin = {
   description:
     'The broker is unreachable for half of --outage. Then the coordinator is unavailable for at least as long.',
+  queueDescription: 'The broker is unreachable for --outage.',
   phase: 'waiting',
   points: ({ produces, midBatch, isConsumer, search }) => [
     ...(produces.length > 0 ? produces.slice(0, 1) : midBatch),
@@ -28,7 +29,7 @@ export const brokerOutage: FaultPlugin = {
   /** A consumer that is at work waits in its commit. An idle one gets the error from its poll. */
   async load(scene) {
     const { rig, feed, profile, size } = scene;
-    await under(stageOf(scene), unavailable(KAFKA, 'down'), () => rig.wait(rig.settings.outageMs));
+    await under(stageOf(scene), unavailable(rig.conversation.broker, 'down'), () => rig.wait(rig.settings.outageMs));
     profile.limits.outageMs = rig.settings.outageMs;
     scene.give(feed.create(size));
   },
@@ -36,9 +37,19 @@ export const brokerOutage: FaultPlugin = {
   inject: (moment) => async (release) => {
     const { rig, call } = moment;
     const { outageMs } = rig.settings;
-    const outage = beginOutage(moment, KAFKA, 'down', ({ service }) => service === call.instance.service);
-    note(moment, 'broker down', { type: 'broker-down', seconds: outageMs / 2000 });
+    const outage = beginOutage(
+      moment,
+      rig.conversation.broker,
+      'down',
+      ({ service }) => service === call.instance.service,
+    );
+    const hasCoordinator = rig.rabbitmq === undefined;
+    note(moment, 'broker down', { type: 'broker-down', seconds: outageMs / (hasCoordinator ? 2000 : 1000) });
     release();
+    if (!hasCoordinator) {
+      await outlast(moment, outage, () => {});
+      return note(moment, 'healed', { type: 'kafka-outage-ended', isCoordinator: false });
+    }
     let backAtMs = 0;
     const secondHalf = (): void => {
       setMode(moment, outage, 'unavailable');

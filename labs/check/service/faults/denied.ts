@@ -3,6 +3,7 @@
  * The service may stop on it, and is then restarted. It must not carry on without the messages.
  */
 
+import { KAFKA } from '../broker-terms.ts';
 import { DENIED } from '../brokers/kafka/faults.ts';
 import type { Cause, RequestName } from '../phrases/parts.ts';
 import type { Call, Interceptor } from '../rig/conversation.ts';
@@ -23,6 +24,7 @@ const OFFSET_APIS = ['OffsetCommit', 'TxnOffsetCommit'];
 
 export const denied: FaultPlugin = {
   description: 'A request fails with TOPIC_AUTHORIZATION_FAILED, as after a change of ACLs.',
+  broker: KAFKA,
   phase: 'last',
   smallerSizes: () => [],
 

@@ -27,7 +27,7 @@ export const downtime: FaultPlugin = {
       const messages = feed.createRound();
       scene.give(messages);
       await rig.until(() => messages.every(({ places }) => places.length > 0), TIMER_MS);
-      conversation.noteFault('Kafka', 'downtime', { type: 'downtime' });
+      conversation.noteFault(conversation.broker, 'downtime', { type: 'downtime' });
     });
   },
 };

@@ -1,3 +1,4 @@
+import { isToBroker } from '../broker-terms.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { LATENCY_MS } from '../timing.ts';
 import { quietlySlow } from './conditions/calls.ts';
@@ -6,7 +7,7 @@ import { stageOf } from './conditions/stage.ts';
 import type { FaultPlugin } from './plugin.ts';
 
 export const duplicate: FaultPlugin = {
-  description: 'The same message at two offsets, as after a producer retry.',
+  description: 'The same message is in the broker twice, as after a retry of its sender.',
   phase: 'no restart',
   points: ({ isFirst, search }) =>
     isFirst && search.feed.source.isLog ? [{ point: 'adjacent' }, { point: 'later' }] : [],
@@ -19,7 +20,7 @@ export const duplicate: FaultPlugin = {
       !(isAtMostOnce || conversation.traits.apis.has('TxnOffsetCommit'))
     )
       return null;
-    return `${isAtMostOnce ? 'at-most-once' : 'A transaction'} applies to each offset, not to each id. Try it with --faults duplicate.`;
+    return `${isAtMostOnce ? 'at-most-once' : 'A transaction'} applies to each copy in the broker, not to each id. Try it with --faults duplicate.`;
   },
 
   async load(scene) {
@@ -29,7 +30,7 @@ export const duplicate: FaultPlugin = {
     const { records } = first;
     const steps = records.filter(({ step }) => !step.isSetup);
     // Two copies of a message get time to race in a concurrent handler.
-    const delay = quietlySlow(({ protocol }) => protocol !== 'kafka', LATENCY_MS);
+    const delay = quietlySlow((call) => !isToBroker(call), LATENCY_MS);
     await under(stageOf(scene), delay, async () => {
       if (fault.point === 'adjacent') {
         first.records = records.flatMap((record) => (steps.includes(record) ? [record, record] : record));
@@ -39,7 +40,7 @@ export const duplicate: FaultPlugin = {
         // In a sequence, the older steps come again after the last one.
         feed.later(async () => {
           first.records = steps.length > 1 ? steps.slice(0, -1) : steps;
-          if (rig.conversation.offsets.inputs.size > 1) await awaitEffects(rig, batch, profile.lossGraceMs);
+          if (rig.conversation.ledger.inputs.size > 1) await awaitEffects(rig, batch, profile.lossGraceMs);
         });
         scene.give([first]);
       }

@@ -1,9 +1,11 @@
+import { KAFKA } from '../broker-terms.ts';
 import { HEARTBEAT_WAIT_MS } from '../timing.ts';
 import type { FaultPlugin } from './plugin.ts';
 import { hold, requestName } from './steps.ts';
 
 export const evict: FaultPlugin = {
   description: 'The member is removed from the group while its commit is in flight.',
+  broker: KAFKA,
   phase: 'no restart',
   points: ({ hasGroup, commits }) => (hasGroup ? commits : []),
 

@@ -2,6 +2,7 @@
  * A fallback is a write that the service makes for a message only after a failure: to a dead-letter topic, a retry
  * topic or a table of failures. The run without faults never shows it, so it has no point of its own.
  */
+import { isPublish, isToBroker } from '../broker-terms.ts';
 import { isChangelog } from '../brokers/kafka/bodies.ts';
 import type { Call } from '../rig/conversation.ts';
 import type { Selector } from './conditions/calls.ts';
@@ -13,9 +14,9 @@ export const FALLBACK = 'fallback';
 export function fallbacksOf({ profile, message }: Moment): Selector {
   const isNew = ({ channel, protocol, label, role, shape }: Call): boolean => {
     const usual = profile.points.filter((each) => each.channel === channel);
-    if (protocol !== 'kafka') return role === 'write' && !usual.some((each) => each.shape === shape);
+    if (!isToBroker({ protocol })) return role === 'write' && !usual.some((each) => each.shape === shape);
     const topics = usual.flatMap((each) => each.label.split(', '));
-    return channel === 'Produce' && label.split(', ').some((topic) => !topics.includes(topic) && !isChangelog(topic));
+    return isPublish(channel) && label.split(', ').some((topic) => !topics.includes(topic) && !isChangelog(topic));
   };
   return (call) => message !== null && call.points.get(message)?.includes('+') === false && isNew(call);
 }

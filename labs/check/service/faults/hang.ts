@@ -8,6 +8,7 @@ import { hold, noteFailure, requestName, withTraffic } from './steps.ts';
 
 export const hang: FaultPlugin = {
   description: 'A request gets no response, while its partition keeps receiving messages.',
+  queueDescription: 'A request gets no response, while the queue keeps receiving messages.',
   phase: 'waiting',
   points: firstCalls,
   smallerSizes: () => [],

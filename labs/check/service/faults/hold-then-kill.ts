@@ -1,3 +1,4 @@
+import { isToBroker } from '../broker-terms.ts';
 import { REACTION_MS, SHORT_HOLD_MS, TIMER_MS } from '../timing.ts';
 import { firstCalls } from './outage.ts';
 import type { FaultPlugin, Moment, Spot } from './plugin.ts';
@@ -6,6 +7,8 @@ import { during, hold, isOvertaken, kill, note, requestName } from './steps.ts';
 
 export const holdThenKill: FaultPlugin = {
   description: 'A request is delayed until the service has committed its message or marked it as sent. Then SIGKILL.',
+  queueDescription:
+    'A request is delayed until the service has acknowledged its message or marked it as sent. Then SIGKILL.',
   phase: 'restart',
 
   points(points): Spot[] {
@@ -36,8 +39,7 @@ export const holdThenKill: FaultPlugin = {
 /** The first request finds most bugs. If no commit passes the last request to a dependency, none passes an earlier one. */
 function spotsOf(work: readonly ObservedPoint[]): ObservedPoint[] {
   const isLastOutput = (each: ObservedPoint): boolean =>
-    (each.protocol === 'kafka' || each.protocol === 'http') &&
-    each === work.findLast(({ channel }) => channel === each.channel);
+    (isToBroker(each) || each.protocol === 'http') && each === work.findLast(({ channel }) => channel === each.channel);
   return work.filter((each, at) => at === 0 || at === work.length - 1 || isLastOutput(each));
 }
 

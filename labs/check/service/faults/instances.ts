@@ -31,7 +31,7 @@ export async function startSecond(
   if (second.joinAtMs === null) {
     const reason =
       second.exit === null
-        ? `A second instance did not join the group within ${Math.round(msMax / 1000)} s.`
+        ? `A second instance did not ${rig.rabbitmq ? 'consume' : 'join the group'} within ${Math.round(msMax / 1000)} s.`
         : exitOf(second);
     if (second.exit !== null) profile.singleInstance.set(first.service, { reason, isFenced: false });
     // A paused instance can hold a lock that the second needs in order to start.
@@ -64,7 +64,7 @@ export async function awaitSharing({ rig, profile }: Search, service: string): P
     const isSettled = instances.every(({ joinAtMs }) => rig.now() - (joinAtMs ?? Infinity) > HEARTBEAT_WAIT_MS);
     // With one partition, one instance stays idle.
     const hasOnePartition =
-      [...rig.conversation.offsets.inputs].length > 0 &&
+      rig.conversation.offsets.inputs.size > 0 &&
       service === rig.settings.services[0]!.name &&
       rig.settings.partitions === 1;
     return (

@@ -10,11 +10,12 @@ const BUFFERED = 'buffered';
 export const join: FaultPlugin = {
   description:
     'A second instance joins the group, in the middle of a batch, during steady traffic or while records are buffered.',
+  queueDescription: 'A second instance starts to consume the queue, in the middle of a batch or during steady traffic.',
   phase: 'waiting',
   // A rebalance may move either partition, so it starts while both have work left.
   hitsAnyMessage: true,
   points({ hasGroup, midBatch, isFirst, search }) {
-    const isBuffering = isFirst && search.profile.bufferMs >= STEP_MS;
+    const isBuffering = isFirst && search.rig.rabbitmq === undefined && search.profile.bufferMs >= STEP_MS;
     return hasGroup ? [...(isBuffering ? [{ point: BUFFERED }] : []), ...midBatch, { point: TRAFFIC }] : [];
   },
   // The outcome depends on which partition moves.

@@ -10,7 +10,7 @@ export const killAfter: FaultPlugin = {
   phase: 'restart',
   points({ work, acknowledged, commits, timed, hasGroup }) {
     const times = timed(KILL_TIMES);
-    const busy = times.length > 0 && hasGroup ? [{ point: BUSY_COMMIT }] : [];
+    const busy = times.length > 0 && hasGroup && commits.length > 0 ? [{ point: BUSY_COMMIT }] : [];
     return [...work.filter(takesEffect), ...acknowledged, ...commits, ...busy, ...times];
   },
 

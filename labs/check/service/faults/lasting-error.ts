@@ -1,5 +1,6 @@
 /** Fast errors use up a retry budget that an outage does not, because a connection pool waits through an outage. */
 
+import { isToBroker } from '../broker-terms.ts';
 import { groupBy } from '../group-by.ts';
 import { eventsOf, type History } from '../judge/history.ts';
 import type { Call } from '../rig/conversation.ts';
@@ -48,7 +49,7 @@ export function keepFailing(
 ): Failure['action'] {
   const { rig, call } = moment;
   if (call.acks === 0) {
-    moment.skip(OBSTACLES['no-acks'], true);
+    moment.skip(OBSTACLES[call.protocol === 'amqp' ? 'no-confirms' : 'no-acks'], true);
     return 'pass';
   }
   const { action, label, cause } = transientFailureOf(call);
@@ -64,7 +65,7 @@ export function keepFailing(
     if (hasFallback) return failure;
     hasFallback = true;
     if (failure === undefined) return void proposeFaultsAt(write, moment);
-    const to = write.protocol === 'kafka' ? write.label : write.channel;
+    const to = isToBroker(write) ? write.label : write.channel;
     stageOf(moment, { kind: FALLBACK }).note(write, failure.label, {
       type: 'fallback-failed',
       to,
@@ -76,7 +77,9 @@ export function keepFailing(
   const errors = together(failing(attemptsOf(moment), transientFailureOf), failing(fallbacksOf(moment), onFallback));
   const play = async (): Promise<void> => {
     await under(stage, errors, () => withTraffic(moment, () => awaitDecision(moment, budget)));
-    rig.conversation.noteFault(call.protocol === 'kafka' ? 'Kafka' : call.channel, 'healed', { type: 'errors-ended' });
+    rig.conversation.noteFault(isToBroker(call) ? rig.conversation.broker : call.channel, 'healed', {
+      type: 'errors-ended',
+    });
     if (failFallback !== undefined && !hasFallback) moment.skip(OBSTACLES['no-fallback'], true);
     await afterwards?.();
   };
@@ -95,7 +98,7 @@ function attemptsOf({ call: first, message }: Moment): Selector {
   return ({ channel, role, protocol, label, points }) => {
     // A write to another topic, such as a dead-letter topic, succeeds.
     const isSameTopic =
-      protocol !== 'kafka' || label.split(', ').some((each) => first.label.split(', ').includes(each));
+      !isToBroker({ protocol }) || label.split(', ').some((each) => first.label.split(', ').includes(each));
     const isOwn = message === null || points.get(message)?.includes('+') === false;
     return channel === first.channel && role === first.role && isSameTopic && isOwn && attempts++ < ATTEMPTS_MAX;
   };

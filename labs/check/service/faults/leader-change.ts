@@ -1,8 +1,10 @@
+import { KAFKA } from '../broker-terms.ts';
 import type { FaultPlugin } from './plugin.ts';
 import { note, noteFailure, requestName } from './steps.ts';
 
 export const leaderChange: FaultPlugin = {
   description: 'A partition gets a new leader. A write with acks=0 or acks=1 is lost with the old one.',
+  broker: KAFKA,
   phase: 'no restart',
   points: ({ produces, isConsumer }) => [...produces, ...(isConsumer ? [{ point: 'Fetch#1' }] : [])],
 

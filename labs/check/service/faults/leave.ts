@@ -8,6 +8,7 @@ const LEFT = { type: 'left' } as const;
 
 export const leave: FaultPlugin = {
   description: 'A second instance leaves the group, in the middle of a batch or during steady traffic.',
+  queueDescription: 'A second instance stops, in the middle of a batch or during steady traffic.',
   phase: 'waiting',
   needsPair: true,
   hitsAnyMessage: true,

@@ -1,4 +1,5 @@
 /** Every kind of fault. Within a phase, the search tries them in this order. */
+import type { BrokerName } from '../broker-terms.ts';
 import { aborted } from './aborted.ts';
 import { addPartition } from './add-partition.ts';
 import { backlog } from './backlog.ts';
@@ -24,6 +25,9 @@ import { outage } from './outage.ts';
 import { pair } from './pair.ts';
 import type { FaultPlugin } from './plugin.ts';
 import { poison, tombstone } from './poison.ts';
+import { cancel, channelClose, connectionClose, lostAck, lostConfirm } from './rabbitmq/connection.ts';
+import { blocked, nack, unroutable } from './rabbitmq/publishing.ts';
+import { brokerRestart } from './rabbitmq/restart.ts';
 import { random } from './random/random.ts';
 import { retriableError } from './retriable-error.ts';
 import { serverError } from './server-error.ts';
@@ -41,6 +45,12 @@ export const FAULTS = {
   'retriable-error': retriableError,
   'leader-change': leaderChange,
   evict,
+  nack,
+  'lost-confirm': lostConfirm,
+  'lost-ack': lostAck,
+  cancel,
+  'connection-close': connectionClose,
+  'channel-close': channelClose,
   backlog,
   concurrent,
   downtime,
@@ -57,11 +67,14 @@ export const FAULTS = {
   hang,
   latency,
   spread,
+  blocked,
   'broker-outage': brokerOutage,
+  'broker-restart': brokerRestart,
   join,
   leave,
   random,
   denied,
+  unroutable,
   aborted,
   'add-partition': addPartition,
   poison,
@@ -69,6 +82,10 @@ export const FAULTS = {
 } as const satisfies Record<string, FaultPlugin>;
 
 export type FaultKind = keyof typeof FAULTS;
+
+export function kindsOn(broker: BrokerName): FaultKind[] {
+  return (Object.keys(FAULTS) as FaultKind[]).filter((kind) => (FAULTS[kind].broker ?? broker) === broker);
+}
 
 /** The run without a fault. */
 const NONE: FaultPlugin = { description: 'No fault.', phase: 'no restart', points: () => [] };

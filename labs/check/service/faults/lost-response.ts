@@ -10,7 +10,9 @@ export function takesEffect({ role, isInTransaction }: ObservedPoint): boolean {
 export const lostResponse: FaultPlugin = {
   description: 'A request is processed, and its response is lost.',
   phase: 'no restart',
-  points: ({ work, commits }) => [...work.filter(takesEffect), ...commits],
+  // On RabbitMQ, `lost-confirm` and `lost-ack` are those of the broker.
+  points: ({ work, calls, commits, search }) =>
+    search.rig.rabbitmq === undefined ? [...work.filter(takesEffect), ...commits] : calls.filter(takesEffect),
 
   inject(moment) {
     const fact = { type: 'failed', request: requestName(moment), cause: { type: 'response-lost' } } as const;

@@ -1,5 +1,6 @@
 /** A service that returns to its committed offset after a failure has none at its first start, or once it has expired. */
 
+import { KAFKA } from '../broker-terms.ts';
 import { HEARTBEAT_WAIT_MS, START_MS_MAX } from '../timing.ts';
 import { dependencyError } from './dependency-error.ts';
 import { retire } from './instances.ts';
@@ -8,6 +9,7 @@ import type { Search } from './profile.ts';
 
 export const newGroup: FaultPlugin = {
   description: 'A request to a dependency fails before the group has committed any offset.',
+  broker: KAFKA,
   phase: 'restart',
   hitsAnyMessage: true,
   points: ({ calls, hasGroup }) => (hasGroup ? calls.slice(0, 1) : []),
@@ -42,7 +44,7 @@ export const newGroup: FaultPlugin = {
   },
 
   inject(moment) {
-    moment.rig.conversation.noteFault('Kafka', 'new group', { type: 'new-group' });
+    moment.rig.conversation.noteFault(KAFKA, 'new group', { type: 'new-group' });
     return dependencyError.inject!(moment);
   },
 };

@@ -19,6 +19,7 @@ export const SECOND_FAULTS: Readonly<Record<string, readonly [kind: string, plug
 
 export const pair: FaultPlugin = {
   description: 'A shutdown, a rebalance or a crash while a call to a dependency keeps failing.',
+  queueDescription: 'A shutdown, a second instance or a crash while a call to a dependency keeps failing.',
   phase: 'waiting',
   points: (points) =>
     Object.keys(SECOND_FAULTS)

@@ -6,7 +6,7 @@
  *     REDIS_ADDR#2     the second request to that dependency that contains the message's id
  *     DATABASE#1+2     the second request without an id after the first one with it (COMMIT)
  *     DATABASE#0+3     the third request after the delivery, if no request to the dependency contains an id
- *     OffsetCommit#1   the first request of that Kafka API that covers the message
+ *     OffsetCommit#1   the first request of that Kafka API or AMQP method that covers the message
  *     timed:0.4        after 40 % of the time that a batch takes
  *     traffic          a word without `#` or `:` names a workload that the fault gives itself
  *
@@ -15,6 +15,7 @@
  * Invariant: a fault does only what can happen in production, heals before it ends, and bounds every wait. A correct
  * service passes whether or not a wait ends early.
  */
+import type { BrokerName } from '../broker-terms.ts';
 import type { Action, Call } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
@@ -49,7 +50,7 @@ export interface Spot extends Pick<Scenario, 'point' | 'isAtEnd' | 'variant'> {
 
 /** The points of one service, by what they are. */
 export interface Points {
-  /** Requests to dependencies, and Produce requests. */
+  /** Requests to dependencies, and those that publish. */
   readonly work: readonly ObservedPoint[];
   readonly calls: readonly ObservedPoint[];
   readonly produces: readonly ObservedPoint[];
@@ -62,6 +63,7 @@ export interface Points {
   /** Points in time, if no request of the handler is visible. */
   timed(shares: readonly number[]): Spot[];
   readonly isConsumer: boolean;
+  /** Several instances would share its messages, in a consumer group or on one queue. */
   readonly hasGroup: boolean;
   readonly commitsOnTimer: boolean;
   /** Workloads are listed only for the first service. */
@@ -104,6 +106,8 @@ export type Script = (release: () => void) => Promise<void>;
 /** A kind of scenario. A fault that can overlap with others is a `Condition`, which a scenario starts and heals. */
 export interface FaultPlugin extends Applicability, RunSetup {
   readonly description: string;
+  /** For RabbitMQ, if the description has Kafka's words. */
+  readonly queueDescription?: string;
   readonly phase: Phase;
   points(points: Points): readonly Spot[];
   /** What happens at a point that is a request or a time. */
@@ -114,6 +118,8 @@ export interface FaultPlugin extends Applicability, RunSetup {
 
 /** For a kind that cannot always be tried. */
 interface Applicability {
+  /** Default: both. */
+  readonly broker?: BrokerName;
   /** The workload to try in its place if the service does not reach the point again. */
   withoutPoint?(channel: string): Spot;
   /** Why it does not apply to this service, although it has points. */

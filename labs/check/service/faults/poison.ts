@@ -1,4 +1,5 @@
 /** Records that the service cannot process. It may skip or dead-letter them, but must process those around them. */
+import { KAFKA } from '../broker-terms.ts';
 import type { FaultPlugin, Scene } from './plugin.ts';
 
 const RECORD = 'record';
@@ -10,12 +11,12 @@ function giveAround(scene: Scene, type: 'poison' | 'tombstone', valueFor: (id: s
   const record = bad.records.find(({ step }) => !step.isSetup)!;
   bad.isPoison = true;
   bad.records = [{ ...record, value: valueFor(bad.id) }];
-  rig.conversation.noteFault('Kafka', type, { type, before: messages[2]!.id });
+  rig.conversation.noteFault(rig.conversation.broker, type, { type, before: messages[2]!.id });
   scene.give(messages);
 }
 
 export const poison: FaultPlugin = {
-  description: 'A record that cannot be parsed.',
+  description: 'A message that cannot be parsed.',
   phase: 'last',
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: RECORD }] : []),
   smallerSizes: () => [],
@@ -31,6 +32,7 @@ export const poison: FaultPlugin = {
 
 export const tombstone: FaultPlugin = {
   ...poison,
+  broker: KAFKA,
   description: 'A tombstone, which is a record without a value.',
   points: (points) => (points.search.rig.settings.faults.named.includes('tombstone') ? poison.points(points) : []),
   load: async (scene) => giveAround(scene, 'tombstone', () => null),

@@ -1,4 +1,5 @@
 /** What the search knows about the service's behavior. Faults choose their points and their waits from it. */
+import { isPublish, isToBroker } from '../broker-terms.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
 import type { ViolationKind, Warning } from '../result.ts';
 import type { Call } from '../rig/conversation.ts';
@@ -113,5 +114,5 @@ export function messageMsOf({ messageMs, timed }: Profile): number {
 
 /** A request by which the handler does its work. */
 export function isWork({ channel, protocol }: Pick<Call, 'channel' | 'protocol'>): boolean {
-  return protocol === 'kafka' ? channel === 'Produce' : channel !== 'delivery' && channel !== 'acknowledged';
+  return isToBroker({ protocol }) ? isPublish(channel) : channel !== 'delivery' && channel !== 'acknowledged';
 }

@@ -1,3 +1,4 @@
+import { KAFKA } from '../broker-terms.ts';
 import { RETRIABLE_ERRORS } from '../brokers/kafka/faults.ts';
 import { OBSTACLES } from '../symptom.ts';
 import { SHORT_HOLD_MS } from '../timing.ts';
@@ -6,6 +7,7 @@ import { hold, isCommit, note, noteFailure, requestName } from './steps.ts';
 
 export const retriableError: FaultPlugin = {
   description: 'A commit or a Produce request gets a retriable error, at once or when later requests are in flight.',
+  broker: KAFKA,
   phase: 'no restart',
   points: ({ produces, commits, search }) => [
     ...produces,

@@ -1,25 +1,24 @@
 /** Which kinds of fault `--faults` selects. */
+import { type BrokerName, KAFKA } from '../broker-terms.ts';
 import { CheckSetupError } from '../result.ts';
 import type { Settings } from '../rig/setup.ts';
-import { ADDED_FAULTS, FAULTS, type FaultKind } from './list.ts';
-
-const KINDS = Object.keys(FAULTS) as FaultKind[];
+import { ADDED_FAULTS, FAULTS, type FaultKind, kindsOn } from './list.ts';
 
 /** A service that promises nothing under a kind promises nothing under its stronger forms either. */
 const WEAKER_FORMS: Partial<Record<FaultKind, readonly FaultKind[]>> = {
   'server-error': ['dependency-error', 'lost-response'],
-  'lasting-error': ['dependency-error', 'retriable-error', 'outage'],
+  'lasting-error': ['dependency-error', 'retriable-error', 'nack', 'outage'],
   hang: ['dependency-error', 'slow-call'],
   latency: ['slow-call', 'backlog'],
   downtime: ['sigterm'],
 };
 
 /** @throws CheckSetupError */
-export function selectionOf(given: string | readonly string[]): Settings['faults'] {
+export function selectionOf(given: string | readonly string[], broker: BrokerName = KAFKA): Settings['faults'] {
   const names = [given].flat().flatMap((each) => each.split(/[\s,]+/).filter((name) => name !== ''));
-  const named = names.filter((name) => !name.startsWith('-')).flatMap(kindsOf);
-  const excluded = names.filter((name) => name.startsWith('-')).flatMap((name) => kindsOf(name.slice(1)));
-  const allowed = KINDS.filter(
+  const named = names.filter((name) => !name.startsWith('-')).flatMap((name) => kindsOf(name, broker));
+  const excluded = names.filter((name) => name.startsWith('-')).flatMap((name) => kindsOf(name.slice(1), broker));
+  const allowed = kindsOn(broker).filter(
     (kind) => ![kind, ...(WEAKER_FORMS[kind] ?? [])].some((each) => excluded.includes(each)),
   );
   const selected = named.length > 0 ? named.filter((kind) => !excluded.includes(kind)) : allowed;
@@ -28,10 +27,12 @@ export function selectionOf(given: string | readonly string[]): Settings['faults
 }
 
 /** `kill` stands for every kind with that word in its name. */
-function kindsOf(name: string): string[] {
+function kindsOf(name: string, broker: BrokerName): string[] {
+  const kinds = kindsOn(broker);
   if (ADDED_FAULTS.has(name)) return [name];
-  const exact = KINDS.filter((kind) => kind === name || `${kind}s` === name);
-  const found = exact.length > 0 ? exact : KINDS.filter((kind) => kind.split('-').includes(name));
-  if (found.length === 0) throw new CheckSetupError(`--faults ${name}: expected some of ${KINDS.join(', ')}`);
+  const exact = kinds.filter((kind) => kind === name || `${kind}s` === name);
+  const found = exact.length > 0 ? exact : kinds.filter((kind) => kind.split('-').includes(name));
+  const why = Object.hasOwn(FAULTS, name) ? `it does not apply to ${broker}. Expected` : 'expected';
+  if (found.length === 0) throw new CheckSetupError(`--faults ${name}: ${why} some of ${kinds.join(', ')}`);
   return found;
 }

@@ -1,4 +1,5 @@
 /** mqlab creates an output topic with one partition, which keeps any records in order. A real one has several. */
+import { KAFKA } from '../broker-terms.ts';
 import { awaitEffects, readEffects } from '../rig/readings.ts';
 import { START_MS_MAX } from '../timing.ts';
 import { retire } from './instances.ts';
@@ -13,6 +14,7 @@ const BATCHES = 2;
 
 export const spread: FaultPlugin = {
   description: `The output topic has ${PARTITIONS} partitions. The records of one key must stay in one of them.`,
+  broker: KAFKA,
   phase: 'waiting',
   points: ({ isFirst, search }) =>
     isFirst && search.rig.settings.ordered && outputsOf(search).length > 0 ? [{ point: 'output' }] : [],
@@ -26,7 +28,7 @@ export const spread: FaultPlugin = {
       const count = await cluster.partitionCount(topic);
       const wanted = conversation.traits.createdTopics.get(topic) === 1 ? 1 : Math.max(count, PARTITIONS);
       if (wanted > count) await cluster.admin.createPartitions(cluster.nameOf(topic), wanted);
-      if (wanted > 1) conversation.noteFault('Kafka', 'partitions', { type: 'partitions', topic, count: wanted });
+      if (wanted > 1) conversation.noteFault(KAFKA, 'partitions', { type: 'partitions', topic, count: wanted });
     }
     for (let starts = 0; starts < (await startsOf(scene)); starts++) {
       for (const instance of rig.running) await retire(scene, instance);

@@ -1,4 +1,5 @@
 /** The steps that several faults share, and what they record for the story. */
+import { isToBroker } from '../broker-terms.ts';
 import type { Fact } from '../phrases/faults.en.ts';
 import type { RequestName, When } from '../phrases/parts.ts';
 import { COMMIT_APIS } from '../rig/conversation.ts';
@@ -42,7 +43,7 @@ export function note({ rig, call }: Moment, label: string, what: Fact | string):
 export function noteFailure(moment: Moment, label: string, what: Fact | string): void {
   const { rig, call, fault } = moment;
   note(moment, label, what);
-  if (call.protocol !== 'kafka') return;
+  if (!isToBroker(call)) return;
   // A closed connection or an aborted transaction also fails the sends that are still in the producer.
   const failsAll = fault.kind === 'lost-response' || rig.conversation.traits.producer?.isTransactional;
   rig.conversation.noteFailedCall(failsAll ? [] : [...call.points.keys()]);
@@ -58,7 +59,7 @@ export function kill(moment: Moment, when = during(moment)): void {
 /** Whether the service has declared the message done, although its request has not completed. */
 export function isOvertaken({ feed, rig, message, request }: Moment): boolean {
   if (message === null || request === 'none') return false;
-  return rig.conversation.offsets.duePlaces(message).length > 0
+  return rig.conversation.ledger.duePlaces(message).length > 0
     ? rig.conversation.isCommitted(message)
     : feed.source.isDeclaredDone(message);
 }

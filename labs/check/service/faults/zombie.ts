@@ -9,6 +9,7 @@ const PAUSE_TIMES = [0.12, 0.41, 0.29, 0.56];
 
 export const zombie: FaultPlugin = {
   description: 'The instance is paused, loses its partitions to a second one, and resumes.',
+  queueDescription: 'The instance is paused, loses its connection and its messages to a second one, and resumes.',
   phase: 'restart',
   whyImpossible: () => platformLacks('pause-signals'),
 

@@ -1,16 +1,19 @@
 /** Infers the likely cause of a violation from its history. `report/` has the words for each cause. */
 
+import { destinationIn, isPublish, RABBITMQ } from '../broker-terms.ts';
 import { blockerOf } from './blocker.ts';
 import type { Habits } from './context.ts';
 import { isErased } from './erasure.ts';
 import { isAnonymous, isConflict, shapeOf } from './failed-calls.ts';
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
+import { type QueueCause, queueCauseOf } from './queue-cause.ts';
 import type { Finding } from './verdict.ts';
 
 export type { Habits };
 
 export type Cause =
+  | QueueCause
   | 'weak-acks'
   | 'erased'
   | 'key-reused'
@@ -98,6 +101,11 @@ const BASIC_KINDS: Readonly<Record<string, string>> = {
   hang: 'dependency-error',
   latency: 'backlog',
   downtime: 'sigterm',
+  nack: 'retriable-error',
+  unroutable: 'retriable-error',
+  blocked: 'broker-outage',
+  'lost-confirm': 'lost-response',
+  'broker-restart': 'broker-outage',
 };
 const FAILURES = [
   'dependency-error',
@@ -115,8 +123,37 @@ const SHUTDOWNS = ['sigterm', 'sigint'];
 const CRASH_LOOP_EXITS = 3;
 const POLLS_MIN = 3;
 
+/** On a queue, the causes that are about commits and rebalances come down to these. */
+export const ON_QUEUES: Readonly<Partial<Record<Cause, Cause>>> = {
+  'commit-first': 'early-ack',
+  'out-of-order-commit': 'early-ack',
+  'rebalance-commit': 'early-ack',
+  'shutdown-commit': 'early-ack',
+  'auto-commit': 'early-ack',
+  'early-commit': 'early-ack',
+  'unawaited-produce': 'early-ack',
+  'skipped-on-shutdown': 'skipped',
+  'dropped-poll': 'skipped',
+  'passed-uncommitted': 'never-settled',
+  'producer-retry': 'republished',
+  'kept-buffer': 'redelivered',
+  'poll-interval': 'redelivered',
+  'stopped-after-rebalance': 'stopped',
+  'left-paused': 'stopped',
+};
+/** An outbox explains these better than the confirm that its relay did not check. */
+const OF_OUTBOXES: readonly Cause[] = ['dual-write', 'retry-conflict', 'failed-fallback', 'unawaited-relay'];
+
 export function causeOf(given: Case): Cause {
-  const facts = factsOf(narrowed(given));
+  const own = narrowed(given);
+  const general = generalCauseOf(given, factsOf(own));
+  if (given.habits.broker !== RABBITMQ) return general;
+  const specific = queueCauseOf(own.history, given.id, given.finding);
+  const isOutweighed = specific === 'ignored-confirm' && OF_OUTBOXES.includes(general);
+  return (isOutweighed ? undefined : specific) ?? ON_QUEUES[general] ?? general;
+}
+
+function generalCauseOf(given: Case, facts: Facts): Cause {
   switch (given.finding.kind) {
     case 'lost':
       if (isErased(given.history, given.id, given.finding.effect)) return 'erased';
@@ -141,8 +178,7 @@ function narrowed(given: Case): Case {
   const kinds = [...given.fault.kinds, ...faults.flatMap(({ kind }) => kind ?? [])].map((kind) =>
     kind === 'hang' && faults.some(({ label }) => label === 'SIGKILL') ? 'hold-then-kill' : (BASIC_KINDS[kind] ?? kind),
   );
-  const isAtProduce =
-    given.fault.isAtProduce || faults.some(({ to, ids }) => to === 'Produce' && ids?.includes(given.id));
+  const isAtProduce = given.fault.isAtProduce || faults.some(({ to, ids }) => isPublish(to) && ids?.includes(given.id));
   // A backlog explains a violation only if no fault does.
   const isPlain = kinds.every((kind) => kind === 'backlog' || kind === 'random');
   return { ...given, history, fault: { kinds: kinds.filter((kind) => isPlain || kind !== 'backlog'), isAtProduce } };
@@ -272,7 +308,7 @@ function repeatsStep(history: History, id: string, faultAt: number): boolean {
 }
 
 export function isTopic(effect: string | null): boolean {
-  return effect?.startsWith('topic ') === true;
+  return destinationIn(effect ?? '') !== undefined;
 }
 
 function weakAcks({ has, isAtProduce, producer }: Facts): Cause | null {

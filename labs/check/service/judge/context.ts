@@ -1,4 +1,5 @@
 /** What a history records besides the traffic: the scenario, the service's habits, and how long mqlab waited. */
+import type { BrokerName } from '../broker-terms.ts';
 import type { Acceptance } from './accepted.ts';
 
 export interface ScenarioEvent {
@@ -33,6 +34,8 @@ export interface Promises {
 
 /** What the run without faults, and the service's requests, showed about it. */
 export interface Habits {
+  /** Default: Kafka. */
+  readonly broker?: BrokerName;
   /** Messages come from `--send`. */
   readonly isProducer: boolean;
   readonly commitsOnTimer: boolean;
@@ -136,6 +139,8 @@ export interface Limits {
   readonly commitMs: number;
   /** A message that may be held is awaited, left to the final read, or treated like any other. */
   readonly held: 'await' | 'leave' | 'ignore';
+  /** The service acknowledges each message by itself, so one that stays unacknowledged holds a prefetch slot. */
+  readonly awaitsAcknowledgements?: boolean;
   /** The totals already lack an earlier message, so they say nothing about this batch. */
   readonly ignoresTotals: boolean;
 }

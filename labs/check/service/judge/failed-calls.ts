@@ -1,4 +1,5 @@
 /** Reads from a history which calls failed, and whose they were. */
+import { titleOf } from '../broker-terms.ts';
 import { groupBy } from '../group-by.ts';
 import { type Event, eventsOf, type History } from './history.ts';
 
@@ -28,7 +29,7 @@ export function isRejected(call: CallEvent): boolean {
 }
 
 export function destinationOf(call: CallEvent): string {
-  return call.type === 'request' ? call.to : `topic ${call.to}`;
+  return call.type === 'request' ? call.to : titleOf(call.to);
 }
 
 /** Each attempt may have a new timestamp or a generated key. */
@@ -56,7 +57,7 @@ export function hasFailedCall(history: History, handover: Handover): boolean {
     isDelivered ||=
       (event.type === 'send' && event.id === id) ||
       (event.type === 'delivered' && event.process === process && event.records.some((each) => each.id === id));
-    if (!isCall(event) || destinationOf(event) === `topic ${topic}`) return false;
+    if (!isCall(event) || destinationOf(event) === titleOf(topic)) return false;
     const isOwn = !isAnonymous(event) && event.ids.includes(id);
     if (event.process !== process) return isOwn && isRejected(event);
     if (isOwn && isUncommitted) used.add(destinationOf(event));

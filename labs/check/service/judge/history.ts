@@ -6,8 +6,10 @@
  * - Events are only appended. The last `read` counts, and also covers the messages of earlier runs.
  */
 
+import { type BrokerName, KAFKA } from '../broker-terms.ts';
 import type { Guarantee } from '../options.ts';
 import type { Fact } from '../phrases/faults.en.ts';
+import type { Acknowledgement, Departure } from '../phrases/parts.ts';
 import type { ScenarioEvent, ServiceState, Wait, Write } from './context.ts';
 import type { Sum } from './total.ts';
 
@@ -28,16 +30,25 @@ export interface Records extends Lane {
   readonly records: readonly { readonly id: string; readonly position: number }[];
 }
 
+export type { Acknowledgement, Departure };
+
 /** What happened to messages in the broker. `../brokers/` derives these events, and words them. */
 export type BrokerEvent = Records &
   (
-    | { readonly type: 'delivered' }
+    | { readonly type: 'delivered'; readonly isRedelivered?: boolean }
     /** mqlab wrote them. A copy is a message that the lane already has. */
     | { readonly type: 'stored'; readonly isCopy?: boolean }
     /** An instance began to read the lane at `position`, and so does not get `records`. */
     | { readonly type: 'resumed'; readonly position: number }
     /** `records` are those that it newly covers. Each `group` acknowledges separately. */
-    | { readonly type: 'acknowledged'; readonly group?: string; readonly offset?: number }
+    | {
+        readonly type: 'acknowledged';
+        readonly group?: string;
+        readonly offset?: number;
+        readonly by?: Acknowledgement;
+      }
+    /** They returned to their queue or left it, without an acknowledgement. `to` are the queues that got them. */
+    | { readonly type: 'moved'; readonly reason: Departure; readonly to: readonly string[] }
   );
 
 export interface MessageState {
@@ -124,7 +135,7 @@ export interface PublishedEvent {
   /** A topic or an exchange. */
   readonly to: string;
   readonly ids: readonly string[];
-  /** Set when the broker responds. It is empty with `acks=0`. */
+  /** Set when the broker responds. It is empty with `acks=0`, and without publisher confirms. */
   outcome?: string;
   isError?: boolean;
   respondedAtMs?: number;
@@ -187,7 +198,7 @@ export type EventData =
   | { readonly type: 'concurrency'; readonly peak: number; readonly ids: readonly string[] }
   | ReadEvent;
 
-/** `process` is an instance, `Caller`, `Kafka` or `mqlab`. */
+/** `process` is an instance, `Caller`, `Kafka`, `RabbitMQ` or `mqlab`. */
 export type Event = EventData & { readonly process: string; readonly atMs: number };
 
 export type History = readonly Event[];
@@ -204,6 +215,10 @@ export function scenarioOf(history: History): ScenarioEvent {
   const scenario = eventsOf(history, 'scenario').at(-1);
   if (scenario === undefined) throw new Error('The history has no scenario');
   return scenario;
+}
+
+export function brokerIn(history: History): BrokerName {
+  return eventsOf(history, 'scenario').at(-1)?.habits.broker ?? KAFKA;
 }
 
 export function slotsOf({ source, lane, records }: Records, ids: readonly string[]): Slot[] {

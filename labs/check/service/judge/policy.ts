@@ -12,7 +12,7 @@ export function policyOf(history: History): RetryPolicy | undefined {
   const ids = first.ids.filter((id) => failures.every((each) => each.ids.includes(id)));
   const messages = finalReadOf(history).messages.filter(({ id }) => ids.includes(id));
   const isAcknowledged = eventsOf(history, 'acknowledged').some(
-    ({ records, atMs }) => atMs < healedAtMs && records.some(({ id }) => ids.includes(id)),
+    ({ records, atMs, by }) => atMs < healedAtMs && by !== 'reject' && records.some(({ id }) => ids.includes(id)),
   );
   // A caller that times out says nothing about the service, which may still be retrying.
   const isRejected = eventsOf(history, 'sent').some((sent) => {

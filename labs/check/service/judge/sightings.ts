@@ -13,6 +13,7 @@ const TOLERATED: Readonly<Record<string, readonly [Warning['kind'], ...(Violatio
   // The service may exit or be restarted, and so repeat its work.
   denied: ['denied', 'stuck', 'duplicated', 'reordered'],
   aborted: ['aborted', 'aborted'],
+  unroutable: ['unroutable'],
   'add-partition': ['add-partition', 'stuck', 'absence'],
 };
 const BOOKKEEPING = /\b(audits?|attempts?|retry|retries|logs?)\b/;
@@ -80,11 +81,18 @@ export function isDeniedFallback({ kind, findings, history }: Sighting): boolean
   return denied && findings.every(({ ids, isAnonymous }) => isAnonymous || ids.every((id) => rejected.has(id)));
 }
 
+/** Without `mandatory`, a publisher has chosen not to hear of a message that no queue gets. */
+function isUnwanted({ kind, history }: Sighting): boolean {
+  return (
+    kind === 'lost' && eventsOf(history, 'fault').some(({ fact }) => fact?.type === 'unroutable' && !fact.isMandatory)
+  );
+}
+
 /** The warning that a sighting is, unless the check is strict about its fault. */
 export function toleratedAs(sighting: Sighting): Warning['kind'] | undefined {
   const [warning, ...kinds] = TOLERATED[scenarioOf(sighting.history).fault.kinds[0]!] ?? [];
   const isListed = kinds.some((kind) => kind === sighting.kind || (kind === 'absence' && isAbsence(sighting)));
-  return isListed || isDeniedFallback(sighting) ? warning : undefined;
+  return isListed || isDeniedFallback(sighting) || isUnwanted(sighting) ? warning : undefined;
 }
 
 export function toleratesStall(faultKind: string): boolean {

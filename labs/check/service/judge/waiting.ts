@@ -66,8 +66,9 @@ function ofBatch(read: Read, wait: BatchWait, batch: Messages, tally: Tally<Mess
   };
   // Waiting for an automatic commit would take most of the time. A later run finds what this one misses.
   const hasHadTime = atMs - wait.deliveryAtMs > limits.workMs && atMs - wait.activeAtMs > limits.commitMs;
-  const isFinished =
-    missing.length > 0 ? missing.every(isGivenUp) : wait.isAllCommitted || (wait.isCaughtUp && hasHadTime);
+  const unsettled = batch.filter((each) => !each.isCommitted && (limits.awaitsAcknowledgements || !each.isPoison));
+  const hasMovedOn = limits.awaitsAcknowledgements ? unsettled.length === 0 : wait.isCaughtUp && hasHadTime;
+  const isFinished = missing.length > 0 ? missing.every(isGivenUp) : wait.isAllCommitted || hasMovedOn;
   if (wait.isStill && !fault?.isPending && isFinished) return { ...OVER, passed: [...passed] };
 
   // Before the baseline, nothing is known about the relay of a producer that has worked once.
@@ -76,7 +77,7 @@ function ofBatch(read: Read, wait: BatchWait, batch: Messages, tally: Tally<Mess
     missing.some(({ writes = [] }) => hasLease(writes)) || (limits.held === 'await' && (mayHaveRelay || held.size > 0));
   if (!isOverdue(read, wait, mayBeLate)) return { ...OVER, isOver: false, open };
   const unfinished = limits.held === 'await' ? missing.filter((each) => !passed.has(each)) : open;
-  const stuck = missing.length > 0 ? unfinished : batch.filter((each) => !each.isPoison && !each.isCommitted);
+  const stuck = missing.length > 0 ? unfinished : unsettled;
   return { ...OVER, open, passed: [...passed], stuck };
 }
 

@@ -1,7 +1,9 @@
 /** The English words of a violation. This table determines the type, so `zh.ts` does not compile without an entry. */
+import { brokerOf, KAFKA, titleOf } from '../broker-terms.ts';
 import type { ViolationKind } from '../kinds.ts';
 import { FAULTS_EN } from './faults.en.ts';
 import type { Phrase } from './parts.ts';
+import { RABBITMQ_EN } from './rabbitmq.en.ts';
 
 type Ids = readonly string[];
 /** Undefined if there was no response. Empty if it cannot be read, or if it has its own step. */
@@ -84,6 +86,8 @@ export const EN = {
     ],
   },
 
+  rabbitmq: RABBITMQ_EN,
+
   calls: {
     /** @param ids Empty if the label is enough. */
     request: (who: string, label: string, ids: Ids, to: string, outcome: Outcome): Phrase => [
@@ -130,13 +134,15 @@ export const EN = {
       `For ${id}, ${place} has ${actual}. Without the fault, it gets ${expected}.`,
     repeated: (id: string, count: number, place: string | undefined): string =>
       `${id} took effect ${times(count)}${place === undefined ? '' : ` in ${place}`}.`,
-    deadLetter: (id: string, topic: string): string => `${id} is in the dead-letter topic ${topic}, and had no effect.`,
+    deadLetter: (id: string, topic: string): string =>
+      `${id} is in the dead-letter ${titleOf(topic)}, and had no effect.`,
     notKept: (id: string): string => `${id} is not in the dead-letter topic with its key and value.`,
     partial: (id: string, present: string, absent: string): string => `${id} is in ${present}, but not in ${absent}.`,
     missing: (id: string, place: string): string => `${id} never appeared in ${place}.`,
     crashLoop: (id: string, exits: number): string => `The service exited ${exits} times and never got past ${id}.`,
     allDeadLetters: (seconds: number, topic: string): string =>
-      `For ${seconds} s after the fault, every new message of the partition went to ${topic}.`,
+      `For ${seconds} s after the fault, every new message${brokerOf(topic) === KAFKA ? ' of the partition' : ''} went to ${topic}.`,
+    unsettled: (id: string, seconds: number): string => `${id} was still unacknowledged after ${seconds} s.`,
     stall: (id: string, seconds: number, isAfterFault: boolean): string =>
       `The service made no progress on ${id}${isAfterFault ? ', which was sent after the fault had ended,' : ''} for ${seconds} s.`,
   },

@@ -2,6 +2,7 @@
  * The English sentence of each fault event. An entry defines a `Fact`: its key is the `type`, and its first parameter
  * has the other fields. `faults.zh.ts` does not compile without the same entry.
  */
+import { titleOf } from '../broker-terms.ts';
 import type { Cast, Cause, NamedError, Phrase, RequestName, When } from './parts.ts';
 
 export const ERRORS = {
@@ -29,6 +30,8 @@ function named(request: RequestName, { name }: Cast): string {
   switch (request.type) {
     case 'kafka':
       return `the ${request.api} request${whose}`;
+    case 'amqp':
+      return `the ${request.api}${whose}`;
     case 'call':
       return `the request to ${name(request.to)}${whose}`;
     case 'statement':
@@ -58,7 +61,7 @@ function timed(when: When | undefined, cast: Cast): string {
     case 'before-delayed':
       return ' before the request arrived';
     case 'before-commit':
-      return ' before its next commit';
+      return ` before its next ${cast.hasQueues ? 'acknowledgement' : 'commit'}`;
     case 'idle':
       return ' while it was idle';
     case 'stopped-on-error':
@@ -73,6 +76,8 @@ function failure(cause: Cause): Phrase {
       return ['failed, because the connection closed', 'connection closed'];
     case 'response-lost':
       return ['was processed, but the response was lost', 'response lost'];
+    case 'not-stored':
+      return cause.hasConfirms ? ['got a basic.nack', 'basic.nack'] : ['was dropped by RabbitMQ', 'not stored'];
     case 'status':
       return [`got HTTP ${cause.status}`, `HTTP ${cause.status}`];
     case 'error':
@@ -103,7 +108,7 @@ export const FAULTS_EN = {
     isSpare ? 'removed' : 'SIGKILL',
   ],
   'killed-acknowledged': ({ id, to, isTopic }: To & { id: string; isTopic: boolean }, c: Cast): Phrase => [
-    `${c.who} was killed (SIGKILL). It had acknowledged ${id}, whose request to ${isTopic ? `topic ${to}` : c.name(to)} had not arrived.`,
+    `${c.who} was killed (SIGKILL). It had acknowledged ${id}, whose request to ${isTopic ? titleOf(to) : c.name(to)} had not arrived.`,
     'SIGKILL',
   ],
   'killed-overdue': ({ seconds }: Seconds, c: Cast): Phrase => [
@@ -115,14 +120,14 @@ export const FAULTS_EN = {
     `${c.who} got ${signal}${timed(when, c)}.`,
     signal,
   ],
-  left: (_: None, c: Cast): Phrase => [`${c.who} got SIGTERM and left the group.`, 'SIGTERM'],
+  left: (_: None, c: Cast): Phrase => [`${c.who} got SIGTERM${c.hasQueues ? '' : ' and left the group'}.`, 'SIGTERM'],
   stopped: (_: None, c: Cast): Phrase => [`${c.who} exited.`, 'stopped'],
   exited: ({ code, signal }: { code: number | null; signal: string | null }, c: Cast): Phrase => [
     signal === null ? `${c.who} exited with code ${code}.` : `${c.who} was ended by ${signal}.`,
     'exit',
   ],
   paused: ({ when }: Timed, c: Cast): Phrase => [
-    `${c.who} was paused${timed(when, c)}, and lost its partitions.`,
+    `${c.who} was paused${timed(when, c)}, and ${c.hasQueues ? 'RabbitMQ closed its connection' : 'lost its partitions'}.`,
     'paused',
   ],
   resumed: ({ hasRequest }: { hasRequest?: boolean }, c: Cast): Phrase => [
@@ -138,7 +143,10 @@ export const FAULTS_EN = {
     `${c.who} was killed (SIGKILL) between two of its database writes for ${id}.`,
     'SIGKILL',
   ],
-  joined: (_: None, c: Cast): Phrase => [`${c.who} joined the group.`, 'joins'],
+  joined: (_: None, c: Cast): Phrase => [
+    `${c.who} ${c.hasQueues ? 'began to consume the same queue' : 'joined the group'}.`,
+    'joins',
+  ],
   'gave-up': ({ to }: To, c: Cast): Phrase => [
     `${c.who} closed its connection to ${c.name(to)} without a response.`,
     'gives up',
@@ -234,13 +242,49 @@ export const FAULTS_EN = {
     'healed',
   ],
 
+  // RabbitMQ.
+  'connection-forced': ({ when }: Timed, c: Cast): Phrase => [
+    `RabbitMQ closed the connection of ${c.who}${timed(when, c)}.`,
+    'connection closed',
+  ],
+  'channel-closed': ({ text, when }: Timed & { text: string }, c: Cast): Phrase => [
+    `RabbitMQ closed a channel of ${c.who} (${text})${timed(when, c)}.`,
+    'channel closed',
+  ],
+  'consumer-cancelled': (_: None, c: Cast): Phrase => [
+    `RabbitMQ cancelled the consumer of ${c.who} (basic.cancel).`,
+    'basic.cancel',
+  ],
+  'ack-lost': ({ request }: About, c: Cast): Phrase => [
+    `The connection broke before ${named(request, c)} arrived.`,
+    'ack lost',
+  ],
+  'confirm-lost': ({ request }: About, c: Cast): Phrase => [
+    `${named(request, c)} arrived, and the connection broke before any response.`,
+    'connection closed',
+  ],
+  unroutable: ({ request, isMandatory }: About & { isMandatory: boolean }, c: Cast): Phrase => [
+    `No queue was bound for ${named(request, c)}, so RabbitMQ ${isMandatory ? 'returned' : 'dropped'} the message.`,
+    'unroutable',
+  ],
+  blocked: ({ request }: About, c: Cast): Phrase => [
+    `RabbitMQ blocked the connection of ${c.who}, and did not read ${named(request, c)}.`,
+    'blocked',
+  ],
+  unblocked: (_: None, _c: Cast): Phrase => ['RabbitMQ unblocked the connection.', 'unblocked'],
+  'broker-stopping': (_: None, _c: Cast): Phrase => [
+    'RabbitMQ closed all connections for a clean shutdown.',
+    'shutdown',
+  ],
+  'broker-restarted': (_: None, _c: Cast): Phrase => ['RabbitMQ restarted.', 'restart'],
+
   // Topics and their records.
   aborted: ({ id }: { id: string }, _c: Cast): Phrase => [
     `${id} was written in a transaction that was aborted.`,
     'aborted',
   ],
-  poison: ({ before }: { before: string }, _c: Cast): Phrase => [
-    `The record before ${before} was text that cannot be parsed.`,
+  poison: ({ before }: { before: string }, c: Cast): Phrase => [
+    `The ${c.hasQueues ? 'message' : 'record'} before ${before} was text that cannot be parsed.`,
     'poison',
   ],
   tombstone: ({ before }: { before: string }, _c: Cast): Phrase => [
@@ -262,7 +306,10 @@ export const FAULTS_EN = {
     'The group had no committed offset, as at its first start.',
     'new group',
   ],
-  copies: (_: None, _c: Cast): Phrase => ['The producer sent its last messages again.', 'copies'],
+  copies: (_: None, c: Cast): Phrase => [
+    `The ${c.hasQueues ? 'publisher' : 'producer'} sent its last messages again.`,
+    'copies',
+  ],
   backlog: ({ size }: { size: number }, _c: Cast): Phrase => [
     `A backlog of about ${size} messages built up.`,
     'backlog',

@@ -1,6 +1,9 @@
 /** The Chinese sentence of each fault event. */
+
+import { titleOf } from '../broker-terms.ts';
 import type { ERRORS, FaultPhrases } from './faults.en.ts';
 import type { Cast, Cause, Phrase, RequestName, When } from './parts.ts';
+import { placeOf } from './rabbitmq.zh.ts';
 import { spaced as t } from './spaced.ts';
 
 const ERROR_NAMES = new Map(
@@ -20,6 +23,7 @@ const ERROR_NAMES = new Map(
 function named(request: RequestName, { name }: Cast): string {
   switch (request.type) {
     case 'kafka':
+    case 'amqp':
       return t`${request.id === undefined ? '' : t`${request.id}的`}${request.api}请求`;
     case 'call':
       return t`${request.id ?? ''}发往${name(request.to)}的请求`;
@@ -51,11 +55,11 @@ function clauseOf(when: When, cast: Cast): string {
     case 'before-sending':
       return t`此时${named(when.request, cast)}还没发出`;
     case 'after-delivery':
-      return `此时距拉取到消息 ${when.ms} 毫秒`;
+      return `此时距${cast.hasQueues ? '收到' : '拉取到'}消息 ${when.ms} 毫秒`;
     case 'before-delayed':
       return '此时该请求还没送达';
     case 'before-commit':
-      return '此时还没到下一次提交 offset 的时间';
+      return cast.hasQueues ? '此时它还没发出下一次确认' : '此时还没到下一次提交 offset 的时间';
     case 'idle':
       return '此时它处于空闲状态';
     case 'stopped-on-error':
@@ -70,6 +74,8 @@ function failure(cause: Cause): Phrase {
       return ['因连接断开而失败', '连接断开'];
     case 'response-lost':
       return ['已被处理，但响应丢了', '响应丢失'];
+    case 'not-stored':
+      return cause.hasConfirms ? ['收到了 basic.nack', 'basic.nack'] : ['被 RabbitMQ 丢弃', '未保存'];
     case 'status':
       return [`返回 HTTP ${cause.status}`, `HTTP ${cause.status}`];
     case 'error': {
@@ -90,24 +96,28 @@ const KILLED = '被强制杀掉（SIGKILL）';
 export const FAULTS_ZH: FaultPhrases = {
   killed: ({ when }, c) => [timed(KILLED, when, c), 'SIGKILL'],
   'killed-acknowledged': ({ id, to, isTopic }, c) => [
-    t`${c.who}${KILLED}。它已经把${id}标记为处理完，但这条消息发往${isTopic ? `topic ${to}` : c.name(to)}的请求还没送达。`,
+    t`${c.who}${KILLED}。它已经把${id}标记为处理完，但这条消息发往${isTopic ? placeOf(titleOf(to)) : c.name(to)}的请求还没送达。`,
     'SIGKILL',
   ],
   'killed-overdue': ({ seconds }, c) => [t`${c.who}过了${seconds}秒还没退出，被强制杀掉。`, 'SIGKILL'],
   replaced: (_, c) => [t`${c.who}已被新实例取代，于是被停掉。`, 'SIGKILL'],
   signaled: ({ signal, when }, c) => [timed(`收到 ${signal}`, when, c), signal],
-  left: (_, c) => [t`${c.who}收到 SIGTERM，退出了消费者组。`, 'SIGTERM'],
+  left: (_, c) => [t`${c.who}收到 SIGTERM${c.hasQueues ? '' : '，退出了消费者组'}。`, 'SIGTERM'],
   stopped: (_, c) => [t`${c.who}退出了。`, '已停止'],
   exited: ({ code, signal }, c) => [
     signal === null ? t`${c.who}退出了，退出码为${String(code)}。` : t`${c.who}被信号${signal}终止。`,
     '进程退出',
   ],
-  paused: ({ when }, c) => [timed('被暂停，并因此失去了分区', when, c), '暂停'],
+  paused: ({ when }, c) => [
+    timed(c.hasQueues ? '被暂停，RabbitMQ 因此关闭了它的连接' : '被暂停，并因此失去了分区', when, c),
+    '暂停',
+  ],
   resumed: ({ hasRequest }, c) => [t`${c.who}恢复运行${hasRequest ? '，把之前的请求发了出去' : ''}。`, '恢复运行'],
   evicted: ({ request }, c) => [timed('被踢出消费者组', request && { type: 'before-arrival', request }, c), '被踢出组'],
   rebalanced: () => ['消费者组开始再平衡。', '再平衡'],
   'killed-between-writes': ({ id }, c) => [t`${c.who}在为${id}写数据库的两步之间${KILLED}。`, 'SIGKILL'],
-  joined: (_, c) => [t`${c.who}加入了消费者组。`, '加入组'],
+  joined: (_, c) =>
+    c.hasQueues ? [t`${c.who}开始消费同一个队列。`, '开始消费'] : [t`${c.who}加入了消费者组。`, '加入组'],
   'gave-up': ({ to }, c) => [t`${c.who}没等到响应，关闭了到${c.name(to)}的连接。`, '放弃等待'],
 
   failed: ({ request, cause }, c) => failed(named(request, c), cause, '。'),
@@ -156,6 +166,20 @@ export const FAULTS_ZH: FaultPhrases = {
   'broker-down': ({ seconds }) => [`broker 连不上，持续 ${seconds} 秒。`, 'broker 连不上'],
   'no-coordinator': () => ['broker 恢复了，但协调器还不可用。', '协调器不可用'],
   'coordinator-back': ({ seconds }) => [`${seconds} 秒后，协调器恢复可用。`, '协调器恢复'],
+
+  'connection-forced': ({ when }, c) => [timed('的连接被 RabbitMQ 关闭', when, c), '连接关闭'],
+  'channel-closed': ({ text, when }, c) => [timed(`的一个信道被 RabbitMQ 关闭（${text}）`, when, c), '信道关闭'],
+  'consumer-cancelled': (_, c) => [t`RabbitMQ 取消了${c.who}的消费者（basic.cancel）。`, 'basic.cancel'],
+  'ack-lost': ({ request }, c) => [t`${named(request, c)}还没送达，连接就断了。`, '确认丢失'],
+  'confirm-lost': ({ request }, c) => [t`${named(request, c)}已送达，但还没收到响应，连接就断了。`, '连接断开'],
+  unroutable: ({ request, isMandatory }, c) => [
+    t`${named(request, c)}路由不到任何队列，RabbitMQ ${isMandatory ? '退回' : '丢弃'}了这条消息。`,
+    '无法路由',
+  ],
+  blocked: ({ request }, c) => [t`RabbitMQ 阻塞了${c.who}的连接，没有读取${named(request, c)}。`, '连接被阻塞'],
+  unblocked: () => ['RabbitMQ 解除了连接的阻塞。', '解除阻塞'],
+  'broker-stopping': () => ['RabbitMQ 准备正常停机，关闭了所有连接。', '停机'],
+  'broker-restarted': () => ['RabbitMQ 完成了重启。', '重启'],
 
   aborted: ({ id }) => [t`${id}是在一个事务里写入的，该事务随后被中止。`, '事务中止'],
   poison: ({ before }) => [t`${before}的前一条消息是无法解析的文本。`, '坏消息'],

@@ -2,7 +2,7 @@
 
 /** A request, as a sentence refers to it. `id` is the message that it is for. */
 export type RequestName =
-  | { readonly type: 'kafka'; readonly api: string; readonly id?: string | undefined }
+  | { readonly type: 'kafka' | 'amqp'; readonly api: string; readonly id?: string | undefined }
   | { readonly type: 'call'; readonly to: string; readonly id?: string | undefined }
   /** It has no id, and is known by its first word, such as `COMMIT`. */
   | { readonly type: 'statement'; readonly to: string; readonly label: string }
@@ -28,8 +28,30 @@ export interface NamedError {
 /** How a request failed. */
 export type Cause =
   | { readonly type: 'closed' | 'response-lost' }
+  /** RabbitMQ dropped a published message. */
+  | { readonly type: 'not-stored'; readonly hasConfirms: boolean }
   | { readonly type: 'status'; readonly status: number }
   | ({ readonly type: 'error'; readonly isAfterWork?: boolean | undefined } & NamedError);
+
+/** In a queue. `multiple` is the acknowledgement of a later message, and `reject` is without requeue. */
+export type Acknowledgement = 'ack' | 'multiple' | 'auto' | 'reject';
+
+export type Departure =
+  /** The message is ready again, because the service asked for that or its channel closed. */
+  | 'requeued'
+  | 'unacknowledged'
+  /** The queue's dead-letter exchange gets it. `removed` has no known reason. */
+  | 'rejected'
+  | 'expired'
+  | 'delivery-limit'
+  | 'removed'
+  /** It is gone. */
+  | 'no-dead-letter-route'
+  | 'no-queue'
+  | 'deleted'
+  | 'purged'
+  | 'transient-queue'
+  | 'transient-message';
 
 /** A sentence of a story, and a few words for its row in the diagram. */
 export type Phrase = [text: string, label: string];
@@ -38,6 +60,8 @@ export type Phrase = [text: string, label: string];
 export interface Cast {
   /** The process of the event. */
   readonly who: string;
+  /** The broker is RabbitMQ. */
+  readonly hasQueues?: boolean;
   /** What the story calls a dependency. */
   name(dependency: string): string;
 }

@@ -1,5 +1,7 @@
 /** The phrase table of each language, and the sentence of a fault in one of them. */
+
 import type { Language } from '@mqlab/reports/language/languages.ts';
+import { type BrokerName, KAFKA } from '../broker-terms.ts';
 import { EN, type Phrases } from './en.ts';
 import type { Fact } from './faults.en.ts';
 import type { Cast, Phrase } from './parts.ts';
@@ -14,6 +16,6 @@ export function phraseOf(fact: Fact, cast: Cast, { faults }: Phrases): Phrase | 
 }
 
 /** The `text` of a fault event. */
-export function englishOf(fact: Fact, who: string): string {
-  return EN.grammar.sentence(phraseOf(fact, { who, name: String }, EN)![0]);
+export function englishOf(fact: Fact, who: string, broker: BrokerName = KAFKA): string {
+  return EN.grammar.sentence(phraseOf(fact, { who, name: String, hasQueues: broker !== KAFKA }, EN)![0]);
 }

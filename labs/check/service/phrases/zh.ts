@@ -1,7 +1,9 @@
 /** The Chinese words of a violation. */
+import { brokerOf, KAFKA, titleOf } from '../broker-terms.ts';
 import type { ViolationKind } from '../kinds.ts';
 import type { Phrases } from './en.ts';
 import { FAULTS_ZH } from './faults.zh.ts';
+import { placeOf, RABBITMQ_ZH } from './rabbitmq.zh.ts';
 import { spaced as t } from './spaced.ts';
 
 /** The units in which stores and decoders count, in the singular and the plural. */
@@ -9,6 +11,7 @@ const UNITS = new Map<string, string>(
   (
     [
       ['record', 'records', '条消息'],
+      ['message', 'messages', '条消息'],
       ['request', 'requests', '次请求'],
       ['row', 'rows', '行'],
       ['line', 'lines', '行'],
@@ -95,6 +98,8 @@ export const ZH: Phrases = {
     ],
   },
 
+  rabbitmq: RABBITMQ_ZH,
+
   calls: {
     request: (who, label, ids, to, outcome) => [
       t`${who}向${to}发出${ids.length === 0 ? '' : t`${all(ids)}的`}请求“${label}”${resultOf(outcome)}。`,
@@ -133,12 +138,14 @@ export const ZH: Phrases = {
       t`${id}在${place}中的结果是${amountOf(actual)}。没有故障时应为${amountOf(expected)}。`,
     repeated: (id, count, place) =>
       place === undefined ? t`${id}生效了${count}次。` : t`${id}在${place}中出现了${count}次。`,
-    deadLetter: (id, topic) => t`${id}进了死信 topic ${topic}，没有生效。`,
+    deadLetter: (id, topic) => t`${id}进了死信${placeOf(titleOf(topic))}，没有生效。`,
     notKept: (id) => t`${id}没有连同原来的 key 和 value 保存到死信 topic。`,
     partial: (id, present, absent) => t`${present}中有${id}，${absent}中却没有。`,
     missing: (id, place) => t`${id}始终没有出现在${place}中。`,
     crashLoop: (id, exits) => t`服务退出了${exits}次，始终卡在${id}。`,
-    allDeadLetters: (seconds, topic) => t`故障后的${seconds}秒里，该分区的新消息全都进了${topic}。`,
+    allDeadLetters: (seconds, topic) =>
+      t`故障后的${seconds}秒里，${brokerOf(topic) === KAFKA ? '该分区的' : ''}新消息全都进了${placeOf(topic)}。`,
+    unsettled: (id, seconds) => t`过了${seconds}秒，${id}仍未被确认。`,
     stall: (id, seconds, isAfterFault) =>
       t`${id}等了${seconds}秒，始终没有进展。${isAfterFault ? '这条消息是故障结束后才发送的。' : ''}`,
   },

@@ -3,8 +3,9 @@
  *
  * Invariant: the corpus has a pair for each entry: a service that fails with it, and the same service after following it.
  */
+import type { BrokerName } from '../broker-terms.ts';
 import type { Cause } from '../judge/cause.ts';
-import { RULES } from './rules.ts';
+import { ruleOf } from './rules.ts';
 
 export interface Advice {
   /** The corpus refers to it by this name. */
@@ -138,9 +139,9 @@ export const ADVICE: readonly Advice[] = ROWS.map(([id, client, causes, fix]) =>
 const CLAIMED_ATTEMPTS: Readonly<Record<string, number>> = { 'spring-error-handler': 10 };
 
 /** @param attempts How often the service tried the message. If that contradicts the advice, the general rule applies. */
-export function fixOf(cause: Cause, client: string | undefined, attempts?: number): string {
+export function fixOf(cause: Cause, client: string | undefined, attempts?: number, broker?: BrokerName): string {
   const advice = ADVICE.find((each) => each.client === client && each.causes.includes(cause));
   const claimed = advice && CLAIMED_ATTEMPTS[advice.id];
   const isContradicted = claimed !== undefined && attempts !== undefined && attempts !== claimed;
-  return advice === undefined || isContradicted ? RULES[cause][2] : advice.fix;
+  return advice === undefined || isContradicted ? ruleOf(cause, broker)[2] : advice.fix;
 }

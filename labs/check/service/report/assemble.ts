@@ -2,10 +2,11 @@
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { hasFaults } from '../accept.ts';
+import { type BrokerName, isToBroker, KAFKA } from '../broker-terms.ts';
 import { POLL_RECORDS } from '../faults/backlog.ts';
 import { FALLBACK } from '../faults/fallback.ts';
 import { retiresGracefully } from '../faults/instances.ts';
-import { FAULTS, pluginOf } from '../faults/list.ts';
+import { kindsOn, pluginOf } from '../faults/list.ts';
 import { messageMsOf, type Profile } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { covers, isAccepted, type Subject } from '../judge/accepted.ts';
@@ -85,7 +86,7 @@ export function resultOf(
   const { backlog, outageMs } = profile.limits;
   const { pollIntervalMs } = rig.conversation.traits;
   const smallBacklog =
-    backlog > 0 && backlog <= POLL_RECORDS
+    rig.rabbitmq === undefined && backlog > 0 && backlog <= POLL_RECORDS
       ? [
           `A backlog of over ${POLL_RECORDS} messages, the default of max.poll.records: at ${Math.round(messageMsOf(profile))} ms per message, it was scaled to ${backlog} messages.`,
         ]
@@ -136,29 +137,38 @@ export function resultOf(
     commands: settings.services.map(({ command }) =>
       mask(typeof command === 'string' ? command : command.map(shellWord).join(' ')),
     ),
-    discovered: [...discovered, ...rig.deadLetters.guesses, ...timerHintOf(profile)].map(mask),
+    discovered: [
+      ...discovered,
+      ...(rig.rabbitmq?.notes ?? []),
+      ...rig.deadLetters.guesses,
+      ...timerHintOf(profile),
+    ].map(mask),
     expect: settings.expect,
     ordered: settings.ordered ?? false,
     ...(settings.sequence === undefined ? {} : { sequenceLength: settings.sequence.length }),
     client: client?.title ?? null,
+    ...(rig.rabbitmq && { broker: rig.rabbitmq.title }),
     reason: violations.length > 0 || interruption === null ? null : mask(interruption),
     ...(violations.length === 0 && reasonIdOf(search)),
     ...(search.hasTimedOut && { hasTimedOut: true }),
     runs: faults.map(({ fault, outcome, reason, ms }) => ({
       fault: faultName(fault),
       kind: fault.kind,
-      description: descriptionOf(fault),
+      description: descriptionOf(fault, rig.conversation.broker),
       outcome,
       ...(reason !== undefined && outcome === 'untried' && { reason: mask(reason), reasonId: obstacleOf(reason) }),
       seconds: secondsOf(ms),
     })),
     points: Object.fromEntries(
       profile.points.flatMap(({ point, label, protocol, service }) =>
-        protocol === 'kafka' || label === '' ? [] : [[service ? `${service}/${point}` : point, mask(label)]],
+        isToBroker({ protocol }) || label === '' ? [] : [[service ? `${service}/${point}` : point, mask(label)]],
       ),
     ),
     outOfReach: [...search.outOfReach, ...smallBacklog, ...new Set(excused.flatMap(maskedLossOf))].map(mask),
-    time: { startup: secondsOf(startup), faults: secondsOf(inFaults), other: secondsOf(totalMs - startup - inFaults) },
+    time: {
+      ...{ startup: secondsOf(startup), faults: secondsOf(inFaults), other: secondsOf(totalMs - startup - inFaults) },
+      ...(rig.rabbitmq?.serverMs && { server: secondsOf(rig.rabbitmq.serverMs) }),
+    },
     starts: rig.starts,
   };
 }
@@ -175,7 +185,7 @@ function obstacleOf(reason: string): Obstacle | undefined {
 function acceptResultsOf({ rig, leftOut, found, interruption }: FaultSearch, seen: readonly Subject[]): AcceptResult[] {
   const { accept = [], replay, faults } = rig.settings;
   const hasAllFaults =
-    leftOut.length === 0 && replay === undefined && faults.selected.length === Object.keys(FAULTS).length;
+    leftOut.length === 0 && replay === undefined && faults.selected.length === kindsOn(rig.conversation.broker).length;
   const isComplete = hasAllFaults && found.size === 0 && interruption === null;
   const effects = judgedNames(rig);
   const statusOf = (entry: AcceptEntry): AcceptResult['status'] => {
@@ -206,8 +216,9 @@ function maskedLossOf({ kind, effect, isAnonymous }: Finding): string[] {
   return [`A loss only in ${effect}, under a fault that also duplicates there. In a sum, the two cancel out.`];
 }
 
-function descriptionOf({ kind, variant, plan }: Fault): string {
-  const { description } = pluginOf(kind);
+function descriptionOf({ kind, variant, plan }: Fault, broker: BrokerName): string {
+  const plugin = pluginOf(kind);
+  const description = (broker === KAFKA ? undefined : plugin.queueDescription) ?? plugin.description;
   if (plan !== undefined)
     return `${plan.instances > 1 ? description : 'Faults overlap while one instance gets steady traffic.'} This plan: ${[...new Set(plan.steps.map((each) => each.kind))].join(', ')}.`;
   if (variant !== FALLBACK) return description;

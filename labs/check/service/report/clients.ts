@@ -1,4 +1,4 @@
-/** Recognizes the Kafka client, and the framework that owns its loop, from what the service sent. */
+/** Recognizes the client, and the framework that owns its loop, from what the service sent. */
 import { fixOf } from './advice.ts';
 
 /** @deprecated Advice depends on the cause too. Use `fixOf` in `advice.ts`. */
@@ -49,9 +49,39 @@ const KNOWN: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/^(kafkajs$|nestjs-|assignor RoundRobinAssigner)/, 'kafkajs'],
 ];
 
+/** The pattern is matched against the product, version, platform and name of an AMQP connection. */
+const AMQP_CLIENTS: readonly (readonly [pattern: RegExp, name: string])[] = [
+  [/^amqp\tPika/i, 'pika'],
+  [/^amqp\tamqplib\t/, 'amqplib'],
+  [/^amqp\t(aiormq|aio-pika)/, 'aio-pika'],
+  [/^amqp\tpy-amqp/, 'py-amqp'],
+  [/streadway\/amqp/, 'streadway/amqp'],
+  [/^amqp\t(AMQP 0.9.1 Client|\S*amqp091-go)/, 'amqp091-go'],
+  [/^amqp\tRabbitMQ\t.*\tJava\t/, 'the RabbitMQ Java client'],
+  [/^amqp\tRabbitMQ\t.*\t\.NET/, 'the RabbitMQ .NET client'],
+];
+
+function amqpClientOf(sign: string, framework: Parameters<typeof clientOf>[1]): Client | null {
+  const [, product, version, , connection = ''] = sign.split('\t');
+  const library = AMQP_CLIENTS.find(([pattern]) => pattern.test(sign))?.[1] ?? product;
+  if (!library) return null;
+  const isSpring =
+    library.includes('Java') && (framework === 'spring' || /^(rabbitConnectionFactory|SpringAMQP)#/.test(connection));
+  // NestJS owns the channel, so advice for amqplib would not apply.
+  const owner = isSpring
+    ? 'Spring AMQP'
+    : library === 'amqplib' && framework === 'nest'
+      ? 'NestJS RabbitMQ transport'
+      : undefined;
+  const title = `${owner === undefined ? '' : `${owner} on `}${library}${/^\d/.test(version!) ? ` ${version}` : ''}`;
+  return { ...GENERIC, name: owner ?? library, title };
+}
+
 /** @param framework What the service's log shows. `true` stands for Spring. */
 export function clientOf(signs: ReadonlySet<string>, framework?: boolean | 'spring' | 'nest'): Client | null {
   const all = [...signs];
+  const amqp = all.find((sign) => sign.startsWith('amqp\t'));
+  if (amqp !== undefined) return amqpClientOf(amqp, framework);
   const software = all.find((sign) => sign.startsWith('software '))?.split(' ');
   const version = software?.[2] === undefined || /unknown|dev/i.test(software[2]) ? '' : ` ${software[2]}`;
   // The software name is more reliable than a client id, which the service may set.

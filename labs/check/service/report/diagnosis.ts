@@ -1,6 +1,7 @@
 /** Words the likely cause of a violation and its fix. */
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { KAFKA } from '../broker-terms.ts';
 import type { Search } from '../faults/profile.ts';
 import { type Cause, isTopic } from '../judge/cause.ts';
 import { finalReadOf, scenarioOf } from '../judge/history.ts';
@@ -11,7 +12,7 @@ import { scenarioFor } from '../search/case.ts';
 import type { Run } from '../search/run.ts';
 import { fixOf } from './advice.ts';
 import type { Client } from './clients.ts';
-import { type Question, RULES } from './rules.ts';
+import { type Question, ruleOf } from './rules.ts';
 
 export { QUESTIONS } from './rules.ts';
 
@@ -36,15 +37,16 @@ export function diagnose({ sighting, run, search, client }: Evidence): Diagnosis
 
 export function diagnosisOf(sighting: Sighting, client: string | undefined): Diagnosis {
   const causeId = causeIn(sighting);
-  const [question, cause] = RULES[causeId];
   const { fault, habits, setup } = scenarioOf(sighting.history);
+  const { broker = KAFKA } = habits;
+  const [question, cause] = ruleOf(causeId, broker);
   const { effect } = sighting.finding;
   const isBookkeeping = sighting.kind !== 'lost' && effect !== null && setup.bookkeeping.includes(effect);
   const remarks = [
     isBookkeeping && `If ${effect} only records attempts, add --ignore ${shellQuoted(effect!)}.`,
     causeId === 'marked-early' &&
       isTopic(effect) &&
-      'A send to Kafka cannot be part of that step, so use an outbox, or publish also when the id is already recorded. Delete or mark an outbox row only after Kafka acknowledges it.',
+      `A send to ${broker} cannot be part of that step, so use an outbox, or publish also when the id is already recorded. Delete or mark an outbox row only after ${broker} acknowledges it.`,
     habits.isSequence &&
       BY_ID.includes(causeId) &&
       "The messages of a sequence share their entity's id, so deduplicate on an event id or a version.",
@@ -54,7 +56,12 @@ export function diagnosisOf(sighting: Sighting, client: string | undefined): Dia
       'Also check that --effects lists the oldest effect first.',
   ];
   // With several services, the client that was seen may be that of another one.
-  const fix = fixOf(causeId, setup.services === 1 ? client : undefined, attemptsOf(sighting.history, sighting.id));
+  const fix = fixOf(
+    causeId,
+    setup.services === 1 ? client : undefined,
+    attemptsOf(sighting.history, sighting.id),
+    broker,
+  );
   return { cause: cause + extentOf(sighting), causeId, fix: [fix, ...remarks.filter(Boolean)].join(' '), question };
 }
 

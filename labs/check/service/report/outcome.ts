@@ -1,6 +1,7 @@
 /** The last sentence of a story: what the final read showed. */
 
-import { eventsOf, finalReadOf } from '../judge/history.ts';
+import { RABBITMQ } from '../broker-terms.ts';
+import { brokerIn, eventsOf, finalReadOf } from '../judge/history.ts';
 import { unfinishedOf } from '../judge/progress.ts';
 import { isAmbiguous, type Sighting } from '../judge/sightings.ts';
 import type { Voice } from './voice.ts';
@@ -59,5 +60,7 @@ function stallOf({ id, history }: Sighting, { phrases: { outcomes } }: Voice): s
   const { deadLetter } = finalReadOf(history).messages.find((each) => each.id === id) ?? {};
   if (exits >= CRASH_LOOP_EXITS) return outcomes.crashLoop(id, exits);
   if (deadLetter !== undefined) return outcomes.allDeadLetters(seconds, deadLetter);
+  const last = history.findLast((each) => 'records' in each && each.records.some((record) => record.id === id));
+  if (brokerIn(history) === RABBITMQ && last?.type === 'delivered') return outcomes.unsettled(id, seconds);
   return outcomes.stall(id, seconds, isProbe && history.some(({ type }) => type === 'fault'));
 }

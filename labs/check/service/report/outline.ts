@@ -177,6 +177,7 @@ function factsOf(result: ServiceResult): Field[] {
     ...labeled('Guarantee', effects.length === 0 ? [expect] : []),
     ...labeled('Order', ordered ? ['Checked for each key'] : []),
     ...commands.map((code): Field => ['Command', { code }]),
+    ...labeled('Broker', result.broker === undefined ? [] : [result.broker]),
     ...labeled('Client', client === null ? [] : [client]),
     ...labeled('Found', discovered),
     ['Time', timeLine(result)],

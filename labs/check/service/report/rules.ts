@@ -1,34 +1,25 @@
 /** The words for each cause, and its general fix. A rule names no API: advice that does is in `advice.ts`. */
+import { type BrokerName, KAFKA } from '../broker-terms.ts';
 import type { Cause } from '../judge/cause.ts';
+import { QUEUE_RULES, SHARED_RULES } from './queue-rules.ts';
+import { ATOMIC, IDEMPOTENT, LONGER, type Rule } from './rule-parts.ts';
 
-/** The questions of the study guide that a diagnosis can link to. */
-export const QUESTIONS = [
-  'lost',
-  'consume-once',
-  'stored-twice',
-  'exactly-once',
-  'rebalance',
-  'order',
-  'keeps-failing',
-  'dual-write',
-  'piled-up',
-] as const;
+export { QUESTIONS, type Question } from './rule-parts.ts';
 
-export type Question = (typeof QUESTIONS)[number];
-
-const ATOMIC =
-  'Record the id and do the work in one atomic step, such as a transaction with a unique key on the id, or a Redis script.';
-const IDEMPOTENT = `${ATOMIC} For an HTTP call, send the id as an Idempotency-Key. If duplicates are acceptable, use --expect NAME=at-least-once.`;
 const RETRY =
   'Retry the failed call until it succeeds, seek back to its message, or exit without committing. Skipping one commit is not enough, because the next one covers it. Send a message that cannot succeed to a dead-letter topic.';
 const PREFIX =
   'An offset covers all earlier ones, so commit only up to the oldest unfinished message of each partition.';
 const IN_TURN = 'Process the messages of one key in turn, for example with one worker per partition or per key hash.';
-const LONGER = 'If it only needs longer, raise --stuck-timeout.';
 const BAD_RECORD =
   'Catch the error for that one record, send it to a dead-letter topic, and commit past it. Decode records where you can catch the error.';
 
-export const RULES: Readonly<Record<Cause, readonly [question: Question, cause: string, fix: string]>> = {
+export function ruleOf(cause: Cause, broker: BrokerName = KAFKA): Rule {
+  return (broker === KAFKA ? undefined : SHARED_RULES[cause]) ?? RULES[cause];
+}
+
+export const RULES: Readonly<Record<Cause, Rule>> = {
+  ...QUEUE_RULES,
   'weak-acks': [
     'lost',
     'The producer does not use acks=all, so a record counts as sent before it is replicated.',

@@ -1,11 +1,14 @@
 /** Words one step of a story. */
+
+import { type BrokerName, KAFKA } from '../broker-terms.ts';
 import { kafkaStepOf } from '../brokers/kafka/wording.ts';
+import { rabbitmqStepOf } from '../brokers/rabbitmq/wording.ts';
 import { isAnonymous } from '../judge/failed-calls.ts';
-import type { Event, RequestEvent } from '../judge/history.ts';
+import type { BrokerEvent, Event, RequestEvent } from '../judge/history.ts';
 import type { Phrase } from '../phrases/parts.ts';
 import { phraseOf } from '../phrases/phrases.ts';
 import type { StoryLine } from '../result.ts';
-import { CALLER, KAFKA, type Voice } from './voice.ts';
+import { CALLER, type Voice } from './voice.ts';
 
 interface LateResponse
   extends Pick<Event, 'process' | 'atMs'>,
@@ -22,6 +25,7 @@ export interface Step {
   readonly hasEnded: boolean;
   /** Several groups read one topic. */
   readonly hasGroups: boolean;
+  readonly broker: BrokerName;
 }
 
 export interface Line extends StoryLine {
@@ -29,7 +33,7 @@ export interface Line extends StoryLine {
   readonly isForeign?: boolean;
 }
 
-export function lineOf({ event, ids, hasEnded, hasGroups }: Step, voice: Voice): Line {
+export function lineOf({ event, ids, hasEnded, hasGroups, broker }: Step, voice: Voice): Line {
   const { phrases } = voice;
   const { calls } = phrases;
   const who = voice.name(event.process);
@@ -41,16 +45,21 @@ export function lineOf({ event, ids, hasEnded, hasGroups }: Step, voice: Voice):
     isFault: false,
   });
   const fault = (phrase: Phrase): Line => ({ ...line(phrase), isFault: true });
-  const context = { who, hasEnded, hasGroups };
+  const hasQueues = broker !== KAFKA;
+  const stepOf = (each: BrokerEvent): Phrase =>
+    hasQueues || each.type === 'moved'
+      ? rabbitmqStepOf(each, who, phrases)
+      : kafkaStepOf(each, { who, hasEnded, hasGroups }, phrases);
   const own = (some: readonly string[]): string[] => [...new Set(some.filter((id) => ids.includes(id)))];
   switch (event.type) {
     case 'stored':
-      return fault(kafkaStepOf(event, context, phrases));
+      return fault(stepOf(event));
     case 'delivered':
     case 'acknowledged':
+    case 'moved':
     case 'resumed': {
       const records = event.records.filter(({ id }) => ids.includes(id));
-      return line(kafkaStepOf({ ...event, records }, context, phrases), KAFKA);
+      return line(stepOf({ ...event, records }), event.process === broker ? undefined : broker);
     }
     case 'request': {
       const { label, outcome } = event;
@@ -65,7 +74,10 @@ export function lineOf({ event, ids, hasEnded, hasGroups }: Step, voice: Voice):
       return line(calls.response(dependency, event.label, who, event.outcome), who, dependency);
     }
     case 'published':
-      return line(phrases.kafka.published(who, own(event.ids), event.to, event.outcome), KAFKA);
+      return line(
+        phrases[hasQueues ? 'rabbitmq' : 'kafka'].published(who, own(event.ids), event.to, event.outcome),
+        broker,
+      );
     case 'send':
       return line(calls.send(event.id), voice.name(event.to));
     case 'sent':
@@ -75,7 +87,7 @@ export function lineOf({ event, ids, hasEnded, hasGroups }: Step, voice: Voice):
     case 'key-reused':
       return fault(calls.keyReused(who, event.by));
     case 'fault': {
-      const phrase = event.fact && phraseOf(event.fact, { who, name: (each) => voice.name(each) }, phrases);
+      const phrase = event.fact && phraseOf(event.fact, { who, hasQueues, name: (each) => voice.name(each) }, phrases);
       return phrase
         ? fault(phrase)
         : { ...fault([voice.renumbered(event.text), event.label]), isForeign: voice.lang !== 'en' };

@@ -1,9 +1,19 @@
 /** Tells the steps of a history that concern one message. Every sentence stands for an observed event. */
 
+import { isBroker } from '../broker-terms.ts';
 import { blockerOf } from '../judge/blocker.ts';
 import { isAnonymous, isRejected } from '../judge/failed-calls.ts';
 import { focused } from '../judge/focus.ts';
-import { covers, type Event, eventsOf, finalReadOf, type History, type Slot, slotsOf } from '../judge/history.ts';
+import {
+  brokerIn,
+  covers,
+  type Event,
+  eventsOf,
+  finalReadOf,
+  type History,
+  type Slot,
+  slotsOf,
+} from '../judge/history.ts';
 import type { Sighting } from '../judge/sightings.ts';
 import { shortLogLine } from '../log-line.ts';
 import type { StoryLine } from '../result.ts';
@@ -11,7 +21,7 @@ import { condensed } from './condense.ts';
 import { excerptOf } from './log-excerpt.ts';
 import { outcomeOf } from './outcome.ts';
 import type { StoryEvent } from './story-line.ts';
-import { KAFKA, type Telling, Voice } from './voice.ts';
+import { type Telling, Voice } from './voice.ts';
 
 const ENDINGS = ['SIGKILL', 'exit', 'stopped', 'removed'];
 /** A story follows all the messages of a wrong sum, if they are this few. */
@@ -28,12 +38,12 @@ export function storyOf(sighting: Sighting, _run?: unknown, telling: Telling = {
   const hasGroups =
     new Set(eventsOf(history, 'acknowledged').map(({ group, source }) => `${group} ${source}`)).size >
     new Set(eventsOf(history, 'acknowledged').map(({ source }) => source)).size;
-  const ids = idsOf(sighting);
+  const [ids, broker] = [idsOf(sighting), brokerIn(history)];
   const ended = new Set<string>();
   const steps = withLateResponses(eventsAbout({ ...sighting, history })).map((event) => {
     const hasEnded = ended.has(event.process);
     if (event.type === 'fault' && ENDINGS.includes(event.label)) ended.add(event.process);
-    return { event, ids, hasEnded, hasGroups };
+    return { event, ids, hasEnded, hasGroups, broker };
   });
   const voice = new Voice(telling, new Set(history.map(({ process }) => process).filter((name) => / \d+$/.test(name))));
   const { grammar } = voice.phrases;
@@ -43,7 +53,7 @@ export function storyOf(sighting: Sighting, _run?: unknown, telling: Telling = {
 
 /** An excerpt of the service's output from the moment of the fault. */
 export function logOf({ history, id }: Sighting): string[] {
-  const sufferer = eventsOf(history, 'fault').find(({ process }) => process !== KAFKA)?.process;
+  const sufferer = eventsOf(history, 'fault').find(({ process }) => !isBroker(process))?.process;
   return excerptOf(eventsOf(history, 'log'), id, sufferer);
 }
 
@@ -87,7 +97,9 @@ function eventsAbout(sighting: Sighting): Event[] {
           [...state.passed].some((each) => each.endsWith(` ${event.lane}@${position}`)),
         );
         // Another group of the service fetches the message too.
-        const isOtherGroup = (state.fetched.has(key) && !state.hasFault) || (isPassed && at > lastWorkAt);
+        const isOtherGroup =
+          event.isRedelivered === undefined &&
+          ((state.fetched.has(key) && !state.hasFault) || (isPassed && at > lastWorkAt));
         if (own.length === 0 || isOtherGroup) return false;
         state.fetched.add(key);
         Object.assign(state, { anonymous: 0, handler: event.process });
@@ -114,6 +126,8 @@ function eventsAbout(sighting: Sighting): Event[] {
         if (isNew) state.handler = '';
         return isNew;
       }
+      case 'moved':
+        return slotsOf(event, ids).length > 0;
       case 'resumed':
         return (
           (state.hasFault || kind === 'lost') &&

@@ -4,7 +4,6 @@ import type { ServiceCheck } from '../options.ts';
 import type { Phrases } from '../phrases/en.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 
-export const KAFKA = 'Kafka';
 export const CALLER = 'Caller';
 
 export type Telling = Pick<ServiceCheck, 'lang' | 'storyNames'>;

@@ -115,17 +115,19 @@ const DECISIONS = {
   rejected: 'the caller gets an error',
 } as const;
 
-export function policyText({ attempts, seconds, outcome }: RetryPolicy): string {
+export function policyText({ attempts, seconds, outcome }: RetryPolicy, done = 'committed'): string {
   const time = `${seconds < 1 ? seconds : Math.round(seconds)} s`;
   const count = counted(attempts, 'attempt');
   // The kill for an early acknowledgement ends the observation, so later attempts are unknown.
-  if (outcome === 'acknowledged') return `the message is already committed, with no success after ${count}`;
+  if (outcome === 'acknowledged') return `the message is already ${done}, with no success after ${count}`;
   if (outcome !== 'retrying') return `${count}${attempts === 1 ? '' : ` in ${time}`}, then ${DECISIONS[outcome]}`;
   return attempts === 1 ? `no second attempt within ${time}` : `still retrying after ${count} in ${time}`;
 }
 
-export function retryLines({ retries = [] }: ServiceResult): string[] {
-  return retries.map((policy) => `When ${policy.target} keeps failing: ${policyText(policy)}.`);
+export function retryLines({ retries = [], broker }: ServiceResult): string[] {
+  return retries.map(
+    (policy) => `When ${policy.target} keeps failing: ${policyText(policy, broker && 'acknowledged')}.`,
+  );
 }
 
 export function effectColumns({ sequenceLength }: ServiceResult): string[] {
@@ -169,7 +171,8 @@ export function triedLines({ runs }: ServiceResult): [kind: string, points: stri
 
 export function timeLine({ seconds, time, starts }: ServiceResult): string {
   const count = starts === 1 ? '1 start' : `${starts} starts`;
-  return `${seconds} s: ${time.startup} s for ${count} of the service, ${time.faults} s for delays and outages, ${time.other} s for processing and for reading the effects`;
+  const server = time.server === undefined ? '' : `. RabbitMQ's starts took ${time.server} s of that`;
+  return `${seconds} s: ${time.startup} s for ${count} of the service, ${time.faults} s for delays and outages, ${time.other} s for processing and for reading the effects${server}`;
 }
 
 /** Where `mqlab report serve` shows a question by default. */

@@ -1,14 +1,17 @@
 /**
- * What the service has said to Kafka and to its dependencies, across all instances.
+ * What the service has said to the broker and to its dependencies, across all instances.
  *
  * The proxies report here. Each request that concerns a message of the current run becomes a `Call` with a fault
  * point, and the interceptors decide what happens to it.
  */
 
 import type { ErrorCode } from '@mqlab/core/protocol/errors.ts';
-import { type Action, COMMIT_APIS, KAFKA, type KafkaTraits } from '../brokers/kafka/host.ts';
+import { type BrokerName, COMMIT_APIS, KAFKA } from '../broker-terms.ts';
+import type { Action } from '../brokers/action.ts';
+import type { KafkaTraits } from '../brokers/kafka/host.ts';
 import { Offsets } from '../brokers/kafka/offsets.ts';
 import { OldRequests } from '../brokers/kafka/old-requests.ts';
+import type { Ledger } from '../brokers/ledger.ts';
 import { CLOCK, type Clock } from '../clock.ts';
 import type { Event, EventData, FaultEvent } from '../judge/history.ts';
 import { isErrorLine, shortLogLine } from '../log-line.ts';
@@ -29,21 +32,22 @@ export { type Action, COMMIT_APIS, KAFKA };
 
 export interface Call {
   readonly instance: Instance;
-  /** The name of a dependency or a Kafka API. */
+  /** The name of a dependency, a Kafka API or an AMQP method. */
   readonly channel: string;
   /** The readable part of the request, if there is one. */
   readonly label: string;
   /** The fault point that this call is for each message. */
   readonly points: ReadonlyMap<Message, string>;
   /** `unknown` is a call that is not a request, such as a delivery. */
-  readonly protocol: ProtocolName | 'kafka' | 'unknown';
+  readonly protocol: ProtocolName | 'kafka' | 'amqp' | 'unknown';
   /** For a request to a dependency. */
   readonly role?: Role;
   readonly shape?: string;
   /** It takes effect only with a later COMMIT. */
   readonly isInTransaction?: boolean;
-  /** For a Produce request. */
+  /** For a Produce request. A `basic.publish` has 0 without confirms, and otherwise -1. */
   readonly acks?: number;
+  readonly isMandatory?: boolean;
   /** Makes a Produce request that is held fail when it is released. */
   reject?(error: keyof typeof ErrorCode): void;
   /** Closes the connection of a held request to a dependency. The request never arrives. */
@@ -84,7 +88,9 @@ export interface Traits extends KafkaTraits {
 
 export class Conversation {
   readonly messages: Messages;
+  /** For the code that is specific to Kafka, where it is also the ledger. */
   readonly offsets: Offsets<Message>;
+  ledger: Ledger;
   readonly clock: Clock;
   readonly wire: Wire;
   readonly traits: Traits = {
@@ -162,12 +168,17 @@ export class Conversation {
     this.messages = messages;
     this.wire = new Wire(messages);
     this.offsets = new Offsets(inputs, partitions, clock);
+    this.ledger = this.offsets;
     this.#topic = inputs[0] ?? '';
   }
 
   /** The first input topic: the message at each offset of each partition. */
   get log(): (Message | undefined)[][] {
     return this.offsets.partitionsOf(this.#topic);
+  }
+
+  get broker(): BrokerName {
+    return this.ledger.broker;
   }
 
   now(): number {
@@ -199,7 +210,8 @@ export class Conversation {
   /** Records a fault. A sentence in place of a fact is shown as it is in every language. */
   noteFault(process: string, label: string, what: Fact | string, about: Partial<FaultEvent> = {}): void {
     this.#hasFault = true;
-    const told = typeof what === 'string' ? { text: what } : { text: englishOf(what, process), fact: what };
+    const told =
+      typeof what === 'string' ? { text: what } : { text: englishOf(what, process, this.broker), fact: what };
     this.note(process, { ...about, type: 'fault', label, ...told });
   }
 
@@ -312,12 +324,11 @@ export class Conversation {
 
   /** Whether no group will read the message again. */
   isCommitted(message: Message): boolean {
-    const places = this.offsets.duePlaces(message);
-    return places.length > 0 && places.every((place) => this.offsets.isPast(place));
+    const places = this.ledger.duePlaces(message);
+    return places.length > 0 && places.every((place) => this.ledger.isPast(place));
   }
 
   get isAllCommitted(): boolean {
-    const { offsets } = this;
-    return offsets.ends.every(({ topic, partition, offset }) => offsets.committed(topic, partition) >= offset);
+    return this.ledger.isAllCommitted;
   }
 }

@@ -1,5 +1,6 @@
 /** Observes how the service uses each topic that it writes, and marks the messages that are dead letters. */
 
+import { brokerOf, KAFKA, titleOf } from '../broker-terms.ts';
 import { isInternal } from '../brokers/kafka/bodies.ts';
 import { deadLetterSign, hasDeadLetterName, isCopy } from '../judge/dead-letter-topics.ts';
 import { hasFailedCall } from '../judge/failed-calls.ts';
@@ -30,17 +31,17 @@ export class DeadLetters {
   get guesses(): string[] {
     return [...this.#uses].flatMap(([topic, { isRoutine }]) => {
       if (this.#choiceFor(topic) !== undefined) return [];
-      const sign = this.#signOf(topic);
+      const [sign, title] = [this.#signOf(topic), titleOf(topic)];
       if (sign === null) {
         return isRoutine && hasDeadLetterName(topic)
-          ? `The topic ${topic} is an output, because every message reaches it without faults. If it holds dead letters, add --dead-letter-topic ${topic}.`
+          ? `The ${title} is an output, because every message reaches it without faults. If it holds dead letters, add --dead-letter-${brokerOf(topic) === KAFKA ? title : topic.replace(/^exchange .*/s, 'queue NAME')}.`
           : [];
       }
       const why =
         sign === 'name'
           ? 'by its name'
           : 'which gets a copy of a message after a failure, and which the service does not read';
-      return `The dead-letter topic ${topic}, ${why}. If it is not one, add --expect 'topic ${topic}=at-least-once'.`;
+      return `The dead-letter ${title}, ${why}. If it is not one, add --expect '${title}=at-least-once'.`;
     });
   }
 
@@ -126,9 +127,11 @@ export class DeadLetters {
   #choiceFor(topic: string): boolean | undefined {
     const { deadLetterTopics, effectsTopic, expectations } = this.#settings;
     if (deadLetterTopics.includes(topic)) return true;
-    const isOutput = topic === effectsTopic || expectations.has(`topic ${topic}`) || expectations.has(topic);
+    const isOutput = topic === effectsTopic || [titleOf(topic), topic].some((each) => expectations.has(each));
     const isState = isInternal(topic) && !hasDeadLetterName(topic);
-    return isOutput || isState || this.#conversation.offsets.inputs.has(topic) ? false : undefined;
+    const { ledger } = this.#conversation;
+    if (isOutput || isState || ledger.inputs.has(topic)) return false;
+    return ledger.roleOf(topic) && ledger.roleOf(topic) === 'dead-letter';
   }
 
   #signOf(topic: string): ReturnType<typeof deadLetterSign> {

@@ -1,5 +1,9 @@
 /** A place in which the effects of messages can be seen, and what one message does there. */
+
 import type { Applied } from '../judge/history.ts';
+import { counted } from '../words.ts';
+
+export { counted };
 
 const EFFECTS_MAX = 200_000;
 const CHARACTERS_MAX = 128 * 1024 * 1024;
@@ -76,8 +80,4 @@ export function nameOf(source: EffectSource): string {
 
 export function perMessageOf({ perMessage, countPerMessage = 1, unit = 'line' }: EffectSource): string {
   return perMessage ?? `+${counted(countPerMessage, unit)}`;
-}
-
-export function counted(count: number, unit: string): string {
-  return `${count} ${unit}${count === 1 ? '' : 's'}`;
 }

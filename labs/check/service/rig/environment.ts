@@ -2,7 +2,7 @@
 import type { Dependency } from '../dependency-address.ts';
 import type { Service, Settings } from './setup.ts';
 
-/** By placeholder: `bootstrap`, `port`, `dir`, `http`, `registry`, and the name of each dependency. */
+/** By placeholder: `bootstrap` or `amqp`, `port`, `dir`, `http`, `registry`, and the name of each dependency. */
 export type Addresses = Readonly<Record<string, string>>;
 
 /** As in `spring-boot:run`. It halves the CPU time of a start, and an instance rarely lives long enough to need C2. */
@@ -29,12 +29,17 @@ export function addressesOf(dependency: Dependency, ports?: readonly number[]): 
 
 /** The same three for one of mqlab's own servers, from its `HOST:PORT` or its URL. */
 export function placeholdersOf(name: string, address: string): Addresses {
-  const [, host, port] = /([^/]+):(\d+)\/?$/.exec(address)!;
+  const [, host, port] = /([^/@]+):(\d+)\/?$/.exec(address)!;
   return { [name]: address, [`${name}.host`]: host!, [`${name}.port`]: port! };
 }
 
+/** The `HOST:PORT` of an instance's proxy for the broker. */
+export function brokerAddressIn(addresses: Addresses | undefined): string | undefined {
+  return addresses && (addresses.bootstrap ?? `${addresses['amqp.host']}:${addresses['amqp.port']}`);
+}
+
 export function environmentOf(settings: Settings, addresses: Addresses, service?: Service): NodeJS.ProcessEnv {
-  const { bootstrap } = addresses;
+  const { bootstrap, amqp } = addresses;
   const env = service?.env ?? settings.env ?? {};
   return {
     ...process.env,
@@ -44,6 +49,7 @@ export function environmentOf(settings: Settings, addresses: Addresses, service?
     ...(bootstrap === undefined
       ? {}
       : { KAFKA_BOOTSTRAP_SERVERS: bootstrap, SPRING_KAFKA_BOOTSTRAP_SERVERS: bootstrap }),
+    ...(amqp !== undefined && { AMQP_URL: amqp, RABBITMQ_URL: amqp, SPRING_RABBITMQ_ADDRESSES: amqp }),
     ...Object.fromEntries(settings.dependencies.map(({ name }) => [name, addresses[name]])),
     ...Object.fromEntries(Object.entries(env).map(([name, value]) => [name, substitute(value, addresses)])),
   };

@@ -6,7 +6,10 @@ import type { Settings } from './setup.ts';
 
 /** `accounts` also names `accounts.balance` and `accounts (sum)`, and `invoices` also names `topic invoices`. */
 export function names(pattern: string, name: string): boolean {
-  return new RegExp(`^(topic )?${literal(pattern).replaceAll('\\*', '.*')}([.[].*| \\(.*)?$`, 'i').test(name);
+  return new RegExp(
+    `^((topic|queue|exchange) )?${literal(pattern).replaceAll('\\*', '.*')}([.[].*| \\(.*)?$`,
+    'i',
+  ).test(name);
 }
 
 export function isIgnored(name: string, { ignore }: Settings): boolean {

@@ -43,6 +43,8 @@ export class Instance {
   beforeHeartbeat: (() => Promise<void> | undefined) | undefined;
   /** If set, one partition fails in the next Fetch response that has records. Gets its name. */
   onDeniedFetch: ((partition: string) => void) | undefined;
+  /** On RabbitMQ: does what missed heartbeats would do. */
+  endSession: (() => void) | undefined;
   /** How it ended, if mqlab did not ask it to. */
   exit: string | null = null;
   /** Why its command could not be started. */
@@ -50,7 +52,7 @@ export class Instance {
   /** These five are set when it is launched. */
   addresses!: Addresses;
   child!: ChildProcess;
-  /** Closes its connections to a dependency, or to Kafka. */
+  /** Closes its connections to a dependency, or to the broker. */
   disconnect!: (channel: string) => void;
   /** Hands a connection to its proxy for a dependency. */
   accept!: (dependency: string, socket: Socket) => void;
@@ -104,6 +106,7 @@ export class Instance {
 
   async evict(): Promise<void> {
     this.positions.clear();
+    this.endSession?.();
     await Promise.all([...this.members.values()].map((member) => this.#cluster.evict(member)));
   }
 

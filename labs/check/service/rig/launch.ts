@@ -1,5 +1,5 @@
 /**
- * Starts an instance behind its own proxies for Kafka and for each dependency. Separate proxies tell whose request is
+ * Starts an instance behind its own proxies for the broker and for each dependency. Separate proxies tell whose request is
  * whose, whatever client ids the service uses.
  *
  * Invariant: an instance that ends is removed from its groups, and its transactions are aborted. The next instance
@@ -11,18 +11,14 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { KafkaProxy } from '@mqlab/core/faults/proxy/kafka-proxy.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
-import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
-import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { KafkaFaults } from '../brokers/kafka/faults.ts';
-import { KafkaTap } from '../brokers/kafka/tap.ts';
 import { REGISTRY } from '../judge/history.ts';
 import { fillCommand } from '../shell/fill-command.ts';
 import { DRAIN_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN } from '../timing.ts';
+import type { Broker } from './broker.ts';
 import type { Cluster } from './cluster.ts';
-import { type Conversation, KAFKA } from './conversation.ts';
+import type { Conversation } from './conversation.ts';
 import { DependencyProxy } from './dependency-proxy.ts';
 import {
   addressesOf,
@@ -34,6 +30,7 @@ import {
   usesPort,
 } from './environment.ts';
 import { Instance } from './instance.ts';
+import { kafkaBroker } from './kafka.ts';
 import type { Processes } from './processes.ts';
 import type { Service, Settings } from './setup.ts';
 import { openRelay, type Relay } from './sockets.ts';
@@ -46,6 +43,8 @@ const LINE_CHARACTERS_MAX = 16 * 1024;
 export interface Surroundings {
   readonly settings: Settings;
   readonly cluster: Cluster;
+  /** Default: `cluster`. */
+  readonly broker?: Broker;
   readonly conversation: Conversation;
   readonly processes: Processes;
   readonly httpPort: number | undefined;
@@ -98,18 +97,17 @@ export async function launch(
 /** Sets the addresses of the instance. */
 async function openProxies(instance: Instance, service: Service, around: Surroundings): Promise<Proxies> {
   const { settings, cluster, conversation, httpPort, registryUrl } = around;
-  const ports = realPorts();
-  const faults = new KafkaFaults(ports.clock, instance, conversation);
-  const tap = new KafkaTap({ settings, cluster, conversation, instance, faults });
-  const { bootstrap, ports: clusterPorts } = cluster;
-  const kafka = await KafkaProxy.start({ ports, clusterPorts, bootstrap, engine: faults.engine, translator: tap });
+  const broker = await (around.broker ?? kafkaBroker(cluster, settings, conversation)).openProxy(
+    instance,
+    conversation,
+  );
   const proxies: (Relay & { readonly name: string })[] = [];
   const portFor = async (name: string, address: Address): Promise<number> => {
     proxies.push(await DependencyProxy.open({ name, address, instance, conversation }));
     return proxies.at(-1)!.port;
   };
   const addresses: Record<string, string> = {
-    ...placeholdersOf('bootstrap', addressText(kafka.address)),
+    ...broker.addresses,
     port: String((await freePorts(1))[0]),
   };
   for (const dependency of settings.dependencies) {
@@ -135,9 +133,7 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
     await writeFile(join(addresses.dir!, name), substitute(text, addresses));
   }
   instance.addresses = addresses;
-  for (const { port } of [kafka.address, ...kafka.brokers().map(({ address }) => address), ...proxies]) {
-    instance.ports.add(port);
-  }
+  for (const port of [...broker.ports, ...proxies.map((each) => each.port)]) instance.ports.add(port);
   for (const port of Object.values(settings.dependencyPorts ?? {})) instance.ports.add(port);
   instance.accept = (dependency, socket) =>
     proxies
@@ -145,15 +141,15 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
       .find(({ name }) => name === dependency)!
       .accept(socket);
   instance.disconnect = (channel) => {
-    if (channel === KAFKA) kafka.links.breakAll();
+    if (channel === conversation.broker) broker.disconnect();
     for (const proxy of proxies) if (proxy.name === channel) proxy.disconnect();
   };
   const close = async (): Promise<void> => {
     for (const proxy of proxies) proxy.close();
-    await kafka.close();
+    await broker.close();
     if (addresses.dir !== undefined) await rm(addresses.dir, { recursive: true, force: true, maxRetries: 3 });
   };
-  return { writes: tap.writes, close };
+  return { writes: broker.writes, close };
 }
 
 /** Resolves when the process and its children have ended, and all their output has been read. */

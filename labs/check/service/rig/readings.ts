@@ -24,6 +24,7 @@ export interface Readings extends ReadonlyMap<EffectSource, Reading> {
 
 export async function readEffects(rig: Rig): Promise<Readings> {
   const readings = new Map<EffectSource, Reading>();
+  await rig.broker.refresh();
   await rig.stores?.refresh();
   for (const source of rig.sources) readings.set(source, await readingOf(source, rig));
   await rig.readDeadLetters();
@@ -62,7 +63,7 @@ export function appliedOf(message: Message, source: EffectSource, reading: Readi
     return { times: Number(text === source.finalText), actual: text.slice(0, TEXT_CHARACTERS_MAX) };
   }
   // A caller has no key, so the record's key orders its messages.
-  const lane = `${rig.conversation.offsets.inputs.size === 0 ? (first.key ?? '') : ''} ${first.partition}`;
+  const lane = `${rig.conversation.ledger.inputs.size === 0 ? (first.key ?? '') : ''} ${first.partition}`;
   const { key, partition, position } = first;
   const isScattered = effects.some((each) => each.key === key && each.partition !== partition);
   const record = { ...(key !== undefined && { key }), ...(isScattered && { isScattered }) };
@@ -107,14 +108,14 @@ export function isMissing(message: Message, readings: Readings, rig: Rig, isStri
 }
 
 export function isInRetryTopic(message: Message, rig: Rig): boolean {
-  const { offsets, traits } = rig.conversation;
+  const { ledger, traits } = rig.conversation;
   return message.places.some(
     (place) =>
-      !offsets.pipeline.has(place.topic) &&
+      !ledger.pipeline.has(place.topic) &&
       traits.fetchedTopics.has(place.topic) &&
       !isChangelog(place.topic) &&
       !rig.isDeadLetterTopic(place.topic) &&
-      !offsets.isPast(place),
+      !ledger.isPast(place),
   );
 }
 

@@ -1,14 +1,13 @@
 /**
- * Everything around the service for the length of one check: the cluster, the effects, and the instances.
+ * Everything around the service for the length of one check: the broker, the effects, and the instances.
  *
- *     instance ──▶ Kafka proxy ──▶ embedded broker or test cluster
+ *     instance ──▶ Kafka or AMQP proxy ──▶ mqlab's broker or a test server
  *              └─▶ TCP proxy per dependency ──▶ database or downstream service
  *
  * Invariant: every wait goes through `tick`, which enforces the time limit and accounts for the time.
  */
 
 import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
-import { addressText } from '@mqlab/core/ports/address.ts';
 import { CLOCK, type Clock, withoutStarvation } from '../clock.ts';
 import { NO_ROUTINE, type Routine } from '../judge/holding.ts';
 import { maskSecrets } from '../protocols/masking.ts';
@@ -16,21 +15,24 @@ import { CheckSetupError } from '../result.ts';
 import { fillCommand } from '../shell/fill-command.ts';
 import { COMMAND_MS_MAX, TICK_MS } from '../timing.ts';
 import { Accounts } from './accounts.ts';
+import type { Broker } from './broker.ts';
 import { Cluster } from './cluster.ts';
 import { openCommandProxy } from './command-proxy.ts';
 import { Conversation } from './conversation.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { CollectedEffects, type EffectSource, nameOf } from './effect-source.ts';
-import { commandEffects, functionEffects, topicEffects } from './effects.ts';
+import { commandEffects, functionEffects } from './effects.ts';
 import { type Encoding, openEncoding } from './encoding.ts';
-import { type Addresses, addressesOf, environmentOf, placeholdersOf, uses } from './environment.ts';
+import { type Addresses, addressesOf, brokerAddressIn, environmentOf, placeholdersOf, uses } from './environment.ts';
 import { serveFixedPort } from './fixed-ports.ts';
 import { HttpRoutes } from './http-routes.ts';
 import { type HttpStub, httpEffects } from './http-stub.ts';
 import type { Instance } from './instance.ts';
+import { createTopics, kafkaBroker } from './kafka.ts';
 import { HTTP_CHANNEL, launch, type Surroundings } from './launch.ts';
 import { Messages } from './messages.ts';
 import { type CommandResult, Processes } from './processes.ts';
+import type { RabbitMq } from './rabbitmq.ts';
 import { secretsOf } from './secrets.ts';
 import type { Settings } from './setup.ts';
 import { checkReachable, relayPort } from './sockets.ts';
@@ -38,7 +40,7 @@ import type { Stores } from './stores.ts';
 import { Totals } from './totals.ts';
 
 const FRAMEWORKS = [
-  ['spring', /:: Spring Boot ::|springframework\.kafka|\bo\.s\.k\./],
+  ['spring', /:: Spring Boot ::|springframework\.(kafka|amqp)|\bo\.s\.[ka]\./],
   ['nest', /\[Nest\]/],
 ] as const;
 
@@ -60,7 +62,10 @@ export class Rig implements Surroundings {
   /** In the order in which they were started. An instance is removed when it has left its group. */
   readonly instances: Instance[] = [];
   readonly spentMs = { startup: 0, faults: 0 };
+  broker!: Broker;
+  /** One of these two is set, for the code that is specific to that broker. */
   cluster!: Cluster;
+  rabbitmq: RabbitMq | undefined;
   encoding!: Encoding;
   /** Set if mqlab finds the effects by itself. */
   stores: Stores | undefined;
@@ -172,13 +177,15 @@ export class Rig implements Surroundings {
     }
   }
 
-  /** @throws TimeLimitError */
+  /** @throws TimeLimitError, or CheckSetupError if the service has done something that the broker's proxy refuses. */
   async tick(): Promise<void> {
     await this.clock.sleep(TICK_MS);
     const now = this.clock.real();
     if (this.#isClosed) throw new Error('The check was interrupted');
     if (now - this.startedAtMs > this.settings.timeLimitMs) throw new TimeLimitError();
     const { latest } = this;
+    const rejection = this.rabbitmq?.host.rejection;
+    if (rejection) throw new CheckSetupError(`${this.settings.service} ${rejection}.`);
     // An outage delays a start.
     if (latest?.readyAtMs && !latest.isDelayed)
       this.startMs = Math.max(this.startMs, latest.readyAtMs - latest.startedAtMs);
@@ -245,9 +252,9 @@ export class Rig implements Surroundings {
     return maskSecrets(text, this.#secrets);
   }
 
-  /** The committed records of a topic. */
+  /** What is in a destination. For a topic, its committed records. */
   topicSource(topic: string): EffectSource {
-    if (!this.#topics.has(topic)) this.#topics.set(topic, topicEffects(this.cluster, topic, this.conversation.decode));
+    if (!this.#topics.has(topic)) this.#topics.set(topic, this.broker.effectsOf(topic));
     return this.#topics.get(topic)!;
   }
 
@@ -266,36 +273,34 @@ export class Rig implements Surroundings {
 
   async #open(): Promise<void> {
     const { settings, conversation } = this;
-    const { topic, effectsTopic, port, dependencies, dependencyPorts = {}, topics: declared = [] } = settings;
+    const { port, dependencies, dependencyPorts = {} } = settings;
     await Promise.all(dependencies.map(checkReachable));
     for (const { name, requiresTls } of dependencies)
       if (requiresTls) conversation.traits.encryptedDependencies.add(name);
-    if (port !== undefined) this.#closers.push(await relayPort(port, () => this.running.at(-1)?.addresses.bootstrap));
+    if (port !== undefined)
+      this.#closers.push(await relayPort(port, () => brokerAddressIn(this.running.at(-1)?.addresses)));
     for (const each of dependencies.filter(({ name }) => Object.hasOwn(dependencyPorts, name)))
       this.#closers.push(await serveFixedPort(each, dependencyPorts[each.name]!, this));
     this.encoding = await openEncoding(settings, conversation);
     this.#closers.push(() => this.encoding.close());
-    this.cluster = await Cluster.open(settings);
-    this.#closers.push(() => this.cluster.close());
+    if (settings.rabbitmq === undefined) this.cluster = await Cluster.open(settings);
+    else this.rabbitmq = await (await import('./rabbitmq.ts')).RabbitMq.open(settings, conversation);
+    this.broker = this.rabbitmq ?? kafkaBroker(this.cluster, settings, conversation);
+    this.#closers.push(() => this.broker.close());
     // Registered after the cluster's resources, so the service stops before its topics are deleted.
     this.#cleanup = registerCleanup({ run: () => this.#close(), leftovers: () => null });
-    const topics = new Map([...conversation.offsets.inputs].map((each) => [each, settings.partitions]));
-    if (topic !== undefined) topics.set(topic, settings.partitions);
-    if (effectsTopic !== undefined)
-      topics.set(effectsTopic, declared.find(({ name }) => name === effectsTopic)?.partitions ?? 1);
-    await this.cluster.prepare(topics, declared);
-    for (const { name, partitions } of declared)
-      if (partitions) conversation.traits.createdTopics.set(name, partitions);
+    if (this.rabbitmq === undefined) await createTopics(this.cluster, settings, conversation);
     this.#closers.push(() => Promise.all([...this.#topics.values()].map((source) => source.close?.())));
     if ([settings.seed, settings.reset, settings.setup, settings.effects].some((each) => typeof each === 'string')) {
       const proxy = await openCommandProxy(this);
       this.#commandAddresses = {
-        ...placeholdersOf('bootstrap', addressText(proxy.address)),
+        ...proxy.addresses,
         ...(this.registryUrl && placeholdersOf('registry', this.registryUrl)),
       };
       this.#closers.push(() => proxy.close());
     }
     await this.#openEffects();
+    this.#tickAtMs = this.clock.real();
   }
 
   async #openEffects(): Promise<void> {

@@ -1,4 +1,5 @@
 /** The validated options of a check. `../settings.ts` builds them. */
+import type { AmqpAddress } from '../brokers/rabbitmq/address.ts';
 import type { Dependency } from '../dependency-address.ts';
 import type { Guarantee, ServiceCheck, TopicOptions } from '../options.ts';
 
@@ -19,6 +20,7 @@ export interface Step {
   readonly topic: string;
   readonly message: string | undefined;
   readonly key: string | undefined;
+  readonly routingKey?: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly schema: string | undefined;
   /** It only prepares the entity. */
@@ -57,6 +59,8 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly partitions: number;
   readonly topics?: readonly TopicOptions[];
   readonly steps: readonly Step[];
+  /** Set if the broker is RabbitMQ. It has an address if the server is the user's. */
+  readonly rabbitmq?: { readonly address: AmqpAddress | undefined };
   readonly dependencies: readonly Dependency[];
   readonly effectsStdout: RegExp | undefined;
   /** mqlab finds the effects by itself. */

@@ -4,6 +4,7 @@
  * Invariant: each topic, HTTP route, dependency and target in a store is an effect, or has a row in `rig.accounts`.
  */
 
+import { titleOf } from '../broker-terms.ts';
 import { isInternal } from '../brokers/kafka/bodies.ts';
 import { nameOf } from '../rig/effect-source.ts';
 import type { Rig } from '../rig/rig.ts';
@@ -19,11 +20,12 @@ export function judgedNames({ sources, totals }: Rig): string[] {
 
 /** Why a topic is not an output of the service, if it is not. */
 export function whyNoOutput(topic: string, rig: Rig): string | undefined {
-  const { offsets, traits } = rig.conversation;
-  if (rig.isDeadLetterTopic(topic)) return 'a dead-letter topic';
-  if (offsets.inputs.has(topic) || traits.fetchedTopics.has(topic))
-    return 'the service reads it back, as it would a retry topic';
-  if (rig.settings.expectations.has(`topic ${topic}`)) return 'only some messages reach it, and it excuses no loss';
+  const { ledger, traits } = rig.conversation;
+  const noun = titleOf(topic).split(' ')[0];
+  if (rig.isDeadLetterTopic(topic)) return `a dead-letter ${noun}`;
+  if (ledger.inputs.has(topic) || traits.fetchedTopics.has(topic))
+    return `the service reads it back, as it would a retry ${noun}`;
+  if (rig.settings.expectations.has(titleOf(topic))) return 'only some messages reach it, and it excuses no loss';
   return isInternal(topic) ? 'an internal topic of a framework' : undefined;
 }
 
@@ -42,7 +44,7 @@ export function accountForWrites(rig: Rig, isAfterRisks = false): void {
   const outputs = merged([
     ...[...traits.producedTopics].map((topic) => {
       const reason = whyNoOutput(topic, rig);
-      return reason === undefined ? late(`topic ${topic}`) : setAside(`topic ${topic}`, reason);
+      return reason === undefined ? late(titleOf(topic)) : setAside(titleOf(topic), reason);
     }),
     ...[...rig.httpRoutes.sources.keys()].map(late),
     ...[...wire.opaque].filter(isUnread).map(unread),

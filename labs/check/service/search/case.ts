@@ -1,5 +1,6 @@
 /** Completes the history of a run with its reads and its scenario, so that `../judge/` needs nothing else. */
 
+import { isPublish, KAFKA } from '../broker-terms.ts';
 import { SECOND_FAULTS } from '../faults/pair.ts';
 import { isWork, type Search } from '../faults/profile.ts';
 import type { Promises, ScenarioEvent } from '../judge/context.ts';
@@ -55,10 +56,10 @@ export function promisesUnder(fault: Fault, search: Search): Promises {
 
 export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent {
   const { rig, feed, profile } = search;
-  const { traits } = rig.conversation;
+  const { traits, broker } = rig.conversation;
   const work = profile.points.filter(isWork);
-  const produces = work.filter(({ channel }) => channel === 'Produce');
-  const hasDatabase = work.some(({ protocol }) => !['kafka', 'http', 'http2'].includes(protocol));
+  const produces = work.filter(({ channel }) => isPublish(channel));
+  const hasDatabase = work.some(({ protocol }) => !['kafka', 'amqp', 'http', 'http2'].includes(protocol));
   return {
     type: 'scenario',
     process: 'mqlab',
@@ -76,9 +77,10 @@ export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent
     fault: {
       name: faultName(fault),
       kinds: fault.kind === 'pair' ? ['outage', SECOND_FAULTS[fault.variant!]![0]] : [fault.kind],
-      isAtProduce: channelOf(fault.point) === 'Produce',
+      isAtProduce: isPublish(channelOf(fault.point)),
     },
     habits: {
+      ...(broker !== KAFKA && { broker }),
       isProducer: !feed.source.isLog,
       commitsOnTimer: !profile.commitsPromptly,
       commitsOffsetsInTransaction: traits.apis.has('TxnOffsetCommit'),

@@ -1,10 +1,11 @@
 /** Lists every scenario for the points of the baseline, in the order of the search, and says what is left out. */
+
 import { randomInt } from 'node:crypto';
-import { ADDED_FAULTS, FAULTS, pluginOf } from '../faults/list.ts';
+import { ACK, COMMIT_APIS, isToBroker } from '../broker-terms.ts';
+import { ADDED_FAULTS, FAULTS, kindsOn, pluginOf } from '../faults/list.ts';
 import { PHASES, type Points, type Spot, TIMED, TRAFFIC } from '../faults/plugin.ts';
 import { isWork, type Search } from '../faults/profile.ts';
 import { durationOf } from '../faults/random/plan.ts';
-import { COMMIT_APIS } from '../rig/conversation.ts';
 import { ACKNOWLEDGED } from '../sources/source.ts';
 import type { Fault } from './fault.ts';
 import { isLateAndQuick, type Listed, picksOf } from './order.ts';
@@ -26,8 +27,9 @@ export function enumerate(search: Search): Enumeration {
   const { services, faults: chosen } = search.rig.settings;
   const byService = services.map(({ name }) => ({ service: name, points: pointsOf(search, name) }));
   const added = [...ADDED_FAULTS].filter(([kind]) => chosen.named.includes(kind));
+  const own = kindsOn(search.rig.conversation.broker).map((kind) => [kind, FAULTS[kind]] as const);
   const all: (Listed & { rank: number })[] = byService.flatMap(({ service, points }) =>
-    [...Object.entries(FAULTS), ...added].flatMap(([kind, plugin]) =>
+    [...own, ...added].flatMap(([kind, plugin]) =>
       plugin.points(points).map(({ point, isAtEnd, variant, phase = plugin.phase }: Spot) => ({
         fault: { kind, point, ...(isAtEnd && { isAtEnd }), ...(variant && { variant }), ...(service && { service }) },
         phase,
@@ -97,19 +99,21 @@ function pointsOf(search: Search, service: string): Points {
   const isFirst = service === rig.settings.services[0]!.name;
   const own = profile.points.filter((each) => each.service === service);
   const isConsumer = traits.consumers.has(service);
-  const hasGroup = isConsumer && traits.members.has(service);
+  const hasGroup = isConsumer && traits.members.has(service) && rig.rabbitmq?.hasSharedInput !== false;
+  const hasCommits = rig.rabbitmq === undefined ? hasGroup : isConsumer && !rig.rabbitmq.host.habits.hasAutoAck;
   const work = own.filter(isWork);
   const seenCommits = own.filter(({ channel }) => COMMIT_APIS.includes(channel));
   const commitsOnTimer =
-    hasGroup && (seenCommits.length === 0 || (!profile.commitsPromptly && rig.settings.services.length === 1));
+    hasCommits && (seenCommits.length === 0 || (!profile.commitsPromptly && rig.settings.services.length === 1));
   // The baseline does not wait for an automatic commit.
-  const commits: readonly Spot[] = seenCommits.length > 0 || !hasGroup ? seenCommits : [{ point: 'OffsetCommit#1' }];
+  const unseen = { point: `${rig.rabbitmq === undefined ? 'OffsetCommit' : ACK}#1` };
+  const commits: readonly Spot[] = seenCommits.length > 0 || !hasCommits ? seenCommits : [unseen];
   const timed = (shares: readonly number[]): Spot[] =>
     isConsumer && work.length === 0 ? shares.map((each) => ({ point: TIMED + each })) : [];
   return {
     work,
-    calls: work.filter(({ protocol }) => protocol !== 'kafka'),
-    produces: work.filter(({ protocol }) => protocol === 'kafka'),
+    calls: work.filter((each) => !isToBroker(each)),
+    produces: work.filter(isToBroker),
     commits: commitsOnTimer ? commits.map((each) => ({ ...each, phase: 'waiting' })) : commits,
     acknowledged: isFirst && !feed.source.isLog ? [{ point: ACKNOWLEDGED }] : [],
     midBatch: [...work.slice(0, 1), ...timed([0.25])],
@@ -131,9 +135,11 @@ function blindSpotsOf({ work, calls, isConsumer, hasGroup, search }: Points): st
       `Writes that --effects does not list. The handler makes ${writes} writes per message, and a counter or a balance among them can be wrong although the listed effects are right. Without --effects, mqlab reads the database itself.`,
     !isConsumer &&
       calls.length === 0 &&
-      'No fault was injected between the steps of the service that are not Produce requests. Add --dependency.',
+      'No fault was injected between the steps of the service that do not go to the broker. Add --dependency.',
     !hasGroup &&
-      `Rebalances and zombies: ${isConsumer ? 'the service uses no consumer group' : 'one instance of a producer is checked'}.`,
+      (search.rig.rabbitmq === undefined
+        ? `Rebalances and zombies: ${isConsumer ? 'the service uses no consumer group' : 'one instance of a producer is checked'}.`
+        : `A second instance: ${isConsumer ? 'each has its own exclusive queue' : 'one instance of a publisher is checked'}.`),
   ];
   return texts.flatMap((text) => text || []);
 }

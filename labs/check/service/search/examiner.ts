@@ -321,7 +321,7 @@ function unrepeatedWarningOf({ run, sighting }: Confirmed): Warning {
     return {
       kind: 'lost-output',
       text: `The line for ${sighting.id} was missing ${after}. This did not repeat. Either the message was lost, or the line was still in a buffer.`,
-      fix: 'To tell these apart, judge a database, a topic or a file in place of --effects-stdout.',
+      fix: 'To tell these apart, judge a database or a file in place of --effects-stdout.',
     };
   return sighting.kind === 'stuck'
     ? {

@@ -1,6 +1,7 @@
 /** Says why the run without faults did not work, and what to change. Each message ends with the service's output. */
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { titleOf } from '../broker-terms.ts';
 import { OLD_REQUEST_FIX } from '../brokers/kafka/old-requests.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
 import { type Search, START_MS_MAX } from '../faults/profile.ts';
@@ -24,7 +25,7 @@ const ERROR = /error|exception|fatal|panic|traceback|failed/i;
 const STACK_FRAME = /^\s+(at |\.\.\. \d+)/;
 /** The error of Spring Kafka's JSON deserializer. */
 const NO_TYPE_HEADER = /No type information in headers/;
-/** By a line in the output of a service that did not start. */
+/** By a line in the output of a service that did not start. The first is only for Kafka. */
 const START_HINTS = [
   [
     /unknown.?topic|topic.{0,80}(not (present|found|exist)|missing)/i,
@@ -35,6 +36,16 @@ const START_HINTS = [
     'For a hard-coded database address, add --dependency-port NAME=PORT.',
   ],
 ] as const;
+
+const KAFKA_ADDRESS = {
+  given:
+    "It gets the broker's address in KAFKA_BOOTSTRAP_SERVERS. For another variable, add --env NAME={bootstrap}. For a config file, use --template. If it uses RabbitMQ, add --broker rabbitmq.",
+  needed:
+    'It must use the address in KAFKA_BOOTSTRAP_SERVERS, without TLS or SASL. Pass {bootstrap} in an argument, with --env NAME={bootstrap} or in a --template. If the address is hard-coded, add --port 9092. If it uses RabbitMQ, add --broker rabbitmq.',
+};
+const AMQP_HINT =
+  'It gets the URL in AMQP_URL, RABBITMQ_URL and SPRING_RABBITMQ_ADDRESSES. For other variables, add --env NAME={amqp}, or use {amqp.host} and {amqp.port}. If the address is hard-coded, add --port 5672.';
+const AMQP_ADDRESS = { given: AMQP_HINT, needed: AMQP_HINT };
 
 /** Whether the service's first fetch left out the messages that were already there. */
 export function isSkippingBacklog({ latest, conversation }: Rig): boolean {
@@ -66,7 +77,9 @@ export function startError(rig: Rig): CheckSetupError {
   const remark = isStillStarting(instance, rig.now())
     ? ` It was still printing after ${START_MS_MAX / 1000} s, the limit for a start. If it is only slow, check it on a less busy machine.`
     : '';
-  const hints = START_HINTS.flatMap(([sign, hint]) => (instance.output.some((line) => sign.test(line)) ? hint : []));
+  const hints = START_HINTS.slice(rig.rabbitmq === undefined ? 0 : 1).flatMap(([sign, hint]) =>
+    instance.output.some((line) => sign.test(line)) ? hint : [],
+  );
   const { text, symptom } = startProblem(rig, instance);
   return setupError(rig, { text: [text.trim() + remark, ...hints].join(' '), symptom }, instance);
 }
@@ -84,7 +97,8 @@ function startProblem(rig: Rig, instance: Instance): Problem {
   const { apis, groups, requestedTopics } = conversation.traits;
   const { exit, child } = instance;
   const service = instance.service || settings.service;
-  if (cluster.rejection !== null)
+  const addressing = rig.rabbitmq === undefined ? KAFKA_ADDRESS : AMQP_ADDRESS;
+  if (rig.rabbitmq === undefined && cluster.rejection !== null)
     return { text: `${service} cannot be checked with --bootstrap-server. ${cluster.rejection}.` };
   if (instance.startError !== undefined)
     return {
@@ -104,9 +118,7 @@ function startProblem(rig: Rig, instance: Instance): Problem {
         symptom: exited,
       };
     return {
-      text:
-        `${service} did not start: it ${exit} before it connected to Kafka. It gets the broker's address in ` +
-        'KAFKA_BOOTSTRAP_SERVERS. For another variable, add --env NAME={bootstrap}. For a config file, use --template.',
+      text: `${service} did not start: it ${exit} before it connected to ${conversation.broker}. ${addressing.given}`,
       symptom: exited,
     };
   }
@@ -114,10 +126,18 @@ function startProblem(rig: Rig, instance: Instance): Problem {
     return { text: `${service} never listened on the port that it got as {port}.`, symptom: { type: 'not-listening' } };
   if (apis.size === 0) {
     return {
-      text:
-        `${service} never connected to Kafka. It must use the address in KAFKA_BOOTSTRAP_SERVERS, without TLS or SASL. ` +
-        'Pass {bootstrap} in an argument, with --env NAME={bootstrap} or in a --template. If the address is hard-coded, add --port 9092.',
+      text: `${service} never connected to ${conversation.broker}. ${addressing.needed}`,
       symptom: { type: 'not-connected' },
+    };
+  }
+  if (rig.rabbitmq !== undefined) {
+    const others = [...rig.rabbitmq.host.queues.consumed];
+    const { queue } = settings;
+    if (queue === undefined || others.length === 0)
+      return { text: `${service} connected to RabbitMQ, but consumed no queue. For a publisher, use --send.` };
+    return {
+      text: `${service} never consumed the queue ${queue}. It consumes ${others.slice(0, 5).join(', ')}. Is --queue right?`,
+      symptom: { type: 'not-subscribed', topic: queue, others },
     };
   }
   if (apis.has('ShareGroupHeartbeat'))
@@ -188,7 +208,7 @@ export function noEffectsError(search: Search, batch: readonly Message[], found:
           : dependencies.length + sqlite.length === 0
             ? 'Name its database with --dependency NAME=ADDRESS or --sqlite FILE, or list the effects with --effects.'
             : 'If it needs existing rows, add them with --seed.';
-    return `${service} received ${rangeOf(batch)}, but mqlab found no effect in a database, a topic or an HTTP call. ${where} ${formatHint(search, batch)}`;
+    return `${service} received ${rangeOf(batch)}, but mqlab found no effect in a database, a ${rig.rabbitmq === undefined ? 'topic' : 'queue'} or an HTTP call. ${where} ${formatHint(search, batch)}`;
   };
   return setupError(rig, failureOf(search, batch) ?? { text: problem() });
 }
@@ -241,7 +261,7 @@ function failureOf(search: Search, batch: readonly Message[]): Problem | null {
   if (topics.size > 0) {
     const count = batch.every((each) => lettersOf(each).length > 0) ? 'all' : 'some';
     return {
-      text: `Without any fault, ${service} did no work: no message had an effect, and ${count} went to the dead-letter topic ${[...topics].join(', ')}. It may need existing rows (--seed). If that topic is its output, add --expect 'topic ${[...topics][0]}=at-least-once'. ${formatHint(search, batch)}`,
+      text: `Without any fault, ${service} did no work: no message had an effect, and ${count} went to the dead-letter ${[...topics].map(titleOf).join(', ')}. It may need existing rows (--seed). If that is its output, add --expect '${titleOf([...topics][0]!)}=at-least-once'. ${formatHint(search, batch)}`,
       symptom: { type: 'dead-letters', topics: [...topics] },
     };
   }
@@ -296,7 +316,7 @@ async function effectsProblem(search: Search, batch: readonly Message[], settled
       };
     }
   }
-  if (feed.source.isLog && rig.latest!.positions.size < partitions)
+  if (feed.source.isLog && rig.rabbitmq === undefined && rig.latest!.positions.size < partitions)
     return {
       text: `${service} does not read every partition, so it never processes the messages of the others. That is a bug unless the real topic has one partition, or other instances read the rest. To check the partition that it reads, add --partitions 1.`,
     };
@@ -323,6 +343,7 @@ export function setupError(
   const oldRequest = oldRequestProblem(rig);
   const message = [
     rig.mask(oldRequest ?? text.trim()),
+    ...[rig.rabbitmq?.host.lastError ?? []].flat().map((each) => rig.mask(`RabbitMQ's last error was: ${each}`)),
     ...optionalOldRequests(rig).map((each) => `${each} That may be the reason. ${OLD_REQUEST_FIX}`),
     ...(earlier.length === 0 ? [] : ['Its output has these errors:', ...shown(earlier)]),
     ...(latest.length === 0 ? ['The service printed nothing.'] : ['Its output ended with:', ...shown(latest)]),

@@ -1,4 +1,5 @@
 /** Gives the messages of one run, and fires its fault when the service reaches the point. */
+import { isPlainCommit } from '../broker-terms.ts';
 import { pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, isWorkload, type Moment, type Scene, TIMED, TRAFFIC } from '../faults/plugin.ts';
 import { COMMIT_WAIT_MS, type Search } from '../faults/profile.ts';
@@ -86,7 +87,7 @@ export class Injection {
     const [instance] = rig.runningOf(fault.service ?? '');
     const isOnTimer = !profile.commitsPromptly && rig.conversation.commitAtMs !== null;
     if (beforeTimer === undefined || instance === undefined || !isOnTimer || !this.isPending) return;
-    if (channelOf(fault.point) !== 'OffsetCommit' || rig.settings.services.length > 1) return;
+    if (!isPlainCommit(channelOf(fault.point)) || rig.settings.services.length > 1) return;
     this.hasFired = true;
     this.instance = instance;
     beforeTimer(this.scene, instance);
@@ -101,7 +102,7 @@ export class Injection {
     const { point, service = '' } = this.scene.fault;
     if (this.hasFired || call.instance.service !== service) return 'pass';
     if (point === BUSY_COMMIT) {
-      return call.channel === 'OffsetCommit' ? this.#fire(call, [...call.points.keys()].at(-1)!) : 'pass';
+      return isPlainCommit(call.channel) ? this.#fire(call, [...call.points.keys()].at(-1)!) : 'pass';
     }
     if (point.startsWith(TIMED)) {
       if (call.channel !== 'delivery') return 'pass';

@@ -143,7 +143,8 @@ export function checkExpectations(search: Search): void {
   if (all.length === 0) throw new CheckSetupError('--ignore leaves no effect to judge');
   const unknown = [...settings.expectations.keys()].find(
     // The service may write a topic only under faults, so the end of the search checks those.
-    (pattern) => pattern !== '*' && !/^topic [^*]+$/.test(pattern) && !all.some((name) => names(pattern, name)),
+    (pattern) =>
+      pattern !== '*' && !/^(topic|queue|exchange) [^*]+$/.test(pattern) && !all.some((name) => names(pattern, name)),
   );
   const row = accounts.rows.find(({ name }) => unknown !== undefined && names(unknown, name));
   if (row !== undefined)

@@ -4,6 +4,7 @@
  */
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { destinationIn, KAFKA, PUBLISH, titleOf } from '../broker-terms.ts';
 import { isInternal } from '../brokers/kafka/bodies.ts';
 import { restartUnaided } from '../faults/instances.ts';
 import { COMMIT_WAIT_MS, type Search, START_MS_MAX } from '../faults/profile.ts';
@@ -22,7 +23,11 @@ import { effectsError, latenessError, type Problem, setupError } from './explain
 const NO_COMMIT = 'no-commit';
 const LOGGED_ERRORS = 'logged-errors';
 const UNKNOWN_TOPIC = /unknown.?topic|topic.{0,80}not (present|found|exist)/i;
-const CREATE_TOPIC = 'If it needs an output topic to exist, add --create-topic NAME, or "topics" in mqlab.yaml.';
+const CREATE_TOPIC = ' If it needs an output topic to exist, add --create-topic NAME, or "topics" in mqlab.yaml.';
+
+function topicHintOf({ rig }: Search): string {
+  return rig.conversation.broker === KAFKA ? CREATE_TOPIC : '';
+}
 
 function isPublished({ forwardedTo, places }: Message): boolean {
   return forwardedTo.size > 0 || places.length > 0;
@@ -58,11 +63,12 @@ export async function awaitRecords(search: Search): Promise<void> {
   if (!hasRecord && rig.settings.isAutomatic) throw noRecord(search);
 }
 
-function noRecord({ rig }: Search): CheckSetupError {
+function noRecord(search: Search): CheckSetupError {
+  const { rig } = search;
   const { service, lateTimeoutMs } = rig.settings;
   const problem =
-    `Without any fault, ${service} acknowledged messages, but none of them reached Kafka within ${lateTimeoutMs / 1000} s. ` +
-    `If a relay publishes them, run it too. Shorten its polling interval for the check, or raise --late-timeout. ${CREATE_TOPIC}`;
+    `Without any fault, ${service} acknowledged messages, but none of them reached ${rig.conversation.broker} within ${lateTimeoutMs / 1000} s. ` +
+    `If a relay publishes them, run it too. Shorten its polling interval for the check, or raise --late-timeout.${topicHintOf(search)}`;
   return setupError(rig, { text: problem, symptom: { type: 'unpublished', seconds: lateTimeoutMs / 1000 } });
 }
 
@@ -72,7 +78,7 @@ function requireAnyRecord(search: Search): void {
   const topics = [...rig.conversation.traits.producedTopics].filter((each) => !isInternal(each));
   if (topics.length === 0) throw noRecord(search);
   profile.relay.isAnonymous = true;
-  const name = topics.map((each) => `topic ${each}`).find((each) => !isIgnored(each, rig.settings));
+  const name = topics.map(titleOf).find((each) => !isIgnored(each, rig.settings));
   if (name !== undefined)
     profile.gap ??= `No record in ${name} contains the id of a message. Put {id} in a field that the service publishes, or add --ignore '${name}'.`;
 }
@@ -81,7 +87,8 @@ function requireAnyRecord(search: Search): void {
 export async function checkMainPath(search: Search, batch: readonly Message[]): Promise<void> {
   const { rig, feed } = search;
   if (!feed.source.isLog && !feed.sent.some(isPublished)) requireAnyRecord(search);
-  const isSuspect = (name: string): boolean => name.startsWith('topic ') && rig.deadLetters.isSuspect(name.slice(6));
+  const isSuspect = (name: string): boolean =>
+    destinationIn(name) !== undefined && rig.deadLetters.isSuspect(destinationIn(name)!);
   if (rig.totals.effects.length === 0 && rig.sources.map(nameOf).every(isSuspect))
     throw await effectsError(search, batch, null);
   const problem = rejectedStep(search, batch) ?? (await missingCommit(search, batch)) ?? loggedErrors(search, batch);
@@ -96,15 +103,19 @@ function rejectedStep({ rig: { conversation, settings } }: Search, batch: readon
   if (call === undefined) return undefined;
   const name = `errors of ${destinationOf(call)}`;
   if (isIgnored(name, settings)) return undefined;
+  const api = conversation.broker === KAFKA ? 'Produce' : PUBLISH;
   const [what, hint] =
     call.type === 'request'
       ? [`"${call.label}"`, 'It may need a migration, existing rows (--seed) or another --message.']
-      : ['the Produce request', CREATE_TOPIC];
+      : [
+          `the ${api} request`,
+          conversation.broker === KAFKA ? CREATE_TOPIC.trim() : 'Check its exchange and routing key.',
+        ];
   return {
     text: `one step of ${settings.service} fails for every message: ${what} to ${destinationOf(call)} got ${call.outcome}. ${hint} If that is intended, add --ignore ${shellWord(name)}.`,
     symptom: {
       type: 'rejected',
-      label: call.type === 'request' ? call.label : 'Produce',
+      label: call.type === 'request' ? call.label : api,
       to: destinationOf(call),
       outcome: call.outcome!,
     },
@@ -123,7 +134,7 @@ function loggedErrors(search: Search, batch: readonly Message[]): Problem | unde
   const isEachNamed = batch.every(({ id }) => lines.some((line) => line.includes(id)));
   if (!(lacksTopic || isEachNamed) || isIgnored(LOGGED_ERRORS, settings)) return undefined;
   return {
-    text: `${settings.service} logs an error for every message, so it may never reach a part of its work. ${CREATE_TOPIC} If the errors are harmless, add --ignore ${LOGGED_ERRORS}.`,
+    text: `${settings.service} logs an error for every message, so it may never reach a part of its work.${topicHintOf(search)} If the errors are harmless, add --ignore ${LOGGED_ERRORS}.`,
     symptom: { type: 'logs-errors' },
   };
 }
@@ -135,6 +146,13 @@ async function missingCommit(search: Search, batch: readonly Message[]): Promise
   const { members, clientNames } = conversation.traits;
   const hasCommitted = (): boolean => conversation.commitAtMs !== null;
   if (!feed.source.isLog || members.size === 0 || hasCommitted() || isIgnored(NO_COMMIT, settings)) return undefined;
+  if (rig.rabbitmq !== undefined) {
+    if (await rig.until(hasCommitted, Math.max(COMMIT_WAIT_MS, settings.stuckTimeoutMs))) return undefined;
+    return {
+      text: `${settings.service} acknowledged no message, so RabbitMQ keeps them all, and delivers them again after every restart. Send basic.ack for each message when its work has finished.`,
+      symptom: { type: 'no-commit' },
+    };
+  }
   if (stores !== undefined && storedOffsetsIn(stores.latest).length > 0) return undefined;
   const isFailing = errorLinesOf(search, batch).length >= batch.length;
   // Effects that the user has listed define the main path. Kafka Streams commits every 30 s.
@@ -145,7 +163,7 @@ async function missingCommit(search: Search, batch: readonly Message[]): Promise
   return {
     text:
       `${settings.service} committed nothing${isFailing ? ', and logged errors' : ', and a restart read the messages again'}. ` +
-      `Every message may fail before its commit. ${CREATE_TOPIC} If it commits rarely, lower the interval for the check. ` +
+      `Every message may fail before its commit.${topicHintOf(search)} If it commits rarely, lower the interval for the check. ` +
       `If it never commits on purpose, add --ignore ${NO_COMMIT}.`,
     symptom: { type: 'no-commit' },
   };

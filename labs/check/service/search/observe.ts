@@ -1,5 +1,5 @@
 /** Records what the rig knows as the `read` events of a history. It decides nothing. */
-import { slotOf } from '../brokers/kafka/place.ts';
+import { slotOf } from '../brokers/place.ts';
 import type { ServiceState, Wait } from '../judge/context.ts';
 import type { EffectReading, MessageState, Read } from '../judge/history.ts';
 import { nameOf, perMessageOf } from '../rig/effect-source.ts';
@@ -50,7 +50,7 @@ export function readOf(
 
 function stateOf(message: Message, readings: Readings, rig: Rig): MessageState {
   const { conversation } = rig;
-  const { offsets } = conversation;
+  const { ledger } = conversation;
   const {
     id,
     key,
@@ -62,15 +62,15 @@ function stateOf(message: Message, readings: Readings, rig: Rig): MessageState {
     isAborted,
     deadLetter,
   } = message;
-  const inputs = message.places.filter(({ topic }) => offsets.inputs.has(topic));
+  const inputs = message.places.filter(({ topic }) => ledger.inputs.has(topic));
   const mayBeMissing = readings.shortfall?.withHeld || lacksEffect(message, readings, rig);
   return {
     ...{ id, key, lane, seenAtMs, isAcknowledged, hasFailedCall, isPoison, isAborted },
     places: inputs.map(slotOf),
     isEarlier: !conversation.batch.has(message),
-    needsCommit: offsets.duePlaces(message).length > 0,
+    needsCommit: ledger.duePlaces(message).length > 0,
     isCommitted: conversation.isCommitted(message),
-    isInputCommitted: inputs.every((place) => offsets.isPast(place)),
+    isInputCommitted: inputs.every((place) => ledger.isPast(place)),
     isForwarded: message.forwardedTo.size > 0,
     isInBroker: message.places.length > 0,
     isInRetryTopic: isInRetryTopic(message, rig),

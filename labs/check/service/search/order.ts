@@ -22,16 +22,23 @@ const RESTARTS_MAX = 4;
 const PICKS: readonly (readonly [FaultKind, number])[] = [
   ['duplicate', 2],
   ['leader-change', 1],
+  ['nack', 1],
   ['concurrent', 2],
   ['dependency-error', 5],
   ['lost-response', 4],
   // Most of its yield comes from a rule, which moves it to the front.
   ['hold-then-kill', 1],
   ['evict', 1],
+  ['lost-ack', 1],
+  ['lost-confirm', 1],
+  ['connection-close', 2],
+  ['cancel', 1],
+  ['channel-close', 1],
   ['sigterm', -1],
   ['retriable-error', 2],
   ['slow-call', 1],
   ['kill-before', -1],
+  ['broker-restart', 1],
   ['lasting-error', 2],
   ['zombie', 1],
   // Earlier kinds find their bugs in the corpus. These remain for handlers that treat each failure differently.
@@ -57,7 +64,7 @@ export function picksOf(listed: readonly Listed[]): Fault[] {
  * retries transient Produce errors by itself, so only a denial shows whether the service checks its sends.
  */
 export function isLateAndQuick({ kind, point, variant }: Fault): boolean {
-  return point === COLD || (kind === 'denied' && variant === 'Produce');
+  return point === COLD || kind === 'unroutable' || (kind === 'denied' && variant === 'Produce');
 }
 
 function picksOfService(faults: readonly Fault[]): Fault[] {

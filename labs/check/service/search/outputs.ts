@@ -1,4 +1,5 @@
 /** Learns what one message sends to topics and HTTP routes: records and requests with its id, or a number without. */
+import { destinationIn } from '../broker-terms.ts';
 import { counted, type EffectSource, nameOf } from '../rig/effect-source.ts';
 import type { Message } from '../rig/messages.ts';
 import { finalTextOf, type Reading, readingOf } from '../rig/readings.ts';
@@ -34,10 +35,9 @@ export async function learnOutputs(
     const reading = await readingOf(source, rig);
     const isEffect = learnCount(source, reading, messages, rig);
     if (isEffect) rig.sources.push(source);
+    const destination = destinationIn(name);
     const isRead =
-      source.unit === 'record' &&
-      !rig.settings.expectations.has(name) &&
-      whyNoOutput(name.slice('topic '.length), rig) !== undefined;
+      destination !== undefined && !rig.settings.expectations.has(name) && whyNoOutput(destination, rig) !== undefined;
     if (isRead || rig.stores?.tables.includes(source)) continue;
     if (!isEffect && reading.size > 0) rig.accounts.add(unaccounted(name, 'only some messages reach it').masked);
     else learnAnonymous(rig, source, isEffect ? `${name} (without the id)` : name, batches);

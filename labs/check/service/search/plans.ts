@@ -35,6 +35,7 @@ const QUICK_STEPS: readonly (readonly [StepKind, number, number])[] = [
   ['duplicate', 0.1, 0.1],
   ['outage', 0.2, 0.4],
   ['evict', 0.35, 0.1],
+  ['connection-close', 0.35, 0.1],
   ['latency', 0.55, 0.2],
   ['broker-outage', 0.7, 0.3],
 ];

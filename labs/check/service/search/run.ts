@@ -261,7 +261,7 @@ async function pairUp(injection: Injection, service: string): Promise<void> {
   }
   if (injection.skipped === null && (await awaitSharing(scene, service))) return;
   const single = scene.profile.singleInstance.get(service);
-  scene.skip(single?.reason ?? 'Two instances did not stay in the group together.', single !== undefined);
+  scene.skip(single?.reason ?? 'Two instances did not keep consuming together.', single !== undefined);
   injection.end();
   for (const older of scene.rig.runningOf(service).slice(0, -1)) await retire(scene, older);
 }

@@ -8,6 +8,7 @@
  * - The search ends with a final read, which waits for the messages that may still be held.
  */
 
+import { destinationIn, titleOf } from '../broker-terms.ts';
 import { pluginOf } from '../faults/list.ts';
 import { initialProfile, type Profile, type Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
@@ -222,7 +223,11 @@ export class FaultSearch implements Search {
   #followUp({ history, confirmed }: Run, at: number): void {
     const { suspicions, deferred } = this.profile;
     if (confirmed !== undefined) deferred.add(destinationOf(confirmed.call!));
-    const all = [...suspicions.splice(0), ...suspicionsOf(history)];
+    // Concurrent work is safe if no acknowledgement covers another message.
+    const isCumulative = this.rig.rabbitmq?.host.habits.hasMultipleAck ?? true;
+    const all = [...suspicions.splice(0), ...suspicionsOf(history)].filter(
+      ({ rule }) => rule !== 'overlap' || isCumulative,
+    );
     for (const suspicion of all.toReversed()) {
       this.#include(suspicion);
       const index = this.faults.findIndex(({ fault }) => confirms(fault, suspicion));
@@ -277,9 +282,9 @@ export class FaultSearch implements Search {
   #checkExpectedTopics(): void {
     const { settings, deadLetters } = this.rig;
     const effects = judgedNames(this.rig);
-    const known = [...effects, ...deadLetters.occasionalTopics.map((topic) => `topic ${topic}`)];
+    const known = [...effects, ...deadLetters.occasionalTopics.map(titleOf)];
     const unknown = [...settings.expectations.keys()].find(
-      (pattern) => pattern.startsWith('topic ') && !known.some((name) => names(pattern, name)),
+      (pattern) => destinationIn(pattern) !== undefined && !known.some((name) => names(pattern, name)),
     );
     if (unknown !== undefined)
       throw new CheckSetupError(`--expect ${unknown}: there is no such effect. The effects are ${effects.join(', ')}.`);

@@ -123,6 +123,7 @@ export class Settling {
       workMs: 1.2 * profile.workMs,
       commitMs: profile.commitsPromptly ? RETRY_MS : 0,
       held: !profile.waitsForHeld ? 'ignore' : awaitsHeld ? 'await' : 'leave',
+      ...(rig.rabbitmq !== undefined && profile.commitsPromptly && { awaitsAcknowledgements: true }),
       ignoresTotals,
     };
   }
@@ -215,10 +216,6 @@ export function withReads(
 }
 
 /** Whether every message has been fetched or committed. */
-export function isCaughtUp({ conversation: { offsets }, running }: Rig): boolean {
-  return offsets.ends.every(
-    ({ topic, partition, offset }) =>
-      offsets.committed(topic, partition) >= offset ||
-      running.some(({ positions }) => positions.get(`${topic}-${partition}`)! >= offset),
-  );
+export function isCaughtUp({ conversation, running }: Rig): boolean {
+  return conversation.ledger.isCaughtUp(running);
 }

@@ -46,6 +46,16 @@ const SECONDS: Readonly<Record<FaultKind, number | FaultKind>> = {
   'leader-change': 1,
   spread: 1,
   aborted: 1,
+  // RabbitMQ's kinds take the places of Kafka's.
+  'broker-restart': 'denied',
+  'connection-close': 'new-group',
+  'channel-close': 'add-partition',
+  blocked: 'retriable-error',
+  'lost-ack': 'evict',
+  cancel: 'evict',
+  nack: 'leader-change',
+  'lost-confirm': 'spread',
+  unroutable: 'aborted',
 };
 
 /** Returns a number from 1 to `count`. The longest remaining unit goes to the job with the least work. */

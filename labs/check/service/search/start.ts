@@ -1,6 +1,6 @@
 /** Brings the service up for the first time, and gives it its first messages. */
 
-import { type Place, placeOf } from '../brokers/kafka/place.ts';
+import { type Place, placeOf } from '../brokers/place.ts';
 import { FULL_SIZE, type Search, START_MS_MAX } from '../faults/profile.ts';
 import { eventsOf } from '../judge/history.ts';
 import { usesPort } from '../rig/environment.ts';
@@ -11,6 +11,7 @@ import { storedOffsetsIn } from '../stores/stored-offsets.ts';
 import {
   CONNECT_MS_MAX,
   CONSUMER_SILENCE_MS,
+  HANDLER_SILENCE_MS,
   JOIN_MS_MAX,
   PROBE_INTERVAL_MS,
   SILENCE_MS_MAX,
@@ -49,6 +50,10 @@ export async function start(search: Search, onSkipped: (batch: readonly Message[
     (error: unknown) => (error instanceof TimeLimitError ? Promise.reject(error) : false),
   );
   await avoidEarlierIds(rig);
+  if (rig.rabbitmq !== undefined) {
+    await startOnQueues(search);
+    return { batch: await giveFirst(search, isReset), skipped: null };
+  }
   // A consumer must find messages that were written while it was down, unless they need something that it creates.
   const isEarly =
     feed.source.isLog &&
@@ -87,12 +92,39 @@ export async function start(search: Search, onSkipped: (batch: readonly Message[
     const skipped = isLatest && feed.source.isLog && conversation.groupStart === null ? batch : null;
     if (skipped !== null) await onSkipped(skipped);
     startGroupAtEnds(rig);
-    if (!isReset) await rig.reset().then(() => avoidEarlierIds(rig));
-    await rig.prepare('--seed', settings.seed);
-    if (!feed.source.isLog) await awaitFirstSend(search);
-    conversation.beginRun();
-    return { batch: await giveBatch(search, FULL_SIZE), skipped };
+    return { batch: await giveFirst(search, isReset), skipped };
   }
+}
+
+/** A queue has no start position. What the service declares and consumes shows where its messages go. */
+async function startOnQueues({ rig, feed }: Search): Promise<void> {
+  const { host } = rig.rabbitmq!;
+  const { traits } = rig.conversation;
+  for (let attempt = 1; ; attempt++) {
+    const encrypted = traits.encryptedDependencies.size;
+    if (await startServices(rig)) break;
+    const canAdapt = host.passive === 'refused' || traits.encryptedDependencies.size > encrypted;
+    if (!canAdapt || attempt === ATTEMPTS_MAX) throw startError(rig);
+    if (host.passive === 'refused') host.passive = 'create';
+    await restartBeyond(rig, []);
+  }
+  host.passive = 'create';
+  if (!feed.source.isLog) return;
+  // It may consume several queues, one after the other.
+  const isSettled = (): boolean =>
+    rig.running.every(({ joinAtMs }) => rig.now() - (joinAtMs ?? 0) > HANDLER_SILENCE_MS);
+  await rig.until(isSettled, CONSUMER_SILENCE_MS);
+  if (!rig.isUp || host.queues.consumed.size === 0) throw startError(rig);
+  await rig.rabbitmq!.chooseInput(rig.running);
+}
+
+async function giveFirst(search: Search, isReset: boolean): Promise<Message[]> {
+  const { rig, feed } = search;
+  if (!isReset) await rig.reset().then(() => avoidEarlierIds(rig));
+  await rig.prepare('--seed', rig.settings.seed);
+  if (!feed.source.isLog) await awaitFirstSend(search);
+  rig.conversation.beginRun();
+  return giveBatch(search, FULL_SIZE);
 }
 
 async function give({ rig, feed }: Search): Promise<Message[]> {

@@ -1,6 +1,7 @@
 /** Watches the stores, topics and HTTP calls before their effects are known, and tells when nothing changes any more. */
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { titleOf } from '../broker-terms.ts';
 import { isChangelog, isInternal } from '../brokers/kafka/bodies.ts';
 import { quietMsOf, type Search } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
@@ -51,9 +52,9 @@ export async function snapshotOf({ stores }: Rig, isThorough = false): Promise<S
 }
 
 function outputTopicsOf(rig: Rig): string[] {
-  const { offsets, traits } = rig.conversation;
+  const { ledger, traits } = rig.conversation;
   return [...traits.producedTopics].filter(
-    (topic) => !offsets.inputs.has(topic) && !rig.isDeadLetterTopic(topic) && !isInternal(topic),
+    (topic) => !ledger.inputs.has(topic) && !rig.isDeadLetterTopic(topic) && !isInternal(topic),
   );
 }
 
@@ -62,7 +63,7 @@ export function candidatesOf(rig: Rig): EffectSource[] {
   if (!rig.settings.isAutomatic) return [];
   const topics = outputTopicsOf(rig).filter((topic) => topic !== rig.settings.effectsTopic);
   const sources = topics.map((topic) =>
-    Object.assign(rig.topicSource(topic), { flag: `topic ${topic}`, allowsDuplicates: 'default' }),
+    Object.assign(rig.topicSource(topic), { flag: titleOf(topic), allowsDuplicates: 'default' }),
   );
   return [...sources, ...rig.httpRoutes.sources.values()];
 }

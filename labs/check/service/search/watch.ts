@@ -1,4 +1,5 @@
 /** Confirms suspicions: an early acknowledgement with a kill at that moment, and the others with the next scenario. */
+import { brokerOf, KAFKA, PUBLISH } from '../broker-terms.ts';
 import type { Search } from '../faults/profile.ts';
 import type { CallEvent } from '../judge/failed-calls.ts';
 import { destinationOf } from '../judge/failed-calls.ts';
@@ -20,7 +21,8 @@ export function confirms({ kind, point }: Fault, { rule, call }: Suspicion): boo
 }
 
 export function channelTo(call: CallEvent): string {
-  return call.type === 'request' ? call.to : 'Produce';
+  if (call.type === 'request') return call.to;
+  return brokerOf(call.to) === KAFKA ? 'Produce' : PUBLISH;
 }
 
 /**

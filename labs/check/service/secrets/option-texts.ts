@@ -13,7 +13,7 @@ export interface TextPlace {
 const KINDS: readonly (readonly [RegExp, TextPlace['kind']])[] = [
   [/^(send|setup|seed|reset|effects|encode|(services\n.*\n)?command)$/, 'shell'],
   [/^(services\n.*\n)?command\n\d+$/, 'argument'],
-  [/^(dependencies|readers)\n/, 'address'],
+  [/^(dependencies|readers)\n|^broker$/, 'address'],
   [/(^|\n)(env|headers)\n.*$/, 'named'],
 ];
 

@@ -1,8 +1,10 @@
 /** Creates messages, and gives them to the service through its source, in order and in the background. */
+
 import type { Message } from '../rig/messages.ts';
 import type { CommandResult } from '../rig/processes.ts';
 import type { Rig } from '../rig/rig.ts';
 import { CommandSource } from './command.ts';
+import { QueueSource } from './queue.ts';
 import type { Source } from './source.ts';
 import { TopicSource } from './topic.ts';
 
@@ -21,7 +23,8 @@ export class Feed {
   constructor(rig: Rig) {
     const { send } = rig.settings;
     this.#rig = rig;
-    this.source = send === undefined ? new TopicSource(rig) : new CommandSource(rig, send);
+    if (send !== undefined) this.source = new CommandSource(rig, send);
+    else this.source = rig.rabbitmq === undefined ? new TopicSource(rig) : new QueueSource(rig, rig.rabbitmq);
   }
 
   get lastFailure(): CommandResult | null {

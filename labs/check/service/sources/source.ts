@@ -1,9 +1,9 @@
-/** How a service gets its messages. `topic.ts` and `command.ts` are the two ways. */
+/** How a service gets its messages. `topic.ts`, `queue.ts` and `command.ts` are the ways. */
 import type { Message } from '../rig/messages.ts';
 import type { CommandResult } from '../rig/processes.ts';
 
 export interface Source {
-  /** Messages wait in a log: they can be written before the service starts, and a commit acknowledges them. */
+  /** Messages wait in the broker, until the service commits or acknowledges them. */
   readonly isLog: boolean;
   /** The number of lanes, such as partitions, in each of which messages keep their order. */
   readonly lanes: number;

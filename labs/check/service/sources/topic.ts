@@ -1,6 +1,6 @@
 /** Writes messages to the topics that the service consumes. */
 
-import { laneOf } from '../brokers/kafka/place.ts';
+import { laneOf } from '../brokers/place.ts';
 import { groupBy } from '../group-by.ts';
 import type { Message, PlainRecord } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';

@@ -5,9 +5,11 @@ import type { Body } from '@mqlab/core/faults/request-subjects.ts';
 import type { RuleInput } from '@mqlab/core/faults/rule.ts';
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
+import { COMMIT_APIS, KAFKA } from '../../broker-terms.ts';
 import type { PublishedEvent } from '../../judge/history.ts';
+import type { Action } from '../action.ts';
 import { type CommitRequest, offsetsIn, type ProduceRequest, producedIn } from './bodies.ts';
-import { type Action, COMMIT_APIS, type Conversation, type Instance, KAFKA, type Message } from './host.ts';
+import type { Conversation, Instance, Message } from './host.ts';
 
 export const RETRIABLE_ERRORS = { Produce: 'NOT_ENOUGH_REPLICAS', commit: 'COORDINATOR_LOAD_IN_PROGRESS' } as const;
 export const DENIED = 'TOPIC_AUTHORIZATION_FAILED';

@@ -2,28 +2,10 @@
 import type { Translator } from '@mqlab/core/faults/proxy/translator.ts';
 import type { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import type { EventData } from '../../judge/history.ts';
-import type { TransientError } from '../../protocols/transient-errors.ts';
-import type { GroupUser, Offsets, Placed } from './offsets.ts';
+import type { Action } from '../action.ts';
+import type { Placed } from '../ledger.ts';
+import type { GroupUser, Offsets } from './offsets.ts';
 import type { OldRequests } from './old-requests.ts';
-
-/** The channel of all Kafka requests in an outage. */
-export const KAFKA = 'Kafka';
-/** The APIs by which a service commits its progress. */
-export const COMMIT_APIS: readonly string[] = ['OffsetCommit', 'TxnOffsetCommit', 'EndTxn'];
-
-/**
- * `error` is a retriable Kafka error or HTTP 503, and `denied` a Kafka error that is not retriable. A promise holds the
- * request until it resolves.
- */
-export type Action =
-  | 'pass'
-  | 'error'
-  | 'denied'
-  | 'disconnect'
-  | 'drop-response'
-  | 'leader-change'
-  | TransientError
-  | Promise<void>;
 
 export interface Message extends Placed {
   readonly forwardedTo: Set<string>;

@@ -1,14 +1,11 @@
 /** Where the messages are in each topic, and how far each consumer group has committed. */
 
+import { KAFKA } from '../../broker-terms.ts';
 import type { Clock } from '../../clock.ts';
 import type { Records } from '../../judge/history.ts';
 import { MEMBER_SILENCE_MS } from '../../timing.ts';
-import { laneOf, type Place } from './place.ts';
-
-export interface Placed {
-  readonly id: string;
-  readonly places: Place[];
-}
+import type { Ledger, Placed, Reader } from '../ledger.ts';
+import { laneOf, type Place } from '../place.ts';
 
 export interface GroupUser {
   readonly service: string;
@@ -17,7 +14,8 @@ export interface GroupUser {
   readonly readyAtMs: number | null;
 }
 
-export class Offsets<Message extends Placed> {
+export class Offsets<Message extends Placed> implements Ledger {
+  readonly broker = KAFKA;
   /** The topics that mqlab writes to. */
   readonly inputs: ReadonlySet<string>;
   /** The inputs, and the topics through which a message passes without faults. */
@@ -55,6 +53,21 @@ export class Offsets<Message extends Placed> {
       this.partitionsOf(topic).map(({ length }, partition) => ({ topic, partition, offset: length })),
     );
   }
+
+  get isAllCommitted(): boolean {
+    return this.isCaughtUp([]);
+  }
+
+  isCaughtUp(readers: readonly Reader[]): boolean {
+    return this.ends.every(
+      ({ topic, partition, offset }) =>
+        this.committed(topic, partition) >= offset ||
+        readers.some(({ positions }) => positions.get(`${topic}-${partition}`)! >= offset),
+    );
+  }
+
+  /** Kafka routes nothing by itself. */
+  roleOf(): undefined {}
 
   /** Whether the service commits the offset of its last record, and not the next one. */
   get isOneShort(): boolean {
@@ -115,7 +128,7 @@ export class Offsets<Message extends Placed> {
   }
 
   /** The places that a commit has to pass. A topic that the service reads without a group has none. */
-  duePlaces({ places }: Message): Place[] {
+  duePlaces({ places }: Placed): Place[] {
     return places.filter(({ topic }) => this.isCommittedIn(topic));
   }
 

@@ -16,6 +16,7 @@ import type { OffsetFetch } from '@mqlab/core/protocol/messages/09-offset-fetch.
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import type { Api, RequestOf, ResponseOf } from '@mqlab/core/protocol/schema.ts';
 import { FETCH_WAIT_MS_MAX, HEARTBEAT_MS_MAX } from '../../timing.ts';
+import { laneOf, type Place } from '../place.ts';
 import {
   batchesOf,
   type CommitRequest,
@@ -30,7 +31,6 @@ import {
 import { DENIED, type KafkaFaults } from './faults.ts';
 import type { Cluster, Conversation, Instance } from './host.ts';
 import { upgradedCommit } from './old-requests.ts';
-import { laneOf, type Place } from './place.ts';
 
 const LATEST_TIMESTAMP = -1;
 const EARLIEST_TIMESTAMP = -2;

@@ -11,7 +11,11 @@ interface Context {
   readonly hasGroups: boolean;
 }
 
-export function kafkaStepOf(event: BrokerEvent, { who, hasEnded, hasGroups }: Context, { kafka }: Phrases): Phrase {
+export function kafkaStepOf(
+  event: Exclude<BrokerEvent, { type: 'moved' }>,
+  { who, hasEnded, hasGroups }: Context,
+  { kafka }: Phrases,
+): Phrase {
   const { lane, records } = event;
   const ids = [...new Set(records.map(({ id }) => id))];
   const offsets = records.map(({ position }) => position);

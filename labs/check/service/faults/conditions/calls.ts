@@ -1,10 +1,11 @@
 /** The conditions that act on requests. */
 
+import { isBroker, isPublish, isToBroker } from '../../broker-terms.ts';
 import { RETRIABLE_ERRORS } from '../../brokers/kafka/faults.ts';
 import type { Fact } from '../../phrases/faults.en.ts';
 import type { Cause, RequestName } from '../../phrases/parts.ts';
 import { transientErrorsOf } from '../../protocols/transient-errors.ts';
-import { type Action, type Call, KAFKA, type Outage } from '../../rig/conversation.ts';
+import type { Action, Call, Outage } from '../../rig/conversation.ts';
 import type { Condition, Stage } from './condition.ts';
 
 export type Selector = (call: Call) => boolean;
@@ -27,7 +28,11 @@ export const RESPONSE_LOST: Failure = {
 };
 
 /** The errors with which the server itself can respond to a call. */
-export function errorsOf(call: Pick<Call, 'channel' | 'protocol' | 'role' | 'isInTransaction'>): Failure[] {
+export function errorsOf(call: Pick<Call, 'channel' | 'protocol' | 'role' | 'isInTransaction' | 'acks'>): Failure[] {
+  if (call.protocol === 'amqp') {
+    const cause = { type: 'not-stored', hasConfirms: call.acks !== 0 } as const;
+    return isPublish(call.channel) ? [{ action: 'error', label: 'not stored', cause }] : [];
+  }
   if (call.protocol === 'kafka') {
     const label = RETRIABLE_ERRORS[call.channel === 'Produce' ? 'Produce' : 'commit'];
     return [{ action: 'error', label, cause: { type: 'error', text: label } }];
@@ -86,16 +91,15 @@ export function held(hits: Selector): Condition {
 
 export function unavailable(channel: string, mode: Outage['mode']): Condition {
   const [isCoordinator, to] = [mode !== 'down', channel];
-  const [began, ended]: [Fact, Fact] =
-    channel === KAFKA
-      ? [
-          { type: 'kafka-outage-began', isCoordinator },
-          { type: 'kafka-outage-ended', isCoordinator },
-        ]
-      : [
-          { type: 'outage-began', to },
-          { type: 'outage-ended', to },
-        ];
+  const [began, ended]: [Fact, Fact] = isBroker(channel)
+    ? [
+        { type: 'kafka-outage-began', isCoordinator },
+        { type: 'kafka-outage-ended', isCoordinator },
+      ]
+    : [
+        { type: 'outage-began', to },
+        { type: 'outage-ended', to },
+      ];
   return (stage) => {
     stage.note(channel, 'outage', began);
     const heal = stage.cutOff(channel, mode);
@@ -122,5 +126,7 @@ function subjectOf(call: Call): RequestName {
 }
 
 export function nameOfCall({ protocol, channel }: Call, id: string | undefined): RequestName {
-  return protocol === 'kafka' ? { type: 'kafka', api: channel, id } : { type: 'call', to: channel, id };
+  return isToBroker({ protocol })
+    ? { type: protocol as 'kafka' | 'amqp', api: channel, id }
+    : { type: 'call', to: channel, id };
 }

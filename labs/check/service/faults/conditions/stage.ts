@@ -1,6 +1,7 @@
 /** The stage of a real run. */
+import { isBroker, isPublish, KAFKA } from '../../broker-terms.ts';
 import type { FaultEvent } from '../../judge/history.ts';
-import { type Call, KAFKA, type Outage } from '../../rig/conversation.ts';
+import type { Call, Outage } from '../../rig/conversation.ts';
 import type { Instance } from '../../rig/instance.ts';
 import type { Scene } from '../plugin.ts';
 import type { Search } from '../profile.ts';
@@ -40,7 +41,7 @@ export function stageOf(scene: Scene, tags: Pick<FaultEvent, 'kind' | 'step'> = 
     noteFailure(call) {
       conversation.note(call.instance.name, { type: 'failed', ...aboutOf(call) });
       // A failed Produce request can fail the sends behind it inside the client.
-      if (call.channel === 'Produce') conversation.noteHiddenFailures();
+      if (isPublish(call.channel)) conversation.noteHiddenFailures();
     },
   };
 }
@@ -54,7 +55,7 @@ export function beginOutage(
 ): Outage {
   const outage: Outage = { channel, mode, affects, failures: [] };
   search.rig.conversation.outages.add(outage);
-  if (channel === KAFKA && search.profile.points.some((each) => each.channel === 'Produce'))
+  if (isBroker(channel) && search.profile.points.some((each) => isPublish(each.channel)))
     search.rig.conversation.noteHiddenFailures();
   setMode(search, outage, mode);
   return outage;

@@ -1,9 +1,11 @@
 /** Keeps the instances of one service running during a plan, as an orchestrator would, and has the faults on them. */
+
 import type { Instance } from '../../rig/instance.ts';
 import { REACTION_MS } from '../../timing.ts';
 import type { Condition, Heal, Stage } from '../conditions/condition.ts';
 import { awaitSharing, retire, startSecond } from '../instances.ts';
 import type { Scene } from '../plugin.ts';
+import { noteClosed } from '../rabbitmq/connection.ts';
 import { awaitExit } from '../steps.ts';
 
 export class Fleet {
@@ -93,6 +95,21 @@ export class Fleet {
     return this.#on(choice, (instance, stage) => {
       stage.note(instance, 'evicted', { type: 'evicted' });
       void instance.evict();
+    });
+  }
+
+  disconnection(choice: number): Condition {
+    return this.#on(choice, (instance, stage) => {
+      stage.note(instance, 'connection closed', { type: 'connection-forced' });
+      noteClosed(this.#scene);
+      this.#scene.rig.rabbitmq!.proxyOf(instance).forceClose();
+    });
+  }
+
+  cancellation(choice: number): Condition {
+    return this.#on(choice, (instance, stage) => {
+      if (this.#scene.rig.rabbitmq!.proxyOf(instance).cancelConsumers())
+        stage.note(instance, 'basic.cancel', { type: 'consumer-cancelled' });
     });
   }
 

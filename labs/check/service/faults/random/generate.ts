@@ -5,14 +5,14 @@
 import fc from 'fast-check';
 import { CHOICES, PLAN_UNIT_MS, type Plan, type Step, type StepKind } from './plan.ts';
 
-const ON_INSTANCES: readonly StepKind[] = ['kill-after', 'sigterm', 'zombie', 'evict'];
+const ON_INSTANCES: readonly StepKind[] = ['kill-after', 'sigterm', 'zombie', 'evict', 'connection-close', 'cancel'];
 /** An idle service on a fast network has nothing to get wrong, so one of these surrounds each fault on an instance. */
 const LOADS: readonly StepKind[] = ['backlog', 'latency'];
 /** Bugs need a fault of each family more often than two of one, so a plan has some of each. */
 const FAMILIES: readonly (readonly StepKind[])[] = [
   ['server-error', 'lasting-error', 'dependency-error', 'lost-response'],
   ['slow-call', 'latency', 'outage'],
-  ['retriable-error', 'broker-outage', 'duplicate', 'backlog'],
+  ['retriable-error', 'nack', 'broker-outage', 'duplicate', 'backlog'],
   ON_INSTANCES,
 ];
 export const PLANS_PER_SEED = 3;

@@ -17,6 +17,9 @@ export const STEP_KINDS = [
   'sigterm',
   'zombie',
   'evict',
+  'nack',
+  'connection-close',
+  'cancel',
 ] as const;
 
 export type StepKind = (typeof STEP_KINDS)[number];

@@ -1,6 +1,7 @@
 /** What each kind of step does, and to which services it applies. */
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
-import { type Call, COMMIT_APIS, KAFKA } from '../../rig/conversation.ts';
+import { COMMIT_APIS, isToBroker } from '../../broker-terms.ts';
+import type { Call } from '../../rig/conversation.ts';
 import { HANDLER_SILENCE_MS, REACTION_MS, SLOW_CALL_MS, TRAFFIC_INTERVAL_MS } from '../../timing.ts';
 import {
   CLOSED,
@@ -26,7 +27,7 @@ const PERIODS = [3, 5, 7];
 const BACKLOG_MAX = 600;
 const COPIES = 3;
 
-export function stepKindsOf({ work, calls, hasGroup, isFirst, search }: Points): StepKind[] {
+export function stepKindsOf({ work, calls, hasGroup, isConsumer, isFirst, search }: Points): StepKind[] {
   const { settings } = search.rig;
   const isFed = isFirst && search.feed.source.isLog;
   const applies: Record<StepKind, boolean> = {
@@ -45,6 +46,9 @@ export function stepKindsOf({ work, calls, hasGroup, isFirst, search }: Points):
     sigterm: platformLacks('sigterm') === null,
     zombie: hasGroup && platformLacks('pause-signals') === null,
     evict: hasGroup,
+    nack: work.length > calls.length,
+    'connection-close': true,
+    cancel: isConsumer,
   };
   return STEP_KINDS.filter((kind) => applies[kind] && settings.faults.combined.includes(kind));
 }
@@ -52,9 +56,11 @@ export function stepKindsOf({ work, calls, hasGroup, isFirst, search }: Points):
 export function conditionOf({ kind, choice }: Step, scene: Scene, fleet: Fleet): Condition {
   const pick = <T>(all: readonly T[]): T | undefined => all[choice % all.length];
   const own = scene.profile.points.filter(({ service }) => service === (scene.fault.service ?? ''));
-  const dependency = pick(own.filter((each) => isWork(each) && each.protocol !== 'kafka'));
+  const dependency = pick(own.filter((each) => isWork(each) && !isToBroker(each)));
   const isCall: Selector = ({ channel }) => channel === dependency?.channel;
   const isWrite: Selector = (call) => isWork(call) || COMMIT_APIS.includes(call.channel);
+  const { broker } = scene.rig.conversation;
+  const hasCoordinator = scene.rig.rabbitmq === undefined && scene.feed.source.isLog;
   const period = pick(PERIODS)!;
   switch (kind) {
     case 'server-error':
@@ -66,8 +72,9 @@ export function conditionOf({ kind, choice }: Step, scene: Scene, fleet: Fleet):
     case 'lost-response':
       return failing(someCalls(isWrite, period), () => RESPONSE_LOST);
     case 'retriable-error':
+    case 'nack':
       return failing(
-        (call) => call.protocol === 'kafka' && isWrite(call),
+        (call) => isToBroker(call) && isWrite(call),
         (call) => errorsOf(call)[0],
       );
     case 'slow-call':
@@ -77,9 +84,9 @@ export function conditionOf({ kind, choice }: Step, scene: Scene, fleet: Fleet):
         stage.delayRebalances(HANDLER_SILENCE_MS),
       );
     case 'outage':
-      return unavailable(dependency?.channel ?? KAFKA, 'down');
+      return unavailable(dependency?.channel ?? broker, 'down');
     case 'broker-outage':
-      return unavailable(KAFKA, choice % 2 === 0 || !scene.feed.source.isLog ? 'down' : 'unavailable');
+      return unavailable(broker, choice % 2 === 0 || !hasCoordinator ? 'down' : 'unavailable');
     case 'duplicate':
       return copies(scene);
     case 'backlog':
@@ -93,6 +100,10 @@ export function conditionOf({ kind, choice }: Step, scene: Scene, fleet: Fleet):
       return fleet.pause(choice);
     case 'evict':
       return fleet.eviction(choice);
+    case 'connection-close':
+      return fleet.disconnection(choice);
+    case 'cancel':
+      return fleet.cancellation(choice);
   }
 }
 
@@ -119,7 +130,7 @@ function copies(scene: Scene): Condition {
       (each) => !rig.settings.ordered || (feed.source.isDeclaredDone(each) && !each.hasFailedCall),
     );
     scene.give(messages.slice(-COPIES));
-    if (messages.length > 0) stage.note(KAFKA, 'copies', { type: 'copies' });
+    if (messages.length > 0) stage.note(rig.conversation.broker, 'copies', { type: 'copies' });
     return () => {};
   };
 }
@@ -131,14 +142,14 @@ function backlog(scene: Scene): Condition {
   const messageMs = isUnmeasured ? handlerMsOf(profile) / FULL_SIZE : messageMsOf(profile);
   const size = Math.min(BACKLOG_MAX, Math.ceil((2 * REACTION_MS) / messageMs));
   return (stage) => {
-    stage.note(KAFKA, 'backlog', { type: 'backlog', size });
+    stage.note(rig.conversation.broker, 'backlog', { type: 'backlog', size });
     profile.limits.backlog = Math.max(profile.limits.backlog, size);
     const stop = rig.clock.every(TRAFFIC_INTERVAL_MS, () => {
       if (canTakeMore(scene, size / 2)) scene.give(feed.create(size));
     });
     return () => {
       stop();
-      stage.note(KAFKA, 'normal traffic', { type: 'normal-traffic' });
+      stage.note(rig.conversation.broker, 'normal traffic', { type: 'normal-traffic' });
     };
   };
 }

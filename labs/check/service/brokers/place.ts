@@ -1,5 +1,5 @@
-/** Kafka's address of a record, and its broker-neutral form in a history. */
-import type { Lane, Slot } from '../../judge/history.ts';
+/** Where a copy of a message is in the broker, and its form in a history. A queue has the single partition 0. */
+import type { Lane, Slot } from '../judge/history.ts';
 
 export interface Place {
   readonly topic: string;

@@ -1,0 +1,51 @@
+/**
+ * The names by which the engine refers to either broker.
+ *
+ * A destination is where a message is published or consumed. On Kafka it is the name of a topic. On RabbitMQ it is
+ * `queue NAME` or `exchange NAME`, which no topic can be called.
+ */
+
+export const KAFKA = 'Kafka';
+export const RABBITMQ = 'RabbitMQ';
+export type BrokerName = typeof KAFKA | typeof RABBITMQ;
+
+export const PUBLISH = 'basic.publish';
+export const ACK = 'basic.ack';
+/** The requests by which a service tells the broker that it is done with a message. */
+export const COMMIT_APIS: readonly string[] = ['OffsetCommit', 'TxnOffsetCommit', 'EndTxn', ACK];
+
+export function isBroker(name: string): name is BrokerName {
+  return name === KAFKA || name === RABBITMQ;
+}
+
+/** Whether a call goes to the broker, and not to a dependency. */
+export function isToBroker({ protocol }: { readonly protocol: string }): boolean {
+  return protocol === 'kafka' || protocol === 'amqp';
+}
+
+export function isPublish(channel: string | undefined): boolean {
+  return channel === 'Produce' || channel === PUBLISH;
+}
+
+/** Whether a client may send this request on a timer. */
+export function isPlainCommit(channel: string): boolean {
+  return channel === 'OffsetCommit' || channel === ACK;
+}
+
+export function queueNamed(name: string): string {
+  return `queue ${name}`;
+}
+
+export function brokerOf(destination: string): BrokerName {
+  return /^(queue|exchange) /.test(destination) ? RABBITMQ : KAFKA;
+}
+
+/** A destination as an effect and in a sentence, such as `topic invoices` or `queue invoices`. */
+export function titleOf(destination: string): string {
+  return brokerOf(destination) === KAFKA ? `topic ${destination}` : destination;
+}
+
+/** The destination that an effect is, if it is one. */
+export function destinationIn(title: string): string | undefined {
+  return brokerOf(title) === RABBITMQ ? title : /^topic (.*)/s.exec(title)?.[1];
+}

@@ -1,0 +1,20 @@
+import type { TransientError } from '../protocols/transient-errors.ts';
+
+/**
+ * What happens to a request. A promise holds it until it resolves.
+ *
+ *     action        Kafka                   RabbitMQ                        HTTP
+ *     error         a retriable error       not stored, and basic.nack      503
+ *     denied        an error that is not    the channel closes with 403
+ *     unroutable                            not stored, and basic.return
+ */
+export type Action =
+  | 'pass'
+  | 'error'
+  | 'denied'
+  | 'disconnect'
+  | 'drop-response'
+  | 'leader-change'
+  | 'unroutable'
+  | TransientError
+  | Promise<void>;

@@ -1,0 +1,153 @@
+/** The AMQP 0-9-1 methods that the proxy reads or writes, and the properties of a message. It forwards any other as is. */
+import { FieldReader, type Table, tableOf } from './fields.ts';
+
+/** Neighboring bits share an octet. `bytes` is a long string or a table, which stays encoded. */
+interface Types {
+  bit: boolean;
+  short: number;
+  long: number;
+  longlong: number;
+  text: string;
+  bytes: Buffer;
+}
+type Fields = Readonly<Record<string, keyof Types>>;
+
+const CLOSE = { code: 'short', text: 'text', classId: 'short', methodId: 'short' } as const;
+const ROUTE = { exchange: 'text', routingKey: 'text' } as const;
+const QUEUE = { ticket: 'short', queue: 'text' } as const;
+const LIFETIME = { passive: 'bit', durable: 'bit' } as const;
+const END = { nowait: 'bit', table: 'bytes' } as const;
+const DELIVERY = { deliveryTag: 'longlong', redelivered: 'bit', ...ROUTE } as const;
+
+/** The class id, the method id, and the arguments in the order of the wire. */
+const METHODS = {
+  'connection.start-ok': [10, 11, { table: 'bytes', mechanism: 'text', response: 'bytes', locale: 'text' }],
+  'connection.open': [10, 40, { vhost: 'text', capabilities: 'text', insist: 'bit' }],
+  'connection.close': [10, 50, CLOSE],
+  'connection.close-ok': [10, 51, {}],
+  'connection.blocked': [10, 60, { reason: 'text' }],
+  'connection.unblocked': [10, 61, {}],
+  'channel.open': [20, 10, {}],
+  'channel.close': [20, 40, CLOSE],
+  'exchange.declare': [
+    40,
+    10,
+    { ticket: 'short', exchange: 'text', type: 'text', ...LIFETIME, autoDelete: 'bit', internal: 'bit', ...END },
+  ],
+  'exchange.declare-ok': [40, 11, {}],
+  'exchange.bind': [40, 30, { ticket: 'short', destination: 'text', ...ROUTE, ...END }],
+  'exchange.bind-ok': [40, 31, {}],
+  'queue.declare': [50, 10, { ...QUEUE, ...LIFETIME, exclusive: 'bit', autoDelete: 'bit', ...END }],
+  'queue.declare-ok': [50, 11, { queue: 'text' }],
+  'queue.bind': [50, 20, { ...QUEUE, ...ROUTE, ...END }],
+  'queue.bind-ok': [50, 21, {}],
+  'queue.purge': [50, 30, { ...QUEUE, nowait: 'bit' }],
+  'queue.purge-ok': [50, 31, {}],
+  'queue.delete': [50, 40, { ...QUEUE, ifUnused: 'bit', ifEmpty: 'bit', nowait: 'bit' }],
+  'queue.delete-ok': [50, 41, {}],
+  'queue.unbind': [50, 50, { ...QUEUE, ...ROUTE, table: 'bytes' }],
+  'queue.unbind-ok': [50, 51, {}],
+  'basic.consume': [60, 20, { ...QUEUE, consumerTag: 'text', noLocal: 'bit', noAck: 'bit', exclusive: 'bit', ...END }],
+  'basic.consume-ok': [60, 21, { consumerTag: 'text' }],
+  'basic.cancel': [60, 30, { consumerTag: 'text', nowait: 'bit' }],
+  'basic.cancel-ok': [60, 31, { consumerTag: 'text' }],
+  'basic.publish': [60, 40, { ticket: 'short', ...ROUTE, mandatory: 'bit', immediate: 'bit' }],
+  'basic.return': [60, 50, { code: 'short', text: 'text', ...ROUTE }],
+  'basic.deliver': [60, 60, { consumerTag: 'text', ...DELIVERY }],
+  'basic.get': [60, 70, { ...QUEUE, noAck: 'bit' }],
+  'basic.get-ok': [60, 71, { ...DELIVERY, messageCount: 'long' }],
+  'basic.get-empty': [60, 72, {}],
+  'basic.ack': [60, 80, { deliveryTag: 'longlong', multiple: 'bit' }],
+  'basic.reject': [60, 90, { deliveryTag: 'longlong', requeue: 'bit' }],
+  'basic.recover': [60, 110, { requeue: 'bit' }],
+  'basic.nack': [60, 120, { deliveryTag: 'longlong', multiple: 'bit', requeue: 'bit' }],
+  'confirm.select': [85, 10, {}],
+  'tx.select': [90, 10, {}],
+  'tx.commit': [90, 20, {}],
+  'tx.commit-ok': [90, 21, {}],
+  'tx.rollback': [90, 30, {}],
+} as const satisfies Record<string, readonly [number, number, Fields]>;
+
+type Name = keyof typeof METHODS;
+type ValuesOf<F extends Fields> = { readonly [K in keyof F]: Types[F[K]] };
+
+export type Known = { [N in Name]: { readonly name: N } & ValuesOf<(typeof METHODS)[N][2]> }[Name];
+export type Method = Known | { readonly name: 'other' };
+export type MethodOf<N extends Name> = Extract<Known, { readonly name: N }>;
+
+export interface Properties {
+  readonly headers: Table;
+  readonly isPersistent: boolean;
+  readonly correlationId: string;
+  readonly expiration: string;
+  readonly messageId: string;
+}
+
+const NAMES = new Map(Object.entries(METHODS).map(([name, [classId, id]]) => [`${classId}.${id}`, name as Name]));
+const SIZES = { short: 2, long: 4, longlong: 8 } as const;
+
+export function hasContent({ name }: Method): boolean {
+  return name === 'basic.publish' || name === 'basic.return' || name === 'basic.deliver' || name === 'basic.get-ok';
+}
+
+/** @throws AmqpError */
+export function decodeMethod(payload: Buffer): Method {
+  const reader = new FieldReader(payload);
+  const name = NAMES.get(`${reader.integer(2)}.${reader.integer(2)}`);
+  if (name === undefined) return { name: 'other' };
+  const method: Record<string, unknown> = { name };
+  let [octet, bit] = [0, 0];
+  for (const [field, type] of Object.entries<keyof Types>(METHODS[name][2])) {
+    if (type === 'bit') {
+      if (bit === 0) octet = reader.integer(1);
+      method[field] = ((octet >> bit++) & 1) === 1;
+      continue;
+    }
+    bit = 0;
+    if (type === 'text') method[field] = reader.shortString();
+    else method[field] = type === 'bytes' ? reader.longBytes() : reader.integer(SIZES[type]);
+  }
+  return method as Known;
+}
+
+export function encodeMethod(method: Known): Buffer {
+  const [classId, id, fields] = METHODS[method.name];
+  const parts = [unsigned(classId, 2), unsigned(id, 2)];
+  let bit = 0;
+  for (const [field, type] of Object.entries<keyof Types>(fields)) {
+    const value = (method as Record<string, unknown>)[field];
+    if (type === 'bit') {
+      if (bit === 0) parts.push(Buffer.alloc(1));
+      parts.at(-1)![0]! |= Number(value) << bit++;
+      continue;
+    }
+    bit = 0;
+    if (type === 'text' || type === 'bytes') {
+      const bytes = type === 'text' ? Buffer.from(value as string).subarray(0, 255) : (value as Buffer);
+      parts.push(unsigned(bytes.length, type === 'text' ? 1 : 4), bytes);
+    } else parts.push(unsigned(value as number, SIZES[type]));
+  }
+  return Buffer.concat(parts);
+}
+
+function unsigned(value: number, size: number): Buffer {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigUInt64BE(BigInt(value));
+  return bytes.subarray(8 - size);
+}
+
+/** Reads a content header, up to the last property that matters here. @throws AmqpError */
+export function decodeHeader(payload: Buffer): { readonly bodyBytes: number; readonly properties: Properties } {
+  const reader = new FieldReader(payload);
+  reader.take(4);
+  const bodyBytes = reader.integer(8);
+  const flags = reader.integer(2);
+  let flag = 16;
+  const next = <T>(read: () => T): T | undefined => ((flags >> --flag) & 1 ? read() : undefined);
+  const text = (): string => next(() => reader.shortString()) ?? '';
+  const [_contentType, _contentEncoding] = [text(), text()];
+  const headers = next(() => tableOf(reader.longBytes())) ?? {};
+  const [deliveryMode, _priority] = [next(() => reader.integer(1)), next(() => reader.integer(1))];
+  const [correlationId, _replyTo, expiration, messageId] = [text(), text(), text(), text()];
+  return { bodyBytes, properties: { headers, isPersistent: deliveryMode === 2, correlationId, expiration, messageId } };
+}

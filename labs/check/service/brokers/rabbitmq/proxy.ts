@@ -1,0 +1,108 @@
+/** The port at which one instance reaches RabbitMQ, and the faults that act on all of its connections. */
+
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
+import { laneOf } from '../place.ts';
+import type { Client } from './channel.ts';
+import { Link } from './link.ts';
+import { ACK_TIMEOUT, REPLY } from './replies.ts';
+import type { Session } from './session.ts';
+
+const CONNECTIONS_MAX = 1000;
+
+export interface ProxyParts extends Omit<Client, 'onConsumers'> {
+  /** What makes the instance ready: a consumer on an input, on any queue, or something else than a consumer. */
+  readonly readiness: 'input' | 'any' | 'none';
+}
+
+export class AmqpProxy {
+  readonly #parts: ProxyParts;
+  readonly #server: Server;
+  readonly #links = new Set<Link>();
+  /** Also those of links that have ended, until the service closes them. */
+  readonly #sockets = new Set<Socket>();
+
+  private constructor(parts: ProxyParts) {
+    this.#parts = parts;
+    this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
+    this.#server.maxConnections = CONNECTIONS_MAX;
+  }
+
+  static async open(parts: ProxyParts): Promise<AmqpProxy> {
+    const proxy = new AmqpProxy(parts);
+    await once(proxy.#server.listen(0, '127.0.0.1'), 'listening');
+    return proxy;
+  }
+
+  get port(): number {
+    return (this.#server.address() as AddressInfo).port;
+  }
+
+  /** The queues that the instance consumes. */
+  get queues(): string[] {
+    return [...new Set(this.#sessions.flatMap(({ consumer }) => consumer.queues))];
+  }
+
+  get #sessions(): Session[] {
+    return [...this.#links].flatMap(({ sessions }) => [...sessions.values()]);
+  }
+
+  disconnect(): void {
+    for (const link of this.#links) link.reset();
+  }
+
+  /** Returns whether the instance had a connection. */
+  forceClose(): boolean {
+    for (const link of this.#links) link.force();
+    return this.#links.size > 0;
+  }
+
+  /** Closes the channels that consume, as the delivery acknowledgement timeout does. Returns whether there was one. */
+  timeOutChannels(): boolean {
+    const consuming = this.#sessions.filter(({ consumer }) => consumer.queues.length > 0);
+    for (const session of consuming) session.fail(REPLY.preconditionFailed, ACK_TIMEOUT);
+    return consuming.length > 0;
+  }
+
+  /** Returns whether there was a consumer. */
+  cancelConsumers(): boolean {
+    return this.#sessions.filter(({ consumer }) => consumer.cancel()).length > 0;
+  }
+
+  setBlocked(isBlocked: boolean): void {
+    for (const link of this.#links) link.setBlocked(isBlocked);
+  }
+
+  /** Resolves when RabbitMQ has removed the consumers, and requeued their messages. */
+  async close(): Promise<void> {
+    this.#server.close();
+    const links = [...this.#links];
+    this.disconnect();
+    for (const socket of this.#sockets) socket.destroy();
+    await Promise.all(links.map(({ ended }) => ended));
+  }
+
+  #accept(socket: Socket): void {
+    const { host, conversation, instance } = this.#parts;
+    conversation.noteFailure(RABBITMQ, instance);
+    if (conversation.outageOf(RABBITMQ, instance) !== undefined || host.rejection !== null)
+      return void socket.on('error', () => {}).resetAndDestroy();
+    const link = new Link(socket, { host, conversation, instance, onConsumers: () => this.#onConsumers() });
+    this.#links.add(link);
+    this.#sockets.add(socket.on('close', () => this.#sockets.delete(socket)));
+    void link.ended.then(() => this.#links.delete(link));
+  }
+
+  #onConsumers(): void {
+    const { host, conversation, instance, readiness } = this.#parts;
+    const { queues } = this;
+    const hasInput = queues.filter((queue) => host.isInput(queue)).length > 0;
+    instance.positions.clear();
+    for (const queue of queues) instance.positions.set(laneOf({ topic: queueNamed(queue), partition: 0 }).lane, 0);
+    if (readiness === 'none' || queues.length === 0) return;
+    if (readiness === 'input' && !hasInput && host.queues.inputs.size > 0) return;
+    for (const services of [conversation.traits.consumers, conversation.traits.members]) services.add(instance.service);
+    conversation.ready(instance);
+  }
+}

@@ -1,0 +1,62 @@
+/** The RabbitMQ that `--broker rabbitmq` starts in a temporary directory. It keeps its port across a restart. */
+import { rmSync } from 'node:fs';
+import { mkdtemp } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { epmdCommand, findRabbitmq, nodeCommand } from '@mqlab/bench/peers/rabbitmq/server.ts';
+import { type RunningServer, type ServerCommand, startServer } from '@mqlab/bench/start-server.ts';
+import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { CheckSetupError } from '../../result.ts';
+import { type AmqpAddress, GUEST } from './address.ts';
+
+const OUTPUT_LINES_SHOWN = 15;
+const NOT_INSTALLED =
+  '--broker rabbitmq: rabbitmq-server is not on the PATH. Install it (apt-get install rabbitmq-server, or brew install rabbitmq), or give a test server as --broker amqp://USER:PASSWORD@HOST:PORT/VHOST.';
+/** Waiting schedulers would otherwise spin, and take CPU time from the service. */
+const ERLANG_FLAGS = '+sbwt none +sbwtdcpu none +sbwtdio none';
+
+export interface OwnServer {
+  readonly address: AmqpAddress;
+  /** A clean shutdown, and a start on the same data. */
+  restart(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+/** @throws CheckSetupError */
+export async function startOwnServer(): Promise<OwnServer> {
+  if (!findRabbitmq().isThere) throw new CheckSetupError(NOT_INSTALLED);
+  const [epmdPort, distPort, port] = (await freePorts(3)) as [number, number, number];
+  const dataDir = await mkdtemp(join(tmpdir(), 'mqlab-rabbitmq-'));
+  const started: Promise<RunningServer>[] = [];
+  let isStopped = false;
+  const start = (command: ServerCommand): Promise<RunningServer> => {
+    if (isStopped) throw new Error('The check was interrupted');
+    started.push(startServer(command));
+    return started.at(-1)!;
+  };
+  const cleanup = registerCleanup({
+    async run() {
+      isStopped = true;
+      await Promise.allSettled(started.map(async (each) => (await each).kill()));
+      rmSync(dataDir, { recursive: true, force: true, maxRetries: 3 });
+    },
+    leftovers: () => `Delete ${dataDir}.`,
+  });
+  try {
+    const node = nodeCommand({ name: 'mqlab@localhost', dataDir, homeDir: dataDir, port, distPort, epmdPort });
+    const flags = `${node.env!.RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS} ${ERLANG_FLAGS}`;
+    const command = { ...node, cwd: dataDir, env: { ...node.env, RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: flags } };
+    await start(epmdCommand(epmdPort));
+    let running = await start(command);
+    const restart = async (): Promise<void> => {
+      await running.stop();
+      running = await start(command);
+    };
+    return { address: { ...GUEST, host: '127.0.0.1', port }, restart, stop: cleanup.run };
+  } catch (error) {
+    await cleanup.run();
+    const [first, ...output] = (error as Error).message.split('\n');
+    throw new CheckSetupError([`--broker rabbitmq: ${first}`, ...output.slice(-OUTPUT_LINES_SHOWN)].join('\n'));
+  }
+}

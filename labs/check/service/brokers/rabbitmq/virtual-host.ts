@@ -1,0 +1,205 @@
+/** What the proxies of one check share: the topology, the messages in it, and the rules for using the server. */
+import { createHash } from 'node:crypto';
+import { queueNamed } from '../../broker-terms.ts';
+import { RETRY_MS, SHORT_HOLD_MS } from '../../timing.ts';
+import type { AmqpAddress } from './address.ts';
+import { Admin } from './admin.ts';
+import { tableOf } from './fields.ts';
+import type { Content } from './frames.ts';
+import type { Conversation, Message } from './host.ts';
+import type { Method } from './methods.ts';
+import { Provisioner, Refusal } from './provisioner.ts';
+import { type Copy, type Envelope, Queues } from './queues.ts';
+import { type Binding, type Route, Topology } from './topology.ts';
+
+const DIGESTS_MAX = 200_000;
+
+export class VirtualHost {
+  readonly address: AmqpAddress;
+  /** The server is the user's. */
+  readonly isShared: boolean;
+  readonly admin: Admin;
+  readonly topology = new Topology();
+  readonly queues: Queues;
+  readonly provisioner: Provisioner;
+  /** By queue, the number of the service's consumers. */
+  readonly consumerCounts = new Map<string, number>();
+  /** What the service has been seen to do. */
+  readonly habits = { hasAutoAck: false, hasMultipleAck: false, hasTransientOutput: false };
+  /** How mqlab's messages are routed, once that is known. */
+  input: Route | undefined;
+  /** Why the service cannot be checked, as the rest of a sentence about it. */
+  rejection: string | null = null;
+  /** What RabbitMQ last said when it closed a channel or a connection of the service. */
+  lastError: string | undefined;
+  /** A service may ask for a queue in order to declare it. It therefore gets one only when it has had to do without. */
+  passive: 'answer' | 'refused' | 'create' = 'answer';
+  readonly #conversation: Conversation;
+  readonly #missed = new Set<string>();
+  /** Of the bodies without an id that the service has published. */
+  readonly #digests = new Set<string>();
+
+  constructor(address: AmqpAddress, isShared: boolean, conversation: Conversation, policyQueue?: string) {
+    this.address = address;
+    this.isShared = isShared;
+    this.#conversation = conversation;
+    this.admin = new Admin(address, conversation.clock);
+    this.queues = new Queues(conversation, this.topology, policyQueue);
+    this.provisioner = new Provisioner(this.admin, this.topology, isShared);
+  }
+
+  envelopeOf({ exchange, routingKey }: Omit<Route, 'headers'>, { properties, body: bytes }: Content): Envelope {
+    const { headers, messageId, correlationId, expiration } = properties;
+    const body = this.#conversation.decode(bytes);
+    const text = [body, messageId, correlationId, JSON.stringify(headers)].join(' ');
+    return { exchange, routingKey, headers, text, body, expires: expiration !== '' };
+  }
+
+  /** Whether a message is from mqlab or from the service. */
+  isOwn(text: string, body: Buffer): boolean {
+    return this.#conversation.messages.in(text).length > 0 || this.#digests.has(digestOf(body));
+  }
+
+  remember(body: Buffer): void {
+    if (this.isShared && this.#digests.size < DIGESTS_MAX) this.#digests.add(digestOf(body));
+  }
+
+  /**
+   * Runs before a request of the service goes to RabbitMQ.
+   * @throws Refusal
+   */
+  async admit(method: Method): Promise<void> {
+    const { provisioner, topology } = this;
+    switch (method.name) {
+      case 'queue.declare':
+        await provisioner.meet(method.queue);
+        if (!method.passive) await attempt(provisioner.yieldTo('queue', method.queue));
+        else if (this.#mayCreate(`queue ${method.queue}`)) await attempt(provisioner.ensureQueue(method.queue));
+        return;
+      case 'exchange.declare':
+        if (!method.passive) await attempt(provisioner.yieldTo('exchange', method.exchange));
+        else if (this.#mayCreate(`exchange ${method.exchange}`))
+          await attempt(provisioner.ensureExchange(method.exchange));
+        return;
+      case 'queue.bind':
+        await provisioner.meet(method.queue);
+        await attempt(provisioner.ensureQueue(method.queue).then(() => provisioner.ensureExchange(method.exchange)));
+        return;
+      case 'basic.consume':
+      case 'basic.get': {
+        const isStream = topology.queues.get(method.queue)?.table['x-queue-type'] === 'stream';
+        if (isStream || ('table' in method && 'x-stream-offset' in tableOf(method.table)))
+          throw new Refusal(
+            `consumes the stream ${method.queue}, and mqlab check supports only classic and quorum queues`,
+          );
+        await provisioner.requireIdle([method.queue]);
+        // A queue that has disappeared is the service's to declare again.
+        if (!this.queues.consumed.has(method.queue)) await attempt(provisioner.ensureQueue(method.queue));
+        return;
+      }
+      case 'queue.purge':
+      case 'queue.delete':
+        return provisioner.requireIdle([method.queue]);
+      default:
+    }
+  }
+
+  /**
+   * The destinations of a message that the service publishes, each with the queue that keeps it.
+   * @throws Refusal
+   */
+  async destinationsOf(envelope: Envelope): Promise<(readonly [destination: string, queue: string])[]> {
+    const { provisioner, topology, queues } = this;
+    const { exchange, routingKey } = envelope;
+    if (exchange !== '') await attempt(provisioner.ensureExchange(exchange));
+    else if (!queues.consumed.has(routingKey)) await attempt(provisioner.ensureQueue(routingKey));
+    const routed = provisioner.isEntrance(exchange) ? this.inputQueuesFor(envelope) : topology.route(envelope);
+    await provisioner.requireIdle(topology.reach(routed, envelope));
+    if (routed.length > 0 || exchange === '') return routed.map((queue) => [queueNamed(queue), queue]);
+    // Keys that differ only in an id or a number are one kind of output.
+    const key = this.#conversation.messages.generalize(routingKey).replace(/\b\d+\b/g, '{n}');
+    const standIn = await provisioner.standInFor(envelope).catch(() => '');
+    return [[`exchange ${exchange}${key === '' ? '' : ` (${key})`}`, standIn]];
+  }
+
+  /** The queues that get a message of mqlab's with this routing key. */
+  inputQueuesFor({ routingKey }: Pick<Route, 'routingKey'>): string[] {
+    const { input, queues, topology } = this;
+    const routed = input === undefined ? [] : topology.route({ ...input, routingKey });
+    const consumed = routed.filter((queue) => queues.consumed.has(queue));
+    return consumed.length > 0
+      ? consumed
+      : [...topology.queues.keys()].filter((each) => queues.inputs.has(queueNamed(each)));
+  }
+
+  /** Adds a binding that the options name. The user's server is taken to have it. */
+  async bindInput(binding: Binding): Promise<void> {
+    const { exchange, routingKey, to } = binding;
+    this.topology.bind(binding);
+    await attempt(this.provisioner.ensureExchange(exchange));
+    if (!this.isShared) await attempt(this.admin.run((channel) => channel.bindQueue(to, exchange, routingKey)));
+  }
+
+  /** A temporary queue has another name in each instance, and becomes an input by its binding. */
+  isInput(queue: string): boolean {
+    if (this.input !== undefined && this.topology.route(this.input).includes(queue)) this.queues.addInput(queue);
+    return this.queues.inputs.has(queueNamed(queue));
+  }
+
+  /** Finds the messages that have left a queue without a frame, as by a TTL or a delivery limit. */
+  async refresh(): Promise<void> {
+    const { queues } = this;
+    const conversation = this.#conversation;
+    for (const destination of conversation.traits.fetchedTopics) {
+      const beganMs = conversation.now();
+      const isOverdue = (copy: Copy): boolean =>
+        copy.isReady && !queues.isPast(copy) && beganMs - copy.readyAtMs > SHORT_HOLD_MS;
+      const overdue = queues.copiesIn(destination).filter(isOverdue);
+      const state = overdue.length === 0 ? 'locked' : await this.admin.stateOf(overdue[0]!.queue).catch(() => 'locked');
+      if (state === 'locked') continue;
+      const isEmpty = typeof state === 'string' || state.messageCount === 0;
+      for (const copy of overdue.filter(isOverdue)) {
+        copy.missedAtMs = isEmpty ? (copy.missedAtMs ?? conversation.now()) : undefined;
+        // A delivery may still be on its way to the proxy.
+        if (beganMs - (copy.missedAtMs ?? beganMs) > RETRY_MS)
+          queues.remove([copy], state === 'missing' ? 'deleted' : queues.reasonFor(copy));
+      }
+    }
+  }
+
+  /** Removes mqlab's messages and the service's from the head of a queue, up to the first one of anyone else. */
+  async clear(queue: string): Promise<void> {
+    if (!this.isShared) return void (await attempt(this.admin.run((channel) => channel.purgeQueue(queue))));
+    await this.admin.browse(queue, ({ content, properties }) =>
+      this.isOwn(this.#textOf(content, properties), content) ? 'remove' : 'stop',
+    );
+  }
+
+  /** The messages that a queue of mqlab's own server has. */
+  async contentsOf(queue: string): Promise<Set<Message>> {
+    const found = new Set<Message>();
+    await this.admin.browse(queue, ({ content, properties }) => {
+      for (const message of this.#conversation.messages.in(this.#textOf(content, properties))) found.add(message);
+      return 'keep';
+    });
+    return found;
+  }
+
+  #textOf(content: Buffer, properties: object): string {
+    return `${this.#conversation.decode(content)} ${JSON.stringify(properties)}`;
+  }
+
+  #mayCreate(name: string): boolean {
+    if (this.passive === 'answer') this.passive = 'refused';
+    return this.passive === 'create' || this.#missed.size === this.#missed.add(name).size;
+  }
+}
+
+/** If mqlab may not create something, the service gets RabbitMQ's own response. */
+async function attempt(work: Promise<unknown>): Promise<void> {
+  await work.catch(() => {});
+}
+
+function digestOf(body: Buffer): string {
+  return createHash('sha1').update(body).digest('base64');
+}

@@ -1,0 +1,138 @@
+/** RabbitMQ ends a connection, a channel or a consumer. The service must start a new one, or exit. */
+import { ACK, isPublish, RABBITMQ } from '../../broker-terms.ts';
+import { ACK_TIMEOUT } from '../../brokers/rabbitmq/replies.ts';
+import { OBSTACLES } from '../../symptom.ts';
+import { REACTION_MS, STEP_MS, TIMER_MS } from '../../timing.ts';
+import type { FaultPlugin, Moment, Scene } from '../plugin.ts';
+import { during, hold, noteFailure, requestName } from '../steps.ts';
+
+const IDLE = 'idle';
+const NO_CONSUMER = 'The service had no consumer.';
+
+/** A client can fail the messages that it was about to publish, without sending them. */
+export function noteClosed({ rig, profile }: Scene): void {
+  if (profile.points.some(({ channel }) => isPublish(channel))) rig.conversation.noteHiddenFailures();
+}
+
+/** Keeps the handler waiting until the service consumes again, so that it finishes with a stale delivery tag. */
+async function outlastRecovery(moment: Moment): Promise<void> {
+  const { rig, call, profile } = moment;
+  const sinceMs = rig.now();
+  if (moment.request !== 'held' || isPublish(call.channel)) return;
+  const hasRecovered = (): boolean => (call.instance.joinAtMs ?? 0) > sinceMs;
+  await hold(moment, hasRecovered, profile.isQuick ? REACTION_MS : TIMER_MS);
+  if (hasRecovered()) await hold(moment, () => false, STEP_MS / 2);
+}
+
+export const connectionClose: FaultPlugin = {
+  description: 'RabbitMQ closes the connection, as a node does that shuts down.',
+  broker: RABBITMQ,
+  phase: 'no restart',
+  points: ({ midBatch, produces, isConsumer }) =>
+    isConsumer ? [...new Set([...midBatch, ...produces.slice(0, 1)])] : [...produces.slice(0, 1), { point: IDLE }],
+
+  inject: (moment) => async () => {
+    const { rig, call } = moment;
+    rig.conversation.noteFault(call.instance.name, 'connection closed', {
+      type: 'connection-forced',
+      when: during(moment),
+    });
+    noteClosed(moment);
+    if (!rig.rabbitmq!.proxyOf(call.instance).forceClose()) return moment.skip('The service had no connection.');
+    await outlastRecovery(moment);
+  },
+
+  async load(scene) {
+    const { rig, feed, fault, size } = scene;
+    const [instance] = rig.runningOf(fault.service ?? '');
+    if (instance === undefined) return scene.skip(OBSTACLES['not-running']);
+    noteClosed(scene);
+    if (rig.rabbitmq!.proxyOf(instance).forceClose())
+      rig.conversation.noteFault(instance.name, 'connection closed', {
+        type: 'connection-forced',
+        when: { type: IDLE },
+      });
+    else scene.skip('The service keeps no connection open.', true);
+    await rig.wait(STEP_MS);
+    scene.give(feed.create(size));
+  },
+};
+
+export const channelClose: FaultPlugin = {
+  description:
+    'RabbitMQ closes a channel with an error, as after the acknowledgement timeout or a change of permissions.',
+  broker: RABBITMQ,
+  phase: 'no restart',
+  points: ({ midBatch, produces, isConsumer }) => [
+    ...(isConsumer ? midBatch : []),
+    ...produces.slice(0, 1).map((each) => ({ ...each, variant: 'publisher' })),
+  ],
+
+  inject(moment) {
+    const { rig, call, fault } = moment;
+    const note = (text: string): void =>
+      rig.conversation.noteFault(call.instance.name, 'channel closed', {
+        type: 'channel-closed',
+        text,
+        when: during(moment),
+      });
+    noteClosed(moment);
+    if (fault.variant !== undefined) {
+      note('ACCESS_REFUSED');
+      return 'denied';
+    }
+    return async () => {
+      note(ACK_TIMEOUT);
+      if (!rig.rabbitmq!.proxyOf(call.instance).timeOutChannels()) return moment.skip(NO_CONSUMER);
+      await outlastRecovery(moment);
+    };
+  },
+};
+
+export const cancel: FaultPlugin = {
+  description: "RabbitMQ cancels the consumer with basic.cancel, as when the queue's node fails.",
+  broker: RABBITMQ,
+  phase: 'no restart',
+  points: ({ isConsumer }) => (isConsumer ? [{ point: IDLE }] : []),
+  smallerSizes: () => [],
+
+  async load(scene) {
+    const { rig, feed, fault, size } = scene;
+    const [instance] = rig.runningOf(fault.service ?? '');
+    if (instance === undefined) return scene.skip(OBSTACLES['not-running']);
+    if (rig.rabbitmq!.proxyOf(instance).cancelConsumers())
+      rig.conversation.noteFault(instance.name, 'basic.cancel', { type: 'consumer-cancelled' });
+    else scene.skip('The service polls with basic.get, so it has no consumer to cancel.', true);
+    await rig.wait(STEP_MS);
+    scene.give(feed.create(size));
+  },
+};
+
+export const lostAck: FaultPlugin = {
+  description: 'The connection breaks before an acknowledgement reaches RabbitMQ.',
+  broker: RABBITMQ,
+  phase: 'no restart',
+  points: ({ commits }) => commits.filter(({ point }) => point.startsWith(ACK)),
+
+  inject(moment) {
+    moment.rig.conversation.noteFault(moment.call.instance.name, 'ack lost', {
+      type: 'ack-lost',
+      request: requestName(moment),
+    });
+    noteClosed(moment);
+    return 'disconnect';
+  },
+};
+
+export const lostConfirm: FaultPlugin = {
+  description: 'RabbitMQ stores a message, and the connection breaks before its confirm arrives.',
+  broker: RABBITMQ,
+  phase: 'no restart',
+  points: ({ produces }) => produces,
+
+  inject(moment) {
+    noteFailure(moment, 'connection closed', { type: 'confirm-lost', request: requestName(moment) });
+    noteClosed(moment);
+    return 'drop-response';
+  },
+};

@@ -1,0 +1,67 @@
+/** RabbitMQ does not store a message. Only a publisher that waits for the confirm, and looks at it, can know. */
+import { RABBITMQ } from '../../broker-terms.ts';
+import { REACTION_MS } from '../../timing.ts';
+import type { FaultPlugin } from '../plugin.ts';
+import { hold, isOvertaken, note, noteFailure, requestName, withTraffic } from '../steps.ts';
+import { noteClosed } from './connection.ts';
+
+export const nack: FaultPlugin = {
+  description:
+    'RabbitMQ cannot store a message, as when its queue is full or has no leader. A confirm is a basic.nack.',
+  broker: RABBITMQ,
+  phase: 'no restart',
+  points: ({ produces }) => produces,
+
+  inject(moment) {
+    const cause = { type: 'not-stored', hasConfirms: moment.call.acks !== 0 } as const;
+    noteFailure(moment, 'not stored', { type: 'failed', request: requestName(moment), cause });
+    return 'error';
+  },
+};
+
+export const unroutable: FaultPlugin = {
+  description: 'No queue is bound for a message, as while a consumer replaces its binding. RabbitMQ still confirms it.',
+  broker: RABBITMQ,
+  phase: 'last',
+  points: ({ produces }) => produces.slice(0, 1),
+
+  inject(moment) {
+    const isMandatory = moment.call.isMandatory === true;
+    noteFailure(moment, 'unroutable', { type: 'unroutable', request: requestName(moment), isMandatory });
+    return 'unroutable';
+  },
+};
+
+export const blocked: FaultPlugin = {
+  description:
+    'A resource alarm blocks the connection for half of --outage. If the publisher does not wait, it then closes.',
+  broker: RABBITMQ,
+  phase: 'waiting',
+  points: ({ produces }) => produces.slice(0, 1),
+  smallerSizes: () => [],
+
+  inject: (moment) => async () => {
+    const { rig, call } = moment;
+    const proxy = rig.rabbitmq!.proxyOf(call.instance);
+    const sinceMs = rig.now();
+    // A relay starts when the caller has its acknowledgement. A write shows that it has let go of the message.
+    const isRelayed = rig.routine.isDeferred && rig.routine.writeCount > 0;
+    const hasLetGo = (): boolean =>
+      isOvertaken(moment) && (!isRelayed || moment.message!.writes.some(({ atMs }) => atMs > sinceMs));
+    note(moment, 'blocked', { type: 'blocked', request: requestName(moment) });
+    // A client may reject messages while it is blocked.
+    noteClosed(moment);
+    proxy.setBlocked(true);
+    await withTraffic(moment, () =>
+      hold(moment, () => hasLetGo() && rig.now() - sinceMs > REACTION_MS, rig.settings.outageMs / 2),
+    );
+    if (!call.instance.isAlive) return;
+    if (hasLetGo()) {
+      note(moment, 'connection closed', { type: 'connection-forced', when: { type: 'before-delayed' } });
+      proxy.forceClose();
+    } else {
+      note(moment, 'arrives', { type: 'unblocked' });
+      proxy.setBlocked(false);
+    }
+  },
+};

@@ -1,0 +1,49 @@
+/** The only fault that is not played by the proxy. Which messages survive is read from the server. */
+import { RABBITMQ } from '../../broker-terms.ts';
+import { awaitEffects } from '../../rig/readings.ts';
+import { START_MS_MAX, STEP_MS } from '../../timing.ts';
+import { beginOutage } from '../conditions/stage.ts';
+import type { FaultPlugin } from '../plugin.ts';
+
+export const brokerRestart: FaultPlugin = {
+  description: 'RabbitMQ shuts down cleanly and starts again, while messages wait in its queues.',
+  broker: RABBITMQ,
+  phase: 'waiting',
+  // A restart takes long, so it comes early only if the declarations suggest a loss.
+  points: ({ isFirst, search }) =>
+    isFirst ? [{ point: 'server', phase: search.rig.rabbitmq!.looksTransient ? 'restart' : 'waiting' }] : [],
+  whyLeftOut: ({ rig: { rabbitmq } }) =>
+    rabbitmq!.host.isShared
+      ? `mqlab does not restart your server.${rabbitmq!.looksTransient ? ' The service has a transient queue or publishes transient messages, which a restart would lose.' : ''} To try it, use --broker rabbitmq.`
+      : null,
+  size: () => 1,
+  smallerSizes: () => [],
+
+  async load(scene) {
+    const { rig, feed, profile, batch } = scene;
+    const { conversation } = rig;
+    const broker = rig.rabbitmq!;
+    await broker.drainOutputs();
+    // What the service publishes for this one waits for a consumer.
+    if (!feed.source.isLog || conversation.traits.producedTopics.size > 0) {
+      scene.give([feed.createIn(0)]);
+      await rig.until(() => !feed.isBusy, profile.stuckMs);
+      await awaitEffects(rig, batch, profile.stuckMs);
+      await rig.wait(STEP_MS);
+    }
+    conversation.noteFault(RABBITMQ, 'connection closed', { type: 'broker-stopping' });
+    for (const instance of rig.running) broker.proxyOf(instance).forceClose();
+    const outage = beginOutage(scene, RABBITMQ, 'down', () => true);
+    try {
+      if (feed.source.isLog) scene.give([feed.createIn(0)]);
+      await rig.until(() => !feed.isBusy, profile.stuckMs);
+      let isOver = false;
+      const restarted = broker
+        .restart(() => conversation.noteFault(RABBITMQ, 'restart', { type: 'broker-restarted' }))
+        .finally(() => (isOver = true));
+      await Promise.all([restarted, rig.until(() => isOver, 2 * START_MS_MAX)]);
+    } finally {
+      conversation.outages.delete(outage);
+    }
+  },
+};

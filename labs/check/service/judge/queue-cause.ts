@@ -1,0 +1,126 @@
+/** The causes that only a queue has. `cause.ts` asks here first, and translates its own cause if there is none. */
+import { isAnonymous, isCall } from './failed-calls.ts';
+import { type Event, eventsOf, finalReadOf, type History } from './history.ts';
+import type { Finding } from './verdict.ts';
+
+export type QueueCause =
+  | 'automatic-ack'
+  | 'early-ack'
+  | 'multiple-ack'
+  | 'skipped-redelivery'
+  | 'rejected'
+  | 'no-dead-letter-route'
+  | 'delivery-limit'
+  | 'expired'
+  | 'temporary-queue'
+  | 'purged'
+  | 'transient-queue'
+  | 'transient-message'
+  | 'no-confirms'
+  | 'ignored-confirm'
+  | 'not-mandatory'
+  | 'ignored-return'
+  | 'no-recovery'
+  | 'stale-ack'
+  | 'ignored-cancel'
+  | 'never-settled'
+  | 'requeue-loop';
+
+/** By the reason for which a message left its last queue. */
+const DEPARTURES: Readonly<Record<string, QueueCause>> = {
+  rejected: 'rejected',
+  'no-dead-letter-route': 'no-dead-letter-route',
+  'delivery-limit': 'delivery-limit',
+  expired: 'expired',
+  removed: 'expired',
+  'no-queue': 'temporary-queue',
+  deleted: 'temporary-queue',
+  purged: 'purged',
+  'transient-queue': 'transient-queue',
+  'transient-message': 'transient-message',
+};
+const LOOP_REQUEUES_MIN = 5;
+const STALE_TAG = /unknown delivery tag/;
+
+export function queueCauseOf(history: History, id: string, finding: Finding): QueueCause | undefined {
+  if (finding.kind === 'lost') return lost(history, id, finding);
+  return finding.kind === 'stuck' ? stuck(history, id) : undefined;
+}
+
+function concerns(event: Event, id: string): boolean {
+  if (isCall(event)) return event.ids.includes(id) && !isAnonymous(event);
+  return 'records' in event && event.records.some((each) => each.id === id);
+}
+
+function lost(history: History, id: string, { isAnonymous: isInSum }: Finding): QueueCause | undefined {
+  const own = history.filter((event) => concerns(event, id));
+  const { deadLetter } = finalReadOf(history).messages.find((each) => each.id === id) ?? {};
+  if (deadLetter !== undefined) return undefined;
+  const deliveries = eventsOf(own, 'delivered');
+  const sinceDelivery = own.slice(Math.max(0, own.indexOf(deliveries.at(-1)!)));
+  const acknowledgement = eventsOf(sinceDelivery, 'acknowledged').at(-1);
+  const hasWorked = sinceDelivery.some(isCall);
+  // The work of a sum, or of an unproxied store, does not show.
+  const isVisible = !isInSum && history.some((event) => isCall(event) && !isAnonymous(event));
+  if (deliveries.at(-1)?.isRedelivered && acknowledgement && isVisible && !hasWorked) return 'skipped-redelivery';
+  const departure = eventsOf(sinceDelivery, 'moved').findLast(
+    ({ to, reason }) => to.length === 0 && reason in DEPARTURES,
+  );
+  if (departure !== undefined) return DEPARTURES[departure.reason];
+  if (acknowledgement?.by === 'auto') return 'automatic-ack';
+  return unstored(history, sinceDelivery) ?? (acknowledgement?.by === 'multiple' ? 'multiple-ack' : undefined);
+}
+
+/** The service published the message, and RabbitMQ did not keep it. */
+function unstored(history: History, own: History): QueueCause | undefined {
+  const published = eventsOf(own, 'published').at(-1);
+  const faults = eventsOf(history, 'fault');
+  const unroutable = faults.find(({ fact }) => fact?.type === 'unroutable')?.fact;
+  if (published === undefined) return undefined;
+  if (unroutable?.type === 'unroutable') return unroutable.isMandatory ? 'ignored-return' : 'not-mandatory';
+  // A failed call after it shows that the message was not what was lost.
+  if (own.findLast(isCall)?.type === 'request' && eventsOf(own, 'request').at(-1)!.isError) return undefined;
+  if (published.outcome === '') return 'no-confirms';
+  const isAcknowledged =
+    own.some(({ type }) => type === 'acknowledged') ||
+    eventsOf(history, 'sent').some(
+      (each) => each.isAcknowledged && published.ids.includes(each.id) && each.atMs > published.atMs,
+    );
+  return isAcknowledged && (published.isError || published.outcome === undefined) ? 'ignored-confirm' : undefined;
+}
+
+function stuck(history: History, id: string): QueueCause | undefined {
+  const faults = eventsOf(history, 'fault');
+  const requeues = eventsOf(history, 'moved').filter(({ reason }) => reason === 'requeued');
+  const last = requeues.at(-1)?.records[0]?.id;
+  const isLooping = requeues.filter((each) => concerns(each, last!)).length >= LOOP_REQUEUES_MIN;
+  const latest = history.findLast((event) => 'records' in event && event.type !== 'stored');
+  if (isLooping && latest !== undefined && concerns(latest, last!)) return 'requeue-loop';
+  if (faults.filter(({ label }) => label === 'exit').length > 1) return undefined;
+  const ending = faults.findLast(({ fact, label }) => fact?.type === 'channel-closed' || ENDINGS.includes(label));
+  const hasResumed = history.some(
+    (each) => each.atMs > (ending?.atMs ?? 0) && ['delivered', 'published'].includes(each.type),
+  );
+  if (ending !== undefined && !hasResumed) {
+    if (ending.fact?.type === 'channel-closed' && STALE_TAG.test(ending.fact.text)) return 'stale-ack';
+    return ending.label === 'basic.cancel' ? 'ignored-cancel' : 'no-recovery';
+  }
+  const own = history.filter((event) => concerns(event, id));
+  const held = own.some(({ type }) => type === 'delivered') ? [id] : unsettledIn(history);
+  return held.some((each) => isAbandoned(history, each)) ? 'never-settled' : undefined;
+}
+
+/** The labels of the faults that end a connection or a consumer. */
+const ENDINGS = ['basic.cancel', 'connection closed', 'ack lost', 'broker down', 'paused', 'restart'];
+
+function unsettledIn(history: History): string[] {
+  return [...new Set(eventsOf(history, 'delivered').flatMap(({ records }) => records.map(({ id }) => id)))];
+}
+
+/** Whether the service has the message, and has stopped working on it. */
+function isAbandoned(history: History, id: string): boolean {
+  const own = history.filter((event) => concerns(event, id));
+  const last = own.findLast((event) => 'records' in event);
+  const calls = own.slice(own.indexOf(last!)).filter(isCall);
+  return last?.type === 'delivered' && calls.length < LOOP_REQUEUES_MIN;
+}

@@ -1,0 +1,214 @@
+/**
+ * RabbitMQ as the broker of a check: mqlab's own server, or a virtual host of the user's. Loaded only if it is used.
+ *
+ * Invariant: on the user's server, the check leaves behind only what the service has declared, without its messages.
+ */
+import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { queueNamed, RABBITMQ } from '../broker-terms.ts';
+import { explainConnection } from '../brokers/rabbitmq/address.ts';
+import { chooseInput } from '../brokers/rabbitmq/input.ts';
+import { Refusal } from '../brokers/rabbitmq/provisioner.ts';
+import { AmqpProxy } from '../brokers/rabbitmq/proxy.ts';
+import type { Copy } from '../brokers/rabbitmq/queues.ts';
+import { type OwnServer, startOwnServer } from '../brokers/rabbitmq/server.ts';
+import { VirtualHost } from '../brokers/rabbitmq/virtual-host.ts';
+import { CheckSetupError } from '../result.ts';
+import type { Broker, BrokerProxy } from './broker.ts';
+import type { Conversation } from './conversation.ts';
+import type { EffectSource } from './effect-source.ts';
+import { placeholdersOf } from './environment.ts';
+import type { Instance } from './instance.ts';
+import type { Settings } from './setup.ts';
+
+export class RabbitMq implements Broker {
+  readonly host: VirtualHost;
+  /** The time that its own server has taken to start and to restart, in real milliseconds. */
+  serverMs: number;
+  readonly close: () => Promise<void>;
+  readonly #server: OwnServer | undefined;
+  readonly #settings: Settings;
+  readonly #conversation: Conversation;
+  readonly #proxies = new WeakMap<Instance, AmqpProxy>();
+  #inputText: string | undefined;
+
+  private constructor(settings: Settings, conversation: Conversation, server: OwnServer | undefined, serverMs: number) {
+    const address = server?.address ?? settings.rabbitmq!.address!;
+    const policyQueue = settings.deadLetterTopics[0]?.replace(queueNamed(''), '');
+    this.#settings = settings;
+    this.#conversation = conversation;
+    this.#server = server;
+    this.serverMs = serverMs;
+    this.host = new VirtualHost(address, server === undefined, conversation, policyQueue);
+    conversation.ledger = this.host.queues;
+    if (settings.queue !== undefined && settings.send === undefined) this.host.queues.addInput(settings.queue);
+    this.close = registerCleanup({
+      run: () => this.#close(),
+      leftovers: () => {
+        const { leftovers } = this.host.provisioner;
+        return `The queues of the service may have test messages.${leftovers.length === 0 ? '' : ` Delete ${leftovers.join(', ')}.`}`;
+      },
+    }).run;
+  }
+
+  /** @throws CheckSetupError */
+  static async open(settings: Settings, conversation: Conversation): Promise<RabbitMq> {
+    const beganMs = conversation.clock.real();
+    const isOwn = settings.rabbitmq!.address === undefined;
+    if (isOwn) settings.onProgress?.({ tried: 0, total: 0, text: 'starting RabbitMQ' });
+    const server = isOwn ? await startOwnServer() : undefined;
+    const broker = new RabbitMq(settings, conversation, server, server ? conversation.clock.real() - beganMs : 0);
+    const { admin, address } = broker.host;
+    await admin
+      .run(async () => {})
+      .catch(async (error: Error) => {
+        await broker.close();
+        throw await explainConnection(address, error);
+      });
+    return broker;
+  }
+
+  get title(): string {
+    return `${RABBITMQ} ${this.host.admin.version}`;
+  }
+
+  /** What it has found or created, one sentence each. */
+  get notes(): string[] {
+    return [...(this.#inputText === undefined ? [] : [this.#inputText]), ...this.host.provisioner.notes];
+  }
+
+  /** Whether the declarations suggest that a restart would lose a message. */
+  get looksTransient(): boolean {
+    const { habits, topology, queues } = this.host;
+    const isUsed = (name: string): boolean => queues.consumed.has(name) || queues.outputs.has(queueNamed(name));
+    return habits.hasTransientOutput || [...topology.queues].some(([name, queue]) => isUsed(name) && !queue.isDurable);
+  }
+
+  /** Whether several instances would share the messages. Each has its own exclusive queue. */
+  get hasSharedInput(): boolean {
+    const { topology, queues } = this.host;
+    return ![...topology.queues].some(([name, queue]) => queue.isExclusive && queues.inputs.has(queueNamed(name)));
+  }
+
+  proxyOf(instance: Instance): AmqpProxy {
+    return this.#proxies.get(instance)!;
+  }
+
+  async openProxy(instance: Instance, conversation: Conversation): Promise<BrokerProxy> {
+    const { send, services } = this.#settings;
+    // The service behind `--send` is ready when it listens.
+    const isCalled = send !== undefined && instance.service === services[0]!.name;
+    const readiness = isCalled ? 'none' : services.length === 1 ? 'input' : 'any';
+    const proxy = await AmqpProxy.open({ host: this.host, conversation, instance, readiness });
+    this.#proxies.set(instance, proxy);
+    instance.endSession = () => proxy.disconnect();
+    return {
+      addresses: placeholdersOf('amqp', `amqp://guest:guest@127.0.0.1:${proxy.port}`),
+      ports: [proxy.port],
+      writes: new Set(),
+      disconnect: () => proxy.disconnect(),
+      close: () => proxy.close(),
+    };
+  }
+
+  effectsOf(destination: string): EffectSource {
+    const { outputs } = this.host.queues;
+    return {
+      flag: '--effects-queue',
+      name: destination,
+      unit: 'message',
+      read: async () => [...(outputs.get(destination) ?? [])].map(({ text, body }) => ({ text, value: body })),
+    };
+  }
+
+  refresh(): Promise<void> {
+    return this.host.refresh();
+  }
+
+  /**
+   * Chooses the input from what the running instances consume.
+   * @throws CheckSetupError
+   */
+  async chooseInput(instances: readonly Instance[]): Promise<void> {
+    const { host } = this;
+    const { services, service, steps } = this.#settings;
+    const consumedBy = (some: readonly Instance[]): string[] => [
+      ...new Set(some.flatMap((each) => this.proxyOf(each).queues)),
+    ];
+    const first = consumedBy(instances.filter((each) => each.service === services[0]!.name));
+    const given = { ...this.#settings, routingKey: this.#settings.routingKey ?? steps[0]!.routingKey };
+    const { route, queues, text } = chooseInput(
+      host.topology,
+      first.length > 0 ? first : consumedBy(instances),
+      given,
+      service,
+    );
+    host.input = route;
+    this.#inputText = text;
+    const reached = host.topology.route(route).filter((each) => host.queues.consumed.has(each));
+    for (const queue of [...queues, ...reached]) host.queues.addInput(queue);
+    // The service may publish a retry to where the message came from.
+    if (route.exchange !== '' && !reached.includes(queues[0]!))
+      await host.bindInput({ exchange: route.exchange, routingKey: route.routingKey, table: {}, to: queues[0]! });
+    await host.provisioner.requireIdle(host.topology.reach(queues, route)).catch((error: Error) => {
+      throw error instanceof Refusal ? new CheckSetupError(`${service} ${error.message}.`) : error;
+    });
+  }
+
+  /** Empties the queues that the service consumes, while no instance runs. */
+  async skipBacklog(): Promise<void> {
+    const { queues } = this.host;
+    const copies = [...this.#conversation.traits.fetchedTopics].flatMap((each) => queues.copiesIn(each));
+    for (const queue of new Set(copies.map((each) => each.queue))) await this.host.clear(queue);
+    for (const copy of copies) queues.forget(copy);
+  }
+
+  /** Does what the consumers of the service's outputs would have done by now. */
+  async drainOutputs(): Promise<void> {
+    const { queues } = this.host;
+    const { fetchedTopics } = this.#conversation.traits;
+    const copies = queues.copiesIn().filter(({ topic }) => !fetchedTopics.has(topic));
+    for (const queue of new Set(copies.map((each) => each.queue))) await this.host.clear(queue);
+    for (const copy of copies) queues.forget(copy);
+  }
+
+  /** Restarts its own server while no instance is connected, and reads which messages the queues still have. */
+  async restart(onRestarted: () => void): Promise<void> {
+    const { host } = this;
+    const { queues, topology } = host;
+    const { clock } = this.#conversation;
+    const beganMs = clock.real();
+    host.admin.disconnect();
+    await this.#server!.restart();
+    this.serverMs += clock.real() - beganMs;
+    host.provisioner.onRestart();
+    onRestarted();
+    const copies = queues.copiesIn();
+    for (const queue of new Set(copies.map((each) => each.queue))) {
+      const isGone = (await host.admin.stateOf(queue)) === 'missing';
+      const kept = await host.contentsOf(queue);
+      // A retry queue may have let go of it just now.
+      const isLost = ({ queue: own, topic, message }: Copy): boolean =>
+        own === queue && !kept.has(message) && (isGone || queues.roleOf(topic) !== 'retry');
+      const lost = copies.filter(isLost);
+      queues.remove(lost, isGone ? 'transient-queue' : 'transient-message');
+      for (const { envelope } of lost) queues.withdraw(envelope, []);
+    }
+    for (const [name, { isDurable }] of topology.queues) if (!isDurable) topology.deleteQueue(name);
+  }
+
+  async #close(): Promise<void> {
+    const { host } = this;
+    try {
+      if (!host.isShared) return;
+      // Retry queues first, because they feed the others.
+      const isRetry = (queue: string): number => Number(host.queues.roleOf(queueNamed(queue)) === 'retry');
+      const used = new Set([...host.queues.outputs.keys(), ...this.#conversation.traits.fetchedTopics]);
+      const idle = (await host.provisioner.idleQueues()).filter((each) => used.has(queueNamed(each)));
+      for (const queue of idle.sort((a, b) => isRetry(b) - isRetry(a))) await host.clear(queue);
+      await host.provisioner.removeAll();
+    } finally {
+      await host.admin.close();
+      await this.#server?.stop();
+    }
+  }
+}

@@ -1,0 +1,124 @@
+/** Publishes persistent messages to the queue that the service consumes, and waits for their confirms. */
+
+import { RABBITMQ } from '../broker-terms.ts';
+import type { Outgoing } from '../brokers/rabbitmq/admin.ts';
+import type { Envelope } from '../brokers/rabbitmq/queues.ts';
+import { REPLY } from '../brokers/rabbitmq/replies.ts';
+import { groupBy } from '../group-by.ts';
+import type { Message, PlainRecord } from '../rig/messages.ts';
+import type { RabbitMq } from '../rig/rabbitmq.ts';
+import type { Rig } from '../rig/rig.ts';
+import type { Source } from './source.ts';
+
+/** A header with one of these names, in any spelling, sets that property of the message instead. */
+const PROPERTIES = ['contentType', 'contentEncoding', 'messageId', 'correlationId', 'replyTo', 'type', 'appId'];
+
+interface Item {
+  readonly message: Message;
+  readonly record: PlainRecord;
+}
+
+export class QueueSource implements Source {
+  readonly isLog = true;
+  readonly lanes = 1;
+  readonly lastFailure = null;
+  readonly #rig: Rig;
+  readonly #broker: RabbitMq;
+  readonly #written = new WeakSet<PlainRecord>();
+
+  constructor(rig: Rig, broker: RabbitMq) {
+    this.#rig = rig;
+    this.#broker = broker;
+  }
+
+  async give(messages: readonly Message[]): Promise<void> {
+    const items = messages.flatMap((message) => message.records.map((record) => ({ message, record })));
+    const { host } = this.#broker;
+    const queuesOf = ({ record }: Item): string[] => host.inputQueuesFor(this.#routeOf(record));
+    for (const own of groupBy(items, (item) => queuesOf(item).join('\n')).values())
+      await this.#publish(queuesOf(own[0]!), own);
+    this.#rig.conversation.touch(messages);
+  }
+
+  isDeclaredDone(message: Message): boolean {
+    return this.#rig.conversation.isCommitted(message);
+  }
+
+  skipBacklog(): Promise<void> {
+    return this.#broker.skipBacklog();
+  }
+
+  #routeOf({ step }: PlainRecord): Pick<Envelope, 'exchange' | 'routingKey' | 'headers'> {
+    const input = this.#broker.host.input!;
+    return { ...input, routingKey: step.routingKey ?? input.routingKey };
+  }
+
+  async #publish(queues: readonly string[], items: readonly Item[]): Promise<void> {
+    const { conversation } = this.#rig;
+    const { queues: ledger, admin } = this.#broker.host;
+    const exchange = await this.#exchangeFor(queues, items);
+    const outgoing: Outgoing[] = [];
+    for (const item of items) outgoing.push(await this.#encode(item, exchange ?? ''));
+    // A delivery can come before the confirm.
+    const copies = items.map(({ message, record }, at) => {
+      const { body, options } = outgoing[at]!;
+      const text = conversation.decode(body);
+      const envelope = {
+        ...this.#routeOf(record),
+        headers: options.headers,
+        text: `${text} ${message.id}`,
+        body: text,
+        expires: false,
+      };
+      for (const queue of queues) ledger.addInput(queue);
+      const placed = queues.length > 0 ? queues : [[...ledger.inputs].at(-1)!.replace(/^queue /, '')];
+      const own = placed.map((queue) => ledger.place(message, queue, envelope));
+      for (const records of ledger.recordsOf(own))
+        conversation.note(RABBITMQ, { type: 'stored', ...records, isCopy: this.#written.has(record) });
+      this.#written.add(record);
+      return own;
+    });
+    if (exchange === undefined) ledger.remove(copies.flat(), 'no-queue');
+    const accepted = exchange === undefined ? [] : await admin.publish(outgoing);
+    items.forEach(({ message }, at) => {
+      // A full queue can reject a message, which its publisher then knows.
+      if (accepted[at] === false) for (const copy of copies[at]!) ledger.forget(copy);
+      else message.isAcknowledged = true;
+    });
+  }
+
+  /** Undefined if no queue exists. Only the service's own connection can bind an exclusive queue. */
+  async #exchangeFor(queues: readonly string[], items: readonly Item[]): Promise<string | undefined> {
+    const { topology, provisioner, input } = this.#broker.host;
+    const isDirect =
+      input!.exchange === '' && items.every(({ record }) => `${queues}` === this.#routeOf(record).routingKey);
+    if (queues.length === 0) return undefined;
+    if (isDirect || queues.some((each) => topology.queues.get(each)?.isExclusive)) return input!.exchange;
+    return provisioner
+      .entranceTo(queues)
+      .catch((error) => (error.code === REPLY.notFound ? undefined : Promise.reject(error)));
+  }
+
+  async #encode({ message, record }: Item, exchange: string): Promise<Outgoing> {
+    const { value } = await this.#rig.encoding.encode(record, 0);
+    const { routingKey, headers: matching } = this.#routeOf(record);
+    const headers: Record<string, unknown> = { ...matching };
+    const properties: Record<string, string> = {};
+    for (const header of record.headers) {
+      const property = PROPERTIES.find((each) => each.toLowerCase() === header.key.replace(/[-_]/g, '').toLowerCase());
+      if (property !== undefined) properties[property] = header.value.toString();
+      // A service may expect the type in either place.
+      if (property === undefined || property === 'type') headers[header.key] = header.value.toString();
+    }
+    const { steps, schema, encode } = this.#rig.settings;
+    const isEncoded = (record.step.schema ?? schema ?? encode) !== undefined;
+    const contentType = isEncoded
+      ? 'application/octet-stream'
+      : /^\s*[[{]/.test(message.value)
+        ? 'application/json'
+        : 'text/plain';
+    const messageId = steps.length > 1 ? `${message.id}/${steps.indexOf(record.step) + 1}` : message.id;
+    const options = { persistent: true, contentType, messageId, ...properties, headers };
+    return { exchange, routingKey, body: Buffer.from(value ?? ''), options };
+  }
+}
