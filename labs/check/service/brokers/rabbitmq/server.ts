@@ -14,7 +14,7 @@ const OUTPUT_LINES_SHOWN = 15;
 const NOT_INSTALLED =
   '--broker rabbitmq: rabbitmq-server is not on the PATH. Install it (apt-get install rabbitmq-server, or brew install rabbitmq), or give a test server as --broker amqp://USER:PASSWORD@HOST:PORT/VHOST.';
 /** Waiting schedulers would otherwise spin, and take CPU time from the service. */
-const ERLANG_FLAGS = '+sbwt none +sbwtdcpu none +sbwtdio none';
+export const QUIET_SCHEDULERS = '+sbwt none +sbwtdcpu none +sbwtdio none';
 
 export interface OwnServer {
   readonly address: AmqpAddress;
@@ -44,9 +44,8 @@ export async function startOwnServer(): Promise<OwnServer> {
     leftovers: () => `Delete ${dataDir}.`,
   });
   try {
-    const node = nodeCommand({ name: 'mqlab@localhost', dataDir, homeDir: dataDir, port, distPort, epmdPort });
-    const flags = `${node.env!.RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS} ${ERLANG_FLAGS}`;
-    const command = { ...node, cwd: dataDir, env: { ...node.env, RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: flags } };
+    const node = { name: 'mqlab@localhost', dataDir, homeDir: dataDir, port, distPort, epmdPort };
+    const command = { ...nodeCommand({ ...node, erlangFlags: QUIET_SCHEDULERS }), cwd: dataDir };
     await start(epmdCommand(epmdPort));
     let running = await start(command);
     const restart = async (): Promise<void> => {

@@ -1,0 +1,51 @@
+// One RabbitMQ for many checks. A start costs more CPU time than most checks, so each gets a virtual host of this one.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { epmdCommand, findRabbitmq, nodeCommand } from '@mqlab/bench/peers/rabbitmq/server.ts';
+import { startServer } from '@mqlab/bench/start-server.ts';
+import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { QUIET_SCHEDULERS } from '../service/brokers/rabbitmq/server.ts';
+
+export const TEST_USER = { name: 'app', password: 'k9/Tq@w2-secret' };
+
+export interface SharedRabbitmq {
+  /** The URL of a virtual host that has not been used, for `--broker`. */
+  nextUrl(): string;
+  stop(): Promise<void>;
+}
+
+export function whyNoRabbitmq(): string | null {
+  const found = findRabbitmq();
+  return found.isThere ? null : found.why;
+}
+
+/** Starts the first `rabbitmq-server` on the PATH. @param count How often `nextUrl` can be called. */
+export async function startSharedRabbitmq(count: number): Promise<SharedRabbitmq> {
+  const [epmdPort, distPort, port] = (await freePorts(3)) as [number, number, number];
+  const dataDir = mkdtempSync(join(tmpdir(), 'mqlab-rabbitmq-'));
+  const { name: user, password } = TEST_USER;
+  const vhosts = Array.from({ length: count }, (_, at) => `test-${at}`);
+  const definitions = {
+    users: [{ ...TEST_USER, tags: '' }],
+    vhosts: vhosts.map((name) => ({ name })),
+    permissions: vhosts.map((vhost) => ({ user, vhost, configure: '.*', write: '.*', read: '.*' })),
+  };
+  const file = join(dataDir, 'definitions.json');
+  writeFileSync(file, JSON.stringify(definitions));
+  const node = { name: 'mqlab@localhost', dataDir, homeDir: dataDir, port, distPort, epmdPort };
+  const epmd = await startServer(epmdCommand(epmdPort));
+  const server = await startServer(
+    nodeCommand({ ...node, settings: [`load_definitions = ${file}`], erlangFlags: QUIET_SCHEDULERS }),
+  );
+  return {
+    nextUrl() {
+      if (vhosts.length === 0) throw new Error(`All ${count} virtual hosts have been used`);
+      return `amqp://${user}:${encodeURIComponent(password)}@127.0.0.1:${port}/${vhosts.shift()}`;
+    },
+    async stop() {
+      await Promise.all([server.kill(), epmd.kill()]);
+      rmSync(dataDir, { recursive: true, force: true, maxRetries: 3 });
+    },
+  };
+}
