@@ -112,8 +112,10 @@ describe('a check that passes', () => {
 
 test('each exercise is linked from its question', () => {
   const file = join(import.meta.dirname, '../questions/contents.json');
-  const entries = JSON.parse(readFileSync(file, 'utf8')) as { name: string; exercise?: string }[];
-  const linked = entries.flatMap(({ name, exercise }) => (exercise ? `${name.replace(/^\d+-/, '')} ${exercise}` : []));
+  const entries = JSON.parse(readFileSync(file, 'utf8')) as { name: string; exercise?: string | string[] }[];
+  const linked = entries.flatMap(({ name, exercise = [] }) =>
+    [exercise].flat().map((each) => `${name.replace(/^\d+-/, '')} ${each}`),
+  );
   expect(linked.sort()).toEqual(EXERCISES.map(({ question, name }) => `${question} ${name}`).sort());
 });
 

@@ -99,7 +99,7 @@ describe('the reference pages', () => {
   });
 
   test('every study path has an exercise, and the longest has each once', () => {
-    const names = written.flatMap(({ exercise }) => exercise ?? []);
+    const names = written.flatMap(({ exercises = [] }) => exercises);
     const paths = reference.paths.map(({ steps }) => steps.flatMap(({ exercises = [] }) => exercises));
     for (const path of paths) {
       expect(path).not.toEqual([]);

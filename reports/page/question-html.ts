@@ -12,6 +12,7 @@ import type { LabRunData, VerdictRow } from '../run-data.ts';
 import { storyHtml } from '../story/story-html.ts';
 import { storyRunOf } from '../story/story-run.ts';
 import { claimTextIn, commonClaimsOf } from '../study/common-claims.ts';
+import { exerciseLinksOf } from '../study/exercise.ts';
 import { codeSides, fillLines, fillPart, proseOf, referencesOf, reportLanguage, type Sources } from '../study/fill.ts';
 import { followUpTerms } from '../study/key-terms.ts';
 import { labelled, labelsOf, translatedRun } from '../study/labels.ts';
@@ -161,9 +162,10 @@ function codeHtml(sources: Sources): string {
   return sides.length === 0 ? '' : `<div class="sides">${sides.join('\n')}</div>`;
 }
 
-function exerciseHtml({ exercise }: Question, language: Language): string {
-  if (exercise === undefined) return '';
-  return `<p class="practice">${exerciseLink(exercise, wordsOf(language).exercise, language)}</p>`;
+function exerciseHtml(question: Question, language: Language): string {
+  return exerciseLinksOf(question, language)
+    .map(({ name, label }) => `<p class="practice">${exerciseLink(name, label, language)}</p>`)
+    .join('');
 }
 
 export type FollowUp = { readonly question: string; readonly answer: string };

@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EXERCISES_DIRECTORY } from '../content.ts';
 import type { Language } from '../language/languages.ts';
+import { wordsOf } from '../language/words.ts';
 import type { Question } from './load-questions.ts';
 
 /** Every string is one line of Markdown. */
@@ -57,12 +58,21 @@ export function loadExerciseText(name: string, language: Language): ExerciseText
 
 /** The exercises of these questions, in their order. */
 export function exercisesOf(questions: readonly Question[], language: Language): ExerciseBrief[] {
-  return questions.flatMap((question) => {
-    const name = question.exercise;
-    if (name === undefined) return [];
-    const { title, ticket, requirements } = loadExerciseText(name, language);
-    return { name, question, title, ticket, requirements };
-  });
+  return questions.flatMap((question) =>
+    (question.exercises ?? [question.exercise ?? []].flat()).map((name) => {
+      const { title, ticket, requirements } = loadExerciseText(name, language);
+      return { name, question, title, ticket, requirements };
+    }),
+  );
+}
+
+/** The links from a question to its exercises. Several are told apart by their titles. */
+export function exerciseLinksOf(question: Question, language: Language): { name: string; label: string }[] {
+  const words = wordsOf(language);
+  return exercisesOf([question], language).map(({ name, title }, _, all) => ({
+    name,
+    label: all.length === 1 ? words.exercise : words.labeled(words.exerciseLabel, title),
+  }));
 }
 
 /** The anchor of an exercise, in the page and in the Markdown. An exercise can have the name of a question or a lab. */

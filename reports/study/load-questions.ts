@@ -35,8 +35,10 @@ export type Question = {
   readonly without: readonly PartName[];
   readonly texts: Readonly<Record<Language, WrittenText>>;
   readonly story?: WrittenStory;
-  /** The name that `mqlab exercise start` takes. */
+  /** The first of `exercises`. */
   readonly exercise?: string;
+  /** The names that `mqlab exercise start` takes. */
+  readonly exercises?: readonly string[];
   /** Java excerpts by name. */
   readonly java: Readonly<Record<string, CodeExcerpt>>;
   /** SVG drawings by file name, without the extension. */
@@ -60,7 +62,10 @@ export type Summary = {
   readonly trap: string;
 };
 
-type Entry = Pick<Question, 'name' | 'group' | 'exercise'> & { readonly without?: readonly PartName[] };
+type Entry = Pick<Question, 'name' | 'group'> & {
+  readonly exercise?: string | readonly string[];
+  readonly without?: readonly PartName[];
+};
 
 /** @deprecated Use `QUESTIONS_DIRECTORY`. */
 export const questionsFolder = QUESTIONS_DIRECTORY;
@@ -74,7 +79,7 @@ export function loadQuestions(directory: string = QUESTIONS_DIRECTORY): Question
     throw new Error(`contents.json does not list ${unlisted.map(({ name }) => name).join(', ')}`);
   const written: Question[] = [];
   const gaps: string[] = [];
-  for (const { name, group, exercise, without = [] } of entries) {
+  for (const { name, group, exercise = [], without = [] } of entries) {
     const missing = languages.filter((language) => !existsSync(join(directory, name, `text.${language}.md`)));
     if (missing.length > 0) {
       gaps.push(`${name}: ${missing.map((language) => `text.${language}.md`).join(', ')}`);
@@ -82,6 +87,7 @@ export function loadQuestions(directory: string = QUESTIONS_DIRECTORY): Question
     }
     const isFix = (part: string): boolean => part === 'fix' || part === OLD_FIX_NAME;
     const story = readStory(directory, name);
+    const exercises = [exercise].flat();
     written.push({
       name,
       id: name.replace(/^\d+-/, ''),
@@ -92,7 +98,8 @@ export function loadQuestions(directory: string = QUESTIONS_DIRECTORY): Question
         cast: story && castIn(story, language),
       })),
       story,
-      exercise,
+      exercise: exercises[0],
+      exercises,
       java: readJava(join(directory, name)),
       diagrams: readDiagrams(join(directory, name)),
     });

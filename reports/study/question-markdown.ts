@@ -13,6 +13,7 @@ import { chartWithSystems, tableWithSystems } from '../systems.ts';
 import { type PartName, splitAtHeadings } from '../template.ts';
 import { commonClaimsOf } from './common-claims.ts';
 import { countWords } from './count-words.ts';
+import { exerciseLinksOf } from './exercise.ts';
 import { exerciseMarkdownLink } from './exercise-markdown.ts';
 import { codeSides, fillLines, fillPart, labLink, partLines, referencesOf, type Sources } from './fill.ts';
 import { labelled, labelsOf } from './labels.ts';
@@ -94,7 +95,7 @@ export function questionMarkdown(
     ...section('fix', fix),
     text.parts.has('diagram') ? '' : playLink,
     ...section('code', code),
-    question.exercise === undefined ? '' : `**${exerciseMarkdownLink(question.exercise, words.exercise)}**`,
+    ...exerciseLinksOf(question, sources.language).map(({ name, label }) => `**${exerciseMarkdownLink(name, label)}**`),
     ...section('next', followUps),
     collapsed(`<b>${words.headings.depth}</b>`, part('depth').join('\n\n')),
     ...section('cost'),
