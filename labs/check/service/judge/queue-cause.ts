@@ -1,4 +1,5 @@
 /** The causes that only a queue has. `cause.ts` asks here first, and translates its own cause if there is none. */
+import type { Fact } from '../phrases/faults.en.ts';
 import { isAnonymous, isCall } from './failed-calls.ts';
 import { type Event, eventsOf, finalReadOf, type History } from './history.ts';
 import type { Finding } from './verdict.ts';
@@ -97,7 +98,7 @@ function stuck(history: History, id: string): QueueCause | undefined {
   const latest = history.findLast((event) => 'records' in event && event.type !== 'stored');
   if (isLooping && latest !== undefined && concerns(latest, last!)) return 'requeue-loop';
   if (faults.filter(({ label }) => label === 'exit').length > 1) return undefined;
-  const ending = faults.findLast(({ fact, label }) => fact?.type === 'channel-closed' || ENDINGS.includes(label));
+  const ending = faults.findLast(({ fact }) => fact !== undefined && ENDINGS.includes(fact.type));
   const hasResumed = history.some(
     (each) => each.atMs > (ending?.atMs ?? 0) && ['delivered', 'published'].includes(each.type),
   );
@@ -110,8 +111,18 @@ function stuck(history: History, id: string): QueueCause | undefined {
   return held.some((each) => isAbandoned(history, each)) ? 'never-settled' : undefined;
 }
 
-/** The labels of the faults that end a connection or a consumer. */
-const ENDINGS = ['basic.cancel', 'connection closed', 'ack lost', 'broker down', 'paused', 'restart'];
+/** The faults that end a consumer, a channel or a connection to RabbitMQ. */
+const ENDINGS: readonly Fact['type'][] = [
+  'consumer-cancelled',
+  'channel-closed',
+  'connection-forced',
+  'ack-lost',
+  'confirm-lost',
+  'broker-down',
+  'broker-stopping',
+  'broker-restarted',
+  'paused',
+];
 
 function unsettledIn(history: History): string[] {
   return [...new Set(eventsOf(history, 'delivered').flatMap(({ records }) => records.map(({ id }) => id)))];

@@ -144,7 +144,7 @@ export const FAULTS_EN = {
     'SIGKILL',
   ],
   joined: (_: None, c: Cast): Phrase => [
-    `${c.who} ${c.hasQueues ? 'began to consume the same queue' : 'joined the group'}.`,
+    `${c.who} ${c.hasQueues ? 'was consuming from the same queue' : 'joined the group'}.`,
     'joins',
   ],
   'gave-up': ({ to }: To, c: Cast): Phrase => [

@@ -117,7 +117,7 @@ export const FAULTS_ZH: FaultPhrases = {
   rebalanced: () => ['消费者组开始再平衡。', '再平衡'],
   'killed-between-writes': ({ id }, c) => [t`${c.who}在为${id}写数据库的两步之间${KILLED}。`, 'SIGKILL'],
   joined: (_, c) =>
-    c.hasQueues ? [t`${c.who}开始消费同一个队列。`, '开始消费'] : [t`${c.who}加入了消费者组。`, '加入组'],
+    c.hasQueues ? [t`${c.who}也在消费同一个队列。`, '开始消费'] : [t`${c.who}加入了消费者组。`, '加入组'],
   'gave-up': ({ to }, c) => [t`${c.who}没等到响应，关闭了到${c.name(to)}的连接。`, '放弃等待'],
 
   failed: ({ request, cause }, c) => failed(named(request, c), cause, '。'),
