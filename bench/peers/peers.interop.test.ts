@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import type { Peer, PeerDriver, PeerTopic, RunningPeer } from './peer.ts';
 import { PEERS } from './peers.ts';
+import { rabbitmqPeers } from './rabbitmq/peers.ts';
 
 const selected = process.env.MQLAB_PEERS ?? '1';
 const names = selected === '1' ? PEERS.map(({ name }) => name) : selected.split(',');
@@ -25,6 +26,10 @@ const topicAgeMs = 4_000;
 // Erlang's schedulers spin while they wait, which makes RabbitMQ start very slowly on busy cores.
 process.env.ERL_FLAGS ??= '+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none';
 
+// These JVMs live for seconds, so the optimizing compiler only costs CPU time.
+process.env.JAVA_TOOL_OPTIONS ??= '-XX:TieredStopAtLevel=1';
+
+const installed: Peer[] = [];
 for (const peer of PEERS) {
   const found = names.includes(peer.name) ? await peer.find() : null;
   const why = found === null ? 'MQLAB_PEERS does not list it' : found.isThere ? null : found.why;
@@ -33,14 +38,16 @@ for (const peer of PEERS) {
     test.skip(`${peer.title}: ${why}`);
     continue;
   }
-  describe(peer.title, () => conforms(peer));
+  installed.push(peer);
 }
+// RabbitMQ starts slowly, so its queue types share one server.
+for (const peers of Map.groupBy(installed, (peer) => (rabbitmqPeers.includes(peer) ? rabbitmqPeers : peer)).values())
+  describe(peers.map(({ title }) => title).join('; '), () => conforms(peers));
 
-function conforms(peer: Peer): void {
-  const dataDir = mkdtempSync(join(tmpdir(), `mqlab-${peer.name}-`));
+/** @param peers They start the same server. */
+function conforms(peers: readonly Peer[]): void {
+  const dataDir = mkdtempSync(join(tmpdir(), `mqlab-${peers[0]!.name}-`));
   const running: RunningPeer[] = [];
-  const seen = (values: Values): Values =>
-    unordered.has(peer.name) ? values.map((partition) => partition.toSorted()) : values;
   afterAll(async () => {
     for (const server of running) await server.stop();
     rmSync(dataDir, { recursive: true, force: true });
@@ -49,36 +56,55 @@ function conforms(peer: Peer): void {
   test('acknowledged messages are consumed once and in order, even after the server was killed', {
     timeout: 300_000,
   }, async () => {
-    const driver = ((await import(peer.driver.href)) as { default: PeerDriver }).default;
-    let server = await peer.start({ dataDir, flushBeforeAck: false });
+    const users = await Promise.all(peers.map(userOf));
+    let server = await peers[0]!.start({ dataDir, flushBeforeAck: false });
     running.push(server);
     expect(server.startMs).toBeGreaterThan(0);
-    const topics = [
-      { name: 'first', partitions: 2 },
-      { name: 'second', partitions: 2 },
-    ];
-    await driver.createTopics(server.address, topics);
-
-    const first = await produce(driver, server, topics[0]!, 'all', 200);
-    const unconfirmed = await produce(driver, server, topics[0]!, '0', 20, 200);
-    expect(seen(await consume(driver, server, topics[0]!, 220))).toEqual(seen(joined(first, unconfirmed)));
-
-    const second = await produce(driver, server, topics[1]!, '1', 200);
+    for (const user of users) await user.beforeKill(server);
     await new Promise((resolve) => setTimeout(resolve, topicAgeMs));
     for (const pid of server.pids) process.kill(pid, 'SIGKILL');
     await server.stop();
     await expectExit(server);
 
-    server = await peer.start({ dataDir, flushBeforeAck: true });
+    server = await peers.at(-1)!.start({ dataDir, flushBeforeAck: true });
     running.push(server);
-    expect(seen(await consume(driver, server, topics[1]!, 200))).toEqual(seen(second));
-    await driver.deleteTopics?.(server.address, topics);
-    await driver.createTopics(server.address, [{ name: 'third', partitions: 1 }]);
-    const third = await produce(driver, server, { name: 'third', partitions: 1 }, 'all', 50);
-    expect(seen(await consume(driver, server, { name: 'third', partitions: 1 }, 50))).toEqual(seen(third));
+    for (const user of users) await user.afterRestart(server);
     await server.stop();
     await expectExit(server);
   });
+}
+
+interface User {
+  beforeKill(server: RunningPeer): Promise<void>;
+  afterRestart(server: RunningPeer): Promise<void>;
+}
+
+/** Produces and consumes with the peer's driver. `index` keeps its topics apart from those of the other peers. */
+async function userOf(peer: Peer, index: number): Promise<User> {
+  const driver = ((await import(peer.driver.href)) as { default: PeerDriver }).default;
+  const first = { name: `first${index}`, partitions: 2 };
+  const second = { name: `second${index}`, partitions: 2 };
+  const third = { name: `third${index}`, partitions: 1 };
+  const seen = (values: Values): Values =>
+    unordered.has(peer.name) ? values.map((partition) => partition.toSorted()) : values;
+  const expectStored = async (server: RunningPeer, topic: PeerTopic, sent: Values): Promise<void> =>
+    expect(seen(await consume(driver, server, topic, sent.flat().length)), peer.title).toEqual(seen(sent));
+  let unread: Values;
+  return {
+    async beforeKill(server) {
+      await driver.createTopics(server.address, [first, second]);
+      const confirmed = await produce(driver, server, first, 'all', 200);
+      const unconfirmed = await produce(driver, server, first, '0', 20, 200);
+      await expectStored(server, first, joined(confirmed, unconfirmed));
+      unread = await produce(driver, server, second, '1', 200);
+    },
+    async afterRestart(server) {
+      await expectStored(server, second, unread);
+      await driver.deleteTopics?.(server.address, [first, second]);
+      await driver.createTopics(server.address, [third]);
+      await expectStored(server, third, await produce(driver, server, third, 'all', 50));
+    },
+  };
 }
 
 /** A killed process whose parent is also dead keeps its pid until the init process reaps it. */

@@ -7,6 +7,9 @@ import { runCompare } from '../run-compare.ts';
 import { Session } from '../session.ts';
 import { loadWorkloads } from '../workload.ts';
 
+// No test here judges a speed, and the JVMs live for seconds. The optimizing compiler would only cost CPU time.
+process.env.JAVA_TOOL_OPTIONS ??= '-XX:TieredStopAtLevel=1';
+
 const missing = kafkaToolsMissing();
 
 test('a benchmark with Kafka’s perf tools, three replicas, TLS and zstd reports CPU time and the compression ratio', {

@@ -1,17 +1,20 @@
 import { expect, test } from 'vitest';
 import { campaign } from './test/generated/campaign.ts';
-import { STORES } from './test/generated/cases.ts';
+import { STORES, type StoreKind } from './test/generated/cases.ts';
 import { whyNo } from './test/generated/servers.ts';
 
 const CASES = 10;
+/** Large cases are slow in these stores. `state.interop.test.ts` has one each, and `npm run generated-verdicts` more. */
+const SIZE_MAX: Partial<Record<StoreKind, number>> = { mysql: 100, redis: 100, mongodb: 100 };
 
 test.for(STORES)(
   'generated handlers on %s get no false PASS and no false FAIL, and most get a verdict',
   async (store, { skip }) => {
     skip(whyNo(store) !== null, whyNo(store) ?? '');
-    const results = await Array.fromAsync(campaign([store], Number(process.env.MQLAB_SEED ?? 1), CASES));
+    const seed = Number(process.env.MQLAB_SEED ?? 1);
+    const results = await Array.fromAsync(campaign([store], seed, CASES, 0, SIZE_MAX[store]));
     expect(results.filter(({ isWrong }) => isWrong).map(({ text }) => text)).toEqual([]);
     const inconclusive = results.filter(({ verdict }) => verdict === 'inconclusive').map(({ text }) => text);
-    expect(inconclusive.length, inconclusive.join('\n')).toBeLessThan(CASES / 2);
+    expect(inconclusive.length, inconclusive.join('\n')).toBeLessThan(results.length / 2);
   },
 );

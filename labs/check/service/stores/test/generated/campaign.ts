@@ -9,15 +9,20 @@ export interface Result extends Outcome {
   readonly text: string;
 }
 
-/** @param from The number of cases to skip. */
+/**
+ * @param from The number of cases to skip.
+ * @param sizeMax Cases with more accounts are skipped.
+ */
 export async function* campaign(
   stores: readonly StoreKind[],
   seed: number,
   count: number,
   from = 0,
+  sizeMax = Number.POSITIVE_INFINITY,
 ): AsyncIterable<Result> {
   await using servers = new Servers();
   for (const [at, it] of [...casesOf(stores, seed, count).entries()].slice(from)) {
+    if (it.size > sizeMax) continue;
     const replay = `Replay: npm run generated-verdicts -- --stores ${stores} --seed ${seed} --only ${at}`;
     const outcome = await verdictOf(it, await servers.addressOf(it.store)).catch((cause: unknown) => {
       throw new Error(`${JSON.stringify(it)}\n${replay}`, { cause });
