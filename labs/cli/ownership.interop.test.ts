@@ -127,7 +127,7 @@ test(
   'mqlab lab run exits with 3 and names the missing --kill-broker flag if no scenario can run on the external cluster',
   SLOW,
   async () => {
-    const { code, output } = await start('lab', 'run', 'reorder', ...external).ended;
+    const { code, output } = await start('lab', 'run', 'reorder', '--runs', '1', ...external).ended;
     expect(output).toMatch(/skipped five-in-flight-leader, idempotent-leader\. Each needs\s+--kill-broker/);
     expect(output).toContain('no verdict comes from the external cluster');
     expect(output).toMatch(/reorder: skipped [\s\S]* runs\s+only\s+with\s+--target\s+sim/);
