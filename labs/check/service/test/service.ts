@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { type IncomingMessage, request } from 'node:http';
 import { flushCompileCache } from 'node:module';
 import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -39,11 +40,15 @@ consumer.subscribe([has('other-topic') ? 'payments' : 'orders'], {
   onPartitionsAssigned: (partitions) => void (has('seek-to-end') && consumer.seekToEnd(partitions)),
 });
 
+/** Does not use `fetch`, whose code takes long to load. The checks start this service hundreds of times. */
 async function post(id: string) {
   const headers: Record<string, string> = has('idempotent') ? { 'Idempotency-Key': id } : {};
-  const response = await fetch(`${process.env.URL}/charges`, { method: 'POST', headers, body: id });
-  if (has('skip-4xx') && response.status < 500) return;
-  if (!response.ok) throw new Error(`HTTP ${response.status}`);
+  const response = await new Promise<IncomingMessage>((resolve, reject) =>
+    request(`${process.env.URL}/charges`, { method: 'POST', headers }, resolve).on('error', reject).end(id),
+  );
+  const status = response.resume().statusCode!;
+  if (has('skip-4xx') && status < 500) return;
+  if (status >= 300) throw new Error(`HTTP ${status}`);
 }
 
 const producer = new Producer(realPorts(), { 'bootstrap.servers': process.env.KAFKA_BOOTSTRAP_SERVERS! });
