@@ -29,8 +29,8 @@ const withProcesses = [
   'labs/console/console.test.ts',
   'labs/console/transactions.test.ts',
 ];
-/** One suite per third-party client. They run a second time through the fault proxy. */
-const proxied = ['kafkajs', 'platformatic', 'kcat', 'confluent-kafka', 'kafka-python', 'franz-go', 'java'];
+/** These client suites run a second time through the fault proxy. The other clients have their own tests of it. */
+const proxied = ['kafka-python', 'franz-go'];
 /** Long files start first, so that no worker is left with one at the end. */
 const first = [
   'labs/package/package.interop',
@@ -49,6 +49,11 @@ const first = [
   'bench/capacity/load-test/trogdor/trogdor.interop',
   'core/test/registry/serializers.interop',
   'labs/docs/test/recipes.interop',
+  'labs/check/service/stores/generated.interop',
+  'labs/check/test/corpus/store-access.interop',
+  'labs/docs/test/ci-recipes.interop',
+  'labs/kit/mutations/mutation.interop',
+  'labs/playground/engine/browser.interop',
   ...withProcesses,
   'core/test/behaviours/',
   'reports/generated-files',
