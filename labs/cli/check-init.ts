@@ -20,6 +20,7 @@ import { provideSchema } from './check-schema.ts';
 
 const COMMENTS: Readonly<Record<string, string>> = {
   command: 'Starts the service in the foreground. mqlab restarts it whenever it exits.',
+  broker: 'rabbitmq starts an installed server. A URL names a test virtual host.',
   topic: 'The topic that mqlab writes to.',
   partitions: 'The number of partitions of that topic.',
   message: 'One message. {id} is different for each, and {uuid} is a new UUID. Edit it until the service accepts it.',
@@ -29,14 +30,14 @@ const COMMENTS: Readonly<Record<string, string>> = {
   dependencyPorts: 'The proxies also listen on these ports of localhost, for hard-coded addresses.',
   topics: 'Topics that are created before the service starts.',
   sqlite: 'The SQLite databases that the service writes to.',
-  env: 'Further variables. {bootstrap} is the broker, {port} a free port, and {http} a stub for an HTTP API.',
+  env: 'Further variables. {bootstrap} or {amqp} is the broker, {port} a free port, and {http} a stub for an HTTP API.',
   existingGroup: 'The service has auto.offset.reset=latest. Set this to true if that is intended.',
 };
-const FURTHER = `
+const furtherOptions = (hasQueues: boolean): string => `
 # Further options:
 # seed: psql "$DATABASE_URL" -f seed.sql   # adds test data after the service's migrations
 # expect: { payments: at-least-once }      # the guarantee of one effect
-# topics: [invoices]                       # topics that the service expects to exist
+${hasQueues ? '# queue: orders                            # if the service consumes several queues' : '# topics: [invoices]                       # topics that the service expects to exist'}
 # idFormat: uuid                           # if the id must be a UUID, or number
 # ignore: [audit_log]                      # effects that are not judged
 `;
@@ -107,7 +108,7 @@ export async function writeConfig(
   const head = [`yaml-language-server: $schema=./${schema.path}`, ...lines].map((line) => `# ${line}\n`).join('');
   writeFileSync(
     DEFAULT_CONFIG,
-    `${head}\n${configText({ ...content }, { ...COMMENTS, secrets: secrets.join('\n') })}${FURTHER}`,
+    `${head}\n${configText({ ...content }, { ...COMMENTS, secrets: secrets.join('\n') })}${furtherOptions(settings.rabbitmq !== undefined)}`,
     { flag: 'wx' },
   );
   for (const line of lines) say(`Found   ${line}`);

@@ -110,7 +110,7 @@ async function fromConfiguration(
       renamed.set(name, unique);
     }
     const isUsable = ([name, value]: [string, string]): boolean => {
-      const dependency = /\{([\w.]+)\.(host|port)\}/.exec(value)?.[1];
+      const dependency = /\{(?!amqp\.)([\w.]+)\.(host|port)\}/.exec(value)?.[1];
       // A host or port that the user has set is the database itself, and must lead to its proxy.
       if (dependency !== undefined && renamed.has(dependency)) return true;
       return (

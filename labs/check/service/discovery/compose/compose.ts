@@ -3,13 +3,16 @@
  *
  * Invariants: no connection is opened, and no engine is needed. Flags and exported variables take precedence.
  */
+
 import { relative, resolve } from 'node:path';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
+import { rabbitmqSettingsOf } from '../../broker-options.ts';
 import { parseDependency } from '../../dependency-address.ts';
 import type { ServiceCheck } from '../../options.ts';
 import { CheckSetupError } from '../../result.ts';
 import { isDatabaseName } from '../addresses.ts';
+import { amqpVariablesOf } from '../amqp.ts';
 import { discoverDependencies, requireLoopback } from '../discover.ts';
 import { ENVIRONMENT, wordsOf } from '../variables.ts';
 import { problemOf } from './interpolate.ts';
@@ -68,9 +71,11 @@ export async function fromCompose(
   const given = { ...options.env, ...options.dependencies };
   const { env: own, notes, problems } = variablesOf(service, given, exported);
   failWith(title, problems);
+  const hasQueues = rabbitmqSettingsOf(options) !== undefined;
+  if (hasQueues) pointAtProxy(own);
 
   // The service's own files can name containers too, as Spring's application-docker.yml does.
-  const discovered = await discoverDependencies({ command, cwd, env: { ...exported, ...own, ...given } });
+  const discovered = await discoverDependencies({ command, cwd, env: { ...exported, ...own, ...given }, hasQueues });
   const network = new Network(project, service);
   const translation = new Translation(network, own);
   const { env, dependencies, needed } = translation;
@@ -136,6 +141,15 @@ export async function fromCompose(
     found,
     dotenv,
   };
+}
+
+/** The RabbitMQ of the project is not used. */
+function pointAtProxy(env: Record<string, string>): void {
+  const replacements = Object.entries(env).map(
+    ([name, value]) => [name, amqpVariablesOf({ name, value, origin: '' })] as const,
+  );
+  for (const [name, variables] of replacements) if (variables !== undefined) delete env[name];
+  Object.assign(env, ...replacements.map(([, variables]) => variables));
 }
 
 function variablesOf(

@@ -10,7 +10,7 @@ export type Role = 'broker' | 'registry' | 'database' | 'tool' | 'application';
 const ROLES: readonly (readonly [Role, RegExp])[] = [
   [
     'tool',
-    /(^|[/_-])(ui|console|exporter|connect|rest|manager|commander|init|setup)$|kafdrop|akhq|kowl|kcat|kafkacat|ksql|debezium\/server|control-center|zookeeper|mongo-express|adminer|pgadmin|phpmyadmin|redisinsight|flyway|liquibase|grafana|prometheus|kibana|jaeger|zipkin|nginx/,
+    /(^|[/_-])(ui|console|exporter|connect|rest|manager|commander|init|setup)$|kafdrop|akhq|kowl|kcat|kafkacat|ksql|debezium\/server|control-center|zookeeper|mongo-express|adminer|pgadmin|phpmyadmin|redisinsight|flyway|liquibase|grafana|prometheus|kibana|jaeger|zipkin|nginx|(^|\/)rabbitmq$/,
   ],
   ['registry', /schema-?registry|karapace/],
   ['broker', /(^|\/)((cp-(enterprise-)?)?kafka(-native|-kraft)?|cp-server|confluent-local|redpanda|broker)[_-]?\d*$/],
@@ -71,13 +71,13 @@ export function serviceOf(
   };
   const naming = ({ name }: ComposeService): number =>
     names.some((each) => each.includes(dashed(name))) ? name.length : 0;
-  const usesKafka = (each: ComposeService): boolean =>
-    /kafka|broker|bootstrap|redpanda/i.test(`${each.list('environment')} ${each.list('depends_on')}`);
+  const usesBroker = (each: ComposeService): boolean =>
+    /kafka|broker|bootstrap|redpanda|rabbit|amqp/i.test(`${each.list('environment')} ${each.list('depends_on')}`);
   const isApplication = (each: ComposeService): boolean => {
     const isBuilt = each.buildDirectories().length > 0;
     // A name such as order-manager suggests a tool, but the command or a separate source directory says more.
     if (roleOf(each) === 'tool') return isBuilt && (sharedWords(each) > 0 || depth(each) > directory.length);
-    return roleOf(each) === 'application' && (isBuilt || usesKafka(each));
+    return roleOf(each) === 'application' && (isBuilt || usesBroker(each));
   };
   const applications = services.filter(isApplication);
   if (applications.length === 0) return undefined;

@@ -1,0 +1,175 @@
+// What a check may and may not do to the user's server. The corpus has the verdicts.
+import { once } from 'node:events';
+import { readdirSync, readFileSync } from 'node:fs';
+import { type AddressInfo, createServer, type Server } from 'node:net';
+import { join } from 'node:path';
+import { createServer as createTlsServer } from 'node:tls';
+import { type Channel, connect } from 'amqplib';
+import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'vitest';
+import { freePorts } from '../../../core/local-cluster/free-ports.ts';
+import { skipped } from '../../../core/test/foreign/harness.ts';
+import { type SharedRabbitmq, startSharedRabbitmq, TEST_USER, whyNoRabbitmq } from '../harness/rabbitmq.ts';
+import { runCheck } from '../harness/run-check.ts';
+import { checkService } from './check-service.ts';
+import type { ServiceCheck } from './options.ts';
+import { directoryFor } from './test/checks.ts';
+
+const SERVICE = join(import.meta.dirname, 'test/amqp-service.ts');
+const DEAD_LETTERS = { deadLetterExchange: '', deadLetterRoutingKey: 'orders.dlq' };
+const missing = whyNoRabbitmq();
+
+function check(broker: string, behaviors = '', more: Partial<ServiceCheck> = {}) {
+  const command = [process.execPath, SERVICE, ...behaviors.split(' ')];
+  return checkService({
+    broker,
+    command,
+    env: { URL: '{http}' },
+    effectsHttp: true,
+    faults: 'dependency-error',
+    ...more,
+  });
+}
+
+async function urlOf(server: Server, { onTestFinished }: TestContext): Promise<string> {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  return `amqp://app:hunter2@127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+test('a port without a server is named', async () => {
+  const [port] = await freePorts(1);
+  await expect(check(`amqp://app:hunter2@127.0.0.1:${port}`)).rejects.toThrow(
+    `cannot connect to 127.0.0.1:${port} (ECONNREFUSED). Start RabbitMQ`,
+  );
+});
+
+test('a port that expects TLS is named', async (context) => {
+  await expect(check(await urlOf(createTlsServer(), context))).rejects.toThrow(/127\.0\.0\.1:\d+ .*expects? TLS/);
+});
+
+test('the port of another protocol is named', async (context) => {
+  const server = createServer((socket) =>
+    socket
+      .on('error', () => {})
+      .resume()
+      .end('HTTP/1.1 400 Bad Request\r\n\r\n'),
+  );
+  await expect(check(await urlOf(server, context))).rejects.toThrow(/does not respond to AMQP 0-9-1/);
+});
+
+describe.skipIf(missing !== null && skipped('mqlab check on RabbitMQ', missing))(
+  'on a server of the user',
+  { concurrent: true },
+  () => {
+    let server: SharedRabbitmq;
+    beforeAll(async () => {
+      server = await startSharedRabbitmq(11);
+    });
+    afterAll(() => server.stop());
+
+    async function open({ onTestFinished }: TestContext): Promise<[string, Channel]> {
+      const url = server.nextUrl();
+      const connection = await connect(url);
+      onTestFinished(() => connection.close());
+      const channel = await connection.createChannel();
+      return [url, channel.on('error', () => {})];
+    }
+
+    async function fill(channel: Channel, queue: string): Promise<void> {
+      for (const text of ['a', 'b', 'c']) channel.sendToQueue(queue, Buffer.from(text));
+      await expect.poll(async () => (await channel.checkQueue(queue)).messageCount).toBe(3);
+    }
+
+    /** A message that was delivered and requeued has a mark. */
+    async function drain(channel: Channel, queue: string): Promise<string[]> {
+      const message = await channel.get(queue, { noAck: true });
+      return message
+        ? [`${message.content}${message.fields.redelivered ? ' again' : ''}`, ...(await drain(channel, queue))]
+        : [];
+    }
+
+    test.for([
+      ['consumes it', 'auto', 'orders'],
+      ['purges it', 'purges', 'orders'],
+      ['dead-letters to it', '', 'orders.dlq'],
+    ] as const)('a queue with messages is left as it was if the service %s', async ([, behavior, queue], context) => {
+      const [url, channel] = await open(context);
+      await channel.assertQueue(queue, queue === 'orders' ? DEAD_LETTERS : {});
+      await fill(channel, queue);
+      await expect(check(url, behavior)).rejects.toThrow(`uses the queue ${queue}, which already has 3 messages`);
+      expect(await drain(channel, queue)).toEqual(['a', 'b', 'c']);
+    });
+
+    test('another consumer of the queue stops the check, and gets no message', async (context) => {
+      const [url, channel] = await open(context);
+      const received: unknown[] = [];
+      await channel.assertQueue('orders', DEAD_LETTERS);
+      await channel.consume('orders', (message) => received.push(message));
+      await expect(check(url)).rejects.toThrow('uses the queue orders, which already has 1 other consumer');
+      expect(received).toEqual([]);
+    });
+
+    test('a check adds nothing to another queue of the same exchange, and removes its dead letters', async (context) => {
+      const [url, channel] = await open(context);
+      await channel.assertExchange('shop', 'fanout');
+      await channel.assertQueue('audit');
+      await channel.bindQueue('audit', 'shop', '');
+      await fill(channel, 'audit');
+      const { verdict, deadLetters } = await check(url);
+      expect([verdict, deadLetters > 0]).toEqual(['pass', true]);
+      expect([
+        await drain(channel, 'audit'),
+        await drain(channel, 'orders'),
+        await drain(channel, 'orders.dlq'),
+      ]).toEqual([['a', 'b', 'c'], [], []]);
+    });
+
+    test('a queue that the service expects to exist is created, and deleted afterwards', async (context) => {
+      const [url, channel] = await open(context);
+      const { verdict, discovered } = await check(url, 'undeclared', { deadLetterQueue: 'by-policy' });
+      expect(verdict).toBe('pass');
+      expect(discovered.join()).toContain('does not declare the queue orders');
+      await expect(channel.checkQueue('orders')).rejects.toThrow('NOT_FOUND');
+    });
+
+    test('a wrong password and a missing virtual host are named, without the password', async () => {
+      const url = server.nextUrl();
+      await expect(check(url.replace(/:[^:@]+@/, ':hunter2@'))).rejects.toThrow(
+        /^(?!.*hunter2).*refused the login of the user app/s,
+      );
+      await expect(check(`${url}-typo`)).rejects.toThrow(/^(?!.*secret).*has no virtual host "test-\d+-typo"/s);
+    });
+
+    test.for([
+      ['tls', /connects with TLS, which mqlab check does not support/],
+      ['stream', /consumes the stream orders/],
+    ] as const)('a service that uses %s is refused', async ([behavior, message]) => {
+      await expect(check(server.nextUrl(), behavior)).rejects.toThrow(message);
+    });
+
+    test('the password is in no output and in no report of a failed check', async (context) => {
+      const directory = directoryFor(context);
+      const flags = [
+        '--broker',
+        server.nextUrl(),
+        '--env',
+        'URL={http}',
+        '--effects-http',
+        '--faults',
+        'hold-then-kill',
+      ];
+      const { verdict, violations } = await runCheck(
+        [...flags, '--junit', 'junit.xml', '--stuck-timeout', '5'],
+        [process.execPath, SERVICE, 'auto'],
+        directory,
+      );
+      expect([verdict, violations[0]?.causeId]).toEqual(['fail', 'automatic-ack']);
+      const files = readdirSync(directory);
+      expect(files).toEqual(expect.arrayContaining(['check.html', 'check-history.json', 'junit.xml', 'check.log']));
+      // The first line of the log is this test's own command line.
+      const texts = files.map((name) => readFileSync(join(directory, name), 'utf8').replace(/^\$ .*/, ''));
+      for (const password of [TEST_USER.password, encodeURIComponent(TEST_USER.password)])
+        expect(texts.filter((text) => text.includes(password))).toEqual([]);
+    });
+  },
+);
