@@ -32,7 +32,6 @@ export interface RabbitmqNode {
   readonly epmdPort: number;
   /** Configuration lines in addition to the listener and logging. */
   readonly settings?: readonly string[];
-  readonly erlangFlags?: string;
 }
 
 const limits = { startMsMax, stopMsMax };
@@ -52,7 +51,7 @@ export function epmdCommand(port: number): ServerCommand {
 
 /** Writes the node's configuration and returns its command. */
 export function nodeCommand(node: RabbitmqNode): ServerCommand {
-  const { name, dataDir, homeDir, port, distPort, epmdPort, settings = [], erlangFlags = '' } = node;
+  const { name, dataDir, homeDir, port, distPort, epmdPort, settings = [] } = node;
   const server = serverScript();
   if (server === null) throw new Error('RabbitMQ is not installed');
   const at = (file: string): string => join(dataDir, file);
@@ -82,7 +81,7 @@ export function nodeCommand(node: RabbitmqNode): ServerCommand {
       RABBITMQ_MNESIA_BASE: at('mnesia'),
       RABBITMQ_LOG_BASE: at('log'),
       RABBITMQ_PID_FILE: at('pid'),
-      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: `-kernel inet_dist_use_interface {127,0,0,1} ${erlangFlags}`,
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: '-kernel inet_dist_use_interface {127,0,0,1}',
       ERL_EPMD_PORT: `${epmdPort}`,
       ERL_EPMD_ADDRESS: '127.0.0.1',
       // Makes the script exec the node, so that there is one process and it receives SIGTERM.

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { epmdCommand, findRabbitmq, nodeCommand } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import { startServer } from '@mqlab/bench/start-server.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
-import { QUIET_SCHEDULERS } from '../service/brokers/rabbitmq/server.ts';
+import { SERVER_START_MS_MAX } from '../service/brokers/rabbitmq/server.ts';
 
 export const TEST_USER = { name: 'app', password: 'k9/Tq@w2-secret' };
 
@@ -35,9 +35,8 @@ export async function startSharedRabbitmq(count: number): Promise<SharedRabbitmq
   writeFileSync(file, JSON.stringify(definitions));
   const node = { name: 'mqlab@localhost', dataDir, homeDir: dataDir, port, distPort, epmdPort };
   const epmd = await startServer(epmdCommand(epmdPort));
-  const server = await startServer(
-    nodeCommand({ ...node, settings: [`load_definitions = ${file}`], erlangFlags: QUIET_SCHEDULERS }),
-  );
+  const command = nodeCommand({ ...node, settings: [`load_definitions = ${file}`] });
+  const server = await startServer({ ...command, startMsMax: SERVER_START_MS_MAX });
   return {
     nextUrl() {
       if (vhosts.length === 0) throw new Error(`All ${count} virtual hosts have been used`);

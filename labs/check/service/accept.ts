@@ -15,6 +15,7 @@ export const HAS_EFFECT: Readonly<Record<AcceptEntry['kind'], boolean>> = {
   'add-partition': false,
   denied: false,
   unroutable: false,
+  transient: false,
   'offset-reset': false,
   'dead-letter': false,
   'lost-output': false,

@@ -9,6 +9,7 @@ export type WarningKind =
   | 'aborted'
   | 'denied'
   | 'unroutable'
+  | 'transient'
   | 'offset-reset'
   | 'dead-letter'
   | 'lost-output'

@@ -63,8 +63,8 @@ describe.skipIf(missing !== null && skipped('mqlab check on RabbitMQ', missing))
   () => {
     let server: SharedRabbitmq;
     beforeAll(async () => {
-      server = await startSharedRabbitmq(11);
-    });
+      server = await startSharedRabbitmq(13);
+    }, 400_000);
     afterAll(() => server.stop());
 
     async function open({ onTestFinished }: TestContext): Promise<[string, Channel]> {
@@ -126,10 +126,22 @@ describe.skipIf(missing !== null && skipped('mqlab check on RabbitMQ', missing))
 
     test('a queue that the service expects to exist is created, and deleted afterwards', async (context) => {
       const [url, channel] = await open(context);
-      const { verdict, discovered } = await check(url, 'undeclared', { deadLetterQueue: 'by-policy' });
+      const { verdict, discovered } = await check(url, 'undeclared', { faults: 'lost-ack' });
       expect(verdict).toBe('pass');
       expect(discovered.join()).toContain('does not declare the queue orders');
       await expect(channel.checkQueue('orders')).rejects.toThrow('NOT_FOUND');
+    });
+
+    test('a dead-letter queue that gets none of the dead letters stops the check', async () => {
+      const more = { deadLetterQueue: 'by-policy', faults: 'dependency-error,slow-call,latency', outage: 4 };
+      await expect(check(server.nextUrl(), 'undeclared', more)).rejects.toThrow('did not reach the queue by-policy');
+    });
+
+    test('a service with a hard-coded port and its own credentials reaches the proxy', async () => {
+      const [port] = (await freePorts(1)) as [number];
+      const env = { URL: '{http}', AMQP_URL: `amqp://billing:unknown@localhost:${port}/production` };
+      const { verdict, faults } = await check(server.nextUrl(), '', { port, env, faults: 'lost-ack,connection-close' });
+      expect([verdict, faults.tried]).toEqual(['pass', 2]);
     });
 
     test('a wrong password and a missing virtual host are named, without the password', async () => {

@@ -33,6 +33,7 @@ const DEPARTURES: Readonly<Record<string, QueueCause>> = {
   'no-dead-letter-route': 'no-dead-letter-route',
   'delivery-limit': 'delivery-limit',
   expired: 'expired',
+  overflow: 'expired',
   removed: 'expired',
   'no-queue': 'temporary-queue',
   deleted: 'temporary-queue',
@@ -41,6 +42,8 @@ const DEPARTURES: Readonly<Record<string, QueueCause>> = {
   'transient-message': 'transient-message',
 };
 const LOOP_REQUEUES_MIN = 5;
+/** How many of the last deliveries are examined for one that fills the prefetch window. */
+const DELIVERIES_MAX = 50;
 const STALE_TAG = /unknown delivery tag/;
 
 export function queueCauseOf(history: History, id: string, finding: Finding): QueueCause | undefined {
@@ -107,7 +110,7 @@ function stuck(history: History, id: string): QueueCause | undefined {
     return ending.label === 'basic.cancel' ? 'ignored-cancel' : 'no-recovery';
   }
   const own = history.filter((event) => concerns(event, id));
-  const held = own.some(({ type }) => type === 'delivered') ? [id] : unsettledIn(history);
+  const held = own.some(({ type }) => type === 'delivered') ? [id] : latestDeliveredIn(history);
   return held.some((each) => isAbandoned(history, each)) ? 'never-settled' : undefined;
 }
 
@@ -124,8 +127,10 @@ const ENDINGS: readonly Fact['type'][] = [
   'paused',
 ];
 
-function unsettledIn(history: History): string[] {
-  return [...new Set(eventsOf(history, 'delivered').flatMap(({ records }) => records.map(({ id }) => id)))];
+function latestDeliveredIn(history: History): string[] {
+  return [...new Set(eventsOf(history, 'delivered').flatMap(({ records }) => records.map(({ id }) => id)))].slice(
+    -DELIVERIES_MAX,
+  );
 }
 
 /** Whether the service has the message, and has stopped working on it. */

@@ -40,12 +40,13 @@ export type Departure =
   /** The message is ready again, because the service asked for that or its channel closed. */
   | 'requeued'
   | 'unacknowledged'
-  /** The queue's dead-letter exchange gets it. `removed` has no known reason. */
+  /** The queue's dead-letter exchange gets it. */
   | 'rejected'
   | 'expired'
   | 'delivery-limit'
+  | 'overflow'
+  /** It is gone. `removed` has no known reason. */
   | 'removed'
-  /** It is gone. */
   | 'no-dead-letter-route'
   | 'no-queue'
   | 'deleted'

@@ -21,6 +21,8 @@ function departureOf(reason: Exclude<Departure, 'requeued'>, ids: string, queue:
       return [`${ids} expired in ${queue}.`, 'expired'];
     case 'delivery-limit':
       return [`${ids} reached the delivery limit of ${queue}, and was removed.`, 'delivery limit'];
+    case 'overflow':
+      return [`${ids} was pushed out of ${queue} by its length limit.`, 'queue full'];
     case 'removed':
       return [`RabbitMQ removed ${ids} from ${queue}.`, 'removed'];
     case 'no-queue':

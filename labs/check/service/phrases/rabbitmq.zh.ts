@@ -22,6 +22,8 @@ function departureOf(reason: Exclude<Departure, 'requeued'>, ids: string, queue:
       return [t`${ids}在${queue}中过期。`, '过期'];
     case 'delivery-limit':
       return [t`${ids}达到${queue}的投递次数上限，被移出队列。`, '达到投递上限'];
+    case 'overflow':
+      return [t`${queue}达到长度上限，${ids}被挤出队列。`, '队列已满'];
     case 'removed':
       return [t`RabbitMQ 把${ids}移出了${queue}。`, '移出队列'];
     case 'no-queue':

@@ -31,7 +31,7 @@ export const QUEUE_RULES: Readonly<Record<QueueCause, Rule>> = {
   ],
   'skipped-redelivery': [
     'consume-once',
-    'The service skipped the message because it was marked as redelivered. That flag does not mean that its work was done.',
+    'The service settled a redelivered message without doing its work. Neither the redelivered flag nor an id in memory means that the work was done.',
     `Process a redelivered message like any other. ${ATOMIC}`,
   ],
   rejected: [

@@ -1,4 +1,5 @@
 /** What the rig needs of a broker. `kafka.ts` and `rabbitmq.ts` implement it. */
+import type { Socket } from 'node:net';
 import type { Conversation } from './conversation.ts';
 import type { EffectSource } from './effect-source.ts';
 import type { Addresses } from './environment.ts';
@@ -10,6 +11,8 @@ export interface BrokerProxy {
   readonly ports: readonly number[];
   /** The requests that the broker has yet to respond to. */
   readonly writes: ReadonlySet<Promise<unknown>>;
+  /** Takes a connection that has reached a hard-coded port. */
+  accept?(socket: Socket): void;
   disconnect(): void;
   close(): Promise<void>;
 }

@@ -33,11 +33,6 @@ export function placeholdersOf(name: string, address: string): Addresses {
   return { [name]: address, [`${name}.host`]: host!, [`${name}.port`]: port! };
 }
 
-/** The `HOST:PORT` of an instance's proxy for the broker. */
-export function brokerAddressIn(addresses: Addresses | undefined): string | undefined {
-  return addresses && (addresses.bootstrap ?? `${addresses['amqp.host']}:${addresses['amqp.port']}`);
-}
-
 export function environmentOf(settings: Settings, addresses: Addresses, service?: Service): NodeJS.ProcessEnv {
   const { bootstrap, amqp } = addresses;
   const env = service?.env ?? settings.env ?? {};

@@ -1,11 +1,13 @@
 /**
- * Serves the hard-coded port of a dependency for the whole check, on both loopback addresses.
+ * Serves the hard-coded port of a dependency or of RabbitMQ for the whole check, on both loopback addresses.
  *
  * Invariant: a connection goes to the proxy of the instance that opened it, so a fault reaches only that instance. This
  * needs Linux's /proc. Elsewhere, it goes to the newest instance.
  */
+
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Dependency } from '../dependency-address.ts';
 import { holdsSocket, peerInode } from '../discovery/connections.ts';
 import { CheckSetupError } from '../result.ts';
@@ -28,6 +30,21 @@ export async function serveFixedPort(
   port: number,
   clients: Clients,
 ): Promise<() => void> {
+  return servePort(`--dependency-port ${name}=${port}`, { name, port, addressFor: () => address }, clients);
+}
+
+interface Served {
+  readonly name: string;
+  readonly port: number;
+  /** Where the connection of one of the user's commands goes. */
+  addressFor(): Address | undefined;
+}
+
+export async function servePort(
+  flag: string,
+  { name, port, addressFor }: Served,
+  clients: Clients,
+): Promise<() => void> {
   const servers: Server[] = [];
   const direct = new Set<Socket>();
   const onConnection = (socket: Socket): void => {
@@ -35,8 +52,9 @@ export async function serveFixedPort(
       socket.on('error', () => {}),
       clients,
     );
+    const address = clients.commandsRunning === 0 ? undefined : addressFor();
     if (owner !== undefined) owner.accept(name, socket);
-    else if (clients.commandsRunning === 0) socket.resetAndDestroy();
+    else if (address === undefined) socket.resetAndDestroy();
     else splice(socket, connect({ ...address, noDelay: true, autoSelectFamily: true }), direct);
   };
   const close = (): void => {
@@ -53,7 +71,7 @@ export async function serveFixedPort(
       if (host === '::1' && NO_IPV6.includes(code)) continue;
       close();
       const fix = code === 'EADDRINUSE' ? ' Stop the program that uses that port, or move it to another one.' : '';
-      throw new CheckSetupError(`--dependency-port ${name}=${port}: cannot listen on ${host} (${code}).${fix}`);
+      throw new CheckSetupError(`${flag}: cannot listen on ${host} (${code}).${fix}`);
     }
   }
   return close;

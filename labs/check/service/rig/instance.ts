@@ -54,8 +54,8 @@ export class Instance {
   child!: ChildProcess;
   /** Closes its connections to a dependency, or to the broker. */
   disconnect!: (channel: string) => void;
-  /** Hands a connection to its proxy for a dependency. */
-  accept!: (dependency: string, socket: Socket) => void;
+  /** Hands a connection to its proxy for a dependency, or for RabbitMQ. */
+  accept!: (channel: string, socket: Socket) => void;
   /** Resolves when it has left its groups and has no open transaction. */
   ended!: Promise<void>;
   readonly #cluster: Cluster;

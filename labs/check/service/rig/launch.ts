@@ -135,11 +135,13 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
   instance.addresses = addresses;
   for (const port of [...broker.ports, ...proxies.map((each) => each.port)]) instance.ports.add(port);
   for (const port of Object.values(settings.dependencyPorts ?? {})) instance.ports.add(port);
-  instance.accept = (dependency, socket) =>
-    proxies
-      .filter((each) => each instanceof DependencyProxy)
-      .find(({ name }) => name === dependency)!
-      .accept(socket);
+  instance.accept = (channel, socket) =>
+    channel === conversation.broker
+      ? broker.accept!(socket)
+      : proxies
+          .filter((each) => each instanceof DependencyProxy)
+          .find(({ name }) => name === channel)!
+          .accept(socket);
   instance.disconnect = (channel) => {
     if (channel === conversation.broker) broker.disconnect();
     for (const proxy of proxies) if (proxy.name === channel) proxy.disconnect();

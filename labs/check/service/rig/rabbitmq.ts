@@ -3,9 +3,11 @@
  *
  * Invariant: on the user's server, the check leaves behind only what the service has declared, without its messages.
  */
+
 import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import { queueNamed, RABBITMQ } from '../broker-terms.ts';
 import { explainConnection } from '../brokers/rabbitmq/address.ts';
+import { audit } from '../brokers/rabbitmq/audit.ts';
 import { chooseInput } from '../brokers/rabbitmq/input.ts';
 import { Refusal } from '../brokers/rabbitmq/provisioner.ts';
 import { AmqpProxy } from '../brokers/rabbitmq/proxy.ts';
@@ -29,16 +31,17 @@ export class RabbitMq implements Broker {
   readonly #settings: Settings;
   readonly #conversation: Conversation;
   readonly #proxies = new WeakMap<Instance, AmqpProxy>();
+  readonly #policyQueue: string | undefined;
   #inputText: string | undefined;
 
   private constructor(settings: Settings, conversation: Conversation, server: OwnServer | undefined, serverMs: number) {
     const address = server?.address ?? settings.rabbitmq!.address!;
-    const policyQueue = settings.deadLetterTopics[0]?.replace(queueNamed(''), '');
+    this.#policyQueue = [settings.deadLetterQueue].flat()[0];
     this.#settings = settings;
     this.#conversation = conversation;
     this.#server = server;
     this.serverMs = serverMs;
-    this.host = new VirtualHost(address, server === undefined, conversation, policyQueue);
+    this.host = new VirtualHost(address, server === undefined, conversation, this.#policyQueue);
     conversation.ledger = this.host.queues;
     if (settings.queue !== undefined && settings.send === undefined) this.host.queues.addInput(settings.queue);
     this.close = registerCleanup({
@@ -73,13 +76,20 @@ export class RabbitMq implements Broker {
 
   /** What it has found or created, one sentence each. */
   get notes(): string[] {
-    return [...(this.#inputText === undefined ? [] : [this.#inputText]), ...this.host.provisioner.notes];
+    const { queues, provisioner, isShared } = this.host;
+    const assumption = `The service declares no route for its dead letters. They are taken to reach the queue ${this.#policyQueue}, as --dead-letter-queue says.`;
+    return [
+      this.#inputText ?? [],
+      [...provisioner.notes],
+      queues.hasAssumedPolicy && !isShared ? assumption : [],
+    ].flat();
   }
 
   /** Whether the declarations suggest that a restart would lose a message. */
   get looksTransient(): boolean {
     const { habits, topology, queues } = this.host;
-    const isUsed = (name: string): boolean => queues.consumed.has(name) || queues.outputs.has(queueNamed(name));
+    const isUsed = (name: string): boolean =>
+      queues.pipeline.has(queueNamed(name)) || queues.outputs.has(queueNamed(name));
     return habits.hasTransientOutput || [...topology.queues].some(([name, queue]) => isUsed(name) && !queue.isDurable);
   }
 
@@ -105,6 +115,7 @@ export class RabbitMq implements Broker {
       addresses: placeholdersOf('amqp', `amqp://guest:guest@127.0.0.1:${proxy.port}`),
       ports: [proxy.port],
       writes: new Set(),
+      accept: (socket) => proxy.accept(socket),
       disconnect: () => proxy.disconnect(),
       close: () => proxy.close(),
     };
@@ -121,7 +132,7 @@ export class RabbitMq implements Broker {
   }
 
   refresh(): Promise<void> {
-    return this.host.refresh();
+    return audit(this.host, this.#conversation);
   }
 
   /**
@@ -149,9 +160,11 @@ export class RabbitMq implements Broker {
     // The service may publish a retry to where the message came from.
     if (route.exchange !== '' && !reached.includes(queues[0]!))
       await host.bindInput({ exchange: route.exchange, routingKey: route.routingKey, table: {}, to: queues[0]! });
-    await host.provisioner.requireIdle(host.topology.reach(queues, route)).catch((error: Error) => {
-      throw error instanceof Refusal ? new CheckSetupError(`${service} ${error.message}.`) : error;
-    });
+    await host.provisioner
+      .requireIdle([...host.topology.reach(queues, route), this.#policyQueue ?? ''])
+      .catch((error: Error) => {
+        throw error instanceof Refusal ? new CheckSetupError(`${service} ${error.message}.`) : error;
+      });
   }
 
   /** Empties the queues that the service consumes, while no instance runs. */
@@ -182,13 +195,15 @@ export class RabbitMq implements Broker {
     this.serverMs += clock.real() - beganMs;
     host.provisioner.onRestart();
     onRestarted();
-    const copies = queues.copiesIn();
+    const copies = queues.copiesIn().filter(({ queue }) => queue !== '' && !host.isQuorum(queue));
     for (const queue of new Set(copies.map((each) => each.queue))) {
       const isGone = (await host.admin.stateOf(queue)) === 'missing';
       const kept = await host.contentsOf(queue);
-      // A retry queue may have let go of it just now.
-      const isLost = ({ queue: own, topic, message }: Copy): boolean =>
-        own === queue && !kept.has(message) && (isGone || queues.roleOf(topic) !== 'retry');
+      // Its TTL may have ended just now.
+      const isLost = (copy: Copy): boolean =>
+        copy.queue === queue &&
+        !kept.has(copy.message) &&
+        (isGone || !copy.envelope.isPersistent || !queues.reasonFor(copy));
       const lost = copies.filter(isLost);
       queues.remove(lost, isGone ? 'transient-queue' : 'transient-message');
       for (const { envelope } of lost) queues.withdraw(envelope, []);

@@ -8,6 +8,8 @@
  */
 
 import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import type { Address } from '@mqlab/core/ports/network.ts';
+import { RABBITMQ } from '../broker-terms.ts';
 import { CLOCK, type Clock, withoutStarvation } from '../clock.ts';
 import { NO_ROUTINE, type Routine } from '../judge/holding.ts';
 import { maskSecrets } from '../protocols/masking.ts';
@@ -23,8 +25,8 @@ import { DeadLetters } from './dead-letters.ts';
 import { CollectedEffects, type EffectSource, nameOf } from './effect-source.ts';
 import { commandEffects, functionEffects } from './effects.ts';
 import { type Encoding, openEncoding } from './encoding.ts';
-import { type Addresses, addressesOf, brokerAddressIn, environmentOf, placeholdersOf, uses } from './environment.ts';
-import { serveFixedPort } from './fixed-ports.ts';
+import { type Addresses, addressesOf, environmentOf, placeholdersOf, uses } from './environment.ts';
+import { serveFixedPort, servePort } from './fixed-ports.ts';
 import { HttpRoutes } from './http-routes.ts';
 import { type HttpStub, httpEffects } from './http-stub.ts';
 import type { Instance } from './instance.ts';
@@ -277,8 +279,7 @@ export class Rig implements Surroundings {
     await Promise.all(dependencies.map(checkReachable));
     for (const { name, requiresTls } of dependencies)
       if (requiresTls) conversation.traits.encryptedDependencies.add(name);
-    if (port !== undefined)
-      this.#closers.push(await relayPort(port, () => brokerAddressIn(this.running.at(-1)?.addresses)));
+    if (port !== undefined) this.#closers.push(await this.#serveBrokerPort(port));
     for (const each of dependencies.filter(({ name }) => Object.hasOwn(dependencyPorts, name)))
       this.#closers.push(await serveFixedPort(each, dependencyPorts[each.name]!, this));
     this.encoding = await openEncoding(settings, conversation);
@@ -301,6 +302,16 @@ export class Rig implements Surroundings {
     }
     await this.#openEffects();
     this.#tickAtMs = this.clock.real();
+  }
+
+  /** A Kafka client only bootstraps there. An AMQP client stays, so its connection goes to its own proxy. */
+  #serveBrokerPort(port: number): Promise<() => void> {
+    if (this.settings.rabbitmq === undefined) return relayPort(port, () => this.running.at(-1)?.addresses.bootstrap);
+    const addressFor = (): Address | undefined => {
+      const own = (this.running.at(-1)?.addresses ?? this.#commandAddresses)['amqp.port'];
+      return own === undefined ? undefined : { host: '127.0.0.1', port: Number(own) };
+    };
+    return servePort(`--port ${port}`, { name: RABBITMQ, port, addressFor }, this);
   }
 
   async #openEffects(): Promise<void> {

@@ -156,6 +156,7 @@ export function lastOutputOf({ latest }: Rig): string[] {
 /** A client's backoff grows with the length of a fault. */
 function backoffMsOf({ kind, plan }: Fault, { settings }: Rig): number {
   if (plan !== undefined) return Math.max(SESSION_MS, durationOf(plan));
+  if (kind === 'broker-restart') return SESSION_MS;
   return kind === 'lasting-error' ? lastingMsOf(settings).errors : kind.endsWith('outage') ? settings.outageMs : 0;
 }
 

@@ -35,7 +35,7 @@ import { Examiner } from './examiner.ts';
 import { channelOf, type Fault, faultName } from './fault.ts';
 import { fullSizeOf, type Run, run, UnreadableError } from './run.ts';
 import { shardOf } from './shards.ts';
-import { noteOldRequests, oldRequestProblem } from './warnings.ts';
+import { noteOldRequests, noteTransient, oldRequestProblem } from './warnings.ts';
 import { confirms } from './watch.ts';
 
 /** A point can depend on timing, so it gets a second chance. */
@@ -135,6 +135,7 @@ export class FaultSearch implements Search {
     if (!this.#hasAccounted && this.faults.length > 0) accountForWrites(this.rig);
     this.interruption = [bypasses.report(), this.interruption, this.rig.accounts.gap].filter(Boolean).join(' ') || null;
     noteOldRequests(this);
+    noteTransient(this);
     for (const each of this.faults) each.outcome = this.examiner.outcomes.get(faultName(each.fault)) ?? each.outcome;
     this.outOfReach.push(...untriedLines(this.faults), ...this.profile.notes);
   }

@@ -61,3 +61,14 @@ export function noteOldRequests({ rig, profile }: Search): void {
     fix: 'Upgrade its Kafka client before you upgrade the cluster.',
   });
 }
+
+/** Only a restart would turn this into a loss, and mqlab does not restart the user's server. */
+export function noteTransient({ rig: { rabbitmq, settings }, profile }: Search): void {
+  const isPromised = settings.faults.selected.includes('broker-restart') && settings.expect !== 'at-most-once';
+  if (!rabbitmq?.host.isShared || !rabbitmq.looksTransient || !isPromised) return;
+  profile.warnings.push({
+    kind: 'transient',
+    text: `${settings.service} uses a queue that is not durable, or publishes transient messages. A restart of RabbitMQ would lose them.`,
+    fix: 'Declare durable queues, and publish persistent messages (delivery mode 2). To test a restart, use --broker rabbitmq.',
+  });
+}

@@ -5,6 +5,7 @@ import type { Outgoing } from '../brokers/rabbitmq/admin.ts';
 import type { Envelope } from '../brokers/rabbitmq/queues.ts';
 import { REPLY } from '../brokers/rabbitmq/replies.ts';
 import { groupBy } from '../group-by.ts';
+import { CheckSetupError } from '../result.ts';
 import type { Message, PlainRecord } from '../rig/messages.ts';
 import type { RabbitMq } from '../rig/rabbitmq.ts';
 import type { Rig } from '../rig/rig.ts';
@@ -68,7 +69,8 @@ export class QueueSource implements Source {
         headers: options.headers,
         text: `${text} ${message.id}`,
         body: text,
-        expires: false,
+        ttlMs: undefined,
+        isPersistent: true,
       };
       for (const queue of queues) ledger.addInput(queue);
       const placed = queues.length > 0 ? queues : [[...ledger.inputs].at(-1)!.replace(/^queue /, '')];
@@ -79,7 +81,7 @@ export class QueueSource implements Source {
       return own;
     });
     if (exchange === undefined) ledger.remove(copies.flat(), 'no-queue');
-    const accepted = exchange === undefined ? [] : await admin.publish(outgoing);
+    const accepted = exchange === undefined ? [] : await admin.publish(outgoing).catch(cannotPublish);
     items.forEach(({ message }, at) => {
       // A full queue can reject a message, which its publisher then knows.
       if (accepted[at] === false) for (const copy of copies[at]!) ledger.forget(copy);
@@ -96,7 +98,7 @@ export class QueueSource implements Source {
     if (isDirect || queues.some((each) => topology.queues.get(each)?.isExclusive)) return input!.exchange;
     return provisioner
       .entranceTo(queues)
-      .catch((error) => (error.code === REPLY.notFound ? undefined : Promise.reject(error)));
+      .catch((error) => (error.code === REPLY.notFound ? undefined : cannotPublish(error)));
   }
 
   async #encode({ message, record }: Item, exchange: string): Promise<Outgoing> {
@@ -119,6 +121,12 @@ export class QueueSource implements Source {
         : 'text/plain';
     const messageId = steps.length > 1 ? `${message.id}/${steps.indexOf(record.step) + 1}` : message.id;
     const options = { persistent: true, contentType, messageId, ...properties, headers };
+    // The proxy recognizes a message by its id, which an encoding can hide.
+    if (isEncoded && !JSON.stringify(options).includes(message.id)) headers['mqlab-id'] = message.id;
     return { exchange, routingKey, body: Buffer.from(value ?? ''), options };
   }
+}
+
+function cannotPublish({ message }: Error): never {
+  throw new CheckSetupError(`--broker: mqlab cannot publish its messages. ${message}`);
 }

@@ -48,7 +48,9 @@ export class Provisioner {
   /** Looks at a queue before the service has done anything with it. */
   meet(queue: string): Promise<string | null> {
     const look = async (): Promise<string | null> => {
-      const state = this.#isShared && queue !== '' ? await this.#admin.stateOf(queue) : 'missing';
+      // The queue for direct replies is not a real one.
+      const isReal = queue !== '' && !queue.startsWith('amq.rabbitmq.');
+      const state = this.#isShared && isReal ? await this.#admin.stateOf(queue) : 'missing';
       if (typeof state === 'string') return null;
       const { messageCount, consumerCount } = state;
       const uses = [counted(messageCount, 'message'), counted(consumerCount, 'other consumer')];
@@ -98,8 +100,13 @@ export class Provisioner {
     this.#seenExchanges.add(name);
   }
 
-  /** Deletes its own version of something that the service declares after all, if nothing uses it yet. */
+  /** Deletes its own version of something that the service declares after all. */
   async yieldTo(kind: 'queue' | 'exchange', name: string): Promise<void> {
+    await this.#deleteIfUnused(kind, name);
+    for (const note of this.notes) if (note.includes(` ${kind} ${name}, `)) this.notes.delete(note);
+  }
+
+  async #deleteIfUnused(kind: 'queue' | 'exchange', name: string): Promise<void> {
     const created = kind === 'queue' ? this.createdQueues : this.#createdExchanges;
     if (!created.has(name)) return;
     const unused = { ifUnused: true, ifEmpty: true };
@@ -107,7 +114,6 @@ export class Provisioner {
       kind === 'queue' ? channel.deleteQueue(name, unused) : channel.deleteExchange(name, unused),
     );
     created.delete(name);
-    for (const note of this.notes) if (note.includes(` ${kind} ${name}, `)) this.notes.delete(note);
   }
 
   /** Binds a durable queue in place of the consumers of a message for which the service has declared none. */
@@ -158,7 +164,7 @@ export class Provisioner {
     this.#standIns.clear();
     for (const exchange of this.#entrances.values()) await admin.run((channel) => channel.deleteExchange(exchange));
     this.#entrances.clear();
-    for (const queue of this.createdQueues) await this.yieldTo('queue', queue).catch(() => {});
-    for (const exchange of this.#createdExchanges) await this.yieldTo('exchange', exchange).catch(() => {});
+    for (const queue of this.createdQueues) await this.#deleteIfUnused('queue', queue).catch(() => {});
+    for (const exchange of this.#createdExchanges) await this.#deleteIfUnused('exchange', exchange).catch(() => {});
   }
 }

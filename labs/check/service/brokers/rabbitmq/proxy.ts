@@ -25,7 +25,7 @@ export class AmqpProxy {
 
   private constructor(parts: ProxyParts) {
     this.#parts = parts;
-    this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
+    this.#server = createServer({ noDelay: true }, (socket) => this.accept(socket));
     this.#server.maxConnections = CONNECTIONS_MAX;
   }
 
@@ -83,7 +83,8 @@ export class AmqpProxy {
     await Promise.all(links.map(({ ended }) => ended));
   }
 
-  #accept(socket: Socket): void {
+  accept(socket: Socket): void {
+    socket.allowHalfOpen = false;
     const { host, conversation, instance } = this.#parts;
     conversation.noteFailure(RABBITMQ, instance);
     if (conversation.outageOf(RABBITMQ, instance) !== undefined || host.rejection !== null)

@@ -57,7 +57,8 @@ export class Publisher {
       }),
     );
     if (messages.length > 0) conversation.touch(messages);
-    if (messages.length > 0 && !command.content!.properties.isPersistent) host.habits.hasTransientOutput = true;
+    if (messages.length > 0 && !envelope.isPersistent && !destinations.every(([, queue]) => host.isQuorum(queue)))
+      host.habits.hasTransientOutput = true;
     const call = {
       ...{ instance, channel: PUBLISH, protocol: 'amqp', acks: isAnswered ? -1 : 0, isMandatory: method.mandatory },
       label: destinations.map(([destination]) => destination).join(', '),

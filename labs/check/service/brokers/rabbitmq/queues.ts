@@ -1,6 +1,6 @@
 /**
  * Follows each copy of a message through the queues. The proxies report what they see, and the topology says where
- * RabbitMQ routes a dead letter. `VirtualHost.refresh` reports the copies that left a queue without a frame.
+ * RabbitMQ routes a dead letter. `audit.ts` reports the copies that left a queue without a frame.
  *
  * Invariant: a copy is ready, with a consumer, or gone. Only the event that is noted for it changes that.
  */
@@ -15,7 +15,9 @@ export interface Envelope extends Route {
   /** The body and the properties in which an id can occur. */
   readonly text: string;
   readonly body: string;
-  readonly expires: boolean;
+  /** Its own TTL. */
+  readonly ttlMs: number | undefined;
+  readonly isPersistent: boolean;
 }
 
 /** A message that has several ids is one copy for each. */
@@ -23,6 +25,7 @@ export interface Copy extends Place {
   readonly message: Message;
   readonly queue: string;
   readonly envelope: Envelope;
+  readonly storedAtMs: number;
   isReady: boolean;
   /** When it last became ready. The exchange of the delayed message plugin makes this a time in the future. */
   readyAtMs: number;
@@ -33,7 +36,9 @@ export interface Copy extends Place {
 }
 
 /** These are RabbitMQ's decision, which the service has configured. The message needs no other excuse. */
-const LIMITS: readonly Departure[] = ['expired', 'delivery-limit', 'removed'];
+const LIMITS: readonly Departure[] = ['expired', 'delivery-limit', 'overflow'];
+/** Since RabbitMQ 4.0. */
+const DEFAULT_DELIVERY_LIMIT = 20;
 
 export class Queues implements Ledger {
   readonly broker = RABBITMQ;
@@ -43,6 +48,8 @@ export class Queues implements Ledger {
   readonly outputs = new Map<string, Set<Envelope>>();
   /** The names of the queues that the service has consumed. */
   readonly consumed = new Set<string>();
+  /** A dead letter had no declared route, and was taken to reach the queue that the user has named. */
+  hasAssumedPolicy = false;
   readonly #open = new Map<string, Set<Copy>>();
   readonly #roles = new Map<string, 'retry' | 'dead-letter'>();
   readonly #conversation: Conversation;
@@ -90,7 +97,7 @@ export class Queues implements Ledger {
   place(message: Message, queue: string, envelope: Envelope, destination = queueNamed(queue)): Copy {
     const readyAtMs = this.#conversation.now() + (Number(envelope.headers['x-delay']) || 0);
     const place = { topic: destination, partition: 0, offset: this.#count++ };
-    const copy = { ...place, message, queue, envelope, isReady: true, readyAtMs, deliveries: 0 };
+    const copy = { ...place, message, queue, envelope, storedAtMs: readyAtMs, isReady: true, readyAtMs, deliveries: 0 };
     this.#open.set(destination, (this.#open.get(destination) ?? new Set()).add(copy));
     message.places.push(copy);
     return copy;
@@ -131,7 +138,7 @@ export class Queues implements Ledger {
     const ready = (): Copy[] => (message.places as Copy[]).filter((each) => each.isReady && !this.isPast(each));
     const own = (): Copy | undefined => ready().find((each) => each.queue === queue);
     const waiting = own() ?? ready().find((each) => this.#topology.reach([each.queue], each.envelope).has(queue));
-    if (waiting !== undefined && waiting.queue !== queue) this.remove([waiting], this.reasonFor(waiting));
+    if (waiting !== undefined && waiting.queue !== queue) this.remove([waiting], 'expired');
     const copy = own() ?? this.place(message, queue, envelope);
     return Object.assign(copy, { isReady: false, missedAtMs: undefined, deliveries: copy.deliveries + 1, holder });
   }
@@ -158,7 +165,8 @@ export class Queues implements Ledger {
   /** Records that RabbitMQ has removed copies which no consumer has settled. */
   remove(copies: readonly Copy[], reason: Departure): void {
     for (const copy of copies) this.forget(copy);
-    if (LIMITS.includes(reason)) for (const copy of copies) this.#deadLetter(copy, reason);
+    const mayHavePolicy = reason === 'removed' && this.#policyQueue !== undefined;
+    if (LIMITS.includes(reason) || mayHavePolicy) for (const copy of copies) this.#deadLetter(copy, reason);
     else this.#noteMoved(copies, reason, []);
   }
 
@@ -167,12 +175,13 @@ export class Queues implements Ledger {
     this.#topology.deleteQueue(queue);
   }
 
-  /** The likely reason why a copy has left its queue. */
-  reasonFor({ queue, envelope, deliveries }: Copy): Departure {
-    const table = this.#topology.queues.get(queue)?.table ?? {};
-    if (deliveries > Number(table['x-delivery-limit'] ?? 1) && table['x-queue-type'] !== 'classic')
-      return 'delivery-limit';
-    return envelope.expires || 'x-message-ttl' in table ? 'expired' : 'removed';
+  /** Why RabbitMQ may have removed a copy, according to the declarations. */
+  reasonFor(copy: Copy): Departure | undefined {
+    const table = this.#topology.queues.get(copy.queue)?.table ?? {};
+    const limit = table['x-queue-type'] === 'quorum' ? Number(table['x-delivery-limit'] ?? DEFAULT_DELIVERY_LIMIT) : -1;
+    if (limit >= 0 && copy.deliveries >= limit) return 'delivery-limit';
+    if (this.#conversation.now() - copy.storedAtMs >= this.#ttlMsOf(copy.queue, copy.envelope)) return 'expired';
+    return 'x-max-length' in table || 'x-max-length-bytes' in table ? 'overflow' : undefined;
   }
 
   forget(copy: Copy): void {
@@ -193,9 +202,10 @@ export class Queues implements Ledger {
     const route = this.#topology.deadLetterRoute(queue, envelope);
     const routed = route === undefined ? [] : this.#topology.route(route);
     const queues = routed.length > 0 ? routed : [this.#policyQueue ?? []].flat();
-    const next = { ...envelope, ...route, expires: false };
+    const next = { ...envelope, ...route, ttlMs: undefined };
     this.#noteMoved([copy], route !== undefined && queues.length === 0 ? 'no-dead-letter-route' : reason, queues);
-    if (LIMITS.includes(reason) && this.roleOf(copy.topic) !== 'retry') message.hasFailedCall = true;
+    if (routed.length < queues.length) this.hasAssumedPolicy = true;
+    if (reason !== 'rejected' && this.roleOf(copy.topic) !== 'retry') message.hasFailedCall = true;
     for (const each of queues) {
       const destination = queueNamed(each);
       // A message that returns for a retry is not an output.
@@ -207,9 +217,13 @@ export class Queues implements Ledger {
     }
   }
 
+  #ttlMsOf(queue: string, { ttlMs = Infinity }: Envelope): number {
+    return Math.min(ttlMs, Number(this.#topology.queues.get(queue)?.table['x-message-ttl'] ?? Infinity));
+  }
+
   /** Whether the queue returns a message to the service when its TTL is over. */
   #leadsBack(queue: string, envelope: Envelope): boolean {
-    const hasTtl = envelope.expires || 'x-message-ttl' in (this.#topology.queues.get(queue)?.table ?? {});
+    const hasTtl = Number.isFinite(this.#ttlMsOf(queue, envelope));
     const reached = hasTtl && !this.consumed.has(queue) ? this.#topology.reach([queue], envelope) : [];
     return [...reached].some((each) => this.consumed.has(each));
   }

@@ -11,10 +11,10 @@ import { CheckSetupError } from '../../result.ts';
 import { type AmqpAddress, GUEST } from './address.ts';
 
 const OUTPUT_LINES_SHOWN = 15;
+/** A start takes about 10 s of CPU time, which a busy CI runner spreads over minutes. */
+export const SERVER_START_MS_MAX = 300_000;
 const NOT_INSTALLED =
   '--broker rabbitmq: rabbitmq-server is not on the PATH. Install it (apt-get install rabbitmq-server, or brew install rabbitmq), or give a test server as --broker amqp://USER:PASSWORD@HOST:PORT/VHOST.';
-/** Waiting schedulers would otherwise spin, and take CPU time from the service. */
-export const QUIET_SCHEDULERS = '+sbwt none +sbwtdcpu none +sbwtdio none';
 
 export interface OwnServer {
   readonly address: AmqpAddress;
@@ -45,17 +45,25 @@ export async function startOwnServer(): Promise<OwnServer> {
   });
   try {
     const node = { name: 'mqlab@localhost', dataDir, homeDir: dataDir, port, distPort, epmdPort };
-    const command = { ...nodeCommand({ ...node, erlangFlags: QUIET_SCHEDULERS }), cwd: dataDir };
+    const command = {
+      ...nodeCommand(node),
+      cwd: dataDir,
+      startMsMax: SERVER_START_MS_MAX,
+    };
     await start(epmdCommand(epmdPort));
     let running = await start(command);
     const restart = async (): Promise<void> => {
       await running.stop();
-      running = await start(command);
+      running = await start(command).catch((error: Error) => Promise.reject(failureOf(error)));
     };
     return { address: { ...GUEST, host: '127.0.0.1', port }, restart, stop: cleanup.run };
   } catch (error) {
     await cleanup.run();
-    const [first, ...output] = (error as Error).message.split('\n');
-    throw new CheckSetupError([`--broker rabbitmq: ${first}`, ...output.slice(-OUTPUT_LINES_SHOWN)].join('\n'));
+    throw failureOf(error as Error);
   }
+}
+
+function failureOf({ message }: Error): CheckSetupError {
+  const [first, ...output] = message.split('\n');
+  return new CheckSetupError([`--broker rabbitmq: ${first}`, ...output.slice(-OUTPUT_LINES_SHOWN)].join('\n'));
 }

@@ -1,7 +1,6 @@
 /** What the proxies of one check share: the topology, the messages in it, and the rules for using the server. */
 import { createHash } from 'node:crypto';
 import { queueNamed } from '../../broker-terms.ts';
-import { RETRY_MS, SHORT_HOLD_MS } from '../../timing.ts';
 import type { AmqpAddress } from './address.ts';
 import { Admin } from './admin.ts';
 import { tableOf } from './fields.ts';
@@ -9,7 +8,7 @@ import type { Content } from './frames.ts';
 import type { Conversation, Message } from './host.ts';
 import type { Method } from './methods.ts';
 import { Provisioner, Refusal } from './provisioner.ts';
-import { type Copy, type Envelope, Queues } from './queues.ts';
+import { type Envelope, Queues } from './queues.ts';
 import { type Binding, type Route, Topology } from './topology.ts';
 
 const DIGESTS_MAX = 200_000;
@@ -48,11 +47,24 @@ export class VirtualHost {
     this.provisioner = new Provisioner(this.admin, this.topology, isShared);
   }
 
+  /** A quorum queue stores every message, whatever its delivery mode. */
+  isQuorum(queue: string): boolean {
+    return this.topology.queues.get(queue)?.table['x-queue-type'] === 'quorum';
+  }
+
   envelopeOf({ exchange, routingKey }: Omit<Route, 'headers'>, { properties, body: bytes }: Content): Envelope {
-    const { headers, messageId, correlationId, expiration } = properties;
+    const { headers, messageId, correlationId, expiration, isPersistent } = properties;
     const body = this.#conversation.decode(bytes);
     const text = [body, messageId, correlationId, JSON.stringify(headers)].join(' ');
-    return { exchange, routingKey, headers, text, body, expires: expiration !== '' };
+    return {
+      exchange,
+      routingKey,
+      headers,
+      text,
+      body,
+      isPersistent,
+      ttlMs: expiration === '' ? undefined : Number(expiration),
+    };
   }
 
   /** Whether a message is from mqlab or from the service. */
@@ -144,27 +156,6 @@ export class VirtualHost {
   isInput(queue: string): boolean {
     if (this.input !== undefined && this.topology.route(this.input).includes(queue)) this.queues.addInput(queue);
     return this.queues.inputs.has(queueNamed(queue));
-  }
-
-  /** Finds the messages that have left a queue without a frame, as by a TTL or a delivery limit. */
-  async refresh(): Promise<void> {
-    const { queues } = this;
-    const conversation = this.#conversation;
-    for (const destination of conversation.traits.fetchedTopics) {
-      const beganMs = conversation.now();
-      const isOverdue = (copy: Copy): boolean =>
-        copy.isReady && !queues.isPast(copy) && beganMs - copy.readyAtMs > SHORT_HOLD_MS;
-      const overdue = queues.copiesIn(destination).filter(isOverdue);
-      const state = overdue.length === 0 ? 'locked' : await this.admin.stateOf(overdue[0]!.queue).catch(() => 'locked');
-      if (state === 'locked') continue;
-      const isEmpty = typeof state === 'string' || state.messageCount === 0;
-      for (const copy of overdue.filter(isOverdue)) {
-        copy.missedAtMs = isEmpty ? (copy.missedAtMs ?? conversation.now()) : undefined;
-        // A delivery may still be on its way to the proxy.
-        if (beganMs - (copy.missedAtMs ?? beganMs) > RETRY_MS)
-          queues.remove([copy], state === 'missing' ? 'deleted' : queues.reasonFor(copy));
-      }
-    }
   }
 
   /** Removes mqlab's messages and the service's from the head of a queue, up to the first one of anyone else. */

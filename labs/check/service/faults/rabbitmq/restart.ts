@@ -1,7 +1,7 @@
 /** The only fault that is not played by the proxy. Which messages survive is read from the server. */
 import { RABBITMQ } from '../../broker-terms.ts';
 import { awaitEffects } from '../../rig/readings.ts';
-import { START_MS_MAX, STEP_MS } from '../../timing.ts';
+import { STEP_MS } from '../../timing.ts';
 import { beginOutage } from '../conditions/stage.ts';
 import type { FaultPlugin } from '../plugin.ts';
 
@@ -12,10 +12,8 @@ export const brokerRestart: FaultPlugin = {
   // A restart takes long, so it comes early only if the declarations suggest a loss.
   points: ({ isFirst, search }) =>
     isFirst ? [{ point: 'server', phase: search.rig.rabbitmq!.looksTransient ? 'restart' : 'waiting' }] : [],
-  whyLeftOut: ({ rig: { rabbitmq } }) =>
-    rabbitmq!.host.isShared
-      ? `mqlab does not restart your server.${rabbitmq!.looksTransient ? ' The service has a transient queue or publishes transient messages, which a restart would lose.' : ''} To try it, use --broker rabbitmq.`
-      : null,
+  whyLeftOut: ({ rig }) =>
+    rig.rabbitmq!.host.isShared ? 'mqlab does not restart your server. To try it, use --broker rabbitmq.' : null,
   size: () => 1,
   smallerSizes: () => [],
 
@@ -41,7 +39,7 @@ export const brokerRestart: FaultPlugin = {
       const restarted = broker
         .restart(() => conversation.noteFault(RABBITMQ, 'restart', { type: 'broker-restarted' }))
         .finally(() => (isOver = true));
-      await Promise.all([restarted, rig.until(() => isOver, 2 * START_MS_MAX)]);
+      await Promise.all([restarted, rig.until(() => isOver, rig.settings.timeLimitMs)]);
     } finally {
       conversation.outages.delete(outage);
     }
